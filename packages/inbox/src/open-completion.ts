@@ -60,7 +60,11 @@ export class HandlerCompletion<TTransaction> {
     const hooked = await dispatch.completing?.()
     if (hooked === undefined || hooked.kind === 'succeeded') return
     this.#refusal = hooked
-    throw new InvalidOperationError('expected the afterDispatch hook to succeed, it failed: roll back')
+    throw new InvalidOperationError(
+      hooked.kind === 'unavailable'
+        ? 'expected the previous message of the ordering key to be completed, found that it will run again: roll back'
+        : 'expected the afterDispatch hook to succeed, it failed: roll back',
+    )
   }
 
   /**

@@ -18,8 +18,9 @@ export interface DispatchContext {
    */
   begin(): boolean
   /**
-   * Runs the `afterDispatch` hook. A dispatcher that completes the message itself, for example in a transaction, calls
-   * this first. If the result is not `succeeded`, it must return that result without completing the message.
+   * Waits until the earlier successes of the ordering key are stored, and runs the `afterDispatch` hook. A dispatcher that
+   * completes the message itself, for example in a transaction, calls this first.
+   * If the result is not `succeeded`, it must return that result without completing the message.
    */
   completing?(): Promise<DispatchOutcome>
 }

@@ -81,10 +81,9 @@ export async function endWork(
   for (const work of left) {
     // Abandon the dispatch, so that its transaction frees the connection and a late result is ignored.
     const isRunning = work.stage === 'running'
-    work.stage = 'done'
     held.remove(work)
     const cause = isRunning ? 'unfinished' : 'persistFailed'
-    work.pass.done(cause)
+    work.end(cause)
     errorLog.unsettled(work.envelope.message, cause)
     work.giveUp()
   }

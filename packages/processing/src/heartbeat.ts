@@ -15,6 +15,8 @@ export interface Heartbeat {
   renewExpired(): Promise<void>
   /** Starts a renewal, unless one is under way. */
   renewNow(): void
+  /** Records that the store has ended the lease of a row, and aborts its dispatch. */
+  readonly lostInStore: (work: HeldWork) => void
   /** Stops the heartbeat. */
   stop(): void
 }
@@ -81,13 +83,11 @@ export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
       works.forEach((work, index) => {
         if (results[index] === 'renewed') {
           work.deadline = deadline
-          work.expiredHere = false
+          work.expiredHere = work.lostInStore
         } else if (results[index] === 'lost') {
           leaseCalls.afterwards(() => {
             // Ignore the loss if this processor has leased the message again meanwhile.
-            if (work.envelope.lease.generation !== leases[index]?.generation) return
-            work.lostInStore = true
-            lose(work)
+            if (work.envelope.lease.generation === leases[index]?.generation) lostInStore(work)
           })
         }
       })
@@ -109,6 +109,10 @@ export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
     work.expiredHere = true
     onLost(work)
   }
+  const lostInStore = (work: HeldWork): void => {
+    work.lostInStore = true
+    lose(work)
+  }
   const ensureBeating = (): void => {
     if (timer !== undefined || stopped || held.size === 0) return
     const now = clock.monotonic()
@@ -129,6 +133,7 @@ export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
   return {
     ensureBeating,
     renewNow,
+    lostInStore,
     async renewExpired() {
       await Promise.all([...renewalsOfStore].map((renewOf) => renewOf()))
     },

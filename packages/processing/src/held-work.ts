@@ -16,6 +16,9 @@ export interface WorkTerms {
   readonly completing: (work: HeldWork) => Promise<DispatchOutcome>
 }
 
+/** How a row has left its processor. */
+export type WorkResult = keyof Omit<PassSummary, 'leased' | 'outcomeLost'>
+
 /** How long the leases of one batch can be trusted. */
 interface LeaseValidity {
   /** Local expiry, by the monotonic clock. */
@@ -51,7 +54,7 @@ export class HeldWork {
   isCompleting = false
   /** True if this processor leased the row again while still holding it. */
   leasedAgain = false
-  /** True once the row is being released or scheduled for a retry: its next lease counts as new work. */
+  /** True once the row is being released, is scheduled for a retry or has a newer run: its next lease counts as new work. */
   isReturning = false
   /** Monotonic start of the dispatch. */
   startedAt = 0
@@ -67,6 +70,11 @@ export class HeldWork {
   place = -1
   /** Size limit of its next batch; lowered after a batch has failed. */
   batchLimit: number = Number.POSITIVE_INFINITY
+  /** The previous row of its key, if that one's success was not stored yet when this one became startable. */
+  predecessor: HeldWork | undefined
+  /** Set when the stage becomes `done`. */
+  result: WorkResult | undefined
+  #ended: PromiseWithResolvers<void> | undefined
   readonly #terms: WorkTerms
   #context = new WorkContext(this)
 
@@ -112,6 +120,31 @@ export class HeldWork {
     return this.envelope.attempt >= this.policy.maxAttempts
   }
 
+  /**
+   * When its outcome may be stored. A predecessor whose success is not stored runs again after a crash, and this row must
+   * then follow it. If the predecessor has lost its lease, the store decides.
+   */
+  get mayStore(): 'now' | 'later' | 'never' {
+    if (this.predecessor === undefined) return 'now'
+    const { result } = this.predecessor
+    if (result === undefined) return 'later'
+    return result === 'persistFailed' ? 'never' : 'now'
+  }
+
+  /** Resolves when the row is done. */
+  get ended(): Promise<void> {
+    return this.result === undefined ? (this.#ended ??= Promise.withResolvers()).promise : Promise.resolve()
+  }
+
+  /** Counts the row as done. */
+  end(result: WorkResult): void {
+    this.stage = 'done'
+    this.result = result
+    this.predecessor = undefined
+    this.pass.done(result)
+    this.#ended?.resolve()
+  }
+
   /** What the dispatcher sees. */
   get context(): DispatchContext {
     return this.#context
@@ -139,8 +172,10 @@ export class HeldWork {
     return true
   }
 
-  /** Runs the `afterDispatch` hook before the dispatcher completes the message itself. */
-  completing(): Promise<DispatchOutcome> {
+  /** Waits for the predecessor and runs the `afterDispatch` hook, before the dispatcher completes the message itself. */
+  async completing(): Promise<DispatchOutcome> {
+    if (this.mayStore === 'later') await this.predecessor?.ended
+    if (this.mayStore === 'never' || this.stage === 'done') return { kind: 'unavailable', delayMs: 0 }
     this.isCompleting = true
     return this.#terms.completing(this)
   }
@@ -290,7 +325,7 @@ export interface Pass {
   /** Counts so far. */
   readonly counts: { -readonly [K in keyof PassSummary]: PassSummary[K] }
   /** Counts one row as done. */
-  done(result: keyof Omit<PassSummary, 'leased' | 'outcomeLost'>): void
+  done(result: WorkResult): void
   /** Resolves when every row is done. */
   readonly finished: Promise<PassSummary>
 }

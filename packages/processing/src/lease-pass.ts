@@ -4,7 +4,6 @@ import {
   type ContractSelector,
   type GivenUpMessage,
   type LeaseBatch,
-  type LeasedEnvelope,
   type LeaseGuard,
 } from '@litebus/core/adapter'
 import { hasGroupLimit } from '@litebus/core/internal'
@@ -12,6 +11,7 @@ import type { ByteShare } from './byte-limits.ts'
 import type { Demand } from './demand.ts'
 import type { ExecutionWatch } from './execution-watch.ts'
 import type { Heartbeat } from './heartbeat.ts'
+import { withoutHeld } from './held-again.ts'
 import { HeldWork, type HeldLeases, type WorkTerms, type Pass, type PassSummary } from './held-work.ts'
 import { handledFilterOf, leaseFeaturesOf } from './lease-features.ts'
 import type { ResolvedProcessorOptions } from './processor-options.ts'
@@ -102,7 +102,7 @@ export async function leasePass<TTransaction>(
     ...(tenants === undefined ? {} : { tenants }),
     ...(contracts === undefined ? {} : { contracts }),
   })
-  const envelopes = withoutOwn(held, batch.envelopes, deadline)
+  const envelopes = withoutHeld(batch.envelopes, { held, deadline, onLost: heartbeat.lostInStore })
   const pass = startPass(envelopes.length, batch.parked)
   const { guard } = batch
   if (guard !== undefined) abortOnRevocation(guard, pass, held)
@@ -188,25 +188,6 @@ function startPass(leased: number, parked: number): Pass {
       if (left === 0) resolve(counts)
     },
   }
-}
-
-/** Filters out messages that this processor still holds: they adopt the new lease instead of running twice. */
-function withoutOwn(
-  held: HeldLeases,
-  envelopes: readonly LeasedEnvelope[],
-  deadline: number,
-): readonly LeasedEnvelope[] {
-  // A message on its first attempt cannot be held already.
-  if (held.size === 0 || envelopes.every(({ attempt }) => attempt === 1)) return envelopes
-  const staying = held.all().filter(({ isReturning }) => !isReturning)
-  const own = new Map(staying.map((work) => [work.envelope.lease.sequence, work]))
-  return envelopes.filter(({ lease }) => {
-    const work = own.get(lease.sequence)
-    // Compare ids too: after a failover, a lagging standby may reuse sequence numbers for other messages.
-    if (work?.envelope.lease.id !== lease.id || Object.isFrozen(work.envelope.lease)) return true
-    work.goOnUnder(lease, deadline)
-    return false
-  })
 }
 
 const leaseExpiredOrKeyParked = { category: 'UNKNOWN', code: 'LEASE_EXPIRED_OR_KEY_PARKED' } as const

@@ -36,6 +36,9 @@ const resumeTurns = 8
 /**
  * Releases rows that do not start soon, so that other instances can run them. The loop then leases only for free slots
  * until its handlers are fast again; otherwise it would take the same rows back.
+ *
+ * While all slots are in use, it also cuts the runs of keys short. Their next rows would refill the slots without a lease
+ * call, so the store could not put other keys or higher priorities first.
  */
 export function createPrefetch(options: PrefetchOptions): Prefetch {
   const { clock, concurrency, policies, queue, runner } = options
@@ -49,19 +52,23 @@ export function createPrefetch(options: PrefetchOptions): Prefetch {
   const suspend = (): void => {
     suspended = { at: clock.monotonic(), starts: runner.starts }
   }
+  /** The rows of a split batch stay: after a release they would form the failing batch again. */
+  const mayRelease = (work: HeldWork): boolean => work.batchLimit === Infinity
   const release = (matches: (work: HeldWork) => boolean): void => {
-    // The rows of a split batch stay: after a release they would form the failing batch again.
-    const works = queue.takeStartable((work) => work.batchLimit === Infinity && matches(work))
+    const works = queue.takeStartable((work) => mayRelease(work) && matches(work))
     if (works.length > 0) suspend()
     runner.release(works)
   }
   const schedule = (): void => {
-    if (timer !== undefined || queue.startable === 0) return
+    if (timer !== undefined || queue.startable + queue.behind === 0) return
     const waiting = new WeakSet(queue.listStartable())
+    const behind = new WeakSet(queue.listBehind())
     timer = clock.schedule(checkMs, () => {
       timer = undefined
       // A suspect stays: it is the next to start, and would otherwise have to wait for its turn again.
       release((work) => waiting.has(work) && !work.envelope.suspect)
+      if (runner.freeSlots === 0)
+        runner.release(queue.takeBehind((work) => mayRelease(work) && behind.has(work)))
       schedule()
     })
   }

@@ -1,3 +1,4 @@
+import type { StoredMessage } from '@litebus/core'
 import type { HeldWork } from './held-work.ts'
 
 /** Consecutive rows of one ordering key, or one row without a key. */
@@ -25,6 +26,8 @@ export interface RunQueue {
   putBehind(run: KeyRun): void
   /** Makes rows that were taken as the first of their keys startable again, ahead of the others. */
   putFirst(works: readonly HeldWork[]): void
+  /** The next queued row of this row's key. */
+  successorOf(work: HeldWork): HeldWork | undefined
   /** Makes the next row of this row's key startable. */
   goOn(work: HeldWork): void
   /** Whether the row's key has no queued or running rows left, so that more of them can be leased. */
@@ -35,8 +38,17 @@ export interface RunQueue {
   listStartable(): HeldWork[]
   /** Removes and returns the startable rows that match, each followed by the rows behind it. */
   takeStartable(matches: (work: HeldWork) => boolean): HeldWork[]
+  /** The rows that wait for another one of their key. */
+  listBehind(): HeldWork[]
+  /** Removes and returns those rows, for each key of which all match. */
+  takeBehind(matches: (work: HeldWork) => boolean): HeldWork[]
   /** Removes and returns all queued rows. */
   drain(): HeldWork[]
+}
+
+/** Identifies the ordering key of a message among those of all tenants. */
+export function laneOf({ orderingKey, tenantId = '' }: StoredMessage): string | undefined {
+  return orderingKey === undefined ? undefined : `${tenantId}\0${orderingKey}`
 }
 
 /** Starts an empty queue. */
@@ -46,10 +58,6 @@ export function createRunQueue(): RunQueue {
   const lanes = new Map<string, HeldWork[]>()
   let waitingInLanes = 0
 
-  const laneOf = (work: HeldWork): string | undefined => {
-    const { orderingKey, tenantId = '' } = work.envelope.message
-    return orderingKey === undefined ? undefined : `${tenantId}\0${orderingKey}`
-  }
   const cut = (lane: string): HeldWork[] => {
     const behind = lanes.get(lane) ?? []
     lanes.delete(lane)
@@ -57,16 +65,22 @@ export function createRunQueue(): RunQueue {
     return behind
   }
   const behindOf = (work: HeldWork): HeldWork[] => {
-    const lane = laneOf(work)
+    const lane = laneOf(work.envelope.message)
     return (lane === undefined ? undefined : lanes.get(lane)) ?? []
   }
   const next = (): HeldWork | undefined => urgent.shift() ?? ready.shift()
   const cutKey = (work: HeldWork): HeldWork[] => {
-    const lane = laneOf(work)
+    const lane = laneOf(work.envelope.message)
     return lane === undefined ? [] : cut(lane)
   }
   const takeStartable: RunQueue['takeStartable'] = (matches) =>
     [...urgent.take(matches), ...ready.take(matches)].flatMap((work) => [work, ...cutKey(work)])
+  const takeBehind: RunQueue['takeBehind'] = (matches) => {
+    // Each lane has a startable or running row. It stays, so that later rows still wait.
+    const taken = [...lanes.values()].flatMap((behind) => (behind.every(matches) ? behind.splice(0) : []))
+    waitingInLanes -= taken.length
+    return taken
+  }
   return {
     get startable() {
       return ready.size + urgent.size
@@ -75,7 +89,7 @@ export function createRunQueue(): RunQueue {
       return waitingInLanes
     },
     push(work) {
-      const lane = laneOf(work)
+      const lane = laneOf(work.envelope.message)
       const behind = lane === undefined ? undefined : lanes.get(lane)
       if (behind !== undefined) {
         behind.push(work)
@@ -117,8 +131,9 @@ export function createRunQueue(): RunQueue {
     putFirst(works) {
       ready.prepend(works)
     },
+    successorOf: (work) => behindOf(work)[0],
     goOn(work) {
-      const lane = laneOf(work)
+      const lane = laneOf(work.envelope.message)
       if (lane === undefined) return
       const following = lanes.get(lane)?.shift()
       if (following === undefined) {
@@ -129,19 +144,15 @@ export function createRunQueue(): RunQueue {
       ready.push(following)
     },
     hasFreed(work) {
-      const lane = laneOf(work)
+      const lane = laneOf(work.envelope.message)
       return lane !== undefined && !lanes.has(lane)
     },
     cutKey,
     listStartable: () => [...urgent.list(), ...ready.list()],
     takeStartable,
-    drain() {
-      const taken = takeStartable(() => true)
-      // The remaining lanes each have a running row: empty them but keep them, so that later rows still wait.
-      for (const behind of lanes.values()) taken.push(...behind.splice(0))
-      waitingInLanes = 0
-      return taken
-    },
+    listBehind: () => [...lanes.values()].flat(),
+    takeBehind,
+    drain: () => [...takeStartable(() => true), ...takeBehind(() => true)],
   }
 }
 

@@ -16,10 +16,11 @@ import {
 import { hasTenantRate, inFreshContext, stackFrames, onNextTick, onNextTurn } from '@litebus/core/internal'
 import { abandon, createDispatch, overBudget, type DispatchOptions } from './dispatch.ts'
 import type { DispatchOutcome } from './dispatcher.ts'
-import type { HeldLeases, HeldWork, Pass } from './held-work.ts'
+import type { HeldLeases, HeldWork, WorkResult } from './held-work.ts'
 import type { LeaseCalls } from './lease-calls.ts'
 import type { DeadLetters } from './lease-pass.ts'
 import { createOverdueShare } from './overdue-share.ts'
+import { createPlainContracts } from './plain-contracts.ts'
 import type { ProcessorMetrics } from './processor-metrics.ts'
 import type { RunQueue } from './run-queue.ts'
 import { formBatch, isolate, mayHaveCommitted, splitBatch, type RunningBatch } from './running-batch.ts'
@@ -111,6 +112,7 @@ export function createRunner(options: RunnerOptions): Runner {
   const { batches } = options.dispatcher
   const runningBatches = new Set<RunningBatch>()
   const isolated = new Set<string>()
+  const plainContracts = createPlainContracts()
   let starts = 0
   /** Slots in use. */
   let running = 0
@@ -118,16 +120,15 @@ export function createRunner(options: RunnerOptions): Runner {
   let joined = 0
   let pumping = false
 
-  const done = (work: HeldWork, result: Parameters<Pass['done']>[0]): void => {
+  const done = (work: HeldWork, result: WorkResult): void => {
     if (work.stage === 'done') return
     if (result === 'persistFailed') options.onPersistFailed(work)
     if (result === 'persistFailed' || result === 'leaseLost')
       options.errorLog.unsettled(work.envelope.message, result)
     // A row that was never started has no outcome that could get lost.
     if (result === 'leaseLost' && work.stage !== 'queued') work.pass.counts.outcomeLost += 1
-    work.stage = 'done'
     held.remove(work)
-    work.pass.done(result)
+    work.end(result)
     onDone(queue.hasFreed(work))
   }
   const givenBack: ReleaseCallback = (work, answer) => {
@@ -223,9 +224,25 @@ export function createRunner(options: RunnerOptions): Runner {
       },
     )
   }
+  /** Lets a key continue after a success that is on its way to the store. */
+  const continueKey = (work: HeldWork): void => {
+    plainContracts.record(work, 'processor')
+    const successor = queue.successorOf(work)
+    if (successor === undefined || plainContracts.has(successor)) {
+      if (successor !== undefined) successor.predecessor = work
+      queue.goOn(work)
+      return
+    }
+    void work.ended.then(() => {
+      if (work.result === 'succeeded') queue.goOn(work)
+      else giveBackRestOfKey(work)
+      pump()
+    })
+  }
   const conclude = (work: HeldWork, outcome: DispatchOutcome): void => {
     if (outcome.kind === 'settled') {
       timeouts?.succeeded()
+      plainContracts.record(work, 'dispatcher')
       queue.goOn(work)
       done(work, 'succeeded')
       return
@@ -266,7 +283,7 @@ export function createRunner(options: RunnerOptions): Runner {
     work.stage = 'settling'
     work.isReturning = settled.kind === 'retry'
     settler.settle(work, settled, onAnswer)
-    if (settled.kind === 'succeeded') queue.goOn(work)
+    if (settled.kind === 'succeeded') continueKey(work)
     else giveBackRestOfKey(work)
   }
   const run = createDispatch(options, (work, outcome) => {
@@ -347,7 +364,7 @@ export function createRunner(options: RunnerOptions): Runner {
     else if (!overdueShare.enter(work.envelope.message.id)) {
       giveBackRestOfKey(work, overdueRestMs)
       giveBack(work, overdueRestMs)
-    } else if (work.begin(now)) {
+    } else if (work.mayStore !== 'never' && work.begin(now)) {
       running += 1
       starts += 1
       work.stage = 'running'

@@ -17,8 +17,11 @@ export interface RunningBatch {
 }
 
 /** A message that has failed before, or may crash the process, runs alone. */
-function mayShare({ envelope, expiredHere, lostInStore }: HeldWork, isolated: ReadonlySet<string>): boolean {
-  if (isolated.has(envelope.message.id)) return false
+function mayShare(
+  { envelope, expiredHere, lostInStore, mayStore }: HeldWork,
+  isolated: ReadonlySet<string>,
+): boolean {
+  if (mayStore !== 'now' || isolated.has(envelope.message.id)) return false
   return envelope.attempt === 1 && !envelope.suspect && !expiredHere && !lostInStore
 }
 

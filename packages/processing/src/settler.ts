@@ -25,7 +25,7 @@ export type ReleaseCallback = (work: HeldWork, answer: 'released' | 'failed') =>
 
 /**
  * Persists outcomes. Successes, failures and releases use separate, concurrent statements, so that a failing write of
- * one kind does not block the others.
+ * one kind does not block the others. The outcomes of an ordering key are stored in its order.
  */
 export interface Settler {
   /** Settles one row and calls `onAnswer` with the result. */
@@ -72,6 +72,7 @@ export function createSettler({ store, clock, errorLog, signal }: SettlerOptions
     createGroupCommit<Settling, SettleResult>({
       ...common,
       operation,
+      admit: (entries) => inKeyOrder(entries, add),
       commit: (entries) =>
         store.settle(
           entries.map(({ outcome }) => outcome),
@@ -89,6 +90,10 @@ export function createSettler({ store, clock, errorLog, signal }: SettlerOptions
     })
   const successes = settling('settle')
   const failures = settling('settle of failures')
+  const add = (entry: Settling): void => {
+    const group = entry.outcome.kind === 'succeeded' ? successes : failures
+    group.add(entry)
+  }
   const releases = createGroupCommit<Releasing, 'released'>({
     ...common,
     ending: releasing.signal,
@@ -104,8 +109,7 @@ export function createSettler({ store, clock, errorLog, signal }: SettlerOptions
   })
   return {
     settle(work, outcome, onAnswer) {
-      const group = outcome.kind === 'succeeded' ? successes : failures
-      group.add(shortLived({ work, outcome, onAnswer }))
+      add(shortLived({ work, outcome, onAnswer }))
     },
     release(work, delayMs, onAnswer) {
       releases.add({ work, delayMs, onAnswer })
@@ -118,6 +122,26 @@ export function createSettler({ store, clock, errorLog, signal }: SettlerOptions
       ending.abort()
     },
   }
+}
+
+/**
+ * Returns the entries that one statement may store: their predecessors are stored already, or in that statement. Each other
+ * entry is added again when its predecessor is done, or fails with it.
+ */
+function inKeyOrder(entries: readonly Settling[], add: (entry: Settling) => void): readonly Settling[] {
+  if (entries.every(({ work }) => work.mayStore === 'now' && work.stage !== 'done')) return entries
+  const admitted = new Set<HeldWork | undefined>()
+  for (const entry of entries) {
+    const { work, outcome, onAnswer } = entry
+    // A row is done before its answer only if a stop has given it up, and its predecessor with it.
+    if (work.mayStore === 'never' || work.stage === 'done') onAnswer(work, outcome, 'failed')
+    else if (work.mayStore === 'now' || admitted.has(work.predecessor)) admitted.add(work)
+    else
+      void work.predecessor?.ended.then(() => {
+        add(entry)
+      })
+  }
+  return entries.filter(({ work }) => admitted.has(work))
 }
 
 /**
@@ -168,6 +192,8 @@ interface GroupCommit<T> {
 interface GroupCommitOptions<T, A> {
   /** Its name in log lines and for health. */
   readonly operation: StoreOperation
+  /** Returns the entries that may be written together now, and takes care of the others. @defaultValue all */
+  readonly admit?: (entries: readonly T[]) => readonly T[]
   /** Writes the entries and returns one result each, in order. Safe to retry, since leases are fenced. */
   readonly commit: (entries: readonly T[]) => Promise<readonly A[]>
   /**
@@ -193,7 +219,7 @@ function createGroupCommit<T extends { readonly work: HeldWork }, A>(
   const { operation, commit, onAnswer, clock, errorLog, ending } = options
   let waiting: T[] = []
   /** Entries whose write got no response, and may have been applied. */
-  const unanswered = new Set<T>()
+  const unanswered = new WeakSet<T>()
   let busy = false
 
   const run = async (): Promise<void> => {
@@ -214,7 +240,9 @@ function createGroupCommit<T extends { readonly work: HeldWork }, A>(
     busy = false
   }
   /** Writes the entries; returns those to retry because the store was unavailable. */
-  const tell = async (entries: readonly T[]): Promise<readonly T[]> => {
+  const tell = async (offered: readonly T[]): Promise<readonly T[]> => {
+    const entries = options.admit?.(offered) ?? offered
+    if (entries.length === 0) return []
     let answers: readonly A[]
     try {
       answers = await commit(entries)

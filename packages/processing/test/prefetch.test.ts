@@ -1,5 +1,5 @@
 import { describe, expect, it, jest } from '@jest/globals'
-import { silentLogger } from '@litebus/core'
+import { silentLogger, uuidV7 } from '@litebus/core'
 import { sleep } from '@litebus/core/adapter'
 import { createProcessor } from '../src/index.ts'
 import { bench, gate, succeed } from './arrange.ts'
@@ -38,6 +38,35 @@ describe('prefetched messages that do not start soon', () => {
     await clock.advance(6000)
     expect(seen).toHaveLength(600)
     expect(lease.mock.lastCall?.[0].limit).toBe(100)
+  })
+})
+
+describe('the run of an ordering key', () => {
+  it.each([1000, 5000])('gives way to an urgent message if its handlers take %i ms', async (ms) => {
+    const { add, clock, processor, seen, storage } = bench()
+    await add(...keys(2000, (index) => `key-${String(Math.floor(index / 100))}`))
+    const subject = processor(() => sleep(clock, ms).then(succeed))
+    subject.start()
+    await clock.advance(6000)
+    const before = seen.length
+    const id = uuidV7()
+    await storage.inbox.append([
+      { id, contractName: 'order-placed', contractVersion: 1, body: new Uint8Array(), priority: 'high' },
+    ])
+    await clock.advance(10_000)
+    await Promise.all([subject.stop(), clock.advance(ms)])
+    expect(seen.slice(before).map(({ message }) => message.id)).toContain(id)
+  })
+
+  it('stays whole while a slot is free', async () => {
+    const { add, clock, processor, seen, storage } = bench()
+    await add(...keys(8, () => 'key'))
+    const release = jest.spyOn(storage.inbox, 'release')
+    await using subject = processor(() => sleep(clock, 5000).then(succeed))
+    subject.start()
+    await clock.advance(41_000)
+    expect(seen).toHaveLength(8)
+    expect(release).not.toHaveBeenCalled()
   })
 })
 
