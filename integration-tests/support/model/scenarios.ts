@@ -41,7 +41,7 @@ const mail = (kind: HandlerSpec['kind']) => ({
 /** More requests than a pool has connections. */
 const crowd = 12
 const trigger = { schedule: 'unique', afterMs: 0 }
-const tenants = ['0', '1', '2']
+const tenants = ['1', '2', '3']
 const unrelated: Command = {
   on,
   unrelated: [
@@ -196,7 +196,7 @@ const failures = [
       {
         on,
         block: [
-          { ...jobThat(hold), tenantId: '!' },
+          { ...jobThat(hold), tenantId: '0' },
           ...tenants.map((tenantId) => ({ ...jobThat({ hold: 'brief' }), tenantId })),
         ],
         meanwhile: [
