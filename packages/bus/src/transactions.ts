@@ -71,7 +71,9 @@ export function createTransactions<TTransaction>(
         outer?.onRollback?.(undo)
       }
       const value = { transaction, isOfHandler: false, nested: [], ...(isNested && { onRollback }) }
-      return scope.run({ value, committed, isNested }, () => withNested(value.nested, work(transaction)))
+      return scope.run({ value, committed, isNested, handle: transaction }, () =>
+        withNested(value.nested, work(transaction)),
+      )
     }
     const nested = outer && storage.savepoint?.(outer.transaction, () => enter(outer.transaction, true))
     if (outer !== undefined && nested === undefined && once('savepoint') > 0)

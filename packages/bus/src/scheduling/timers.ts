@@ -94,7 +94,7 @@ export function createTimers<TTransaction>({
       from !== undefined &&
       (transaction === undefined || transaction !== (from as HandlerContext).transaction)
     return {
-      ...(mayRepeat && nextTimerCall(from, kind, timer)),
+      ...(mayRepeat && nextTimerCall(from, kind, timer, transaction)),
       isSerialized: transaction != null && mustSerialize(transaction, timer.key),
     }
   }

@@ -1,4 +1,5 @@
 import { idOfSend } from '../ids/deterministic-ids.ts'
+import { nextOccurrence } from '../ids/occurrences.ts'
 import type { TimerCall, TimerKey } from '../ports/timer-store.ts'
 import type { HandlerIdentity } from './handler-context.ts'
 
@@ -13,6 +14,7 @@ export function nextTimerCall(
   from: HandlerIdentity,
   kind: 'schedule' | 'cancel',
   { key, contractName, tenantId = '' }: TimerKey,
+  transaction?: unknown,
 ): Pick<TimerCall, 'callId' | 'undoes'> {
   const nameOf = (what: string): string => JSON.stringify([what, contractName, tenantId, key])
   const countOf = (what: string): number => from.sent.get(nameOf(what)) ?? 0
@@ -23,8 +25,8 @@ export function nextTimerCall(
   const undoes = Array.from({ length }, (_, index) => idOf('schedule', index))
   if (kind === 'cancel' && countOf('schedule') > 0) from.sent.set(nameOf('undone'), 1)
   if (countOf('undone') > 0) return { undoes }
-  const callId = idOf(kind, countOf(kind))
-  from.sent.set(nameOf(kind), countOf(kind) + 1).set(prefix + callId, 1)
+  const callId = idOf(kind, nextOccurrence(from, nameOf(kind), transaction))
+  from.sent.set(prefix + callId, 1)
   return { callId, undoes }
 }
 

@@ -13,6 +13,8 @@ export interface ScopedTransaction<TValue> {
   readonly committed: Promise<boolean>
   /** Whether it is part of the surrounding transaction. */
   readonly isNested?: boolean
+  /** The handle that writes name, if they have to learn of a rollback. */
+  readonly handle?: unknown
 }
 
 /** Tells asynchronous code which transaction it was started in, and what became of that transaction. */
@@ -38,6 +40,8 @@ interface Frame<TValue> {
   readonly value: TValue
   readonly parent: Frame<TValue> | undefined
   readonly ended: Promise<void>
+  /** What to call if it rolls back. */
+  readonly undos: (() => void)[]
   isWorking: boolean
   isCommitted?: boolean
   /** In running time. */
@@ -87,21 +91,39 @@ export function createTransactionScope<TValue>(clock: Clock, logger: Logger): Tr
       )
     return write(undefined)
   }
+  /** Registers with the savepoint of the calling code, if that is in the transaction. */
+  const onRollback = (transaction: Frame<TValue>, undo: () => void): void => {
+    const calling = uncommitted()
+    const around = calling.includes(transaction) ? calling : uncommitted(transaction)
+    if (around.some(isRolledBack)) undo()
+    else around[0]?.undos.push(undo)
+  }
+  /** The writes of a released savepoint roll back with the transaction around it. */
+  const passOnUndos = (frame: Frame<TValue>): void => {
+    const around = uncommitted(frame)
+    const undos = frame.undos.splice(0)
+    if (around.some(isRolledBack)) for (const undo of undos.reverse()) undo()
+    else for (const undo of undos) around[0]?.undos.push(undo)
+  }
   return {
     async run<T>(
-      { value, committed, isNested }: ScopedTransaction<TValue>,
+      { value, committed, isNested, handle }: ScopedTransaction<TValue>,
       work: () => T,
     ): Promise<Awaited<T>> {
       const frame: Frame<TValue> = {
         value,
         parent: isNested === true ? frames.getStore() : undefined,
+        undos: [],
         isWorking: true,
         refusesUntil: Number.NEGATIVE_INFINITY,
         ended: committed.then((isCommitted) => {
           frame.isCommitted = isCommitted
+          passOnUndos(frame)
           onEnd(frame)
         }),
       }
+      if (isNested !== true && Object(handle) === handle)
+        rollbacks.set(handle as object, onRollback.bind(undefined, frame))
       try {
         return await frames.run(frame, work)
       } finally {
@@ -121,6 +143,13 @@ export function createTransactionScope<TValue>(clock: Clock, logger: Logger): Tr
 
 function isRolledBack({ isCommitted }: Frame<unknown>): boolean {
   return isCommitted === false
+}
+
+const rollbacks = new WeakMap<object, (undo: () => void) => void>()
+
+/** Calls `undo` if what is now written in a transaction gets rolled back. Does nothing unless a scope runs that transaction. */
+export function onRollbackOf(transaction: unknown, undo: () => void): void {
+  rollbacks.get(transaction as object)?.(undo)
 }
 
 const commits = new WeakMap<object, Promise<boolean>>()

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto'
 import type { HandlerIdentity } from '../handlers/handler-context.ts'
 import { nameUuids } from './uuid.ts'
 import { handlerKeyOf } from './handler-key.ts'
+import { nextOccurrence } from './occurrences.ts'
 
 /** The one namespace of all ids that LiteBus derives. It never changes: ids of stored messages depend on it. */
 export const liteBusNamespace = '6f0c1d52-9d0e-5c0b-8d5b-3f6f7b0a4e21'
@@ -18,6 +19,8 @@ export interface SendIdentity {
   readonly sendKey?: string
   /** Topic, tenant and ordering key, if the sender specifies them. */
   readonly address?: readonly (string | undefined)[]
+  /** The transaction of the send. If a bus rolls it back, the send does not count as an earlier one. */
+  readonly transaction?: unknown
 }
 
 /**
@@ -27,7 +30,14 @@ export interface SendIdentity {
  * several destinations in varying order. The position among all sends is never used: if a retry took another branch,
  * different messages would get the same id.
  */
-export function idOfSend({ from, contractName, body, sendKey, address = [] }: SendIdentity): string {
+export function idOfSend({
+  from,
+  contractName,
+  body,
+  sendKey,
+  address = [],
+  transaction,
+}: SendIdentity): string {
   const parts = [from.messageId, from.handler, contractName]
   if (sendKey !== undefined) return derive([...parts, 'key', sendKey])
   // A plain hash would let a reader of the id confirm a guessed body.
@@ -35,8 +45,7 @@ export function idOfSend({ from, contractName, body, sendKey, address = [] }: Se
   // Omit an empty address, so that ids still match those of stored messages.
   const place = address.some((part) => part !== undefined) ? [JSON.stringify(address)] : []
   const counted = [contractName, digest, ...place].join(':')
-  const occurrence = from.sent.get(counted) ?? 0
-  from.sent.set(counted, occurrence + 1)
+  const occurrence = nextOccurrence(from, counted, transaction)
   return derive([...parts, 'body', digest, occurrence, ...place])
 }
 

@@ -224,10 +224,21 @@ function isFirstOfItsKey(
 }
 
 /** The explicit id, or the id derived from a handler's send; `undefined` if a new id should be generated. */
-function givenId(contractName: string, options: WriteOptions, body: Uint8Array): string | undefined {
+function givenId(
+  contractName: string,
+  options: WriteOptions & { readonly transaction?: unknown },
+  body: Uint8Array,
+): string | undefined {
   if (options.messageId !== undefined) return normalizeUuid(options.messageId)
-  const { from, sendKey, topic, tenantId, orderingKey } = options
+  const { from, sendKey, topic, tenantId, orderingKey, transaction } = options
   if (from === undefined) return undefined
   const address = [topic, tenantId === from.tenantId ? undefined : tenantId, orderingKey]
-  return idOfSend({ from, contractName, body, address, ...(sendKey === undefined ? {} : { sendKey }) })
+  return idOfSend({
+    from,
+    contractName,
+    body,
+    address,
+    transaction,
+    ...(sendKey === undefined ? {} : { sendKey }),
+  })
 }
