@@ -547,11 +547,21 @@ declare
   v_due boolean;
 begin
   if p_locks and not p_waits then
-    if set_config('litebus.identities',
-    (coalesce(nullif(current_setting('litebus.identities', true), ''), '0')::bigint + coalesce(cardinality(array_remove(p_given, false)), 0) + coalesce(cardinality(array_remove(p_keys, null)), 0))::text, true)::bigint > 5000 then
-      p_locks := false;
-      return "litebus"."inbox_append_waiting"(p_ids, p_versions, p_tenants, p_contracts, p_ordering_keys, p_keys, p_metadata, p_traces, p_groups, p_correlation_ids, p_causation_ids, p_source_ids, p_priorities, p_lanes, p_at, p_after, p_offsets, p_lengths, p_bodies, p_given, p_locks, p_waits, p_turns);
-    end if;
+    declare
+      v_before bigint := coalesce(nullif(current_setting('litebus.identities', true), ''), '0');
+      v_identities bigint := v_before + coalesce(cardinality(array_remove(p_given, false)), 0) + coalesce(cardinality(array_remove(p_keys, null)), 0);
+    begin
+      if v_before <= 32 and v_identities between 32 + 1 and 400 then
+        perform from generate_series(1, current_setting('max_locks_per_transaction')::integer
+            * current_setting('max_connections')::integer / 2 / 400) permit
+        where pg_try_advisory_xact_lock(1818391920, permit) limit 1;
+        if not found then v_identities := 400 + 1; end if;
+      end if;
+      if set_config('litebus.identities', v_identities::text, true)::bigint > 400 then
+        p_locks := false;
+        return "litebus"."inbox_append_waiting"(p_ids, p_versions, p_tenants, p_contracts, p_ordering_keys, p_keys, p_metadata, p_traces, p_groups, p_correlation_ids, p_causation_ids, p_source_ids, p_priorities, p_lanes, p_at, p_after, p_offsets, p_lengths, p_bodies, p_given, p_locks, p_waits, p_turns);
+      end if;
+    end;
   end if;
   if p_turns then
     perform pg_advisory_xact_lock(t.k) from (
@@ -681,6 +691,22 @@ declare
   v_written bigint;
   v_due boolean;
 begin
+  if p_locks then
+    declare
+      v_before bigint := coalesce(nullif(current_setting('litebus.identities', true), ''), '0');
+      v_identities bigint := v_before + coalesce(cardinality(array_remove(p_given, false)), 0) + coalesce(cardinality(array_remove(p_keys, null)), 0);
+    begin
+      if v_before <= 32 and v_identities between 32 + 1 and 400 then
+        perform from generate_series(1, current_setting('max_locks_per_transaction')::integer
+            * current_setting('max_connections')::integer / 2 / 400) permit
+        where pg_try_advisory_xact_lock(1818391920, permit) limit 1;
+        if not found then v_identities := 400 + 1; end if;
+      end if;
+      if set_config('litebus.identities', v_identities::text, true)::bigint > 400 then
+        return '?';
+      end if;
+    end;
+  end if;
   if p_turns then
     perform pg_advisory_xact_lock(t.k) from (
       select distinct hashtextextended('t' || l.lane, '1833036238137245910'::bigint) as k from unnest(p_lanes) l(lane) where l.lane is not null order by 1) t;
@@ -875,13 +901,23 @@ declare
   v_due timestamptz;
 begin
   if p_given or p_key is not null then
-    if set_config('litebus.identities',
-    (coalesce(nullif(current_setting('litebus.identities', true), ''), '0')::bigint + p_given::integer + (p_key is not null)::integer)::text, true)::bigint > 5000 then
-      return "litebus"."inbox_append_waiting"(array[p_id], array[p_version], array[p_tenant], array[p_contract],
+    declare
+      v_before bigint := coalesce(nullif(current_setting('litebus.identities', true), ''), '0');
+      v_identities bigint := v_before + p_given::integer + (p_key is not null)::integer;
+    begin
+      if v_before <= 32 and v_identities between 32 + 1 and 400 then
+        perform from generate_series(1, current_setting('max_locks_per_transaction')::integer
+            * current_setting('max_connections')::integer / 2 / 400) permit
+        where pg_try_advisory_xact_lock(1818391920, permit) limit 1;
+        if not found then v_identities := 400 + 1; end if;
+      end if;
+      if set_config('litebus.identities', v_identities::text, true)::bigint > 400 then
+        return "litebus"."inbox_append_waiting"(array[p_id], array[p_version], array[p_tenant], array[p_contract],
         array[p_ordering_key], array[p_key], array[p_metadata], array[p_trace], array[p_group_name],
         array[p_correlation_id], array[p_causation_id], array[p_source_id], array[p_priority], array[p_lane],
         array[p_at], array[p_after], array[1], array[length(p_body)], p_body, array[p_given], false, true, p_turn);
-    end if;
+      end if;
+    end;
   end if;
   if p_turn then perform pg_advisory_xact_lock(hashtextextended('t' || p_lane, '1833036238137245910'::bigint)); end if;
   if p_given and not pg_try_advisory_xact_lock(uuid_hash_extended(p_id, '1833036238137245910'::bigint)) then return '!1'; end if;
@@ -1358,7 +1394,7 @@ begin
   return old;
 end $function$;
 
-CREATE OR REPLACE FUNCTION litebus.inbox_lease(p_group text, p_tenants text[], p_contracts text[], p_handles jsonb, p_except jsonb, p_policy text, p_owner text, p_lease_ms double precision, p_max_attempts integer, p_limit integer, p_per_key integer, p_max_bytes bigint, p_from bigint, p_needs_xid boolean, p_suspects bigint[], p_last_tenant text, p_unscoped_from bigint, p_priority integer DEFAULT 0, p_limits jsonb DEFAULT NULL::jsonb, p_turns text[] DEFAULT NULL::text[], p_starts bigint[] DEFAULT NULL::bigint[])
+CREATE OR REPLACE FUNCTION litebus.inbox_lease(p_group text, p_tenants text[], p_contracts text[], p_handles jsonb, p_except jsonb, p_policy text, p_owner text, p_lease_ms double precision, p_max_attempts integer, p_limit integer, p_per_key integer, p_max_bytes bigint, p_from bigint, p_needs_xid boolean, p_suspects bigint[], p_last_tenant text, p_unscoped_from bigint, p_priority integer DEFAULT 0, p_limits jsonb DEFAULT NULL::jsonb, p_turns text[] DEFAULT NULL::text[], p_starts bigint[] DEFAULT NULL::bigint[], p_runs_per_turn integer DEFAULT 1, p_passes_suspects boolean DEFAULT false)
  RETURNS TABLE(o_seq text, o_attempts text, o_first_failure text, o_id text, o_created text, o_tenant text, o_contract text, o_version text, o_ordering_key text, o_key text, o_metadata text, o_trace text, o_body bytea)
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
@@ -1407,6 +1443,8 @@ declare
   v_run_from bigint[];
   v_sleep_after bigint[];
   v_deferred bigint[];
+  v_turn_runs integer[];
+  v_turn_places timestamptz[];
   -- The key that is being examined.
   v_slot integer;
   v_key record;
@@ -1452,7 +1490,8 @@ begin
   elsif p_limits is not null then
     v_sources := '{admitted}';
     select * into v_listed, v_visits from "litebus"."inbox_tenant_front"(
-      p_group, p_tenants, p_contracts, p_handles, p_except, p_limit, p_turns, p_starts, p_suspects, v_front, v_now, v_gone, p_priority, p_limits);
+      p_group, p_tenants, p_contracts, p_handles, p_except, p_limit, p_turns, p_starts, p_suspects, v_front, v_now, v_gone, p_priority, p_limits,
+      p_passes_suspects, p_max_attempts);
     -- The few listed rows share the steps of a call.
     v_sleep_ahead := greatest(v_sleep_ahead, 1000 / nullif(cardinality(v_listed), 0));
   elsif p_last_tenant is not null and p_suspects is null and v_front is not null then
@@ -1466,7 +1505,7 @@ begin
       open v_cursor for select q.ctid as tid, q.seq, q.lane, coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) as place, coalesce(q.tenant, q.line_tenant) as tenant, m.bytes, case when q.lease_expires_at is not null then case when q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end then 'lost' else 'leased' end
         when q.due_at > v_now or not m.is_wanted or q.priority <> p_priority then 'waiting' when q.losses = 0 then 'ready'
         when q.attempts >= p_max_attempts then 'exhausted'
-        when q.losses > 1 or p_max_attempts <= 2 then 'suspect' else 'ready' end as state,
+        when q.losses > (p_max_attempts > 2)::integer and q.attempts < p_max_attempts then 'suspect' else 'ready' end as state,
         q.lane is null or coalesce(
         (select t.run_from = t.run_to and ((select o.seq from "litebus"."inbox_queue" o
           where (o.lane, o.seq) >= (q.lane, least(coalesce(t.safe_from, 0), q.seq)) and o.lane <= q.lane
@@ -1493,7 +1532,7 @@ begin
         select q.ctid as tid, q.seq, q.lane, coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) as place, coalesce(q.tenant, q.line_tenant) as tenant, m.bytes, case when q.lease_expires_at is not null then case when q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end then 'lost' else 'leased' end
         when q.due_at > v_now or not m.is_wanted or q.priority <> p_priority then 'waiting' when q.losses = 0 then 'ready'
         when q.attempts >= p_max_attempts then 'exhausted'
-        when q.losses > 1 or p_max_attempts <= 2 then 'suspect' else 'ready' end as state,
+        when q.losses > (p_max_attempts > 2)::integer and q.attempts < p_max_attempts then 'suspect' else 'ready' end as state,
         q.lane is null or coalesce(
         (select t.run_from = t.run_to and ((select o.seq from "litebus"."inbox_queue" o
           where (o.lane, o.seq) >= (q.lane, least(coalesce(t.safe_from, 0), q.seq)) and o.lane <= q.lane
@@ -1554,7 +1593,7 @@ begin
               select q.seq, q.ctid as tid, q.attempts > q.losses as has_failed, m.bytes, case when q.lease_expires_at is not null then case when q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end then 'lost' else 'leased' end
         when q.due_at > v_now or not m.is_wanted or q.priority <> p_priority then 'waiting' when q.losses = 0 then 'ready'
         when q.attempts >= p_max_attempts then 'exhausted'
-        when q.losses > 1 or p_max_attempts <= 2 then 'suspect' else 'ready' end as state,
+        when q.losses > (p_max_attempts > 2)::integer and q.attempts < p_max_attempts then 'suspect' else 'ready' end as state,
                 case when not q.is_asleep then coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) end as place
               from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
@@ -1620,6 +1659,11 @@ begin
               v_key.running := v_key.seqs[v_length];
               if v_key.tids[v_length + 1] = any (v_locked) then
                 v_anchor := v_key.seqs[v_length + 1];
+                if p_runs_per_turn > 1 and v_key.states[v_length + 1] = 'ready' then
+                  v_turn_places[v_slot] := v_row.place;
+                  v_turn_runs[v_slot] := (select nullif((coalesce(q.turn_runs, 0) + 1) % p_runs_per_turn, 0)
+                    from "litebus"."inbox_queue" q where q.seq = v_key.seqs[1]);
+                end if;
                 if p_suspects is not null and v_key.states[2] = 'suspect' then v_suspects := array[v_anchor]; end if;
               elsif cardinality(v_key.seqs) > v_length then
                 v_leased_anchors := v_leased_anchors || v_key.running;
@@ -1742,7 +1786,9 @@ begin
   for v_at in 1..cardinality(v_lanes) loop
     continue when v_anchors[v_at] is null;
     update "litebus"."inbox_queue" q set is_anchor = true, is_asleep = false, behind_seq = v_behind[v_at],
-      queued_at = case when q.is_asleep or v_run_from[v_at] is not null then clock_timestamp() else q.queued_at end
+      turn_runs = v_turn_runs[v_at],
+      queued_at = case when v_turn_runs[v_at] is not null then v_turn_places[v_at]
+        when q.is_asleep or v_run_from[v_at] is not null then clock_timestamp() else q.queued_at end
     where q.seq = v_anchors[v_at]
       and (q.is_asleep or not q.is_anchor or v_run_from[v_at] is not null or q.behind_seq is distinct from v_behind[v_at]);
   end loop;
@@ -2892,7 +2938,7 @@ begin
     where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between v_low and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) < coalesce(v_front, v_now) and q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end
     order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1000));
     update "litebus"."inbox_queue" q
-    set queued_at = coalesce(case when not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0)) then v_front end, clock_timestamp())
+    set queued_at = coalesce(case when q.turn_runs is not null or not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0)) then v_front end, clock_timestamp())
     where q.seq = any (array(
       select q.seq from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
@@ -2912,7 +2958,7 @@ begin
     'repair', v_repair, 'xmin', v_xmin, 'xid', pg_current_xact_id()::text)::text;
 end $function$;
 
-CREATE OR REPLACE FUNCTION litebus.inbox_tenant_front(p_group text, p_tenants text[], p_contracts text[], p_handles jsonb, p_except jsonb, p_limit integer, p_turns text[], p_starts bigint[], p_suspects bigint[], p_front timestamp with time zone, v_now timestamp with time zone, v_gone text[], p_priority integer DEFAULT 0, p_limits jsonb DEFAULT NULL::jsonb, OUT o_seqs bigint[], OUT o_visits json)
+CREATE OR REPLACE FUNCTION litebus.inbox_tenant_front(p_group text, p_tenants text[], p_contracts text[], p_handles jsonb, p_except jsonb, p_limit integer, p_turns text[], p_starts bigint[], p_suspects bigint[], p_front timestamp with time zone, v_now timestamp with time zone, v_gone text[], p_priority integer DEFAULT 0, p_limits jsonb DEFAULT NULL::jsonb, p_passes_suspects boolean DEFAULT false, p_max_attempts integer DEFAULT NULL::integer, OUT o_seqs bigint[], OUT o_visits json)
  RETURNS record
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
@@ -2940,6 +2986,7 @@ begin
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
     where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0)) and (q.due_at > v_now) is not true
+          and not (p_passes_suspects and q.lease_expires_at is null and q.losses > (p_max_attempts > 2)::integer and q.attempts < p_max_attempts)
     order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit p_limit) r;
     if v_lacks_tenants then
       -- Released packages write rows without their tenant, which would escape its limits.
@@ -2951,6 +2998,7 @@ begin
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
     where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0)) and (q.due_at > v_now) is not true
+          and not (p_passes_suspects and q.lease_expires_at is null and q.losses > (p_max_attempts > 2)::integer and q.attempts < p_max_attempts)
     order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit greatest(p_limit, 1000) for update of q skip locked))
         and (select m.tenant from "litebus"."inbox_message" m where m.seq = q.seq) <> '';
     end if;
@@ -2998,6 +3046,7 @@ begin
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
         where q.group_name || '' = p_group and q.priority = p_priority and not q.is_asleep and coalesce(q.tenant, q.line_tenant) = a.tenant and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between a.place and v_now
           and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0)) and (q.due_at > v_now) is not true
+          and not (p_passes_suspects and q.lease_expires_at is null and q.losses > (p_max_attempts > 2)::integer and q.attempts < p_max_attempts)
         order by coalesce(q.tenant, q.line_tenant), coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit greatest(1, least(a.allowed, s.share))) end as seqs
     from a, s
   ) select array(select r.seq from c, unnest(c.seqs) with ordinality r(seq, round) where c.allowed > 0 order by r.round, c.n),

@@ -65,6 +65,9 @@ export interface BatchLimits {
   readonly except?: readonly ContractSelector[]
 }
 
+/** If a run has one row, each message of a key would wait for the whole line. A longer turn delays the other keys. */
+const shortRunsPerTurn = 8
+
 /** Leases one batch and queues its rows. */
 export async function leasePass<TTransaction>(
   {
@@ -86,14 +89,16 @@ export async function leasePass<TTransaction>(
   const handles = handledFilterOf(options)
   await heartbeat.renewExpired()
   const deadline = localDeadline(clock, leaseMs)
+  const isLimited = hasGroupLimit(options) || options.tenantLimits !== undefined
+  const hasShortRuns = onePerKey || isLimited || bytes.hasLargeQueue()
   const batch = await store.lease({
     owner,
     limit,
     maxBytes,
     leaseMs,
     maxAttempts: terms.policies.mostAttempts,
-    maxPerKey:
-      onePerKey || hasGroupLimit(options) || bytes.hasLargeQueue() ? 1 : demand.mostPerKey(queue.behind),
+    maxPerKey: hasShortRuns ? 1 : demand.mostPerKey(queue.behind),
+    ...(hasShortRuns && { runsPerTurn: Math.min(options.maxPerKey, shortRunsPerTurn) }),
     onKeyDeadLetter,
     // No handler runs for unhandled rows, so the limits of the group do not apply to them.
     ...(except === undefined

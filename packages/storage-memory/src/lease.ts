@@ -31,10 +31,14 @@ interface Pass {
 }
 
 /** Leases due messages that are not suspects. */
-export function leaseOrdinary(state: AxisState, request: LeaseRequest, now: number): SeparateLease {
+export function leaseOrdinary(
+  state: AxisState,
+  request: LeaseRequest & { readonly passesSuspects?: boolean },
+  now: number,
+): SeparateLease {
   const pass = startPass(state, request, now)
   const suspect = findSuspect(pass)
-  takeFromLine(pass, suspect)
+  takeFromLine(pass, request.passesSuspects === true ? undefined : suspect)
   const batch = batchOf(pass, pass.taken, isFull(pass))
   pass.queue.priorities.record(request, batch)
   return { batch, suspectsWaiting: suspect !== undefined }
@@ -129,10 +133,10 @@ function select(pass: Pass, row: Row): void {
   pass.bytes += row.message.body.byteLength
 }
 
-/** Takes runs from the front of the line. The row after a run goes to the back, so that busy keys take turns. */
+/** Takes runs from the front of the line. */
 function takeFromLine(pass: Pass, suspect: Row | undefined): void {
   if (isFull(pass)) return
-  const { state, now } = pass
+  const { state } = pass
   for (const run of runsByPriority(pass, suspect)) {
     let next: Row | undefined
     for (const [index, row] of run.entries()) {
@@ -140,9 +144,17 @@ function takeFromLine(pass: Pass, suspect: Row | undefined): void {
       next = state.laneOf(row)?.rows[index + 1]
       if (isFull(pass)) break
     }
-    if (next !== undefined) state.sendToBack(next, now)
+    if (next !== undefined && run[0] !== undefined) placeNext(pass, run[0], next)
     if (isFull(pass)) return
   }
+}
+
+/** The row after a run takes the place of its key until the turn is over. Then it goes to the back, so that busy keys take turns. */
+function placeNext(pass: Pass, first: Row, next: Row): void {
+  const mayFollow = isReady(pass, next) && priorityOf(next) === priorityOf(first)
+  next.turnRuns = mayFollow ? ((first.turnRuns ?? 0) + 1) % (pass.request.runsPerTurn ?? 1) : 0
+  if (next.turnRuns === 0) pass.state.sendToBack(next, pass.now)
+  else Object.assign(next, { queuedAt: first.queuedAt, ticket: first.ticket })
 }
 
 /** Each priority has a line of its own. A key stands in that of its first row. */

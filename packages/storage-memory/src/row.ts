@@ -31,6 +31,8 @@ export interface Row {
   queuedAt: number
   /** Orders the rows that have the same place in the line. */
   ticket: number
+  /** The runs that its key has had in its current turn. */
+  turnRuns?: number
   attempts: number
   lease: RowLease | undefined
   /** The lost lease of a row without an ordering key: until the next lease, its owner can still settle or renew it. */

@@ -64,6 +64,11 @@ export interface LeaseRequest {
   /** Maximum number of rows per ordering key in one lease call. @defaultValue 100 */
   readonly maxPerKey?: number
   /**
+   * How many runs in a row an ordering key gets before it goes to the back of the line, 1 to 10 000. A store may ignore it.
+   * @defaultValue 1
+   */
+  readonly runsPerTurn?: number
+  /**
    * How a dead letter affects its ordering key until it is purged or requeued: no message of the key is leased
    * (`block`), waiting and new messages are dead-lettered with code `KEY_PARKED` (`park`), or later messages continue
    * (`skip`).

@@ -15,8 +15,8 @@ export interface SeparateLease {
 
 /** A store with separate lease calls for ordinary messages and suspects; {@link gateSuspects} picks one. */
 export interface SeparateLeaser<TTransaction> extends Omit<MessageLeaser<TTransaction>, 'lease'> {
-  /** Leases due messages that are not suspects. */
-  leaseOrdinary(request: LeaseRequest): Promise<SeparateLease>
+  /** Leases due messages that are not suspects. With `passesSuspects`, no slot or token is kept for a waiting suspect. */
+  leaseOrdinary(request: LeaseRequest & { readonly passesSuspects?: boolean }): Promise<SeparateLease>
   /** Leases at most one suspect: a message that lost its last leases and may be crashing its process. */
   leaseSuspect(request: LeaseRequest): Promise<SeparateLease>
 }
@@ -55,7 +55,9 @@ export function gateSuspects<TTransaction>(
     let leased: SeparateLease = { batch: nothing, suspectsWaiting: false }
     let askAgain = false
     try {
-      leased = await (decision === 'shared' ? store.leaseOrdinary(request) : store.leaseSuspect(request))
+      leased = await (decision === 'shared'
+        ? store.leaseOrdinary(gate.hasRunningSuspect ? { ...request, passesSuspects: true } : request)
+        : store.leaseSuspect(request))
     } finally {
       const nowMs = clock.monotonic()
       const leases = leased.batch.envelopes.map((envelope) => envelope.lease)

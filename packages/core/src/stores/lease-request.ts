@@ -113,6 +113,7 @@ const ranges: Partial<OptionShape<LeaseRequest>> = {
   leaseMs: required.duration({ min: 1 }),
   maxAttempts: required.integer({ min: 1 }),
   maxPerKey: optional.integer(leaseRequestDefaults.maxPerKey, { ...maxPerKeyRange, or: null }),
+  runsPerTurn: optional.integer(1, maxPerKeyRange),
 }
 
 /**

@@ -106,6 +106,11 @@ export class SuspectGate {
     return this.#held.inbox.size + this.#held.outbox.size
   }
 
+  /** Whether a suspect runs, so that no other can for an unknown time. */
+  get hasRunningSuspect(): boolean {
+    return typeof this.#suspect === 'object'
+  }
+
   /** Decides what `claimant` may lease now. Every answer but `closed` must be followed by {@link SuspectGate.granted}. */
   ask(claimant: string, nowMs: number): GateDecision {
     const isAwaited = this.#claims.size > 0 || this.#suspect !== undefined

@@ -5,10 +5,8 @@ import { storedGroup } from '../database/group-name.ts'
 import { laneIdOf } from '../database/lane-id.ts'
 import { encodeMetadata, encodeTrace } from '../database/metadata.ts'
 import { priorityCodes } from '../database/priority.ts'
+import { maxIdentityLocks } from '../schema/current/append-locks.ts'
 import { storedId } from '../schema/current/message-columns.ts'
-
-/** Maximum identities of one batch that are locked individually; more would crowd the server's lock table. */
-const lockLimit = 1000
 
 /** All bodies are sent as one value, whose size the protocol limits. */
 const batchBytes = 512 * 1024 * 1024
@@ -121,7 +119,7 @@ export function appendOneCall(
 
 /** Whether a batch has more identities than are locked one by one. */
 export function isLarge(messages: readonly NewMessage[]): boolean {
-  return messages.reduce((sum, message) => sum + locksOf(message), 0) > lockLimit
+  return messages.reduce((sum, message) => sum + locksOf(message), 0) > maxIdentityLocks
 }
 
 /** How many locks a message takes: one for an id that may repeat, one for a key. */

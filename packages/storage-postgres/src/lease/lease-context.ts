@@ -33,6 +33,8 @@ export interface LeaseContext {
 export interface LineRequest extends LeaseRequest {
   /** Absent while the group is believed to have only `normal` rows. */
   readonly priority?: Priority
+  /** Whether a tenant's other rows may use the slots and tokens for which its suspects wait. */
+  readonly passesSuspects?: boolean
   /** The tenants of the lines that fill the same batch first. */
   readonly ahead?: readonly TenantRotation[]
 }

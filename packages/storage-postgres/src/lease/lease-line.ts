@@ -30,7 +30,8 @@ export async function leaseLine(
   for (let statements = 1; ; statements += 1) {
     const leased = await (hasLimits ? visitTenants : scan)(context, state, request)
     const { parked, suspects } = leased.header
-    state.suspects = suspects ?? []
+    // A visit that passes suspects does not report them.
+    state.suspects = suspects ?? (hasLimits && request.passesSuspects === true ? state.suspects : [])
     if (leased.envelopes.length + parked > 0 || !leased.more || statements === maxStatements) return leased
   }
 }
@@ -76,6 +77,8 @@ export async function scan(
     limits,
     turns?.map(({ tenant }) => tenant) ?? null,
     turns?.map(({ start }) => start) ?? null,
+    request.runsPerTurn ?? 1,
+    request.passesSuspects === true,
   ]
   const leased = await callLease(context, { values, request, suspect: suspects !== undefined })
   if (!state.learn(tickets, leased)) context.distrust()

@@ -19,7 +19,7 @@ export interface Leasing {
 }
 
 /** Leases due messages that are not suspects. */
-export async function leaseOrdinary(leasing: Leasing, request: LeaseRequest): Promise<SeparateLease> {
+export async function leaseOrdinary(leasing: Leasing, request: LineRequest): Promise<SeparateLease> {
   const { context, states } = leasing
   await context.lostResponses.release(context, request.owner)
   if (context.monotonic() >= leasing.usesPrioritiesUntilMs) {

@@ -31,8 +31,11 @@ interface Position extends Mark {
   readonly leased: number
 }
 
-/** Rows that a scan rereads to find late commits; older ones are left to the sweep. */
-const lookback = 20_000
+/**
+ * Rows that a scan rereads to find late commits; older ones are left to the sweep. Leased rows soon are dead index entries,
+ * which cost little. The rows of a tenant at its limit stay, and each scan would fetch them.
+ */
+export const lookbacks = { ordinary: 20_000, tenantLimits: 500 } as const
 
 /**
  * Tracks where scans start, so that they skip the dead index entries below. A transaction that commits late adds rows
@@ -48,6 +51,12 @@ export class ScanPositions {
   #candidate: number | undefined
   #leased = 0
   #xmin = 0
+  readonly #lookback: number
+
+  /** Starts at the beginning of the line. */
+  constructor(lookback: number = lookbacks.ordinary) {
+    this.#lookback = lookback
+  }
 
   /** No row can appear below this point. */
   get safe(): number {
@@ -58,7 +67,7 @@ export class ScanPositions {
   get start(): number {
     const { safe } = this
     if ((this.#positions[1]?.xid ?? Infinity) <= this.#xmin) return safe
-    const near = this.#positions.find(({ leased }) => this.#leased - leased <= lookback)
+    const near = this.#positions.find(({ leased }) => this.#leased - leased <= this.#lookback)
     return (near ?? this.#positions.at(-1))?.value ?? safe
   }
 

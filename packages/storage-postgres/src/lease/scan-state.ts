@@ -1,6 +1,6 @@
 import type { DecodedLease } from './decode-leased.ts'
 import { filterArguments, lineArguments, type LineRequest } from './lease-context.ts'
-import { SafeMark, ScanPositions, type ScanTicket } from './positions.ts'
+import { lookbacks, SafeMark, ScanPositions, type ScanTicket } from './positions.ts'
 import { TenantRotation } from './tenant-rotation.ts'
 
 /** How far idle scans may lead their position before one spends a transaction id on advancing it. */
@@ -31,12 +31,12 @@ interface DatabaseProgress {
 
 /** Rows that scans need not walk over again. */
 export class PassedRows {
-  readonly line: ScanPositions = new ScanPositions()
+  readonly line: ScanPositions
   /** With fair shares, the position among rows without a tenant. */
   readonly unscoped: ScanPositions = new ScanPositions()
   /** With tenant limits, the tenants of all rows below `arrivals`. */
   readonly rotation: TenantRotation = new TenantRotation()
-  readonly arrivals: ScanPositions = new ScanPositions()
+  readonly arrivals: ScanPositions = new ScanPositions(lookbacks.tenantLimits)
   /** The message sequence at the last search for tenants, and whether a sweep has run since. */
   arrivedSequence = 0
   isSwept = false
@@ -44,12 +44,17 @@ export class PassedRows {
   readonly low: SafeMark = new SafeMark(0)
   /** The latest server state that a lease has reported. */
   progress: DatabaseProgress = { server: '', now: 0, sequence: 0 }
+
+  /** Starts at the beginning of the line. */
+  constructor(lookback: number) {
+    this.line = new ScanPositions(lookback)
+  }
 }
 
 /** The scan positions of one filter. Processors with other filters skip different rows. */
 export class ScanState {
   /** The scan positions on the current server. */
-  passed: PassedRows = new PassedRows()
+  passed: PassedRows
   /** With fair shares, the tenant that had the last turn. */
   lastTenant = ''
   /** Sequences of the suspects that wait for a lease of their own. */
@@ -60,6 +65,13 @@ export class ScanState {
   nextRepairMs = 0
   /** The lane after which the repair pass continues. */
   repairCursor = ''
+  readonly #lookback: number
+
+  /** Starts without positions. */
+  constructor(lookback: number = lookbacks.ordinary) {
+    this.#lookback = lookback
+    this.passed = new PassedRows(lookback)
+  }
 
   /** Starts a lease. */
   begin(): ScanTickets {
@@ -80,7 +92,7 @@ export class ScanState {
     if (isOther || now < progress.now || sequence < progress.sequence) {
       // Failover to a standby that may have lagged, or the clock was set back: finished rows may be queued again, and
       // new rows may appear below all scan positions.
-      if (this.passed === passed) this.passed = new PassedRows()
+      if (this.passed === passed) this.passed = new PassedRows(this.#lookback)
       return false
     }
     passed.progress = {
@@ -110,7 +122,9 @@ export class ScanStates {
     if (known !== undefined) return known
     // Filters come from configuration, so there are few. If they are generated dynamically, the states are reset.
     if (this.#states.size >= 192) this.#states.clear()
-    const state = new ScanState()
+    const state = new ScanState(
+      request.tenantLimits === undefined ? lookbacks.ordinary : lookbacks.tenantLimits,
+    )
     this.#states.set(key, state)
     return state
   }

@@ -1,5 +1,5 @@
 import { currentFunctions } from './current/functions.ts'
-import { grantLike } from './grants.ts'
+import { grantFunctionLike, grantLike } from './grants.ts'
 import type { Names } from './names.ts'
 import { functionsOfVersion1 } from './released/v1-functions.ts'
 import { axisTables, sharedTables } from './released/v1-tables.ts'
@@ -127,8 +127,18 @@ export const migrations: readonly Migration[] = [
     name: 'turns of ordering keys, and a bound on identity locks',
     isAdditive: true,
     statements: (names) => [
-      ...[names.inbox, names.outbox].map(({ queue }) => `alter table ${queue} add column turn_runs smallint`),
+      ...[names.inbox, names.outbox].flatMap((axis) => [
+        `alter table ${axis.queue} add column turn_runs smallint`,
+        // They gain parameters with defaults, so the calls of version 4 reach the new functions.
+        `drop function ${axis.fn('lease')}, ${axis.fn('tenant_front')}`,
+      ]),
       ...currentFunctions(names),
+      ...[names.inbox, names.outbox].map((axis) =>
+        grantFunctionLike(
+          `${axis.fn('renew')}(bigint[], bigint[], text, double precision)`,
+          `${axis.fn('lease')}, ${axis.fn('tenant_front')}`,
+        ),
+      ),
     ],
   },
 ]

@@ -108,3 +108,24 @@ it("aborts neither transaction if single writes and large batches contend for ea
   await Promise.all([small.commit(), large.commit()])
   expect(await Promise.all([small.locks(), large.locks()])).toEqual([0, 0])
 })
+
+it("keeps the locks of many open transactions within the server's lock table, and still detects duplicates", async () => {
+  await using scope = new AsyncDisposableStack()
+  const { rows } = await storage.transaction((transaction) =>
+    transaction.query(
+      `select current_setting('max_locks_per_transaction')::int * current_setting('max_connections')::int as slots`,
+    ),
+  )
+  const half = Number(rows[0]?.['slots']) / 2
+  let locks = 0
+  let last = ''
+  for (let written = 0; written < half + 800; written += 400) {
+    const caller = scope.use(await openCaller())
+    last = `open-${String(written)}`
+    const keys = manyKeyed(last).map((one) => ({ ...one, idIsNew: true }))
+    for (const page of [0, 400]) expect(await caller.write(...keys.slice(page, page + 400))).toBe('inserted')
+    locks += (await caller.locks()) ?? 0
+  }
+  expect(locks).toBeLessThan(1.02 * half)
+  expect(await scope.use(await openCaller()).write(keyed(last, 7))).toBe(inFlight)
+})

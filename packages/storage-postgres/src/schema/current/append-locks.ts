@@ -31,11 +31,33 @@ export function isHeld(lock: string): string {
   return `(case when pg_try_advisory_lock(${lock}) then not pg_advisory_unlock(${lock}) else true end)`
 }
 
-/** Maximum identities that a transaction locks individually; the server's lock table has 6400 slots by default. */
-const lockLimit = 5000
+/** The identities that any transaction may lock: half of its share of a default server's lock table. */
+const withoutPermit = '32'
 
-/** Adds to the number of identities that the transaction has written, and tells whether it is over the limit. */
-export function exceedsLockLimit(count: string): string {
-  return `set_config('litebus.identities',
-    (coalesce(nullif(current_setting('litebus.identities', true), ''), '0')::bigint + ${count})::text, true)::bigint > ${String(lockLimit)}`
+/** The identities that a transaction may lock with a permit. The permits cover the other half: eight on a default server. */
+export const maxIdentityLocks = 400
+
+/** The class of the advisory locks that are the permits, for all installations in a database. */
+const permitLockClass = '1818391920'
+
+/**
+ * Statements that add to the identities that the transaction has written, and run `otherwise` if it may not lock that many
+ * individually. The lock table is shared by all sessions, so a limit per transaction alone would not protect it.
+ */
+export function countIdentities(count: string, otherwise: string): string {
+  const withPermit = String(maxIdentityLocks)
+  return `declare
+      v_before bigint := coalesce(nullif(current_setting('litebus.identities', true), ''), '0');
+      v_identities bigint := v_before + ${count};
+    begin
+      if v_before <= ${withoutPermit} and v_identities between ${withoutPermit} + 1 and ${withPermit} then
+        perform from generate_series(1, current_setting('max_locks_per_transaction')::integer
+            * current_setting('max_connections')::integer / 2 / ${withPermit}) permit
+        where pg_try_advisory_xact_lock(${permitLockClass}, permit) limit 1;
+        if not found then v_identities := ${withPermit} + 1; end if;
+      end if;
+      if set_config('litebus.identities', v_identities::text, true)::bigint > ${withPermit} then
+        ${otherwise}
+      end if;
+    end;`
 }

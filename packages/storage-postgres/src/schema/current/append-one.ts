@@ -1,5 +1,5 @@
 import { literal, type AxisNames, type Names } from '../names.ts'
-import { exceedsLockLimit, idLock, isHeld, keyLock, largeBatchLock, turnOf } from './append-locks.ts'
+import { countIdentities, idLock, isHeld, keyLock, largeBatchLock, turnOf } from './append-locks.ts'
 import { mayWake, notifyGroup } from './append-wake.ts'
 import { fromMicros, writeTime } from './function-parts.ts'
 import { copiedColumns, copiedValues } from './group-parts.ts'
@@ -52,17 +52,16 @@ const plain: Variant = {
 }
 
 function full(names: AxisNames): Variant {
+  const withoutLocks = `return ${names.fn('append_waiting')}(array[p_id], array[p_version], array[p_tenant], array[p_contract],
+        array[p_ordering_key], array[p_key], array[p_metadata], array[p_trace], array[p_group_name],
+        array[p_correlation_id], array[p_causation_id], array[p_source_id], array[p_priority], array[p_lane],
+        array[p_at], array[p_after], array[1], array[length(p_body)], p_body, array[p_given], false, true, p_turn);`
   return {
     name: 'append_one_full',
     parameters: `, p_ordering_key text, p_lane text, p_key text, p_at bigint,
   p_after double precision, p_given boolean, p_turn boolean, p_causation_id text, p_source_id text, p_priority smallint`,
     before: `if p_given or p_key is not null then
-    if ${exceedsLockLimit('p_given::integer + (p_key is not null)::integer')} then
-      return ${names.fn('append_waiting')}(array[p_id], array[p_version], array[p_tenant], array[p_contract],
-        array[p_ordering_key], array[p_key], array[p_metadata], array[p_trace], array[p_group_name],
-        array[p_correlation_id], array[p_causation_id], array[p_source_id], array[p_priority], array[p_lane],
-        array[p_at], array[p_after], array[1], array[length(p_body)], p_body, array[p_given], false, true, p_turn);
-    end if;
+    ${countIdentities('p_given::integer + (p_key is not null)::integer', withoutLocks)}
   end if;
   if p_turn then perform pg_advisory_xact_lock(${turnOf(names, 'p_lane')}); end if;
   if p_given and not pg_try_advisory_xact_lock(${idLock(names, 'p_id')}) then return '!1'; end if;

@@ -1,5 +1,5 @@
 import { literal, type AxisNames, type Names } from '../names.ts'
-import { exceedsLockLimit, idLock, isHeld, keyLock, largeBatchLock, turnOf } from './append-locks.ts'
+import { countIdentities, idLock, isHeld, keyLock, largeBatchLock, turnOf } from './append-locks.ts'
 import { mayWakeAny, notifyGroup } from './append-wake.ts'
 import { fromMicros, writeTime } from './function-parts.ts'
 import { copiedColumns, copiedValues } from './group-parts.ts'
@@ -85,6 +85,8 @@ function wake(shared: Names, names: AxisNames): string {
  * locks others hold, `~` if {@link appendWaitingFunction} has to do it, or the time of the write in milliseconds, with the slots that were written unless all were.
  */
 export function appendFunction(shared: Names, names: AxisNames): string {
+  const withoutLocks = `p_locks := false;
+        return ${names.fn('append_waiting')}(${argumentList});`
   return `create or replace function ${names.fn('append')}(${parameters}) returns text
 language plpgsql volatile
 as $litebus$
@@ -96,10 +98,7 @@ declare
   v_due boolean;
 begin
   if p_locks and not p_waits then
-    if ${exceedsLockLimit(lockCount)} then
-      p_locks := false;
-      return ${names.fn('append_waiting')}(${argumentList});
-    end if;
+    ${countIdentities(lockCount, withoutLocks)}
   end if;
   ${takeLocks(names)}
   v_now := ${writeTime};
@@ -152,7 +151,7 @@ end $litebus$`
 
 /**
  * The same as {@link appendFunction} for a caller who wants all of it written by this statement or nothing. Answers
- * `?` when a message met another one: what is to be done then takes more statements, in one transaction. The
+ * `?` when a message met another one, or it may not take its locks: what is to be done then takes more statements, in one transaction. The
  * savepoint undoes what was written, without an error in the log of the server for each duplicate.
  */
 export function appendNewFunction(shared: Names, names: AxisNames): string {
@@ -165,6 +164,9 @@ declare
   v_written bigint;
   v_due boolean;
 begin
+  if p_locks then
+    ${countIdentities(lockCount, `return '?';`)}
+  end if;
   ${takeLocks(names)}
   v_now := ${writeTime};
   begin

@@ -12,13 +12,16 @@ export function laneMutex({ laneLockClass }: AxisNames, lane: string): string {
 }
 
 /**
- * What a lease can do with a row `q`, apart from its key. One lost lease makes no suspect, since most crashes are not
- * caused by the message, unless `maxAttempts` is 2 or less.
+ * True if a waiting row `q` is a suspect. One lost lease makes none, since most crashes are not caused by the message,
+ * unless `maxAttempts` is 2 or less.
  */
+export const isSuspect = 'q.losses > (p_max_attempts > 2)::integer and q.attempts < p_max_attempts'
+
+/** What a lease can do with a row `q`, apart from its key. */
 export const stateOfRow: string = `case when q.lease_expires_at is not null then case when ${isOver()} then 'lost' else 'leased' end
         when q.due_at > v_now or not m.is_wanted or q.priority <> p_priority then 'waiting' when q.losses = 0 then 'ready'
         when q.attempts >= p_max_attempts then 'exhausted'
-        when q.losses > 1 or p_max_attempts <= 2 then 'suspect' else 'ready' end`
+        when ${isSuspect} then 'suspect' else 'ready' end`
 
 /** The variables of {@link examineKey} and {@link recordKeys}. */
 export const keyVariables = `-- One element for each examined key.
@@ -28,6 +31,8 @@ export const keyVariables = `-- One element for each examined key.
   v_run_from bigint[];
   v_sleep_after bigint[];
   v_deferred bigint[];
+  v_turn_runs integer[];
+  v_turn_places timestamptz[];
   -- The key that is being examined.
   v_slot integer;
   v_key record;
@@ -184,6 +189,11 @@ function takeRun({ queue }: AxisNames): string {
               v_key.running := v_key.seqs[v_length];
               if v_key.tids[v_length + 1] = any (v_locked) then
                 v_anchor := v_key.seqs[v_length + 1];
+                if p_runs_per_turn > 1 and v_key.states[v_length + 1] = 'ready' then
+                  v_turn_places[v_slot] := v_row.place;
+                  v_turn_runs[v_slot] := (select nullif((coalesce(q.turn_runs, 0) + 1) % p_runs_per_turn, 0)
+                    from ${queue} q where q.seq = v_key.seqs[1]);
+                end if;
                 if p_suspects is not null and v_key.states[2] = 'suspect' then v_suspects := array[v_anchor]; end if;
               elsif cardinality(v_key.seqs) > v_length then
                 v_leased_anchors := v_leased_anchors || v_key.running;
@@ -246,7 +256,8 @@ function stopBehindLetter(names: AxisNames): string {
 
 /**
  * Writes the sleepers, anchors and positions, after the leases: a row that was leased after all has a new `ctid`, and does
- * not fall asleep. The anchor of a new run goes to the back of the line, so that busy keys take turns.
+ * not fall asleep. The anchor of a new run takes the place of its key until the turn is over. Then it goes to the back of the
+ * line, so that busy keys take turns.
  */
 export function recordKeys({ queue, lane }: AxisNames): string {
   return `if v_sleepers is not null then
@@ -255,7 +266,9 @@ export function recordKeys({ queue, lane }: AxisNames): string {
   for v_at in 1..cardinality(v_lanes) loop
     continue when v_anchors[v_at] is null;
     update ${queue} q set is_anchor = true, is_asleep = false, behind_seq = v_behind[v_at],
-      queued_at = case when q.is_asleep or v_run_from[v_at] is not null then clock_timestamp() else q.queued_at end
+      turn_runs = v_turn_runs[v_at],
+      queued_at = case when v_turn_runs[v_at] is not null then v_turn_places[v_at]
+        when q.is_asleep or v_run_from[v_at] is not null then clock_timestamp() else q.queued_at end
     where q.seq = v_anchors[v_at]
       and (q.is_asleep or not q.is_anchor or v_run_from[v_at] is not null or q.behind_seq is distinct from v_behind[v_at]);
   end loop;

@@ -38,7 +38,8 @@ const maxSteps = '1000'
  * - `p_suspects`: lease one of these suspects instead of ordinary rows.
  * - `p_last_tenant`, `p_unscoped_from`: for fair shares, see `fair_front`; otherwise null.
  * - `p_priority`: null means `normal`, from a caller that reads no other line. If another has rows, it leases nothing.
- * - `p_turns`, `p_starts`: for tenant limits, see `tenant_front`.
+ * - `p_turns`, `p_starts`, `p_passes_suspects`: for tenant limits, see `tenant_front`.
+ * - `p_runs_per_turn`: the runs that a key gets before it goes to the back.
  */
 export function leaseFunction(shared: Names, names: AxisNames): string {
   const { queue } = names
@@ -52,7 +53,8 @@ export function leaseFunction(shared: Names, names: AxisNames): string {
   ${filterParameters},
   p_policy text, p_owner text, p_lease_ms double precision, p_max_attempts integer, p_limit integer, p_per_key integer,
   p_max_bytes bigint, p_from bigint, p_needs_xid boolean, p_suspects bigint[], p_last_tenant text, p_unscoped_from bigint,
-  ${lineParameters}, p_turns text[] default null, p_starts bigint[] default null
+  ${lineParameters}, p_turns text[] default null, p_starts bigint[] default null,
+  p_runs_per_turn integer default 1, p_passes_suspects boolean default false
 ) returns table (o_seq text, o_attempts text, o_first_failure text, o_id text, o_created text, o_tenant text,
   o_contract text, o_version text, o_ordering_key text, o_key text, o_metadata text, o_trace text, o_body bytea)
 ${lineSettings}
@@ -104,7 +106,8 @@ begin
   elsif p_limits is not null then
     v_sources := '{admitted}';
     select * into v_listed, v_visits from ${names.fn('tenant_front')}(
-      ${filterNames}, p_limit, p_turns, p_starts, p_suspects, v_front, v_now, v_gone, ${lineNames});
+      ${filterNames}, p_limit, p_turns, p_starts, p_suspects, v_front, v_now, v_gone, ${lineNames},
+      p_passes_suspects, p_max_attempts);
     -- The few listed rows share the steps of a call.
     v_sleep_ahead := greatest(v_sleep_ahead, ${maxSteps} / nullif(cardinality(v_listed), 0));
   elsif p_last_tenant is not null and p_suspects is null and v_front is not null then

@@ -19,7 +19,8 @@ const portion = '1000'
 
 /**
  * Detects dead owners, and moves to the front of the line the rows that scans have passed: their lease is lost, or their
- * transaction committed late. A row at the front that waits for a long run goes to the back, since it holds the scans up.
+ * transaction committed late. A row at the front that waits for a long run holds the scans up. It goes to the back or, if the turn
+ * of its key is not over, moves along with the front.
  *
  * - `p_low`, `p_start`: the low-water mark, and the place at which the next scan starts, in microseconds.
  * - `p_repair_cursor`: where `repair` continues; null if it is not due.
@@ -63,7 +64,7 @@ begin
     v_ended := ${names.fn('end_leases')}(array(
       select q.seq ${lineFrom(names, 'v_low', `${place} < coalesce(v_front, v_now) and ${isOver()}`)} limit ${portion}));
     update ${names.queue} q
-    set queued_at = coalesce(case when not ${isBehindRun(names)} then v_front end, clock_timestamp())
+    set queued_at = coalesce(case when q.turn_runs is not null or not ${isBehindRun(names)} then v_front end, clock_timestamp())
     where q.seq = any (array(
       select q.seq ${lineFrom(names, 'v_low', isMoved)} limit ${portion} for update of q skip locked));
     get diagnostics v_moved = row_count;

@@ -1,4 +1,5 @@
 import type { AxisNames } from '../names.ts'
+import { isSuspect } from './examine-key.ts'
 import { fromMicros, isolationGuard, micros } from './function-parts.ts'
 import { tokens } from './group-limits.ts'
 import {
@@ -47,11 +48,13 @@ end $litebus$`
  * Lists the first rows of the tenants `p_turns` from the places `p_starts`, one of each in turn. A listed row leads to at most
  * one lease, so the list keeps to the limits. The empty tenant stands for the rows without one, which start at `p_front`.
  * `o_visits` has a `TenantVisit` for each tenant whose mutex was free. With `p_suspects`, it lists those that the limits admit.
+ * A waiting suspect keeps its part of the allowance, unless the caller cannot run it and sets `p_passes_suspects`.
  */
 export function tenantFrontFunction(names: AxisNames): string {
   const { queue, message } = names
   // A retry by version 3 can leave a row at its old place.
-  const isReady = `${isCandidate(names)} and (q.due_at > v_now) is not true`
+  const isReady = `${isCandidate(names)} and (q.due_at > v_now) is not true
+          and not (p_passes_suspects and q.lease_expires_at is null and ${isSuspect})`
   const unscoped = lineFrom(names, 'p_front', isReady)
   const tenantOf = (seq: string): string => `(select m.tenant from ${message} m where m.seq = ${seq})`
   const turns = `unnest(p_turns, p_starts, v_locks) with ordinality u(tenant, start, is_locked, n)
@@ -59,7 +62,8 @@ export function tenantFrontFunction(names: AxisNames): string {
   return `create or replace function ${names.fn('tenant_front')}(
   ${filterParameters},
   p_limit integer, p_turns text[], p_starts bigint[], p_suspects bigint[], p_front timestamptz, v_now timestamptz, v_gone text[],
-  ${lineParameters}, out o_seqs bigint[], out o_visits json
+  ${lineParameters}, p_passes_suspects boolean default false, p_max_attempts integer default null,
+  out o_seqs bigint[], out o_visits json
 )
 ${lineSettings}
 as $litebus$
