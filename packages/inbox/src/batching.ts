@@ -25,21 +25,34 @@ export function batchingOf<TTransaction>(handler: RegisteredHandler<TTransaction
   return sharedCommits.get(handler)
 }
 
+interface SharedProgress {
+  /** The store's step between two messages. */
+  readonly beforeNext: (() => Promise<void>) | undefined
+  /** Each message is removed from this set when its handler starts. */
+  readonly unstarted: Set<LeasedEnvelope>
+}
+
 /** Calls a batch handler once, or another handler for each message until one does not succeed. */
 export async function handleTogether<TTransaction>(
   handler: RegisteredHandler<TTransaction>,
   items: readonly {
+    readonly envelope: LeasedEnvelope
     readonly message: unknown
     readonly context: HandlerContext<TTransaction>
     readonly span: Span | undefined
   }[],
+  { beforeNext, unstarted }: SharedProgress,
 ): Promise<HandlerResult> {
-  if (handler.batch !== undefined)
+  if (handler.batch !== undefined) {
+    unstarted.clear()
     return (await handler.batch.handle(
       items.map(({ message, context }) => ({ message, context })),
     )) as HandlerResult
-  for (const { message, context, span } of items) {
+  }
+  for (const [index, { envelope, message, context, span }] of items.entries()) {
+    if (index > 0) await beforeNext?.()
     context.signal.throwIfAborted()
+    unstarted.delete(envelope)
     const handle = async (): Promise<HandlerResult> => handler.handle(message, context)
     const result = await inFreshContext(() => span?.run?.(handle) ?? handle())
     if (result !== undefined) return result

@@ -7,7 +7,7 @@ import type { DispatchContext, DispatchOutcome } from '@litebus/processing'
 export interface TransactionalDispatch<TTransaction> {
   /** Calls the store, which runs `work` and completes the messages in one transaction. */
   readonly complete: (
-    work: (transaction: TTransaction) => Promise<void>,
+    work: (transaction: TTransaction, beforeNext?: () => Promise<void>) => Promise<void>,
     options: SettleOptions,
   ) => Promise<SettleResult>
   /** Lease of the message, or of the first one of a batch. */
@@ -15,7 +15,7 @@ export interface TransactionalDispatch<TTransaction> {
   /** Signals of the dispatch. */
   readonly context: DispatchContext
   /** Runs the handler. */
-  readonly handle: (transaction: TTransaction) => Promise<DispatchOutcome>
+  readonly handle: (transaction: TTransaction, beforeNext?: () => Promise<void>) => Promise<DispatchOutcome>
   /** Called with the error if the store could not open a transaction. */
   readonly onNoTransaction: (lease: Lease, error: unknown) => void
 }
@@ -62,12 +62,12 @@ export async function dispatchInTransaction<TTransaction>({
   stopping.addEventListener('abort', endBeforeWork)
   givenUp.addEventListener('abort', end)
   const committed = Promise.withResolvers<boolean>()
-  const work = async (transaction: TTransaction): Promise<void> => {
+  const work = async (transaction: TTransaction, beforeNext?: () => Promise<void>): Promise<void> => {
     ending.signal.throwIfAborted()
     if (!context.begin()) throw new RolledBack(cancelled)
     progress.at = 'work'
     announceCommit(transaction, committed.promise)
-    const outcome = await handle(transaction)
+    const outcome = await handle(transaction, beforeNext)
     if (outcome.kind !== 'succeeded') throw new RolledBack(outcome)
     const completing = await context.completing?.()
     if (completing !== undefined && completing.kind !== 'succeeded') throw new RolledBack(completing)

@@ -1,6 +1,7 @@
 import type { Clock, FailureClassifier, HandlerResult, Logger, MessageStore } from '@litebus/core'
 import {
   classifyFailure,
+  classifyHandlerFailure,
   createBoundedLines,
   errorFields,
   failureOfResult,
@@ -15,6 +16,7 @@ import {
   cipherOf,
   isJob,
   isPostponed,
+  isTransactionEndedByHandler,
   missingKeyOf,
   reasonOfResult,
   withHandlerKey,
@@ -185,27 +187,30 @@ export function createHandlerDispatcher<TTransaction>({
         envelopes.map(async (envelope) => ({ envelope, ...(await decode(envelope)) })),
       )
       const leases = envelopes.map((envelope) => envelope.lease)
+      const unstarted = new Set(envelopes)
       return starterOf(handler)(envelopes, context, (isCancelled) =>
         dispatchInTransaction<TTransaction>({
           complete: (work, options) => completeBatch(leases, work, options),
           lease,
           context,
-          async handle(transaction) {
+          async handle(transaction, beforeNext) {
             const parts = { dispatch: context, store, now }
             const items = decoded
               .filter(({ envelope }) => !isCancelled(envelope))
               .map(({ envelope, message, key }) => ({
+                envelope,
                 message,
                 context: contextOf({ handler, envelope, key, parts }, transaction),
                 span: spans?.get(envelope),
               }))
             if (items.length === 0) return { kind: 'succeeded' }
-            return outcomeOf(await handleTogether(handler, items))
+            return outcomeOf(await handleTogether(handler, items, { beforeNext, unstarted }))
           },
           onNoTransaction,
-        }).catch((error: unknown) => {
+        }).catch((error: unknown): DispatchOutcome => {
           pauses.failed(handler, error)
-          throw error
+          if (!isTransactionEndedByHandler(error)) throw error
+          return { kind: 'failed', failure: classifyHandlerFailure(error), error, unstarted }
         }),
       )
     },

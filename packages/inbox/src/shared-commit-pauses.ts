@@ -15,8 +15,8 @@ const firstPauseMs = 10_000
 const longestPauseMs = 600_000
 
 /**
- * A handler that sees one message cannot order its locks across messages, so its deadlocks recur, and PostgreSQL takes a
- * second to detect each. The pause doubles while they do. A batch handler can order its locks, and is not paused.
+ * A handler that sees one message cannot order its locks across messages, so its deadlocks and lock timeouts recur.
+ * The pause doubles while they do. A batch handler can order its locks, and is not paused.
  */
 export function createSharedCommitPauses(
   clock: Pick<Clock, 'monotonic'>,
@@ -30,16 +30,20 @@ export function createSharedCommitPauses(
   return {
     isPaused,
     failed(handler, error) {
-      if (handler.batch !== undefined || isPaused(handler) || !isDeadlock(error)) return
+      if (handler.batch !== undefined || isPaused(handler) || !isLockConflict(error)) return
       const now = clock.monotonic()
       const last = pauses.get(handler)
       const recurs = last !== undefined && now < last.endsAt + last.pauseMs
       const pauseMs = recurs ? Math.min(2 * last.pauseMs, longestPauseMs) : firstPauseMs
       pauses.set(handler, { pauseMs, endsAt: now + pauseMs })
       logger.warn(
-        'shared commits paused after a deadlock: remove maxPerCommit if different messages update the same rows',
+        'shared commits paused after a deadlock or lock timeout: remove maxPerCommit if other messages or requests update the same rows',
         { contractName: handler.contract.name, pauseMs },
       )
     },
   }
+}
+
+function isLockConflict(error: unknown): boolean {
+  return isDeadlock(error) || (error as { readonly code?: unknown } | null | undefined)?.code === '55P03'
 }

@@ -43,6 +43,8 @@ export type DispatchOutcome =
       readonly kind: 'failed'
       readonly failure: Failure
       readonly retryAfterMs?: number
+      /** The messages of a batch whose handler has not run. They never share its failure. */
+      readonly unstarted?: ReadonlySet<LeasedEnvelope>
       /** The thrown error: its text is stored with the message, for operators. */
       readonly error?: unknown
     }

@@ -305,7 +305,7 @@ export function createRunner(options: RunnerOptions): Runner {
   }
   const releaseToRunAlone = (batch: RunningBatch): void => {
     isolate(batch, isolated)
-    for (const head of splitBatch(batch, queue)) conclude(head, { kind: 'unavailable', delayMs: 0 })
+    for (const head of splitBatch(batch, queue)) conclude(head, notRun)
   }
   const finishBatch = (batch: RunningBatch, outcome: DispatchOutcome | undefined): void => {
     const { first, works, runs } = batch
@@ -319,7 +319,8 @@ export function createRunner(options: RunnerOptions): Runner {
       for (const [head] of runs) queue.goOn(head)
       for (const work of works) done(work, 'succeeded')
     } else if (outcome !== undefined && mayHaveCommitted(outcome)) {
-      for (const work of works) conclude(work, outcome)
+      const unstarted = outcome.kind === 'failed' ? outcome.unstarted : undefined
+      for (const work of works) conclude(work, unstarted?.has(work.envelope) === true ? notRun : outcome)
     } else if (outcome?.kind === 'persistFailed') {
       // One message may be the cause. The release changes nothing if the batch did commit.
       releaseToRunAlone(batch)
@@ -436,6 +437,8 @@ export function createRunner(options: RunnerOptions): Runner {
  * together, which costs more than parsing them.
  */
 const startsAtOnce = 16
+
+const notRun: DispatchOutcome = { kind: 'unavailable', delayMs: 0 }
 
 const exhausted: DispatchOutcome = {
   kind: 'rejected',

@@ -58,7 +58,7 @@ async function run(
   return { rows, commits: new Set(rows.map(({ xmin }) => xmin)).size }
 }
 
-it('takes 22 round trips for 20 messages', async () => {
+it('takes 23 round trips for 20 messages', async () => {
   const query = jest.spyOn(pg.Client.prototype, 'query')
   const { rows, commits } = await run(() => undefined)
   expect([rows.length, commits]).toEqual([20, 1])
@@ -66,7 +66,7 @@ it('takes 22 round trips for 20 messages', async () => {
   const client = query.mock.contexts[texts.findIndex((text) => text.includes('into effects'))]
   const own = texts.filter((_, index) => query.mock.contexts[index] === client)
   const first = own.findIndex((text) => text.includes('into effects'))
-  expect([own[first - 1], own[first + 20]]).toEqual([
+  expect([own[first - 1], own[first + 21]]).toEqual([
     expect.stringContaining('begin'),
     expect.stringContaining('; commit'),
   ])

@@ -130,11 +130,13 @@ export interface MessageLeaser<TTransaction> {
   ): Promise<SettleResult>
   /**
    * Like `completeInTransaction`, for one or more distinct leases of one owner and group. If any is lost, all roll back.
+   * Work that handles the messages one after another awaits `beforeNext` between them, if the store passes it. It rejects
+   * if the transaction cannot take another message.
    * @defaultValue absent: batch handlers are refused
    */
   completeBatchInTransaction?(
     leases: readonly Lease[],
-    work: (transaction: TTransaction) => Promise<void>,
+    work: (transaction: TTransaction, beforeNext?: () => Promise<void>) => Promise<void>,
     options?: SettleOptions,
   ): Promise<SettleResult>
   /**

@@ -21,7 +21,7 @@ export async function purge(
   for (;;) {
     const count = Math.min(portion, limit - purged)
     if (count <= 0) return purged
-    const deleted = await database.transaction('purge messages', async (run) => {
+    const deleted = await database.contended({ doing: 'purge messages' }, async (run) => {
       const chosen = await run(
         `select m.seq::text, (q.seq is not null)::text from ${joins} where ${where(free)}
         order by m.seq limit $${String(values.length + 1)}::bigint`,

@@ -15,7 +15,7 @@ export async function requeue(
   { filter, limit }: { readonly filter: MessageFilter; readonly limit: number },
 ): Promise<RequeueResult> {
   const { joins, conditions, values } = filterSql(axis, filter)
-  return database.transaction('requeue messages', async (run) => {
+  return database.contended({ doing: 'requeue messages' }, async (run) => {
     const letters = await run(
       `select x.seq::text, x.lane from ${joins} where ${where([...conditions, 'x.seq is not null'])}
       order by x.seq limit $${String(values.length + 1)}::bigint for update of x`,

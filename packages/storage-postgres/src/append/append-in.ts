@@ -62,11 +62,18 @@ async function appendAlone(
   await ready(read)
   await pending?.admit(read, messages.length)
   const contextOf = (run: Run): AppendContext => ownContext(target, run, messages, ordering === 'commit')
+  const inSteps = (run: Run): Promise<readonly AppendResult[]> => append(contextOf(run), messages)
+  const ordered =
+    ordering === 'commit' ? messages.find(({ orderingKey }) => orderingKey !== undefined) : undefined
+  if (ordered !== undefined) {
+    const lock = JSON.stringify([target.axis.axis, ordered.group, ordered.tenantId, ordered.orderingKey])
+    return database.contended({ doing: `${doing} in commit order`, lock }, inSteps)
+  }
   const single = contextOf((text, values) => database.run(doing, text, values))
   const plan = planOf(messages)
   if (plan === 'oneStatement') return append(single, messages)
   const written = plan === 'oneStatementIfNew' ? await appendNew(single, messages) : undefined
-  return written ?? database.transaction(doing, (run) => append(contextOf(run), messages))
+  return written ?? database.transaction(doing, inSteps)
 }
 
 /**

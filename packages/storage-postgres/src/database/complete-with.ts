@@ -1,6 +1,7 @@
 import { TransactionEndedByHandlerError } from '@litebus/core'
 import { isMarked, type CommitSql, type Database, type Run } from './database.ts'
 import type { PostgresTransaction } from './postgres-client.ts'
+import { SharedTransaction } from './shared-transaction.ts'
 import { sqlStateOf } from './translate-error.ts'
 
 /** Rolls back a transaction whose lease was lost. Internal only. */
@@ -10,13 +11,17 @@ class LeaseLost extends Error {}
 export interface CompletedWork {
   /** Description of the operation, for error messages. */
   readonly doing: string
-  /** The work. */
-  readonly work: (transaction: PostgresTransaction) => Promise<void>
+  /** The work. If it is shared, it gets {@link SharedTransaction.beforeNext}. */
+  readonly work: (transaction: PostgresTransaction, beforeNext?: () => Promise<void>) => Promise<void>
   /**
    * The fenced completion. It runs only in the original transaction (`isMarked`): if the handler ended that
-   * transaction, the completion would commit independently of the handler's work.
+   * transaction, the completion would commit independently of the handler's work. It sends `resetSql` first.
    */
-  readonly complete: (run: Run, commitSql: CommitSql) => Promise<'applied' | 'lost' | 'ended'>
+  readonly complete: (
+    run: Run,
+    commitSql: CommitSql,
+    resetSql: string,
+  ) => Promise<'applied' | 'lost' | 'ended'>
   /** Whether the work handles several messages, which run separately if it fails. */
   readonly isShared?: boolean
   /** The handler group whose share of the pool it uses. */
@@ -41,22 +46,20 @@ export async function completeWith(
       doing,
       async (run, lent, commitSql) => {
         whatAborted = (error) => (isOfAborted(error) ? (lent.failure() ?? causeOf(error) ?? error) : error)
+        const shared = isShared ? new SharedTransaction(lent) : undefined
         try {
-          await work(lent.client)
+          await work(lent.client, shared?.beforeNext)
           await lent.takeBack('succeeded')
-          // A message that starts in an aborted transaction can recover only by undoing the writes of an earlier one.
-          const refusal = isShared ? lent.refusal() : undefined
-          if (refusal !== undefined) throw refusal
+          shared?.check()
         } catch (error) {
           handler.failed = true
           await lent.takeBack('failed')
-          // The caller has to know of a deadlock between shared transactions, even if the handler has caught it.
-          const cause =
-            isShared && sqlStateOf(lent.failure()) === '40P01' ? lent.failure() : whatAborted(error)
+          // The caller has to know of a lock conflict of a shared transaction, even if the handler has caught it.
+          const cause = (shared && lent.lockConflict()) ?? whatAborted(error)
           handler.error = (await isOpen(run)) ? cause : new TransactionEndedByHandlerError()
           throw error
         }
-        const answer = await complete(run, commitSql)
+        const answer = await complete(run, commitSql, shared?.resetSql ?? '')
         if (answer === 'ended') throw new TransactionEndedByHandlerError()
         if (answer === 'lost') throw new LeaseLost()
       },

@@ -1,9 +1,11 @@
-import { InvalidOperationError } from '@litebus/core'
+import { InvalidOperationError, StoreUnavailableError } from '@litebus/core'
 import { untilAborted } from '@litebus/core/adapter'
-import { createLogThrottle } from '@litebus/core/internal'
+import { createLogThrottle, defaultGroup } from '@litebus/core/internal'
 import { withConnection, type ConnectionSource, type OwnConnection } from './own-connection.ts'
-import { createConnectionSemaphore } from './connection-semaphore.ts'
+import { ConnectionBudget } from './connection-budget.ts'
+import { createContended, type RunContended } from './contended.ts'
 import { lendTransaction, type LentTransaction } from './lent-transaction.ts'
+import { createLockMonitor } from './lock-monitor.ts'
 import { createOrphans } from './orphans.ts'
 import type { Row, Run } from './statement.ts'
 import { createTransactionChains, type Link } from './transaction-chains.ts'
@@ -20,6 +22,8 @@ export interface Database {
   run(doing: string, text: string, values: readonly unknown[]): Promise<readonly Row[]>
   /** Runs work in one transaction, READ COMMITTED. */
   transaction<T>(doing: string, work: (run: Run) => Promise<T>): Promise<T>
+  /** Like `transaction`, for work that can wait for a lock of the application. It never ties up the pool. */
+  readonly contended: RunContended
   /**
    * Runs application work in one READ COMMITTED transaction. Its own statements have no timeout; if the signal aborts,
    * the connection is closed, which rolls back, and the call rejects. Concurrency is limited to leave a connection for
@@ -78,31 +82,48 @@ export function createDatabase(source: ConnectionSource): Database {
     const count = throttle(text)
     if (count > 0) source.logger.warn(text, { count })
   }
-  const semaphore = createConnectionSemaphore({ ...source, limitMs: source.connectTimeoutMs })
+  const budget = ConnectionBudget.of(source.pool)
+  const locks = createLockMonitor(source.clock, (text, values) => read('read lock waits', text, values))
+  const slotPatience = { clock: source.clock, limitMs: source.connectTimeoutMs, onSlow: locks.sample }
+  const watched: ConnectionSource = {
+    ...source,
+    locks,
+    onReadOnly() {
+      warn('connection closed: it was read-only, as after a failover')
+    },
+  }
   const orphans = createOrphans(source.logger)
   const connected = <T>(doing: string, work: (connection: OwnConnection) => Promise<T>): Promise<T> =>
     withConnection(
-      source,
+      watched,
       doing,
       (connection) => orphans.end(connection)?.then(() => work(connection)) ?? work(connection),
     )
   const read: Database['read'] = (doing, text, values) =>
     connected(doing, async ({ run }) => (await run(text, values)).rows)
-  const transaction: Database['transaction'] = (doing, work) =>
+  const transaction = <T>(
+    doing: string,
+    work: (run: Run) => Promise<T>,
+    lockTimeoutMs?: number,
+  ): Promise<T> =>
     connected(doing, async (connection) => {
-      await connection.run(beginBounded)
+      const lockTimeout =
+        lockTimeoutMs === undefined ? '' : `; set local lock_timeout = ${String(Math.ceil(lockTimeoutMs))}`
+      await connection.run(beginBounded + lockTimeout)
       return inTransaction(connection, work)
     })
   const inChain = createTransactionChains(source, connected)
   return {
     read,
     transaction,
+    contended: createContended(source, locks, transaction),
     // Uses the transaction timestamp: the statement timestamp resets after parsing, which can wait for table locks.
     isAwaited: `case when clock_timestamp() < transaction_timestamp() + interval '${String(limitMs)} milliseconds'
       then true else ('the caller gave up, it is ' || clock_timestamp()::text)::boolean end`,
     endsWhenIdle: `set_config('idle_in_transaction_session_timeout', '${idleMs}', true)`,
-    transactionOf(doing, work, signal, group) {
-      if (semaphore.takesAll) {
+    transactionOf(doing, work, given, group) {
+      let signal = given
+      if (budget.takesAll) {
         warn(
           'pool of one connection: while a transactional handler holds it, leases, renewals and writes outside its transaction are blocked; raise max',
         )
@@ -147,13 +168,31 @@ export function createDatabase(source: ConnectionSource): Database {
           })
       }
       // The slot is freed once the caller stops waiting, even if the work never ends.
-      const inSlot = (): ReturnType<typeof work> => {
-        signal?.throwIfAborted()
-        return untilAborted(inChain(doing, group, inConnection), signal)
+      const inSlot = async (): ReturnType<typeof work> => {
+        const slot = await budget.forTransaction(group ?? defaultGroup, slotPatience)
+        if (slot === undefined) {
+          const { limitMs: waitedMs } = slotPatience
+          throw new StoreUnavailableError(
+            `expected to ${doing}, found that other transactions kept the connections of the pool for ${String(waitedMs)} ms${locks.describe(waitedMs)}`,
+          )
+        }
+        try {
+          if (slot.recalled !== undefined)
+            signal = AbortSignal.any([slot.recalled, ...(given ? [given] : [])])
+          signal?.throwIfAborted()
+          return await untilAborted(
+            slot.run(() => inChain(doing, group, inConnection)),
+            signal,
+          )
+        } finally {
+          slot.release()
+        }
       }
-      return untilAborted(semaphore.within(doing, inSlot, group), signal)
+      return untilAborted(inSlot(), given)
     },
-    expectGroup: semaphore.expectGroup,
+    expectGroup(group) {
+      budget.expectGroup(group)
+    },
     lentAs: (client) => lentClients.get(client),
     expectOtherIsolation() {
       readCommitted = false

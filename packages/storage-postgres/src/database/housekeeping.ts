@@ -28,6 +28,7 @@ export function createHousekeeping(database: Database, given: Telemetry): Housek
       run: (...statement) => unrecordedWhile(telemetry, () => database.run(...statement)),
       read: (...statement) => unrecordedWhile(telemetry, () => database.read(...statement)),
       transaction: (doing, work) => unrecordedWhile(telemetry, () => database.transaction(doing, work)),
+      contended: (call, work) => unrecordedWhile(telemetry, () => database.contended(call, work)),
     },
     apart: (work) => unrecorded(telemetry, work),
     recordedBy(other) {

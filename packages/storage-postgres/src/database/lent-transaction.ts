@@ -2,7 +2,9 @@ import { InvalidOperationError, TransactionEndedError, type Clock } from '@liteb
 import { NestedTransactions, type Savepoint } from '@litebus/core/internal'
 import type { PostgresTransaction } from './postgres-client.ts'
 import { isPromise, QueryQueue } from './query-queue.ts'
+import { serverErrorsOf } from './server-errors.ts'
 import { statement, type Row } from './statement.ts'
+import { followedStatusOf } from './transaction-status.ts'
 import { sqlStateOf, translateError } from './translate-error.ts'
 
 /** Thrown for a statement sent in a handler's transaction after the handler has ended. */
@@ -29,6 +31,10 @@ export interface LentTransaction {
   readonly failure: () => unknown
   /** The error of a statement that was sent while the transaction was aborted, if there was one. */
   readonly refusal: () => Error | undefined
+  /** The last deadlock or lock timeout in the transaction, even if the handler has caught it. */
+  readonly lockConflict: () => Error | undefined
+  /** Whether the handler is known to have ended the transaction, so that further statements would commit on their own. */
+  readonly hasEnded: () => boolean
   /** Runs a nested transaction. */
   savepoint<T>(work: () => Promise<T>): Promise<T>
   /**
@@ -55,6 +61,8 @@ export function lendTransaction(
   let hasFailed = false
   let failure: unknown
   let refusal: Error | undefined
+  const errors = serverErrorsOf(client)
+  errors.lockConflict = undefined
   const queue = new QueryQueue(client.query.bind(client) as (...values: unknown[]) => unknown)
   const readAfterwards = async (text: string): Promise<Row | undefined> => {
     await settled
@@ -104,6 +112,7 @@ export function lendTransaction(
       () => underWay.delete(answer),
       (error: unknown) => {
         underWay.delete(answer)
+        errors.record(error)
         if (sqlStateOf(error) === '25P02') refusal = error as Error
         else if (!(error instanceof TransactionEndedError)) failure = error
       },
@@ -123,6 +132,8 @@ export function lendTransaction(
     client: lent,
     failure: () => failure,
     refusal: () => refusal,
+    lockConflict: () => errors.lockConflict,
+    hasEnded: () => followedStatusOf(client) === 'I',
     savepoint: (work) =>
       isOver
         ? Promise.reject(new TransactionEndedError())

@@ -2,10 +2,13 @@ import { StoreUnavailableError, type Clock, type Logger } from '@litebus/core'
 import { asStoreNotReached } from '@litebus/core/adapter'
 import { onNextTurn } from '@litebus/core/internal'
 import { checkOut, giveBack, type CheckOutOptions } from './check-out.ts'
+import type { LockMonitor } from './lock-monitor.ts'
 import type { PostgresPool, PostgresPoolClient, PostgresTransaction } from './postgres-client.ts'
+import { serverErrorsOf } from './server-errors.ts'
 import { statement, type StatementResult } from './statement.ts'
 import { beginToFollow, followedStatusOf, isBusy } from './transaction-status.ts'
 import { endsConnection, sqlStateOf, translateError } from './translate-error.ts'
+import { startTimeout, type Patience } from './waiters.ts'
 
 /** Where connections come from, and how long anything on them may take. */
 export interface ConnectionSource {
@@ -19,6 +22,10 @@ export interface ConnectionSource {
   readonly statementTimeoutMs: number
   /** Logs slow connections, and connections that the application released in an unusable state. */
   readonly logger: Logger
+  /** Explains timeouts. */
+  readonly locks?: LockMonitor
+  /** Called when a read-only connection is closed. */
+  readonly onReadOnly?: () => void
 }
 
 /** One connection of the pool while the store uses it. */
@@ -35,16 +42,24 @@ export interface OwnConnection {
   onBroken(callback: () => void): void
 }
 
+const readOnly = 'the connection is read-only'
+
 /**
  * Checks out a client that is not in a transaction. A transaction the application left open would absorb the store's
  * writes or be committed half done, so it is rolled back by closing its connection.
  */
 async function checkOutIdle(
-  { pool, clock, connectTimeoutMs, statementTimeoutMs, logger }: ConnectionSource,
+  { pool, clock, connectTimeoutMs, statementTimeoutMs, logger, onReadOnly }: ConnectionSource,
   { doing, onError }: Pick<CheckOutOptions, 'doing' | 'onError'>,
 ): Promise<PostgresPoolClient> {
   for (;;) {
     const client = await checkOut(pool, { doing, clock, logger, onError, limitMs: connectTimeoutMs })
+    if (serverErrorsOf(client).isReadOnly) {
+      client.off('error', onError)
+      giveBack(client, new Error(readOnly))
+      onReadOnly?.()
+      continue
+    }
     let fault: unknown
     try {
       // The status arrives only with a response: get one if tracking has just begun, or an unawaited statement is
@@ -79,7 +94,7 @@ export async function withConnection<T>(
   doing: string,
   work: (connection: OwnConnection) => Promise<T>,
 ): Promise<T> {
-  const { clock, statementTimeoutMs } = source
+  const { clock, statementTimeoutMs, locks } = source
   let broken: Error | undefined
   let isOut = true
   let onBroken: (() => void) | undefined
@@ -90,12 +105,16 @@ export async function withConnection<T>(
   const client = await checkOutIdle(source, { doing, onError }).catch((error: unknown) => {
     throw asStoreNotReached(translateError(error, doing))
   })
+  const errors = serverErrorsOf(client)
+  const lockWait = (): string =>
+    locks?.describe(statementTimeoutMs, (client as { readonly processID?: unknown }).processID) ?? ''
   const end = (): void => {
     if (!isOut) return
     isOut = false
     client.off('error', onError)
     if (broken !== undefined) onBroken?.()
-    giveBack(client, broken)
+    if (errors.isReadOnly) source.onReadOnly?.()
+    giveBack(client, errors.isReadOnly ? new Error(readOnly) : broken)
   }
   const breakOff = (reason: Error): void => {
     broken ??= reason
@@ -103,7 +122,7 @@ export async function withConnection<T>(
   }
   const onLate = (): Error => {
     const error = new StoreUnavailableError(
-      `expected to ${doing}, found no response from PostgreSQL within ${String(statementTimeoutMs)} ms; the connection was closed`,
+      `expected to ${doing}, found no response from PostgreSQL within ${String(statementTimeoutMs)} ms; the connection was closed${lockWait()}`,
     )
     breakOff(error)
     return error
@@ -113,6 +132,7 @@ export async function withConnection<T>(
       return await awaitResponse(statement(client, text, values), {
         clock,
         limitMs: statementTimeoutMs,
+        onSlow: locks?.sample,
         onLate,
       })
     } catch (error) {
@@ -133,7 +153,7 @@ export async function withConnection<T>(
       },
     })
   } catch (error) {
-    throw translateError(error, doing)
+    throw translateError(error, doing, sqlStateOf(error) === '57014' ? lockWait() : '')
   } finally {
     end()
   }
@@ -142,22 +162,18 @@ export async function withConnection<T>(
 /** After a blocked event loop, timers run before sockets are read. The timeout waits one turn for a response that has arrived. */
 function awaitResponse(
   response: Promise<StatementResult>,
-  {
-    clock,
-    limitMs,
-    onLate,
-  }: { readonly clock: Clock; readonly limitMs: number; readonly onLate: () => Error },
+  patience: Patience & { readonly onLate: () => Error },
 ): Promise<StatementResult> {
   return new Promise((resolve, reject) => {
     let isAnswered = false
-    const timer = clock.schedule(limitMs, () => {
+    const cancel = startTimeout(patience, () => {
       onNextTurn(() => {
-        if (!isAnswered) reject(onLate())
+        if (!isAnswered) reject(patience.onLate())
       })
     })
     const onAnswer = (): void => {
       isAnswered = true
-      timer.cancel()
+      cancel()
     }
     response.then(onAnswer, onAnswer)
     response.then(resolve, reject)

@@ -59,11 +59,16 @@ export function sqlStateOf(error: unknown): string | undefined {
   return typeof code === 'string' && /^[0-9A-Z]{5}$/.test(code) && severity !== undefined ? code : undefined
 }
 
+/** Whether an error of {@link translateError} stands for a lock timeout. */
+export function isLockTimeout(error: unknown): error is Error {
+  return error instanceof StoreUnavailableError && sqlStateOf(error.cause) === '55P03'
+}
+
 /**
  * Translates driver and server errors into the store's documented errors. An error without a SQLSTATE counts as a
- * connection failure.
+ * connection failure. `detail` is appended if the server is unavailable.
  */
-export function translateError(error: unknown, doing: string): unknown {
+export function translateError(error: unknown, doing: string, detail = ''): unknown {
   if (isLiteBusError(error) || error instanceof LibraryTransactionOver) return error
   // Not by instanceof: errors of the runtime itself may come from another realm.
   if (typeof error !== 'object' || error === null || !('message' in error)) return error
@@ -89,7 +94,7 @@ export function translateError(error: unknown, doing: string): unknown {
   const known = unavailable.find(([prefix]) => state.startsWith(prefix))
   if (known !== undefined) {
     return new StoreUnavailableError(
-      `expected to ${doing}, ${known[1]} (SQLSTATE ${state})${state === '28000' ? remedyFor(error) : ''}`,
+      `expected to ${doing}, ${known[1]} (SQLSTATE ${state})${state === '28000' ? remedyFor(error) : detail}`,
       {
         cause: error,
       },

@@ -1,6 +1,7 @@
 import type { JobRecord, JobStore } from '@litebus/core/adapter'
 import { failuresOf } from '../admin/query.ts'
 import type { Database } from '../database/database.ts'
+import { isLockTimeout } from '../database/translate-error.ts'
 import { lockChangedRows } from '../operations/change-messages.ts'
 import { workSql } from '../operations/work-filter.ts'
 import type { AxisNames } from '../schema/names.ts'
@@ -42,16 +43,22 @@ export function createJobStore({ database, axis, timer, ready, wake }: JobParts)
       }))
     },
     async setProgress({ sequence, generation, owner }, progress) {
-      await database.run(
-        'report progress',
-        `update ${axis.queue} set progress = $4::text
-        where seq = $1::bigint and (generation = $2::bigint and owner = $3::text) is true`,
-        [sequence, generation, owner, progress],
-      )
+      // A longer lock is that of `completeIn`, after which the progress no longer matters.
+      await database
+        .run(
+          'report progress',
+          `update ${axis.queue} set progress = $4::text
+        where seq = $1::bigint and (generation = $2::bigint and owner = $3::text) is true
+          and set_config('lock_timeout', '250ms', true) is not null`,
+          [sequence, generation, owner, progress],
+        )
+        .catch((error: unknown) => {
+          if (!isLockTimeout(error)) throw error
+        })
     },
     async cancel(id) {
       await ready()
-      const ended = await database.transaction('cancel a job', async (run) => {
+      const ended = await database.contended({ doing: 'cancel a job', lock: id }, async (run) => {
         const timers = await run(
           `delete from ${timer} where message_id = $1::uuid and fired_at is null returning null`,
           [id],

@@ -95,8 +95,8 @@ export function storageFor<TTransaction extends object>(
     })
   }
   const lent =
-    (work: (handle: TTransaction) => Promise<void>) =>
-    async (client: PostgresTransaction): Promise<void> => {
+    (work: (handle: TTransaction, beforeNext?: () => Promise<void>) => Promise<void>) =>
+    async (client: PostgresTransaction, beforeNext?: () => Promise<void>): Promise<void> => {
       if (library.lend === undefined) {
         throw new InvalidOperationError(
           'expected a handler that opens its own transaction and calls context.completeIn(transaction), found a transactional one: those need drizzleStorage, kyselyStorage or knexStorage with their second argument',
@@ -106,7 +106,10 @@ export function storageFor<TTransaction extends object>(
       let working: Promise<void> | undefined
       await library.lend(pool, (handle) => {
         lentClients.set(handle, client)
-        return (working = work(handle))
+        return (working = work(handle, async () => {
+          if (isRolledBack()) throw new TransactionEndedByHandlerError()
+          await beforeNext?.()
+        }))
       })
       // Knex resolves as soon as the work commits or rolls back its `trx`, whatever the work does afterwards.
       await working

@@ -34,9 +34,9 @@ export function createOperationsStore(
   const read = readWith({})
   const write: Write = async (work) => {
     await migrated()
-    return database.transaction('change the storage for an operator', async (run) => {
-      // The transaction of a handler may hold a row for long, and this one holds key mutexes while it waits.
-      await run("select set_config('lock_timeout', '3s', true), set_config('jit', 'off', true)", [])
+    // The transaction of a handler may hold a row for long, and this one holds key mutexes while it waits.
+    return database.contended({ doing: 'change the storage for an operator', limitMs: 3000 }, async (run) => {
+      await run("select set_config('jit', 'off', true)", [])
       return work(run)
     })
   }

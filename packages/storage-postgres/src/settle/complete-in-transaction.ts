@@ -11,9 +11,9 @@ export function completeInTransaction(
   leases: readonly Lease[],
   work: Pick<CompletedWork, 'work' | 'signal' | 'group'>,
 ): Promise<SettleResult> {
-  const complete: CompletedWork['complete'] = async (run, commitSql) => {
+  const complete: CompletedWork['complete'] = async (run, commitSql, before) => {
     const endings = leases.some(hasEnding) ? await sendEndings(run, axis, leases) : ''
-    return completeAndCommit(run, axis, leases, endings + commitSql('chained'))
+    return completeAndCommit(run, axis, leases, { before, after: endings + commitSql('chained') })
   }
   return completeWith(database, {
     ...work,
@@ -40,14 +40,14 @@ async function completeAndCommit(
   run: Run,
   axis: AxisNames,
   leases: readonly Lease[],
-  lastStatements: string,
+  { before, after }: { readonly before: string; readonly after: string },
 ): Promise<'applied' | 'lost' | 'ended'> {
   const sequences = leases.map(({ sequence }) => BigInt(sequence)).join(',')
   const generations = leases.map(({ generation }) => BigInt(generation)).join(',')
   const owner = inDigits(leases[0]?.owner ?? '')
   try {
     await run(
-      `select ${axis.fn('complete')}('{${sequences}}', '{${generations}}', ${owner}, ${isMarked}); ${lastStatements}`,
+      `${before}select ${axis.fn('complete')}('{${sequences}}', '{${generations}}', ${owner}, ${isMarked}); ${after}`,
       [],
     )
     return 'applied'

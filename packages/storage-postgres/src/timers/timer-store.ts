@@ -96,7 +96,12 @@ export function createTimerStore({
     const alone = async (): Promise<string> => {
       const values = await prepared
       await ready(read)
-      return String((await database.transaction(doing, (run) => run(textOf('true', ''), values)))[0]?.[0])
+      const [key, contractName, tenantId] = values
+      const call = {
+        doing: `${doing} of ${String(contractName)}`,
+        lock: JSON.stringify([key, contractName, tenantId]),
+      }
+      return String((await database.contended(call, (run) => run(textOf('true', ''), values)))[0]?.[0])
     }
     if (transaction === undefined) return alone()
     const held = holdTransaction(transaction, { doing, atOnce: false })

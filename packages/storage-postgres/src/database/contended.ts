@@ -1,0 +1,86 @@
+import { StoreUnavailableError } from '@litebus/core'
+import { ConnectionBudget } from './connection-budget.ts'
+import type { LockMonitor } from './lock-monitor.ts'
+import type { ConnectionSource } from './own-connection.ts'
+import type { Run } from './statement.ts'
+import { isLockTimeout } from './translate-error.ts'
+import { createNamedSemaphores, type Patience } from './waiters.ts'
+
+/** A transaction of the store that can meet a lock of the application. */
+export interface ContendedCall {
+  /** Description of the operation, for error messages. */
+  readonly doing: string
+  /** Equal for calls that need the same lock. It appears in no message. @defaultValue unknown */
+  readonly lock?: string | undefined
+  /** The longest wait for a lock. @defaultValue the statement timeout */
+  readonly limitMs?: number
+}
+
+/** Runs such a transaction. The work may be rolled back and repeated. */
+export type RunContended = <T>(call: ContendedCall, work: (run: Run) => Promise<T>) => Promise<T>
+
+type RunTransaction = <T>(doing: string, work: (run: Run) => Promise<T>, lockTimeoutMs?: number) => Promise<T>
+
+/** The lock timeout of a try without a slot. Such a try is as short as the store's other statements. */
+const briefMs = 20
+const firstPauseMs = 25
+const longestPauseMs = 1000
+
+/**
+ * A call waits in the server only with a slot of the pool's budget. Without one it tries briefly, so that it passes blocked
+ * calls if its own lock is free, and then waits in this process.
+ */
+export function createContended(
+  { pool, clock, statementTimeoutMs }: ConnectionSource,
+  locks: LockMonitor,
+  transaction: RunTransaction,
+): RunContended {
+  const budget = ConnectionBudget.of(pool)
+  // One call holds the lock, and one is ready to take it.
+  const perLock = createNamedSemaphores(2)
+  // These bound what can queue in the pool ahead of a renewal, and keep repeated tries from delaying first ones.
+  const firstTries = createNamedSemaphores(8)
+  const laterTries = createNamedSemaphores(1)
+
+  return async <T>(call: ContendedCall, work: (run: Run) => Promise<T>): Promise<T> => {
+    const { doing, lock, limitMs = statementTimeoutMs } = call
+    const startedAt = clock.monotonic()
+    const remaining = (): Patience => ({ clock, limitMs: startedAt + limitMs - clock.monotonic() })
+    let cause: unknown
+    const attempt = async (lockTimeoutMs: number): Promise<{ readonly result: T } | undefined> => {
+      try {
+        return { result: await transaction(doing, work, lockTimeoutMs) }
+      } catch (error) {
+        if (!isLockTimeout(error)) throw error
+        cause = error.cause
+        return undefined
+      }
+    }
+    const repeat = async (): ReturnType<typeof attempt> => {
+      for (let pauseMs = 0; ; pauseMs = Math.min(Math.max(2 * pauseMs, firstPauseMs), longestPauseMs)) {
+        const slot = await budget.forLockWait({ clock, limitMs: Math.min(pauseMs, remaining().limitMs) })
+        if (slot !== undefined) {
+          // Ends before the statement timeout, which would close the connection.
+          return attempt(Math.max(briefMs, 0.95 * remaining().limitMs)).finally(() => {
+            slot.release()
+          })
+        }
+        const done = await (pauseMs === 0 ? firstTries : laterTries)('', remaining(), () => attempt(briefMs))
+        if (done !== undefined || remaining().limitMs <= 0) return done
+      }
+    }
+    const slow = clock.schedule(limitMs / 2, locks.sample)
+    try {
+      const done = await (lock === undefined ? repeat() : perLock(lock, remaining(), repeat))
+      if (done !== undefined) return done.result
+    } finally {
+      slow.cancel()
+    }
+    const found =
+      cause === undefined ? 'earlier calls still waiting' : 'that a lock was not available (SQLSTATE 55P03)'
+    throw new StoreUnavailableError(
+      `expected to ${doing} within ${String(limitMs)} ms, found ${found}${locks.describe(limitMs) || locks.describeOldest(limitMs)}`,
+      { cause },
+    )
+  }
+}
