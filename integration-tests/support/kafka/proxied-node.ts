@@ -1,4 +1,5 @@
-import { startKafkaNode, startTcpProxy, type ServiceNode, type TcpProxy } from '../services/index.ts'
+import { startKafkaNode } from '../services/kafka/start-kafka-cluster.ts'
+import { startTcpProxy, type ServiceNode, type TcpProxy } from '../services/index.ts'
 import { freePort } from '../services/free-port.ts'
 
 /** A Kafka node that advertises a proxy, for clients whose sockets a test cannot access. */

@@ -1,4 +1,4 @@
-import { kafkaClient } from '../services/index.ts'
+import { kafkaClient } from '../services/kafka/kafka-client.ts'
 
 /** Ids of all records that a topic holds, with how often it holds them; read by a client apart from those under test. */
 export async function readLog(url: string, topic: string): Promise<ReadonlyMap<string, number>> {

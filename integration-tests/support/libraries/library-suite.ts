@@ -43,11 +43,10 @@ export function describeLibrary({ name, open }: TestedLibrary, postgres: Postgre
     const nextId = (): string => `order-${String((last += 1))}`
 
     beforeAll(async () => {
-      const { url } = scope.use(await postgres.createDatabase())
+      const { url } = scope.use(await postgres.migratedDatabase())
       admin = scope.adopt(new pg.Pool({ connectionString: url }), (pool) => pool.end())
       await admin.query('create table orders (id text primary key)')
       storage = scope.use(postgresStorage({ connection: url, listen: false, logger: silentLogger }))
-      await storage.schema.migrate()
       library = scope.adopt(await open(url), async (opened) => {
         await opened.close()
       })

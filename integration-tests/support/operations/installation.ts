@@ -32,11 +32,10 @@ export function until(condition: () => boolean | Promise<boolean>) {
 /** A fresh database with the schema of the service `billing`. */
 export async function openInstallation() {
   const scope = new AsyncDisposableStack()
-  const { url } = scope.use(await (await postgres()).createDatabase())
+  const { url } = scope.use(await (await postgres()).migratedDatabase(schema))
   const client = scope.adopt(new pg.Client(url), (opened) => opened.end())
   await client.connect()
   const storage = scope.use(postgresStorage({ connection: url, schema, listen: false, logger: silentLogger }))
-  await storage.schema.migrate()
   await client.query(`set search_path = ${schema}`)
   const cliAs =
     (database: string) =>

@@ -23,9 +23,8 @@ export interface OrdersOutbox extends AsyncDisposable {
 export async function openOrdersOutbox(postgres: PostgresService): Promise<OrdersOutbox> {
   const resources = new AsyncDisposableStack()
   try {
-    const database = resources.use(await postgres.createDatabase())
+    const database = resources.use(await postgres.migratedDatabase())
     const storage = resources.adopt(postgresStorage({ connection: database.url }), (opened) => opened.close())
-    await storage.schema.migrate()
     return {
       storage,
       outbox: createOutbox({ store: storage.outbox, contracts: [orderPlaced] }),

@@ -7,8 +7,8 @@ export function findService(id: string): Promise<ServiceAnswer> {
   return ask(`find/${id}`) as Promise<ServiceAnswer>
 }
 
-export function openSpace(id: string, template?: string): Promise<SpaceAnswer> {
-  return ask(template === undefined ? `open/${id}` : `open/${id}/${template}`) as Promise<SpaceAnswer>
+export function openSpace(id: string, schema?: string): Promise<SpaceAnswer> {
+  return ask(schema === undefined ? `open/${id}` : `open/${id}/${schema}`) as Promise<SpaceAnswer>
 }
 
 export async function closeSpace(name: string): Promise<void> {

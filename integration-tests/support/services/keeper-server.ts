@@ -31,12 +31,12 @@ export async function serveKeeper(keeper: ServiceKeeper): Promise<KeeperServer> 
 }
 
 async function answer(keeper: ServiceKeeper, request: IncomingMessage): Promise<unknown> {
-  const [, action, subject = '', template] = (request.url ?? '').split('/')
+  const [, action, subject = '', schema] = (request.url ?? '').split('/')
   switch (action) {
     case 'find':
       return keeper.find(subject)
     case 'open':
-      return keeper.openSpace(subject, template)
+      return keeper.openSpace(subject, schema)
     case 'close':
       return keeper.closeSpace(subject)
     default:

@@ -4,7 +4,8 @@ export type ServiceSource = 'environment' | 'local' | 'own' | 'docker'
 /** A server that answers, and what it takes to keep test files apart on it. */
 export interface RunningService extends AsyncDisposable {
   readonly url: string
-  readonly openSpace: (name: string, template?: string) => Promise<ServiceSpace>
+  /** `schema` is for PostgreSQL, and names a schema that the database has with all migrations applied. */
+  readonly openSpace: (name: string, schema?: string) => Promise<ServiceSpace>
 }
 
 /** What one test file has to itself: a database, a vhost, or only names that begin with `prefix`. */

@@ -15,7 +15,7 @@ export interface SpaceAnswer {
 /** Finds or starts each service once, at the first request, and ends whatever it started or opened. */
 export interface ServiceKeeper extends AsyncDisposable {
   find(id: string): Promise<ServiceAnswer>
-  openSpace(id: string, template?: string): Promise<SpaceAnswer>
+  openSpace(id: string, schema?: string): Promise<SpaceAnswer>
   closeSpace(name: string): Promise<void>
 }
 
@@ -52,11 +52,11 @@ export function createServiceKeeper({ catalogue, report, ...options }: KeeperOpt
         ? found
         : { status: 'available', source: found.source, url: found.service.url }
     },
-    async openSpace(id, template) {
+    async openSpace(id, schema) {
       const found = await resolve(id)
       if (found.status === 'missing') throw new Error(found.notRun)
       const name = `litebus_test_${randomBytes(6).toString('hex')}`
-      const space = await found.service.openSpace(name, template)
+      const space = await found.service.openSpace(name, schema)
       spaces.set(name, space)
       return { name, url: space.url, prefix: space.prefix }
     },

@@ -15,8 +15,8 @@ export interface TestDatabase extends AsyncDisposable {
 export interface PostgresService extends FoundService {
   /** A fresh, empty database in UTF-8; dropped at disposal, or at the latest with the test command. */
   createDatabase(): Promise<TestDatabase>
-  /** The same with the contents of another one, to which nobody is connected. */
-  copyDatabase(template: TestDatabase): Promise<TestDatabase>
+  /** The same with the tables of LiteBus in `schema`, by default `litebus`. Far cheaper than migrating an empty one. */
+  migratedDatabase(schema?: string): Promise<TestDatabase>
 }
 
 export interface TestVhost extends AsyncDisposable {
@@ -61,7 +61,7 @@ export async function postgres(): Promise<PostgresService> {
   return {
     ...(await found('postgres')),
     createDatabase: async () => disposable(await openSpace('postgres')),
-    copyDatabase: async ({ url }) => disposable(await openSpace('postgres', new URL(url).pathname.slice(1))),
+    migratedDatabase: async (schema = 'litebus') => disposable(await openSpace('postgres', schema)),
   }
 }
 

@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
+import { onSources } from '../processes/on-sources.ts'
 import { keeperVariable } from './keeper-client.ts'
 
 /**
@@ -12,7 +13,7 @@ export async function startKeeper(): Promise<AsyncDisposable> {
   const main = fileURLToPath(new URL('keeper-main.ts', import.meta.url))
   const environment = { ...process.env }
   delete environment.NODE_OPTIONS
-  const keeper = spawn(process.execPath, [main], {
+  const keeper = spawn(process.execPath, [...onSources, main], {
     detached: true,
     stdio: ['pipe', 'pipe', 'inherit'],
     env: environment,

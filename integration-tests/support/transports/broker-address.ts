@@ -3,7 +3,8 @@ import { amqpTransport } from '@litebus/transport-amqp'
 import { azureServiceBusTransport } from '@litebus/transport-azure-service-bus'
 import { kafkaTransport } from '@litebus/transport-kafka'
 import { sqsTransport } from '@litebus/transport-sqs'
-import { brokersOf, sqsSettings } from '../services/index.ts'
+import { brokersOf } from '../services/kafka/kafka-client.ts'
+import { sqsSettings } from '../services/sqs/sqs-client.ts'
 
 /** Where another process finds a broker of a test; plain data, so that it can be handed over. */
 export interface BrokerAddress {

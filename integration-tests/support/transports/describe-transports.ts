@@ -1,9 +1,8 @@
 import { afterAll, beforeAll } from '@jest/globals'
 import type { Scope, TransportProfile } from '@litebus/conformance'
 import { describeWithServices } from '../services/describe-with-services.ts'
-import type { TestDatabase } from '../services/services.ts'
 import type { BrokerAddress } from './broker-address.ts'
-import { migratedDatabase, openPath, type MessagePath } from './message-path.ts'
+import { openPath, type MessagePath } from './message-path.ts'
 import { testedTransports, type PreparedBroker, type TestedTransport } from './tested-transports.ts'
 
 const isLong = process.env['LITEBUS_LONG'] === '1'
@@ -30,11 +29,6 @@ export async function describeTransports(
   define: (transport: TransportUnderTest) => void,
   among: readonly TestedTransport[] = testedTransports,
 ): Promise<void> {
-  // Copying a database costs far less than migrating one.
-  let template: Promise<TestDatabase> | undefined
-  afterAll(async () => {
-    await (await template)?.[Symbol.asyncDispose]()
-  })
   for (const [turn, { name, services, profile, prepare }] of among.entries()) {
     await describeWithServices(`${title} (${name})`, ['postgres', ...services], (provided) => {
       const resources = new AsyncDisposableStack()
@@ -65,8 +59,7 @@ export async function describeTransports(
         membership: async (source) => prepared().membership?.(source),
         share: (cases) => cases.filter((_, index) => isLong || index % 2 === turn % 2),
         async withPath(work) {
-          template ??= migratedDatabase(provided.postgres)
-          const database = await provided.postgres.copyDatabase(await template)
+          const database = await provided.postgres.migratedDatabase()
           await openPath({ database, open: prepared().open }, work)
         },
       })

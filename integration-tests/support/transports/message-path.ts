@@ -2,7 +2,7 @@ import { withScope, type Scope, type TransportFixture } from '@litebus/conforman
 import { defineContract, type MessageContract, type MessageRecord } from '@litebus/core'
 import { postgresStorage, type PostgresStorage } from '@litebus/storage-postgres'
 import pg from 'pg'
-import type { PostgresService, TestDatabase } from '../services/services.ts'
+import type { TestDatabase } from '../services/services.ts'
 
 /** The message of the matrices. */
 export interface Order {
@@ -49,14 +49,6 @@ export interface MessagePath {
   readonly databaseUrl: string
   /** Every row of the inbox. */
   inboxRows(): Promise<readonly MessageRecord[]>
-}
-
-/** A fresh database with the schema of the store. */
-export async function migratedDatabase(postgres: PostgresService): Promise<TestDatabase> {
-  const database = await postgres.createDatabase()
-  await using storage = postgresStorage({ connection: database.url, listen: false })
-  await storage.schema.migrate()
-  return database
 }
 
 /** Opens a path on a migrated database, runs a test with it, and closes everything, the database too. */

@@ -11,7 +11,8 @@ import {
   serverOptions,
   serviceBusProfile,
 } from '../../../packages/transport-azure-service-bus/test/support/service-bus-fixture.ts'
-import { groupMembership, startServiceBus } from '../services/index.ts'
+import { groupMembership } from '../services/kafka/group-membership.ts'
+import { startServiceBus } from '../services/servicebus/start-service-bus.ts'
 import type { BrokerAddress } from './broker-address.ts'
 import type { Provided, ServiceName } from '../services/describe-with-services.ts'
 

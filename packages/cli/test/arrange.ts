@@ -1,4 +1,3 @@
-import { randomBytes } from 'node:crypto'
 import { silentLogger, uuidV7 } from '@litebus/core'
 import { postgresStorage, type PostgresStorage } from '@litebus/storage-postgres'
 import { postgres } from '../../../integration-tests/support/services/index.ts'
@@ -15,10 +14,10 @@ export interface Database extends AsyncDisposable {
 /** A database with a schema, unless a test makes it. */
 export async function openDatabase({ isMigrated = true } = {}): Promise<Database> {
   const scope = new AsyncDisposableStack()
-  const { url } = scope.use(await (await postgres()).createDatabase())
-  const schema = `cli_${randomBytes(4).toString('hex')}`
+  const server = await postgres()
+  const schema = 'cli_test'
+  const { url } = scope.use(await (isMigrated ? server.migratedDatabase(schema) : server.createDatabase()))
   const storage = scope.use(postgresStorage({ connection: url, schema, listen: false, logger: silentLogger }))
-  if (isMigrated) await storage.schema.migrate()
   return {
     url,
     storage,

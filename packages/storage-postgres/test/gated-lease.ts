@@ -4,7 +4,7 @@ import { uuidV7, type MessageStore } from '@litebus/core'
 import type { LeasedEnvelope, LeaseRequest, NewMessage } from '@litebus/core/adapter'
 import { eventually } from '../../../integration-tests/support/services/index.ts'
 import { postgresStorage, type PostgresStorage } from '../src/index.ts'
-import { databaseUrl, dropSchema, freshSchema } from './postgres-fixture.ts'
+import { migratedDatabase, migratedSchema as schema } from './postgres-fixture.ts'
 
 const gate = 4_242_424
 
@@ -16,6 +16,8 @@ interface GatePlace {
 /** A store whose owner `slow` can be held between the steps of a lease, as a process without CPU would be. */
 export interface GatedStore extends AsyncDisposable {
   readonly schema: string
+  /** Its database. */
+  readonly url: string
   readonly storage: PostgresStorage
   readonly operator: pg.Client
   /** Starts a lease call of `slow`, runs other work while it is paused at its gate, and returns what it then leases. */
@@ -26,14 +28,13 @@ export interface GatedStore extends AsyncDisposable {
   ) => Promise<T>
 }
 
-/** Opens a store in a schema of its own. */
+/** Opens a store in a database of its own. */
 export async function openGatedStore(): Promise<GatedStore> {
-  const schema = freshSchema()
-  const pool = new pg.Pool({ connectionString: databaseUrl(), max: 6 })
-  const operator = new pg.Client({ connectionString: databaseUrl() })
+  const database = await migratedDatabase()
+  const pool = new pg.Pool({ connectionString: database.url, max: 6 })
+  const operator = new pg.Client({ connectionString: database.url })
   await operator.connect()
   const storage = postgresStorage({ pool, schema, listen: false })
-  await storage.schema.migrate()
 
   const putGate = async ({ before }: GatePlace): Promise<void> => {
     const { rows } = await pool.query<{ definition: string }>(
@@ -59,6 +60,7 @@ export async function openGatedStore(): Promise<GatedStore> {
     )
   return {
     schema,
+    url: database.url,
     storage,
     operator,
     async during(place, slow, meanwhile) {
@@ -74,7 +76,7 @@ export async function openGatedStore(): Promise<GatedStore> {
       await storage.close()
       await pool.end()
       await operator.end()
-      await dropSchema(schema)
+      await database[Symbol.asyncDispose]()
     },
   }
 }

@@ -10,16 +10,24 @@ import type {
   StorePair,
 } from '@litebus/conformance'
 import { noTelemetry, silentLogger, systemClock, type Clock, type Telemetry } from '@litebus/core'
-import { postgres } from '../../../integration-tests/support/services/index.ts'
+import { postgres, type TestDatabase } from '../../../integration-tests/support/services/index.ts'
 import { startTcpProxy } from '../../../integration-tests/support/services/tcp-proxy.ts'
 import { postgresStorage, type PostgresStorage, type PostgresTransaction } from '../src/index.ts'
 
-const service = await postgres()
-const database = await service.createDatabase()
+/** The schema of a {@link migratedDatabase}. Not the default one, so that SQL that ignores the option fails. */
+export const migratedSchema = 'litebus_test'
 
-/** The database of this test file; it ends with the test command. */
+const service = await postgres()
+const database = await migratedDatabase()
+
+/** The database of this test file, with the {@link migratedSchema}; it ends with the test command. */
 export function databaseUrl(): string {
   return database.url
+}
+
+/** A database for one test, with all migrations applied. */
+export function migratedDatabase(): Promise<TestDatabase> {
+  return service.migratedDatabase(migratedSchema)
 }
 
 /** A schema name that nobody else has. */
@@ -28,8 +36,8 @@ export function freshSchema(): string {
 }
 
 /** Drops a schema. */
-export async function dropSchema(schema: string, url: string = databaseUrl()): Promise<void> {
-  const client = new pg.Client({ connectionString: url })
+export async function dropSchema(schema: string): Promise<void> {
+  const client = new pg.Client({ connectionString: databaseUrl() })
   await client.connect()
   await client.query(`drop schema if exists "${schema}" cascade`)
   await client.end()
@@ -37,7 +45,6 @@ export async function dropSchema(schema: string, url: string = databaseUrl()): P
 
 /** What both suites need from a storage besides its stores. */
 interface Opened {
-  readonly schema: string
   readonly storage: Required<PostgresStorage>
   /** Another storage on the same schema, by the clock of another machine if one is given. */
   readonly open: (clock?: Clock) => PostgresStorage
@@ -48,25 +55,21 @@ interface Opened {
 
 const capabilities = { callersTransactions: true, separateClock: true }
 
-/** The connections of the storage and the application, and of the schema's owner. */
-export interface Access {
-  /** The connection of the owner, who migrates; also used for notifications. */
+/** The connections to a database that has the {@link migratedSchema}. */
+interface Access {
+  /** The connection of the schema's owner; also used for notifications. */
   readonly owner: string
   /** The connection of the workers. @defaultValue the same */
   readonly worker?: string
-  /** Grants a worker access to the owner's objects. */
-  readonly grant?: (client: pg.Client, schema: string) => Promise<unknown>
 }
 
-async function openSchema(scope: Scope, { owner, worker = owner, grant }: Access): Promise<Opened> {
-  const schema = freshSchema()
-  scope.defer(() => dropSchema(schema, owner))
-  const admin = new pg.Client({ connectionString: owner })
-  await admin.connect()
-  await using installer = postgresStorage({ connection: owner, schema, listen: false })
-  await installer.schema.migrate()
-  await grant?.(admin, schema)
-  await admin.end()
+/** Provides the database of one case. */
+export type OpenDatabase = (scope: Scope) => Promise<Access>
+
+/** A {@link migratedDatabase} that ends with the case. */
+export const ownDatabase: OpenDatabase = async (scope) => ({ owner: scope.use(await migratedDatabase()).url })
+
+function openStorage(scope: Scope, { owner, worker = owner }: Access): Opened {
   // The repair pass would hide a lost wake-up from every case.
   const telemetry: Telemetry = {
     ...noTelemetry,
@@ -79,12 +82,13 @@ async function openSchema(scope: Scope, { owner, worker = owner, grant }: Access
     if (repairs > 0) throw new Error(`expected no repaired wake-up, found ${String(repairs)}`)
   })
   const open = (clock: Clock = systemClock): Required<PostgresStorage> =>
-    scope.use(postgresStorage({ connection: worker, listen: owner, schema, clock, telemetry }))
+    scope.use(
+      postgresStorage({ connection: worker, listen: owner, schema: migratedSchema, clock, telemetry }),
+    )
   const storage = open()
   const callers = new pg.Pool({ connectionString: worker, max: 12 })
   scope.defer(() => callers.end())
   return {
-    schema,
     storage,
     open,
     async begin() {
@@ -116,11 +120,8 @@ function skewedBy(offsetMs: number): Clock {
   return { ...systemClock, now: () => systemClock.now() + offsetMs }
 }
 
-/** The PostgreSQL store, in a fresh schema per fixture. */
-export const postgresBinding = (
-  adapter: string,
-  accessOf: () => Access = () => ({ owner: databaseUrl() }),
-): StoreBinding => ({
+/** The PostgreSQL store, in a fresh database per fixture. */
+export const postgresBinding = (adapter: string, openDatabase = ownDatabase): StoreBinding => ({
   adapter,
   capabilities: {
     ...capabilities,
@@ -138,18 +139,19 @@ export const postgresBinding = (
     deadLetterSearch: true,
   },
   async open(scope) {
-    const { schema, storage, open, ...rest } = await openSchema(scope, accessOf())
+    const access = await openDatabase(scope)
+    const { storage, open, ...rest } = openStorage(scope, access)
     const pair = ({ inbox, outbox }: PostgresStorage): StorePair => ({ inbox, outbox })
     return {
       ...pair(storage),
       ...rest,
       another: () => Promise.resolve(pair(open())),
       async disconnectable() {
-        const { hostname, port, href } = new URL(accessOf().owner)
+        const { hostname, port, href } = new URL(access.owner)
         const proxy = scope.use(await startTcpProxy({ host: hostname, port: Number(port || 5432) }))
         const options = {
           connection: proxy.through(href),
-          schema,
+          schema: migratedSchema,
           ownerTimeoutMs: 1000,
           logger: silentLogger,
         }
@@ -171,13 +173,11 @@ export const postgresBinding = (
 })
 
 /** Its dedup store, likewise. */
-export const postgresDedupBinding = (
-  accessOf: () => Access = () => ({ owner: databaseUrl() }),
-): DedupBinding => ({
+export const postgresDedupBinding = (openDatabase = ownDatabase): DedupBinding => ({
   adapter: 'postgres',
   capabilities,
   async open(scope) {
-    const { storage, open, ...rest } = await openSchema(scope, accessOf())
+    const { storage, open, ...rest } = openStorage(scope, await openDatabase(scope))
     return {
       store: storage.dedup,
       ...rest,
@@ -192,7 +192,7 @@ export const postgresOperationsBinding: OperationsBinding = {
   adapter: 'postgres',
   capabilities: { replays: true },
   async open(scope) {
-    const { storage, pass } = await openSchema(scope, { owner: databaseUrl() })
+    const { storage, pass } = openStorage(scope, await ownDatabase(scope))
     return { ...storage, pass }
   },
 }
@@ -227,7 +227,7 @@ export const postgresBusBinding: BusStorageBinding = {
     redriveOutcomes: true,
   },
   async open(scope) {
-    const { open, ...rest } = await openSchema(scope, { owner: databaseUrl() })
+    const { open, ...rest } = openStorage(scope, await ownDatabase(scope))
     return { ...rest, another: () => Promise.resolve(open()) }
   },
 }
@@ -237,10 +237,10 @@ export const postgresServicesBinding: BusStorageBinding = {
   adapter: 'postgres with a schema per service',
   capabilities: { forService: true },
   async open(scope) {
-    const { url } = scope.use(await service.createDatabase())
+    const { url } = scope.use(await migratedDatabase())
     const open = (): PostgresStorage => scope.use(postgresStorage({ connection: url }))
     return {
-      ...(await openSchema(scope, { owner: url })),
+      ...openStorage(scope, { owner: url }),
       storage: open(),
       another: () => Promise.resolve(open()),
     }

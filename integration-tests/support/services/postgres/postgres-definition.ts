@@ -33,7 +33,10 @@ export const postgresDefinition: ServiceDefinition = {
   },
   async startOwn() {
     if ((await findPostgresBinaries()) === undefined) return undefined
-    const node = await startPostgresNode({ settings: { max_connections: maxConnections } })
+    // Every copy of a database forces a checkpoint, after which each changed page would be logged in full.
+    const node = await startPostgresNode({
+      settings: { max_connections: maxConnections, full_page_writes: 'off' },
+    })
     return postgresDatabases(node.url, async () => {
       await node[Symbol.asyncDispose]()
     })

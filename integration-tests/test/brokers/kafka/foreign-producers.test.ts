@@ -4,7 +4,8 @@ import type { HeaderValue } from '@litebus/core'
 import { textOf, type Delivery } from '@litebus/core/adapter'
 import { kafkaTransport, tombstoneHeader } from '@litebus/transport-kafka'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
-import { brokersOf, createKafkaTopic, eventually, withKafkaAdmin } from '../../../support/services/index.ts'
+import { brokersOf, createKafkaTopic, withKafkaAdmin } from '../../../support/services/kafka/kafka-client.ts'
+import { eventually } from '../../../support/services/index.ts'
 
 const big = 'x'.repeat(700_000)
 

@@ -8,10 +8,10 @@ import { describeWithServices } from '../../../support/services/describe-with-se
 import {
   brokersOf,
   createKafkaTopic,
-  eventually,
   kafkaClient,
   withKafkaAdmin,
-} from '../../../support/services/index.ts'
+} from '../../../support/services/kafka/kafka-client.ts'
+import { eventually } from '../../../support/services/index.ts'
 
 const headers = { 'litebus-contract-name': 'orders', 'litebus-contract-version': '1' }
 

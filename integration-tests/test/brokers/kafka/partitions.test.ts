@@ -6,12 +6,11 @@ import { describeWithServices } from '../../../support/services/describe-with-se
 import {
   brokersOf,
   createKafkaTopic,
-  eventually,
-  groupLag,
   kafkaClient,
   withKafkaAdmin,
-  type KafkaService,
-} from '../../../support/services/index.ts'
+} from '../../../support/services/kafka/kafka-client.ts'
+import { eventually, type KafkaService } from '../../../support/services/index.ts'
+import { groupLag } from '../../../support/services/kafka/group-offsets.ts'
 
 // Longer than the session timeout: without heartbeats the group would have reassigned the partitions.
 const sessionTimeoutMs = 6000

@@ -10,7 +10,8 @@ import { createExampleProject } from '../../../support/readmes/example-project.t
 import { readExamples } from '../../../support/readmes/read-examples.ts'
 import { openOrdersOutbox, orderPlaced, type Order } from '../../../support/relay/orders-outbox.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
-import { brokersOf, createKafkaTopic, eventually, withKafkaAdmin } from '../../../support/services/index.ts'
+import { brokersOf, createKafkaTopic, withKafkaAdmin } from '../../../support/services/kafka/kafka-client.ts'
+import { eventually } from '../../../support/services/index.ts'
 
 const keys = 10
 const perKey = 50

@@ -7,11 +7,10 @@ import { describeWithServices } from '../../../support/services/describe-with-se
 import {
   brokersOf,
   createKafkaTopic,
-  eventually,
   kafkaClient,
   withKafkaAdmin,
-  type KafkaService,
-} from '../../../support/services/index.ts'
+} from '../../../support/services/kafka/kafka-client.ts'
+import { eventually, type KafkaService } from '../../../support/services/index.ts'
 
 /** A topic of one partition, with what a subscription to it is handed. */
 async function arrange(kafka: KafkaService, resources: AsyncDisposableStack) {

@@ -5,14 +5,10 @@ import { expect, it } from '@jest/globals'
 import { connect as connectAmqp, type Channel, type GetMessage } from 'amqplib'
 import { createRedrive, brokerPlace, memoryAudit, type DeadLetterFilter } from '@litebus/redrive'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
-import {
-  brokersOf,
-  createKafkaTopic,
-  eventually,
-  kafkaClient,
-  sqsSettings,
-  startServiceBus,
-} from '../../../support/services/index.ts'
+import { brokersOf, createKafkaTopic, kafkaClient } from '../../../support/services/kafka/kafka-client.ts'
+import { eventually } from '../../../support/services/index.ts'
+import { sqsSettings } from '../../../support/services/sqs/sqs-client.ts'
+import { startServiceBus } from '../../../support/services/servicebus/start-service-bus.ts'
 import { connectTo, type BrokerAddress } from '../../../support/transports/broker-address.ts'
 
 /** Binary, so that decoding it as text corrupts it. */

@@ -5,7 +5,7 @@ import { brokerPlace, createRedrive, memoryAudit, type Redrive } from '@litebus/
 import { amqpTransport } from '@litebus/transport-amqp'
 import { arrangeQueue } from '../../../../packages/transport-sqs/test/support/arrange-queue.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
-import { createSqsQueue } from '../../../support/services/index.ts'
+import { createSqsQueue } from '../../../support/services/sqs/sqs-client.ts'
 
 /** Parks three dead letters of one key. */
 async function withDeadLetters(transport: Transport, source: string): Promise<Redrive> {

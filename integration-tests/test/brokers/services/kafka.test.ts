@@ -1,6 +1,11 @@
 import { expect, test } from '@jest/globals'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
-import { createKafkaTopic, eventually, kafkaClient, withKafkaAdmin } from '../../../support/services/index.ts'
+import {
+  createKafkaTopic,
+  kafkaClient,
+  withKafkaAdmin,
+} from '../../../support/services/kafka/kafka-client.ts'
+import { eventually } from '../../../support/services/index.ts'
 
 async function createTopic(url: string, topic: string): Promise<void> {
   await withKafkaAdmin(url, (admin) => createKafkaTopic(admin, { topic }))

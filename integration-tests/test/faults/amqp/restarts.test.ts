@@ -24,10 +24,9 @@ await describeWithServices(
       const random = seededRandom(printedSeed('broker restarts'))
       await using resources = new AsyncDisposableStack()
       const node = resources.use(await startRabbitNode())
-      const database = resources.use(await postgres.createDatabase())
+      const database = resources.use(await postgres.migratedDatabase())
       const storage = postgresStorage({ connection: database.url })
       resources.defer(() => storage.close())
-      await storage.schema.migrate()
       const outbox = createOutbox({ store: storage.outbox, contracts: [contract] })
       const enqueue = (count: number): Promise<unknown> =>
         outbox.enqueueBatch(Array.from({ length: count }, (_, number) => ({ contract, message: { number } })))

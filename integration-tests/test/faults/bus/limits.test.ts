@@ -11,7 +11,7 @@ const server = await postgres()
 
 test('three processes stay within the limits of an API, and a killed one frees its slots', async () => {
   await using scope = new AsyncDisposableStack()
-  const { url } = scope.use(await server.createDatabase())
+  const { url } = scope.use(await server.migratedDatabase())
   const workers: WorkerProcess[] = []
   const arrivals: number[] = []
   const answered = new Set<unknown>()

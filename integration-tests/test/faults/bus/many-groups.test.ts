@@ -13,7 +13,7 @@ await describeWithServices('twenty handler groups with a heap of 256 MB', ['post
   it.each(cases)(
     'get through $events events of 900 KB (through a broker: $hasBroker)',
     async (settings) => {
-      await using database = await postgres.createDatabase()
+      await using database = await postgres.migratedDatabase()
       await using worker = await startWorker('many-groups', {
         ...workerEnvironment({ ...settings, groups, url: database.url }),
         NODE_OPTIONS: '--max-old-space-size=256',

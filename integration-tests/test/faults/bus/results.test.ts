@@ -10,7 +10,7 @@ const double = defineJob<number, number>({ name: 'double', version: 1 })
 
 test('one of three processes is killed: each caller gets its outcome, and each failure one reaction', async () => {
   await using scope = new AsyncDisposableStack()
-  const { url } = scope.use(await server.createDatabase())
+  const { url } = scope.use(await server.migratedDatabase())
   const workers = await Promise.all(
     [1, 2, 3].map(async () => scope.use(await startWorker('result-worker', { DATABASE_URL: url }))),
   )

@@ -16,7 +16,7 @@ await describeWithServices('consecutive transactional handlers', ['startPgbounce
   describe.each(['directly', 'through PgBouncer'])('%s', (route) => {
     /** The clock of the storage stands still, so that the counts do not depend on the speed of the machine. */
     async function open(scope: AsyncDisposableStack, count: number, max = 10) {
-      const { url } = scope.use(await server.createDatabase())
+      const { url } = scope.use(await server.migratedDatabase())
       const connectionString = route === 'directly' ? url : scope.use(await startPgbouncer(url)).url
       const pool = scope.adopt(new pg.Pool({ connectionString, max }), (own) => own.end())
       const time = { ms: 0 }

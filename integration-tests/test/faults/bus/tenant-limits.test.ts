@@ -20,7 +20,7 @@ const until = (expectation: string, condition: () => boolean) =>
 
 test('three processes keep to the limit of each tenant and pass a backlog, also after one is killed', async () => {
   await using scope = new AsyncDisposableStack()
-  const { url } = scope.use(await server.createDatabase())
+  const { url } = scope.use(await server.migratedDatabase())
   const leases: { worker: number; tenants: string[] }[] = []
   const open = new Map<ServerResponse, { worker: number; tenant: string }>()
   const answered: string[] = []

@@ -3,14 +3,8 @@ import { expect, it } from '@jest/globals'
 import { kafkaTransport } from '@litebus/transport-kafka'
 import { startWorker } from '../../../support/processes/worker-process.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
-import {
-  brokersOf,
-  createKafkaTopic,
-  eventually,
-  startTcpProxy,
-  withKafkaAdmin,
-  type KafkaService,
-} from '../../../support/services/index.ts'
+import { brokersOf, createKafkaTopic, withKafkaAdmin } from '../../../support/services/kafka/kafka-client.ts'
+import { eventually, startTcpProxy, type KafkaService } from '../../../support/services/index.ts'
 import { workerEnvironment } from '../../../fixtures/workers/worker-settings.ts'
 
 /** A topic, and a proxy to Kafka whose connections can stall without being closed. */

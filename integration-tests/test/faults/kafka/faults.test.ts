@@ -5,13 +5,9 @@ import { startLoad, type Load } from '../../../support/kafka/load.ts'
 import { readLog } from '../../../support/kafka/read-log.ts'
 import { printedSeed, seededRandom } from '../../../support/random/seeded-random.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
-import {
-  brokersOf,
-  createKafkaTopic,
-  eventually,
-  withKafkaAdmin,
-  type KafkaCluster,
-} from '../../../support/services/index.ts'
+import { brokersOf, createKafkaTopic, withKafkaAdmin } from '../../../support/services/kafka/kafka-client.ts'
+import { eventually } from '../../../support/services/index.ts'
+import type { KafkaCluster } from '../../../support/services/kafka/start-kafka-cluster.ts'
 
 const long = process.env['LITEBUS_LONG'] === '1'
 // A single node can only be restarted; with three, one can stay down while its groups move to another.

@@ -5,13 +5,8 @@ import { startLoad } from '../../../support/kafka/load.ts'
 import { readLog } from '../../../support/kafka/read-log.ts'
 import { printedSeed, seededRandom } from '../../../support/random/seeded-random.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
-import {
-  brokersOf,
-  createKafkaTopic,
-  eventually,
-  startTcpProxy,
-  withKafkaAdmin,
-} from '../../../support/services/index.ts'
+import { brokersOf, createKafkaTopic, withKafkaAdmin } from '../../../support/services/kafka/kafka-client.ts'
+import { eventually, startTcpProxy } from '../../../support/services/index.ts'
 
 const long = process.env['LITEBUS_LONG'] === '1'
 const messages = long ? 10_000 : 2000

@@ -4,7 +4,8 @@ import { memoryStorage } from '@litebus/storage-memory'
 import { kafkaTransport } from '@litebus/transport-kafka'
 import { orderPlaced } from '../../../support/relay/orders-outbox.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
-import { brokersOf, createKafkaTopic, eventually, withKafkaAdmin } from '../../../support/services/index.ts'
+import { brokersOf, createKafkaTopic, withKafkaAdmin } from '../../../support/services/kafka/kafka-client.ts'
+import { eventually } from '../../../support/services/index.ts'
 
 const count = 30
 

@@ -3,7 +3,8 @@ import { createConsumer } from '@litebus/consumer'
 import { defineHandler, reject } from '@litebus/core'
 import { arrangeQueue } from '../../../../packages/transport-sqs/test/support/arrange-queue.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
-import { createSqsQueue, eventually } from '../../../support/services/index.ts'
+import { createSqsQueue } from '../../../support/services/sqs/sqs-client.ts'
+import { eventually } from '../../../support/services/index.ts'
 import { contractHeaders, orderBody, orderPlaced } from '../../../support/transports/message-path.ts'
 
 await describeWithServices('a consumer of SQS', ['sqs'], ({ sqs }) => {

@@ -4,9 +4,10 @@ import { openSqsFixture } from '../../../../packages/transport-sqs/test/support/
 import { openIngress } from '../../../support/ingress/open-ingress.ts'
 import { openFragileStore, storeOutages } from '../../../support/ingress/store-outages.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
-import { countSqsMessages, createSqsQueue, eventually, withSqs } from '../../../support/services/index.ts'
+import { countSqsMessages, createSqsQueue, withSqs } from '../../../support/services/sqs/sqs-client.ts'
+import { eventually } from '../../../support/services/index.ts'
 import { withDeliveries } from '../../../support/transports/altered-transport.ts'
-import { migratedDatabase, openPath } from '../../../support/transports/message-path.ts'
+import { openPath } from '../../../support/transports/message-path.ts'
 
 const long = process.env['LITEBUS_LONG'] === '1'
 // A busy machine stalls a process for longer than a timeout of one second leaves for its extension.
@@ -22,7 +23,7 @@ await describeWithServices('an outage of the store behind SQS', ['postgres', 'sq
       await using space = await sqs.createQueues()
       const open: Parameters<typeof openPath>[0]['open'] = (scope) =>
         openSqsFixture(scope, space, kind, { visibilityTimeoutMs })
-      await openPath({ database: await migratedDatabase(postgres), open }, async (path) => {
+      await openPath({ database: await postgres.migratedDatabase(), open }, async (path) => {
         const end = kind === 'fifo' ? '.fifo' : ''
         const name = `${space.prefix}${randomUUID().slice(0, 8)}`
         const [source, dead] = [`${name}${end}`, `${name}-dead${end}`]

@@ -13,12 +13,11 @@ const placed = defineContract<{ readonly isGood: boolean }>({ name: 'order-place
 await describeWithServices('a worker that is cut off from PostgreSQL', ['postgres'], ({ postgres }) => {
   it('aborts its handler before another worker takes over the key, which ends on its last message', async () => {
     await using scope = new AsyncDisposableStack()
-    const { url } = scope.use(await postgres.createDatabase())
+    const { url } = scope.use(await postgres.migratedDatabase())
     const { hostname, port } = new URL(url)
     const proxy = scope.use(await startTcpProxy({ host: hostname, port: Number(port || 5432) }))
     const pool = scope.adopt(new pg.Pool({ connectionString: url }), (opened) => opened.end())
     const direct = scope.use(postgresStorage({ pool }))
-    await direct.schema.migrate()
     const contract = defineContract<{ readonly n: number }>({ name: 'step', version: 1 })
     await createInbox({ store: direct.inbox, contracts: [contract] }).acceptBatch(
       [1, 2, 3].map((n) => ({ contract, message: { n }, options: { orderingKey: 'account' } })),
@@ -59,7 +58,7 @@ await describeWithServices('a worker that is cut off from PostgreSQL', ['postgre
 
   it('reports no outcome as stored for a message that another worker has leased meanwhile', async () => {
     await using scope = new AsyncDisposableStack()
-    const { url } = scope.use(await postgres.createDatabase())
+    const { url } = scope.use(await postgres.migratedDatabase())
     const direct = scope.adopt(new pg.Pool({ connectionString: url }), (pool) => pool.end())
     const refused = Promise.withResolvers<undefined>()
     let isCutOff = false
@@ -72,7 +71,6 @@ await describeWithServices('a worker that is cut off from PostgreSQL', ['postgre
       },
     }
     const storage = scope.use(postgresStorage({ pool, listen: false, logger: silentLogger }))
-    await storage.schema.migrate()
     const inbox = createInbox({ store: storage.inbox, contracts: [placed] })
     await inbox.acceptBatch([true, false].map((isGood) => ({ contract: placed, message: { isGood } })))
     const warnings: string[] = []

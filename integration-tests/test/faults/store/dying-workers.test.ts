@@ -25,11 +25,10 @@ interface Run {
 }
 
 async function bench(postgres: PostgresService, scope: AsyncDisposableStack) {
-  const database = scope.use(await postgres.createDatabase())
+  const database = scope.use(await postgres.migratedDatabase(schema))
   const pool = new pg.Pool({ connectionString: database.url, max: 4 })
   scope.defer(() => pool.end())
   const storage = scope.use(postgresStorage({ pool, schema, listen: false }))
-  await storage.schema.migrate()
   await pool.query(
     'create table runs (message_id uuid, attempt int, worker text, ended boolean default false, at timestamptz default clock_timestamp())',
   )

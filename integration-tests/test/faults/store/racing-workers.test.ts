@@ -17,12 +17,11 @@ await describeWithServices('eight workers that race', ['postgres'], ({ postgres 
     `over ${String(rows)} messages $kind run each once and bring each to one terminal state`,
     async ({ keys }) => {
       await using scope = new AsyncDisposableStack()
-      const database = scope.use(await postgres.createDatabase())
+      const database = scope.use(await postgres.migratedDatabase('race'))
       const pool = new pg.Pool({ connectionString: database.url, max: 16 })
       scope.defer(() => pool.end())
       const open = () => scope.use(postgresStorage({ pool, schema: 'race', listen: false }))
       const storage = open()
-      await storage.schema.migrate()
       const ids: string[] = []
       for (let part = 0; part < rows; part += 1000) {
         const batch = Array.from({ length: Math.min(1000, rows - part) }, (_, index) => ({

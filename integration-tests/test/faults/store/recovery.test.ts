@@ -24,11 +24,10 @@ interface Run {
 
 /** A database and workers with default settings, whose leases last a minute. */
 async function bench(postgres: PostgresService, scope: AsyncDisposableStack) {
-  const database = scope.use(await postgres.createDatabase())
+  const database = scope.use(await postgres.migratedDatabase())
   const pool = new pg.Pool({ connectionString: database.url, max: 2 })
   scope.defer(() => pool.end())
   const storage = scope.use(postgresStorage({ pool, listen: false }))
-  await storage.schema.migrate()
   await pool.query(
     'create table runs (message_id uuid, attempt int, worker text, ended boolean default false, at timestamptz default clock_timestamp())',
   )

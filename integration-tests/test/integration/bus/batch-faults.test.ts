@@ -20,9 +20,8 @@ const inserting = (after: (numbers: number[], transaction: PostgresTransaction) 
 
 /** Runs eight messages, half of them with an ordering key, until each has succeeded or is a dead letter. */
 async function run(handler: MessageHandler<number, PostgresTransaction>) {
-  await using database = await server.createDatabase()
+  await using database = await server.migratedDatabase()
   const storage = postgresStorage({ connection: database.url })
-  await storage.schema.migrate()
   const errors: string[] = []
   const logger = { ...silentLogger, error: (text: string) => void errors.push(text) }
   await using bus = createBus({

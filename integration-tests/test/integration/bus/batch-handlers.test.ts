@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { describe, expect, it } from '@jest/globals'
-import { createBus, type BusOptions, type BusStorage } from '@litebus/bus'
+import { createBus, type BusOptions } from '@litebus/bus'
 import {
   defineBatchHandler,
   defineContract,
@@ -12,10 +12,9 @@ import {
   type HandlerResult,
 } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
-import { postgresStorage } from '@litebus/storage-postgres'
-import { eventually, postgres } from '../../../support/services/index.ts'
+import { eventually } from '../../../support/services/index.ts'
+import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
-const server = await postgres()
 const job = defineContract<number>({ name: 'job', version: 1 })
 const other = defineContract<number>({ name: 'other', version: 1 })
 const effect = defineContract<number>({ name: 'effect', version: 1 })
@@ -33,16 +32,13 @@ interface Scenario {
   readonly worker?: BusOptions<unknown>['worker']
 }
 
-describe.each(['memory', 'PostgreSQL'])('a batch handler in %s', (kind) => {
+describe.each(storageKinds)('a batch handler in %s', (kind) => {
   /** Commits a backlog. Each job sends an effect, which arrives only if its batch commits. */
   async function run(
     scope: AsyncDisposableStack,
     { count, keys, otherAt, act, handler, worker = {} }: Scenario,
   ) {
-    const storage: BusStorage<unknown> =
-      kind === 'memory'
-        ? memoryStorage()
-        : postgresStorage({ connection: scope.use(await server.createDatabase()).url })
+    const storage = scope.use(await testStorage(kind)).open()
     const calls: number[][] = []
     const effects: { n: number; tenantId: string | undefined }[] = []
     const attempts = new Set<number>()

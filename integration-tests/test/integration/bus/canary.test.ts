@@ -1,23 +1,20 @@
 import { expect, it } from '@jest/globals'
-import { createBus, type BusOptions, type BusStorage } from '@litebus/bus'
+import { createBus, type BusOptions } from '@litebus/bus'
 import { defineContract, defineHandler, postpone, silentLogger } from '@litebus/core'
-import { memoryStorage } from '@litebus/storage-memory'
-import { postgresStorage } from '@litebus/storage-postgres'
-import { eventually, postgres } from '../../../support/services/index.ts'
+import { eventually } from '../../../support/services/index.ts'
+import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
-const server = await postgres()
 const charge = defineContract<number>({ name: 'charge', version: 1 })
 const chargeV2 = defineContract<number>({ name: 'charge', version: 2 })
 const refund = defineContract<number>({ name: 'refund', version: 1 })
 
-it.each(['memory', 'PostgreSQL'])(
+it.each(storageKinds)(
   'four busy old instances never lease the messages of a new handler or version, in %s',
   async (kind) => {
     await using scope = new AsyncDisposableStack()
-    const memory = memoryStorage()
-    const url = kind === 'memory' ? undefined : scope.use(await server.createDatabase()).url
+    const data = scope.use(await testStorage(kind))
     const start = async (handlers: NonNullable<BusOptions<unknown>['handlers']>) => {
-      const storage: BusStorage<unknown> = url ? postgresStorage({ connection: url }) : memory.another()
+      const storage = data.open()
       const seen = { leased: new Set<string>(), passes: 0 }
       const inbox: typeof storage.inbox = {
         ...storage.inbox,

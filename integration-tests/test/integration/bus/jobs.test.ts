@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { describe, expect, it, jest } from '@jest/globals'
-import { createBus, jobOf, reportProgress, sendBatch, type BusOptions, type BusStorage } from '@litebus/bus'
+import { createBus, jobOf, reportProgress, sendBatch, type BusOptions } from '@litebus/bus'
 import {
   defineBatchHandler,
   defineHandler,
@@ -18,6 +18,7 @@ import { postgresStorage } from '@litebus/storage-postgres'
 import pg from 'pg'
 import { z } from 'zod'
 import { eventually, postgres } from '../../../support/services/index.ts'
+import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
 const server = await postgres()
 const double = defineJob<number, number>({ name: 'double', version: 1 })
@@ -25,14 +26,13 @@ const doubling = defineHandler({ contract: double, handle: (n) => 2 * n })
 const patiently = { timeoutMs: 60_000 }
 const succeeded = (result: unknown) => ({ state: 'succeeded', result })
 
-describe.each(['memory', 'PostgreSQL'])('jobs in %s', (kind) => {
+describe.each(storageKinds)('jobs in %s', (kind) => {
   /** A service with an instance that only sends. */
   async function open() {
     const scope = new AsyncDisposableStack()
-    const memory = memoryStorage()
-    const connection = kind === 'memory' ? undefined : scope.use(await server.createDatabase()).url
+    const data = scope.use(await testStorage(kind))
     const start = async (options: Omit<BusOptions<unknown>, 'storage'>) => {
-      const storage: BusStorage<unknown> = connection ? postgresStorage({ connection }) : memory.another()
+      const storage = data.open()
       const bus = scope.use(createBus({ storage, logger: silentLogger, ...options }))
       await bus.start()
       return bus
@@ -201,7 +201,7 @@ describe.each(['memory', 'PostgreSQL'])('jobs in %s', (kind) => {
 
 it('a transactional job needs no second connection', async () => {
   await using scope = new AsyncDisposableStack()
-  const { url: connectionString } = scope.use(await server.createDatabase())
+  const { url: connectionString } = scope.use(await server.migratedDatabase())
   const pool = scope.adopt(new pg.Pool({ connectionString, max: 1 }), (own) => own.end())
   const handlers = [{ ...doubling, transactional: true }]
   const bus = scope.use(

@@ -12,7 +12,7 @@ const contract = defineContract<{ id: string }>({ name: 'order-placed', version:
 await describeWithServices('a bus on the stores of a library', ['postgres'], ({ postgres }) => {
   it('migrates, sends in its transactions, and closes the storage', async () => {
     await using scope = new AsyncDisposableStack()
-    const { url } = scope.use(await postgres.createDatabase())
+    const { url } = scope.use(await postgres.migratedDatabase())
     const knex = scope.adopt(createKnex({ client: 'pg', connection: url }), (own) => own.destroy())
     const storage = postgresStorage({ connection: url })
     const { promise: handled, resolve } = Promise.withResolvers<{ id: string }>()
@@ -28,7 +28,7 @@ await describeWithServices('a bus on the stores of a library', ['postgres'], ({ 
 
   it('lends one transaction of the library to a batch handler', async () => {
     await using scope = new AsyncDisposableStack()
-    const { url } = scope.use(await postgres.createDatabase())
+    const { url } = scope.use(await postgres.migratedDatabase())
     const knex = scope.adopt(createKnex({ client: 'pg', connection: url }), (own) => own.destroy())
     await knex.raw('create table orders (id text, batch int)')
     const handler = defineBatchHandler<{ id: string }, Knex.Transaction>({
@@ -39,7 +39,6 @@ await describeWithServices('a bus on the stores of a library', ['postgres'], ({ 
     })
     const storage = knexStorage(postgresStorage({ connection: url }), knex)
     const bus = scope.use(createBus({ storage, handlers: [handler], logger: silentLogger }))
-    await storage.schema.migrate()
     await knex.transaction(async (transaction) => {
       for (const id of 'abc') await bus.send(contract, { id }, { transaction })
     })

@@ -1,11 +1,12 @@
 import { randomUUID } from 'node:crypto'
 import { describe, expect, it } from '@jest/globals'
-import { createBus, type BusOptions, type BusStorage } from '@litebus/bus'
+import { createBus, type BusOptions } from '@litebus/bus'
 import { defineContract, defineHandler, reject, silentLogger, systemClock } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
 import { postgresStorage } from '@litebus/storage-postgres'
 import pg from 'pg'
 import { eventually, postgres } from '../../../support/services/index.ts'
+import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
 const server = await postgres()
 const charge = defineContract<string>({ name: 'charge', version: 1 })
@@ -13,12 +14,10 @@ const common = { service: 'billing', logger: silentLogger }
 const forwarded = { expectation: 'the message to follow its handler' }
 const once = { idempotency: { key: 'order-7' } }
 
-describe.each(['memory', 'PostgreSQL'])('in %s', (kind) => {
+describe.each(storageKinds)('in %s', (kind) => {
   /** Returns a function that replaces the running release by one with a handler in each of the groups. */
   async function service(scope: AsyncDisposableStack) {
-    const memory = memoryStorage()
-    const url = kind === 'memory' ? undefined : scope.use(await server.createDatabase()).url
-    const open = (): BusStorage<unknown> => (url ? postgresStorage({ connection: url }) : memory.another())
+    const { open } = scope.use(await testStorage(kind, common.service))
     const state = { runs: [] as string[], ids: new Set<string>(), rejects: false }
     let running: AsyncDisposable | undefined
     const release = async (names: readonly string[], groups: BusOptions<unknown>['groups'] = {}) => {

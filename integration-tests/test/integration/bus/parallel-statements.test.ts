@@ -11,7 +11,7 @@ const numbers = Array.from({ length: 50 }, (_, n) => n)
 
 it('runs parallel sends, statements and savepoints in order, without the query queue of pg', async () => {
   await using scope = new AsyncDisposableStack()
-  const { url } = scope.use(await server.createDatabase())
+  const { url } = scope.use(await server.migratedDatabase())
   const pool = scope.adopt(new pg.Pool({ connectionString: url }), (own) => own.end())
   let overlaps = 0
   pool.on('connect', (client) => {

@@ -8,13 +8,14 @@ import { postgresStorage } from '@litebus/storage-postgres'
 import { inMemory, minute } from '../../../support/operations/in-memory.ts'
 import { job } from '../../../support/operations/installation.ts'
 import { postgres } from '../../../support/services/index.ts'
+import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
 const server = await postgres()
 const hour = 60 * minute
 const hourly = { rateLimit: { max: 1, perMs: hour } }
 const event = defineContract<string>({ name: 'event', version: 1 })
 
-describe.each(['memory', 'PostgreSQL'])('a test bus in %s', (kind) => {
+describe.each(storageKinds)('a test bus in %s', (kind) => {
   async function open(scope: AsyncDisposableStack, options: Partial<TestBusOptions<unknown>> = {}) {
     const seen: string[] = []
     const handlers = [job, event].map((contract) =>
@@ -28,11 +29,10 @@ describe.each(['memory', 'PostgreSQL'])('a test bus in %s', (kind) => {
         },
       }),
     )
-    const database = kind === 'memory' ? undefined : scope.use(await server.createDatabase())
-    const storage = database && postgresStorage({ connection: database.url })
+    const data = scope.use(await testStorage(kind))
     return {
       seen,
-      bus: scope.use(await createTestBus<unknown>({ handlers, ...(storage && { storage }), ...options })),
+      bus: scope.use(await createTestBus<unknown>({ handlers, ...data.forTestBus(), ...options })),
     }
   }
 
@@ -74,7 +74,7 @@ describe.each(['memory', 'PostgreSQL'])('a test bus in %s', (kind) => {
 })
 
 it('gives a slot that a tenant frees during a lease to the priority whose turn it is', async () => {
-  await using database = await server.createDatabase()
+  await using database = await server.migratedDatabase()
   const seen: string[] = []
   const handle = (text: string) => setTimeout(seen.push(text) % 5, undefined)
   await using bus = createBus({

@@ -1,18 +1,16 @@
 import { expect, it } from '@jest/globals'
 import { createTestBus } from '@litebus/bus/testing'
 import { defineContract, defineHandler } from '@litebus/core'
-import { postgresStorage } from '@litebus/storage-postgres'
-import { postgres } from '../../../support/services/index.ts'
+import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
-const server = await postgres()
 const hour = 3_600_000
 const contract = defineContract<number>({ name: 'mail', version: 1 })
 
-it.each(['memory', 'PostgreSQL'])('the test bus advances through a rate limit in %s', async (kind) => {
-  await using database = await server.createDatabase()
+it.each(storageKinds)('the test bus advances through a rate limit in %s', async (kind) => {
+  await using data = await testStorage(kind)
   const seen: number[] = []
   await using bus = await createTestBus<unknown>({
-    ...(kind === 'memory' ? {} : { storage: postgresStorage({ connection: database.url }) }),
+    ...data.forTestBus(),
     handlers: [defineHandler({ contract, group: 'mail', handle: (n) => void seen.push(n) })],
     groups: { mail: { rateLimit: { max: 1, perMs: hour } } },
   })

@@ -13,7 +13,7 @@ const entries = numbers.map((message) => ({ message }))
 afterEach(() => void jest.restoreAllMocks())
 
 async function open(scope: AsyncDisposableStack) {
-  const { url } = scope.use(await server.createDatabase())
+  const { url } = scope.use(await server.migratedDatabase())
   const storage = postgresStorage({ connection: url })
   const handled = { default: [] as number[], mail: [] as number[] }
   const handlers = Object.entries(handled).map(([group, list]) =>
@@ -96,7 +96,7 @@ it.each(['bus', 'caller'])(
 )
 
 it.each([1, 50])('bounds the locks of a transaction that ends with batches of %i', async (size) => {
-  await using database = await server.createDatabase()
+  await using database = await server.migratedDatabase()
   const handlers = [defineHandler({ contract: job, handle: () => undefined })]
   await using bus = createBus({
     storage: postgresStorage({ connection: database.url }),

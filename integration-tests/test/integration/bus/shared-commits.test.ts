@@ -31,7 +31,7 @@ async function run(
   act: (n: number, context: Context) => unknown,
   options: Partial<BusOptions<PostgresTransaction>> = {},
 ) {
-  await using database = await server.createDatabase()
+  await using database = await server.migratedDatabase()
   const handler = defineTransactionalHandler<number, PostgresTransaction>({
     contract: job,
     maxPerCommit: 20,
@@ -99,7 +99,7 @@ it('gives each message its own middleware, span and asynchronous context', async
 })
 
 it('completes no message whose writes the next one rolled back with a savepoint of the same name', async () => {
-  await using database = await server.createDatabase()
+  await using database = await server.migratedDatabase()
   let failures = 1
   const handler = defineTransactionalHandler<number, PostgresTransaction>({
     contract: job,

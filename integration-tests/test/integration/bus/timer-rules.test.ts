@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { describe, expect, it } from '@jest/globals'
-import { createBus, scheduleRecurring, type BusStorage } from '@litebus/bus'
+import { createBus, scheduleRecurring } from '@litebus/bus'
 import { createTestBus, type TestBusOptions } from '@litebus/bus/testing'
 import {
   defineContract,
@@ -15,23 +15,19 @@ import { createServiceOperations } from '@litebus/operations'
 import { memoryStorage } from '@litebus/storage-memory'
 import { postgresStorage } from '@litebus/storage-postgres'
 import { eventually, postgres } from '../../../support/services/index.ts'
+import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
 const server = await postgres()
 const hour = 3_600_000
 const key = 'k'
 const job = defineContract<string>({ name: 'job', version: 1 })
 const recorder = (seen: string[]) => defineHandler({ contract: job, handle: (text) => void seen.push(text) })
-const onPostgres = async (scope: AsyncDisposableStack): Promise<BusStorage<unknown>> =>
-  postgresStorage({ connection: scope.use(await server.createDatabase()).url, logger })
 
-describe.each(['memory', 'PostgreSQL'])('in %s', (kind) => {
+describe.each(storageKinds)('in %s', (kind) => {
   const testBus = async (
     scope: AsyncDisposableStack,
     ...handlers: Required<TestBusOptions<unknown>>['handlers']
-  ) =>
-    scope.use(
-      await createTestBus({ handlers, ...(kind !== 'memory' && { storage: await onPostgres(scope) }) }),
-    )
+  ) => scope.use(await createTestBus({ handlers, ...scope.use(await testStorage(kind)).forTestBus() }))
 
   it('a timer that keeps moving fires once per maximum wait, with the latest payload', async () => {
     await using scope = new AsyncDisposableStack()
@@ -151,7 +147,7 @@ describe.each(['memory', 'PostgreSQL'])('in %s', (kind) => {
 it('a unique job runs although overlapping transactions keep its timer locked', async () => {
   await using scope = new AsyncDisposableStack()
   const seen: string[] = []
-  const storage = postgresStorage({ connection: scope.use(await server.createDatabase()).url, logger })
+  const storage = postgresStorage({ connection: scope.use(await server.migratedDatabase()).url, logger })
   const bus = scope.use(createBus({ storage, handlers: [recorder(seen)], logger }))
   await bus.start()
   const triggers = Array.from({ length: 3 }, async () => {

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { describe, expect, it } from '@jest/globals'
-import { createBus, type BusStorage, type Schedule } from '@litebus/bus'
+import { createBus, type Schedule } from '@litebus/bus'
 import { createTestBus, type TestBusOptions } from '@litebus/bus/testing'
 import {
   defineBatchHandler,
@@ -12,9 +12,9 @@ import {
   retry,
   type TimerReceipt,
 } from '@litebus/core'
-import { memoryStorage } from '@litebus/storage-memory'
 import { postgresStorage } from '@litebus/storage-postgres'
 import { eventually, postgres } from '../../../support/services/index.ts'
+import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
 const server = await postgres()
 const [hour, day] = [3_600_000, 86_400_000]
@@ -26,18 +26,9 @@ const ticking = (cron: string, more: Partial<Schedule> = {}) => [
   { contract: remind, cron, message: (at: Date) => at.toISOString(), ...more },
 ]
 
-describe.each(['memory', 'PostgreSQL'])('in %s', (kind) => {
-  /** Returns a function that opens the same storage again, as another process would. */
-  async function shared(scope: AsyncDisposableStack): Promise<() => BusStorage<unknown>> {
-    const memory = memoryStorage()
-    if (kind === 'memory') return () => memory.another()
-    const { url } = scope.use(await server.createDatabase())
-    return () => postgresStorage({ connection: url })
-  }
+describe.each(storageKinds)('in %s', (kind) => {
   const testBus = async (scope: AsyncDisposableStack, options: TestBusOptions<unknown>) =>
-    scope.use(
-      await createTestBus({ ...options, ...(kind === 'memory' ? {} : { storage: (await shared(scope))() }) }),
-    )
+    scope.use(await createTestBus({ ...options, ...scope.use(await testStorage(kind)).forTestBus() }))
 
   it('a timer holds no ordering key, can be moved, and reaches every group', async () => {
     await using scope = new AsyncDisposableStack()
@@ -281,7 +272,9 @@ describe.each(['memory', 'PostgreSQL'])('in %s', (kind) => {
   it('timers of one due time run in the order of their last calls', async () => {
     await using scope = new AsyncDisposableStack()
     const seen: string[] = []
-    const bus = scope.use(createBus({ storage: (await shared(scope))(), handlers: [recorder(seen)] }))
+    const bus = scope.use(
+      createBus({ storage: scope.use(await testStorage(kind)).open(), handlers: [recorder(seen)] }),
+    )
     await bus.prepare()
     for (const key of 'cbac') await bus.schedule(remind, key, { key, at: new Date(0), orderingKey: 'k' })
     await bus.drain()
@@ -321,7 +314,9 @@ describe.each(['memory', 'PostgreSQL'])('in %s', (kind) => {
   it('each of 1000 timers that race with their cancel either runs or is reported as cancelled', async () => {
     await using scope = new AsyncDisposableStack()
     const seen: string[] = []
-    const bus = scope.use(createBus({ storage: (await shared(scope))(), handlers: [recorder(seen)] }))
+    const bus = scope.use(
+      createBus({ storage: scope.use(await testStorage(kind)).open(), handlers: [recorder(seen)] }),
+    )
     await bus.start()
     const outcomes = new Map<string, string>()
     for (let round = 0; round < 100; round++) {
@@ -348,7 +343,7 @@ describe.each(['memory', 'PostgreSQL'])('in %s', (kind) => {
 
   it('three instances write one message per tick through restarts', async () => {
     await using scope = new AsyncDisposableStack()
-    const open = await shared(scope)
+    const open = scope.use(await testStorage(kind)).open
     const seen: string[] = []
     const start = async () => {
       const bus = scope.use(
@@ -380,7 +375,7 @@ describe.each(['memory', 'PostgreSQL'])('in %s', (kind) => {
 })
 
 it('a fired timer cannot be cancelled while an instance runs that would handle it regardless', async () => {
-  await using database = await server.createDatabase()
+  await using database = await server.migratedDatabase()
   const storage = postgresStorage({ connection: database.url })
   await using bus = await createTestBus({ storage, handlers: [recorder([])] })
   const fire = async (key: string) => {
@@ -397,7 +392,7 @@ it('a fired timer cannot be cancelled while an instance runs that would handle i
 })
 
 it('the record of a cancelled timer expires only after its message has ended', async () => {
-  await using database = await server.createDatabase()
+  await using database = await server.migratedDatabase()
   const storage = postgresStorage({ connection: database.url })
   const seen: string[] = []
   await using bus = await createTestBus({ storage, handlers: [recorder(seen)] })

@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { afterAll, describe, expect, it, jest } from '@jest/globals'
+import { describe, expect, it, jest } from '@jest/globals'
 import type { BusStorage } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import { manualClock } from '@litebus/conformance'
@@ -15,20 +15,18 @@ import { memoryStorage } from '@litebus/storage-memory'
 import { postgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
 import { postgres } from '../../../support/services/index.ts'
 
-const database = await (await postgres()).createDatabase()
-afterAll(async () => database[Symbol.asyncDispose]())
+const server = await postgres()
 const contractOf = (name: string) => defineContract<string>({ name, version: 1 })
 const [effect, single, batch] = [contractOf('effect'), contractOf('single'), contractOf('batch')]
 const fail = () => Promise.reject(new Error('failed'))
 const ended = { name: 'TransactionEndedError' }
-let schemas = 0
 
 async function open(kind: string, { requireTransaction = false, without = {} } = {}) {
   const clock = manualClock()
   const storage: BusStorage<unknown> =
     kind === 'memory'
       ? memoryStorage({ clock })
-      : postgresStorage({ connection: database.url, schema: `s${String(++schemas)}`, clock, listen: false })
+      : postgresStorage({ connection: (await server.migratedDatabase()).url, clock, listen: false })
   const warn = jest.fn()
   let act: () => HandlerReturn
   const bus = await createTestBus({

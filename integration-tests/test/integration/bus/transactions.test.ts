@@ -23,9 +23,8 @@ const placed = defineContract<{ fails: boolean }>({ name: 'placed', version: 1 }
 const issued = defineContract<object>({ name: 'issued', version: 1 })
 
 async function migrated(scope: AsyncDisposableStack) {
-  const { url } = scope.use(await server.createDatabase())
+  const { url } = scope.use(await server.migratedDatabase())
   const storage = scope.use(postgresStorage({ connection: url }))
-  await storage.schema.migrate()
   return { url, storage }
 }
 

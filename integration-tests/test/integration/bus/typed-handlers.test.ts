@@ -7,7 +7,7 @@ import { describeWithServices } from '../../../support/services/describe-with-se
 
 await describeWithServices('handlersFor', ['postgres'], ({ postgres }) => {
   it('types transactions, rows and results of all kinds of handlers', async () => {
-    await using database = await postgres.createDatabase()
+    await using database = await postgres.migratedDatabase()
     const storage = postgresStorage({ connection: database.url })
     const { defineHandler, defineTransactionalHandler, defineBatchHandler } = handlersFor(storage)
     const job = defineJob<number, number>({ name: 'job', version: 1 })

@@ -16,7 +16,7 @@ const job = defineContract<number>({ name: 'job', version: 1 })
 const idle = defineHandler({ contract: job, handle: () => undefined })
 
 it('a timer that is chained to a statement of a handler joins its transaction', async () => {
-  await using database = await server.createDatabase()
+  await using database = await server.migratedDatabase()
   let chained: Promise<unknown> | undefined
   const handler = defineTransactionalHandler({
     contract: job,

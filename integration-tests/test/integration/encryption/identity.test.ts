@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals'
-import { createBus, type BusOptions, type BusStorage } from '@litebus/bus'
+import { createBus, type BusOptions } from '@litebus/bus'
 import {
   defineContract,
   defineHandler,
@@ -10,12 +10,9 @@ import {
 } from '@litebus/core'
 import { bodyDigest, idOfSend } from '@litebus/core/adapter'
 import { createServiceOperations } from '@litebus/operations'
-import { memoryStorage } from '@litebus/storage-memory'
-import { postgresStorage } from '@litebus/storage-postgres'
 import { encryption, keys, rotated, secret } from '../../../support/payloads/keys.ts'
-import { postgres } from '../../../support/services/index.ts'
+import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
-const server = await postgres()
 const first = defineContract<string>({ name: 'first', version: 1 })
 const next = defineContract<string>({ name: 'next', version: 1 })
 const changes: [string, EncryptionOptions, EncryptionOptions][] = [
@@ -24,13 +21,12 @@ const changes: [string, EncryptionOptions, EncryptionOptions][] = [
   ['the rollback of an adoption', encryption, { keys }],
 ]
 
-describe.each(['memory', 'PostgreSQL'])('encrypted messages in %s', (kind) => {
+describe.each(storageKinds)('encrypted messages in %s', (kind) => {
   async function open() {
     const scope = new AsyncDisposableStack()
-    const memory = memoryStorage()
-    const connection = kind === 'memory' ? undefined : scope.use(await server.createDatabase()).url
+    const data = scope.use(await testStorage(kind))
     const start = async (options: Partial<BusOptions<unknown>>) => {
-      const storage: BusStorage<unknown> = connection ? postgresStorage({ connection }) : memory.another()
+      const storage = data.open()
       const bus = scope.use(createBus({ storage, logger: silentLogger, sends: [first, next], ...options }))
       await bus.start()
       return bus

@@ -12,6 +12,7 @@ import { columnsContaining } from '../../../support/payloads/byte-search.ts'
 import { encryption, keys, rotated, secret } from '../../../support/payloads/keys.ts'
 import { journalSaga, noted, opened, work } from '../../../support/sagas/journal-saga.ts'
 import { postgres } from '../../../support/services/index.ts'
+import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
 const server = await postgres()
 const saga = journalSaga()
@@ -30,7 +31,7 @@ it.each([
   ],
   ['finds it in no state, kept message or report with encryption', { encryption }, []],
 ])('%s', async (_, options, columns) => {
-  await using database = await server.createDatabase()
+  await using database = await server.migratedDatabase()
   await using bus = await createTestBus({
     ...options,
     storage: postgresStorage({ connection: database.url }),
@@ -85,17 +86,16 @@ it('stores a delivery whose encryption key is missing, and holds the timeout for
   expect((await readSaga(bus, own, 'a'))?.state).toEqual([])
 })
 
-it.each(['memory', 'PostgreSQL'])(
+it.each(storageKinds)(
   'a saga in %s waits for the key of its state, and lists that of a kept message',
   async (kind) => {
     await using scope = new AsyncDisposableStack()
-    const memory = memoryStorage()
-    const connection = kind === 'memory' ? undefined : scope.use(await server.createDatabase()).url
+    const data = scope.use(await testStorage(kind))
     const start = async (given: EncryptionOptions) =>
       scope.use(
         await createTestBus<unknown>({
           encryption: given,
-          storage: connection ? postgresStorage({ connection }) : memory.another(),
+          storage: data.open(),
           sagas: [saga],
           handlers,
         }),

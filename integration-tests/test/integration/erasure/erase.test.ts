@@ -1,24 +1,20 @@
 import { inspect } from 'node:util'
-import { afterAll, describe, expect, it } from '@jest/globals'
+import { describe, expect, it } from '@jest/globals'
 import { jobOf, scheduleRecurring } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import { defineContract, defineHandler, failureOf, reject, uuidV7 } from '@litebus/core'
 import { createServiceOperations, type Erasure } from '@litebus/operations'
 import { readSaga } from '@litebus/saga'
-import { postgresStorage } from '@litebus/storage-postgres'
 import { by } from '../../../support/operations/in-memory.ts'
 import { encryption, secret } from '../../../support/payloads/keys.ts'
 import { journalSaga, noted, opened, work } from '../../../support/sagas/journal-saga.ts'
-import { postgres } from '../../../support/services/index.ts'
+import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
-const database = await (await postgres()).createDatabase()
-afterAll(async () => database[Symbol.asyncDispose]())
 const mail = defineContract<string>({ name: 'mail', version: 1 })
 const saga = journalSaga()
 const hour = 3_600_000
-let schemas = 0
 
-describe.each(['memory', 'PostgreSQL'])('an erasure in %s', (kind) => {
+describe.each(storageKinds)('an erasure in %s', (kind) => {
   async function open(options = {}) {
     const seen: string[] = []
     const bus = await createTestBus({
@@ -38,9 +34,7 @@ describe.each(['memory', 'PostgreSQL'])('an erasure in %s', (kind) => {
           handle: (text) => (text === 'slow' ? Promise.reject(new Error('later')) : text.length),
         }),
       ],
-      ...(kind !== 'memory' && {
-        storage: postgresStorage({ connection: database.url, schema: `s${String((schemas += 1))}` }),
-      }),
+      ...(await testStorage(kind)).forTestBus(),
     })
     const operations = createServiceOperations({
       storage: bus.storage,

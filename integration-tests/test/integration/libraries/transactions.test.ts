@@ -31,11 +31,10 @@ await describeWithServices('a transaction of', ['postgres'], ({ postgres }) => {
     ({ open }) => {
       it('commits with the completion, or rolls everything back', async () => {
         await using scope = new AsyncDisposableStack()
-        const { url } = scope.use(await postgres.createDatabase())
+        const { url } = scope.use(await postgres.migratedDatabase())
         const admin = scope.adopt(new pg.Pool({ connectionString: url }), (pool) => pool.end())
         await admin.query('create table orders (id text primary key)')
         const storage = scope.use(postgresStorage({ connection: url, listen: false, logger: silentLogger }))
-        await storage.schema.migrate()
         const library = scope.adopt(await open(url), async (opened) => {
           await opened.close()
         })
@@ -83,13 +82,12 @@ await describeWithServices('a handler that works through a library', ['postgres'
   let errors: string[] = []
 
   beforeAll(async () => {
-    const { url } = scope.use(await postgres.createDatabase())
+    const { url } = scope.use(await postgres.migratedDatabase())
     admin = scope.adopt(new pg.Pool({ connectionString: url }), (pool) => pool.end())
     await admin.query(`create table orders (id text primary key);
       create function refuse() returns trigger language plpgsql as $$ begin raise exception using errcode = '25006'; end $$;
       create trigger refuse before insert on orders for each row when (new.id = 'read-only') execute function refuse()`)
     storage = scope.use(postgresStorage({ connection: url, listen: false, logger: silentLogger }))
-    await storage.schema.migrate()
     for (const { name, open } of testedLibraries) {
       const close = async (opened: OpenLibrary<never>): Promise<void> => {
         await opened.close()

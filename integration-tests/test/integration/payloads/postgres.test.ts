@@ -8,9 +8,8 @@ await describeWithServices('values of messages', ['postgres'], ({ postgres }) =>
   let storage: PostgresStorage
 
   beforeAll(async () => {
-    database = await postgres.createDatabase()
+    database = await postgres.migratedDatabase()
     storage = postgresStorage({ connection: database.url, listen: false })
-    await storage.schema.migrate()
   })
 
   afterAll(async () => {

@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals'
 import { brokerPlace } from '@litebus/redrive'
 import { arrangeQueue, requestsOf } from '../../../../packages/transport-sqs/test/support/arrange-queue.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
-import { createSqsQueue } from '../../../support/services/index.ts'
+import { createSqsQueue } from '../../../support/services/sqs/sqs-client.ts'
 
 await describeWithServices('dead letters in a queue of SQS with a redrive policy', ['sqs'], ({ sqs }) => {
   it('are not received for inspection, even by a transport that has not looked up the queue yet', async () => {

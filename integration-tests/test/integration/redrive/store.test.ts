@@ -12,9 +12,8 @@ const each = 250
 
 await describeWithServices('the dead letters of PostgreSQL', ['postgres'], ({ postgres }) => {
   it('are listed by cause, and redriven where their cause is fixed', async () => {
-    await using database = await postgres.createDatabase()
+    await using database = await postgres.migratedDatabase()
     await using storage = postgresStorage({ connection: database.url, logger: silentLogger })
-    await storage.schema.migrate()
     const { inbox: store } = storage
     const inbox = createInbox({ store, contracts: [contract] })
     const letters = causes.flatMap((cause) => Array.from({ length: each }, () => ({ cause })))

@@ -1,5 +1,5 @@
-import { afterAll, describe, expect, it } from '@jest/globals'
-import { createBus, sendBatch, type BusOptions, type BusStorage } from '@litebus/bus'
+import { describe, expect, it } from '@jest/globals'
+import { createBus, sendBatch, type BusOptions } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import {
   defineContract,
@@ -12,16 +12,13 @@ import {
 } from '@litebus/core'
 import { createServiceOperations } from '@litebus/operations'
 import { defineSaga, readSaga } from '@litebus/saga'
-import { memoryStorage } from '@litebus/storage-memory'
-import { postgresStorage } from '@litebus/storage-postgres'
 import { z } from 'zod'
 import { by } from '../../../support/operations/in-memory.ts'
 import { until } from '../../../support/operations/installation.ts'
 import { journalSaga, noted, opened, work, type Note } from '../../../support/sagas/journal-saga.ts'
-import { eventually, postgres } from '../../../support/services/index.ts'
+import { eventually } from '../../../support/services/index.ts'
+import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
-const database = await (await postgres()).createDatabase()
-afterAll(async () => database[Symbol.asyncDispose]())
 const hour = 3_600_000
 const id = '7'
 const working = defineHandler({
@@ -29,19 +26,13 @@ const working = defineHandler({
   handle: (text) => (text === 'bad' ? reject({ code: 'BAD' }) : text.length),
 })
 type Options = Omit<BusOptions<unknown>, 'storage'>
-let schemas = 0
 
-describe.each(['memory', 'PostgreSQL'])('a saga in %s', (kind) => {
-  function storages(): () => BusStorage<unknown> {
-    const [memory, schema] = [memoryStorage(), `s${String((schemas += 1))}`]
-    return () =>
-      kind === 'memory' ? memory.another() : postgresStorage({ connection: database.url, schema })
-  }
+describe.each(storageKinds)('a saga in %s', (kind) => {
   async function open(saga = journalSaga(), options: Options = {}) {
     const bus = await createTestBus({
       sagas: [saga],
       handlers: [working],
-      ...(kind !== 'memory' && { storage: storages()() }),
+      ...(await testStorage(kind)).forTestBus(),
       ...options,
     })
     return {
@@ -56,9 +47,9 @@ describe.each(['memory', 'PostgreSQL'])('a saga in %s', (kind) => {
       },
     }
   }
-  function service() {
+  async function service() {
     const scope = new AsyncDisposableStack()
-    const storage = storages()
+    const storage = scope.use(await testStorage(kind)).open
     const create = (options: Options) =>
       scope.use(createBus({ storage: storage(), logger: silentLogger, handlers: [working], ...options }))
     return Object.assign(scope, { create })
@@ -238,7 +229,7 @@ describe.each(['memory', 'PostgreSQL'])('a saga in %s', (kind) => {
   })
 
   it('upcasts older state, and leaves newer state to a release that knows it', async () => {
-    await using releases = service()
+    await using releases = await service()
     const newer = journalSaga({
       state: defineContract({
         name: 'journal',
@@ -390,7 +381,7 @@ describe.each(['memory', 'PostgreSQL'])('a saga in %s', (kind) => {
       ],
     })
     const summaries: unknown[] = []
-    await using instances = service()
+    await using instances = await service()
     const bus = instances.create({
       sagas: [saga],
       handlers: [

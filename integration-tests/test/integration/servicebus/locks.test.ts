@@ -4,7 +4,11 @@ import { createInbox } from '@litebus/inbox'
 import { createIngress, type Ingress } from '@litebus/ingress'
 import { memoryStorage, type MemoryStorage, type MemoryTransaction } from '@litebus/storage-memory'
 import { azureServiceBusTransport } from '@litebus/transport-azure-service-bus'
-import { eventually, startServiceBus, type ServiceBusServer } from '../../../support/services/index.ts'
+import { eventually } from '../../../support/services/index.ts'
+import {
+  startServiceBus,
+  type ServiceBusServer,
+} from '../../../support/services/servicebus/start-service-bus.ts'
 import { withDeliveries } from '../../../support/transports/altered-transport.ts'
 
 const long = process.env['LITEBUS_LONG'] === '1'

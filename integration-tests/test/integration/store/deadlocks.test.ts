@@ -48,11 +48,10 @@ await describeWithServices('heartbeats and settles of the same rows', ['postgres
     `for ${String(durationMs / 1000)} s do not deadlock, in whatever order they list the rows`,
     async () => {
       await using scope = new AsyncDisposableStack()
-      const database = scope.use(await postgres.createDatabase())
+      const database = scope.use(await postgres.migratedDatabase('locks'))
       const pool = new pg.Pool({ connectionString: database.url, max: 8 })
       scope.defer(() => pool.end())
       const storage = scope.use(postgresStorage({ pool, schema: 'locks', listen: false }))
-      await storage.schema.migrate()
       const store: MessageStore<never> = storage.inbox as MessageStore<never>
       const held = new Held()
       const counts = { renewals: 0, settles: 0, releases: 0, applied: 0 }

@@ -19,11 +19,10 @@ async function query(transaction: PostgresTransaction, ...texts: readonly string
 /** Handles one message and returns its state and the number of effects. */
 async function handled(postgres: PostgresService, work: Work): Promise<readonly unknown[]> {
   await using scope = new AsyncDisposableStack()
-  const database = scope.use(await postgres.createDatabase())
+  const database = scope.use(await postgres.migratedDatabase())
   const pool = new pg.Pool({ connectionString: database.url, max: 4 })
   scope.defer(() => pool.end())
   const storage = scope.use(postgresStorage({ pool, listen: false }))
-  await storage.schema.migrate()
   await pool.query('create table effects (n int)')
   const inbox = createInbox({ store: storage.inbox, contracts: [job] })
   const { id } = await inbox.accept(job, { n: 1 })

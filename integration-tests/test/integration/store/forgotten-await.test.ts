@@ -80,9 +80,7 @@ await describeWithServices('a write that nobody awaits', ['postgres'], ({ postgr
   let url = ''
 
   beforeAll(async () => {
-    url = scope.use(await postgres.createDatabase()).url
-    await using storage = postgresStorage({ connection: url, listen: false })
-    await storage.schema.migrate()
+    url = scope.use(await postgres.migratedDatabase()).url
   })
 
   afterAll(() => scope.disposeAsync())

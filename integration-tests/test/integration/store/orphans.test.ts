@@ -7,7 +7,7 @@ import { startTcpProxy } from '../../../support/services/tcp-proxy.ts'
 const server = await postgres()
 
 it('a transaction whose connection broke only for the client loses its locks', async () => {
-  await using database = await server.createDatabase()
+  await using database = await server.migratedDatabase()
   const { hostname: host, port } = new URL(database.url)
   await using proxy = await startTcpProxy({ host, port: Number(port || 5432) })
   await using storage = postgresStorage({ connection: proxy.through(database.url), logger: silentLogger })

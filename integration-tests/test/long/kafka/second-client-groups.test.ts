@@ -6,12 +6,11 @@ import { describeWithServices } from '../../../support/services/describe-with-se
 import {
   brokersOf,
   createKafkaTopic,
-  eventually,
-  groupLag,
   kafkaClient,
   withKafkaAdmin,
-  type TestTopics,
-} from '../../../support/services/index.ts'
+} from '../../../support/services/kafka/kafka-client.ts'
+import { eventually, type TestTopics } from '../../../support/services/index.ts'
+import { groupLag } from '../../../support/services/kafka/group-offsets.ts'
 
 await describeWithServices(
   'groups of the Kafka transport over @confluentinc/kafka-javascript',

@@ -2,7 +2,8 @@ import { expect, test } from '@jest/globals'
 import { confluentClient, kafkaTransport } from '@litebus/transport-kafka'
 import { startProxiedNode } from '../../../support/kafka/proxied-node.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
-import { createKafkaTopic, eventually, withKafkaAdmin } from '../../../support/services/index.ts'
+import { createKafkaTopic, withKafkaAdmin } from '../../../support/services/kafka/kafka-client.ts'
+import { eventually } from '../../../support/services/index.ts'
 
 await describeWithServices(
   'a publish over @confluentinc/kafka-javascript that meets an outage',

@@ -10,12 +10,9 @@ import { postgresStorage } from '@litebus/storage-postgres'
 import { azureServiceBusTransport } from '@litebus/transport-azure-service-bus'
 import { sqsTransport } from '@litebus/transport-sqs'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
-import {
-  createSqsQueue,
-  eventually,
-  sqsSettings,
-  startServiceBusProcess,
-} from '../../../support/services/index.ts'
+import { createSqsQueue, sqsSettings } from '../../../support/services/sqs/sqs-client.ts'
+import { eventually } from '../../../support/services/index.ts'
+import { startServiceBusProcess } from '../../../support/services/servicebus/service-bus-process.ts'
 import { withSqs } from '../../../support/services/sqs/sqs-client.ts'
 import { describeTransports } from '../../../support/transports/describe-transports.ts'
 import { testedTransports } from '../../../support/transports/tested-transports.ts'

@@ -6,7 +6,7 @@ import {
   type SourceKind,
 } from '../../../../packages/transport-azure-service-bus/test/support/service-bus-fixture.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
-import type { ServiceBusPlace } from '../../../support/services/index.ts'
+import type { ServiceBusPlace } from '../../../support/services/servicebus/service-bus-place.ts'
 
 const sources: readonly SourceKind[] = ['queue', 'subscription', 'session queue']
 /** It takes no larger messages than the standard tier. */

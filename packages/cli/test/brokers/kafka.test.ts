@@ -3,7 +3,7 @@ import {
   brokersOf,
   createKafkaTopic,
   kafkaClient,
-} from '../../../../integration-tests/support/services/index.ts'
+} from '../../../../integration-tests/support/services/kafka/kafka-client.ts'
 import { describeWithServices } from '../../../../integration-tests/support/services/describe-with-services.ts'
 import { openDatabase } from '../arrange.ts'
 import { litebus } from '../run-litebus.ts'

@@ -3,9 +3,8 @@ import pg from 'pg'
 import { uuidV7 } from '@litebus/core'
 import type { NewMessage } from '@litebus/core/adapter'
 import { postgresStorage } from '../../src/index.ts'
-import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
+import { databaseUrl, migratedSchema as schema } from '../postgres-fixture.ts'
 
-const schema = freshSchema()
 const statements: string[] = []
 const pool = new pg.Pool({ connectionString: databaseUrl(), max: 1 })
 pool.on('connect', (client) => {
@@ -28,12 +27,10 @@ const withoutKey = (id: string): NewMessage => ({
 const message = (key: string): NewMessage => ({ ...withoutKey(uuidV7()), idempotency: { key } })
 
 beforeAll(async () => {
-  await storage.schema.migrate()
   await storage.inbox.append([message('first')])
 })
 
 afterAll(async () => {
-  await dropSchema(schema)
   await storage.close()
   await pool.end()
 })

@@ -3,21 +3,18 @@ import { uuidV7 } from '@litebus/core'
 import type { Lease } from '@litebus/core/adapter'
 import pg from 'pg'
 import { postgresStorage } from '../../src/index.ts'
-import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
+import { databaseUrl, migratedSchema as schema } from '../postgres-fixture.ts'
 
-const schema = freshSchema()
 const { inbox, ...storage } = postgresStorage({ connection: databaseUrl(), schema, listen: false })
 const client = new pg.Client({ connectionString: databaseUrl() })
 
 beforeAll(async () => {
   await client.connect()
-  await storage.schema.migrate()
 })
 
 afterAll(async () => {
   await client.end()
   await storage.close()
-  await dropSchema(schema)
 })
 
 async function leased(): Promise<Lease> {

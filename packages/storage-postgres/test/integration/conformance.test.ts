@@ -8,9 +8,12 @@ import {
 } from '@litebus/conformance'
 import pg from 'pg'
 import { describeWithServices } from '../../../../integration-tests/support/services/describe-with-services.ts'
-import type { ServiceNode } from '../../../../integration-tests/support/services/index.ts'
+import { postgresDatabases } from '../../../../integration-tests/support/services/postgres/postgres-databases.ts'
+import type { RunningService } from '../../../../integration-tests/support/services/service-definition.ts'
 import {
   databaseUrl,
+  freshSchema,
+  migratedSchema,
   postgresBinding,
   postgresDedupBinding,
   postgresOperationsBinding,
@@ -40,17 +43,20 @@ if (isLong) {
   const current = await versionOf(databaseUrl())
   for (const version of ([15, 16, 17, installed] as const).filter((one) => one !== current)) {
     await describeWithServices(`on PostgreSQL ${String(version)}`, ['startPostgresNode'], (services) => {
-      let node: ServiceNode | undefined
+      let server: RunningService
       beforeAll(async () => {
-        node = await services.startPostgresNode(version === installed ? {} : { version })
+        const node = await services.startPostgresNode(version === installed ? {} : { version })
+        server = postgresDatabases(node.url, async () => node[Symbol.asyncDispose]())
       }, 300_000)
       afterAll(async () => {
-        await node?.[Symbol.asyncDispose]()
+        await server[Symbol.asyncDispose]()
       })
       it('runs against that server version', async () => {
-        expect(await versionOf(node?.url ?? '')).toBe(version)
+        expect(await versionOf(server.url)).toBe(version)
       })
-      const binding = postgresBinding(`postgres ${String(version)}`, () => ({ owner: node?.url ?? '' }))
+      const binding = postgresBinding(`postgres ${String(version)}`, async (scope) => ({
+        owner: scope.use(await server.openSpace(freshSchema(), migratedSchema)).url,
+      }))
       registerSuite(storeConformance(binding), { describe, it })
     })
   }

@@ -1,17 +1,11 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
+import { afterAll, describe, expect, it } from '@jest/globals'
 import { postgresStorage } from '../../src/index.ts'
-import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
+import { databaseUrl, migratedSchema as schema } from '../postgres-fixture.ts'
 
-const schema = freshSchema()
 const storage = postgresStorage({ connection: databaseUrl(), schema, listen: false })
-
-beforeAll(async () => {
-  await storage.schema.migrate()
-})
 
 afterAll(async () => {
   await storage.close()
-  await dropSchema(schema)
 })
 
 describe('a key whose work ends its transaction itself', () => {

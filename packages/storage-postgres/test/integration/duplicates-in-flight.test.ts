@@ -1,18 +1,14 @@
-import { afterAll, beforeAll, expect, it } from '@jest/globals'
+import { afterAll, expect, it } from '@jest/globals'
 import pg from 'pg'
 import { isLiteBusError, uuidV7 } from '@litebus/core'
 import type { NewMessage } from '@litebus/core/adapter'
 import { postgresStorage } from '../../src/index.ts'
-import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
+import { databaseUrl, migratedSchema as schema } from '../postgres-fixture.ts'
 
-const schema = freshSchema()
 const storage = postgresStorage({ connection: databaseUrl(), schema, listen: false })
 const inFlight = 'DUPLICATE_IN_FLIGHT'
 
-beforeAll(() => storage.schema.migrate())
-
 afterAll(async () => {
-  await dropSchema(schema)
   await storage.close()
 })
 

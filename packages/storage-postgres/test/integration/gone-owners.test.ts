@@ -1,15 +1,15 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals'
 import pg from 'pg'
 import type { LeasedEnvelope } from '@litebus/core/adapter'
-import { eventually } from '../../../../integration-tests/support/services/index.ts'
+import { eventually, type TestDatabase } from '../../../../integration-tests/support/services/index.ts'
 import { postgresStorage, type PostgresStorage } from '../../src/index.ts'
 import { messagesOf } from '../gated-lease.ts'
-import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
+import { migratedDatabase, migratedSchema as schema } from '../postgres-fixture.ts'
 
 const hour = 3_600_000
 const request = { owner: 'first', limit: 10, leaseMs: hour, maxAttempts: 5 }
 
-let schema: string
+let database: TestDatabase
 let pool: pg.Pool
 let storage: PostgresStorage
 
@@ -48,17 +48,16 @@ async function leaseUntil(store: PostgresStorage, count: number): Promise<readon
 }
 
 beforeEach(async () => {
-  schema = freshSchema()
-  pool = new pg.Pool({ connectionString: databaseUrl(), max: 4 })
+  database = await migratedDatabase()
+  pool = new pg.Pool({ connectionString: database.url, max: 4 })
   pool.on('error', () => undefined)
   storage = postgresStorage({ pool, schema, listen: false })
-  await storage.schema.migrate()
 })
 
 afterEach(async () => {
   await storage.close()
   await pool.end()
-  await dropSchema(schema)
+  await database[Symbol.asyncDispose]()
 })
 
 describe('an owner that is gone', () => {
@@ -112,7 +111,7 @@ describe('an owner that is gone', () => {
 
 describe('an owner with a direct connection', () => {
   it('stays registered until the storage is closed, also if the server closes the connection', async () => {
-    const listening = postgresStorage({ pool, schema, listen: databaseUrl() })
+    const listening = postgresStorage({ pool, schema, listen: database.url })
     await storage.inbox.append(messagesOf(undefined, 1))
     await listening.inbox.lease(request)
     const known = async (not?: string): Promise<string> => {

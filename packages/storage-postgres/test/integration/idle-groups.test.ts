@@ -1,18 +1,15 @@
-import { afterAll, beforeAll, expect, it, jest } from '@jest/globals'
+import { afterAll, expect, it, jest } from '@jest/globals'
 import pg from 'pg'
 import { uuidV7 } from '@litebus/core'
 import { postgresStorage } from '../../src/index.ts'
-import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
+import { databaseUrl, migratedSchema as schema } from '../postgres-fixture.ts'
 
-const schema = freshSchema()
 const open = () => postgresStorage({ connection: databaseUrl(), schema, listen: false })
 const [storage, other] = [open(), open()]
 const request = { limit: 10, leaseMs: 500, maxAttempts: 10 }
 
-beforeAll(() => storage.schema.migrate())
 afterAll(async () => {
   await Promise.all([storage.close(), other.close()])
-  await dropSchema(schema)
 })
 
 /** One wait and one poll of each group, as their processors do. */

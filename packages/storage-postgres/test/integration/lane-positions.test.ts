@@ -1,13 +1,12 @@
-import { afterAll, beforeAll, expect, it } from '@jest/globals'
+import { afterAll, expect, it } from '@jest/globals'
 import pg from 'pg'
 import { uuidV7 } from '@litebus/core'
 import type { LeasedEnvelope } from '@litebus/core/adapter'
 import { eventually } from '../../../../integration-tests/support/services/index.ts'
 import { postgresStorage } from '../../src/index.ts'
 import { leaseNext } from '../gated-lease.ts'
-import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
+import { databaseUrl, migratedSchema as schema } from '../postgres-fixture.ts'
 
-const schema = freshSchema()
 const pool = new pg.Pool({ connectionString: databaseUrl(), max: 3 })
 const storage = postgresStorage({ pool, schema, listen: false })
 const perRun = 5
@@ -33,12 +32,7 @@ const safeFrom = async (): Promise<number> => {
   return Number(rows[0]?.safe_from)
 }
 
-beforeAll(async () => {
-  await storage.schema.migrate()
-})
-
 afterAll(async () => {
-  await dropSchema(schema)
   await storage.close()
   await pool.end()
 })

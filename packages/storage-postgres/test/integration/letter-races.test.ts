@@ -1,7 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals'
 import type { Lease, LeaseBatch, LeaseRequest } from '@litebus/core/adapter'
 import { postgresStorage } from '../../src/index.ts'
-import { databaseUrl } from '../postgres-fixture.ts'
 import { idsOf, messagesOf, openGatedStore, type GatedStore } from '../gated-lease.ts'
 
 type KeyDeadLetterPolicy = NonNullable<LeaseRequest['onKeyDeadLetter']>
@@ -56,7 +55,7 @@ describe('a dead letter that comes between the steps of a lease', () => {
     await store.storage.inbox.append(messagesOf('key', 2))
     const { operator, schema } = store
     await operator.query(`update "${schema}".inbox_queue set losses = 2`)
-    const other = postgresStorage({ connection: databaseUrl(), schema, listen: false })
+    const other = postgresStorage({ connection: store.url, schema, listen: false })
     try {
       const [first] = (await other.inbox.lease(request('fast'))).envelopes
       if (first === undefined) throw new Error('expected a lease')

@@ -1,9 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
 import { registerSuite, storeConformance } from '@litebus/conformance'
 import pg from 'pg'
-import { databaseUrl, postgresBinding } from '../postgres-fixture.ts'
+import { migratedDatabase, postgresBinding } from '../postgres-fixture.ts'
 
-const client = new pg.Client({ connectionString: databaseUrl() })
+const { url } = await migratedDatabase()
+const client = new pg.Client({ connectionString: url })
 let timer: NodeJS.Timeout | undefined
 let closed = 0
 
@@ -30,7 +31,10 @@ afterAll(async () => {
 
 // Longer than the lock of an owner may be missing.
 const checkerMs = process.env['LITEBUS_LONG'] === '1' ? 600_000 : 15_000
-const suite = storeConformance(postgresBinding('postgres that closes listening connections'), { checkerMs })
+const binding = postgresBinding('postgres that closes listening connections', () =>
+  Promise.resolve({ owner: url }),
+)
+const suite = storeConformance(binding, { checkerMs })
 const cases = suite.cases.filter(({ title }) => title.startsWith('randomized checker: holds with few keys'))
 registerSuite({ ...suite, cases }, { describe, it })
 

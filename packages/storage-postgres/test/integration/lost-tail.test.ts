@@ -3,14 +3,12 @@ import pg from 'pg'
 import { uuidV7 } from '@litebus/core'
 import { postgresStorage } from '../../src/index.ts'
 import { poolWith } from '../pool-with.ts'
-import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
+import { databaseUrl, migratedSchema as schema } from '../postgres-fixture.ts'
 
-const schema = freshSchema()
 const pool = new pg.Pool({ connectionString: databaseUrl(), max: 3 })
 const request = { owner: 'w', limit: 50, leaseMs: 60_000, maxAttempts: 3 }
 
 afterAll(async () => {
-  await dropSchema(schema)
   await pool.end()
 })
 
@@ -25,7 +23,6 @@ it('finds messages again whose completion was lost in a failover, in the process
     }),
   )
   await using storage = postgresStorage({ pool: failingOver, schema, listen: false })
-  await storage.schema.migrate()
   const { inbox } = storage
   const handleAll = async (): Promise<number> => {
     const { envelopes } = await inbox.lease(request)

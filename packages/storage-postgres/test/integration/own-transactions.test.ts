@@ -1,13 +1,12 @@
-import { afterAll, beforeAll, expect, it, jest } from '@jest/globals'
+import { afterAll, expect, it, jest } from '@jest/globals'
 import pg from 'pg'
 import { uuidV7 } from '@litebus/core'
 import type { NewMessage } from '@litebus/core/adapter'
 import { eventually } from '../../../../integration-tests/support/services/index.ts'
 import { postgresStorage, type PostgresStorageOptions } from '../../src/index.ts'
 import { poolWith } from '../pool-with.ts'
-import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
+import { databaseUrl, migratedSchema as schema } from '../postgres-fixture.ts'
 
-const schema = freshSchema()
 const storage = postgresStorage({ connection: databaseUrl(), schema, listen: false })
 const { inbox } = storage
 const request = { owner: 'w', limit: 10, leaseMs: 60_000, maxAttempts: 3 }
@@ -19,10 +18,7 @@ const message = (over: Partial<NewMessage> = {}): NewMessage => ({
   ...over,
 })
 
-beforeAll(() => storage.schema.migrate())
-
 afterAll(async () => {
-  await dropSchema(schema)
   await storage.close()
 })
 

@@ -1,12 +1,11 @@
-import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals'
+import { afterAll, beforeEach, expect, it } from '@jest/globals'
 import pg from 'pg'
 import { uuidV7 } from '@litebus/core'
 import type { NewMessage } from '@litebus/core/adapter'
 import { eventually } from '../../../../integration-tests/support/services/index.ts'
 import { postgresStorage } from '../../src/index.ts'
-import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
+import { databaseUrl, migratedSchema as schema } from '../postgres-fixture.ts'
 
-const schema = freshSchema()
 const pool = new pg.Pool({ connectionString: databaseUrl(), max: 3 })
 const request = { owner: 'w', limit: 10, leaseMs: 60_000, maxAttempts: 3 }
 const message = (over: Partial<NewMessage> = {}): NewMessage => ({
@@ -17,17 +16,11 @@ const message = (over: Partial<NewMessage> = {}): NewMessage => ({
   ...over,
 })
 
-beforeAll(async () => {
-  await using storage = postgresStorage({ pool, schema, listen: false })
-  await storage.schema.migrate()
-})
-
 beforeEach(() =>
   pool.query(`truncate "${schema}".inbox_message, "${schema}".inbox_queue, "${schema}".inbox_dead`),
 )
 
 afterAll(async () => {
-  await dropSchema(schema)
   await pool.end()
 })
 

@@ -2,9 +2,8 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
 import pg from 'pg'
 import { postgresStorage } from '../../src/index.ts'
 import { messagesOf } from '../gated-lease.ts'
-import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
+import { databaseUrl, migratedSchema as schema } from '../postgres-fixture.ts'
 
-const schema = freshSchema()
 /** One session: its functions keep their plans until a table is analysed. */
 const client = new pg.Client({ connectionString: databaseUrl() })
 const storage = postgresStorage({ connection: databaseUrl(), schema, listen: false })
@@ -100,7 +99,6 @@ async function plan(given: string, call: string): Promise<void> {
 
 beforeAll(async () => {
   await client.connect()
-  await storage.schema.migrate()
   // A queue that was busy and is drained: the plans of this session are from then.
   await storage.inbox.append(messagesOf('a', 2000))
   await client.query(`analyze ${queue}`)
@@ -128,7 +126,6 @@ beforeAll(async () => {
 })
 
 afterAll(async () => {
-  await dropSchema(schema)
   await storage.close()
   await client.end()
 })

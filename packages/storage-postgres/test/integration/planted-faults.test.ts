@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals'
 import { storeConformance, type BoundCase } from '@litebus/conformance'
 import pg from 'pg'
-import { databaseUrl, postgresBinding } from '../postgres-fixture.ts'
+import { ownDatabase, postgresBinding } from '../postgres-fixture.ts'
 
 const lanes = /pg_try_advisory_xact_lock\(-?\d+, hashtext\(q\.lane\) & \d+\)/u
 const locking = /v_length := 0;/u
@@ -20,22 +20,19 @@ function trustingPositions(definition: string): string {
 
 /** A case of the suite, on a database whose function was changed by `plant`. */
 function caseWith(titlePart: string, plant: (definition: string) => string): BoundCase {
-  const binding = postgresBinding('postgres with a planted fault')
+  const binding = postgresBinding('postgres with a planted fault', async (scope) => {
+    const access = await ownDatabase(scope)
+    const client = new pg.Client({ connectionString: access.owner })
+    await client.connect()
+    scope.defer(() => client.end())
+    const { rows } = await client.query<{ definition: string }>(
+      `select pg_get_functiondef(p.oid) as definition from pg_proc p where p.proname = 'outbox_lease'`,
+    )
+    for (const { definition } of rows) await client.query(plant(definition))
+    return access
+  })
   const { cases } = storeConformance(
-    {
-      ...binding,
-      open: async (scope) => {
-        const fixture = await binding.open(scope)
-        const client = new pg.Client({ connectionString: databaseUrl() })
-        await client.connect()
-        scope.defer(() => client.end())
-        const { rows } = await client.query<{ definition: string }>(
-          `select pg_get_functiondef(p.oid) as definition from pg_proc p where p.proname = 'outbox_lease'`,
-        )
-        for (const { definition } of rows) await client.query(plant(definition))
-        return fixture
-      },
-    },
+    binding,
     // The checker ends at the first fault. A race shows by chance, on a busy machine about three times a minute.
     { checkerMs: 240_000 },
   )

@@ -2,9 +2,10 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals'
 import pg from 'pg'
 import { uuidV7 } from '@litebus/core'
 import { postgresStorage, type PostgresStorage } from '../../src/index.ts'
-import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
+import { migratedDatabase, migratedSchema as schema } from '../postgres-fixture.ts'
+import type { TestDatabase } from '../../../../integration-tests/support/services/index.ts'
 
-let schema: string
+let database: TestDatabase
 let pool: pg.Pool
 let storage: PostgresStorage
 
@@ -20,15 +21,14 @@ const message = (orderingKey?: string) => ({
 const expire = () => pool.query(`update "${schema}".sleeper set expires_at = now() - interval '1 s'`)
 
 beforeEach(async () => {
-  schema = freshSchema()
-  pool = new pg.Pool({ connectionString: databaseUrl(), max: 3 })
+  database = await migratedDatabase()
+  pool = new pg.Pool({ connectionString: database.url, max: 3 })
   storage = another()
-  await storage.schema.migrate()
 })
 afterEach(async () => {
   await storage.close()
   await pool.end()
-  await dropSchema(schema)
+  await database[Symbol.asyncDispose]()
 })
 
 describe('the statistics of a queue', () => {
@@ -108,7 +108,7 @@ describe('the statistics of a queue', () => {
       analyze "${schema}".inbox_queue, "${schema}".inbox_dead`,
       )
       // One session, which counts what it reads.
-      const session = new pg.Pool({ connectionString: databaseUrl(), max: 1, idleTimeoutMillis: 0 })
+      const session = new pg.Pool({ connectionString: database.url, max: 1, idleTimeoutMillis: 0 })
       await using scope = new AsyncDisposableStack()
       scope.defer(() => session.end())
       const { inbox } = scope.use(postgresStorage({ pool: session, schema, listen: false }))

@@ -3,9 +3,8 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals'
 import pg from 'pg'
 import type { NewMessage } from '@litebus/core/adapter'
 import { postgresStorage } from '../../src/index.ts'
-import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
+import { databaseUrl, migratedSchema as schema } from '../postgres-fixture.ts'
 
-const schema = freshSchema()
 const storage = postgresStorage({ connection: databaseUrl(), schema, listen: false })
 
 /* SHA-256 of {"orderId":7}, as retention leaves it behind. */
@@ -18,7 +17,6 @@ const ids = {
 
 /** Rows as the first released version has written them, column by column. */
 beforeAll(async () => {
-  await storage.schema.migrate()
   const client = new pg.Client({ connectionString: databaseUrl() })
   await client.connect()
   const row = (seq: number, id: string, body: string): string =>
@@ -35,7 +33,6 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await storage.close()
-  await dropSchema(schema)
 })
 
 it.each(Object.entries(ids))('deduplicates a redelivery of a message that was %s', async (_, id) => {

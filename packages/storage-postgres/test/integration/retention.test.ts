@@ -3,21 +3,18 @@ import { uuidV7 } from '@litebus/core'
 import pg from 'pg'
 import { eventually } from '../../../../integration-tests/support/services/index.ts'
 import { postgresStorage } from '../../src/index.ts'
-import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
+import { databaseUrl, migratedSchema as schema } from '../postgres-fixture.ts'
 
-const schema = freshSchema()
 const { inbox, ...storage } = postgresStorage({ connection: databaseUrl(), schema, listen: false })
 const client = new pg.Client({ connectionString: databaseUrl() })
 
 beforeAll(async () => {
   await client.connect()
-  await storage.schema.migrate()
 })
 
 afterAll(async () => {
   await client.end()
   await storage.close()
-  await dropSchema(schema)
 })
 
 it('runs on one instance at a time, and the others do not wait', async () => {

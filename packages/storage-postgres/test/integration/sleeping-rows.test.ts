@@ -3,7 +3,6 @@ import { noTelemetry } from '@litebus/core'
 import type { LeasedEnvelope, LeaseRequest } from '@litebus/core/adapter'
 import { postgresStorage } from '../../src/index.ts'
 import { idsOf, leaseNext, messagesOf, openGatedStore, type GatedStore } from '../gated-lease.ts'
-import { databaseUrl } from '../postgres-fixture.ts'
 
 const request = { owner: 'w', limit: 10, leaseMs: 60_000, maxAttempts: 5 }
 let store: GatedStore
@@ -49,7 +48,7 @@ it.each([
     )
     let repairs = 0
     await using other = postgresStorage({
-      connection: databaseUrl(),
+      connection: store.url,
       schema: store.schema,
       listen: false,
       telemetry: { ...noTelemetry, count: (_, value) => void (repairs += value) },
@@ -104,7 +103,7 @@ it('resumes a key whose anchor the functions of version 3 have handled', async (
 it('resumes ready rows after the clock was set back', async () => {
   await store.storage.inbox.release([first.lease], { delayMs: 0 })
   await sql("update inbox_queue set queued_at = queued_at + interval '1 hour'")
-  await using other = postgresStorage({ connection: databaseUrl(), schema: store.schema, listen: false })
+  await using other = postgresStorage({ connection: store.url, schema: store.schema, listen: false })
   expect(idsOf(await leaseNext(other.inbox, request))).toEqual(ids)
 })
 
@@ -112,6 +111,6 @@ it('leases a lost run as one run again', async () => {
   await store.storage.inbox.release([first.lease])
   await lease()
   await sql('update inbox_queue set lease_expires_at = now()')
-  await using other = postgresStorage({ connection: databaseUrl(), schema: store.schema, listen: false })
+  await using other = postgresStorage({ connection: store.url, schema: store.schema, listen: false })
   expect(idsOf(await leaseNext(other.inbox, request))).toEqual(ids)
 })

@@ -4,26 +4,25 @@ import { manualClock } from '@litebus/conformance'
 import { postgresStorage } from '../../src/index.ts'
 import { idsOf, messagesOf } from '../gated-lease.ts'
 import { poolWith } from '../pool-with.ts'
-import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
+import { migratedDatabase, migratedSchema as schema } from '../postgres-fixture.ts'
+import type { TestDatabase } from '../../../../integration-tests/support/services/index.ts'
 
 const request = { owner: 'first', limit: 10, leaseMs: 60_000, maxAttempts: 5 }
 
-let schema: string
+let database: TestDatabase
 let pool: pg.Pool
 
 const expireLeases = (): Promise<unknown> =>
   pool.query(`update "${schema}".inbox_queue set lease_expires_at = now() where lease_expires_at is not null`)
 
 beforeEach(async () => {
-  schema = freshSchema()
-  pool = new pg.Pool({ connectionString: databaseUrl(), max: 3 })
-  await using storage = postgresStorage({ pool, schema, listen: false })
-  await storage.schema.migrate()
+  database = await migratedDatabase()
+  pool = new pg.Pool({ connectionString: database.url, max: 3 })
 })
 
 afterEach(async () => {
   await pool.end()
-  await dropSchema(schema)
+  await database[Symbol.asyncDispose]()
 })
 
 describe('a lease that is over', () => {

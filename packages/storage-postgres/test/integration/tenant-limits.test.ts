@@ -1,31 +1,30 @@
 import { afterEach, beforeEach, expect, it } from '@jest/globals'
 import type { LeasedEnvelope } from '@litebus/core/adapter'
 import pg from 'pg'
-import { eventually } from '../../../../integration-tests/support/services/index.ts'
+import { eventually, type TestDatabase } from '../../../../integration-tests/support/services/index.ts'
 import { postgresStorage, type PostgresStorage } from '../../src/index.ts'
 import { messagesOf } from '../gated-lease.ts'
 import { poolWith } from '../pool-with.ts'
-import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
+import { migratedDatabase, migratedSchema as schema } from '../postgres-fixture.ts'
 
 const hour = 3_600_000
 const tenantLimits = { concurrency: 1, rateLimit: { max: 1, perMs: hour } }
 const request = { owner: 'w', limit: 100, leaseMs: hour, maxAttempts: 5, tenantLimits }
 let read = 0
-let schema: string
+let database: TestDatabase
 let pool: pg.Pool
 let storage: PostgresStorage
 
 beforeEach(async () => {
-  schema = freshSchema()
-  pool = new pg.Pool({ connectionString: databaseUrl(), max: 1, options: `-c search_path=${schema}` })
+  database = await migratedDatabase()
+  pool = new pg.Pool({ connectionString: database.url, max: 1, options: `-c search_path=${schema}` })
   storage = postgresStorage({ pool: counting(), schema, listen: false })
-  await storage.schema.migrate()
 })
 
 afterEach(async () => {
   await storage.close()
   await pool.end()
-  await dropSchema(schema)
+  await database[Symbol.asyncDispose]()
 })
 
 const ofTenant = (tenantId: string, key?: string) => messagesOf(key, 1).map((one) => ({ ...one, tenantId }))
@@ -86,7 +85,7 @@ it.each([
 )
 
 it('finds the tenant of a transaction that commits late', async () => {
-  await using sender = postgresStorage({ connection: databaseUrl(), schema, listen: false })
+  await using sender = postgresStorage({ connection: database.url, schema, listen: false })
   await sender.transaction(async (transaction) => {
     await sender.inbox.append(ofTenant('late'), { transaction })
     for (const tenant of 'abcde') {

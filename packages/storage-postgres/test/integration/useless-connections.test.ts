@@ -1,23 +1,15 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
+import { describe, expect, it } from '@jest/globals'
 import pg from 'pg'
 import { silentLogger, uuidV7 } from '@litebus/core'
 import { postgresStorage } from '../../src/index.ts'
-import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
+import { databaseUrl, migratedSchema as schema } from '../postgres-fixture.ts'
 
-const schema = freshSchema()
 const message = (): { id: string; contractName: string; contractVersion: number; body: Buffer } => ({
   id: uuidV7(),
   contractName: 'a',
   contractVersion: 1,
   body: Buffer.from('{}'),
 })
-
-beforeAll(async () => {
-  await using storage = postgresStorage({ connection: databaseUrl(), schema, listen: false })
-  await storage.schema.migrate()
-})
-
-afterAll(() => dropSchema(schema))
 
 /** A pool whose first connection leads to a server that is read-only, as stale DNS does after a failover. */
 function poolAfterFailover(): pg.Pool {

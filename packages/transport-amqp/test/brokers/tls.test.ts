@@ -1,7 +1,8 @@
 import { expect, it } from '@jest/globals'
 import { amqpTransport, type AmqpTransportOptions } from '@litebus/transport-amqp'
 import { describeWithServices } from '../../../../integration-tests/support/services/describe-with-services.ts'
-import { eventually, startTlsProxy } from '../../../../integration-tests/support/services/index.ts'
+import { eventually } from '../../../../integration-tests/support/services/index.ts'
+import { startTlsProxy } from '../../../../integration-tests/support/services/tls-proxy.ts'
 
 const message = { messageId: '1', body: Buffer.from('{}'), headers: {} }
 

@@ -1,7 +1,8 @@
 import { ServiceBusClient, type ServiceBusReceivedMessage } from '@azure/service-bus'
 import { describe, expect, jest, test } from '@jest/globals'
 import { silentLogger } from '@litebus/core'
-import { eventually, startServiceBus } from '../../../../integration-tests/support/services/index.ts'
+import { eventually } from '../../../../integration-tests/support/services/index.ts'
+import { startServiceBus } from '../../../../integration-tests/support/services/servicebus/start-service-bus.ts'
 import {
   completeOnLink,
   forgetSettlements,

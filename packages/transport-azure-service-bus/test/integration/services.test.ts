@@ -1,7 +1,7 @@
 import { ServiceBusAdministrationClient, ServiceBusClient } from '@azure/service-bus'
 import { describe, expect, jest, test } from '@jest/globals'
 import { azureServiceBusTransport } from '@litebus/transport-azure-service-bus'
-import { startServiceBus } from '../../../../integration-tests/support/services/index.ts'
+import { startServiceBus } from '../../../../integration-tests/support/services/servicebus/start-service-bus.ts'
 import { subscriber, topologyOf } from '../../../../integration-tests/support/transports/service-topology.ts'
 import { arrange } from '../support/arrange.ts'
 

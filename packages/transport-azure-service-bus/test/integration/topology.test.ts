@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import { azureServiceBusTransport } from '@litebus/transport-azure-service-bus'
-import { eventually, startServiceBus } from '../../../../integration-tests/support/services/index.ts'
+import { eventually } from '../../../../integration-tests/support/services/index.ts'
+import { startServiceBus } from '../../../../integration-tests/support/services/servicebus/start-service-bus.ts'
 import { arrange, outbound } from '../support/arrange.ts'
 
 describe('an entity that differs from its declaration', () => {

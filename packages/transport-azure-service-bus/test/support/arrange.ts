@@ -6,11 +6,11 @@ import {
   azureServiceBusTransport,
   type AzureServiceBusTransportOptions,
 } from '@litebus/transport-azure-service-bus'
+import { eventually } from '../../../../integration-tests/support/services/index.ts'
 import {
-  eventually,
   startServiceBus,
   type ServiceBusServer,
-} from '../../../../integration-tests/support/services/index.ts'
+} from '../../../../integration-tests/support/services/servicebus/start-service-bus.ts'
 
 /** A server, a transport and a plain client for one test, which end with it. */
 export interface Arrangement extends AsyncDisposable {

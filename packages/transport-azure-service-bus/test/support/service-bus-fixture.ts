@@ -6,10 +6,8 @@ import {
   type AzureServiceBusTransportOptions,
   type ServiceBusEntity,
 } from '@litebus/transport-azure-service-bus'
-import {
-  startServiceBus,
-  type ServiceBusPlace,
-} from '../../../../integration-tests/support/services/index.ts'
+import { startServiceBus } from '../../../../integration-tests/support/services/servicebus/start-service-bus.ts'
+import type { ServiceBusPlace } from '../../../../integration-tests/support/services/servicebus/service-bus-place.ts'
 import { countHeldDeliveries } from '../../../../integration-tests/support/transports/held-deliveries.ts'
 
 /** Where messages are consumed from. */

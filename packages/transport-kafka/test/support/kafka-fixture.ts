@@ -7,12 +7,11 @@ import { kafkaTransport, type KafkaTransportOptions } from '@litebus/transport-k
 import {
   brokersOf,
   createKafkaTopic,
-  groupLag,
   kafkaClient,
-  startTcpProxy,
   withKafkaAdmin,
-  type TestTopics,
-} from '../../../../integration-tests/support/services/index.ts'
+} from '../../../../integration-tests/support/services/kafka/kafka-client.ts'
+import { groupLag } from '../../../../integration-tests/support/services/kafka/group-offsets.ts'
+import { startTcpProxy, type TestTopics } from '../../../../integration-tests/support/services/index.ts'
 import { countHeldDeliveries } from '../../../../integration-tests/support/transports/held-deliveries.ts'
 import { evictMembers } from './leave-group.ts'
 

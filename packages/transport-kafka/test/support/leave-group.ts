@@ -1,5 +1,5 @@
 import type { Admin } from 'kafkajs'
-import { errorCodeOf } from '../../../../integration-tests/support/services/index.ts'
+import { errorCodeOf } from '../../../../integration-tests/support/services/kafka/raw-request.ts'
 
 const leaveGroup = 13
 

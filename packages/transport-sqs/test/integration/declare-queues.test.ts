@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals'
 import { declareSqsQueues, type SqsQueue } from '@litebus/transport-sqs'
 import { describeWithServices } from '../../../../integration-tests/support/services/describe-with-services.ts'
-import { sqsSettings } from '../../../../integration-tests/support/services/index.ts'
+import { sqsSettings } from '../../../../integration-tests/support/services/sqs/sqs-client.ts'
 import { arrangeQueue } from '../support/arrange-queue.ts'
 
 await describeWithServices('declaring queues', ['sqs'], ({ sqs }) => {

@@ -3,7 +3,7 @@ import { expect, it } from '@jest/globals'
 import { fromEventBridge, fromSns, type ContractOf } from '@litebus/core'
 import { recognize, type Delivery } from '@litebus/core/adapter'
 import { describeWithServices } from '../../../../integration-tests/support/services/describe-with-services.ts'
-import { urlOfSqsQueue } from '../../../../integration-tests/support/services/index.ts'
+import { urlOfSqsQueue } from '../../../../integration-tests/support/services/sqs/sqs-client.ts'
 import { arrangeQueue, type ArrangedQueue } from '../support/arrange-queue.ts'
 import { until } from '../support/until.ts'
 

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals'
 import type { OutboundMessage } from '@litebus/core/adapter'
 import { describeWithServices } from '../../../../integration-tests/support/services/describe-with-services.ts'
-import { sqsSettings } from '../../../../integration-tests/support/services/index.ts'
+import { sqsSettings } from '../../../../integration-tests/support/services/sqs/sqs-client.ts'
 import type { SqsFault } from '../../../../integration-tests/support/services/sqs/sqs-proxy.ts'
 import { writeMessage } from '../../src/headers.ts'
 import { arrangeQueue, requestsOf, type ArrangedQueue } from '../support/arrange-queue.ts'

@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals'
 import { silentLogger, type LogFields } from '@litebus/core'
 import { sqsTransport, type SqsTransportOptions } from '@litebus/transport-sqs'
 import { describeWithServices } from '../../../../integration-tests/support/services/describe-with-services.ts'
-import { sqsSettings } from '../../../../integration-tests/support/services/index.ts'
+import { sqsSettings } from '../../../../integration-tests/support/services/sqs/sqs-client.ts'
 import { arrangeQueue } from '../support/arrange-queue.ts'
 import { until } from '../support/until.ts'
 

@@ -7,10 +7,9 @@ import {
   countSqsMessages,
   createSqsQueue,
   sqsSettings,
-  startSqsProxy,
-  type SqsProxy,
-  type SqsService,
-} from '../../../../integration-tests/support/services/index.ts'
+} from '../../../../integration-tests/support/services/sqs/sqs-client.ts'
+import { startSqsProxy, type SqsProxy } from '../../../../integration-tests/support/services/sqs/sqs-proxy.ts'
+import type { SqsService } from '../../../../integration-tests/support/services/index.ts'
 
 /** A queue, a transport that reaches it through a proxy, and a client that goes around it. */
 export interface ArrangedQueue extends AsyncDisposable {

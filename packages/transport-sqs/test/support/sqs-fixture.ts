@@ -9,10 +9,10 @@ import {
   createSqsQueue,
   deleteSqsQueue,
   sqsSettings,
-  startSqsProxy,
   urlOfSqsQueue,
-  type TestQueues,
-} from '../../../../integration-tests/support/services/index.ts'
+} from '../../../../integration-tests/support/services/sqs/sqs-client.ts'
+import { startSqsProxy } from '../../../../integration-tests/support/services/sqs/sqs-proxy.ts'
+import type { TestQueues } from '../../../../integration-tests/support/services/index.ts'
 
 import { countHeldDeliveries } from '../../../../integration-tests/support/transports/held-deliveries.ts'
 
