@@ -31,7 +31,7 @@ async function run(
   act: (n: number, context: Context) => unknown,
   options: Partial<BusOptions<PostgresTransaction>> = {},
 ) {
-  await using database = await server.createDatabase()
+  await using database = await server.migratedDatabase()
   const handler = defineTransactionalHandler<number, PostgresTransaction>({
     contract: job,
     maxPerCommit: 20,
@@ -58,7 +58,7 @@ async function run(
   return { rows, commits: new Set(rows.map(({ xmin }) => xmin)).size }
 }
 
-it('takes 22 round trips for 20 messages', async () => {
+it('takes 23 round trips for 20 messages', async () => {
   const query = jest.spyOn(pg.Client.prototype, 'query')
   const { rows, commits } = await run(() => undefined)
   expect([rows.length, commits]).toEqual([20, 1])
@@ -66,7 +66,7 @@ it('takes 22 round trips for 20 messages', async () => {
   const client = query.mock.contexts[texts.findIndex((text) => text.includes('into effects'))]
   const own = texts.filter((_, index) => query.mock.contexts[index] === client)
   const first = own.findIndex((text) => text.includes('into effects'))
-  expect([own[first - 1], own[first + 20]]).toEqual([
+  expect([own[first - 1], own[first + 21]]).toEqual([
     expect.stringContaining('begin'),
     expect.stringContaining('; commit'),
   ])
@@ -99,7 +99,7 @@ it('gives each message its own middleware, span and asynchronous context', async
 })
 
 it('completes no message whose writes the next one rolled back with a savepoint of the same name', async () => {
-  await using database = await server.createDatabase()
+  await using database = await server.migratedDatabase()
   let failures = 1
   const handler = defineTransactionalHandler<number, PostgresTransaction>({
     contract: job,
