@@ -14,6 +14,7 @@ import { sagaPartsOf } from './sagas.ts'
 import { everyMs, maxWaitMs } from './timer-rules.ts'
 import type { World } from './worlds.ts'
 import { encryptionOf } from './encryption.ts'
+import { isDeadlock } from './errors.ts'
 import { middlewareOf, recordLeases } from './wrappers.ts'
 
 /** What all instances share. */
@@ -318,8 +319,4 @@ export class Instance {
   report(error: unknown): void {
     if (this.process.isAlive && !isDeadlock(error)) this.#environment.journal.errors.push(String(error))
   }
-}
-
-export function isDeadlock(error: unknown): boolean {
-  return error instanceof Error && /deadlock|40P01/u.test(`${error.message} ${String(error.cause)}`)
 }

@@ -1,6 +1,7 @@
 /* The clients of the services: they make requests one by one, at once or in the background. */
 import { isLiteBusError } from '@litebus/core'
-import { isDeadlock, type Instance } from './application.ts'
+import type { Instance } from './application.ts'
+import { isDeadlock } from './errors.ts'
 import type { Command, Operation } from './history.ts'
 import type { System } from './system.ts'
 

@@ -1,8 +1,10 @@
 /* What each command of a history does to the system. */
+import { sendBatch } from '@litebus/bus'
 import type { Instance } from './application.ts'
 import { backlogOf, bulk, steady } from './backlogs.ts'
 import { recordPublishes } from './brokers.ts'
 import { createClients } from './clients.ts'
+import { contractOf } from './contracts.ts'
 import type { Command, History } from './history.ts'
 import { useJob } from './jobs.ts'
 import { removeAgain } from './releases.ts'
@@ -62,6 +64,22 @@ export function createCommands(history: History, system: System) {
     )
     await world.pass(30_000)
   }
+  const executeAll = async (commands: readonly Command[], label: string): Promise<void> => {
+    for (const [index, command] of commands.entries()) await execute(command, `${label}:${String(index)}`)
+  }
+  /** Its messages are purged before they can run, and stay out of the journal. */
+  const flood = async (
+    { bus }: Instance,
+    { flood: tenantId, meanwhile }: Extract<Command, { flood: unknown }>,
+    label: string,
+  ): Promise<void> => {
+    const entries = Array.from({ length: world.sql ? 4000 : 100 }, () => ({ message: 'flood' }))
+    await complete(label, sendBatch(bus, contractOf('job', ''), entries, { tenantId }))
+    const before = journal.leaseCalls
+    await executeAll(meanwhile, label)
+    journal.flood = { rows: entries.length, leaseCalls: journal.leaseCalls - before }
+    await complete(label, bus.storage.inbox.purge({ tenants: [tenantId], states: ['awaiting'] }))
+  }
   const block = async (
     { on, block: request, meanwhile }: Extract<Command, { block: unknown }>,
     label: string,
@@ -70,7 +88,7 @@ export function createCommands(history: History, system: System) {
     gate.close()
     await execute({ on, request, background: true }, label)
     await system.until(`${label} never reached its hold`, () => gate.arrivals > 0)
-    for (const [index, command] of meanwhile.entries()) await execute(command, `${label}:${String(index)}`)
+    await executeAll(meanwhile, label)
     gate.open('brief', 'long')
     await world.pass(5000)
   }
@@ -89,6 +107,7 @@ export function createCommands(history: History, system: System) {
       for (const [first, operations] of [...service.requests].slice(-1))
         clients.duplicate(instance, operations, first, command.duplicates)
     } else if ('block' in command) await block(command, label)
+    else if ('flood' in command) await flood(instance, command, label)
     else if ('unrelated' in command) await clients.runUnrelated(instance, command.unrelated, label)
     else if ('drain' in command) await system.drain()
     else if ('overload' in command) {

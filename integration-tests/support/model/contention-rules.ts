@@ -54,6 +54,15 @@ export function* deadlocks({ orderedRequests }: Journal) {
   if (orderedRequests.length > 1) yield victims.length > 1 && `${victims.join(' and ')} ended in deadlocks`
 }
 
+/** On average, a lease call reads less than half of a backlog that cannot run. */
+export function* rereads({ flood, rowsRead }: Journal) {
+  if (flood && rowsRead !== undefined)
+    yield (
+      rowsRead > (flood.leaseCalls * flood.rows) / 2 &&
+      `${String(flood.leaseCalls)} lease calls read a backlog ${(rowsRead / flood.rows).toFixed()} times`
+    )
+}
+
 /** The store wakes the next message of a key without its repair pass. */
 export function* wakeUps({ repairs, calls }: Journal) {
   const keys = calls.flatMap(({ key }) => key ?? [])

@@ -17,6 +17,7 @@ import type { Operation } from './history.ts'
 import { hasJobs, job } from './jobs.ts'
 import { maxAttempts, type Run, type Scope, type Subscriber } from './journal.ts'
 import type { Release } from './releases.ts'
+import { hasSqlState } from './errors.ts'
 
 function cancelsOf(operations: readonly Operation[]): string[] {
   return operations.flatMap((one) =>
@@ -86,7 +87,9 @@ export function handlerOf(
           run: timers,
         })
       } catch (error) {
-        if (journal.isCalm) instance.report(error)
+        // A shared commit gives way to other transactions, and its messages then run alone.
+        const givesWay = subscriber.kind === 'sharedCommit' && hasSqlState(error, '55P03')
+        if (journal.isCalm && !givesWay) instance.report(error)
         throw error
       } finally {
         run.end = journal.step()

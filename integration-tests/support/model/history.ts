@@ -92,6 +92,8 @@ export type Command = { readonly on: number } & (
   | { readonly block: readonly Operation[]; readonly meanwhile: readonly Command[] }
   /** In a `block`: requests that share nothing with the blocked work. It waits until their messages are handled. */
   | { readonly unrelated: readonly Operation[] }
+  /** In a `block`: this tenant, which is at its limit, has a long backlog during the other commands. */
+  | { readonly flood: string; readonly meanwhile: readonly Command[] }
   /** An urgent job after slow jobs with long keys, or a long key before a backlog that renews itself. */
   | { readonly overload: 'bulk' | 'steady' }
   /** Ends all faults, and waits until all work has finished. */

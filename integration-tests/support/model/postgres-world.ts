@@ -55,6 +55,15 @@ export async function postgresWorld(url: string): Promise<World> {
       where schemaname in ('a', 'b', 'model') and tablename <> 'migration' order by tablename desc
     loop execute 'delete from ' || name; end loop;
     perform setval('model.skipped_ms', 0); end $$`)
+  const totalReads = async (): Promise<number> =>
+    Number(
+      (
+        await client.query<{ sum: string }>(
+          "select sum(idx_tup_fetch) from pg_stat_user_tables where relname = 'inbox_queue'",
+        )
+      ).rows[0]?.sum,
+    )
+  const earlierReads = await totalReads()
   let skippedMs = 0
   let repairs = 0
   const monotonic = (): number => performance.now() + skippedMs
@@ -114,6 +123,7 @@ export async function postgresWorld(url: string): Promise<World> {
         (await query(transaction, 'select from pg_locks where pid = pg_backend_pid() and not fastpath')).rows
           .length,
       countRepairs: () => repairs,
+      countReads: async () => (await totalReads()) - earlierReads,
     },
     async pass(ms, isDone) {
       // Busy time counts only in part: enough to end the wait for a system that never rests.

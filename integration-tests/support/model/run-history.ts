@@ -30,5 +30,6 @@ export async function runHistory(history: History, world: World): Promise<Verdic
   }
   journal.committed = new Set(await world.readRows())
   journal.repairs = world.sql?.countRepairs()
+  journal.rowsRead = await world.sql?.countReads()
   return judge(journal)
 }

@@ -125,22 +125,71 @@ const contention = [
     { on, deploy: { move: 0, to: 'mail' } },
     { on: 2, repeatRequests: true },
   ]),
-  scenario('a fan-out fits the lock table', ['lockTable'], {}, [
-    request({ ...jobThat(...times(3, { ...job, batchOf: 300 })), failsForGood: 'reject' }),
+  scenario('a fan-out fits the lock table, and stops no other work', ['lockTable', 'isolation'], {}, [
+    {
+      on,
+      block: [{ ...jobThat(...times(3, { ...job, batchOf: 300 }), hold), failsForGood: 'reject' }],
+      meanwhile: [unrelated],
+    },
   ]),
+  scenario(
+    'more requests than connections each open two levels of independent transactions',
+    ['transactions'],
+    {},
+    [
+      {
+        ...request(
+          transaction(
+            { sleepMs: 100 },
+            { ...transaction({ ...transaction(job), independent: true }), independent: true },
+          ),
+        ),
+        copies: crowd,
+      },
+    ],
+  ),
+  scenario(
+    'requests open independent transactions while handlers fill the pool',
+    ['isolation'],
+    mail('transactional'),
+    [
+      {
+        on,
+        block: times(crowd, jobThat(hold)),
+        meanwhile: [
+          wait(1000),
+          {
+            on,
+            unrelated: times(3, transaction({ ...transaction({ send: 'command' }), independent: true })),
+          },
+        ],
+      },
+    ],
+  ),
   scenario(
     'shared commits do not keep deadlocking requests that lock in order',
     ['deadlocks'],
     mail('sharedCommit'),
-    times<Command[]>(3, [
+    times<Command>(3, {
+      on,
+      block: [transaction(jobThat({ lock: 1 }, hold, { sleepMs: 100 }), jobThat({ lock: 0 }))],
+      meanwhile: [
+        { ...request(transaction({ lock: 0 }, hold, { lock: 1 })), background: true, locksInOrder: true },
+        wait(100),
+      ],
+    }),
+  ),
+  scenario(
+    'the backlog of a tenant is not reread beside an open transaction',
+    ['rereads', 'isolation'],
+    { ...mail('transactional'), limit: 'tenantConcurrency' },
+    [
       {
-        ...request(transaction({ lock: 0 }, { sleepMs: 2000 }, { lock: 1 })),
-        background: true,
-        locksInOrder: true,
+        on,
+        block: [{ ...jobThat(hold), tenantId: '0' }],
+        meanwhile: [{ on, flood: '0', meanwhile: times(40, { on, unrelated: [{ ...job, tenantId: '1' }] }) }],
       },
-      request(transaction(jobThat({ lock: 1 }, { sleepMs: 3000 }), jobThat({ lock: 0 }))),
-      drain,
-    ]).flat(),
+    ],
   ),
 ]
 

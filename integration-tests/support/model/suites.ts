@@ -11,7 +11,7 @@ import { memoryWorld } from './worlds.ts'
 /** For one history on a loaded machine. */
 export const timeoutMs = 300_000
 
-const needDatabase: readonly RuleName[] = ['lockTable', 'wakeUps']
+const needDatabase: readonly RuleName[] = ['lockTable', 'rereads', 'wakeUps']
 const needExactTime: readonly RuleName[] = ['maxWait', 'ticks', 'pauses', 'reasons']
 
 interface Store {

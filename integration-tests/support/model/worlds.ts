@@ -22,6 +22,8 @@ export interface World extends AsyncDisposable {
     countLocks(transaction: unknown): Promise<number>
     /** The lost wake-ups that the repair pass has found. */
     countRepairs(): number
+    /** The rows read from the inbox queues through an index, by connections that have ended. */
+    countReads(): Promise<number>
   }
   /** Lets time pass while everything runs, at most until `isDone`. */
   pass(ms: number, isDone?: () => boolean): Promise<void>

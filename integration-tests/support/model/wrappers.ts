@@ -14,6 +14,7 @@ export function recordLeases(
   const forService = storage.forService?.bind(storage)
   const lease: typeof inbox.lease = async (request) => {
     const span = { ...journal.begin(), startMs: clock.monotonic() }
+    if (request.group === 'mail') journal.leaseCalls += 1
     const batch = await inbox.lease(request)
     // A reaction inherits the label of the failed message.
     const labels = batch.envelopes.map(({ message }) =>

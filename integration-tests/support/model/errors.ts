@@ -1,0 +1,9 @@
+export function hasSqlState(error: unknown, state: string): boolean {
+  const { code, cause } = Object(error) as { code?: unknown; cause?: unknown }
+  return code === state || String(error).includes(state) || (cause !== undefined && hasSqlState(cause, state))
+}
+
+/** The memory storage has no SQLSTATE. */
+export function isDeadlock(error: unknown): boolean {
+  return hasSqlState(error, '40P01') || String(error).includes('deadlock')
+}
