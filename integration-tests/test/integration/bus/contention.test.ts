@@ -25,7 +25,7 @@ async function arrange(
   options: PostgresStorageOptions = {},
 ) {
   const scope = new AsyncDisposableStack()
-  const { url } = scope.use(await server.createDatabase())
+  const { url } = scope.use(await server.migratedDatabase())
   const mails: number[] = []
   const warn = jest.fn()
   const logger = { ...silentLogger, warn }

@@ -173,7 +173,10 @@ export function createMessageWriter<TTransaction>(
       if (item.options !== undefined) refuseMisspelt(axis, item.options, slotNames)
     }
     // Await nothing before calling the store: if the caller does not await this write, its transaction might end first.
-    const messages = prepareAll(items, settings)
+    const messages = prepareAll(
+      items.map((item) => withTransaction(item, batch.transaction)),
+      settings,
+    )
     for (const item of items) warnOfOptions(item, warn)
     const options = transaction === undefined ? { ordering } : { ordering, transaction }
     if (!(messages instanceof Promise)) return messages.length === 0 ? [] : store.append(messages, options)
@@ -219,6 +222,13 @@ function appenderOf<TTransaction>({
     return [group === defaultGroup ? message : { ...message, group }]
   }
   return fanOut(store, rowsOf, refresh)
+}
+
+/** The id of a handler's send depends on which earlier sends were rolled back, so it has to know its transaction. */
+function withTransaction(item: WriteItem, transaction: unknown): WriteItem {
+  if (transaction === undefined || item.options?.from === undefined) return item
+  const options = { ...item.options, transaction }
+  return { ...item, options }
 }
 
 /** Returns a promise only if a message is prepared asynchronously. */

@@ -11,11 +11,13 @@ export interface ServerErrors {
   readonly record: (error: unknown) => void
 }
 
-const followed = new WeakMap<PostgresTransaction, ServerErrors>()
+/** By connection, since a pool may wrap its clients anew for each use. */
+const followed = new WeakMap<object, ServerErrors>()
 
 /** The errors of a pooled client, from the first call on. */
 export function serverErrorsOf(client: PostgresTransaction): ServerErrors {
-  const known = followed.get(client)
+  const { connection } = client as { readonly connection?: Partial<NodeJS.EventEmitter> }
+  const known = followed.get(connection ?? client)
   if (known !== undefined) return known
   const errors: ServerErrors = {
     isReadOnly: false,
@@ -26,8 +28,7 @@ export function serverErrorsOf(client: PostgresTransaction): ServerErrors {
       else if (state === '40P01' || state === '55P03') errors.lockConflict = error as Error
     },
   }
-  const { connection } = client as { readonly connection?: Partial<NodeJS.EventEmitter> }
   connection?.prependListener?.('errorMessage', errors.record)
-  followed.set(client, errors)
+  followed.set(connection ?? client, errors)
   return errors
 }

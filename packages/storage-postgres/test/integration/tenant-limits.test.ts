@@ -53,12 +53,17 @@ function counting(): ReturnType<typeof poolWith> {
 }
 
 it.each([
-  [1, false],
-  [1, true],
-  [2000, false],
+  [1, false, false],
+  [1, true, false],
+  [2000, false, false],
+  [1, false, true],
 ])(
-  'reads few rows beside the backlog of %d tenants at their limit (keys: %s)',
-  async (tenants, hasKeys) => {
+  'reads few rows beside the backlog of %d tenants at their limit (keys: %s, open transaction: %s)',
+  async (tenants, hasKeys, isOpen) => {
+    await using scope = new AsyncDisposableStack()
+    const other = scope.adopt(new pg.Client(database.url), (client) => client.end())
+    await other.connect()
+    if (isOpen) await other.query('begin; select pg_current_xact_id()')
     // Plans are made while the tables are almost empty.
     await storage.inbox.append(ofTenant('first'))
     await leaseAll()
