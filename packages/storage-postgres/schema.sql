@@ -1,540 +1,546 @@
 -- The schema after all migrations, for reading and review. To install it, use migrate() or installationSql().
--- Each inbox_* object has an equivalent outbox_* object, which is not listed.
--- Generated: run test/integration/schema-file.test.ts with LITEBUS_UPDATE_SCHEMA=1.
+-- The outbox_* objects are not listed. They equal those of the inbox, without the parts for jobs, sagas and source ids.
+--
+-- The "line" is the ready queue of a group and priority, and a row's "place" is its ready time. A "run" is the rows of
+-- one ordering key in one lease. docs/contributing/leasing.md has the rules.
+--
+-- Generated: run test/integration/schema-file.test.ts with LITEBUS_UPDATE_SCHEMA=1. The comments are in test/schema-comments.ts.
 
-CREATE SEQUENCE litebus.dedup_generation START 1 CACHE 1;
+-- ======== 1. Sequences ========
 
-CREATE SEQUENCE litebus.inbox_generation START 1 CACHE 1;
-
+-- Feeds seq. Key order depends on CACHE 1.
 CREATE SEQUENCE litebus.inbox_sequence START 1 CACHE 1;
 
+-- Feeds lease generations.
+CREATE SEQUENCE litebus.inbox_generation START 1 CACHE 1;
+
+-- A bit set of the contracts that idle processors wait for, which an append reads without a query.
 CREATE SEQUENCE litebus.inbox_sought START 0 CACHE 1;
 
+-- Feeds the generations of claims.
+CREATE SEQUENCE litebus.dedup_generation START 1 CACHE 1;
+
+-- Feeds redrive.id.
 CREATE SEQUENCE litebus.redrive_id_seq START 1 CACHE 1;
 
-CREATE TABLE litebus.action (
-  at timestamp with time zone NOT NULL DEFAULT clock_timestamp(),
-  id uuid NOT NULL DEFAULT gen_random_uuid(),
-  action text NOT NULL,
-  axis text NOT NULL,
-  actor text NOT NULL,
-  reason text NOT NULL,
-  subject text NOT NULL,
-  message_ids uuid[] NOT NULL,
-  PRIMARY KEY (at, id)
-);
+-- ======== 2. Tables, each with its indexes and triggers ========
 
-CREATE INDEX action_message ON litebus.action USING gin (message_ids);
+-- The content of each message. Its state is the table that has its seq: inbox_queue, inbox_done or inbox_dead.
+CREATE TABLE litebus.inbox_message (
+  seq bigint NOT NULL,                       -- Order of writing, from inbox_sequence
+  created_at timestamp with time zone NOT NULL, -- When it was written
+  contract_version integer NOT NULL,         -- Contract version
+  id uuid NOT NULL,                          -- Message id
+  tenant text COLLATE "C" NOT NULL,          -- Tenant id; empty without a tenant
+  contract_name text COLLATE "C" NOT NULL,   -- Contract name
+  ordering_key text COLLATE "C",             -- Messages of one group, tenant and key run in the order of seq
+  idempotency_key text COLLATE "C",          -- Identifies repeats within the tenant
+  metadata text,                             -- Headers, topic and ids as JSON. Text, because the JSON types reject some header values
+  trace text,                                -- Trace context as JSON
+  body bytea,                                -- Payload, possibly encrypted; null after retention or erasure
+  body_digest bytea,                         -- Identifies the first payload after it was deleted or corrected
+  group_name text,                           -- Handler group; empty for the default group. Before version 4, only in the metadata, like the next three
+  correlation_id text,                       -- Shared by a message and its follow-ups
+  causation_id text,                         -- The message whose handler sent it
+  source_id text,                            -- Its id on the broker
+  priority smallint,                         -- As in inbox_queue; null means normal
+  original_body bytea,                       -- The payload before an operator corrected it
+  PRIMARY KEY (seq)
+) WITH (autovacuum_vacuum_insert_scale_factor=0.05);
 
-CREATE TABLE litebus.citus_marker (
-  id integer NOT NULL,
-  PRIMARY KEY (id)
-);
-
-CREATE TABLE litebus.control (
-  id bigint NOT NULL,
-  at timestamp with time zone NOT NULL DEFAULT clock_timestamp(),
-  group_name text COLLATE "C" NOT NULL,
-  state text NOT NULL,
-  actor text NOT NULL,
-  reason text NOT NULL,
-  PRIMARY KEY (id)
-);
-
-CREATE INDEX control_group ON litebus.control USING btree (group_name, id);
-
-CREATE TABLE litebus.dedup (
-  generation bigint NOT NULL,
-  expires_at timestamp with time zone,
-  ended_at timestamp with time zone,
-  key text COLLATE "C" NOT NULL,
-  PRIMARY KEY (key)
-) WITH (fillfactor=70, autovacuum_vacuum_scale_factor=0.02, autovacuum_vacuum_insert_scale_factor=0.05);
-
-CREATE INDEX dedup_ended ON litebus.dedup USING btree (COALESCE(ended_at, expires_at));
-
-CREATE TABLE litebus.group_limit (
-  axis text COLLATE "C" NOT NULL,
-  group_name text COLLATE "C" NOT NULL,
-  tokens double precision,
-  counted_at timestamp with time zone,
-  leased bigint[] NOT NULL,
-  PRIMARY KEY (axis, group_name)
-) WITH (fillfactor=10);
-
-CREATE TABLE litebus.history (
-  axis text COLLATE "C" NOT NULL,
-  minute timestamp with time zone NOT NULL,
-  group_name text COLLATE "C" NOT NULL,
-  succeeded bigint NOT NULL DEFAULT 0,
-  dead_lettered bigint NOT NULL DEFAULT 0,
-  backlog bigint NOT NULL DEFAULT 0,
-  oldest_age_ms bigint NOT NULL DEFAULT 0,
-  PRIMARY KEY (axis, minute, group_name)
-);
-
-CREATE TABLE litebus.history_mark (
-  axis text COLLATE "C" NOT NULL,
-  counted_until timestamp with time zone NOT NULL,
-  sampled_minute timestamp with time zone,
-  PRIMARY KEY (axis)
-);
-
+-- Optional, for searches by causation id.
 CREATE INDEX inbox_by_causation ON litebus.inbox_message USING btree ("left"(split_part(split_part((metadata COLLATE "C"), '"causationId":"'::text, 2), '"'::text, 1), 100), seq) WHERE (strpos(metadata, '"causationId":"'::text) > 0);
 
+-- Optional, for searches by correlation id.
 CREATE INDEX inbox_by_correlation ON litebus.inbox_message USING btree ("left"(split_part(split_part((metadata COLLATE "C"), '"correlationId":"'::text, 2), '"'::text, 1), 100), seq) WHERE (strpos(metadata, '"correlationId":"'::text) > 0);
 
+-- Optional, for searches by ordering key.
 CREATE INDEX inbox_by_key ON litebus.inbox_message USING btree (ordering_key, seq) WHERE (ordering_key IS NOT NULL);
 
+-- Optional, for searches by source id.
 CREATE INDEX inbox_by_source ON litebus.inbox_message USING btree ("left"(split_part(split_part((metadata COLLATE "C"), '"sourceId":"'::text, '-1'::integer), '"'::text, 1), 100), seq) WHERE (strpos(metadata, '"sourceId":"'::text) > 0);
 
-CREATE TABLE litebus.inbox_dead (
-  seq bigint NOT NULL,
-  ended_at timestamp with time zone NOT NULL,
-  attempts integer NOT NULL,
-  blocks boolean NOT NULL,
-  lane text COLLATE "C",
-  category text NOT NULL,
-  code text COLLATE "C" NOT NULL,
-  first_failure_at timestamp with time zone,
-  failures jsonb NOT NULL,
-  PRIMARY KEY (seq)
-);
-
-CREATE INDEX inbox_dead_lane ON litebus.inbox_dead USING btree (lane) WHERE ((lane IS NOT NULL) AND blocks);
-
-CREATE TABLE litebus.inbox_done (
-  seq bigint NOT NULL,
-  ended_at timestamp with time zone NOT NULL,
-  payload_deleted boolean NOT NULL DEFAULT false,
-  result text,
-  moved_to uuid,
-  is_cancelled boolean,
-  PRIMARY KEY (seq)
-) WITH (autovacuum_vacuum_insert_scale_factor=0.05);
-
-CREATE INDEX inbox_done_identity ON litebus.inbox_done USING btree (ended_at) WHERE payload_deleted;
-
-CREATE INDEX inbox_done_payload ON litebus.inbox_done USING btree (ended_at) WHERE (NOT payload_deleted);
-
-CREATE TABLE litebus.inbox_failure (
-  removed_at timestamp with time zone NOT NULL DEFAULT clock_timestamp(),
-  seq bigint NOT NULL,
-  ended_at timestamp with time zone NOT NULL,
-  id uuid NOT NULL,
-  contract_name text COLLATE "C" NOT NULL,
-  group_name text COLLATE "C" NOT NULL,
-  code text COLLATE "C" NOT NULL,
-  failures jsonb NOT NULL,
-  PRIMARY KEY (removed_at, seq)
-);
-
-CREATE INDEX inbox_failure_id ON litebus.inbox_failure USING btree (id);
-
-CREATE TABLE litebus.inbox_lane (
-  lane text COLLATE "C" NOT NULL,
-  generation bigint NOT NULL,
-  run_from bigint NOT NULL,
-  run_to bigint NOT NULL,
-  safe_from bigint NOT NULL,
-  pending_from bigint NOT NULL,
-  pending_xid bigint NOT NULL,
-  used_at timestamp with time zone NOT NULL,
-  PRIMARY KEY (lane)
-) WITH (fillfactor=30, autovacuum_vacuum_scale_factor=0.01, autovacuum_vacuum_threshold=200, autovacuum_vacuum_cost_delay=0);
-
-CREATE TABLE litebus.inbox_message (
-  seq bigint NOT NULL,
-  created_at timestamp with time zone NOT NULL,
-  contract_version integer NOT NULL,
-  id uuid NOT NULL,
-  tenant text COLLATE "C" NOT NULL,
-  contract_name text COLLATE "C" NOT NULL,
-  ordering_key text COLLATE "C",
-  idempotency_key text COLLATE "C",
-  metadata text,
-  trace text,
-  body bytea,
-  body_digest bytea,
-  group_name text,
-  correlation_id text,
-  causation_id text,
-  source_id text,
-  priority smallint,
-  original_body bytea,
-  PRIMARY KEY (seq)
-) WITH (autovacuum_vacuum_insert_scale_factor=0.05);
-
+-- Detects a repeated id.
 CREATE UNIQUE INDEX inbox_message_id ON litebus.inbox_message USING btree (id);
 
+-- Detects a repeated idempotency key.
 CREATE UNIQUE INDEX inbox_message_key ON litebus.inbox_message USING btree (tenant, idempotency_key) WHERE (idempotency_key IS NOT NULL);
 
+-- Makes Citus use two-phase commit. Its triggers are disabled on other servers.
+CREATE TRIGGER citus_mark BEFORE INSERT ON litebus.inbox_message FOR EACH STATEMENT EXECUTE FUNCTION litebus.citus_mark();
+ALTER TABLE litebus.inbox_message DISABLE TRIGGER citus_mark;
+
+-- Waiting and leased messages. The low fillfactor lets a lease update its row in place.
 CREATE TABLE litebus.inbox_queue (
-  seq bigint NOT NULL,
-  due_at timestamp with time zone,
-  lease_expires_at timestamp with time zone,
-  generation bigint,
-  attempts integer NOT NULL DEFAULT 0,
-  lane text COLLATE "C",
-  owner text COLLATE "C",
-  first_failure_at timestamp with time zone,
-  failures jsonb,
-  losses integer NOT NULL DEFAULT 0,
-  group_name text COLLATE "C" NOT NULL DEFAULT ''::text,
-  tenant text COLLATE "C",
-  contract text COLLATE "C" NOT NULL DEFAULT ''::text,
-  queued_at timestamp with time zone DEFAULT clock_timestamp(),
-  behind_seq bigint,
-  is_asleep boolean NOT NULL DEFAULT false,
-  is_anchor boolean NOT NULL DEFAULT false,
-  keeps_turn boolean NOT NULL DEFAULT false,
-  line_tenant text COLLATE "C",
-  priority smallint NOT NULL DEFAULT 0,
-  progress text,
-  was_released boolean,
-  turn_runs smallint,
+  seq bigint NOT NULL,                       -- The row in inbox_message
+  due_at timestamp with time zone,           -- Earliest time of the next lease; null means at once
+  lease_expires_at timestamp with time zone, -- End of the lease; null without one
+  generation bigint,                         -- With owner, the fencing token of the lease
+  attempts integer NOT NULL DEFAULT 0,       -- Counted by a lease, refunded by a release
+  lane text COLLATE "C",                     -- Group, tenant and ordering key in one value; null without a key
+  owner text COLLATE "C",                    -- The processor that holds the lease
+  first_failure_at timestamp with time zone, -- When an attempt first failed
+  failures jsonb,                            -- The last 20 failures: attempt (n), category (c), code (k), time (t), error text (m)
+  losses integer NOT NULL DEFAULT 0,         -- Consecutive lost leases, which make the row a suspect
+  group_name text COLLATE "C" NOT NULL DEFAULT ''::text, -- Handler group; empty for the default group
+  tenant text COLLATE "C",                   -- Tenant of a row without an ordering key
+  contract text COLLATE "C" NOT NULL DEFAULT ''::text, -- Prefix of the contract name of a row with an ordering key
+  queued_at timestamp with time zone DEFAULT clock_timestamp(), -- When it joined the line. Its place is the later of this and due_at
+  behind_seq bigint,                         -- Leases pass this row while that one has a live lease
+  is_asleep boolean NOT NULL DEFAULT false,  -- Out of the line, because an earlier row or a dead letter blocks its key
+  is_anchor boolean NOT NULL DEFAULT false,  -- Later rows of its key may be asleep, so deleting it wakes the key
+  keeps_turn boolean NOT NULL DEFAULT false, -- Released without an outcome, so due_at does not affect its place
+  line_tenant text COLLATE "C",              -- Tenant of a row with an ordering key
+  priority smallint NOT NULL DEFAULT 0,      -- 0 normal, 1 high, 2 low
+  progress text,                             -- The progress of a job
+  was_released boolean,                      -- Tells a postponed row from a delayed one
+  turn_runs smallint,                        -- Runs that its key has had in its current turn
   PRIMARY KEY (seq)
 ) WITH (fillfactor=34, autovacuum_vacuum_scale_factor=0.01, autovacuum_vacuum_threshold=1000, autovacuum_analyze_scale_factor=0.05, autovacuum_vacuum_cost_delay=0);
 
-CREATE INDEX inbox_queue_contract ON litebus.inbox_queue USING btree (contract, ((lane || ''::text))) WHERE ((lane || ''::text) IS NOT NULL);
-
+-- Delayed rows without a key, for that poll and for gauges.
 CREATE INDEX inbox_queue_due ON litebus.inbox_queue USING btree (group_name, due_at) WHERE ((due_at IS NOT NULL) AND (lane IS NULL));
 
+-- The rows of an ordering key.
 CREATE INDEX inbox_queue_lane ON litebus.inbox_queue USING btree (lane, seq) WHERE (lane IS NOT NULL);
 
+-- Delayed rows with a key, for gauges.
 CREATE INDEX inbox_queue_lane_due ON litebus.inbox_queue USING btree (group_name, due_at) WHERE ((due_at IS NOT NULL) AND ((lane IS NULL) IS FALSE));
 
+-- The line, in the order in which rows are leased.
 CREATE INDEX inbox_queue_line ON litebus.inbox_queue USING btree (group_name, priority, COALESCE(GREATEST(queued_at,
 CASE
     WHEN (NOT keeps_turn) THEN due_at
     ELSE NULL::timestamp with time zone
 END), to_timestamp(((seq)::double precision / (1000000)::double precision))), seq) WHERE (NOT is_asleep);
 
+-- New rows without a key, for the poll of idle groups.
 CREATE INDEX inbox_queue_ready ON litebus.inbox_queue USING btree (group_name, ((seq + 0))) WHERE ((due_at IS NULL) AND (lane IS NULL));
 
-CREATE INDEX inbox_queue_tenant ON litebus.inbox_queue USING btree (group_name, tenant, ((seq + 0))) WHERE ((due_at IS NULL) AND (tenant IS NOT NULL));
-
+-- The line by tenant. The expression keeps the planner from confusing the two.
 CREATE INDEX inbox_queue_turns ON litebus.inbox_queue USING btree (((group_name || ''::text)), priority, COALESCE(tenant, line_tenant), COALESCE(GREATEST(queued_at,
 CASE
     WHEN (NOT keeps_turn) THEN due_at
     ELSE NULL::timestamp with time zone
 END), to_timestamp(((seq)::double precision / (1000000)::double precision))), seq) WHERE ((NOT is_asleep) AND (COALESCE(tenant, line_tenant) IS NOT NULL));
 
+-- Returns the first remaining row of a key to the line.
+CREATE TRIGGER wake_key AFTER DELETE ON litebus.inbox_queue FOR EACH ROW WHEN (old.is_anchor) EXECUTE FUNCTION litebus.inbox_wake_key();
+
+-- Finished messages, until retention deletes them.
+CREATE TABLE litebus.inbox_done (
+  seq bigint NOT NULL,                       -- The row in inbox_message
+  ended_at timestamp with time zone NOT NULL, -- When it finished
+  payload_deleted boolean NOT NULL DEFAULT false, -- Only its identity is left
+  result text,                               -- The result of a job
+  moved_to uuid,                             -- Id of the copy that was forwarded to another group
+  is_cancelled boolean,                      -- The application cancelled the job
+  PRIMARY KEY (seq)
+) WITH (autovacuum_vacuum_insert_scale_factor=0.05);
+
+-- For the retention of ids and keys.
+CREATE INDEX inbox_done_identity ON litebus.inbox_done USING btree (ended_at) WHERE payload_deleted;
+
+-- For the retention of payloads.
+CREATE INDEX inbox_done_payload ON litebus.inbox_done USING btree (ended_at) WHERE (NOT payload_deleted);
+
+-- Makes Citus use two-phase commit. Its triggers are disabled on other servers.
+CREATE TRIGGER citus_mark BEFORE INSERT ON litebus.inbox_done FOR EACH STATEMENT EXECUTE FUNCTION litebus.citus_mark();
+ALTER TABLE litebus.inbox_done DISABLE TRIGGER citus_mark;
+
+-- Appends the report of a job for its saga.
+CREATE TRIGGER saga_report AFTER INSERT OR UPDATE OF moved_to ON litebus.inbox_done FOR EACH ROW WHEN (((new.result IS NOT NULL) OR (new.moved_to IS NOT NULL) OR new.is_cancelled)) EXECUTE FUNCTION litebus.saga_report();
+
+-- Dead letters, until they are redriven or purged.
+CREATE TABLE litebus.inbox_dead (
+  seq bigint NOT NULL,                       -- The row in inbox_message
+  ended_at timestamp with time zone NOT NULL, -- When it became a dead letter
+  attempts integer NOT NULL,                 -- Attempts used
+  blocks boolean NOT NULL,                   -- Whether it stops its ordering key
+  lane text COLLATE "C",                     -- Group, tenant and ordering key in one value; null without a key
+  category text NOT NULL,                    -- Category of the last failure
+  code text COLLATE "C" NOT NULL,            -- Code of the last failure
+  first_failure_at timestamp with time zone, -- When an attempt first failed
+  failures jsonb NOT NULL,                   -- The last 20 failures: attempt (n), category (c), code (k), time (t), error text (m)
+  PRIMARY KEY (seq)
+);
+
+-- Tells whether a key is blocked.
+CREATE INDEX inbox_dead_lane ON litebus.inbox_dead USING btree (lane) WHERE ((lane IS NOT NULL) AND blocks);
+
+-- Appends a message for each handler of failureOf.
+CREATE TRIGGER announce_failure AFTER INSERT ON litebus.inbox_dead FOR EACH ROW WHEN ((new.code <> 'CANCELLED_BY_OPERATOR'::text)) EXECUTE FUNCTION litebus.inbox_announce_failure();
+
+-- Copies a dead letter to inbox_failure.
+CREATE TRIGGER keep_failure BEFORE DELETE ON litebus.inbox_dead FOR EACH ROW EXECUTE FUNCTION litebus.inbox_keep_failure();
+
+-- Gives a redriven row its group, tenant and priority.
+CREATE TRIGGER restore_group AFTER DELETE ON litebus.inbox_dead FOR EACH ROW EXECUTE FUNCTION litebus.inbox_restore_group();
+
+-- Returns the first remaining row of a key to the line.
+CREATE TRIGGER wake_key AFTER DELETE ON litebus.inbox_dead FOR EACH ROW WHEN ((old.blocks AND (old.lane IS NOT NULL))) EXECUTE FUNCTION litebus.inbox_wake_key();
+
+-- Appends the report of a job for its saga.
+CREATE TRIGGER saga_report AFTER INSERT ON litebus.inbox_dead FOR EACH ROW EXECUTE FUNCTION litebus.saga_report();
+
+-- The history of former dead letters.
+CREATE TABLE litebus.inbox_failure (
+  removed_at timestamp with time zone NOT NULL DEFAULT clock_timestamp(), -- When it was redriven or purged
+  seq bigint NOT NULL,                       -- Its row in inbox_message, which may be gone
+  ended_at timestamp with time zone NOT NULL, -- When it became a dead letter
+  id uuid NOT NULL,                          -- Message id
+  contract_name text COLLATE "C" NOT NULL,   -- Contract name
+  group_name text COLLATE "C" NOT NULL,      -- Handler group; empty for the default group
+  code text COLLATE "C" NOT NULL,            -- Code of the last failure
+  failures jsonb NOT NULL,                   -- The last 20 failures: attempt (n), category (c), code (k), time (t), error text (m)
+  PRIMARY KEY (removed_at, seq)
+);
+
+-- The history of a message.
+CREATE INDEX inbox_failure_id ON litebus.inbox_failure USING btree (id);
+
+-- Scan positions of busy ordering keys, which spare a lease their dead index entries.
+CREATE TABLE litebus.inbox_lane (
+  lane text COLLATE "C" NOT NULL,            -- As in inbox_queue
+  generation bigint NOT NULL,                -- Lease generation of the latest run
+  run_from bigint NOT NULL,                  -- First row of that run
+  run_to bigint NOT NULL,                    -- Last row of that run
+  safe_from bigint NOT NULL,                 -- The key has no row below this, and none can commit there
+  pending_from bigint NOT NULL,              -- The next safe_from, once all transactions before pending_xid have ended
+  pending_xid bigint NOT NULL,               -- The transaction that set pending_from
+  used_at timestamp with time zone NOT NULL, -- Time of the latest run
+  PRIMARY KEY (lane)
+) WITH (fillfactor=30, autovacuum_vacuum_scale_factor=0.01, autovacuum_vacuum_threshold=200, autovacuum_vacuum_cost_delay=0);
+
+-- Counters for tenantLimits. A tenant without a row has all its slots and tokens.
 CREATE TABLE litebus.inbox_tenant (
-  counted_at timestamp with time zone NOT NULL,
-  tokens double precision,
-  refill_seconds double precision NOT NULL,
-  group_name text COLLATE "C" NOT NULL,
-  tenant text COLLATE "C" NOT NULL,
-  leased bigint[] NOT NULL,
+  counted_at timestamp with time zone NOT NULL, -- When the tokens were counted
+  tokens double precision,                   -- Tokens of the rate limit at counted_at
+  refill_seconds double precision NOT NULL,  -- Time in which an empty bucket fills
+  group_name text COLLATE "C" NOT NULL,      -- Handler group; empty for the default group
+  tenant text COLLATE "C" NOT NULL,          -- Tenant id
+  leased bigint[] NOT NULL,                  -- Queue rows that use a slot while their lease is live
   PRIMARY KEY (group_name, tenant)
 ) WITH (fillfactor=50);
 
-CREATE TABLE litebus.instance (
-  id uuid NOT NULL,
-  profile json NOT NULL,
-  role_name text NOT NULL DEFAULT CURRENT_USER,
-  seen_at timestamp with time zone NOT NULL DEFAULT clock_timestamp(),
-  expires_at timestamp with time zone NOT NULL,
-  PRIMARY KEY (id)
-);
+-- Counters for globalConcurrency and rateLimit.
+CREATE TABLE litebus.group_limit (
+  axis text COLLATE "C" NOT NULL,            -- inbox or outbox
+  group_name text COLLATE "C" NOT NULL,      -- Handler group; empty for the default group
+  tokens double precision,                   -- Tokens of the rate limit at counted_at
+  counted_at timestamp with time zone,       -- When the tokens were counted
+  leased bigint[] NOT NULL,                  -- Queue rows that use a slot while their lease is live
+  PRIMARY KEY (axis, group_name)
+) WITH (fillfactor=10);
 
-CREATE TABLE litebus.lineage (
-  contract_name text COLLATE "C" NOT NULL,
-  group_name text COLLATE "C" NOT NULL,
-  lineage text NOT NULL,
-  PRIMARY KEY (contract_name, group_name)
-);
-
-CREATE TABLE litebus.migration (
-  version integer NOT NULL,
-  name text NOT NULL,
-  applied_at timestamp with time zone NOT NULL DEFAULT clock_timestamp(),
-  manifest text,
-  oldest integer,
-  PRIMARY KEY (version)
-);
-
+-- Lease owners with a connection of their own, whose end shows that they have died.
 CREATE UNLOGGED TABLE litebus.owner (
-  session bigint NOT NULL,
-  missed_at timestamp with time zone,
-  owner text COLLATE "C" NOT NULL,
-  timeout interval,
-  server_started_at timestamp with time zone,
+  session bigint NOT NULL,                   -- The advisory lock that the connection holds
+  missed_at timestamp with time zone,        -- Since when that lock is missing
+  owner text COLLATE "C" NOT NULL,           -- As in inbox_queue
+  timeout interval,                          -- How long it may be missing
+  server_started_at timestamp with time zone, -- The run of the server in which it registered
   PRIMARY KEY (owner, session)
 ) WITH (fillfactor=50);
 
-CREATE TABLE litebus.redrive (
-  id bigint NOT NULL GENERATED ALWAYS AS IDENTITY,
-  at timestamp with time zone NOT NULL,
-  redrive_id text NOT NULL,
-  place text NOT NULL,
-  letter_id text NOT NULL,
-  message_id text NOT NULL,
-  group_id text NOT NULL,
-  step text NOT NULL,
-  outcome text,
-  target text,
-  approver text NOT NULL,
-  reason text NOT NULL,
+-- Idle processors that want a notification, and cached queue statistics.
+CREATE UNLOGGED TABLE litebus.sleeper (
+  id text NOT NULL,                          -- The processor or the statistics
+  axis text NOT NULL,                        -- inbox, outbox or statistics
+  expires_at timestamp with time zone NOT NULL, -- When the row stops counting
+  contracts text[] COLLATE "C",              -- Contracts that it waits for; null means all
+  tenants text[] COLLATE "C",                -- Tenants that it waits for; null means all
+  group_name text COLLATE "C" NOT NULL DEFAULT ''::text, -- Handler group; empty for the default group
+  statistics json,                           -- The cached counts
   PRIMARY KEY (id)
-);
+) WITH (fillfactor=50);
 
-CREATE INDEX redrive_group ON litebus.redrive USING btree (place, group_id, redrive_id) WHERE (step = 'settled'::text);
+-- Keys of consumers without an inbox.
+CREATE TABLE litebus.dedup (
+  generation bigint NOT NULL,                -- Fencing token of the claim
+  expires_at timestamp with time zone,       -- End of the claim; null once completed
+  ended_at timestamp with time zone,         -- When it was completed
+  key text COLLATE "C" NOT NULL,             -- Identifies the message and its consumer
+  PRIMARY KEY (key)
+) WITH (fillfactor=70, autovacuum_vacuum_scale_factor=0.02, autovacuum_vacuum_insert_scale_factor=0.05);
 
-CREATE INDEX redrive_id ON litebus.redrive USING btree (redrive_id, id);
+-- For retention.
+CREATE INDEX dedup_ended ON litebus.dedup USING btree (COALESCE(ended_at, expires_at));
 
-CREATE INDEX redrive_message ON litebus.redrive USING btree (place, message_id);
+-- Makes Citus use two-phase commit. Its triggers are disabled on other servers.
+CREATE TRIGGER citus_mark BEFORE UPDATE ON litebus.dedup FOR EACH STATEMENT EXECUTE FUNCTION litebus.citus_mark();
+ALTER TABLE litebus.dedup DISABLE TRIGGER citus_mark;
 
-CREATE TABLE litebus.replay (
-  id uuid NOT NULL,
-  at timestamp with time zone NOT NULL DEFAULT clock_timestamp(),
-  last_seq bigint NOT NULL DEFAULT 0,
-  end_seq bigint NOT NULL,
-  queued bigint NOT NULL DEFAULT 0,
-  blocked bigint NOT NULL DEFAULT 0,
-  deleted bigint NOT NULL DEFAULT 0,
-  pending bigint[] NOT NULL DEFAULT '{}'::bigint[],
-  actor text NOT NULL,
-  reason text NOT NULL,
-  filter json NOT NULL,
-  PRIMARY KEY (id)
-);
+-- Pending and recently fired timers.
+CREATE TABLE litebus.timer (
+  due_at timestamp with time zone NOT NULL,  -- When it fires
+  fired_at timestamp with time zone,         -- Null while pending; infinity if it recurs
+  tenant text COLLATE "C" NOT NULL,          -- Tenant id; empty without a tenant
+  contract_name text COLLATE "C" NOT NULL,   -- Contract name
+  key text COLLATE "C" NOT NULL,             -- The key that the application chose
+  message text,                              -- The message without its payload, as JSON
+  body bytea,                                -- Its payload
+  set_at timestamp with time zone,           -- Orders timers with the same due time
+  firing_id uuid,                            -- Its last row in timer_firing
+  deadline_at timestamp with time zone,      -- The latest due time of a debounced timer
+  is_unique boolean NOT NULL DEFAULT false,  -- Further triggers join it instead of replacing it
+  recurrence text,                           -- The rule of a recurring timer
+  tick_ms bigint,                            -- Its next tick, in milliseconds since the epoch
+  message_id uuid,                           -- Id of the message
+  PRIMARY KEY (key, contract_name, tenant)
+) WITH (autovacuum_vacuum_scale_factor=0.02);
 
-CREATE TABLE litebus.saga (
-  id uuid NOT NULL,
-  ended_at timestamp with time zone,
-  version integer NOT NULL,
-  key text NOT NULL,
-  saga text NOT NULL,
-  tenant text NOT NULL,
-  status text NOT NULL,
-  correlation_id text NOT NULL,
-  progress json NOT NULL,
-  body bytea,
-  PRIMARY KEY (key, saga, tenant)
-) WITH (fillfactor=70, autovacuum_vacuum_scale_factor=0.02);
+-- Pending timers in the order of firing.
+CREATE INDEX timer_due ON litebus.timer USING btree (due_at, set_at NULLS FIRST) WHERE ((fired_at IS NULL) OR (fired_at = 'infinity'::timestamp with time zone));
 
-CREATE INDEX saga_ended ON litebus.saga USING btree (saga, ended_at) WHERE (ended_at IS NOT NULL);
+-- For the retention of fired timers.
+CREATE INDEX timer_fired ON litebus.timer USING btree (fired_at) WHERE (fired_at IS NOT NULL);
 
-CREATE TABLE litebus.saga_job (
-  id uuid NOT NULL,
-  sent_id uuid NOT NULL,
-  instance_id uuid NOT NULL,
-  ordering_key text NOT NULL,
-  saga text NOT NULL,
-  tenant text NOT NULL,
+-- Finds the timer of a job.
+CREATE INDEX timer_message ON litebus.timer USING btree (message_id) WHERE (fired_at IS NULL);
+
+-- Makes Citus use two-phase commit. Its triggers are disabled on other servers.
+CREATE TRIGGER citus_mark BEFORE INSERT OR DELETE OR UPDATE ON litebus.timer FOR EACH STATEMENT EXECUTE FUNCTION litebus.citus_mark();
+ALTER TABLE litebus.timer DISABLE TRIGGER citus_mark;
+
+-- Fired timers whose handler has not started. The handler deletes the row and a cancel marks it; its lock decides between them.
+CREATE TABLE litebus.timer_firing (
+  id uuid NOT NULL,                          -- The timerId of the messages
+  fired_at timestamp with time zone NOT NULL, -- When it fired
+  is_cancelled boolean NOT NULL DEFAULT false, -- The handler must not run
+  owner bytea,                               -- Hash of the timer, if it can have several firings at once
+  row_ids uuid[],                            -- Ids of its inbox messages
   PRIMARY KEY (id)
 ) WITH (autovacuum_vacuum_scale_factor=0.02);
 
-CREATE INDEX saga_job_instance ON litebus.saga_job USING btree (instance_id);
+-- For retention.
+CREATE INDEX timer_firing_age ON litebus.timer_firing USING btree (fired_at);
 
-CREATE INDEX saga_status ON litebus.saga USING btree (status, id);
+-- Finds all firings of a timer, to cancel them.
+CREATE INDEX timer_firing_owner ON litebus.timer_firing USING btree (owner) WHERE (owner IS NOT NULL);
 
+-- The outcomes of handlers' timer calls, so that a retry does not repeat them.
+CREATE TABLE litebus.timer_call (
+  id uuid NOT NULL,                          -- Derived from the handled message and the timer
+  called_at timestamp with time zone NOT NULL, -- Time of the first call
+  message_id uuid,                           -- The message that it scheduled
+  outcome text,                              -- What it returned
+  PRIMARY KEY (id)
+);
+
+-- For retention.
+CREATE INDEX timer_call_age ON litebus.timer_call USING btree (called_at);
+
+-- Makes Citus use two-phase commit. Its triggers are disabled on other servers.
+CREATE TRIGGER citus_mark BEFORE INSERT ON litebus.timer_call FOR EACH STATEMENT EXECUTE FUNCTION litebus.citus_mark();
+ALTER TABLE litebus.timer_call DISABLE TRIGGER citus_mark;
+
+-- Cron schedules. During a deployment, a name can have two expressions.
 CREATE TABLE litebus.schedule (
-  name text COLLATE "C" NOT NULL,
-  expression text COLLATE "C" NOT NULL,
-  next_at timestamp with time zone NOT NULL,
-  last_at timestamp with time zone,
-  checked_at timestamp with time zone,
-  requested_at timestamp with time zone,
-  outcome json,
+  name text COLLATE "C" NOT NULL,            -- Name of the schedule
+  expression text COLLATE "C" NOT NULL,      -- Cron expression and time zone
+  next_at timestamp with time zone NOT NULL, -- The next tick
+  last_at timestamp with time zone,          -- The last tick that wrote a message
+  checked_at timestamp with time zone,       -- An instance has followed the expression until this time
+  requested_at timestamp with time zone,     -- When an operator last asked for an extra message
+  outcome json,                              -- What the last ticks did
   PRIMARY KEY (name, expression)
 );
 
+-- Saga instances. A step changes no indexed column, so it updates its row in place.
+CREATE TABLE litebus.saga (
+  id uuid NOT NULL,                          -- Instance id
+  ended_at timestamp with time zone,         -- When it was completed or aborted
+  version integer NOT NULL,                  -- Version of the state
+  key text NOT NULL,                         -- Business key
+  saga text NOT NULL,                        -- Name of the saga
+  tenant text NOT NULL,                      -- Tenant id; empty without a tenant
+  status text NOT NULL,                      -- waiting, running, completed or aborted
+  correlation_id text NOT NULL,              -- Correlation id of the starting message
+  progress json NOT NULL,                    -- Timeouts, pending jobs and steps
+  body bytea,                                -- The state or, while waiting, the early messages
+  PRIMARY KEY (key, saga, tenant)
+) WITH (fillfactor=70, autovacuum_vacuum_scale_factor=0.02);
+
+-- For retention.
+CREATE INDEX saga_ended ON litebus.saga USING btree (saga, ended_at) WHERE (ended_at IS NOT NULL);
+
+-- Lists instances by status.
+CREATE INDEX saga_status ON litebus.saga USING btree (status, id);
+
+-- Makes Citus use two-phase commit. Its triggers are disabled on other servers.
+CREATE TRIGGER citus_mark BEFORE INSERT OR DELETE OR UPDATE ON litebus.saga FOR EACH STATEMENT EXECUTE FUNCTION litebus.citus_mark();
+ALTER TABLE litebus.saga DISABLE TRIGGER citus_mark;
+
+-- Jobs that will report to a saga instance.
+CREATE TABLE litebus.saga_job (
+  id uuid NOT NULL,                          -- Current message id of the job
+  sent_id uuid NOT NULL,                     -- Its id when the saga sent it
+  instance_id uuid NOT NULL,                 -- The row in saga
+  ordering_key text NOT NULL,                -- Business key of the instance
+  saga text NOT NULL,                        -- Name of the saga
+  tenant text NOT NULL,                      -- Tenant id; empty without a tenant
+  PRIMARY KEY (id)
+) WITH (autovacuum_vacuum_scale_factor=0.02);
+
+-- The jobs of an instance.
+CREATE INDEX saga_job_instance ON litebus.saga_job USING btree (instance_id);
+
+-- The service that owns this schema.
 CREATE TABLE litebus.service (
-  is_owner boolean NOT NULL DEFAULT true,
-  name text NOT NULL,
+  is_owner boolean NOT NULL DEFAULT true,    -- Always true, so that there is one row at most
+  name text NOT NULL,                        -- Service name
   CHECK (is_owner),
   PRIMARY KEY (is_owner)
 );
 
-CREATE UNLOGGED TABLE litebus.sleeper (
-  id text NOT NULL,
-  axis text NOT NULL,
-  expires_at timestamp with time zone NOT NULL,
-  contracts text[] COLLATE "C",
-  tenants text[] COLLATE "C",
-  group_name text COLLATE "C" NOT NULL DEFAULT ''::text,
-  statistics json,
-  PRIMARY KEY (id)
-) WITH (fillfactor=50);
-
-CREATE TABLE litebus.stream_note (
-  stream text COLLATE "C" NOT NULL,
-  fact text COLLATE "C" NOT NULL,
-  value bigint NOT NULL,
-  noted_at timestamp with time zone NOT NULL DEFAULT clock_timestamp(),
-  PRIMARY KEY (stream, fact)
-);
-
+-- The contracts that each handler group gets.
 CREATE TABLE litebus.subscription (
-  contract_name text COLLATE "C" NOT NULL,
-  group_name text COLLATE "C" NOT NULL,
-  moved_from text,
-  added_at timestamp with time zone NOT NULL DEFAULT now(),
+  contract_name text COLLATE "C" NOT NULL,   -- Contract name
+  group_name text COLLATE "C" NOT NULL,      -- Handler group
+  moved_from text,                           -- The group that the handler has left
+  added_at timestamp with time zone NOT NULL DEFAULT now(), -- When it was added
   PRIMARY KEY (contract_name, group_name)
 );
 
-CREATE TABLE litebus.timer (
-  due_at timestamp with time zone NOT NULL,
-  fired_at timestamp with time zone,
-  tenant text COLLATE "C" NOT NULL,
-  contract_name text COLLATE "C" NOT NULL,
-  key text COLLATE "C" NOT NULL,
-  message text,
-  body bytea,
-  set_at timestamp with time zone,
-  firing_id uuid,
-  deadline_at timestamp with time zone,
-  is_unique boolean NOT NULL DEFAULT false,
-  recurrence text,
-  tick_ms bigint,
-  message_id uuid,
-  PRIMARY KEY (key, contract_name, tenant)
-) WITH (autovacuum_vacuum_scale_factor=0.02);
+-- Keeps message ids stable when a handler moves between groups.
+CREATE TABLE litebus.lineage (
+  contract_name text COLLATE "C" NOT NULL,   -- Contract name
+  group_name text COLLATE "C" NOT NULL,      -- A present or former group of the handler
+  lineage text NOT NULL,                     -- The name from which its ids are derived
+  PRIMARY KEY (contract_name, group_name)
+);
 
-CREATE TABLE litebus.timer_call (
-  id uuid NOT NULL,
-  called_at timestamp with time zone NOT NULL,
-  message_id uuid,
-  outcome text,
+-- What the service has observed of its streams on the broker.
+CREATE TABLE litebus.stream_note (
+  stream text COLLATE "C" NOT NULL,          -- Stream name
+  fact text COLLATE "C" NOT NULL,            -- What was observed
+  value bigint NOT NULL,                     -- Its value or count
+  noted_at timestamp with time zone NOT NULL DEFAULT clock_timestamp(), -- Time of the last write
+  PRIMARY KEY (stream, fact)
+);
+
+-- Running buses.
+CREATE TABLE litebus.instance (
+  id uuid NOT NULL,                          -- Random id of the bus
+  profile json NOT NULL,                     -- Its groups, contracts and state
+  role_name text NOT NULL DEFAULT CURRENT_USER, -- Its database role
+  seen_at timestamp with time zone NOT NULL DEFAULT clock_timestamp(), -- Its last renewal
+  expires_at timestamp with time zone NOT NULL, -- When it counts as gone
   PRIMARY KEY (id)
 );
 
-CREATE INDEX timer_call_age ON litebus.timer_call USING btree (called_at);
-
-CREATE INDEX timer_due ON litebus.timer USING btree (due_at, set_at NULLS FIRST) WHERE ((fired_at IS NULL) OR (fired_at = 'infinity'::timestamp with time zone));
-
-CREATE INDEX timer_fired ON litebus.timer USING btree (fired_at) WHERE (fired_at IS NOT NULL);
-
-CREATE TABLE litebus.timer_firing (
-  id uuid NOT NULL,
-  fired_at timestamp with time zone NOT NULL,
-  is_cancelled boolean NOT NULL DEFAULT false,
-  owner bytea,
-  row_ids uuid[],
+-- Pauses and resumes. The last row of a group is its state.
+CREATE TABLE litebus.control (
+  id bigint NOT NULL,                        -- Order of the changes
+  at timestamp with time zone NOT NULL DEFAULT clock_timestamp(), -- Time of the change
+  group_name text COLLATE "C" NOT NULL,      -- Handler group; empty for the whole service
+  state text NOT NULL,                       -- paused or running
+  actor text NOT NULL,                       -- Who asked for it
+  reason text NOT NULL,                      -- The reason that was given
   PRIMARY KEY (id)
-) WITH (autovacuum_vacuum_scale_factor=0.02);
+);
 
-CREATE INDEX timer_firing_age ON litebus.timer_firing USING btree (fired_at);
+-- The last state of a group.
+CREATE INDEX control_group ON litebus.control USING btree (group_name, id);
 
-CREATE INDEX timer_firing_owner ON litebus.timer_firing USING btree (owner) WHERE (owner IS NOT NULL);
+-- Audit of operators' changes.
+CREATE TABLE litebus.action (
+  at timestamp with time zone NOT NULL DEFAULT clock_timestamp(), -- Time of the change
+  id uuid NOT NULL DEFAULT gen_random_uuid(), -- Tells entries of the same time apart
+  action text NOT NULL,                      -- Kind of change
+  axis text NOT NULL,                        -- inbox or outbox
+  actor text NOT NULL,                       -- Who asked for it
+  reason text NOT NULL,                      -- The reason that was given
+  subject text NOT NULL,                     -- What was selected
+  message_ids uuid[] NOT NULL,               -- The affected messages
+  PRIMARY KEY (at, id)
+);
 
-CREATE INDEX timer_message ON litebus.timer USING btree (message_id) WHERE (fired_at IS NULL);
+-- The actions on a message.
+CREATE INDEX action_message ON litebus.action USING gin (message_ids);
 
-CREATE OR REPLACE FUNCTION litebus.citus_mark()
- RETURNS trigger
- LANGUAGE plpgsql
- SECURITY DEFINER
- SET search_path TO 'pg_catalog', 'pg_temp'
-AS $function$
-begin
-  delete from "litebus"."citus_marker";
-  return null;
-end $function$;
+-- Audit of redrives, with a row per dead letter and step.
+CREATE TABLE litebus.redrive (
+  id bigint NOT NULL GENERATED ALWAYS AS IDENTITY, -- Order of the entries
+  at timestamp with time zone NOT NULL,      -- Time by the writer's clock
+  redrive_id text NOT NULL,                  -- The redrive
+  place text NOT NULL,                       -- The dead-letter queue or store
+  letter_id text NOT NULL,                   -- The dead letter within it
+  message_id text NOT NULL,                  -- Its message id
+  group_id text NOT NULL,                    -- Its group of similar failures
+  step text NOT NULL,                        -- The step that it reached
+  outcome text,                              -- Code of the result
+  target text,                               -- Where it was sent; null if it was purged
+  approver text NOT NULL,                    -- Who approved it
+  reason text NOT NULL,                      -- The reason that was given
+  PRIMARY KEY (id)
+);
 
-CREATE OR REPLACE FUNCTION litebus.citus_prepare()
- RETURNS boolean
- LANGUAGE plpgsql
- SECURITY DEFINER
- SET search_path TO 'pg_catalog', 'pg_temp'
- SET lock_timeout TO '2s'
-AS $function$
-declare
-  v_table regclass;
-begin
-  perform pg_advisory_xact_lock('-1135446907044254596'::bigint);
-  if not exists (select from pg_catalog.pg_dist_partition p where p.logicalrelid = '"litebus"."citus_marker"'::regclass) then
-    perform citus_add_local_table_to_metadata('"litebus"."citus_marker"');
-    return true;
-  end if;
-  v_table := (select t.tgrelid::regclass from pg_catalog.pg_trigger t
-    where t.tgfoid = '"litebus"."citus_mark"()'::regprocedure and t.tgenabled = 'D' limit 1);
-  if v_table is null then return false; end if;
-  execute format('alter table %s enable trigger citus_mark', v_table);
-  return true;
-end $function$;
+-- Earlier redrives of a group of failures.
+CREATE INDEX redrive_group ON litebus.redrive USING btree (place, group_id, redrive_id) WHERE (step = 'settled'::text);
 
-CREATE OR REPLACE FUNCTION litebus.inbox_admit(p_group text, p_concurrency integer, p_rate double precision, p_burst integer, p_count integer)
- RETURNS boolean
- LANGUAGE plpgsql
-AS $function$
-begin
-  if current_setting('transaction_isolation') <> 'read committed' then
-    raise exception using errcode = 'LB001',
-      message = 'expected isolation level read committed, found ' || current_setting('transaction_isolation');
-  end if;
-  if not pg_try_advisory_xact_lock(hashtextextended('limit ' || p_group, '1833036238137245910'::bigint)) then
-    return false;
-  end if;
-  return (select least(a.o_slots, a.o_tokens) >= p_count
-    from "litebus"."inbox_allowance"(p_group, p_concurrency, p_rate, p_burst) a);
-end $function$;
+-- The entries of a redrive.
+CREATE INDEX redrive_id ON litebus.redrive USING btree (redrive_id, id);
 
-CREATE OR REPLACE FUNCTION litebus.inbox_allowance(p_group text, p_concurrency integer, p_rate double precision, p_burst integer, OUT o_slots integer, OUT o_tokens double precision)
- RETURNS record
- LANGUAGE plpgsql
- SET enable_seqscan TO 'off'
- SET enable_bitmapscan TO 'off'
- SET enable_mergejoin TO 'off'
- SET jit TO 'off'
- SET work_mem TO '32MB'
- SET plan_cache_mode TO 'force_generic_plan'
-AS $function$
-declare
-  v_now timestamptz := clock_timestamp();
-  v_gone text[] := array(select o.owner from "litebus"."owner" o where o.server_started_at = pg_postmaster_start_time() group by o.owner
-    having max(coalesce(o.missed_at + o.timeout, 'infinity')) <= clock_timestamp());
-  t "litebus"."group_limit";
-begin
-  select l.* into t from "litebus"."group_limit" l where l.axis = 'inbox' and l.group_name = p_group;
-  select p_concurrency - count(*) into o_slots from "litebus"."inbox_queue" q where q.seq = any (t.leased) and not q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end;
-  o_tokens := least(p_burst, t.tokens + p_rate * abs(date_part('epoch', v_now - t.counted_at)));
-end $function$;
+-- Earlier redrives of a message.
+CREATE INDEX redrive_message ON litebus.redrive USING btree (place, message_id);
 
-CREATE OR REPLACE FUNCTION litebus.inbox_announce_failure()
- RETURNS trigger
- LANGUAGE plpgsql
- SECURITY DEFINER
- SET enable_seqscan TO 'off'
- SET enable_bitmapscan TO 'off'
- SET enable_mergejoin TO 'off'
- SET jit TO 'off'
- SET work_mem TO '32MB'
- SET search_path TO 'pg_catalog', 'pg_temp'
-AS $function$
-declare
-  r record;
-  v_id text;
-begin
-  for r in
-    select s.*, m.id, m.contract_version, m.tenant, m.ordering_key, m.trace, m.body, coalesce(m.group_name,
-    case when starts_with(m.metadata, '{"group":"') then split_part(m.metadata, '"', 4) else '' end) as failed_in,
-      substring(m.metadata from  E'"headers":\\{(?:"(?:[^"\\\\]|\\\\.)*"[:,]?)*\\}') as headers, regexp_replace(m.metadata,  E'"headers":\\{(?:"(?:[^"\\\\]|\\\\.)*"[:,]?)*\\}', '') as fields
-    from "litebus"."inbox_message" m, lateral (
-      select distinct on (1) coalesce(l.lineage, s.group_name) as lineage, s.group_name, s.contract_name
-      from "litebus"."subscription" s left join "litebus"."lineage" l using (contract_name, group_name)
-      where s.contract_name = 'litebus.failed:' || m.contract_name order by 1, s.added_at desc) s
-    where m.seq = new.seq
-  loop
-    v_id := coalesce(btrim(substring(r.fields from  E'"originalId":("(?:[^"\\\\]|\\\\.)*")'), '"'), r.id::text);
-    perform "litebus"."inbox_append_one"(gen_random_uuid(), r.contract_version, r.contract_name,
-      convert_to(jsonb_strip_nulls(jsonb_build_object(
-        'messageId', v_id, 'orderingKey', r.ordering_key, 'group', coalesce(nullif(r.failed_in, ''), 'default'), 'attempts', new.attempts,
-        'failure', jsonb_build_object('category', new.category, 'code', new.code, 'text', new.failures -> -1 -> 'm')
-      ))::text || chr(10), 'UTF8') || coalesce(r.body, ''),
-      r.tenant,
-      '{' || concat_ws(',',
-        '"group":' || to_json(nullif(r.group_name, 'default'))::text,
-        '"lineage":' || to_json(nullif(r.lineage, r.group_name))::text,
-        '"correlationId":' || coalesce(substring(r.fields from  E'"correlationId":("(?:[^"\\\\]|\\\\.)*")'), substring(r.fields from  E'"sourceId":("(?:[^"\\\\]|\\\\.)*")'), to_json(v_id)::text),
-        '"causationId":' || to_json(v_id)::text, r.headers) || '}',
-      r.trace);
-  end loop;
-  return null;
-end $function$;
+-- Audit and progress of replays from the outbox.
+CREATE TABLE litebus.replay (
+  id uuid NOT NULL,                          -- Replay id
+  at timestamp with time zone NOT NULL DEFAULT clock_timestamp(), -- When it began
+  last_seq bigint NOT NULL DEFAULT 0,        -- The last examined message
+  end_seq bigint NOT NULL,                   -- The last message to examine
+  queued bigint NOT NULL DEFAULT 0,          -- Messages queued again
+  blocked bigint NOT NULL DEFAULT 0,         -- Those that are, or wait behind, dead letters
+  deleted bigint NOT NULL DEFAULT 0,         -- Messages skipped for lack of a payload
+  pending bigint[] NOT NULL DEFAULT '{}'::bigint[], -- Queued messages that are not published yet
+  actor text NOT NULL,                       -- Who asked for it
+  reason text NOT NULL,                      -- The reason that was given
+  filter json NOT NULL,                      -- What was selected
+  PRIMARY KEY (id)
+);
 
+-- Counts per minute and group, for charts.
+CREATE TABLE litebus.history (
+  axis text COLLATE "C" NOT NULL,            -- inbox or outbox
+  minute timestamp with time zone NOT NULL,  -- Start of the minute
+  group_name text COLLATE "C" NOT NULL,      -- Handler group; empty for the default group
+  succeeded bigint NOT NULL DEFAULT 0,       -- Messages finished
+  dead_lettered bigint NOT NULL DEFAULT 0,   -- New dead letters
+  backlog bigint NOT NULL DEFAULT 0,         -- Sampled size of the backlog
+  oldest_age_ms bigint NOT NULL DEFAULT 0,   -- Sampled age of the backlog
+  PRIMARY KEY (axis, minute, group_name)
+);
+
+-- How far history is complete.
+CREATE TABLE litebus.history_mark (
+  axis text COLLATE "C" NOT NULL,            -- inbox or outbox
+  counted_until timestamp with time zone NOT NULL, -- End of the counted time
+  sampled_minute timestamp with time zone,   -- The last minute with a sample
+  PRIMARY KEY (axis)
+);
+
+-- Applied migrations.
+CREATE TABLE litebus.migration (
+  version integer NOT NULL,                  -- Schema version
+  name text NOT NULL,                        -- Summary
+  applied_at timestamp with time zone NOT NULL DEFAULT clock_timestamp(), -- When it was applied
+  manifest text,                             -- Definitions of its objects, for validate()
+  oldest integer,                            -- The oldest version whose packages work with it
+  PRIMARY KEY (version)
+);
+
+-- Always empty. A write to it makes Citus use two-phase commit.
+CREATE TABLE litebus.citus_marker (
+  id integer NOT NULL,                       -- Unused
+  PRIMARY KEY (id)
+);
+
+-- ======== 3. Functions ========
+
+-- Writes messages without waiting. Returns the time and, if it skipped duplicates, the written positions; or ! for a duplicate in flight, or ~ if append_waiting is needed.
 CREATE OR REPLACE FUNCTION litebus.inbox_append(p_ids uuid[], p_versions integer[], p_tenants text[], p_contracts text[], p_ordering_keys text[], p_keys text[], p_metadata text[], p_traces text[], p_groups text[], p_correlation_ids text[], p_causation_ids text[], p_source_ids text[], p_priorities smallint[], p_lanes text[], p_at bigint[], p_after double precision[], p_offsets integer[], p_lengths integer[], p_bodies bytea, p_given boolean[], p_locks boolean, p_waits boolean, p_turns boolean)
  RETURNS text
  LANGUAGE plpgsql
@@ -618,69 +624,7 @@ begin
     || case when v_written = array_length(p_ids, 1) then '' else ':' || coalesce(v_slots, '') end;
 end $function$;
 
-CREATE OR REPLACE FUNCTION litebus.inbox_append(p_ids uuid[], p_versions integer[], p_tenants text[], p_contracts text[], p_ordering_keys text[], p_keys text[], p_metadata text[], p_traces text[], p_lanes text[], p_at bigint[], p_after double precision[], p_offsets integer[], p_lengths integer[], p_bodies bytea, p_given boolean[], p_locks boolean, p_waits boolean, p_turns boolean)
- RETURNS text
- LANGUAGE plpgsql
-AS $function$
-declare
-  v_now timestamptz;
-  v_taken text;
-  v_slots text;
-  v_written bigint;
-  v_due boolean;
-begin
-  if p_turns then
-    perform pg_advisory_xact_lock(t.k) from (
-      select distinct hashtextextended('t' || l.lane, '1833036238137245910'::bigint) as k from unnest(p_lanes) l(lane) where l.lane is not null order by 1) t;
-  end if;
-  if p_locks then
-    -- Without the offset the lock would be tried inside of the scans: unsorted, and before it is known whether an id has one.
-    select string_agg(t.n::text, ',') into v_taken from (select uuid_hash_extended(u.id, '1833036238137245910'::bigint) as k, u.n
-      from unnest(p_ids, p_given) with ordinality u(id, given, n) where u.given
-      union all
-      select hashtextextended(u.key, hashtextextended(coalesce(u.tenant, ''), '1833036238137245910'::bigint)), u.n
-      from unnest(p_tenants, p_keys) with ordinality u(tenant, key, n) where u.key is not null
-      order by 1 offset 0) t
-    where not pg_try_advisory_xact_lock(t.k);
-    if v_taken is not null then return '!' || v_taken; end if;
-    if not p_waits and (case when pg_try_advisory_lock('1833036238137245910'::bigint) then not pg_advisory_unlock('1833036238137245910'::bigint) else true end) then return '~'; end if;
-  end if;
-  v_now := case when pg_current_xact_id() is not null then date_trunc('milliseconds', clock_timestamp()) end;
-  with s as materialized (
-    select nextval('"litebus"."inbox_sequence"'::regclass) as seq, u.*,
-      case when u.at is not null then case when (timestamptz 'epoch' + u.at * interval '1 microsecond') > v_now then (timestamptz 'epoch' + u.at * interval '1 microsecond') end
-        when u.after > 0 then clock_timestamp() + u.after * interval '1 millisecond' end as due_at
-    from unnest(p_ids, p_versions, p_tenants, p_contracts, p_ordering_keys, p_keys, p_metadata, p_traces, p_lanes, p_at,
-      p_after, p_offsets, p_lengths) with ordinality
-      u(id, version, tenant, contract, ordering_key, key, metadata, trace, lane, at, after, start, length, n)
-  ), m as (
-    insert into "litebus"."inbox_message"
-      (seq, created_at, contract_version, id, tenant, contract_name, ordering_key, idempotency_key, metadata, trace, body)
-    select s.seq, v_now, s.version, s.id, coalesce(s.tenant, ''), s.contract, s.ordering_key, s.key, s.metadata, s.trace,
-      substring(p_bodies from s.start for s.length)
-    from s
-    on conflict do nothing
-    returning seq
-  ), q as (
-    insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, contract)
-    select s.seq, s.due_at, s.lane, case when starts_with(s.metadata, '{"group":"') then split_part(s.metadata, '"', 4) else '' end,
-      case when s.lane is null then nullif(s.tenant, '') end,
-      case when s.lane is null then '' else left(s.contract, 100) end
-    from s where s.seq in (select m.seq from m)
-    returning seq, due_at
-  ) select count(*), string_agg((s.n - 1)::text, ',' order by s.n), bool_or(q.due_at is null)
-    into v_written, v_slots, v_due from q join s on s.seq = q.seq;
-  if v_due and pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) <> 0 then
-    perform pg_notify('litebus_18213e5d618036a7', concat_ws(':', 'inbox', nullif(t.group_name, '')))
-    from "litebus"."sleeper" t where t.axis = 'inbox' and t.expires_at > v_now
-        and (t.contracts is null or t.contracts && p_contracts)
-        and (t.tenants is null or t.tenants && coalesce(array_replace(p_tenants, null, ''), array['']))
-        and t.group_name in (select case when starts_with(u.metadata, '{"group":"') then split_part(u.metadata, '"', 4) else '' end from unnest(coalesce(p_metadata, '{null}')) u(metadata));
-  end if;
-  return (date_part('epoch', v_now) * 1000)::bigint::text
-    || case when v_written = array_length(p_ids, 1) then '' else ':' || coalesce(v_slots, '') end;
-end $function$;
-
+-- Writes all messages, or none and returns ?.
 CREATE OR REPLACE FUNCTION litebus.inbox_append_new(p_ids uuid[], p_versions integer[], p_tenants text[], p_contracts text[], p_ordering_keys text[], p_keys text[], p_metadata text[], p_traces text[], p_groups text[], p_correlation_ids text[], p_causation_ids text[], p_source_ids text[], p_priorities smallint[], p_lanes text[], p_at bigint[], p_after double precision[], p_offsets integer[], p_lengths integer[], p_bodies bytea, p_given boolean[], p_locks boolean, p_waits boolean, p_turns boolean)
  RETURNS text
  LANGUAGE plpgsql
@@ -763,100 +707,42 @@ begin
   return (date_part('epoch', v_now) * 1000)::bigint::text;
 end $function$;
 
-CREATE OR REPLACE FUNCTION litebus.inbox_append_new(p_ids uuid[], p_versions integer[], p_tenants text[], p_contracts text[], p_ordering_keys text[], p_keys text[], p_metadata text[], p_traces text[], p_lanes text[], p_at bigint[], p_after double precision[], p_offsets integer[], p_lengths integer[], p_bodies bytea, p_given boolean[], p_locks boolean, p_waits boolean, p_turns boolean)
+-- Appends in or beside a transaction with too many identities to lock. Waits up to 100 ms for a duplicate.
+CREATE OR REPLACE FUNCTION litebus.inbox_append_waiting(p_ids uuid[], p_versions integer[], p_tenants text[], p_contracts text[], p_ordering_keys text[], p_keys text[], p_metadata text[], p_traces text[], p_groups text[], p_correlation_ids text[], p_causation_ids text[], p_source_ids text[], p_priorities smallint[], p_lanes text[], p_at bigint[], p_after double precision[], p_offsets integer[], p_lengths integer[], p_bodies bytea, p_given boolean[], p_locks boolean, p_waits boolean, p_turns boolean)
  RETURNS text
  LANGUAGE plpgsql
 AS $function$
 declare
-  v_now timestamptz;
+  v_patience text := current_setting('lock_timeout');
   v_taken text;
-  v_written bigint;
-  v_due boolean;
+  v_answer text;
 begin
   if p_turns then
     perform pg_advisory_xact_lock(t.k) from (
       select distinct hashtextextended('t' || l.lane, '1833036238137245910'::bigint) as k from unnest(p_lanes) l(lane) where l.lane is not null order by 1) t;
   end if;
-  if p_locks then
-    -- Without the offset the lock would be tried inside of the scans: unsorted, and before it is known whether an id has one.
-    select string_agg(t.n::text, ',') into v_taken from (select uuid_hash_extended(u.id, '1833036238137245910'::bigint) as k, u.n
+  begin
+    perform set_config('lock_timeout', '100ms', true);
+    if not p_locks then
+      -- Seen by all who come from now on; whoever came before holds the locks that are looked for.
+      perform pg_advisory_xact_lock_shared('1833036238137245910'::bigint);
+      select string_agg(t.n::text, ',') into v_taken from (select uuid_hash_extended(u.id, '1833036238137245910'::bigint) as k, u.n
       from unnest(p_ids, p_given) with ordinality u(id, given, n) where u.given
       union all
       select hashtextextended(u.key, hashtextextended(coalesce(u.tenant, ''), '1833036238137245910'::bigint)), u.n
-      from unnest(p_tenants, p_keys) with ordinality u(tenant, key, n) where u.key is not null
-      order by 1 offset 0) t
-    where not pg_try_advisory_xact_lock(t.k);
-    if v_taken is not null then return '!' || v_taken; end if;
-    if not p_waits and (case when pg_try_advisory_lock('1833036238137245910'::bigint) then not pg_advisory_unlock('1833036238137245910'::bigint) else true end) then return '~'; end if;
-  end if;
-  v_now := case when pg_current_xact_id() is not null then date_trunc('milliseconds', clock_timestamp()) end;
-  begin
-    with s as materialized (
-    select nextval('"litebus"."inbox_sequence"'::regclass) as seq, u.*,
-      case when u.at is not null then case when (timestamptz 'epoch' + u.at * interval '1 microsecond') > v_now then (timestamptz 'epoch' + u.at * interval '1 microsecond') end
-        when u.after > 0 then clock_timestamp() + u.after * interval '1 millisecond' end as due_at
-    from unnest(p_ids, p_versions, p_tenants, p_contracts, p_ordering_keys, p_keys, p_metadata, p_traces, p_lanes, p_at,
-      p_after, p_offsets, p_lengths) with ordinality
-      u(id, version, tenant, contract, ordering_key, key, metadata, trace, lane, at, after, start, length, n)
-  ), m as (
-    insert into "litebus"."inbox_message"
-      (seq, created_at, contract_version, id, tenant, contract_name, ordering_key, idempotency_key, metadata, trace, body)
-    select s.seq, v_now, s.version, s.id, coalesce(s.tenant, ''), s.contract, s.ordering_key, s.key, s.metadata, s.trace,
-      substring(p_bodies from s.start for s.length)
-    from s
-    on conflict do nothing
-    returning seq
-  ), q as (
-      insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, contract) select s.seq, s.due_at, s.lane, case when starts_with(s.metadata, '{"group":"') then split_part(s.metadata, '"', 4) else '' end,
-      case when s.lane is null then nullif(s.tenant, '') end,
-      case when s.lane is null then '' else left(s.contract, 100) end
-    from s
-    ) select (select count(*) from m), (select bool_or(s.due_at is null) from s) into v_written, v_due;
-    if v_written < array_length(p_ids, 1) then raise exception using errcode = 'LB002'; end if;
-  exception when sqlstate 'LB002' then
-    return '?';
+      from unnest(p_tenants, p_keys) with ordinality u(tenant, key, n) where u.key is not null offset 0) t where (case when pg_try_advisory_lock(t.k) then not pg_advisory_unlock(t.k) else true end);
+      if v_taken is not null then raise exception using errcode = 'LB003', message = v_taken; end if;
+    end if;
+    v_answer := "litebus"."inbox_append"(p_ids, p_versions, p_tenants, p_contracts, p_ordering_keys, p_keys, p_metadata, p_traces, p_groups, p_correlation_ids, p_causation_ids, p_source_ids, p_priorities, p_lanes, p_at, p_after, p_offsets, p_lengths, p_bodies, p_given, p_locks, p_waits, p_turns);
+    perform set_config('lock_timeout', v_patience, true);
+    return v_answer;
+  exception
+    when sqlstate 'LB003' then return '!' || sqlerrm;
+    when lock_not_available or deadlock_detected then return '!';
   end;
-  if v_due and pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) <> 0 then
-    perform pg_notify('litebus_18213e5d618036a7', concat_ws(':', 'inbox', nullif(t.group_name, '')))
-    from "litebus"."sleeper" t where t.axis = 'inbox' and t.expires_at > v_now
-        and (t.contracts is null or t.contracts && p_contracts)
-        and (t.tenants is null or t.tenants && coalesce(array_replace(p_tenants, null, ''), array['']))
-        and t.group_name in (select case when starts_with(u.metadata, '{"group":"') then split_part(u.metadata, '"', 4) else '' end from unnest(coalesce(p_metadata, '{null}')) u(metadata));
-  end if;
-  return (date_part('epoch', v_now) * 1000)::bigint::text;
 end $function$;
 
-CREATE OR REPLACE FUNCTION litebus.inbox_append_one(p_id uuid, p_version integer, p_contract text, p_body bytea, p_tenant text, p_metadata text, p_trace text)
- RETURNS text
- LANGUAGE plpgsql
-AS $function$
-declare
-  v_now timestamptz;
-  v_seq bigint;
-  v_due timestamptz;
-begin
-  
-  v_now := case when pg_current_xact_id() is not null then date_trunc('milliseconds', clock_timestamp()) end;
-  v_seq := nextval('"litebus"."inbox_sequence"'::regclass);
-  insert into "litebus"."inbox_message"
-    (seq, created_at, contract_version, id, tenant, contract_name, metadata, trace, body)
-  values (v_seq, v_now, p_version, p_id, p_tenant, p_contract, p_metadata, p_trace, p_body)
-  on conflict do nothing;
-  if not found then return (date_part('epoch', v_now) * 1000)::bigint::text || ':'; end if;
-  
-  insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, contract)
-  values (v_seq, v_due, null, case when starts_with(p_metadata, '{"group":"') then split_part(p_metadata, '"', 4) else '' end,
-      case when null is null then nullif(p_tenant, '') end,
-      case when null is null then '' else left(p_contract, 100) end);
-  if v_due is null and (pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) & (1::bigint << (hashtext(p_contract) & 31))) <> 0 then
-    perform pg_notify('litebus_18213e5d618036a7', concat_ws(':', 'inbox', nullif(t.group_name, '')))
-    from "litebus"."sleeper" t where t.axis = 'inbox' and t.expires_at > v_now
-        and (t.contracts is null or p_contract = any (t.contracts)) and (t.tenants is null or p_tenant = any (t.tenants))
-        and t.group_name = case when starts_with(p_metadata, '{"group":"') then split_part(p_metadata, '"', 4) else '' end;
-  end if;
-  return (date_part('epoch', v_now) * 1000)::bigint::text;
-end $function$;
-
+-- Appends one message without keys or a delay.
 CREATE OR REPLACE FUNCTION litebus.inbox_append_one(p_id uuid, p_version integer, p_contract text, p_body bytea, p_tenant text, p_metadata text, p_trace text, p_group_name text, p_correlation_id text)
  RETURNS text
  LANGUAGE plpgsql
@@ -891,6 +777,40 @@ begin
   return (date_part('epoch', v_now) * 1000)::bigint::text;
 end $function$;
 
+-- Like append_one, for an id that is known to be new.
+CREATE OR REPLACE FUNCTION litebus.inbox_append_one_new(p_id uuid, p_version integer, p_contract text, p_body bytea, p_tenant text, p_metadata text, p_trace text, p_group_name text, p_correlation_id text)
+ RETURNS text
+ LANGUAGE plpgsql
+AS $function$
+declare
+  v_now timestamptz;
+  v_seq bigint;
+  v_due timestamptz;
+begin
+  
+  v_now := case when pg_current_xact_id() is not null then date_trunc('milliseconds', clock_timestamp()) end;
+  v_seq := nextval('"litebus"."inbox_sequence"'::regclass);
+  insert into "litebus"."inbox_message"
+    (seq, created_at, contract_version, id, tenant, contract_name, metadata, trace, body,
+      group_name, correlation_id)
+  values (v_seq, v_now, p_version, p_id, p_tenant, p_contract, p_metadata, p_trace, p_body,
+    p_group_name, p_correlation_id);
+  
+  insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, line_tenant, contract, priority)
+  values (v_seq, v_due, null, p_group_name,
+      case when null is null then nullif(p_tenant, '') end,
+      case when null is not null then nullif(p_tenant, '') end,
+      case when null is null then '' else left(p_contract, 100) end, coalesce(null, 0));
+  if v_due is null and (pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) & (1::bigint << (hashtext(p_contract) & 31))) <> 0 then
+    perform pg_notify('litebus_18213e5d618036a7', concat_ws(':', 'inbox', nullif(t.group_name, '')))
+    from "litebus"."sleeper" t where t.axis = 'inbox' and t.expires_at > v_now
+        and (t.contracts is null or p_contract = any (t.contracts)) and (t.tenants is null or p_tenant = any (t.tenants))
+        and t.group_name = p_group_name;
+  end if;
+  return (date_part('epoch', v_now) * 1000)::bigint::text;
+end $function$;
+
+-- Appends one message with any options.
 CREATE OR REPLACE FUNCTION litebus.inbox_append_one_full(p_id uuid, p_version integer, p_contract text, p_body bytea, p_tenant text, p_metadata text, p_trace text, p_group_name text, p_correlation_id text, p_ordering_key text, p_lane text, p_key text, p_at bigint, p_after double precision, p_given boolean, p_turn boolean, p_causation_id text, p_source_id text, p_priority smallint)
  RETURNS text
  LANGUAGE plpgsql
@@ -951,197 +871,7 @@ begin
   return (date_part('epoch', v_now) * 1000)::bigint::text;
 end $function$;
 
-CREATE OR REPLACE FUNCTION litebus.inbox_append_one_full(p_id uuid, p_version integer, p_contract text, p_body bytea, p_tenant text, p_metadata text, p_trace text, p_ordering_key text, p_lane text, p_key text, p_at bigint, p_after double precision, p_given boolean, p_turn boolean)
- RETURNS text
- LANGUAGE plpgsql
-AS $function$
-declare
-  v_now timestamptz;
-  v_seq bigint;
-  v_due timestamptz;
-begin
-  if p_turn then perform pg_advisory_xact_lock(hashtextextended('t' || p_lane, '1833036238137245910'::bigint)); end if;
-  if p_given and not pg_try_advisory_xact_lock(uuid_hash_extended(p_id, '1833036238137245910'::bigint)) then return '!1'; end if;
-  if p_key is not null and not pg_try_advisory_xact_lock(hashtextextended(p_key, hashtextextended(p_tenant, '1833036238137245910'::bigint))) then return '!1'; end if;
-  if (p_given or p_key is not null) and (case when pg_try_advisory_lock('1833036238137245910'::bigint) then not pg_advisory_unlock('1833036238137245910'::bigint) else true end) then return '~'; end if;
-  v_now := case when pg_current_xact_id() is not null then date_trunc('milliseconds', clock_timestamp()) end;
-  v_seq := nextval('"litebus"."inbox_sequence"'::regclass);
-  insert into "litebus"."inbox_message"
-    (seq, created_at, contract_version, id, tenant, contract_name, metadata, trace, body, ordering_key, idempotency_key)
-  values (v_seq, v_now, p_version, p_id, p_tenant, p_contract, p_metadata, p_trace, p_body, p_ordering_key, p_key)
-  on conflict do nothing;
-  if not found then return (date_part('epoch', v_now) * 1000)::bigint::text || ':'; end if;
-  if p_at is not null then
-    if (timestamptz 'epoch' + p_at * interval '1 microsecond') > v_now then v_due := (timestamptz 'epoch' + p_at * interval '1 microsecond'); end if;
-  elsif p_after > 0 then
-    v_due := clock_timestamp() + p_after * interval '1 millisecond';
-  end if;
-  insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, contract)
-  values (v_seq, v_due, p_lane, case when starts_with(p_metadata, '{"group":"') then split_part(p_metadata, '"', 4) else '' end,
-      case when p_lane is null then nullif(p_tenant, '') end,
-      case when p_lane is null then '' else left(p_contract, 100) end);
-  if v_due is null and (pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) & (1::bigint << (hashtext(p_contract) & 31))) <> 0 then
-    perform pg_notify('litebus_18213e5d618036a7', concat_ws(':', 'inbox', nullif(t.group_name, '')))
-    from "litebus"."sleeper" t where t.axis = 'inbox' and t.expires_at > v_now
-        and (t.contracts is null or p_contract = any (t.contracts)) and (t.tenants is null or p_tenant = any (t.tenants))
-        and t.group_name = case when starts_with(p_metadata, '{"group":"') then split_part(p_metadata, '"', 4) else '' end;
-  end if;
-  return (date_part('epoch', v_now) * 1000)::bigint::text;
-end $function$;
-
-CREATE OR REPLACE FUNCTION litebus.inbox_append_one_new(p_id uuid, p_version integer, p_contract text, p_body bytea, p_tenant text, p_metadata text, p_trace text)
- RETURNS text
- LANGUAGE plpgsql
-AS $function$
-declare
-  v_now timestamptz;
-  v_seq bigint;
-  v_due timestamptz;
-begin
-  
-  v_now := case when pg_current_xact_id() is not null then date_trunc('milliseconds', clock_timestamp()) end;
-  v_seq := nextval('"litebus"."inbox_sequence"'::regclass);
-  insert into "litebus"."inbox_message"
-    (seq, created_at, contract_version, id, tenant, contract_name, metadata, trace, body)
-  values (v_seq, v_now, p_version, p_id, p_tenant, p_contract, p_metadata, p_trace, p_body);
-  
-  insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, contract)
-  values (v_seq, v_due, null, case when starts_with(p_metadata, '{"group":"') then split_part(p_metadata, '"', 4) else '' end,
-      case when null is null then nullif(p_tenant, '') end,
-      case when null is null then '' else left(p_contract, 100) end);
-  if v_due is null and (pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) & (1::bigint << (hashtext(p_contract) & 31))) <> 0 then
-    perform pg_notify('litebus_18213e5d618036a7', concat_ws(':', 'inbox', nullif(t.group_name, '')))
-    from "litebus"."sleeper" t where t.axis = 'inbox' and t.expires_at > v_now
-        and (t.contracts is null or p_contract = any (t.contracts)) and (t.tenants is null or p_tenant = any (t.tenants))
-        and t.group_name = case when starts_with(p_metadata, '{"group":"') then split_part(p_metadata, '"', 4) else '' end;
-  end if;
-  return (date_part('epoch', v_now) * 1000)::bigint::text;
-end $function$;
-
-CREATE OR REPLACE FUNCTION litebus.inbox_append_one_new(p_id uuid, p_version integer, p_contract text, p_body bytea, p_tenant text, p_metadata text, p_trace text, p_group_name text, p_correlation_id text)
- RETURNS text
- LANGUAGE plpgsql
-AS $function$
-declare
-  v_now timestamptz;
-  v_seq bigint;
-  v_due timestamptz;
-begin
-  
-  v_now := case when pg_current_xact_id() is not null then date_trunc('milliseconds', clock_timestamp()) end;
-  v_seq := nextval('"litebus"."inbox_sequence"'::regclass);
-  insert into "litebus"."inbox_message"
-    (seq, created_at, contract_version, id, tenant, contract_name, metadata, trace, body,
-      group_name, correlation_id)
-  values (v_seq, v_now, p_version, p_id, p_tenant, p_contract, p_metadata, p_trace, p_body,
-    p_group_name, p_correlation_id);
-  
-  insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, line_tenant, contract, priority)
-  values (v_seq, v_due, null, p_group_name,
-      case when null is null then nullif(p_tenant, '') end,
-      case when null is not null then nullif(p_tenant, '') end,
-      case when null is null then '' else left(p_contract, 100) end, coalesce(null, 0));
-  if v_due is null and (pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) & (1::bigint << (hashtext(p_contract) & 31))) <> 0 then
-    perform pg_notify('litebus_18213e5d618036a7', concat_ws(':', 'inbox', nullif(t.group_name, '')))
-    from "litebus"."sleeper" t where t.axis = 'inbox' and t.expires_at > v_now
-        and (t.contracts is null or p_contract = any (t.contracts)) and (t.tenants is null or p_tenant = any (t.tenants))
-        and t.group_name = p_group_name;
-  end if;
-  return (date_part('epoch', v_now) * 1000)::bigint::text;
-end $function$;
-
-CREATE OR REPLACE FUNCTION litebus.inbox_append_waiting(p_ids uuid[], p_versions integer[], p_tenants text[], p_contracts text[], p_ordering_keys text[], p_keys text[], p_metadata text[], p_traces text[], p_groups text[], p_correlation_ids text[], p_causation_ids text[], p_source_ids text[], p_priorities smallint[], p_lanes text[], p_at bigint[], p_after double precision[], p_offsets integer[], p_lengths integer[], p_bodies bytea, p_given boolean[], p_locks boolean, p_waits boolean, p_turns boolean)
- RETURNS text
- LANGUAGE plpgsql
-AS $function$
-declare
-  v_patience text := current_setting('lock_timeout');
-  v_taken text;
-  v_answer text;
-begin
-  if p_turns then
-    perform pg_advisory_xact_lock(t.k) from (
-      select distinct hashtextextended('t' || l.lane, '1833036238137245910'::bigint) as k from unnest(p_lanes) l(lane) where l.lane is not null order by 1) t;
-  end if;
-  begin
-    perform set_config('lock_timeout', '100ms', true);
-    if not p_locks then
-      -- Seen by all who come from now on; whoever came before holds the locks that are looked for.
-      perform pg_advisory_xact_lock_shared('1833036238137245910'::bigint);
-      select string_agg(t.n::text, ',') into v_taken from (select uuid_hash_extended(u.id, '1833036238137245910'::bigint) as k, u.n
-      from unnest(p_ids, p_given) with ordinality u(id, given, n) where u.given
-      union all
-      select hashtextextended(u.key, hashtextextended(coalesce(u.tenant, ''), '1833036238137245910'::bigint)), u.n
-      from unnest(p_tenants, p_keys) with ordinality u(tenant, key, n) where u.key is not null offset 0) t where (case when pg_try_advisory_lock(t.k) then not pg_advisory_unlock(t.k) else true end);
-      if v_taken is not null then raise exception using errcode = 'LB003', message = v_taken; end if;
-    end if;
-    v_answer := "litebus"."inbox_append"(p_ids, p_versions, p_tenants, p_contracts, p_ordering_keys, p_keys, p_metadata, p_traces, p_groups, p_correlation_ids, p_causation_ids, p_source_ids, p_priorities, p_lanes, p_at, p_after, p_offsets, p_lengths, p_bodies, p_given, p_locks, p_waits, p_turns);
-    perform set_config('lock_timeout', v_patience, true);
-    return v_answer;
-  exception
-    when sqlstate 'LB003' then return '!' || sqlerrm;
-    when lock_not_available or deadlock_detected then return '!';
-  end;
-end $function$;
-
-CREATE OR REPLACE FUNCTION litebus.inbox_append_waiting(p_ids uuid[], p_versions integer[], p_tenants text[], p_contracts text[], p_ordering_keys text[], p_keys text[], p_metadata text[], p_traces text[], p_lanes text[], p_at bigint[], p_after double precision[], p_offsets integer[], p_lengths integer[], p_bodies bytea, p_given boolean[], p_locks boolean, p_waits boolean, p_turns boolean)
- RETURNS text
- LANGUAGE plpgsql
-AS $function$
-declare
-  v_patience text := current_setting('lock_timeout');
-  v_taken text;
-  v_answer text;
-begin
-  if p_turns then
-    perform pg_advisory_xact_lock(t.k) from (
-      select distinct hashtextextended('t' || l.lane, '1833036238137245910'::bigint) as k from unnest(p_lanes) l(lane) where l.lane is not null order by 1) t;
-  end if;
-  begin
-    perform set_config('lock_timeout', '100ms', true);
-    if not p_locks then
-      -- Seen by all who come from now on; whoever came before holds the locks that are looked for.
-      perform pg_advisory_xact_lock_shared('1833036238137245910'::bigint);
-      select string_agg(t.n::text, ',') into v_taken from (select uuid_hash_extended(u.id, '1833036238137245910'::bigint) as k, u.n
-      from unnest(p_ids, p_given) with ordinality u(id, given, n) where u.given
-      union all
-      select hashtextextended(u.key, hashtextextended(coalesce(u.tenant, ''), '1833036238137245910'::bigint)), u.n
-      from unnest(p_tenants, p_keys) with ordinality u(tenant, key, n) where u.key is not null offset 0) t where (case when pg_try_advisory_lock(t.k) then not pg_advisory_unlock(t.k) else true end);
-      if v_taken is not null then raise exception using errcode = 'LB003', message = v_taken; end if;
-    end if;
-    v_answer := "litebus"."inbox_append"(p_ids, p_versions, p_tenants, p_contracts, p_ordering_keys, p_keys, p_metadata, p_traces, p_lanes, p_at, p_after, p_offsets, p_lengths, p_bodies, p_given, p_locks, p_waits, p_turns);
-    perform set_config('lock_timeout', v_patience, true);
-    return v_answer;
-  exception
-    when sqlstate 'LB003' then return '!' || sqlerrm;
-    when lock_not_available or deadlock_detected then return '!';
-  end;
-end $function$;
-
-CREATE OR REPLACE FUNCTION litebus.inbox_charge(p_group text, p_concurrency integer, p_rate double precision, p_burst integer, p_seqs bigint[])
- RETURNS void
- LANGUAGE plpgsql
- SET enable_seqscan TO 'off'
- SET enable_bitmapscan TO 'off'
- SET enable_mergejoin TO 'off'
- SET jit TO 'off'
- SET work_mem TO '32MB'
- SET plan_cache_mode TO 'force_generic_plan'
-AS $function$
-declare
-  v_now timestamptz := clock_timestamp();
-  v_leased bigint[] := case when p_concurrency is null then '{}' else p_seqs end;
-begin
-  if cardinality(p_seqs) = 0 then return; end if;
-  insert into "litebus"."group_limit" as t (axis, group_name, tokens, counted_at, leased)
-  values ('inbox', p_group, p_burst - cardinality(p_seqs), v_now, v_leased)
-  on conflict (axis, group_name) do update set
-    tokens = coalesce(least(p_burst, t.tokens + p_rate * abs(date_part('epoch', v_now - t.counted_at))) - cardinality(p_seqs), t.tokens),
-    counted_at = case when p_rate is null then t.counted_at else v_now end,
-    -- An expired lease stays listed while its owner can still renew it.
-    leased = array(select q.seq from "litebus"."inbox_queue" q where q.seq = any (t.leased || v_leased) and q.owner is not null);
-end $function$;
-
+-- After a change of server, raises an error if the sequence is behind its table.
 CREATE OR REPLACE FUNCTION litebus.inbox_check_server(p_server text)
  RETURNS text
  LANGUAGE plpgsql
@@ -1156,80 +886,505 @@ begin
   return (date_part('epoch', pg_postmaster_start_time()) * 1000000)::bigint::text || '@';
 end $function$;
 
-CREATE OR REPLACE FUNCTION litebus.inbox_complete(p_seqs bigint[], p_generations bigint[], p_owner text, p_is_open boolean)
- RETURNS void
- LANGUAGE plpgsql
- SET enable_seqscan TO 'off'
- SET jit TO 'off'
- SET plan_cache_mode TO 'force_generic_plan'
-AS $function$
-begin
-  if p_is_open is not true then
-    raise exception using errcode = 'LB005', message = 'expected the transaction of a handler, found that it has ended';
-  end if;
-  if cardinality(p_seqs) = 1 then
-    -- "is true" leaves the primary key as the only usable index.
-    delete from "litebus"."inbox_queue" q
-    where q.seq = p_seqs[1] and (q.generation = p_generations[1] and q.owner = p_owner) is true;
-    if found then
-      insert into "litebus"."inbox_done" (seq, ended_at) values (p_seqs[1], clock_timestamp());
-      return;
-    end if;
-  elsif "litebus"."inbox_settle_succeeded"(p_seqs, p_generations, p_owner) = '*' then
-    return;
-  end if;
-  raise exception using errcode = 'LB006', message = 'expected a leased message, found its lease lost';
-end $function$;
-
-CREATE OR REPLACE FUNCTION litebus.inbox_end_leases(p_seqs bigint[])
- RETURNS integer
+-- Leases a batch from the front of the line.
+CREATE OR REPLACE FUNCTION litebus.inbox_lease(p_group text, p_tenants text[], p_contracts text[], p_handles jsonb, p_except jsonb, p_policy text, p_owner text, p_lease_ms double precision, p_max_attempts integer, p_limit integer, p_per_key integer, p_max_bytes bigint, p_from bigint, p_needs_xid boolean, p_suspects bigint[], p_last_tenant text, p_unscoped_from bigint, p_priority integer DEFAULT 0, p_limits jsonb DEFAULT NULL::jsonb, p_turns text[] DEFAULT NULL::text[], p_starts bigint[] DEFAULT NULL::bigint[], p_runs_per_turn integer DEFAULT 1, p_passes_suspects boolean DEFAULT false)
+ RETURNS TABLE(o_seq text, o_attempts text, o_first_failure text, o_id text, o_created text, o_tenant text, o_contract text, o_version text, o_ordering_key text, o_key text, o_metadata text, o_trace text, o_body bytea)
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
  SET enable_bitmapscan TO 'off'
  SET enable_mergejoin TO 'off'
  SET jit TO 'off'
  SET work_mem TO '32MB'
+ SET enable_hashjoin TO 'off'
  SET enable_sort TO 'off'
  SET plan_cache_mode TO 'force_generic_plan'
 AS $function$
 declare
   v_now timestamptz := clock_timestamp();
-  v_gone text[] := '{}';
-  v_ended bigint[];
-  v_run record;
-  v_seq bigint;
+  v_xmin bigint := pg_snapshot_xmin(pg_current_snapshot())::text::bigint;
+  v_gone text[] := array(select o.owner from "litebus"."owner" o where o.server_started_at = pg_postmaster_start_time() group by o.owner
+    having max(coalesce(o.missed_at + o.timeout, 'infinity')) <= clock_timestamp()); -- dead owners
+  -- From read_line.
+  v_sequence bigint; -- the last message sequence
+  v_front timestamptz; -- the place of the first row without a live lease
+  v_next_due timestamptz;
+  v_has_priorities boolean := false;
+  -- From list_candidates.
+  v_sources text[] := '{listed,line,deferred}'; -- where choose_rows looks, in this order
+  v_listed bigint[] := p_suspects;
+  v_unscoped timestamptz; -- the front among rows without a tenant
+  v_visits json; -- the state of each visited tenant
+  v_sleep_ahead integer := 20; -- later rows of a waiting key that leave the line at once
+  -- From choose_rows.
+  v_seqs bigint[] := '{}'; -- the rows to lease
+  v_tids tid[] := '{}';
+  v_suspects bigint[];
+  v_exhausted bigint[]; -- rows that have lost their last attempt
+  v_lost bigint[]; -- rows whose lease is over
+  v_tenant text; -- the tenant that had the last turn
+  v_bytes_left bigint := coalesce(p_max_bytes, 9e18);
+  v_steps integer := 0; -- rows that were dealt with but not chosen
+  v_is_full boolean := false;
+  v_has_dropped boolean := false;
+  -- One element per examined key.
+  v_lanes text[] collate "C" := '{}';
+  v_anchors bigint[]; -- its row that stays in the line
+  v_behind bigint[]; -- the last row of its run
+  v_run_from bigint[]; -- the first row of its new run, if the key has a scan position
+  v_turn_runs integer[]; -- the runs of its turn so far, unless that is over
+  v_turn_places timestamptz[]; -- the place of that turn
+  -- Rows of all keys.
+  v_sleepers tid[]; -- leave the line
+  v_woken bigint[]; -- return to the line with their lease
+  v_leased_anchors bigint[] := '{}'; -- are leased, and wake their key when they end
+  -- From the writing steps.
+  v_generation bigint;
+  v_ended integer := 0;
+  v_parked bigint := 0;
 begin
-  if pg_try_advisory_xact_lock_shared(-1548327784, -1) then
-    v_gone := array(select o.owner from "litebus"."owner" o where o.server_started_at = pg_postmaster_start_time() group by o.owner
-    having max(coalesce(o.missed_at + o.timeout, 'infinity')) <= clock_timestamp());
-  end if;
-  v_ended := array(
-    select q.seq from "litebus"."inbox_queue" q where q.seq = any (p_seqs) and q.lane is null and q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end for update skip locked);
-  for v_run in
-    select r.lane, max(r.seq) as seq from (select q.lane, q.seq from "litebus"."inbox_queue" q where q.seq = any (p_seqs) offset 0) r
-    where r.lane is not null group by r.lane
-  loop
-    -- A row that runs again must be followed by all later rows of its run. So rows are fenced from the last one
-    -- backwards, up to the first that its owner has renewed or is settling.
-    for v_seq in select q.seq from "litebus"."inbox_queue" q
-      where (q.lane, q.seq) >= (v_run.lane, 0) and (q.lane, q.seq) <= (v_run.lane, coalesce((select greatest(t.run_to, v_run.seq) from "litebus"."inbox_lane" t where t.lane = v_run.lane), 9e18::bigint))
-        and q.lane is not null and q.lease_expires_at is not null
-      order by q.lane desc, q.seq desc loop
-      perform from "litebus"."inbox_queue" q where q.seq = v_seq and q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end for update skip locked;
-      exit when not found;
-      v_ended := v_ended || v_seq;
+  if current_setting('transaction_isolation') <> 'read committed' then
+      raise exception using errcode = 'LB001',
+        message = 'expected isolation level read committed, found ' || current_setting('transaction_isolation');
+    end if;
+
+  -- Find the front of the line, and the next row that will be due.
+  <<read_line>>
+  begin
+    -- Read before this transaction has an id, so that whoever writes up to this sequence has a smaller id.
+    select case when is_called then last_value else 0 end into v_sequence from "litebus"."inbox_sequence";
+    if p_priority is null then
+      p_priority := 0;
+      perform from "litebus"."inbox_queue" q where q.group_name = p_group and q.priority > 0 and not q.is_asleep
+      order by q.priority desc, coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) desc limit 1;
+      v_has_priorities := found;
+    end if;
+    select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) into v_front from "litebus"."inbox_queue" q cross join lateral (
+          select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
+            (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+            and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+            and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+          from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+        where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between (timestamptz 'epoch' + p_from * interval '1 microsecond') and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false
+        order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1;
+    select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) into v_next_due from "litebus"."inbox_queue" q where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) > v_now order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1;
+  end read_line;
+
+  -- With tenant limits or fair shares, list the rows of the tenants in turn.
+  <<list_candidates>>
+  begin
+    if v_has_priorities then
+      v_sources := '{}';
+    elsif p_limits is not null then
+      v_sources := '{admitted}';
+      select * into v_listed, v_visits from "litebus"."inbox_tenant_front"(
+        p_group, p_tenants, p_contracts, p_handles, p_except, p_limit, p_turns, p_starts, p_suspects, v_front, v_now, v_gone, p_priority, p_limits,
+        p_passes_suspects, p_max_attempts);
+      -- The few listed rows share the steps of a call.
+      v_sleep_ahead := greatest(v_sleep_ahead, 1000 / nullif(cardinality(v_listed), 0));
+    elsif p_last_tenant is not null and p_suspects is null and v_front is not null then
+      select * into v_listed, v_unscoped from "litebus"."inbox_fair_front"(
+        p_group, p_tenants, p_contracts, p_handles, p_except, p_limit, p_last_tenant, v_front, (timestamptz 'epoch' + p_unscoped_from * interval '1 microsecond'), v_now, v_gone, p_priority, p_limits);
+    end if;
+  end list_candidates;
+
+  -- Lock one row at a time until the batch is full, and sort the rows by what has to be done with them.
+  <<choose_rows>>
+  declare
+    v_leasable text := case when p_suspects is null then 'ready' else 'suspect' end;
+    v_source text;
+    v_cursor refcursor;
+    v_row record;
+    v_runs integer := 0;
+    v_single_seqs bigint[];
+    v_single_lanes text[];
+    v_sleep_after bigint[];
+    v_deferred bigint[];
+  begin
+    foreach v_source in array v_sources loop
+      if v_source = 'line' then
+        continue when v_front is null or p_suspects is not null;
+        open v_cursor for select q.ctid as tid, q.seq, q.lane, coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) as place, coalesce(q.tenant, q.line_tenant) as tenant, m.bytes, case when q.lease_expires_at is not null then case when q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end then 'lost' else 'leased' end
+            when q.due_at > v_now or not m.is_wanted or q.priority <> p_priority then 'waiting' when q.losses = 0 then 'ready'
+            when q.attempts >= p_max_attempts then 'exhausted'
+            when q.losses > (p_max_attempts > 2)::integer and q.attempts < p_max_attempts then 'suspect' else 'ready' end as state,
+            q.lane is null or coalesce(
+            (select t.run_from = t.run_to and ((select o.seq from "litebus"."inbox_queue" o
+              where (o.lane, o.seq) >= (q.lane, least(coalesce(t.safe_from, 0), q.seq)) and o.lane <= q.lane
+                and o.seq <> q.seq order by o.lane, o.seq limit 1) is null
+            and not exists (select from "litebus"."inbox_dead" d where d.lane = q.lane and d.blocks offset 0)) from "litebus"."inbox_lane" t where t.lane = q.lane),
+            ((select o.seq from "litebus"."inbox_queue" o
+              where (o.lane, o.seq) >= (q.lane, least(coalesce(null, 0), q.seq)) and o.lane <= q.lane
+                and o.seq <> q.seq order by o.lane, o.seq limit 1) is null
+            and not exists (select from "litebus"."inbox_dead" d where d.lane = q.lane and d.blocks offset 0))) as is_single
+        from "litebus"."inbox_queue" q cross join lateral (
+              select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
+                (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+                and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+                and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+              from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+            where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between v_front and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and q.seq not in (select unnest(v_seqs)) and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
+              and case when not m.is_wanted then false when q.lane is null then true else pg_try_advisory_xact_lock(-1548327784, hashtext(q.lane) & 1023) end
+            order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq for update of q skip locked;
+      else
+        -- Keys whose turn the scan did not reach fill the batch, so that work goes on while a backlog is put to sleep.
+        if v_source = 'deferred' then v_listed := nullif(array_remove(v_deferred, null), '{}'); end if;
+        continue when v_listed is null;
+        open v_cursor for select r.* from unnest(v_listed) u(seq) cross join lateral (
+          select q.ctid as tid, q.seq, q.lane, coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) as place, coalesce(q.tenant, q.line_tenant) as tenant, m.bytes, case when q.lease_expires_at is not null then case when q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end then 'lost' else 'leased' end
+            when q.due_at > v_now or not m.is_wanted or q.priority <> p_priority then 'waiting' when q.losses = 0 then 'ready'
+            when q.attempts >= p_max_attempts then 'exhausted'
+            when q.losses > (p_max_attempts > 2)::integer and q.attempts < p_max_attempts then 'suspect' else 'ready' end as state,
+            q.lane is null or coalesce(
+            (select t.run_from = t.run_to and ((select o.seq from "litebus"."inbox_queue" o
+              where (o.lane, o.seq) >= (q.lane, least(coalesce(t.safe_from, 0), q.seq)) and o.lane <= q.lane
+                and o.seq <> q.seq order by o.lane, o.seq limit 1) is null
+            and not exists (select from "litebus"."inbox_dead" d where d.lane = q.lane and d.blocks offset 0)) from "litebus"."inbox_lane" t where t.lane = q.lane),
+            ((select o.seq from "litebus"."inbox_queue" o
+              where (o.lane, o.seq) >= (q.lane, least(coalesce(null, 0), q.seq)) and o.lane <= q.lane
+                and o.seq <> q.seq order by o.lane, o.seq limit 1) is null
+            and not exists (select from "litebus"."inbox_dead" d where d.lane = q.lane and d.blocks offset 0))) as is_single from "litebus"."inbox_queue" q cross join lateral (
+          select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
+            (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+            and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+            and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+          from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+          where q.seq = u.seq and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
+          and case when not m.is_wanted then false when q.lane is null then true else pg_try_advisory_xact_lock(-1548327784, hashtext(q.lane) & 1023) end for update of q skip locked) r;
+      end if;
+      loop
+        fetch v_cursor into v_row;
+        exit when not found;
+        if v_source = 'listed' then v_tenant := coalesce(v_row.tenant, ''); end if;
+        if v_row.is_single and v_row.state = v_leasable then
+          v_seqs := v_seqs || v_row.seq;
+          v_tids := v_tids || v_row.tid;
+          v_bytes_left := v_bytes_left - v_row.bytes;
+          if v_row.lane is not null then
+            v_single_seqs := v_single_seqs || v_row.seq;
+            v_single_lanes := v_single_lanes || v_row.lane;
+          end if;
+        elsif v_row.state = 'lost' then
+          v_lost := v_lost || v_row.seq;
+          v_steps := v_steps + 1;
+        elsif v_row.lane is not null then
+          -- The row proposes its key, which is read again under its mutex. Rows that must wait leave the line.
+          <<examine_key>>
+          declare
+            v_slot integer;
+            v_key record;
+            v_window integer;
+            v_locked tid[];
+            v_anchor bigint;
+          begin
+            v_slot := array_position(v_lanes, v_row.lane);
+            if v_slot is null or v_row.seq = v_deferred[v_slot] then
+              v_slot := coalesce(v_slot, cardinality(v_lanes) + 1);
+              v_lanes[v_slot] := v_row.lane;
+              v_deferred[v_slot] := null;
+              v_run_from[v_slot] := null;
+              -- Read the first rows of the key into v_key, and find its run in flight.
+              <<read_key>>
+              begin
+                select case when p_policy <> 'skip' and exists (select from "litebus"."inbox_dead" d where d.lane = v_row.lane and d.blocks) or (
+                    select q.lease_expires_at is null and (not m.is_wanted or q.priority <> p_priority
+                      or v_source = 'line' and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) > v_row.place)
+                    from "litebus"."inbox_queue" q cross join lateral (
+                          select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
+                            (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+                            and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+                            and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+                          from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+                                  where (q.lane, q.seq) >= (v_row.lane, least(coalesce(t.safe_from, 0), v_row.seq)) and q.lane <= v_row.lane order by q.lane, q.seq limit 1)
+                  then 1 else least(p_per_key, p_limit - cardinality(v_seqs)) end into v_window from (select) one left join "litebus"."inbox_lane" t on t.lane = v_row.lane;
+                select k.*, t.run_to, p_policy <> 'skip' and exists (select from "litebus"."inbox_dead" d where d.lane = v_row.lane and d.blocks) as is_blocked into v_key
+                from (select) one left join "litebus"."inbox_lane" t on t.lane = v_row.lane cross join lateral (
+                  select array_agg(r.seq) as seqs, array_agg(r.tid) as tids, array_agg(r.bytes) as sizes,
+                    array_agg(r.state) as states, array_agg(r.place) as places, array_agg(r.has_failed) as has_failed,
+                    max(r.seq) filter (where r.state in ('leased', 'lost')) as running
+                  from (
+                    select q.seq, q.ctid as tid, q.attempts > q.losses as has_failed, m.bytes, case when q.lease_expires_at is not null then case when q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end then 'lost' else 'leased' end
+                        when q.due_at > v_now or not m.is_wanted or q.priority <> p_priority then 'waiting' when q.losses = 0 then 'ready'
+                        when q.attempts >= p_max_attempts then 'exhausted'
+                        when q.losses > (p_max_attempts > 2)::integer and q.attempts < p_max_attempts then 'suspect' else 'ready' end as state,
+                      case when not q.is_asleep then coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) end as place
+                    from "litebus"."inbox_queue" q cross join lateral (
+                          select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
+                            (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+                            and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+                            and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+                          from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+                                  where (q.lane, q.seq) >= (v_row.lane, least(coalesce(t.safe_from, 0), v_row.seq)) and q.lane <= v_row.lane order by q.lane, q.seq limit v_window + 1) r) k;
+                if v_key.seqs[v_window + 1] < coalesce(v_key.run_to, 9e18::bigint)
+                  and v_key.running is null and not v_key.is_blocked and v_key.states[1] <> 'waiting' then
+                  -- Rows that were requeued or committed late can hide a run in flight behind them.
+                  select (select q.seq from "litebus"."inbox_queue" q
+                      where (q.lane, q.seq) >= (v_row.lane, v_key.seqs[1]) and (q.lane, q.seq) <= (v_row.lane, coalesce((select greatest(t.run_to, 0) from "litebus"."inbox_lane" t where t.lane = v_row.lane), 9e18::bigint))
+                        and q.lane is not null and q.lease_expires_at is not null
+                      order by q.lane desc, q.seq desc limit 1), p_policy <> 'skip' and exists (select from "litebus"."inbox_dead" d where d.lane = v_row.lane and d.blocks)
+                  into v_key.running, v_key.is_blocked;
+                end if;
+              end read_key;
+              if v_key.running is null and v_key.is_blocked then
+                -- Block the key, or dead-letter its rows.
+                <<stop_behind_dead_letter>>
+                declare
+                  v_count bigint;
+                begin
+                  if p_policy = 'block' then
+                    perform from (select from "litebus"."inbox_dead" d where d.lane = v_row.lane and d.blocks limit 1 for key share skip locked) d;
+                    if found then v_sleep_after[v_slot] := 0; end if;
+                  else
+                    with x as (
+                      delete from "litebus"."inbox_queue" q where q.seq = any (array(
+                        select q.seq from "litebus"."inbox_queue" q cross join lateral (
+                        select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
+                          (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+                          and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+                          and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+                        from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+                        where (q.lane, q.seq) >= (v_row.lane, v_key.seqs[1]) and q.lane <= v_row.lane and q.lease_expires_at is null and m.is_wanted
+                        order by q.lane, q.seq limit 1000 for update of q skip locked))
+                      returning q.seq, q.lane, q.attempts, q.first_failure_at, q.failures
+                    ) insert into "litebus"."inbox_dead" (seq, ended_at, attempts, blocks, lane, category, code, first_failure_at, failures)
+                    select x.seq, v_now, x.attempts, false, x.lane, 'UNKNOWN', 'KEY_PARKED',
+                      coalesce(x.first_failure_at, v_now), case when jsonb_array_length(coalesce(x.failures, '[]')) >= 20
+                        then x.failures - 0 else coalesce(x.failures, '[]') end || jsonb_build_object('n', x.attempts, 'c', 'UNKNOWN', 'k', 'KEY_PARKED',
+                        't', (date_part('epoch', v_now) * 1000)::bigint)
+                    from x;
+                    get diagnostics v_count = row_count;
+                    v_parked := v_parked + v_count;
+                    v_steps := v_steps + v_count;
+                  end if;
+                end stop_behind_dead_letter;
+              elsif v_key.running is null and v_key.states[1] = v_leasable
+                and (v_source <> 'line' or v_key.places[1] is null or v_key.places[1] <= v_row.place) then
+                -- Choose consecutive rows of the key. The row after them becomes the anchor.
+                <<take_run>>
+                declare
+                  v_length integer := 0;
+                begin
+                  -- A retried row runs alone: if it failed again, the rows behind it would have to be released.
+                  if v_key.has_failed[1] then v_window := 1; end if;
+                  v_locked := array[v_row.tid];
+                  if v_key.tids <> v_locked then
+                    v_locked := array(select q.ctid from "litebus"."inbox_queue" q where q.ctid = any (v_key.tids[:v_window + 1]) for update skip locked);
+                  end if;
+                  while v_length < v_window and v_bytes_left > 0 and v_key.states[v_length + 1] = v_leasable
+                    and v_key.tids[v_length + 1] = any (v_locked)
+                  loop
+                    v_length := v_length + 1;
+                    v_seqs := v_seqs || v_key.seqs[v_length];
+                    v_tids := v_tids || v_key.tids[v_length];
+                    v_bytes_left := v_bytes_left - v_key.sizes[v_length];
+                  end loop;
+                  if v_length > 0 then
+                    v_runs := v_runs + 1;
+                    v_key.running := v_key.seqs[v_length];
+                    if v_key.tids[v_length + 1] = any (v_locked) then
+                      v_anchor := v_key.seqs[v_length + 1];
+                      if p_runs_per_turn > 1 and v_key.states[v_length + 1] = 'ready' then
+                        v_turn_places[v_slot] := v_row.place;
+                        v_turn_runs[v_slot] := (select nullif((coalesce(q.turn_runs, 0) + 1) % p_runs_per_turn, 0)
+                          from "litebus"."inbox_queue" q where q.seq = v_key.seqs[1]);
+                      end if;
+                      if p_suspects is not null and v_key.states[2] = 'suspect' then v_suspects := array[v_anchor]; end if;
+                    elsif cardinality(v_key.seqs) > v_length then
+                      v_leased_anchors := v_leased_anchors || v_key.running;
+                    end if;
+                    -- A lost run is found through a ready anchor. Without one, its own rows must be in the line.
+                    if (v_anchor is null or v_key.states[v_length + 1] <> 'ready') and array_position(v_key.places, null) > 0 then
+                      v_woken := v_woken || v_key.seqs[:v_length];
+                    end if;
+                    if v_key.run_to is not null or v_anchor is not null or hashint8(v_key.running) & 31 < v_length then
+                      v_run_from[v_slot] := v_key.seqs[1];
+                    end if;
+                  end if;
+                end take_run;
+              else
+                -- The key cannot run now. Its first row without a lease stays in the line.
+                <<choose_anchor>>
+                begin
+                  select q.seq into v_anchor from "litebus"."inbox_queue" q where q.seq = (
+                    select q.seq from "litebus"."inbox_queue" q where (q.lane, q.seq) >= (v_row.lane, v_key.seqs[1]) and q.lane <= v_row.lane and q.lease_expires_at is null
+                    order by q.lane, q.seq limit 1) for update skip locked;
+                  if v_key.running is not null then
+                    perform from "litebus"."inbox_queue" q where q.seq = v_key.running and q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end;
+                    if found then v_lost := v_lost || v_key.running; end if;
+                  elsif v_anchor = v_key.seqs[1] then
+                    case v_key.states[1]
+                      when v_leasable then v_deferred[v_slot] := v_anchor;
+                      when 'suspect' then v_suspects := v_suspects || v_anchor;
+                      when 'exhausted' then v_exhausted := v_exhausted || v_anchor; v_steps := v_steps + 1;
+                      else null;
+                    end case;
+                  end if;
+                end choose_anchor;
+              end if;
+              v_anchors[v_slot] := v_anchor;
+              v_behind[v_slot] := v_key.running;
+              if v_row.seq > coalesce(v_anchor, v_sleep_after[v_slot]) then
+                -- In a backlog of many keys, each of its later rows would be met by another call.
+                v_locked := array(select q.ctid from "litebus"."inbox_queue" q where q.ctid = any (array(
+                    select q.ctid from "litebus"."inbox_queue" q where (q.lane, q.seq) >= (v_row.lane, v_row.seq + 1) and q.lane <= v_row.lane order by q.lane, q.seq limit v_sleep_ahead))
+                  and q.is_asleep::integer = 0 and q.lease_expires_at is null for update skip locked);
+                v_sleepers := v_sleepers || v_locked;
+                v_steps := v_steps + cardinality(v_locked);
+              end if;
+            end if;
+            if v_row.seq > coalesce(v_anchors[v_slot], v_sleep_after[v_slot]) then
+              v_sleepers := v_sleepers || v_row.tid;
+              v_steps := v_steps + 1;
+            end if;
+          end examine_key;
+        elsif v_row.state = 'exhausted' then
+          v_exhausted := v_exhausted || v_row.seq;
+          v_steps := v_steps + 1;
+        elsif v_row.state = 'suspect' then
+          v_suspects := v_suspects || v_row.seq;
+        end if;
+        v_is_full := cardinality(v_seqs) >= p_limit or v_bytes_left <= 0 or v_runs >= 1000;
+        exit when v_is_full or (v_steps >= 1000 and v_source in ('listed', 'line'));
+      end loop;
+      close v_cursor;
+      -- Drop the chosen rows that are no longer alone in their keys.
+      <<confirm_single_rows>>
+      declare
+        v_slot integer;
+        v_single record;
+      begin
+        if v_single_seqs is not null then
+          for v_single in
+            select u.seq, u.lane, t.lane is not null as has_position, ((select o.seq from "litebus"."inbox_queue" o
+                  where (o.lane, o.seq) >= (u.lane, least(coalesce(t.safe_from, 0), u.seq)) and o.lane <= u.lane
+                    and o.seq <> u.seq order by o.lane, o.seq limit 1) is null
+                and not exists (select from "litebus"."inbox_dead" d where d.lane = u.lane and d.blocks offset 0)) as is_confirmed
+            from unnest(v_single_seqs, v_single_lanes) u(seq, lane)
+              left join lateral (select t.lane, t.safe_from from "litebus"."inbox_lane" t where t.lane = u.lane offset 0) t on true
+          loop
+            v_slot := cardinality(v_lanes) + 1;
+            v_lanes[v_slot] := v_single.lane;
+            v_behind[v_slot] := v_single.seq;
+            v_run_from[v_slot] := case when v_single.is_confirmed
+              and (v_single.has_position or hashint8(v_single.seq) & 31 < 1) then v_single.seq end;
+            continue when v_single.is_confirmed;
+            v_tids := array_remove(v_tids, v_tids[array_position(v_seqs, v_single.seq)]);
+            v_seqs := array_remove(v_seqs, v_single.seq);
+            v_has_dropped := true;
+          end loop;
+          v_single_seqs := null;
+          v_single_lanes := null;
+        end if;
+      end confirm_single_rows;
+      exit when v_is_full;
     end loop;
-  end loop;
-  update "litebus"."inbox_queue" q set lease_expires_at = null, losses = q.losses + 1, is_asleep = false, due_at = clock_timestamp(),
-    keeps_turn = true, queued_at = case when q.is_asleep then clock_timestamp() else coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) end,
-    owner = case when q.lane is null then q.owner end, generation = case when q.lane is null then q.generation end,
-    first_failure_at = coalesce(q.first_failure_at, v_now), failures = case when jsonb_array_length(coalesce(q.failures, '[]')) >= 20
-      then q.failures - 0 else coalesce(q.failures, '[]') end || jsonb_build_object('n', q.attempts, 'c', 'UNKNOWN', 'k', 'LEASE_EXPIRED',
-      't', (date_part('epoch', v_now) * 1000)::bigint)
-  where q.seq = any (v_ended);
-  return cardinality(v_ended);
+  end choose_rows;
+
+  -- Lease the chosen rows, return their messages, and charge their tenants.
+  <<write_leases>>
+  declare
+    v_ranks bigint[];
+  begin
+    if cardinality(v_seqs) > 0 then
+      v_generation := nextval('"litebus"."inbox_generation"'::regclass);
+      -- Restores the order in which the rows were chosen without a join, for which the planner has no safe plan.
+      v_ranks := array(select u.n from unnest(v_seqs) with ordinality u(seq, n) order by u.seq);
+      return query with l as (
+        update "litebus"."inbox_queue" q
+        set lease_expires_at = v_now + p_lease_ms * interval '1 millisecond', owner = p_owner, generation = v_generation,
+          attempts = q.attempts + 1, behind_seq = null, is_anchor = q.seq = any (v_leased_anchors),
+          is_asleep = q.is_asleep and not (q.is_asleep and q.seq in (select unnest(v_woken))),
+          queued_at = case when q.is_asleep and q.seq in (select unnest(v_woken)) then clock_timestamp() else q.queued_at end
+        where q.ctid = any (v_tids)
+        returning q.seq, q.attempts, q.first_failure_at
+      )
+      select l.seq::text, l.attempts::text, (date_part('epoch', l.first_failure_at) * 1000)::bigint::text, m.id::text,
+        (date_part('epoch', m.created_at) * 1000)::bigint::text, nullif(m.tenant, ''), m.contract_name,
+        m.contract_version::text, m.ordering_key, m.idempotency_key, m.metadata, m.trace, m.body
+      from (select l.* from l order by v_ranks[row_number() over (order by l.seq)]) l
+        cross join lateral (select m.* from "litebus"."inbox_message" m where m.seq = l.seq offset 0) m;
+      if p_limits is not null then
+        declare v_now timestamptz := clock_timestamp(); begin
+              insert into "litebus"."inbox_tenant" (group_name, tenant, tokens, counted_at, refill_seconds, leased)
+              select p_group, u.tenant, coalesce(least(p_burst, t.tokens + p_rate * abs(date_part('epoch', v_now - t.counted_at))) - cardinality(u.seqs), t.tokens),
+                coalesce(case when p_rate is null and t.tokens is not null then t.counted_at end, v_now),
+                coalesce(p_burst / p_rate, t.refill_seconds, 0),
+                -- An expired lease stays listed while its owner can still renew it.
+                array(select q.seq from "litebus"."inbox_queue" q where q.seq = any (t.leased) and q.owner is not null) || case when p_concurrency is not null then u.seqs end
+              from (select m.tenant, array_agg(m.seq) as seqs
+                from (select m.tenant, m.seq from "litebus"."inbox_message" m where m.seq = any (v_seqs) offset 0) m group by 1) u
+              left join lateral (
+                select (l.own ->> 0)::integer as p_concurrency, (l.own ->> 1)::double precision as p_rate, (l.own ->> 2)::integer as p_burst
+                from (select coalesce(p_limits -> u.tenant, p_limits -> '') as own offset 0) l where u.tenant <> '' offset 0) l on true
+              left join lateral (select t.* from "litebus"."inbox_tenant" t where t.group_name = p_group and t.tenant = u.tenant offset 0) t on true
+              where p_concurrency is not null or p_rate is not null
+              on conflict (group_name, tenant) do update set tokens = excluded.tokens, counted_at = excluded.counted_at,
+                refill_seconds = excluded.refill_seconds, leased = excluded.leased;
+              end;
+      end if;
+    end if;
+  end write_leases;
+
+  -- Write the sleeping rows, the anchors and the scan positions of the examined keys.
+  <<record_keys>>
+  begin
+    if v_sleepers is not null then
+      update "litebus"."inbox_queue" q set is_asleep = true, is_anchor = false, behind_seq = null where q.ctid = any (v_sleepers);
+    end if;
+    for v_at in 1..cardinality(v_lanes) loop
+      continue when v_anchors[v_at] is null;
+      update "litebus"."inbox_queue" q set is_anchor = true, is_asleep = false, behind_seq = v_behind[v_at],
+        turn_runs = v_turn_runs[v_at],
+        queued_at = case when v_turn_runs[v_at] is not null then v_turn_places[v_at]
+          when q.is_asleep or v_run_from[v_at] is not null then clock_timestamp() else q.queued_at end
+      where q.seq = v_anchors[v_at]
+        and (q.is_asleep or not q.is_anchor or v_run_from[v_at] is not null or q.behind_seq is distinct from v_behind[v_at]);
+    end loop;
+    if cardinality(v_lanes) > 0 and v_generation is not null then
+      insert into "litebus"."inbox_lane" as t (lane, generation, run_from, run_to, safe_from, pending_from, pending_xid, used_at)
+      select u.lane, v_generation, u.run_from, u.run_to, 0, least(u.run_to, v_sequence) + 1,
+        pg_current_xact_id()::text::bigint, v_now
+      from unnest(v_lanes, v_run_from, v_behind) u(lane, run_from, run_to) where u.run_from is not null
+      on conflict (lane) do update set generation = excluded.generation, run_from = excluded.run_from,
+        run_to = excluded.run_to, used_at = excluded.used_at,
+        safe_from = case when t.pending_xid <= v_xmin then least(t.pending_from, excluded.run_from) else t.safe_from end,
+        pending_from = case when t.pending_xid > v_xmin then t.pending_from else excluded.pending_from end,
+        pending_xid = case when t.pending_xid > v_xmin then t.pending_xid else excluded.pending_xid end;
+    end if;
+  end record_keys;
+
+  -- Dead-letter the rows without attempts, and make the other lost ones ready again.
+  <<end_lost_leases>>
+  begin
+    if v_exhausted is not null then
+      with x as (
+            delete from "litebus"."inbox_queue" q where q.seq = any (v_exhausted)
+            returning q.seq, q.lane, q.attempts, q.first_failure_at, q.failures
+          ), i as (
+            insert into "litebus"."inbox_dead" (seq, ended_at, attempts, blocks, lane, category, code, first_failure_at, failures)
+            select x.seq, v_now, x.attempts, true, x.lane, 'UNKNOWN', 'LEASE_EXPIRED', coalesce(x.first_failure_at, v_now),
+              coalesce(x.failures, '[]')
+            from x
+          ) select v_parked + count(*) into v_parked from x;
+    end if;
+    if v_lost is not null then v_ended := "litebus"."inbox_end_leases"(v_lost); end if;
+  end end_lost_leases;
+
+  -- The last row has no message. It tells the caller where and when to continue.
+  <<return_header>>
+  begin
+    o_metadata := json_build_object(
+      'generation', coalesce(v_generation, 0), 'sequence', v_sequence, 'now', (date_part('epoch', v_now) * 1000000)::bigint,
+      'front', (date_part('epoch', coalesce(v_front, v_now)) * 1000000)::bigint, 'unscopedFront', (date_part('epoch', v_unscoped) * 1000000)::bigint,
+      'nextDue', (date_part('epoch', v_next_due) * 1000000)::bigint, 'tenant', v_tenant, 'suspects', v_suspects[:200]::text[], 'parked', v_parked,
+      'more', v_is_full or v_has_dropped or v_steps >= 1000 or v_ended > 0 or v_exhausted is not null
+        or p_limits is not null and (v_generation is not null or cardinality(v_lanes) > 0 and v_suspects is null),
+      'isFull', v_is_full, 'bytesLeft', v_bytes_left, 'hasPriorities', v_has_priorities, 'visits', v_visits, 'xmin', v_xmin,
+      'xid', case when p_needs_xid then pg_current_xact_id() else pg_current_xact_id_if_assigned() end::text::bigint)::text;
+    return next;
+  end return_header;
 end $function$;
 
+-- For lease: lists the first rows of the tenants in turn.
 CREATE OR REPLACE FUNCTION litebus.inbox_fair_front(p_group text, p_tenants text[], p_contracts text[], p_handles jsonb, p_except jsonb, p_limit integer, p_last_tenant text, p_front timestamp with time zone, p_unscoped_from timestamp with time zone, v_now timestamp with time zone, v_gone text[], p_priority integer DEFAULT 0, p_limits jsonb DEFAULT NULL::jsonb, OUT o_seqs bigint[], OUT o_unscoped timestamp with time zone)
  RETURNS record
  LANGUAGE plpgsql
@@ -1336,6 +1491,106 @@ begin
     order by row_number() over (partition by q.turn order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq), q.turn <= p_last_tenant, q.turn);
 end $function$;
 
+-- For lease: lists the rows that the tenants' limits admit.
+CREATE OR REPLACE FUNCTION litebus.inbox_tenant_front(p_group text, p_tenants text[], p_contracts text[], p_handles jsonb, p_except jsonb, p_limit integer, p_turns text[], p_starts bigint[], p_suspects bigint[], p_front timestamp with time zone, v_now timestamp with time zone, v_gone text[], p_priority integer DEFAULT 0, p_limits jsonb DEFAULT NULL::jsonb, p_passes_suspects boolean DEFAULT false, p_max_attempts integer DEFAULT NULL::integer, OUT o_seqs bigint[], OUT o_visits json)
+ RETURNS record
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET enable_hashjoin TO 'off'
+ SET enable_sort TO 'off'
+ SET plan_cache_mode TO 'force_generic_plan'
+AS $function$
+declare
+  v_locks boolean[];
+  v_unscoped bigint[];
+  v_lacks_tenants boolean;
+begin
+  if p_suspects is not null then
+    p_turns := array(select (select m.tenant from "litebus"."inbox_message" m where m.seq = s.seq) from unnest(p_suspects) s(seq));
+  elsif p_front is not null and '' = any (p_turns) then
+    select array_agg(r.seq), bool_or(r.tenant <> '') into v_unscoped, v_lacks_tenants
+    from (select q.seq, m.tenant from "litebus"."inbox_queue" q cross join lateral (
+      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
+        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+    where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0)) and (q.due_at > v_now) is not true
+          and not (p_passes_suspects and q.lease_expires_at is null and q.losses > (p_max_attempts > 2)::integer and q.attempts < p_max_attempts)
+    order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit p_limit) r;
+    if v_lacks_tenants then
+      -- Released packages write rows without their tenant, which would escape its limits.
+      update "litebus"."inbox_queue" q set line_tenant = (select m.tenant from "litebus"."inbox_message" m where m.seq = q.seq), queued_at = clock_timestamp()
+      where q.seq = any (array(select q.seq from "litebus"."inbox_queue" q cross join lateral (
+      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
+        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+    where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0)) and (q.due_at > v_now) is not true
+          and not (p_passes_suspects and q.lease_expires_at is null and q.losses > (p_max_attempts > 2)::integer and q.attempts < p_max_attempts)
+    order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit greatest(p_limit, 1000) for update of q skip locked))
+        and (select m.tenant from "litebus"."inbox_message" m where m.seq = q.seq) <> '';
+    end if;
+  end if;
+  v_locks := array(select case when u.tenant = '' then v_lacks_tenants is not true else pg_try_advisory_xact_lock(
+      hashtextextended('tenants ' || p_group, '1833036238137245910'::bigint) # (hashtext(u.tenant) & 1023)) end
+    from unnest(p_turns) u(tenant));
+  -- A counter may have been charged since the call began. Against an earlier time, that would refill its bucket.
+  v_now := clock_timestamp();
+  if p_suspects is not null then
+    o_seqs := array(select p_suspects[u.n] from unnest(p_turns, p_starts, v_locks) with ordinality u(tenant, start, is_locked, n)
+      left join lateral (
+        select (l.own ->> 0)::integer as p_concurrency, (l.own ->> 1)::double precision as p_rate, (l.own ->> 2)::integer as p_burst
+        from (select coalesce(p_limits -> u.tenant, p_limits -> '') as own offset 0) l where u.tenant <> '' offset 0) l on true
+      left join lateral (select t.* from "litebus"."inbox_tenant" t where t.group_name = p_group and t.tenant = u.tenant offset 0) t on true where u.is_locked and greatest(0, least(p_limit, floor(least(p_burst, t.tokens + p_rate * abs(date_part('epoch', v_now - t.counted_at)))),
+        p_concurrency - (select count(*) from "litebus"."inbox_queue" q where q.seq = any (t.leased) and not q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end)))::integer > 0);
+    return;
+  end if;
+  with a as materialized (
+    select u.tenant, u.n, greatest(0, least(p_limit, floor(least(p_burst, t.tokens + p_rate * abs(date_part('epoch', v_now - t.counted_at)))),
+        p_concurrency - (select count(*) from "litebus"."inbox_queue" q where q.seq = any (t.leased) and not q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end)))::integer as allowed, ceil(1000 * (1 - least(p_burst, t.tokens + p_rate * abs(date_part('epoch', v_now - t.counted_at)))) / p_rate) as wait_ms,
+      case when u.tenant = '' then p_front else (select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) as place from "litebus"."inbox_queue" q cross join lateral (
+      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
+        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+        where q.group_name || '' = p_group and q.priority = p_priority and not q.is_asleep and coalesce(q.tenant, q.line_tenant) = u.tenant and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between (timestamptz 'epoch' + u.start * interval '1 microsecond') and v_now
+          and m.is_wanted and true
+        order by coalesce(q.tenant, q.line_tenant), coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1) end as place
+    from unnest(p_turns, p_starts, v_locks) with ordinality u(tenant, start, is_locked, n)
+      left join lateral (
+        select (l.own ->> 0)::integer as p_concurrency, (l.own ->> 1)::double precision as p_rate, (l.own ->> 2)::integer as p_burst
+        from (select coalesce(p_limits -> u.tenant, p_limits -> '') as own offset 0) l where u.tenant <> '' offset 0) l on true
+      left join lateral (select t.* from "litebus"."inbox_tenant" t where t.group_name = p_group and t.tenant = u.tenant offset 0) t on true where u.is_locked
+  ), s as materialized (
+    select (p_limit - 1) / greatest(count(*), 1) + 1 as share from a where a.allowed > 0 and a.place is not null
+  ), c as materialized (
+    select a.*, case when a.tenant = '' then v_unscoped[:s.share] else array(
+      select q.seq from "litebus"."inbox_queue" q cross join lateral (
+      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
+        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+        where q.group_name || '' = p_group and q.priority = p_priority and not q.is_asleep and coalesce(q.tenant, q.line_tenant) = a.tenant and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between a.place and v_now
+          and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0)) and (q.due_at > v_now) is not true
+          and not (p_passes_suspects and q.lease_expires_at is null and q.losses > (p_max_attempts > 2)::integer and q.attempts < p_max_attempts)
+        order by coalesce(q.tenant, q.line_tenant), coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit greatest(1, least(a.allowed, s.share))) end as seqs
+    from a, s
+  ) select array(select r.seq from c, unnest(c.seqs) with ordinality r(seq, round) where c.allowed > 0 order by r.round, c.n),
+    (select json_agg(json_build_array(c.tenant, (date_part('epoch', c.place) * 1000000)::bigint,
+      case when c.seqs[1] is null then 'busy' when c.allowed = 0 then 'limited' else 'ready' end,
+      case when c.seqs[1] is not null and c.wait_ms > 0 then c.wait_ms end)) from c)
+  into o_seqs, o_visits;
+end $function$;
+
+-- Returns the tenants whose rows have joined the line since a scan position.
 CREATE OR REPLACE FUNCTION litebus.inbox_find_tenants(p_group text, p_tenants text[], p_contracts text[], p_handles jsonb, p_except jsonb, p_priority integer, p_from bigint)
  RETURNS text
  LANGUAGE plpgsql
@@ -1375,6 +1630,557 @@ begin
     'xid', pg_current_xact_id()::text::bigint)::text;
 end $function$;
 
+-- Returns the free slots and tokens of a group.
+CREATE OR REPLACE FUNCTION litebus.inbox_allowance(p_group text, p_concurrency integer, p_rate double precision, p_burst integer, OUT o_slots integer, OUT o_tokens double precision)
+ RETURNS record
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET plan_cache_mode TO 'force_generic_plan'
+AS $function$
+declare
+  v_now timestamptz := clock_timestamp();
+  v_gone text[] := array(select o.owner from "litebus"."owner" o where o.server_started_at = pg_postmaster_start_time() group by o.owner
+    having max(coalesce(o.missed_at + o.timeout, 'infinity')) <= clock_timestamp());
+  t "litebus"."group_limit";
+begin
+  select l.* into t from "litebus"."group_limit" l where l.axis = 'inbox' and l.group_name = p_group;
+  select p_concurrency - count(*) into o_slots from "litebus"."inbox_queue" q where q.seq = any (t.leased) and not q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end;
+  o_tokens := least(p_burst, t.tokens + p_rate * abs(date_part('epoch', v_now - t.counted_at)));
+end $function$;
+
+-- Locks the limits of a group, and tells whether they allow a lease.
+CREATE OR REPLACE FUNCTION litebus.inbox_admit(p_group text, p_concurrency integer, p_rate double precision, p_burst integer, p_count integer)
+ RETURNS boolean
+ LANGUAGE plpgsql
+AS $function$
+begin
+  if current_setting('transaction_isolation') <> 'read committed' then
+    raise exception using errcode = 'LB001',
+      message = 'expected isolation level read committed, found ' || current_setting('transaction_isolation');
+  end if;
+  if not pg_try_advisory_xact_lock(hashtextextended('limit ' || p_group, '1833036238137245910'::bigint)) then
+    return false;
+  end if;
+  return (select least(a.o_slots, a.o_tokens) >= p_count
+    from "litebus"."inbox_allowance"(p_group, p_concurrency, p_rate, p_burst) a);
+end $function$;
+
+-- Charges leased rows to the limits of their group.
+CREATE OR REPLACE FUNCTION litebus.inbox_charge(p_group text, p_concurrency integer, p_rate double precision, p_burst integer, p_seqs bigint[])
+ RETURNS void
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET plan_cache_mode TO 'force_generic_plan'
+AS $function$
+declare
+  v_now timestamptz := clock_timestamp();
+  v_leased bigint[] := case when p_concurrency is null then '{}' else p_seqs end;
+begin
+  if cardinality(p_seqs) = 0 then return; end if;
+  insert into "litebus"."group_limit" as t (axis, group_name, tokens, counted_at, leased)
+  values ('inbox', p_group, p_burst - cardinality(p_seqs), v_now, v_leased)
+  on conflict (axis, group_name) do update set
+    tokens = coalesce(least(p_burst, t.tokens + p_rate * abs(date_part('epoch', v_now - t.counted_at))) - cardinality(p_seqs), t.tokens),
+    counted_at = case when p_rate is null then t.counted_at else v_now end,
+    -- An expired lease stays listed while its owner can still renew it.
+    leased = array(select q.seq from "litebus"."inbox_queue" q where q.seq = any (t.leased || v_leased) and q.owner is not null);
+end $function$;
+
+-- Tells whether a group at its limit has work.
+CREATE OR REPLACE FUNCTION litebus.inbox_may_be_due(p_group text)
+ RETURNS boolean
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET plan_cache_mode TO 'force_generic_plan'
+AS $function$
+declare
+  v_now timestamptz := clock_timestamp();
+begin
+  -- Backwards, since the dead index entries are at the front.
+  perform from unnest(array[0, 1, 2]) p(p_priority), lateral (
+    select from "litebus"."inbox_queue" q where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) <= v_now and (q.lease_expires_at > v_now) is not true
+    order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) desc limit 1) r limit 1;
+  return found;
+end $function$;
+
+-- Extends leases, skipping locked rows.
+CREATE OR REPLACE FUNCTION litebus.inbox_renew(p_seqs bigint[], p_generations bigint[], p_owner text, p_lease_ms double precision)
+ RETURNS text
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET enable_hashjoin TO 'off'
+AS $function$
+declare
+  v_result text;
+  v_renewed bigint[];
+begin
+  if current_setting('transaction_isolation') <> 'read committed' then
+    raise exception using errcode = 'LB001',
+      message = 'expected isolation level read committed, found ' || current_setting('transaction_isolation');
+  end if;
+  with l as materialized (
+    select q.seq from "litebus"."inbox_queue" q where q.seq = any (p_seqs) and q.owner = p_owner
+      and ((q.seq, q.generation) in (select u.seq, u.generation from unnest(p_seqs, p_generations) u(seq, generation))) is true order by q.seq for update skip locked
+  ), r as (
+    update "litebus"."inbox_queue" q set lease_expires_at = clock_timestamp() + p_lease_ms * interval '1 millisecond',
+      losses = case when q.lease_expires_at is null then greatest(q.losses - 1, 0) else q.losses end
+    where q.seq = any (array(select l.seq from l)) returning q.seq
+  ) select array_agg(r.seq) into v_renewed from r;
+  if array_length(v_renewed, 1) = array_length(p_seqs, 1) then return '*'; end if;
+  select string_agg(
+    case when u.seq = any (v_renewed) then 'r' when q.seq is not null then 's' else 'l' end, '' order by u.n)
+  into v_result
+  from unnest(p_seqs, p_generations) with ordinality u(seq, generation, n)
+    left join lateral (select q.seq from "litebus"."inbox_queue" q
+      where q.seq = u.seq and q.generation = u.generation and q.owner = p_owner offset 0) q on true;
+  return v_result;
+end $function$;
+
+-- Ends leases without an outcome, and refunds their attempts.
+CREATE OR REPLACE FUNCTION litebus.inbox_release(p_seqs bigint[], p_generations bigint[], p_owner text, p_delay double precision)
+ RETURNS void
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET enable_hashjoin TO 'off'
+ SET enable_sort TO 'off'
+ SET plan_cache_mode TO 'force_generic_plan'
+AS $function$
+declare
+  v_seqs bigint[];
+  v_now timestamptz;
+begin
+  if current_setting('transaction_isolation') <> 'read committed' then
+    raise exception using errcode = 'LB001',
+      message = 'expected isolation level read committed, found ' || current_setting('transaction_isolation');
+  end if;
+  v_seqs := array(select q.seq from "litebus"."inbox_queue" q where q.seq = any (p_seqs) and q.owner = p_owner
+      and ((q.seq, q.generation) in (select u.seq, u.generation from unnest(p_seqs, p_generations) u(seq, generation))) is true order by q.seq for update);
+  v_now := clock_timestamp();
+  with f as materialized (
+    select p_group, p_priority, (select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) from "litebus"."inbox_queue" q
+      where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between g.place and v_now and q.lease_expires_at is null
+      order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1) as front
+    from (select q.group_name as p_group, q.priority as p_priority, max(coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000))) as place
+      from (select q.* from "litebus"."inbox_queue" q where q.seq = any (v_seqs) offset 0) q
+      where p_delay is null and not q.is_asleep group by 1, 2) g
+  ) update "litebus"."inbox_queue" q set lease_expires_at = null, owner = null, generation = null, is_asleep = false,
+      attempts = greatest(q.attempts - 1, 0), due_at = v_now + coalesce(p_delay, 0) * interval '1 millisecond',
+      keeps_turn = p_delay is null, was_released = true,
+      queued_at = coalesce((select f.front from f
+        where f.p_group = q.group_name and f.p_priority = q.priority and not q.is_asleep), v_now)
+    where q.seq = any (v_seqs);
+end $function$;
+
+-- Records successes.
+CREATE OR REPLACE FUNCTION litebus.inbox_settle_succeeded(p_seqs bigint[], p_generations bigint[], p_owner text)
+ RETURNS text
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET enable_hashjoin TO 'off'
+ SET plan_cache_mode TO 'force_generic_plan'
+AS $function$
+declare
+  v_applied text;
+begin
+  if current_setting('transaction_isolation') <> 'read committed' then
+    raise exception using errcode = 'LB001',
+      message = 'expected isolation level read committed, found ' || current_setting('transaction_isolation');
+  end if;
+  with d as (
+    delete from "litebus"."inbox_queue" q where q.seq = any (p_seqs) and q.owner = p_owner
+      and ((q.seq, q.generation) in (select u.seq, u.generation from unnest(p_seqs, p_generations) u(seq, generation))) is true returning q.seq, q.generation
+  ), i as (
+    insert into "litebus"."inbox_done" (seq, ended_at) select d.seq, clock_timestamp() from d
+  ) select case when count(*) = array_length(p_seqs, 1) then '*'
+      else string_agg(d.seq || ':' || d.generation, ',') end
+    into v_applied from d;
+  return v_applied;
+end $function$;
+
+-- Records retries and dead letters.
+CREATE OR REPLACE FUNCTION litebus.inbox_settle_failed(p_seqs bigint[], p_generations bigint[], p_owner text, p_delays double precision[], p_categories text[], p_codes text[], p_texts text[] DEFAULT NULL::text[])
+ RETURNS text
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET enable_hashjoin TO 'off'
+AS $function$
+declare
+  v_now timestamptz;
+  v_applied text;
+begin
+  if current_setting('transaction_isolation') <> 'read committed' then
+    raise exception using errcode = 'LB001',
+      message = 'expected isolation level read committed, found ' || current_setting('transaction_isolation');
+  end if;
+  perform 1 from (select q.seq from "litebus"."inbox_queue" q where q.seq = any (p_seqs) and q.owner = p_owner
+      and ((q.seq, q.generation) in (select u.seq, u.generation from unnest(p_seqs, p_generations) u(seq, generation))) is true order by q.seq for update) l;
+  v_now := clock_timestamp();
+  with l as materialized (
+    select q.tid, u.generation, u.delay, u.category, u.code, u.text
+    from unnest(p_seqs, p_generations, p_delays, p_categories, p_codes, p_texts)
+        u(seq, generation, delay, category, code, text)
+      cross join lateral (
+        -- Locked above, so its ctid is still valid.
+        select q.ctid as tid from "litebus"."inbox_queue" q
+        where q.seq = u.seq and q.generation = u.generation and q.owner = p_owner offset 0) q
+  ), r as (
+    update "litebus"."inbox_queue" q set lease_expires_at = null, owner = null, generation = null, losses = 0, is_asleep = false,
+      keeps_turn = false, due_at = v_now + l.delay * interval '1 millisecond',
+      first_failure_at = coalesce(q.first_failure_at, v_now), failures = case when jsonb_array_length(coalesce(q.failures, '[]')) >= 20
+      then q.failures - 0 else coalesce(q.failures, '[]') end || jsonb_strip_nulls(jsonb_build_object('n', q.attempts, 'c', l.category, 'k', l.code,
+      't', (date_part('epoch', v_now) * 1000)::bigint) || jsonb_build_object('m', l.text))
+    from l where q.ctid = l.tid and l.delay is not null
+    returning q.seq, l.generation
+  ), d as (
+    delete from "litebus"."inbox_queue" q using l where q.ctid = l.tid and l.delay is null
+    returning q.seq, q.lane, q.attempts, coalesce(q.first_failure_at, v_now) as first_failure_at,
+      l.category, l.code, l.generation, case when jsonb_array_length(coalesce(q.failures, '[]')) >= 20
+      then q.failures - 0 else coalesce(q.failures, '[]') end || jsonb_strip_nulls(jsonb_build_object('n', q.attempts, 'c', l.category, 'k', l.code,
+      't', (date_part('epoch', v_now) * 1000)::bigint) || jsonb_build_object('m', l.text)) as failures
+  ), i as (
+    insert into "litebus"."inbox_dead" (seq, ended_at, attempts, blocks, lane, category, code, first_failure_at, failures)
+    select d.seq, v_now, d.attempts, true, d.lane, d.category, d.code, d.first_failure_at, d.failures from d
+  ) select string_agg(a.seq || ':' || a.generation, ',') into v_applied
+    from (select r.seq, r.generation from r union all select d.seq, d.generation from d) a;
+  return v_applied;
+end $function$;
+
+-- Records successes in a handler's transaction, or raises an error so that it cannot commit.
+CREATE OR REPLACE FUNCTION litebus.inbox_complete(p_seqs bigint[], p_generations bigint[], p_owner text, p_is_open boolean)
+ RETURNS void
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET jit TO 'off'
+ SET plan_cache_mode TO 'force_generic_plan'
+AS $function$
+begin
+  if p_is_open is not true then
+    raise exception using errcode = 'LB005', message = 'expected the transaction of a handler, found that it has ended';
+  end if;
+  if cardinality(p_seqs) = 1 then
+    -- "is true" leaves the primary key as the only usable index.
+    delete from "litebus"."inbox_queue" q
+    where q.seq = p_seqs[1] and (q.generation = p_generations[1] and q.owner = p_owner) is true;
+    if found then
+      insert into "litebus"."inbox_done" (seq, ended_at) values (p_seqs[1], clock_timestamp());
+      return;
+    end if;
+  elsif "litebus"."inbox_settle_succeeded"(p_seqs, p_generations, p_owner) = '*' then
+    return;
+  end if;
+  raise exception using errcode = 'LB006', message = 'expected a leased message, found its lease lost';
+end $function$;
+
+-- Ends lost leases, those of a run from its last row backwards.
+CREATE OR REPLACE FUNCTION litebus.inbox_end_leases(p_seqs bigint[])
+ RETURNS integer
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET enable_sort TO 'off'
+ SET plan_cache_mode TO 'force_generic_plan'
+AS $function$
+declare
+  v_now timestamptz := clock_timestamp();
+  v_gone text[] := '{}';
+  v_ended bigint[];
+  v_run record;
+  v_seq bigint;
+begin
+  if pg_try_advisory_xact_lock_shared(-1548327784, -1) then
+    v_gone := array(select o.owner from "litebus"."owner" o where o.server_started_at = pg_postmaster_start_time() group by o.owner
+    having max(coalesce(o.missed_at + o.timeout, 'infinity')) <= clock_timestamp());
+  end if;
+  v_ended := array(
+    select q.seq from "litebus"."inbox_queue" q where q.seq = any (p_seqs) and q.lane is null and q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end for update skip locked);
+  for v_run in
+    select r.lane, max(r.seq) as seq from (select q.lane, q.seq from "litebus"."inbox_queue" q where q.seq = any (p_seqs) offset 0) r
+    where r.lane is not null group by r.lane
+  loop
+    -- A row that runs again must be followed by all later rows of its run. So rows are fenced from the last one
+    -- backwards, up to the first that its owner has renewed or is settling.
+    for v_seq in select q.seq from "litebus"."inbox_queue" q
+      where (q.lane, q.seq) >= (v_run.lane, 0) and (q.lane, q.seq) <= (v_run.lane, coalesce((select greatest(t.run_to, v_run.seq) from "litebus"."inbox_lane" t where t.lane = v_run.lane), 9e18::bigint))
+        and q.lane is not null and q.lease_expires_at is not null
+      order by q.lane desc, q.seq desc loop
+      perform from "litebus"."inbox_queue" q where q.seq = v_seq and q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end for update skip locked;
+      exit when not found;
+      v_ended := v_ended || v_seq;
+    end loop;
+  end loop;
+  update "litebus"."inbox_queue" q set lease_expires_at = null, losses = q.losses + 1, is_asleep = false, due_at = clock_timestamp(),
+    keeps_turn = true, queued_at = case when q.is_asleep then clock_timestamp() else coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) end,
+    owner = case when q.lane is null then q.owner end, generation = case when q.lane is null then q.generation end,
+    first_failure_at = coalesce(q.first_failure_at, v_now), failures = case when jsonb_array_length(coalesce(q.failures, '[]')) >= 20
+      then q.failures - 0 else coalesce(q.failures, '[]') end || jsonb_build_object('n', q.attempts, 'c', 'UNKNOWN', 'k', 'LEASE_EXPIRED',
+      't', (date_part('epoch', v_now) * 1000)::bigint)
+  where q.seq = any (v_ended);
+  return cardinality(v_ended);
+end $function$;
+
+-- Detects dead owners, and recovers the rows behind a scan position.
+CREATE OR REPLACE FUNCTION litebus.inbox_sweep_line(p_group text, p_tenants text[], p_contracts text[], p_handles jsonb, p_except jsonb, p_policy text, p_low bigint, p_start bigint, p_repair_cursor text, p_priority integer DEFAULT 0, p_limits jsonb DEFAULT NULL::jsonb)
+ RETURNS text
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET enable_hashjoin TO 'off'
+ SET enable_sort TO 'off'
+ SET plan_cache_mode TO 'force_generic_plan'
+AS $function$
+declare
+  v_now timestamptz := clock_timestamp();
+  v_xmin text := pg_snapshot_xmin(pg_current_snapshot())::text;
+  v_start timestamptz := (timestamptz 'epoch' + p_start * interval '1 microsecond');
+  v_gone text[];
+  v_low timestamptz;
+  v_front timestamptz;
+  v_ended integer := 0;
+  v_moved integer := 0;
+  v_repair json;
+begin
+  if current_setting('transaction_isolation') <> 'read committed' then
+    raise exception using errcode = 'LB001',
+      message = 'expected isolation level read committed, found ' || current_setting('transaction_isolation');
+  end if;
+  -- A shared lock: sweeps do not block each other, so failing to get it means that the owner is alive.
+  with s as materialized (
+    select o.owner, o.session, pg_try_advisory_xact_lock_shared(o.session) as missed from "litebus"."owner" o
+    -- Skip owners that have been missing for a minute: there may be thousands, and each lock uses a lock table slot.
+    where o.missed_at is null or o.missed_at > v_now - interval '1 minute'
+  ), c as materialized (
+    select o.owner, o.session, s.missed from s join "litebus"."owner" o on o.owner = s.owner and o.session = s.session
+    where s.missed = (o.missed_at is null) for update of o skip locked
+  )
+  update "litebus"."owner" o set missed_at = case when c.missed then clock_timestamp() end from c
+  where o.owner = c.owner and o.session = c.session;
+  select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) into v_low from "litebus"."inbox_queue" q cross join lateral (
+      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
+        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+    where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between (timestamptz 'epoch' + p_low * interval '1 microsecond') and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and true
+    order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1;
+  if found then
+    v_gone := array(select o.owner from "litebus"."owner" o where o.server_started_at = pg_postmaster_start_time() group by o.owner
+    having max(coalesce(o.missed_at + o.timeout, 'infinity')) <= clock_timestamp());
+    select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) into v_front from "litebus"."inbox_queue" q cross join lateral (
+      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
+        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+    where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between greatest(v_low, v_start) and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and q.lease_expires_at is null and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
+    order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1;
+    v_ended := "litebus"."inbox_end_leases"(array(
+      select q.seq from "litebus"."inbox_queue" q cross join lateral (
+      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
+        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+    where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between v_low and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) < coalesce(v_front, v_now) and q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end
+    order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1000));
+    update "litebus"."inbox_queue" q
+    set queued_at = coalesce(case when q.turn_runs is not null or not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0)) then v_front end, clock_timestamp())
+    where q.seq = any (array(
+      select q.seq from "litebus"."inbox_queue" q cross join lateral (
+      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
+        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+    where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between v_low and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and q.lease_expires_at is null and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) < coalesce(v_front, v_now)
+      and (coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) < v_start or (coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) < v_now - interval '1 second' and (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))))
+    order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1000 for update of q skip locked));
+    get diagnostics v_moved = row_count;
+  end if;
+  if p_repair_cursor is not null then
+    v_repair := "litebus"."inbox_repair"(p_group, p_tenants, p_contracts, p_handles, p_except, p_policy, (timestamptz 'epoch' + p_low * interval '1 microsecond'), p_repair_cursor, p_priority, p_limits);
+  end if;
+  return json_build_object('low', least((date_part('epoch', v_low) * 1000000)::bigint, p_start), 'full', greatest(v_ended, v_moved) >= 1000,
+    'repair', v_repair, 'xmin', v_xmin, 'xid', pg_current_xact_id()::text)::text;
+end $function$;
+
+-- Wakes keys whose wake-up was lost, and deletes idle positions and counters.
+CREATE OR REPLACE FUNCTION litebus.inbox_repair(p_group text, p_tenants text[], p_contracts text[], p_handles jsonb, p_except jsonb, p_policy text, p_low timestamp with time zone, p_cursor text, p_priority integer DEFAULT 0, p_limits jsonb DEFAULT NULL::jsonb)
+ RETURNS json
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET enable_hashjoin TO 'off'
+ SET enable_sort TO 'off'
+ SET plan_cache_mode TO 'force_generic_plan'
+AS $function$
+declare
+  v_now timestamptz := clock_timestamp();
+  v_start text := case when p_group = '' then '' else '@' || p_group || '|' end;
+  v_end text := v_start || ':';
+  v_result json;
+begin
+  with recursive h(lane, seq, n) as (
+    select greatest(p_cursor collate "C", v_start), null::bigint, 0
+    union all
+    select q.lane, q.seq, h.n + 1 from h cross join lateral (
+      select q.lane, q.seq from "litebus"."inbox_queue" q where q.lane > h.lane and q.lane < v_end order by q.lane, q.seq limit 1) q
+    where h.n < 500
+  ), stuck as materialized (
+    select h.seq, not exists (select from "litebus"."inbox_dead" d where d.lane = h.lane and d.blocks offset 0) and not exists (
+      select from "litebus"."inbox_queue" q where (q.lane, q.seq) >= (h.lane, h.seq) and q.lane <= h.lane and q.is_asleep::integer = 0 offset 0) as is_lost
+    from h cross join lateral (
+      select from "litebus"."inbox_queue" q cross join lateral (
+      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
+        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+      where q.seq = h.seq and (q.is_asleep or coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) < p_low and q.priority = p_priority and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null))
+        and (q.lease_expires_at > v_now) is not true
+        and m.is_wanted and not (p_policy = 'block' and exists (select from "litebus"."inbox_dead" d where d.lane = h.lane and d.blocks offset 0))
+      for update of q skip locked) r
+  ), woken as (
+    update "litebus"."inbox_queue" q set is_asleep = false, is_anchor = true, queued_at = clock_timestamp()
+    where q.seq = any (array(select s.seq from stuck s))
+  ) select json_build_object('woken', count(*), 'repaired', count(*) filter (where s.is_lost),
+      'cursor', coalesce((select h.lane from h where h.n = 500), '')) into v_result from stuck s;
+  -- If the clock was set back, rows that are ready have places in the future.
+  perform from (select q.queued_at from "litebus"."inbox_queue" q where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) > v_now order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 500) q where q.queued_at > clock_timestamp() limit 1;
+  if found then
+    update "litebus"."inbox_queue" q set queued_at = clock_timestamp() where q.seq = any (array(
+      select q.seq from "litebus"."inbox_queue" q where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) > v_now and q.queued_at > clock_timestamp() order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 20000 for update skip locked));
+  end if;
+  -- Deleting the position of an idle key is always safe: the key is then read from its start.
+  delete from "litebus"."inbox_lane" t where t.lane = any (array(
+    select t.lane from "litebus"."inbox_lane" t where t.lane > v_start and t.lane < v_end and t.used_at < v_now - interval '5 minutes'
+    order by t.lane limit 20000 for update skip locked));
+  delete from "litebus"."inbox_tenant" t where t.ctid = any (array(
+    select t.ctid from "litebus"."inbox_tenant" t
+    where date_part('epoch', v_now - t.counted_at) > t.refill_seconds + 60 and not exists (select q.seq from "litebus"."inbox_queue" q where q.seq = any (t.leased) and q.owner is not null offset 0)
+    limit 20000 for update skip locked));
+  return v_result;
+end $function$;
+
+-- Registers or removes an idle processor.
+CREATE OR REPLACE FUNCTION litebus.inbox_sleep(p_id text, p_ms double precision, p_contracts text[], p_tenants text[], p_group text DEFAULT ''::text)
+ RETURNS void
+ LANGUAGE plpgsql
+ SECURITY DEFINER
+ SET search_path TO 'pg_catalog', 'pg_temp'
+AS $function$
+begin
+  if current_setting('transaction_isolation') <> 'read committed' then
+    raise exception using errcode = 'LB001',
+      message = 'expected isolation level read committed, found ' || current_setting('transaction_isolation');
+  end if;
+  perform pg_advisory_xact_lock(hashtextextended('sleep', '1833036238137245910'::bigint));
+  if p_ms is null then
+    delete from "litebus"."sleeper" t where t.id = p_id;
+  else
+    insert into "litebus"."sleeper" (id, axis, expires_at, contracts, tenants, group_name)
+    values (p_id, 'inbox', clock_timestamp() + p_ms * interval '1 millisecond', p_contracts, p_tenants, p_group)
+    on conflict (id) do update
+    set expires_at = excluded.expires_at, contracts = excluded.contracts, tenants = excluded.tenants;
+  end if;
+  perform setval('"litebus"."inbox_sought"'::regclass, (
+    select coalesce(bit_or(case when t.contracts is null then 4294967295 else
+        (select bit_or((1::bigint << (hashtext(u.contract) & 31))) from unnest(t.contracts) u(contract)) end), 0)
+    from "litebus"."sleeper" t where t.axis = 'inbox' and t.expires_at > clock_timestamp()));
+end $function$;
+
+-- Returns the JSON text of each member of an object, even with escapes that PostgreSQL rejects; null if it is not valid.
+CREATE OR REPLACE FUNCTION litebus.inbox_json_members(p_json text)
+ RETURNS json
+ LANGUAGE plpgsql
+ IMMUTABLE STRICT
+AS $function$
+begin
+  return (select coalesce(json_object_agg(e.key, replace(e.value::text, E'\\u005c', E'\\u') order by e.n), '{}')
+    from json_each(replace(p_json, E'\\u', E'\\u005c')::json) with ordinality e(key, value, n));
+exception when data_exception or program_limit_exceeded then
+  return null;
+end $function$;
+
+-- Returns the first remaining row of a key to the line.
+CREATE OR REPLACE FUNCTION litebus.inbox_wake_key()
+ RETURNS trigger
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET enable_hashjoin TO 'off'
+ SET enable_sort TO 'off'
+ SET plan_cache_mode TO 'force_generic_plan'
+AS $function$
+begin
+  update "litebus"."inbox_queue" q set is_anchor = true, is_asleep = false, queued_at = case when q.is_asleep then clock_timestamp() else q.queued_at end
+  where q.seq = (select q.seq from "litebus"."inbox_queue" q where (q.lane, q.seq) >= (old.lane, 0) and q.lane <= old.lane order by q.lane, q.seq limit 1 for update)
+    and (q.is_asleep or not q.is_anchor);
+  return null;
+end $function$;
+
+-- Gives a redriven row its group, tenant and priority.
+CREATE OR REPLACE FUNCTION litebus.inbox_restore_group()
+ RETURNS trigger
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+AS $function$
+begin
+  update "litebus"."inbox_queue" q set (group_name, tenant, line_tenant, contract, priority) = (m.group_name,
+      case when q.lane is null then nullif(m.tenant, '') end,
+      case when q.lane is not null then nullif(m.tenant, '') end,
+      case when q.lane is null then '' else left(m.contract, 100) end, coalesce(m.priority, 0))
+  from (select coalesce(m.group_name,
+    case when starts_with(m.metadata, '{"group":"') then split_part(m.metadata, '"', 4) else '' end) as group_name, m.tenant, m.priority, m.contract_name as contract
+    from "litebus"."inbox_message" m where m.seq = old.seq) m
+  where q.seq = old.seq;
+  return null;
+end $function$;
+
+-- Copies a dead letter to inbox_failure.
 CREATE OR REPLACE FUNCTION litebus.inbox_keep_failure()
  RETURNS trigger
  LANGUAGE plpgsql
@@ -1394,8 +2200,239 @@ begin
   return old;
 end $function$;
 
-CREATE OR REPLACE FUNCTION litebus.inbox_lease(p_group text, p_tenants text[], p_contracts text[], p_handles jsonb, p_except jsonb, p_policy text, p_owner text, p_lease_ms double precision, p_max_attempts integer, p_limit integer, p_per_key integer, p_max_bytes bigint, p_from bigint, p_needs_xid boolean, p_suspects bigint[], p_last_tenant text, p_unscoped_from bigint, p_priority integer DEFAULT 0, p_limits jsonb DEFAULT NULL::jsonb, p_turns text[] DEFAULT NULL::text[], p_starts bigint[] DEFAULT NULL::bigint[], p_runs_per_turn integer DEFAULT 1, p_passes_suspects boolean DEFAULT false)
- RETURNS TABLE(o_seq text, o_attempts text, o_first_failure text, o_id text, o_created text, o_tenant text, o_contract text, o_version text, o_ordering_key text, o_key text, o_metadata text, o_trace text, o_body bytea)
+-- Appends a message for each handler of failureOf.
+CREATE OR REPLACE FUNCTION litebus.inbox_announce_failure()
+ RETURNS trigger
+ LANGUAGE plpgsql
+ SECURITY DEFINER
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET search_path TO 'pg_catalog', 'pg_temp'
+AS $function$
+declare
+  r record;
+  v_id text;
+begin
+  for r in
+    select s.*, m.id, m.contract_version, m.tenant, m.ordering_key, m.trace, m.body, coalesce(m.group_name,
+    case when starts_with(m.metadata, '{"group":"') then split_part(m.metadata, '"', 4) else '' end) as failed_in,
+      "litebus"."inbox_json_members"(m.metadata) as members, m.correlation_id, m.source_id
+    from "litebus"."inbox_message" m, lateral (
+      select distinct on (1) coalesce(l.lineage, s.group_name) as lineage, s.group_name, s.contract_name
+      from "litebus"."subscription" s left join "litebus"."lineage" l using (contract_name, group_name)
+      where s.contract_name = 'litebus.failed:' || m.contract_name order by 1, s.added_at desc) s
+    where m.seq = new.seq
+  loop
+    v_id := coalesce(btrim(r.members ->> 'originalId', '"'), r.id::text);
+    perform "litebus"."inbox_append_one"(gen_random_uuid(), r.contract_version, r.contract_name,
+      convert_to(jsonb_strip_nulls(jsonb_build_object(
+        'messageId', v_id, 'orderingKey', r.ordering_key, 'group', coalesce(nullif(r.failed_in, ''), 'default'), 'attempts', new.attempts,
+        'failure', jsonb_build_object('category', new.category, 'code', new.code, 'text', new.failures -> -1 -> 'm')
+      ))::text || chr(10), 'UTF8') || coalesce(r.body, ''),
+      r.tenant,
+      '{' || concat_ws(',',
+        '"group":' || to_json(nullif(r.group_name, 'default'))::text,
+        '"lineage":' || to_json(nullif(r.lineage, r.group_name))::text,
+        '"correlationId":' || coalesce(r.members ->> 'correlationId', r.members ->> 'sourceId', to_json(v_id)::text),
+        '"causationId":' || to_json(v_id)::text, '"headers":' || (r.members ->> 'headers')) || '}',
+      r.trace, coalesce(nullif(r.group_name, 'default'), ''),
+      case when r.members ->> 'correlationId' is not null then r.correlation_id
+        when r.members ->> 'sourceId' is not null then r.source_id else v_id end);
+  end loop;
+  return null;
+end $function$;
+
+-- Sets, joins or cancels a timer.
+CREATE OR REPLACE FUNCTION litebus.timer_change(p_key text, p_contract text, p_tenant text, p_call uuid, p_is_serialized boolean, p_undoes uuid[], p_due timestamp with time zone DEFAULT NULL::timestamp with time zone, p_id uuid DEFAULT NULL::uuid, p_message text DEFAULT NULL::text, p_body bytea DEFAULT NULL::bytea, p_deadline timestamp with time zone DEFAULT NULL::timestamp with time zone, p_is_unique boolean DEFAULT false, p_recurrence text DEFAULT NULL::text, p_tick_ms bigint DEFAULT NULL::bigint)
+ RETURNS text
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET jit TO 'off'
+AS $function$
+declare
+  v_old record;
+  v_exists boolean;
+  v_is_waiting boolean;
+  v_outcome text;
+  v_joins boolean;
+  v_fired_at timestamptz := case when p_recurrence is not null then 'infinity'::timestamptz end;
+begin
+  if p_is_serialized then perform "litebus"."timer_serialize"(); end if;
+  if p_call is not null then
+    insert into "litebus"."timer_call" (id, called_at, message_id) values (p_call, clock_timestamp(), p_id) on conflict do nothing;
+    if not found then
+      select concat_ws(' ', c.outcome, c.message_id) into v_outcome from "litebus"."timer_call" c where c.id = p_call;
+      if found then return v_outcome; end if;
+    end if;
+  end if;
+  -- A statement that waits for another transaction does not see the row that this inserts; the next one does.
+  loop
+    select t.fired_at, t.firing_id, t.due_at, t.deadline_at, t.is_unique, t.recurrence, t.tick_ms, t.message_id
+    into v_old from "litebus"."timer" t where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant for update;
+    v_exists := found;
+    exit when v_exists;
+    if p_message is null then
+      exit when not exists (select from "litebus"."timer" t where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant);
+    else
+      insert into "litebus"."timer" (key, contract_name, tenant, due_at, set_at, message, body, message_id, fired_at, deadline_at, is_unique, recurrence, tick_ms)
+      values (p_key, p_contract, p_tenant, least(p_due, p_deadline), clock_timestamp(), p_message, p_body, p_id,
+        v_fired_at, p_deadline, p_is_unique, p_recurrence, p_tick_ms) on conflict do nothing;
+      exit when found;
+    end if;
+  end loop;
+  v_is_waiting := v_exists and (v_old.fired_at is null or v_old.fired_at = 'infinity'::timestamptz);
+  v_joins := v_exists and p_is_unique and v_old.is_unique;
+  if v_exists and not v_is_waiting then
+    if v_joins then
+      -- The lock keeps the job from starting before the commit. A job that has left the queue would never serve the call.
+      perform from "litebus"."timer_firing" f where f.id = v_old.firing_id and (f.fired_at = v_old.fired_at) is true and not exists (select from "litebus"."instance" i where i.expires_at > clock_timestamp()
+      and json_array_length(i.profile -> 'groups') > 0 and (i.profile ->> 'startsTimers') is distinct from 'true') and cardinality(f.row_ids) = (select count(*) from "litebus"."inbox_queue" q
+        where q.seq = any (array(select m.seq from "litebus"."inbox_message" m where m.id = any (f.row_ids)))) for update of f;
+      v_joins := found;
+    end if;
+    -- After its deadline, a message keeps its place in the inbox.
+    if not v_joins and (p_deadline is not null and not p_is_unique and v_old.deadline_at <= clock_timestamp()) is not true then
+      update "litebus"."timer_firing" f set is_cancelled = true where f.id = v_old.firing_id and (f.fired_at = v_old.fired_at) is true and not exists (select from "litebus"."instance" i where i.expires_at > clock_timestamp()
+      and json_array_length(i.profile -> 'groups') > 0 and (i.profile ->> 'startsTimers') is distinct from 'true');
+      v_is_waiting := found;
+    end if;
+  end if;
+  if v_is_waiting and p_deadline is not null then
+    p_deadline := least(p_deadline, v_old.deadline_at);
+  elsif v_old.fired_at = 'infinity'::timestamptz and v_old.recurrence = p_recurrence then
+    p_due := v_old.due_at;
+    p_tick_ms := v_old.tick_ms;
+  end if;
+  if v_joins then
+    update "litebus"."timer" t set due_at = least(p_due, coalesce(p_deadline, t.due_at)), deadline_at = p_deadline where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant and v_is_waiting;
+    p_id := v_old.message_id;
+    v_outcome := 'rescheduled';
+  elsif p_message is null then
+    update "litebus"."timer_firing" f set is_cancelled = true, owner = null
+    where f.owner = sha256(convert_to(json_build_array(p_key, p_contract, p_tenant)::text, 'UTF8')) and not exists (select from "litebus"."instance" i where i.expires_at > clock_timestamp()
+      and json_array_length(i.profile -> 'groups') > 0 and (i.profile ->> 'startsTimers') is distinct from 'true');
+    if v_is_waiting then delete from "litebus"."timer" t where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant; end if;
+    v_outcome := case when v_is_waiting then 'cancelled' when v_exists then 'alreadyStarted' else 'notFound' end;
+  else
+    if v_exists then
+      update "litebus"."timer" t set due_at = least(p_due, p_deadline), set_at = clock_timestamp(), fired_at = v_fired_at, firing_id = null,
+        deadline_at = p_deadline, is_unique = p_is_unique, recurrence = p_recurrence, tick_ms = p_tick_ms,
+        message = p_message, body = p_body, message_id = p_id where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant;
+    end if;
+    v_outcome := case when v_is_waiting then 'rescheduled' else 'scheduled' end;
+  end if;
+  if p_undoes <> '{}' then delete from "litebus"."timer_call" c where c.id = any (p_undoes); end if;
+  if p_call is not null then update "litebus"."timer_call" c set outcome = v_outcome, message_id = p_id where c.id = p_call; end if;
+  return case when v_joins then concat_ws(' ', v_outcome, p_id, 'joined') else v_outcome end;
+end $function$;
+
+-- Makes transactions that change many timers take turns, to prevent deadlocks.
+CREATE OR REPLACE FUNCTION litebus.timer_serialize()
+ RETURNS void
+ LANGUAGE plpgsql
+ SET lock_timeout TO '100'
+AS $function$
+begin
+  for v_attempt in 1..100 loop
+    begin
+      perform pg_advisory_xact_lock(hashtextextended('"litebus"."timer"', 1));
+      return;
+    exception when lock_not_available or deadlock_detected then
+      exit when exists (select from pg_locks l where not l.granted and pg_backend_pid() = any (pg_blocking_pids(l.pid)));
+    end;
+  end loop;
+end $function$;
+
+-- Marks firings as started, and returns the cancelled ones.
+CREATE OR REPLACE FUNCTION litebus.timer_start(p_ids uuid[])
+ RETURNS text
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET jit TO 'off'
+ SET lock_timeout TO '250'
+AS $function$
+begin
+  if current_setting('transaction_isolation') <> 'read committed' then
+    raise exception using errcode = 'LB001',
+      message = 'expected isolation level read committed, found ' || current_setting('transaction_isolation');
+  end if;
+  delete from "litebus"."timer_firing" f where f.id = any (p_ids) and not f.is_cancelled;
+  return to_json(array(select f.id from "litebus"."timer_firing" f where f.id = any (p_ids)))::text;
+exception when lock_not_available or deadlock_detected then
+  return null;
+end $function$;
+
+-- Waits briefly for a due timer that its callers keep locked.
+CREATE OR REPLACE FUNCTION litebus.timer_await()
+ RETURNS boolean
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET jit TO 'off'
+ SET lock_timeout TO '250'
+AS $function$
+begin
+  perform from "litebus"."timer" t where t.fired_at is null and t.due_at <= now() and (t.is_unique or t.deadline_at is not null)
+  order by random() limit 1 for update;
+  return found;
+exception when lock_not_available or deadlock_detected then
+  return false;
+end $function$;
+
+-- Locks a business key, and returns its instance.
+CREATE OR REPLACE FUNCTION litebus.saga_lock(p_key text, p_saga text, p_tenant text)
+ RETURNS text
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+AS $function$
+declare
+  v_found text;
+begin
+  select json_build_array(s.saga, s.key, s.tenant, s.id, s.status, s.correlation_id, s.version, s.progress, encode(s.body, 'base64'))::text into v_found from "litebus"."saga" s
+  where s.key = p_key and s.saga = p_saga and s.tenant = p_tenant for update;
+  if found then return v_found; end if;
+  perform pg_advisory_xact_lock(hashtextextended(json_build_array(p_key, p_saga, p_tenant)::text, '1833036238137245910'::bigint));
+  select json_build_array(s.saga, s.key, s.tenant, s.id, s.status, s.correlation_id, s.version, s.progress, encode(s.body, 'base64'))::text into v_found from "litebus"."saga" s
+  where s.key = p_key and s.saga = p_saga and s.tenant = p_tenant for update;
+  return coalesce(v_found, '');
+end $function$;
+
+-- Writes or deletes an instance, and registers its jobs.
+CREATE OR REPLACE FUNCTION litebus.saga_save(p_key text, p_saga text, p_tenant text, p_id uuid DEFAULT NULL::uuid, p_status text DEFAULT NULL::text, p_correlation_id text DEFAULT NULL::text, p_version integer DEFAULT NULL::integer, p_progress json DEFAULT NULL::json, p_body bytea DEFAULT NULL::bytea, p_jobs uuid[] DEFAULT NULL::uuid[])
+ RETURNS text
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+AS $function$
+declare
+  v_sent integer;
+begin
+  if p_id is null then
+    delete from "litebus"."saga" s where s.key = p_key and s.saga = p_saga and s.tenant = p_tenant;
+    return '';
+  end if;
+  if p_jobs <> '{}' then
+    insert into "litebus"."saga_job" (id, sent_id, instance_id, ordering_key, saga, tenant)
+    select u.id, u.id, p_id, p_key, p_saga, p_tenant from unnest(p_jobs) u(id)
+    where exists (select from "litebus"."inbox_message" m where m.id = u.id offset 0);
+    get diagnostics v_sent = row_count;
+    if v_sent < cardinality(p_jobs) then
+      p_progress := jsonb_set(p_progress::jsonb, '{pendingJobs}',
+        to_jsonb((p_progress ->> 'pendingJobs')::integer - cardinality(p_jobs) + v_sent));
+    end if;
+  end if;
+  insert into "litebus"."saga" as s (id, ended_at, version, key, saga, tenant, status, correlation_id, progress, body)
+  values (p_id, case when p_status in ('completed', 'aborted') then clock_timestamp() end, p_version, p_key, p_saga, p_tenant,
+    p_status, p_correlation_id, p_progress, p_body)
+  on conflict (key, saga, tenant) do update set ended_at = coalesce(s.ended_at, excluded.ended_at), version = p_version,
+    status = p_status, correlation_id = p_correlation_id, progress = p_progress, body = p_body;
+  return '';
+end $function$;
+
+-- Finds an older message without a business key, which a timeout must not overtake.
+CREATE OR REPLACE FUNCTION litebus.saga_unkeyed(p_id uuid)
+ RETURNS text
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
  SET enable_bitmapscan TO 'off'
@@ -1407,425 +2444,369 @@ CREATE OR REPLACE FUNCTION litebus.inbox_lease(p_group text, p_tenants text[], p
  SET plan_cache_mode TO 'force_generic_plan'
 AS $function$
 declare
-  v_now timestamptz := clock_timestamp();
-  v_xmin bigint := pg_snapshot_xmin(pg_current_snapshot())::text::bigint;
-  v_gone text[] := array(select o.owner from "litebus"."owner" o where o.server_started_at = pg_postmaster_start_time() group by o.owner
-    having max(coalesce(o.missed_at + o.timeout, 'infinity')) <= clock_timestamp());
-  v_leasable text := case when p_suspects is null then 'ready' else 'suspect' end;
-  v_sequence bigint;
-  v_generation bigint;
-  v_front timestamptz;
-  v_unscoped timestamptz;
-  v_next_due timestamptz;
-  v_source text;
-  v_sources text[] := '{listed,line,deferred}';
-  v_has_priorities boolean := false;
-  v_visits json;
-  v_listed bigint[] := p_suspects;
-  v_cursor refcursor;
-  v_row record;
-  v_tenant text;
-  v_seqs bigint[] := '{}';
-  v_tids tid[] := '{}';
-  v_ranks bigint[];
-  v_bytes_left bigint := coalesce(p_max_bytes, 9e18);
-  v_is_full boolean := false;
-  v_steps integer := 0;
-  v_suspects bigint[];
-  v_exhausted bigint[];
-  v_lost bigint[];
-  v_ended integer := 0;
-  v_parked bigint := 0;
-  -- One element for each examined key.
-  v_lanes text[] collate "C" := '{}';
-  v_anchors bigint[];
-  v_behind bigint[];
-  v_run_from bigint[];
-  v_sleep_after bigint[];
-  v_deferred bigint[];
-  v_turn_runs integer[];
-  v_turn_places timestamptz[];
-  -- The key that is being examined.
-  v_slot integer;
-  v_key record;
-  v_single record;
-  v_window integer;
-  v_length integer;
-  v_locked tid[];
-  v_anchor bigint;
-  -- Over all keys.
-  v_runs integer := 0;
-  v_single_seqs bigint[];
-  v_single_lanes text[];
-  v_has_dropped boolean := false;
-  v_sleepers tid[];
-  v_sleep_ahead integer := 20;
-  v_woken bigint[];
-  v_leased_anchors bigint[] := '{}';
-  v_count bigint;
+  t record;
 begin
-  if current_setting('transaction_isolation') <> 'read committed' then
-    raise exception using errcode = 'LB001',
-      message = 'expected isolation level read committed, found ' || current_setting('transaction_isolation');
-  end if;
-  -- Read before this transaction has an id, so that whoever writes up to this sequence has a smaller id.
-  select case when is_called then last_value else 0 end into v_sequence from "litebus"."inbox_sequence";
-  if p_priority is null then
-    p_priority := 0;
-    perform from "litebus"."inbox_queue" q where q.group_name = p_group and q.priority > 0 and not q.is_asleep
-    order by q.priority desc, coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) desc limit 1;
-    v_has_priorities := found;
-  end if;
-  select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) into v_front from "litebus"."inbox_queue" q cross join lateral (
-      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
-        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
-        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
-      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-    where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between (timestamptz 'epoch' + p_from * interval '1 microsecond') and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false
-    order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1;
-  select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) into v_next_due from "litebus"."inbox_queue" q where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) > v_now order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1;
-  if v_has_priorities then
-    v_sources := '{}';
-  elsif p_limits is not null then
-    v_sources := '{admitted}';
-    select * into v_listed, v_visits from "litebus"."inbox_tenant_front"(
-      p_group, p_tenants, p_contracts, p_handles, p_except, p_limit, p_turns, p_starts, p_suspects, v_front, v_now, v_gone, p_priority, p_limits,
-      p_passes_suspects, p_max_attempts);
-    -- The few listed rows share the steps of a call.
-    v_sleep_ahead := greatest(v_sleep_ahead, 1000 / nullif(cardinality(v_listed), 0));
-  elsif p_last_tenant is not null and p_suspects is null and v_front is not null then
-    select * into v_listed, v_unscoped from "litebus"."inbox_fair_front"(
-      p_group, p_tenants, p_contracts, p_handles, p_except, p_limit, p_last_tenant, v_front, (timestamptz 'epoch' + p_unscoped_from * interval '1 microsecond'), v_now, v_gone, p_priority, p_limits);
-  end if;
-
-  foreach v_source in array v_sources loop
-    if v_source = 'line' then
-      continue when v_front is null or p_suspects is not null;
-      open v_cursor for select q.ctid as tid, q.seq, q.lane, coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) as place, coalesce(q.tenant, q.line_tenant) as tenant, m.bytes, case when q.lease_expires_at is not null then case when q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end then 'lost' else 'leased' end
-        when q.due_at > v_now or not m.is_wanted or q.priority <> p_priority then 'waiting' when q.losses = 0 then 'ready'
-        when q.attempts >= p_max_attempts then 'exhausted'
-        when q.losses > (p_max_attempts > 2)::integer and q.attempts < p_max_attempts then 'suspect' else 'ready' end as state,
-        q.lane is null or coalesce(
-        (select t.run_from = t.run_to and ((select o.seq from "litebus"."inbox_queue" o
-          where (o.lane, o.seq) >= (q.lane, least(coalesce(t.safe_from, 0), q.seq)) and o.lane <= q.lane
-            and o.seq <> q.seq order by o.lane, o.seq limit 1) is null
-        and not exists (select from "litebus"."inbox_dead" d where d.lane = q.lane and d.blocks offset 0)) from "litebus"."inbox_lane" t where t.lane = q.lane),
-        ((select o.seq from "litebus"."inbox_queue" o
-          where (o.lane, o.seq) >= (q.lane, least(coalesce(null, 0), q.seq)) and o.lane <= q.lane
-            and o.seq <> q.seq order by o.lane, o.seq limit 1) is null
-        and not exists (select from "litebus"."inbox_dead" d where d.lane = q.lane and d.blocks offset 0))) as is_single
-      from "litebus"."inbox_queue" q cross join lateral (
-      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
-        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
-        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
-      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-    where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between v_front and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and q.seq not in (select unnest(v_seqs)) and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
-      and case when not m.is_wanted then false when q.lane is null then true else pg_try_advisory_xact_lock(-1548327784, hashtext(q.lane) & 1023) end
-    order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq for update of q skip locked;
-    else
-      -- Keys whose turn the scan did not reach fill the batch, so that work goes on while a backlog is put to sleep.
-      if v_source = 'deferred' then v_listed := nullif(array_remove(v_deferred, null), '{}'); end if;
-      continue when v_listed is null;
-      open v_cursor for select r.* from unnest(v_listed) u(seq) cross join lateral (
-        select q.ctid as tid, q.seq, q.lane, coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) as place, coalesce(q.tenant, q.line_tenant) as tenant, m.bytes, case when q.lease_expires_at is not null then case when q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end then 'lost' else 'leased' end
-        when q.due_at > v_now or not m.is_wanted or q.priority <> p_priority then 'waiting' when q.losses = 0 then 'ready'
-        when q.attempts >= p_max_attempts then 'exhausted'
-        when q.losses > (p_max_attempts > 2)::integer and q.attempts < p_max_attempts then 'suspect' else 'ready' end as state,
-        q.lane is null or coalesce(
-        (select t.run_from = t.run_to and ((select o.seq from "litebus"."inbox_queue" o
-          where (o.lane, o.seq) >= (q.lane, least(coalesce(t.safe_from, 0), q.seq)) and o.lane <= q.lane
-            and o.seq <> q.seq order by o.lane, o.seq limit 1) is null
-        and not exists (select from "litebus"."inbox_dead" d where d.lane = q.lane and d.blocks offset 0)) from "litebus"."inbox_lane" t where t.lane = q.lane),
-        ((select o.seq from "litebus"."inbox_queue" o
-          where (o.lane, o.seq) >= (q.lane, least(coalesce(null, 0), q.seq)) and o.lane <= q.lane
-            and o.seq <> q.seq order by o.lane, o.seq limit 1) is null
-        and not exists (select from "litebus"."inbox_dead" d where d.lane = q.lane and d.blocks offset 0))) as is_single from "litebus"."inbox_queue" q cross join lateral (
-      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
-        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
-        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
-      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-        where q.seq = u.seq and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
-      and case when not m.is_wanted then false when q.lane is null then true else pg_try_advisory_xact_lock(-1548327784, hashtext(q.lane) & 1023) end for update of q skip locked) r;
-    end if;
-    loop
-      fetch v_cursor into v_row;
-      exit when not found;
-      if v_source = 'listed' then v_tenant := coalesce(v_row.tenant, ''); end if;
-      if v_row.is_single and v_row.state = v_leasable then
-        v_seqs := v_seqs || v_row.seq;
-        v_tids := v_tids || v_row.tid;
-        v_bytes_left := v_bytes_left - v_row.bytes;
-        if v_row.lane is not null then
-          v_single_seqs := v_single_seqs || v_row.seq;
-          v_single_lanes := v_single_lanes || v_row.lane;
-        end if;
-      elsif v_row.state = 'lost' then
-        v_lost := v_lost || v_row.seq;
-        v_steps := v_steps + 1;
-      elsif v_row.lane is not null then
-        v_slot := array_position(v_lanes, v_row.lane);
-        if v_slot is null or v_row.seq = v_deferred[v_slot] then
-          v_slot := coalesce(v_slot, cardinality(v_lanes) + 1);
-          v_lanes[v_slot] := v_row.lane;
-          v_deferred[v_slot] := null;
-          v_run_from[v_slot] := null;
-          v_anchor := null;
-          select case when p_policy <> 'skip' and exists (select from "litebus"."inbox_dead" d where d.lane = v_row.lane and d.blocks) or (
-              select q.lease_expires_at is null and (not m.is_wanted or q.priority <> p_priority
-                or v_source = 'line' and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) > v_row.place)
-              from "litebus"."inbox_queue" q cross join lateral (
-      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
-        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
-        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
-      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-              where (q.lane, q.seq) >= (v_row.lane, least(coalesce(t.safe_from, 0), v_row.seq)) and q.lane <= v_row.lane order by q.lane, q.seq limit 1)
-            then 1 else least(p_per_key, p_limit - cardinality(v_seqs)) end into v_window from (select) one left join "litebus"."inbox_lane" t on t.lane = v_row.lane;
-          select k.*, t.run_to, p_policy <> 'skip' and exists (select from "litebus"."inbox_dead" d where d.lane = v_row.lane and d.blocks) as is_blocked into v_key
-          from (select) one left join "litebus"."inbox_lane" t on t.lane = v_row.lane cross join lateral (
-            select array_agg(r.seq) as seqs, array_agg(r.tid) as tids, array_agg(r.bytes) as sizes,
-              array_agg(r.state) as states, array_agg(r.place) as places, array_agg(r.has_failed) as has_failed,
-              max(r.seq) filter (where r.state in ('leased', 'lost')) as running
-            from (
-              select q.seq, q.ctid as tid, q.attempts > q.losses as has_failed, m.bytes, case when q.lease_expires_at is not null then case when q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end then 'lost' else 'leased' end
-        when q.due_at > v_now or not m.is_wanted or q.priority <> p_priority then 'waiting' when q.losses = 0 then 'ready'
-        when q.attempts >= p_max_attempts then 'exhausted'
-        when q.losses > (p_max_attempts > 2)::integer and q.attempts < p_max_attempts then 'suspect' else 'ready' end as state,
-                case when not q.is_asleep then coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) end as place
-              from "litebus"."inbox_queue" q cross join lateral (
-      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
-        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
-        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
-      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-              where (q.lane, q.seq) >= (v_row.lane, least(coalesce(t.safe_from, 0), v_row.seq)) and q.lane <= v_row.lane order by q.lane, q.seq limit v_window + 1) r) k;
-          if v_key.seqs[v_window + 1] < coalesce(v_key.run_to, 9e18::bigint)
-            and v_key.running is null and not v_key.is_blocked and v_key.states[1] <> 'waiting' then
-            -- Rows that were requeued or committed late can hide a run in flight behind them.
-            select (select q.seq from "litebus"."inbox_queue" q
-      where (q.lane, q.seq) >= (v_row.lane, v_key.seqs[1]) and (q.lane, q.seq) <= (v_row.lane, coalesce((select greatest(t.run_to, 0) from "litebus"."inbox_lane" t where t.lane = v_row.lane), 9e18::bigint))
-        and q.lane is not null and q.lease_expires_at is not null
-      order by q.lane desc, q.seq desc limit 1), p_policy <> 'skip' and exists (select from "litebus"."inbox_dead" d where d.lane = v_row.lane and d.blocks)
-            into v_key.running, v_key.is_blocked;
-          end if;
-          if v_key.running is null and v_key.is_blocked then
-            if p_policy = 'block' then
-              perform from (select from "litebus"."inbox_dead" d where d.lane = v_row.lane and d.blocks limit 1 for key share skip locked) d;
-              if found then v_sleep_after[v_slot] := 0; end if;
-            else
-              with x as (
-                delete from "litebus"."inbox_queue" q where q.seq = any (array(
-                  select q.seq from "litebus"."inbox_queue" q cross join lateral (
-      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
-        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
-        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
-      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-                  where (q.lane, q.seq) >= (v_row.lane, v_key.seqs[1]) and q.lane <= v_row.lane and q.lease_expires_at is null and m.is_wanted
-                  order by q.lane, q.seq limit 1000 for update of q skip locked))
-                returning q.seq, q.lane, q.attempts, q.first_failure_at, q.failures
-              ) insert into "litebus"."inbox_dead" (seq, ended_at, attempts, blocks, lane, category, code, first_failure_at, failures)
-              select x.seq, v_now, x.attempts, false, x.lane, 'UNKNOWN', 'KEY_PARKED',
-                coalesce(x.first_failure_at, v_now), case when jsonb_array_length(coalesce(x.failures, '[]')) >= 20
-      then x.failures - 0 else coalesce(x.failures, '[]') end || jsonb_build_object('n', x.attempts, 'c', 'UNKNOWN', 'k', 'KEY_PARKED',
-      't', (date_part('epoch', v_now) * 1000)::bigint)
-              from x;
-              get diagnostics v_count = row_count;
-              v_parked := v_parked + v_count;
-              v_steps := v_steps + v_count;
-            end if;
-          elsif v_key.running is null and v_key.states[1] = v_leasable
-            and (v_source <> 'line' or v_key.places[1] is null or v_key.places[1] <= v_row.place) then
-            -- A retried row runs alone: if it failed again, the rows behind it would have to be released.
-            if v_key.has_failed[1] then v_window := 1; end if;
-            v_locked := array[v_row.tid];
-            if v_key.tids <> v_locked then
-              v_locked := array(select q.ctid from "litebus"."inbox_queue" q where q.ctid = any (v_key.tids[:v_window + 1]) for update skip locked);
-            end if;
-            v_length := 0;
-            while v_length < v_window and v_bytes_left > 0 and v_key.states[v_length + 1] = v_leasable
-              and v_key.tids[v_length + 1] = any (v_locked)
-            loop
-              v_length := v_length + 1;
-              v_seqs := v_seqs || v_key.seqs[v_length];
-              v_tids := v_tids || v_key.tids[v_length];
-              v_bytes_left := v_bytes_left - v_key.sizes[v_length];
-            end loop;
-            if v_length > 0 then
-              v_runs := v_runs + 1;
-              v_key.running := v_key.seqs[v_length];
-              if v_key.tids[v_length + 1] = any (v_locked) then
-                v_anchor := v_key.seqs[v_length + 1];
-                if p_runs_per_turn > 1 and v_key.states[v_length + 1] = 'ready' then
-                  v_turn_places[v_slot] := v_row.place;
-                  v_turn_runs[v_slot] := (select nullif((coalesce(q.turn_runs, 0) + 1) % p_runs_per_turn, 0)
-                    from "litebus"."inbox_queue" q where q.seq = v_key.seqs[1]);
-                end if;
-                if p_suspects is not null and v_key.states[2] = 'suspect' then v_suspects := array[v_anchor]; end if;
-              elsif cardinality(v_key.seqs) > v_length then
-                v_leased_anchors := v_leased_anchors || v_key.running;
-              end if;
-              -- A lost run is found through a ready anchor. Without one, its own rows must be in the line.
-              if (v_anchor is null or v_key.states[v_length + 1] <> 'ready') and array_position(v_key.places, null) > 0 then
-                v_woken := v_woken || v_key.seqs[:v_length];
-              end if;
-              if v_key.run_to is not null or v_anchor is not null or hashint8(v_key.running) & 31 < v_length then
-                v_run_from[v_slot] := v_key.seqs[1];
-              end if;
-            end if;
-          else
-            select q.seq into v_anchor from "litebus"."inbox_queue" q where q.seq = (
-              select q.seq from "litebus"."inbox_queue" q where (q.lane, q.seq) >= (v_row.lane, v_key.seqs[1]) and q.lane <= v_row.lane and q.lease_expires_at is null
-              order by q.lane, q.seq limit 1) for update skip locked;
-            if v_key.running is not null then
-              perform from "litebus"."inbox_queue" q where q.seq = v_key.running and q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end;
-              if found then v_lost := v_lost || v_key.running; end if;
-            elsif v_anchor = v_key.seqs[1] then
-              case v_key.states[1]
-                when v_leasable then v_deferred[v_slot] := v_anchor;
-                when 'suspect' then v_suspects := v_suspects || v_anchor;
-                when 'exhausted' then v_exhausted := v_exhausted || v_anchor; v_steps := v_steps + 1;
-                else null;
-              end case;
-            end if;
-          end if;
-          v_anchors[v_slot] := v_anchor;
-          v_behind[v_slot] := v_key.running;
-          if v_row.seq > coalesce(v_anchor, v_sleep_after[v_slot]) then
-            -- In a backlog of many keys, each of its later rows would be met by another call.
-            v_locked := array(select q.ctid from "litebus"."inbox_queue" q where q.ctid = any (array(
-                select q.ctid from "litebus"."inbox_queue" q where (q.lane, q.seq) >= (v_row.lane, v_row.seq + 1) and q.lane <= v_row.lane order by q.lane, q.seq limit v_sleep_ahead))
-              and q.is_asleep::integer = 0 and q.lease_expires_at is null for update skip locked);
-            v_sleepers := v_sleepers || v_locked;
-            v_steps := v_steps + cardinality(v_locked);
-          end if;
-        end if;
-        if v_row.seq > coalesce(v_anchors[v_slot], v_sleep_after[v_slot]) then
-          v_sleepers := v_sleepers || v_row.tid;
-          v_steps := v_steps + 1;
-        end if;
-      elsif v_row.state = 'exhausted' then
-        v_exhausted := v_exhausted || v_row.seq;
-        v_steps := v_steps + 1;
-      elsif v_row.state = 'suspect' then
-        v_suspects := v_suspects || v_row.seq;
-      end if;
-      v_is_full := cardinality(v_seqs) >= p_limit or v_bytes_left <= 0 or v_runs >= 1000;
-      exit when v_is_full or (v_steps >= 1000 and v_source in ('listed', 'line'));
-    end loop;
-    close v_cursor;
-    if v_single_seqs is not null then
-      for v_single in
-        select u.seq, u.lane, t.lane is not null as has_position, ((select o.seq from "litebus"."inbox_queue" o
-          where (o.lane, o.seq) >= (u.lane, least(coalesce(t.safe_from, 0), u.seq)) and o.lane <= u.lane
-            and o.seq <> u.seq order by o.lane, o.seq limit 1) is null
-        and not exists (select from "litebus"."inbox_dead" d where d.lane = u.lane and d.blocks offset 0)) as is_confirmed
-        from unnest(v_single_seqs, v_single_lanes) u(seq, lane)
-          left join lateral (select t.lane, t.safe_from from "litebus"."inbox_lane" t where t.lane = u.lane offset 0) t on true
-      loop
-        v_slot := cardinality(v_lanes) + 1;
-        v_lanes[v_slot] := v_single.lane;
-        v_behind[v_slot] := v_single.seq;
-        v_run_from[v_slot] := case when v_single.is_confirmed
-          and (v_single.has_position or hashint8(v_single.seq) & 31 < 1) then v_single.seq end;
-        continue when v_single.is_confirmed;
-        v_tids := array_remove(v_tids, v_tids[array_position(v_seqs, v_single.seq)]);
-        v_seqs := array_remove(v_seqs, v_single.seq);
-        v_has_dropped := true;
-      end loop;
-      v_single_seqs := null;
-      v_single_lanes := null;
-    end if;
-    exit when v_is_full;
-  end loop;
-
-  if cardinality(v_seqs) > 0 then
-    v_generation := nextval('"litebus"."inbox_generation"'::regclass);
-    -- Restores the order in which the rows were chosen without a join, for which the planner has no safe plan.
-    v_ranks := array(select u.n from unnest(v_seqs) with ordinality u(seq, n) order by u.seq);
-    return query with l as (
-      update "litebus"."inbox_queue" q
-      set lease_expires_at = v_now + p_lease_ms * interval '1 millisecond', owner = p_owner, generation = v_generation,
-        attempts = q.attempts + 1, behind_seq = null, is_anchor = q.seq = any (v_leased_anchors),
-        is_asleep = q.is_asleep and not (q.is_asleep and q.seq in (select unnest(v_woken))),
-        queued_at = case when q.is_asleep and q.seq in (select unnest(v_woken)) then clock_timestamp() else q.queued_at end
-      where q.ctid = any (v_tids)
-      returning q.seq, q.attempts, q.first_failure_at
-    )
-    select l.seq::text, l.attempts::text, (date_part('epoch', l.first_failure_at) * 1000)::bigint::text, m.id::text,
-      (date_part('epoch', m.created_at) * 1000)::bigint::text, nullif(m.tenant, ''), m.contract_name,
-      m.contract_version::text, m.ordering_key, m.idempotency_key, m.metadata, m.trace, m.body
-    from (select l.* from l order by v_ranks[row_number() over (order by l.seq)]) l
-      cross join lateral (select m.* from "litebus"."inbox_message" m where m.seq = l.seq offset 0) m;
-    if p_limits is not null then
-      declare v_now timestamptz := clock_timestamp(); begin
-      insert into "litebus"."inbox_tenant" (group_name, tenant, tokens, counted_at, refill_seconds, leased)
-      select p_group, u.tenant, coalesce(least(p_burst, t.tokens + p_rate * abs(date_part('epoch', v_now - t.counted_at))) - cardinality(u.seqs), t.tokens),
-        coalesce(case when p_rate is null and t.tokens is not null then t.counted_at end, v_now),
-        coalesce(p_burst / p_rate, t.refill_seconds, 0),
-        -- An expired lease stays listed while its owner can still renew it.
-        array(select q.seq from "litebus"."inbox_queue" q where q.seq = any (t.leased) and q.owner is not null) || case when p_concurrency is not null then u.seqs end
-      from (select m.tenant, array_agg(m.seq) as seqs
-        from (select m.tenant, m.seq from "litebus"."inbox_message" m where m.seq = any (v_seqs) offset 0) m group by 1) u
-      left join lateral (
-        select (l.own ->> 0)::integer as p_concurrency, (l.own ->> 1)::double precision as p_rate, (l.own ->> 2)::integer as p_burst
-        from (select coalesce(p_limits -> u.tenant, p_limits -> '') as own offset 0) l where u.tenant <> '' offset 0) l on true
-      left join lateral (select t.* from "litebus"."inbox_tenant" t where t.group_name = p_group and t.tenant = u.tenant offset 0) t on true
-      where p_concurrency is not null or p_rate is not null
-      on conflict (group_name, tenant) do update set tokens = excluded.tokens, counted_at = excluded.counted_at,
-        refill_seconds = excluded.refill_seconds, leased = excluded.leased;
-      end;
-    end if;
-  end if;
-  if v_sleepers is not null then
-    update "litebus"."inbox_queue" q set is_asleep = true, is_anchor = false, behind_seq = null where q.ctid = any (v_sleepers);
-  end if;
-  for v_at in 1..cardinality(v_lanes) loop
-    continue when v_anchors[v_at] is null;
-    update "litebus"."inbox_queue" q set is_anchor = true, is_asleep = false, behind_seq = v_behind[v_at],
-      turn_runs = v_turn_runs[v_at],
-      queued_at = case when v_turn_runs[v_at] is not null then v_turn_places[v_at]
-        when q.is_asleep or v_run_from[v_at] is not null then clock_timestamp() else q.queued_at end
-    where q.seq = v_anchors[v_at]
-      and (q.is_asleep or not q.is_anchor or v_run_from[v_at] is not null or q.behind_seq is distinct from v_behind[v_at]);
-  end loop;
-  if cardinality(v_lanes) > 0 and v_generation is not null then
-    insert into "litebus"."inbox_lane" as t (lane, generation, run_from, run_to, safe_from, pending_from, pending_xid, used_at)
-    select u.lane, v_generation, u.run_from, u.run_to, 0, least(u.run_to, v_sequence) + 1,
-      pg_current_xact_id()::text::bigint, v_now
-    from unnest(v_lanes, v_run_from, v_behind) u(lane, run_from, run_to) where u.run_from is not null
-    on conflict (lane) do update set generation = excluded.generation, run_from = excluded.run_from,
-      run_to = excluded.run_to, used_at = excluded.used_at,
-      safe_from = case when t.pending_xid <= v_xmin then least(t.pending_from, excluded.run_from) else t.safe_from end,
-      pending_from = case when t.pending_xid > v_xmin then t.pending_from else excluded.pending_from end,
-      pending_xid = case when t.pending_xid > v_xmin then t.pending_xid else excluded.pending_xid end;
-  end if;
-  if v_exhausted is not null then
-    with x as (
-      delete from "litebus"."inbox_queue" q where q.seq = any (v_exhausted)
-      returning q.seq, q.lane, q.attempts, q.first_failure_at, q.failures
-    ), i as (
-      insert into "litebus"."inbox_dead" (seq, ended_at, attempts, blocks, lane, category, code, first_failure_at, failures)
-      select x.seq, v_now, x.attempts, true, x.lane, 'UNKNOWN', 'LEASE_EXPIRED', coalesce(x.first_failure_at, v_now),
-        coalesce(x.failures, '[]')
-      from x
-    ) select v_parked + count(*) into v_parked from x;
-  end if;
-  if v_lost is not null then v_ended := "litebus"."inbox_end_leases"(v_lost); end if;
-  o_metadata := json_build_object(
-    'generation', coalesce(v_generation, 0), 'sequence', v_sequence, 'now', (date_part('epoch', v_now) * 1000000)::bigint,
-    'front', (date_part('epoch', coalesce(v_front, v_now)) * 1000000)::bigint, 'unscopedFront', (date_part('epoch', v_unscoped) * 1000000)::bigint,
-    'nextDue', (date_part('epoch', v_next_due) * 1000000)::bigint, 'tenant', v_tenant, 'suspects', v_suspects[:200]::text[], 'parked', v_parked,
-    'more', v_is_full or v_has_dropped or v_steps >= 1000 or v_ended > 0 or v_exhausted is not null
-      or p_limits is not null and (v_generation is not null or cardinality(v_lanes) > 0 and v_suspects is null),
-    'isFull', v_is_full, 'bytesLeft', v_bytes_left, 'hasPriorities', v_has_priorities, 'visits', v_visits, 'xmin', v_xmin,
-    'xid', case when p_needs_xid then pg_current_xact_id() else pg_current_xact_id_if_assigned() end::text::bigint)::text;
-  return next;
+  select m.seq, m.tenant, m.created_at, q.group_name into t from "litebus"."inbox_message" m
+  cross join lateral (select q.group_name from "litebus"."inbox_queue" q where q.seq = m.seq offset 0) q where m.id = p_id;
+  return coalesce((select m.id::text from ((select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and q.lane is null and q.due_at is null order by q.seq + 0 limit 1000)
+    union all (select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and q.lane is null and q.due_at is not null order by q.due_at limit 1000)
+    union all (select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and (q.lane is null) is false and q.due_at is not null order by q.due_at limit 1000)
+    union all (select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and q.priority = 0 and not q.is_asleep order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1000)
+    union all (select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and q.priority = 1 and not q.is_asleep order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1000)
+    union all (select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and q.priority = 2 and not q.is_asleep order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1000)) q
+    cross join lateral (select m.id, m.tenant, m.metadata from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+    where q.seq < t.seq and m.tenant = t.tenant and not starts_with(q.contract, 'litebus.saga:')
+      and (q.due_at is null or q.due_at <= t.created_at or q.attempts > 0 or q.was_released)
+      and strpos(coalesce(m.metadata, ''), '"hasSagaKey":true') = 0 limit 1), '');
 end $function$;
 
+-- Appends the report of a job for its saga.
+CREATE OR REPLACE FUNCTION litebus.saga_report()
+ RETURNS trigger
+ LANGUAGE plpgsql
+ SECURITY DEFINER
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET search_path TO 'pg_catalog', 'pg_temp'
+AS $function$
+declare
+  v_id uuid := (select j.id from "litebus"."inbox_message" j where j.seq = new.seq);
+  v_outcome jsonb := '{}';
+  m record;
+begin
+  delete from "litebus"."saga_job" w where w.id = v_id returning w.* into m;
+  if not found then return null; end if;
+  if tg_relid = '"litebus"."inbox_dead"'::regclass then
+    if new.code <> 'CANCELLED_BY_OPERATOR' then
+      v_outcome := jsonb_build_object('failure',
+        jsonb_build_object('category', new.category, 'code', new.code, 'text', new.failures -> -1 -> 'm'));
+    end if;
+  elsif new.moved_to is not null then
+    insert into "litebus"."saga_job" (id, sent_id, instance_id, ordering_key, saga, tenant)
+    values (new.moved_to, m.sent_id, m.instance_id, m.ordering_key, m.saga, m.tenant) on conflict do nothing;
+    return null;
+  else
+    v_outcome := jsonb_build_object('result', new.result);
+  end if;
+  perform "litebus"."inbox_append_one_full"(gen_random_uuid(), j.contract_version, 'litebus.saga:' || m.saga || ':' || j.contract_name,
+    convert_to(jsonb_strip_nulls(jsonb_build_object('instanceId', m.instance_id, 'messageId', m.sent_id, 'orderingKey', j.ordering_key) || v_outcome)::text
+      || chr(10), 'UTF8') || coalesce(j.body, ''),
+    m.tenant,
+    '{' || concat_ws(',', '"group":' || to_json(m.saga)::text,
+      '"correlationId":' || (members ->> 'correlationId'),
+      '"causationId":' || to_json(m.sent_id)::text, '"headers":' || (members ->> 'headers')) || '}',
+    j.trace, m.saga, j.correlation_id, m.ordering_key, coalesce('@' || nullif(m.saga, '') || '|', '')
+    || length(regexp_replace(m.tenant, '[𐀀-􏿿]', '..', 'g')) || '|' || m.tenant || m.ordering_key,
+    null, null, null, false, false, m.sent_id::text, null, null)
+  from "litebus"."inbox_message" j, "litebus"."inbox_json_members"(j.metadata) members where j.seq = new.seq;
+  return null;
+end $function$;
+
+-- Makes Citus use two-phase commit. Its triggers are disabled on other servers.
+CREATE OR REPLACE FUNCTION litebus.citus_mark()
+ RETURNS trigger
+ LANGUAGE plpgsql
+ SECURITY DEFINER
+ SET search_path TO 'pg_catalog', 'pg_temp'
+AS $function$
+begin
+  delete from "litebus"."citus_marker";
+  return null;
+end $function$;
+
+-- Hands citus_marker to Citus, and enables one trigger per call.
+CREATE OR REPLACE FUNCTION litebus.citus_prepare()
+ RETURNS boolean
+ LANGUAGE plpgsql
+ SECURITY DEFINER
+ SET search_path TO 'pg_catalog', 'pg_temp'
+ SET lock_timeout TO '2s'
+AS $function$
+declare
+  v_table regclass;
+begin
+  perform pg_advisory_xact_lock('-1135446907044254596'::bigint);
+  if not exists (select from pg_catalog.pg_dist_partition p where p.logicalrelid = '"litebus"."citus_marker"'::regclass) then
+    perform citus_add_local_table_to_metadata('"litebus"."citus_marker"');
+    return true;
+  end if;
+  v_table := (select t.tgrelid::regclass from pg_catalog.pg_trigger t
+    where t.tgfoid = '"litebus"."citus_mark"()'::regprocedure and t.tgenabled = 'D' limit 1);
+  if v_table is null then return false; end if;
+  execute format('alter table %s enable trigger citus_mark', v_table);
+  return true;
+end $function$;
+
+-- ======== 4. Kept only for packages of schema versions 2 and 3 ========
+
+-- The overload without the columns of version 4.
+CREATE OR REPLACE FUNCTION litebus.inbox_append(p_ids uuid[], p_versions integer[], p_tenants text[], p_contracts text[], p_ordering_keys text[], p_keys text[], p_metadata text[], p_traces text[], p_lanes text[], p_at bigint[], p_after double precision[], p_offsets integer[], p_lengths integer[], p_bodies bytea, p_given boolean[], p_locks boolean, p_waits boolean, p_turns boolean)
+ RETURNS text
+ LANGUAGE plpgsql
+AS $function$
+declare
+  v_now timestamptz;
+  v_taken text;
+  v_slots text;
+  v_written bigint;
+  v_due boolean;
+begin
+  if p_turns then
+    perform pg_advisory_xact_lock(t.k) from (
+      select distinct hashtextextended('t' || l.lane, '1833036238137245910'::bigint) as k from unnest(p_lanes) l(lane) where l.lane is not null order by 1) t;
+  end if;
+  if p_locks then
+    -- Without the offset the lock would be tried inside of the scans: unsorted, and before it is known whether an id has one.
+    select string_agg(t.n::text, ',') into v_taken from (select uuid_hash_extended(u.id, '1833036238137245910'::bigint) as k, u.n
+      from unnest(p_ids, p_given) with ordinality u(id, given, n) where u.given
+      union all
+      select hashtextextended(u.key, hashtextextended(coalesce(u.tenant, ''), '1833036238137245910'::bigint)), u.n
+      from unnest(p_tenants, p_keys) with ordinality u(tenant, key, n) where u.key is not null
+      order by 1 offset 0) t
+    where not pg_try_advisory_xact_lock(t.k);
+    if v_taken is not null then return '!' || v_taken; end if;
+    if not p_waits and (case when pg_try_advisory_lock('1833036238137245910'::bigint) then not pg_advisory_unlock('1833036238137245910'::bigint) else true end) then return '~'; end if;
+  end if;
+  v_now := case when pg_current_xact_id() is not null then date_trunc('milliseconds', clock_timestamp()) end;
+  with s as materialized (
+    select nextval('"litebus"."inbox_sequence"'::regclass) as seq, u.*,
+      case when u.at is not null then case when (timestamptz 'epoch' + u.at * interval '1 microsecond') > v_now then (timestamptz 'epoch' + u.at * interval '1 microsecond') end
+        when u.after > 0 then clock_timestamp() + u.after * interval '1 millisecond' end as due_at
+    from unnest(p_ids, p_versions, p_tenants, p_contracts, p_ordering_keys, p_keys, p_metadata, p_traces, p_lanes, p_at,
+      p_after, p_offsets, p_lengths) with ordinality
+      u(id, version, tenant, contract, ordering_key, key, metadata, trace, lane, at, after, start, length, n)
+  ), m as (
+    insert into "litebus"."inbox_message"
+      (seq, created_at, contract_version, id, tenant, contract_name, ordering_key, idempotency_key, metadata, trace, body)
+    select s.seq, v_now, s.version, s.id, coalesce(s.tenant, ''), s.contract, s.ordering_key, s.key, s.metadata, s.trace,
+      substring(p_bodies from s.start for s.length)
+    from s
+    on conflict do nothing
+    returning seq
+  ), q as (
+    insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, contract)
+    select s.seq, s.due_at, s.lane, case when starts_with(s.metadata, '{"group":"') then split_part(s.metadata, '"', 4) else '' end,
+      case when s.lane is null then nullif(s.tenant, '') end,
+      case when s.lane is null then '' else left(s.contract, 100) end
+    from s where s.seq in (select m.seq from m)
+    returning seq, due_at
+  ) select count(*), string_agg((s.n - 1)::text, ',' order by s.n), bool_or(q.due_at is null)
+    into v_written, v_slots, v_due from q join s on s.seq = q.seq;
+  if v_due and pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) <> 0 then
+    perform pg_notify('litebus_18213e5d618036a7', concat_ws(':', 'inbox', nullif(t.group_name, '')))
+    from "litebus"."sleeper" t where t.axis = 'inbox' and t.expires_at > v_now
+        and (t.contracts is null or t.contracts && p_contracts)
+        and (t.tenants is null or t.tenants && coalesce(array_replace(p_tenants, null, ''), array['']))
+        and t.group_name in (select case when starts_with(u.metadata, '{"group":"') then split_part(u.metadata, '"', 4) else '' end from unnest(coalesce(p_metadata, '{null}')) u(metadata));
+  end if;
+  return (date_part('epoch', v_now) * 1000)::bigint::text
+    || case when v_written = array_length(p_ids, 1) then '' else ':' || coalesce(v_slots, '') end;
+end $function$;
+
+-- The overload without the columns of version 4.
+CREATE OR REPLACE FUNCTION litebus.inbox_append_new(p_ids uuid[], p_versions integer[], p_tenants text[], p_contracts text[], p_ordering_keys text[], p_keys text[], p_metadata text[], p_traces text[], p_lanes text[], p_at bigint[], p_after double precision[], p_offsets integer[], p_lengths integer[], p_bodies bytea, p_given boolean[], p_locks boolean, p_waits boolean, p_turns boolean)
+ RETURNS text
+ LANGUAGE plpgsql
+AS $function$
+declare
+  v_now timestamptz;
+  v_taken text;
+  v_written bigint;
+  v_due boolean;
+begin
+  if p_turns then
+    perform pg_advisory_xact_lock(t.k) from (
+      select distinct hashtextextended('t' || l.lane, '1833036238137245910'::bigint) as k from unnest(p_lanes) l(lane) where l.lane is not null order by 1) t;
+  end if;
+  if p_locks then
+    -- Without the offset the lock would be tried inside of the scans: unsorted, and before it is known whether an id has one.
+    select string_agg(t.n::text, ',') into v_taken from (select uuid_hash_extended(u.id, '1833036238137245910'::bigint) as k, u.n
+      from unnest(p_ids, p_given) with ordinality u(id, given, n) where u.given
+      union all
+      select hashtextextended(u.key, hashtextextended(coalesce(u.tenant, ''), '1833036238137245910'::bigint)), u.n
+      from unnest(p_tenants, p_keys) with ordinality u(tenant, key, n) where u.key is not null
+      order by 1 offset 0) t
+    where not pg_try_advisory_xact_lock(t.k);
+    if v_taken is not null then return '!' || v_taken; end if;
+    if not p_waits and (case when pg_try_advisory_lock('1833036238137245910'::bigint) then not pg_advisory_unlock('1833036238137245910'::bigint) else true end) then return '~'; end if;
+  end if;
+  v_now := case when pg_current_xact_id() is not null then date_trunc('milliseconds', clock_timestamp()) end;
+  begin
+    with s as materialized (
+    select nextval('"litebus"."inbox_sequence"'::regclass) as seq, u.*,
+      case when u.at is not null then case when (timestamptz 'epoch' + u.at * interval '1 microsecond') > v_now then (timestamptz 'epoch' + u.at * interval '1 microsecond') end
+        when u.after > 0 then clock_timestamp() + u.after * interval '1 millisecond' end as due_at
+    from unnest(p_ids, p_versions, p_tenants, p_contracts, p_ordering_keys, p_keys, p_metadata, p_traces, p_lanes, p_at,
+      p_after, p_offsets, p_lengths) with ordinality
+      u(id, version, tenant, contract, ordering_key, key, metadata, trace, lane, at, after, start, length, n)
+  ), m as (
+    insert into "litebus"."inbox_message"
+      (seq, created_at, contract_version, id, tenant, contract_name, ordering_key, idempotency_key, metadata, trace, body)
+    select s.seq, v_now, s.version, s.id, coalesce(s.tenant, ''), s.contract, s.ordering_key, s.key, s.metadata, s.trace,
+      substring(p_bodies from s.start for s.length)
+    from s
+    on conflict do nothing
+    returning seq
+  ), q as (
+      insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, contract) select s.seq, s.due_at, s.lane, case when starts_with(s.metadata, '{"group":"') then split_part(s.metadata, '"', 4) else '' end,
+      case when s.lane is null then nullif(s.tenant, '') end,
+      case when s.lane is null then '' else left(s.contract, 100) end
+    from s
+    ) select (select count(*) from m), (select bool_or(s.due_at is null) from s) into v_written, v_due;
+    if v_written < array_length(p_ids, 1) then raise exception using errcode = 'LB002'; end if;
+  exception when sqlstate 'LB002' then
+    return '?';
+  end;
+  if v_due and pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) <> 0 then
+    perform pg_notify('litebus_18213e5d618036a7', concat_ws(':', 'inbox', nullif(t.group_name, '')))
+    from "litebus"."sleeper" t where t.axis = 'inbox' and t.expires_at > v_now
+        and (t.contracts is null or t.contracts && p_contracts)
+        and (t.tenants is null or t.tenants && coalesce(array_replace(p_tenants, null, ''), array['']))
+        and t.group_name in (select case when starts_with(u.metadata, '{"group":"') then split_part(u.metadata, '"', 4) else '' end from unnest(coalesce(p_metadata, '{null}')) u(metadata));
+  end if;
+  return (date_part('epoch', v_now) * 1000)::bigint::text;
+end $function$;
+
+-- The overload without the columns of version 4.
+CREATE OR REPLACE FUNCTION litebus.inbox_append_one(p_id uuid, p_version integer, p_contract text, p_body bytea, p_tenant text, p_metadata text, p_trace text)
+ RETURNS text
+ LANGUAGE plpgsql
+AS $function$
+declare
+  v_now timestamptz;
+  v_seq bigint;
+  v_due timestamptz;
+begin
+  
+  v_now := case when pg_current_xact_id() is not null then date_trunc('milliseconds', clock_timestamp()) end;
+  v_seq := nextval('"litebus"."inbox_sequence"'::regclass);
+  insert into "litebus"."inbox_message"
+    (seq, created_at, contract_version, id, tenant, contract_name, metadata, trace, body)
+  values (v_seq, v_now, p_version, p_id, p_tenant, p_contract, p_metadata, p_trace, p_body)
+  on conflict do nothing;
+  if not found then return (date_part('epoch', v_now) * 1000)::bigint::text || ':'; end if;
+  
+  insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, contract)
+  values (v_seq, v_due, null, case when starts_with(p_metadata, '{"group":"') then split_part(p_metadata, '"', 4) else '' end,
+      case when null is null then nullif(p_tenant, '') end,
+      case when null is null then '' else left(p_contract, 100) end);
+  if v_due is null and (pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) & (1::bigint << (hashtext(p_contract) & 31))) <> 0 then
+    perform pg_notify('litebus_18213e5d618036a7', concat_ws(':', 'inbox', nullif(t.group_name, '')))
+    from "litebus"."sleeper" t where t.axis = 'inbox' and t.expires_at > v_now
+        and (t.contracts is null or p_contract = any (t.contracts)) and (t.tenants is null or p_tenant = any (t.tenants))
+        and t.group_name = case when starts_with(p_metadata, '{"group":"') then split_part(p_metadata, '"', 4) else '' end;
+  end if;
+  return (date_part('epoch', v_now) * 1000)::bigint::text;
+end $function$;
+
+-- The overload without the columns of version 4.
+CREATE OR REPLACE FUNCTION litebus.inbox_append_one_full(p_id uuid, p_version integer, p_contract text, p_body bytea, p_tenant text, p_metadata text, p_trace text, p_ordering_key text, p_lane text, p_key text, p_at bigint, p_after double precision, p_given boolean, p_turn boolean)
+ RETURNS text
+ LANGUAGE plpgsql
+AS $function$
+declare
+  v_now timestamptz;
+  v_seq bigint;
+  v_due timestamptz;
+begin
+  if p_turn then perform pg_advisory_xact_lock(hashtextextended('t' || p_lane, '1833036238137245910'::bigint)); end if;
+  if p_given and not pg_try_advisory_xact_lock(uuid_hash_extended(p_id, '1833036238137245910'::bigint)) then return '!1'; end if;
+  if p_key is not null and not pg_try_advisory_xact_lock(hashtextextended(p_key, hashtextextended(p_tenant, '1833036238137245910'::bigint))) then return '!1'; end if;
+  if (p_given or p_key is not null) and (case when pg_try_advisory_lock('1833036238137245910'::bigint) then not pg_advisory_unlock('1833036238137245910'::bigint) else true end) then return '~'; end if;
+  v_now := case when pg_current_xact_id() is not null then date_trunc('milliseconds', clock_timestamp()) end;
+  v_seq := nextval('"litebus"."inbox_sequence"'::regclass);
+  insert into "litebus"."inbox_message"
+    (seq, created_at, contract_version, id, tenant, contract_name, metadata, trace, body, ordering_key, idempotency_key)
+  values (v_seq, v_now, p_version, p_id, p_tenant, p_contract, p_metadata, p_trace, p_body, p_ordering_key, p_key)
+  on conflict do nothing;
+  if not found then return (date_part('epoch', v_now) * 1000)::bigint::text || ':'; end if;
+  if p_at is not null then
+    if (timestamptz 'epoch' + p_at * interval '1 microsecond') > v_now then v_due := (timestamptz 'epoch' + p_at * interval '1 microsecond'); end if;
+  elsif p_after > 0 then
+    v_due := clock_timestamp() + p_after * interval '1 millisecond';
+  end if;
+  insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, contract)
+  values (v_seq, v_due, p_lane, case when starts_with(p_metadata, '{"group":"') then split_part(p_metadata, '"', 4) else '' end,
+      case when p_lane is null then nullif(p_tenant, '') end,
+      case when p_lane is null then '' else left(p_contract, 100) end);
+  if v_due is null and (pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) & (1::bigint << (hashtext(p_contract) & 31))) <> 0 then
+    perform pg_notify('litebus_18213e5d618036a7', concat_ws(':', 'inbox', nullif(t.group_name, '')))
+    from "litebus"."sleeper" t where t.axis = 'inbox' and t.expires_at > v_now
+        and (t.contracts is null or p_contract = any (t.contracts)) and (t.tenants is null or p_tenant = any (t.tenants))
+        and t.group_name = case when starts_with(p_metadata, '{"group":"') then split_part(p_metadata, '"', 4) else '' end;
+  end if;
+  return (date_part('epoch', v_now) * 1000)::bigint::text;
+end $function$;
+
+-- The overload without the columns of version 4.
+CREATE OR REPLACE FUNCTION litebus.inbox_append_one_new(p_id uuid, p_version integer, p_contract text, p_body bytea, p_tenant text, p_metadata text, p_trace text)
+ RETURNS text
+ LANGUAGE plpgsql
+AS $function$
+declare
+  v_now timestamptz;
+  v_seq bigint;
+  v_due timestamptz;
+begin
+  
+  v_now := case when pg_current_xact_id() is not null then date_trunc('milliseconds', clock_timestamp()) end;
+  v_seq := nextval('"litebus"."inbox_sequence"'::regclass);
+  insert into "litebus"."inbox_message"
+    (seq, created_at, contract_version, id, tenant, contract_name, metadata, trace, body)
+  values (v_seq, v_now, p_version, p_id, p_tenant, p_contract, p_metadata, p_trace, p_body);
+  
+  insert into "litebus"."inbox_queue" (seq, due_at, lane, group_name, tenant, contract)
+  values (v_seq, v_due, null, case when starts_with(p_metadata, '{"group":"') then split_part(p_metadata, '"', 4) else '' end,
+      case when null is null then nullif(p_tenant, '') end,
+      case when null is null then '' else left(p_contract, 100) end);
+  if v_due is null and (pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) & (1::bigint << (hashtext(p_contract) & 31))) <> 0 then
+    perform pg_notify('litebus_18213e5d618036a7', concat_ws(':', 'inbox', nullif(t.group_name, '')))
+    from "litebus"."sleeper" t where t.axis = 'inbox' and t.expires_at > v_now
+        and (t.contracts is null or p_contract = any (t.contracts)) and (t.tenants is null or p_tenant = any (t.tenants))
+        and t.group_name = case when starts_with(p_metadata, '{"group":"') then split_part(p_metadata, '"', 4) else '' end;
+  end if;
+  return (date_part('epoch', v_now) * 1000)::bigint::text;
+end $function$;
+
+-- The overload without the columns of version 4.
+CREATE OR REPLACE FUNCTION litebus.inbox_append_waiting(p_ids uuid[], p_versions integer[], p_tenants text[], p_contracts text[], p_ordering_keys text[], p_keys text[], p_metadata text[], p_traces text[], p_lanes text[], p_at bigint[], p_after double precision[], p_offsets integer[], p_lengths integer[], p_bodies bytea, p_given boolean[], p_locks boolean, p_waits boolean, p_turns boolean)
+ RETURNS text
+ LANGUAGE plpgsql
+AS $function$
+declare
+  v_patience text := current_setting('lock_timeout');
+  v_taken text;
+  v_answer text;
+begin
+  if p_turns then
+    perform pg_advisory_xact_lock(t.k) from (
+      select distinct hashtextextended('t' || l.lane, '1833036238137245910'::bigint) as k from unnest(p_lanes) l(lane) where l.lane is not null order by 1) t;
+  end if;
+  begin
+    perform set_config('lock_timeout', '100ms', true);
+    if not p_locks then
+      -- Seen by all who come from now on; whoever came before holds the locks that are looked for.
+      perform pg_advisory_xact_lock_shared('1833036238137245910'::bigint);
+      select string_agg(t.n::text, ',') into v_taken from (select uuid_hash_extended(u.id, '1833036238137245910'::bigint) as k, u.n
+      from unnest(p_ids, p_given) with ordinality u(id, given, n) where u.given
+      union all
+      select hashtextextended(u.key, hashtextextended(coalesce(u.tenant, ''), '1833036238137245910'::bigint)), u.n
+      from unnest(p_tenants, p_keys) with ordinality u(tenant, key, n) where u.key is not null offset 0) t where (case when pg_try_advisory_lock(t.k) then not pg_advisory_unlock(t.k) else true end);
+      if v_taken is not null then raise exception using errcode = 'LB003', message = v_taken; end if;
+    end if;
+    v_answer := "litebus"."inbox_append"(p_ids, p_versions, p_tenants, p_contracts, p_ordering_keys, p_keys, p_metadata, p_traces, p_lanes, p_at, p_after, p_offsets, p_lengths, p_bodies, p_given, p_locks, p_waits, p_turns);
+    perform set_config('lock_timeout', v_patience, true);
+    return v_answer;
+  exception
+    when sqlstate 'LB003' then return '!' || sqlerrm;
+    when lock_not_available or deadlock_detected then return '!';
+  end;
+end $function$;
+
+-- Leases rows with an ordering key.
 CREATE OR REPLACE FUNCTION litebus.inbox_lease_lanes(p_cursor text, p_keys integer, p_per_key integer, p_limit integer, p_owner text, p_lease_ms double precision, p_max_attempts integer, p_policy text, p_busy text[], p_tenants text[], p_contracts text[], p_max_bytes bigint DEFAULT NULL::bigint, p_group text DEFAULT ''::text, p_fair boolean DEFAULT false, p_until text DEFAULT ':'::text, p_by_contract boolean DEFAULT false)
  RETURNS TABLE(o_seq text, o_attempts text, o_first_failure text, o_id text, o_created text, o_tenant text, o_contract text, o_version text, o_ordering_key text, o_key text, o_metadata text, o_trace text, o_body bytea)
  LANGUAGE plpgsql
@@ -2146,6 +3127,7 @@ begin
   return next;
 end $function$;
 
+-- Leases rows without an ordering key.
 CREATE OR REPLACE FUNCTION litebus.inbox_lease_ready(p_from bigint, p_due_from bigint, p_due_limit integer, p_limit integer, p_owner text, p_lease_ms double precision, p_max_attempts integer, p_marks boolean, p_lanes boolean, p_lanes_if_full boolean, p_tenants text[], p_contracts text[], p_max_bytes bigint DEFAULT NULL::bigint, p_group text DEFAULT ''::text, p_fair boolean DEFAULT false)
  RETURNS TABLE(o_seq text, o_attempts text, o_first_failure text, o_id text, o_created text, o_tenant text, o_contract text, o_version text, o_ordering_key text, o_key text, o_metadata text, o_trace text, o_body bytea)
  LANGUAGE plpgsql
@@ -2282,6 +3264,7 @@ begin
   return next;
 end $function$;
 
+-- Leases for tenants in turn.
 CREATE OR REPLACE FUNCTION litebus.inbox_lease_shares(p_cursor text, p_limit integer, p_owner text, p_lease_ms double precision, p_tenants text[], p_contracts text[], p_max_bytes bigint, p_group text)
  RETURNS TABLE(o_seq text, o_attempts text, o_first_failure text, o_id text, o_created text, o_tenant text, o_contract text, o_version text, o_ordering_key text, o_key text, o_metadata text, o_trace text, o_body bytea)
  LANGUAGE plpgsql
@@ -2389,6 +3372,7 @@ begin
   return next;
 end $function$;
 
+-- Leases one suspect.
 CREATE OR REPLACE FUNCTION litebus.inbox_lease_suspect(p_due_from bigint, p_lanes text[], p_owner text, p_lease_ms double precision, p_max_attempts integer, p_policy text, p_tenants text[], p_contracts text[], p_group text DEFAULT ''::text)
  RETURNS TABLE(o_seq text, o_attempts text, o_first_failure text, o_id text, o_created text, o_tenant text, o_contract text, o_version text, o_ordering_key text, o_key text, o_metadata text, o_trace text, o_body bytea)
  LANGUAGE plpgsql
@@ -2481,287 +3465,7 @@ begin
   return next;
 end $function$;
 
-CREATE OR REPLACE FUNCTION litebus.inbox_may_be_due(p_group text)
- RETURNS boolean
- LANGUAGE plpgsql
- SET enable_seqscan TO 'off'
- SET enable_bitmapscan TO 'off'
- SET enable_mergejoin TO 'off'
- SET jit TO 'off'
- SET work_mem TO '32MB'
- SET plan_cache_mode TO 'force_generic_plan'
-AS $function$
-declare
-  v_now timestamptz := clock_timestamp();
-begin
-  -- Backwards, since the dead index entries are at the front.
-  perform from unnest(array[0, 1, 2]) p(p_priority), lateral (
-    select from "litebus"."inbox_queue" q where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) <= v_now and (q.lease_expires_at > v_now) is not true
-    order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) desc limit 1) r limit 1;
-  return found;
-end $function$;
-
-CREATE OR REPLACE FUNCTION litebus.inbox_release(p_seqs bigint[], p_generations bigint[], p_owner text, p_delay double precision)
- RETURNS void
- LANGUAGE plpgsql
- SET enable_seqscan TO 'off'
- SET enable_bitmapscan TO 'off'
- SET enable_mergejoin TO 'off'
- SET jit TO 'off'
- SET work_mem TO '32MB'
- SET enable_hashjoin TO 'off'
- SET enable_sort TO 'off'
- SET plan_cache_mode TO 'force_generic_plan'
-AS $function$
-declare
-  v_seqs bigint[];
-  v_now timestamptz;
-begin
-  if current_setting('transaction_isolation') <> 'read committed' then
-    raise exception using errcode = 'LB001',
-      message = 'expected isolation level read committed, found ' || current_setting('transaction_isolation');
-  end if;
-  v_seqs := array(select q.seq from "litebus"."inbox_queue" q where q.seq = any (p_seqs) and q.owner = p_owner
-      and ((q.seq, q.generation) in (select u.seq, u.generation from unnest(p_seqs, p_generations) u(seq, generation))) is true order by q.seq for update);
-  v_now := clock_timestamp();
-  with f as materialized (
-    select p_group, p_priority, (select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) from "litebus"."inbox_queue" q
-      where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between g.place and v_now and q.lease_expires_at is null
-      order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1) as front
-    from (select q.group_name as p_group, q.priority as p_priority, max(coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000))) as place
-      from (select q.* from "litebus"."inbox_queue" q where q.seq = any (v_seqs) offset 0) q
-      where p_delay is null and not q.is_asleep group by 1, 2) g
-  ) update "litebus"."inbox_queue" q set lease_expires_at = null, owner = null, generation = null, is_asleep = false,
-      attempts = greatest(q.attempts - 1, 0), due_at = v_now + coalesce(p_delay, 0) * interval '1 millisecond',
-      keeps_turn = p_delay is null, was_released = true,
-      queued_at = coalesce((select f.front from f
-        where f.p_group = q.group_name and f.p_priority = q.priority and not q.is_asleep), v_now)
-    where q.seq = any (v_seqs);
-end $function$;
-
-CREATE OR REPLACE FUNCTION litebus.inbox_renew(p_seqs bigint[], p_generations bigint[], p_owner text, p_lease_ms double precision)
- RETURNS text
- LANGUAGE plpgsql
- SET enable_seqscan TO 'off'
- SET enable_bitmapscan TO 'off'
- SET enable_mergejoin TO 'off'
- SET jit TO 'off'
- SET work_mem TO '32MB'
- SET enable_hashjoin TO 'off'
-AS $function$
-declare
-  v_result text;
-  v_renewed bigint[];
-begin
-  if current_setting('transaction_isolation') <> 'read committed' then
-    raise exception using errcode = 'LB001',
-      message = 'expected isolation level read committed, found ' || current_setting('transaction_isolation');
-  end if;
-  with l as materialized (
-    select q.seq from "litebus"."inbox_queue" q where q.seq = any (p_seqs) and q.owner = p_owner
-      and ((q.seq, q.generation) in (select u.seq, u.generation from unnest(p_seqs, p_generations) u(seq, generation))) is true order by q.seq for update skip locked
-  ), r as (
-    update "litebus"."inbox_queue" q set lease_expires_at = clock_timestamp() + p_lease_ms * interval '1 millisecond',
-      losses = case when q.lease_expires_at is null then greatest(q.losses - 1, 0) else q.losses end
-    where q.seq = any (array(select l.seq from l)) returning q.seq
-  ) select array_agg(r.seq) into v_renewed from r;
-  if array_length(v_renewed, 1) = array_length(p_seqs, 1) then return '*'; end if;
-  select string_agg(
-    case when u.seq = any (v_renewed) then 'r' when q.seq is not null then 's' else 'l' end, '' order by u.n)
-  into v_result
-  from unnest(p_seqs, p_generations) with ordinality u(seq, generation, n)
-    left join lateral (select q.seq from "litebus"."inbox_queue" q
-      where q.seq = u.seq and q.generation = u.generation and q.owner = p_owner offset 0) q on true;
-  return v_result;
-end $function$;
-
-CREATE OR REPLACE FUNCTION litebus.inbox_repair(p_group text, p_tenants text[], p_contracts text[], p_handles jsonb, p_except jsonb, p_policy text, p_low timestamp with time zone, p_cursor text, p_priority integer DEFAULT 0, p_limits jsonb DEFAULT NULL::jsonb)
- RETURNS json
- LANGUAGE plpgsql
- SET enable_seqscan TO 'off'
- SET enable_bitmapscan TO 'off'
- SET enable_mergejoin TO 'off'
- SET jit TO 'off'
- SET work_mem TO '32MB'
- SET enable_hashjoin TO 'off'
- SET enable_sort TO 'off'
- SET plan_cache_mode TO 'force_generic_plan'
-AS $function$
-declare
-  v_now timestamptz := clock_timestamp();
-  v_start text := case when p_group = '' then '' else '@' || p_group || '|' end;
-  v_end text := v_start || ':';
-  v_result json;
-begin
-  with recursive h(lane, seq, n) as (
-    select greatest(p_cursor collate "C", v_start), null::bigint, 0
-    union all
-    select q.lane, q.seq, h.n + 1 from h cross join lateral (
-      select q.lane, q.seq from "litebus"."inbox_queue" q where q.lane > h.lane and q.lane < v_end order by q.lane, q.seq limit 1) q
-    where h.n < 500
-  ), stuck as materialized (
-    select h.seq, not exists (select from "litebus"."inbox_dead" d where d.lane = h.lane and d.blocks offset 0) and not exists (
-      select from "litebus"."inbox_queue" q where (q.lane, q.seq) >= (h.lane, h.seq) and q.lane <= h.lane and q.is_asleep::integer = 0 offset 0) as is_lost
-    from h cross join lateral (
-      select from "litebus"."inbox_queue" q cross join lateral (
-      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
-        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
-        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
-      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-      where q.seq = h.seq and (q.is_asleep or coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) < p_low and q.priority = p_priority and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null))
-        and (q.lease_expires_at > v_now) is not true
-        and m.is_wanted and not (p_policy = 'block' and exists (select from "litebus"."inbox_dead" d where d.lane = h.lane and d.blocks offset 0))
-      for update of q skip locked) r
-  ), woken as (
-    update "litebus"."inbox_queue" q set is_asleep = false, is_anchor = true, queued_at = clock_timestamp()
-    where q.seq = any (array(select s.seq from stuck s))
-  ) select json_build_object('woken', count(*), 'repaired', count(*) filter (where s.is_lost),
-      'cursor', coalesce((select h.lane from h where h.n = 500), '')) into v_result from stuck s;
-  -- If the clock was set back, rows that are ready have places in the future.
-  perform from (select q.queued_at from "litebus"."inbox_queue" q where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) > v_now order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 500) q where q.queued_at > clock_timestamp() limit 1;
-  if found then
-    update "litebus"."inbox_queue" q set queued_at = clock_timestamp() where q.seq = any (array(
-      select q.seq from "litebus"."inbox_queue" q where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) > v_now and q.queued_at > clock_timestamp() order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 20000 for update skip locked));
-  end if;
-  -- Deleting the position of an idle key is always safe: the key is then read from its start.
-  delete from "litebus"."inbox_lane" t where t.lane = any (array(
-    select t.lane from "litebus"."inbox_lane" t where t.lane > v_start and t.lane < v_end and t.used_at < v_now - interval '5 minutes'
-    order by t.lane limit 20000 for update skip locked));
-  delete from "litebus"."inbox_tenant" t where t.ctid = any (array(
-    select t.ctid from "litebus"."inbox_tenant" t
-    where date_part('epoch', v_now - t.counted_at) > t.refill_seconds + 60 and not exists (select q.seq from "litebus"."inbox_queue" q where q.seq = any (t.leased) and q.owner is not null offset 0)
-    limit 20000 for update skip locked));
-  return v_result;
-end $function$;
-
-CREATE OR REPLACE FUNCTION litebus.inbox_restore_group()
- RETURNS trigger
- LANGUAGE plpgsql
- SET enable_seqscan TO 'off'
- SET enable_bitmapscan TO 'off'
- SET enable_mergejoin TO 'off'
- SET jit TO 'off'
- SET work_mem TO '32MB'
-AS $function$
-begin
-  update "litebus"."inbox_queue" q set (group_name, tenant, line_tenant, contract, priority) = (m.group_name,
-      case when q.lane is null then nullif(m.tenant, '') end,
-      case when q.lane is not null then nullif(m.tenant, '') end,
-      case when q.lane is null then '' else left(m.contract, 100) end, coalesce(m.priority, 0))
-  from (select coalesce(m.group_name,
-    case when starts_with(m.metadata, '{"group":"') then split_part(m.metadata, '"', 4) else '' end) as group_name, m.tenant, m.priority, m.contract_name as contract
-    from "litebus"."inbox_message" m where m.seq = old.seq) m
-  where q.seq = old.seq;
-  return null;
-end $function$;
-
-CREATE OR REPLACE FUNCTION litebus.inbox_settle_failed(p_seqs bigint[], p_generations bigint[], p_owner text, p_delays double precision[], p_categories text[], p_codes text[], p_texts text[] DEFAULT NULL::text[])
- RETURNS text
- LANGUAGE plpgsql
- SET enable_seqscan TO 'off'
- SET enable_bitmapscan TO 'off'
- SET enable_mergejoin TO 'off'
- SET jit TO 'off'
- SET work_mem TO '32MB'
- SET enable_hashjoin TO 'off'
-AS $function$
-declare
-  v_now timestamptz;
-  v_applied text;
-begin
-  if current_setting('transaction_isolation') <> 'read committed' then
-    raise exception using errcode = 'LB001',
-      message = 'expected isolation level read committed, found ' || current_setting('transaction_isolation');
-  end if;
-  perform 1 from (select q.seq from "litebus"."inbox_queue" q where q.seq = any (p_seqs) and q.owner = p_owner
-      and ((q.seq, q.generation) in (select u.seq, u.generation from unnest(p_seqs, p_generations) u(seq, generation))) is true order by q.seq for update) l;
-  v_now := clock_timestamp();
-  with l as materialized (
-    select q.tid, u.generation, u.delay, u.category, u.code, u.text
-    from unnest(p_seqs, p_generations, p_delays, p_categories, p_codes, p_texts)
-        u(seq, generation, delay, category, code, text)
-      cross join lateral (
-        -- Locked above, so its ctid is still valid.
-        select q.ctid as tid from "litebus"."inbox_queue" q
-        where q.seq = u.seq and q.generation = u.generation and q.owner = p_owner offset 0) q
-  ), r as (
-    update "litebus"."inbox_queue" q set lease_expires_at = null, owner = null, generation = null, losses = 0, is_asleep = false,
-      keeps_turn = false, due_at = v_now + l.delay * interval '1 millisecond',
-      first_failure_at = coalesce(q.first_failure_at, v_now), failures = case when jsonb_array_length(coalesce(q.failures, '[]')) >= 20
-      then q.failures - 0 else coalesce(q.failures, '[]') end || jsonb_strip_nulls(jsonb_build_object('n', q.attempts, 'c', l.category, 'k', l.code,
-      't', (date_part('epoch', v_now) * 1000)::bigint) || jsonb_build_object('m', l.text))
-    from l where q.ctid = l.tid and l.delay is not null
-    returning q.seq, l.generation
-  ), d as (
-    delete from "litebus"."inbox_queue" q using l where q.ctid = l.tid and l.delay is null
-    returning q.seq, q.lane, q.attempts, coalesce(q.first_failure_at, v_now) as first_failure_at,
-      l.category, l.code, l.generation, case when jsonb_array_length(coalesce(q.failures, '[]')) >= 20
-      then q.failures - 0 else coalesce(q.failures, '[]') end || jsonb_strip_nulls(jsonb_build_object('n', q.attempts, 'c', l.category, 'k', l.code,
-      't', (date_part('epoch', v_now) * 1000)::bigint) || jsonb_build_object('m', l.text)) as failures
-  ), i as (
-    insert into "litebus"."inbox_dead" (seq, ended_at, attempts, blocks, lane, category, code, first_failure_at, failures)
-    select d.seq, v_now, d.attempts, true, d.lane, d.category, d.code, d.first_failure_at, d.failures from d
-  ) select string_agg(a.seq || ':' || a.generation, ',') into v_applied
-    from (select r.seq, r.generation from r union all select d.seq, d.generation from d) a;
-  return v_applied;
-end $function$;
-
-CREATE OR REPLACE FUNCTION litebus.inbox_settle_succeeded(p_seqs bigint[], p_generations bigint[], p_owner text)
- RETURNS text
- LANGUAGE plpgsql
- SET enable_seqscan TO 'off'
- SET enable_bitmapscan TO 'off'
- SET enable_mergejoin TO 'off'
- SET jit TO 'off'
- SET work_mem TO '32MB'
- SET enable_hashjoin TO 'off'
- SET plan_cache_mode TO 'force_generic_plan'
-AS $function$
-declare
-  v_applied text;
-begin
-  if current_setting('transaction_isolation') <> 'read committed' then
-    raise exception using errcode = 'LB001',
-      message = 'expected isolation level read committed, found ' || current_setting('transaction_isolation');
-  end if;
-  with d as (
-    delete from "litebus"."inbox_queue" q where q.seq = any (p_seqs) and q.owner = p_owner
-      and ((q.seq, q.generation) in (select u.seq, u.generation from unnest(p_seqs, p_generations) u(seq, generation))) is true returning q.seq, q.generation
-  ), i as (
-    insert into "litebus"."inbox_done" (seq, ended_at) select d.seq, clock_timestamp() from d
-  ) select case when count(*) = array_length(p_seqs, 1) then '*'
-      else string_agg(d.seq || ':' || d.generation, ',') end
-    into v_applied from d;
-  return v_applied;
-end $function$;
-
-CREATE OR REPLACE FUNCTION litebus.inbox_sleep(p_id text, p_ms double precision, p_contracts text[], p_tenants text[], p_group text DEFAULT ''::text)
- RETURNS void
- LANGUAGE plpgsql
- SECURITY DEFINER
- SET search_path TO 'pg_catalog', 'pg_temp'
-AS $function$
-begin
-  if current_setting('transaction_isolation') <> 'read committed' then
-    raise exception using errcode = 'LB001',
-      message = 'expected isolation level read committed, found ' || current_setting('transaction_isolation');
-  end if;
-  perform pg_advisory_xact_lock(hashtextextended('sleep', '1833036238137245910'::bigint));
-  if p_ms is null then
-    delete from "litebus"."sleeper" t where t.id = p_id;
-  else
-    insert into "litebus"."sleeper" (id, axis, expires_at, contracts, tenants, group_name)
-    values (p_id, 'inbox', clock_timestamp() + p_ms * interval '1 millisecond', p_contracts, p_tenants, p_group)
-    on conflict (id) do update
-    set expires_at = excluded.expires_at, contracts = excluded.contracts, tenants = excluded.tenants;
-  end if;
-  perform setval('"litebus"."inbox_sought"'::regclass, (
-    select coalesce(bit_or(case when t.contracts is null then 4294967295 else
-        (select bit_or((1::bigint << (hashtext(u.contract) & 31))) from unnest(t.contracts) u(contract)) end), 0)
-    from "litebus"."sleeper" t where t.axis = 'inbox' and t.expires_at > clock_timestamp()));
-end $function$;
-
+-- Ends lost leases.
 CREATE OR REPLACE FUNCTION litebus.inbox_sweep(p_from bigint, p_start bigint, p_to bigint, p_due_from bigint, p_due_to bigint, p_tenants text[], p_contracts text[], p_group text DEFAULT ''::text, p_fair boolean DEFAULT false)
  RETURNS text
  LANGUAGE plpgsql
@@ -2871,458 +3575,8 @@ begin
     'full', greatest(v_ready, v_due) = 1000, 'xmin', v_xmin, 'xid', pg_current_xact_id()::text)::text;
 end $function$;
 
-CREATE OR REPLACE FUNCTION litebus.inbox_sweep_line(p_group text, p_tenants text[], p_contracts text[], p_handles jsonb, p_except jsonb, p_policy text, p_low bigint, p_start bigint, p_repair_cursor text, p_priority integer DEFAULT 0, p_limits jsonb DEFAULT NULL::jsonb)
- RETURNS text
- LANGUAGE plpgsql
- SET enable_seqscan TO 'off'
- SET enable_bitmapscan TO 'off'
- SET enable_mergejoin TO 'off'
- SET jit TO 'off'
- SET work_mem TO '32MB'
- SET enable_hashjoin TO 'off'
- SET enable_sort TO 'off'
- SET plan_cache_mode TO 'force_generic_plan'
-AS $function$
-declare
-  v_now timestamptz := clock_timestamp();
-  v_xmin text := pg_snapshot_xmin(pg_current_snapshot())::text;
-  v_start timestamptz := (timestamptz 'epoch' + p_start * interval '1 microsecond');
-  v_gone text[];
-  v_low timestamptz;
-  v_front timestamptz;
-  v_ended integer := 0;
-  v_moved integer := 0;
-  v_repair json;
-begin
-  if current_setting('transaction_isolation') <> 'read committed' then
-    raise exception using errcode = 'LB001',
-      message = 'expected isolation level read committed, found ' || current_setting('transaction_isolation');
-  end if;
-  -- A shared lock: sweeps do not block each other, so failing to get it means that the owner is alive.
-  with s as materialized (
-    select o.owner, o.session, pg_try_advisory_xact_lock_shared(o.session) as missed from "litebus"."owner" o
-    -- Skip owners that have been missing for a minute: there may be thousands, and each lock uses a lock table slot.
-    where o.missed_at is null or o.missed_at > v_now - interval '1 minute'
-  ), c as materialized (
-    select o.owner, o.session, s.missed from s join "litebus"."owner" o on o.owner = s.owner and o.session = s.session
-    where s.missed = (o.missed_at is null) for update of o skip locked
-  )
-  update "litebus"."owner" o set missed_at = case when c.missed then clock_timestamp() end from c
-  where o.owner = c.owner and o.session = c.session;
-  select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) into v_low from "litebus"."inbox_queue" q cross join lateral (
-      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
-        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
-        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
-      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-    where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between (timestamptz 'epoch' + p_low * interval '1 microsecond') and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and true
-    order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1;
-  if found then
-    v_gone := array(select o.owner from "litebus"."owner" o where o.server_started_at = pg_postmaster_start_time() group by o.owner
-    having max(coalesce(o.missed_at + o.timeout, 'infinity')) <= clock_timestamp());
-    select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) into v_front from "litebus"."inbox_queue" q cross join lateral (
-      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
-        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
-        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
-      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-    where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between greatest(v_low, v_start) and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and q.lease_expires_at is null and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
-    order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1;
-    v_ended := "litebus"."inbox_end_leases"(array(
-      select q.seq from "litebus"."inbox_queue" q cross join lateral (
-      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
-        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
-        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
-      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-    where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between v_low and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) < coalesce(v_front, v_now) and q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end
-    order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1000));
-    update "litebus"."inbox_queue" q
-    set queued_at = coalesce(case when q.turn_runs is not null or not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0)) then v_front end, clock_timestamp())
-    where q.seq = any (array(
-      select q.seq from "litebus"."inbox_queue" q cross join lateral (
-      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
-        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
-        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
-      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-    where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between v_low and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and q.lease_expires_at is null and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) < coalesce(v_front, v_now)
-      and (coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) < v_start or (coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) < v_now - interval '1 second' and (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))))
-    order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1000 for update of q skip locked));
-    get diagnostics v_moved = row_count;
-  end if;
-  if p_repair_cursor is not null then
-    v_repair := "litebus"."inbox_repair"(p_group, p_tenants, p_contracts, p_handles, p_except, p_policy, (timestamptz 'epoch' + p_low * interval '1 microsecond'), p_repair_cursor, p_priority, p_limits);
-  end if;
-  return json_build_object('low', least((date_part('epoch', v_low) * 1000000)::bigint, p_start), 'full', greatest(v_ended, v_moved) >= 1000,
-    'repair', v_repair, 'xmin', v_xmin, 'xid', pg_current_xact_id()::text)::text;
-end $function$;
+-- Ordering keys by contract, for lease_lanes.
+CREATE INDEX inbox_queue_contract ON litebus.inbox_queue USING btree (contract, ((lane || ''::text))) WHERE ((lane || ''::text) IS NOT NULL);
 
-CREATE OR REPLACE FUNCTION litebus.inbox_tenant_front(p_group text, p_tenants text[], p_contracts text[], p_handles jsonb, p_except jsonb, p_limit integer, p_turns text[], p_starts bigint[], p_suspects bigint[], p_front timestamp with time zone, v_now timestamp with time zone, v_gone text[], p_priority integer DEFAULT 0, p_limits jsonb DEFAULT NULL::jsonb, p_passes_suspects boolean DEFAULT false, p_max_attempts integer DEFAULT NULL::integer, OUT o_seqs bigint[], OUT o_visits json)
- RETURNS record
- LANGUAGE plpgsql
- SET enable_seqscan TO 'off'
- SET enable_bitmapscan TO 'off'
- SET enable_mergejoin TO 'off'
- SET jit TO 'off'
- SET work_mem TO '32MB'
- SET enable_hashjoin TO 'off'
- SET enable_sort TO 'off'
- SET plan_cache_mode TO 'force_generic_plan'
-AS $function$
-declare
-  v_locks boolean[];
-  v_unscoped bigint[];
-  v_lacks_tenants boolean;
-begin
-  if p_suspects is not null then
-    p_turns := array(select (select m.tenant from "litebus"."inbox_message" m where m.seq = s.seq) from unnest(p_suspects) s(seq));
-  elsif p_front is not null and '' = any (p_turns) then
-    select array_agg(r.seq), bool_or(r.tenant <> '') into v_unscoped, v_lacks_tenants
-    from (select q.seq, m.tenant from "litebus"."inbox_queue" q cross join lateral (
-      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
-        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
-        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
-      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-    where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0)) and (q.due_at > v_now) is not true
-          and not (p_passes_suspects and q.lease_expires_at is null and q.losses > (p_max_attempts > 2)::integer and q.attempts < p_max_attempts)
-    order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit p_limit) r;
-    if v_lacks_tenants then
-      -- Released packages write rows without their tenant, which would escape its limits.
-      update "litebus"."inbox_queue" q set line_tenant = (select m.tenant from "litebus"."inbox_message" m where m.seq = q.seq), queued_at = clock_timestamp()
-      where q.seq = any (array(select q.seq from "litebus"."inbox_queue" q cross join lateral (
-      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
-        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
-        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
-      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-    where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0)) and (q.due_at > v_now) is not true
-          and not (p_passes_suspects and q.lease_expires_at is null and q.losses > (p_max_attempts > 2)::integer and q.attempts < p_max_attempts)
-    order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit greatest(p_limit, 1000) for update of q skip locked))
-        and (select m.tenant from "litebus"."inbox_message" m where m.seq = q.seq) <> '';
-    end if;
-  end if;
-  v_locks := array(select case when u.tenant = '' then v_lacks_tenants is not true else pg_try_advisory_xact_lock(
-      hashtextextended('tenants ' || p_group, '1833036238137245910'::bigint) # (hashtext(u.tenant) & 1023)) end
-    from unnest(p_turns) u(tenant));
-  -- A counter may have been charged since the call began. Against an earlier time, that would refill its bucket.
-  v_now := clock_timestamp();
-  if p_suspects is not null then
-    o_seqs := array(select p_suspects[u.n] from unnest(p_turns, p_starts, v_locks) with ordinality u(tenant, start, is_locked, n)
-      left join lateral (
-        select (l.own ->> 0)::integer as p_concurrency, (l.own ->> 1)::double precision as p_rate, (l.own ->> 2)::integer as p_burst
-        from (select coalesce(p_limits -> u.tenant, p_limits -> '') as own offset 0) l where u.tenant <> '' offset 0) l on true
-      left join lateral (select t.* from "litebus"."inbox_tenant" t where t.group_name = p_group and t.tenant = u.tenant offset 0) t on true where u.is_locked and greatest(0, least(p_limit, floor(least(p_burst, t.tokens + p_rate * abs(date_part('epoch', v_now - t.counted_at)))),
-        p_concurrency - (select count(*) from "litebus"."inbox_queue" q where q.seq = any (t.leased) and not q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end)))::integer > 0);
-    return;
-  end if;
-  with a as materialized (
-    select u.tenant, u.n, greatest(0, least(p_limit, floor(least(p_burst, t.tokens + p_rate * abs(date_part('epoch', v_now - t.counted_at)))),
-        p_concurrency - (select count(*) from "litebus"."inbox_queue" q where q.seq = any (t.leased) and not q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end)))::integer as allowed, ceil(1000 * (1 - least(p_burst, t.tokens + p_rate * abs(date_part('epoch', v_now - t.counted_at)))) / p_rate) as wait_ms,
-      case when u.tenant = '' then p_front else (select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) as place from "litebus"."inbox_queue" q cross join lateral (
-      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
-        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
-        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
-      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-        where q.group_name || '' = p_group and q.priority = p_priority and not q.is_asleep and coalesce(q.tenant, q.line_tenant) = u.tenant and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between (timestamptz 'epoch' + u.start * interval '1 microsecond') and v_now
-          and m.is_wanted and true
-        order by coalesce(q.tenant, q.line_tenant), coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1) end as place
-    from unnest(p_turns, p_starts, v_locks) with ordinality u(tenant, start, is_locked, n)
-      left join lateral (
-        select (l.own ->> 0)::integer as p_concurrency, (l.own ->> 1)::double precision as p_rate, (l.own ->> 2)::integer as p_burst
-        from (select coalesce(p_limits -> u.tenant, p_limits -> '') as own offset 0) l where u.tenant <> '' offset 0) l on true
-      left join lateral (select t.* from "litebus"."inbox_tenant" t where t.group_name = p_group and t.tenant = u.tenant offset 0) t on true where u.is_locked
-  ), s as materialized (
-    select (p_limit - 1) / greatest(count(*), 1) + 1 as share from a where a.allowed > 0 and a.place is not null
-  ), c as materialized (
-    select a.*, case when a.tenant = '' then v_unscoped[:s.share] else array(
-      select q.seq from "litebus"."inbox_queue" q cross join lateral (
-      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
-        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
-        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
-      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-        where q.group_name || '' = p_group and q.priority = p_priority and not q.is_asleep and coalesce(q.tenant, q.line_tenant) = a.tenant and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between a.place and v_now
-          and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0)) and (q.due_at > v_now) is not true
-          and not (p_passes_suspects and q.lease_expires_at is null and q.losses > (p_max_attempts > 2)::integer and q.attempts < p_max_attempts)
-        order by coalesce(q.tenant, q.line_tenant), coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit greatest(1, least(a.allowed, s.share))) end as seqs
-    from a, s
-  ) select array(select r.seq from c, unnest(c.seqs) with ordinality r(seq, round) where c.allowed > 0 order by r.round, c.n),
-    (select json_agg(json_build_array(c.tenant, (date_part('epoch', c.place) * 1000000)::bigint,
-      case when c.seqs[1] is null then 'busy' when c.allowed = 0 then 'limited' else 'ready' end,
-      case when c.seqs[1] is not null and c.wait_ms > 0 then c.wait_ms end)) from c)
-  into o_seqs, o_visits;
-end $function$;
-
-CREATE OR REPLACE FUNCTION litebus.inbox_wake_key()
- RETURNS trigger
- LANGUAGE plpgsql
- SET enable_seqscan TO 'off'
- SET enable_bitmapscan TO 'off'
- SET enable_mergejoin TO 'off'
- SET jit TO 'off'
- SET work_mem TO '32MB'
- SET enable_hashjoin TO 'off'
- SET enable_sort TO 'off'
- SET plan_cache_mode TO 'force_generic_plan'
-AS $function$
-begin
-  update "litebus"."inbox_queue" q set is_anchor = true, is_asleep = false, queued_at = case when q.is_asleep then clock_timestamp() else q.queued_at end
-  where q.seq = (select q.seq from "litebus"."inbox_queue" q where (q.lane, q.seq) >= (old.lane, 0) and q.lane <= old.lane order by q.lane, q.seq limit 1 for update)
-    and (q.is_asleep or not q.is_anchor);
-  return null;
-end $function$;
-
-CREATE OR REPLACE FUNCTION litebus.saga_lock(p_key text, p_saga text, p_tenant text)
- RETURNS text
- LANGUAGE plpgsql
- SET enable_seqscan TO 'off'
-AS $function$
-declare
-  v_found text;
-begin
-  select json_build_array(s.saga, s.key, s.tenant, s.id, s.status, s.correlation_id, s.version, s.progress, encode(s.body, 'base64'))::text into v_found from "litebus"."saga" s
-  where s.key = p_key and s.saga = p_saga and s.tenant = p_tenant for update;
-  if found then return v_found; end if;
-  perform pg_advisory_xact_lock(hashtextextended(json_build_array(p_key, p_saga, p_tenant)::text, '1833036238137245910'::bigint));
-  select json_build_array(s.saga, s.key, s.tenant, s.id, s.status, s.correlation_id, s.version, s.progress, encode(s.body, 'base64'))::text into v_found from "litebus"."saga" s
-  where s.key = p_key and s.saga = p_saga and s.tenant = p_tenant for update;
-  return coalesce(v_found, '');
-end $function$;
-
-CREATE OR REPLACE FUNCTION litebus.saga_report()
- RETURNS trigger
- LANGUAGE plpgsql
- SECURITY DEFINER
- SET enable_seqscan TO 'off'
- SET enable_bitmapscan TO 'off'
- SET enable_mergejoin TO 'off'
- SET jit TO 'off'
- SET work_mem TO '32MB'
- SET search_path TO 'pg_catalog', 'pg_temp'
-AS $function$
-declare
-  v_id uuid := (select j.id from "litebus"."inbox_message" j where j.seq = new.seq);
-  v_outcome jsonb := '{}';
-  m record;
-begin
-  delete from "litebus"."saga_job" w where w.id = v_id returning w.* into m;
-  if not found then return null; end if;
-  if tg_relid = '"litebus"."inbox_dead"'::regclass then
-    if new.code <> 'CANCELLED_BY_OPERATOR' then
-      v_outcome := jsonb_build_object('failure',
-        jsonb_build_object('category', new.category, 'code', new.code, 'text', new.failures -> -1 -> 'm'));
-    end if;
-  elsif new.moved_to is not null then
-    insert into "litebus"."saga_job" (id, sent_id, instance_id, ordering_key, saga, tenant)
-    values (new.moved_to, m.sent_id, m.instance_id, m.ordering_key, m.saga, m.tenant) on conflict do nothing;
-    return null;
-  else
-    v_outcome := jsonb_build_object('result', new.result);
-  end if;
-  perform "litebus"."inbox_append_one_full"(gen_random_uuid(), j.contract_version, 'litebus.saga:' || m.saga || ':' || j.contract_name,
-    convert_to(jsonb_strip_nulls(jsonb_build_object('instanceId', m.instance_id, 'messageId', m.sent_id, 'orderingKey', j.ordering_key) || v_outcome)::text
-      || chr(10), 'UTF8') || coalesce(j.body, ''),
-    m.tenant,
-    '{' || concat_ws(',', '"group":' || to_json(m.saga)::text,
-      substring(regexp_replace(j.metadata,  E'"headers":\\{(?:"(?:[^"\\\\]|\\\\.)*"[:,]?)*\\}', '') from  E'"correlationId":"(?:[^"\\\\]|\\\\.)*"'),
-      '"causationId":' || to_json(m.sent_id)::text, substring(j.metadata from  E'"headers":\\{(?:"(?:[^"\\\\]|\\\\.)*"[:,]?)*\\}')) || '}',
-    j.trace, m.saga, j.correlation_id, m.ordering_key, coalesce('@' || nullif(m.saga, '') || '|', '')
-    || length(regexp_replace(m.tenant, '[𐀀-􏿿]', '..', 'g')) || '|' || m.tenant || m.ordering_key,
-    null, null, null, false, false, m.sent_id::text, null, null)
-  from "litebus"."inbox_message" j where j.seq = new.seq;
-  return null;
-end $function$;
-
-CREATE OR REPLACE FUNCTION litebus.saga_save(p_key text, p_saga text, p_tenant text, p_id uuid DEFAULT NULL::uuid, p_status text DEFAULT NULL::text, p_correlation_id text DEFAULT NULL::text, p_version integer DEFAULT NULL::integer, p_progress json DEFAULT NULL::json, p_body bytea DEFAULT NULL::bytea, p_jobs uuid[] DEFAULT NULL::uuid[])
- RETURNS text
- LANGUAGE plpgsql
- SET enable_seqscan TO 'off'
-AS $function$
-declare
-  v_sent integer;
-begin
-  if p_id is null then
-    delete from "litebus"."saga" s where s.key = p_key and s.saga = p_saga and s.tenant = p_tenant;
-    return '';
-  end if;
-  if p_jobs <> '{}' then
-    insert into "litebus"."saga_job" (id, sent_id, instance_id, ordering_key, saga, tenant)
-    select u.id, u.id, p_id, p_key, p_saga, p_tenant from unnest(p_jobs) u(id)
-    where exists (select from "litebus"."inbox_message" m where m.id = u.id offset 0);
-    get diagnostics v_sent = row_count;
-    if v_sent < cardinality(p_jobs) then
-      p_progress := jsonb_set(p_progress::jsonb, '{pendingJobs}',
-        to_jsonb((p_progress ->> 'pendingJobs')::integer - cardinality(p_jobs) + v_sent));
-    end if;
-  end if;
-  insert into "litebus"."saga" as s (id, ended_at, version, key, saga, tenant, status, correlation_id, progress, body)
-  values (p_id, case when p_status in ('completed', 'aborted') then clock_timestamp() end, p_version, p_key, p_saga, p_tenant,
-    p_status, p_correlation_id, p_progress, p_body)
-  on conflict (key, saga, tenant) do update set ended_at = coalesce(s.ended_at, excluded.ended_at), version = p_version,
-    status = p_status, correlation_id = p_correlation_id, progress = p_progress, body = p_body;
-  return '';
-end $function$;
-
-CREATE OR REPLACE FUNCTION litebus.saga_unkeyed(p_id uuid)
- RETURNS text
- LANGUAGE plpgsql
- SET enable_seqscan TO 'off'
- SET enable_bitmapscan TO 'off'
- SET enable_mergejoin TO 'off'
- SET jit TO 'off'
- SET work_mem TO '32MB'
- SET enable_hashjoin TO 'off'
- SET enable_sort TO 'off'
- SET plan_cache_mode TO 'force_generic_plan'
-AS $function$
-declare
-  t record;
-begin
-  select m.seq, m.tenant, m.created_at, q.group_name into t from "litebus"."inbox_message" m
-  cross join lateral (select q.group_name from "litebus"."inbox_queue" q where q.seq = m.seq offset 0) q where m.id = p_id;
-  return coalesce((select m.id::text from ((select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and q.lane is null and q.due_at is null order by q.seq + 0 limit 1000)
-    union all (select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and q.lane is null and q.due_at is not null order by q.due_at limit 1000)
-    union all (select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and (q.lane is null) is false and q.due_at is not null order by q.due_at limit 1000)
-    union all (select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and q.priority = 0 and not q.is_asleep order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1000)
-    union all (select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and q.priority = 1 and not q.is_asleep order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1000)
-    union all (select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and q.priority = 2 and not q.is_asleep order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1000)) q
-    cross join lateral (select m.id, m.tenant, m.metadata from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-    where q.seq < t.seq and m.tenant = t.tenant and not starts_with(q.contract, 'litebus.saga:')
-      and (q.due_at is null or q.due_at <= t.created_at or q.attempts > 0 or q.was_released)
-      and strpos(coalesce(m.metadata, ''), '"hasSagaKey":true') = 0 limit 1), '');
-end $function$;
-
-CREATE OR REPLACE FUNCTION litebus.timer_await()
- RETURNS boolean
- LANGUAGE plpgsql
- SET enable_seqscan TO 'off'
- SET jit TO 'off'
- SET lock_timeout TO '250'
-AS $function$
-begin
-  perform from "litebus"."timer" t where t.fired_at is null and t.due_at <= now() and (t.is_unique or t.deadline_at is not null)
-  order by random() limit 1 for update;
-  return found;
-exception when lock_not_available or deadlock_detected then
-  return false;
-end $function$;
-
-CREATE OR REPLACE FUNCTION litebus.timer_change(p_key text, p_contract text, p_tenant text, p_call uuid, p_is_serialized boolean, p_undoes uuid[], p_due timestamp with time zone DEFAULT NULL::timestamp with time zone, p_id uuid DEFAULT NULL::uuid, p_message text DEFAULT NULL::text, p_body bytea DEFAULT NULL::bytea, p_deadline timestamp with time zone DEFAULT NULL::timestamp with time zone, p_is_unique boolean DEFAULT false, p_recurrence text DEFAULT NULL::text, p_tick_ms bigint DEFAULT NULL::bigint)
- RETURNS text
- LANGUAGE plpgsql
- SET enable_seqscan TO 'off'
- SET jit TO 'off'
-AS $function$
-declare
-  v_old record;
-  v_exists boolean;
-  v_is_waiting boolean;
-  v_outcome text;
-  v_joins boolean;
-  v_fired_at timestamptz := case when p_recurrence is not null then 'infinity'::timestamptz end;
-begin
-  if p_is_serialized then perform "litebus"."timer_serialize"(); end if;
-  if p_call is not null then
-    insert into "litebus"."timer_call" (id, called_at, message_id) values (p_call, clock_timestamp(), p_id) on conflict do nothing;
-    if not found then
-      select concat_ws(' ', c.outcome, c.message_id) into v_outcome from "litebus"."timer_call" c where c.id = p_call;
-      if found then return v_outcome; end if;
-    end if;
-  end if;
-  -- A statement that waits for another transaction does not see the row that this inserts; the next one does.
-  loop
-    select t.fired_at, t.firing_id, t.due_at, t.deadline_at, t.is_unique, t.recurrence, t.tick_ms, t.message_id
-    into v_old from "litebus"."timer" t where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant for update;
-    v_exists := found;
-    exit when v_exists;
-    if p_message is null then
-      exit when not exists (select from "litebus"."timer" t where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant);
-    else
-      insert into "litebus"."timer" (key, contract_name, tenant, due_at, set_at, message, body, message_id, fired_at, deadline_at, is_unique, recurrence, tick_ms)
-      values (p_key, p_contract, p_tenant, least(p_due, p_deadline), clock_timestamp(), p_message, p_body, p_id,
-        v_fired_at, p_deadline, p_is_unique, p_recurrence, p_tick_ms) on conflict do nothing;
-      exit when found;
-    end if;
-  end loop;
-  v_is_waiting := v_exists and (v_old.fired_at is null or v_old.fired_at = 'infinity'::timestamptz);
-  v_joins := v_exists and p_is_unique and v_old.is_unique;
-  if v_exists and not v_is_waiting then
-    if v_joins then
-      -- The lock keeps the job from starting before the commit. A job that has left the queue would never serve the call.
-      perform from "litebus"."timer_firing" f where f.id = v_old.firing_id and (f.fired_at = v_old.fired_at) is true and not exists (select from "litebus"."instance" i where i.expires_at > clock_timestamp()
-      and json_array_length(i.profile -> 'groups') > 0 and (i.profile ->> 'startsTimers') is distinct from 'true') and cardinality(f.row_ids) = (select count(*) from "litebus"."inbox_queue" q
-        where q.seq = any (array(select m.seq from "litebus"."inbox_message" m where m.id = any (f.row_ids)))) for update of f;
-      v_joins := found;
-    end if;
-    -- After its deadline, a message keeps its place in the inbox.
-    if not v_joins and (p_deadline is not null and not p_is_unique and v_old.deadline_at <= clock_timestamp()) is not true then
-      update "litebus"."timer_firing" f set is_cancelled = true where f.id = v_old.firing_id and (f.fired_at = v_old.fired_at) is true and not exists (select from "litebus"."instance" i where i.expires_at > clock_timestamp()
-      and json_array_length(i.profile -> 'groups') > 0 and (i.profile ->> 'startsTimers') is distinct from 'true');
-      v_is_waiting := found;
-    end if;
-  end if;
-  if v_is_waiting and p_deadline is not null then
-    p_deadline := least(p_deadline, v_old.deadline_at);
-  elsif v_old.fired_at = 'infinity'::timestamptz and v_old.recurrence = p_recurrence then
-    p_due := v_old.due_at;
-    p_tick_ms := v_old.tick_ms;
-  end if;
-  if v_joins then
-    update "litebus"."timer" t set due_at = least(p_due, coalesce(p_deadline, t.due_at)), deadline_at = p_deadline where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant and v_is_waiting;
-    p_id := v_old.message_id;
-    v_outcome := 'rescheduled';
-  elsif p_message is null then
-    update "litebus"."timer_firing" f set is_cancelled = true, owner = null
-    where f.owner = sha256(convert_to(json_build_array(p_key, p_contract, p_tenant)::text, 'UTF8')) and not exists (select from "litebus"."instance" i where i.expires_at > clock_timestamp()
-      and json_array_length(i.profile -> 'groups') > 0 and (i.profile ->> 'startsTimers') is distinct from 'true');
-    if v_is_waiting then delete from "litebus"."timer" t where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant; end if;
-    v_outcome := case when v_is_waiting then 'cancelled' when v_exists then 'alreadyStarted' else 'notFound' end;
-  else
-    if v_exists then
-      update "litebus"."timer" t set due_at = least(p_due, p_deadline), set_at = clock_timestamp(), fired_at = v_fired_at, firing_id = null,
-        deadline_at = p_deadline, is_unique = p_is_unique, recurrence = p_recurrence, tick_ms = p_tick_ms,
-        message = p_message, body = p_body, message_id = p_id where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant;
-    end if;
-    v_outcome := case when v_is_waiting then 'rescheduled' else 'scheduled' end;
-  end if;
-  if p_undoes <> '{}' then delete from "litebus"."timer_call" c where c.id = any (p_undoes); end if;
-  if p_call is not null then update "litebus"."timer_call" c set outcome = v_outcome, message_id = p_id where c.id = p_call; end if;
-  return case when v_joins then concat_ws(' ', v_outcome, p_id, 'joined') else v_outcome end;
-end $function$;
-
-CREATE OR REPLACE FUNCTION litebus.timer_serialize()
- RETURNS void
- LANGUAGE plpgsql
- SET lock_timeout TO '100'
-AS $function$
-begin
-  for v_attempt in 1..100 loop
-    begin
-      perform pg_advisory_xact_lock(hashtextextended('"litebus"."timer"', 1));
-      return;
-    exception when lock_not_available or deadlock_detected then
-      exit when exists (select from pg_locks l where not l.granted and pg_backend_pid() = any (pg_blocking_pids(l.pid)));
-    end;
-  end loop;
-end $function$;
-
-CREATE OR REPLACE FUNCTION litebus.timer_start(p_ids uuid[])
- RETURNS text
- LANGUAGE plpgsql
- SET enable_seqscan TO 'off'
- SET jit TO 'off'
- SET lock_timeout TO '250'
-AS $function$
-begin
-  if current_setting('transaction_isolation') <> 'read committed' then
-    raise exception using errcode = 'LB001',
-      message = 'expected isolation level read committed, found ' || current_setting('transaction_isolation');
-  end if;
-  delete from "litebus"."timer_firing" f where f.id = any (p_ids) and not f.is_cancelled;
-  return to_json(array(select f.id from "litebus"."timer_firing" f where f.id = any (p_ids)))::text;
-exception when lock_not_available or deadlock_detected then
-  return null;
-end $function$;
+-- New rows by tenant, for lease_shares.
+CREATE INDEX inbox_queue_tenant ON litebus.inbox_queue USING btree (group_name, tenant, ((seq + 0))) WHERE ((due_at IS NULL) AND (tenant IS NOT NULL));

@@ -2,6 +2,7 @@ import { failureCategories, isStorableText, isUuid, type DeadLetterSearch } from
 import { storedGroup } from '../database/group-name.ts'
 import { groupOf, hasAnyId, hasId } from '../schema/current/message-columns.ts'
 import { literal } from '../schema/names.ts'
+import type { AxisNames } from '../schema/names.ts'
 import { lastError } from './error-text-sql.ts'
 import { where } from './filter-sql.ts'
 
@@ -29,7 +30,7 @@ export interface SearchSql {
 }
 
 /** Translates a search. */
-export function searchSql(search: DeadLetterSearch): SearchSql {
+export function searchSql(axis: AxisNames, search: DeadLetterSearch): SearchSql {
   const { ids, sourceIds, contracts, tenants, groups, orderingKeys, causes, from, before } = search
   const errors = search.errors?.filter((part) => part !== '' && isStorableText(part))
   const values: unknown[] = []
@@ -44,8 +45,8 @@ export function searchSql(search: DeadLetterSearch): SearchSql {
     ids && hasOwnId(ids),
     sourceIds &&
       anyOf([
-        ...sourceIds.map((id) => hasId('m', 'sourceId', id, (text) => bind(text, 'text'))),
-        `${hasOwnId(sourceIds)} and not ${hasAnyId('m', 'sourceId')}`,
+        ...sourceIds.map((id) => hasId({ axis, alias: 'm' }, 'sourceId', id, (text) => bind(text, 'text'))),
+        `${hasOwnId(sourceIds)} and not ${hasAnyId({ axis, alias: 'm' }, 'sourceId')}`,
       ]),
     contracts && among('m.contract_name', contracts),
     tenants && among('m.tenant', tenants),

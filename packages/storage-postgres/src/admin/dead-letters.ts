@@ -22,11 +22,11 @@ export function createDeadLetterReader(database: Database, axis: AxisNames): Dea
   const walk = withPlannerSettings(database, 'read dead letters', inOrder)
   return {
     async count(search, { maxErrors }) {
-      const sql = searchSql(search)
+      const sql = searchSql(axis, search)
       return (await select(countSql(axis, sql), [...sql.values, maxErrors])).map(countOf)
     },
     async *read(search, { limit, history }) {
-      const { condition, isCertain, hasError, values } = searchSql(search)
+      const { condition, isCertain, hasError, values } = searchSql(axis, search)
       const failures = history ? 'x.failures' : "jsonb_path_query_array(x.failures, '$[last]')"
       const cursor = `$${String(values.length + 1)}::bigint`
       const isIndexed = (search.ids ?? search.sourceIds ?? search.orderingKeys) !== undefined

@@ -1,11 +1,6 @@
-import {
-  envelopePrefix,
-  keyedDigestBytes,
-  maxHeaderBytes,
-  outcomeKeyPattern,
-  reportPattern,
-} from '@litebus/core/internal'
-import { literal } from '../schema/names.ts'
+import { envelopePrefix, keyedDigestBytes, maxHeaderBytes, reportPattern } from '@litebus/core/internal'
+import { membersOf } from '../schema/current/json-members.ts'
+import { literal, type AxisNames } from '../schema/names.ts'
 
 /** SQL for `bodyDigest` of a message `m`, as it was first stored. */
 export const storedDigest: string = `coalesce(m.body_digest,
@@ -28,4 +23,10 @@ const reportLineBytes = `case when m.contract_name ~ ${literal(reportPattern)} t
 export const keyOfMessage: string = keyOfBytes('m.body', `coalesce(${reportLineBytes}, 0) + 1`)
 
 /** The key of the error text or result in a report `m`. */
-export const keyOfOutcome: string = `substring(encode(substring(m.body for ${reportLineBytes}), 'escape') from ${literal(outcomeKeyPattern)})`
+export function keyOfOutcome(axis: AxisNames): string {
+  // Any bytes but NUL are valid LATIN1, and a key id is ASCII.
+  return `(select ${keyOfText('o.text')}
+    from substring(m.body for ${reportLineBytes}) line,
+      ${membersOf(axis, "case when position(decode('00', 'hex') in line) = 0 then convert_from(line, 'LATIN1') end")} report,
+      ltrim(coalesce(report ->> 'result', ${membersOf(axis, "report ->> 'failure'")} ->> 'text'), '"') o(text))`
+}

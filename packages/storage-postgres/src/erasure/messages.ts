@@ -98,16 +98,12 @@ export function failureSource(names: AxisNames): Source {
 }
 
 /** A digest of 32 bytes is not keyed. The retention of schema version 3 also leaves original bodies and results. */
-function isSelected(
-  { done }: AxisNames,
-  { tenant, orderingKey, correlationId }: Erasure,
-  bind: Bind,
-): string {
+function isSelected(axis: AxisNames, { tenant, orderingKey, correlationId }: Erasure, bind: Bind): string {
   return `${equals('m.tenant', tenant, bind)} and case when m.body is null
     then m.body_digest <> '' and (octet_length(m.body_digest) = 32 or strpos(m.trace, '"baggage"') > 0 or m.original_body is not null
-      or (select d.result is not null from ${done} d where d.seq = m.seq))
+      or (select d.result is not null from ${axis.done} d where d.seq = m.seq))
     else ${orderingKey === undefined ? 'true' : hasOrderingKey(bind(orderingKey))}
-      and ${correlationId === undefined ? 'true' : hasCorrelation(correlationId, bind)} end`
+      and ${correlationId === undefined ? 'true' : hasCorrelation(axis, correlationId, bind)} end`
 }
 
 /** The report of a failure or a job has the key of the copied message in its first line. */
@@ -119,7 +115,8 @@ function hasOrderingKey(key: string): string {
     and position(convert_to('"orderingKey": ' || to_json(${key})::text, 'UTF8') in m.body) between 1 and position(decode('0a', 'hex') in m.body))`
 }
 
-function hasCorrelation(id: string, bind: Bind): string {
-  return `case when ${hasAnyId('m', 'correlationId')} then ${hasId('m', 'correlationId', id, bind)}
-    when ${hasAnyId('m', 'sourceId')} then ${hasId('m', 'sourceId', id, bind)} else m.id::text = ${bind(id)} end`
+function hasCorrelation(axis: AxisNames, id: string, bind: Bind): string {
+  const row = { axis, alias: 'm' }
+  return `case when ${hasAnyId(row, 'correlationId')} then ${hasId(row, 'correlationId', id, bind)}
+    when ${hasAnyId(row, 'sourceId')} then ${hasId(row, 'sourceId', id, bind)} else m.id::text = ${bind(id)} end`
 }

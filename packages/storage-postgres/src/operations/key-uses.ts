@@ -16,7 +16,8 @@ interface Source {
 const errorKeys = (failures: string): string =>
   `select ${keyOfText("e ->> 'm'")}, 'retained' from jsonb_array_elements(${failures}) e where e ->> 'm' is not null`
 
-function sourcesOf({ axis, message, queue, dead, done, failure }: AxisNames): Source[] {
+function sourcesOf(names: AxisNames): Source[] {
+  const { axis, message, queue, dead, done, failure } = names
   const ofRow = (table: string, column: string): string =>
     `(select ${column} from ${table} s where s.seq = m.seq)`
   const place = `coalesce(${ofRow(queue, "'unfinished'")}, ${ofRow(dead, "'deadLetters'")}, 'retained')`
@@ -27,7 +28,7 @@ function sourcesOf({ axis, message, queue, dead, done, failure }: AxisNames): So
       table: message,
       key,
       uses: `select ${keyOfMessage}, ${place} where m.body is not null
-        union select ${keyOfOutcome}, ${place} where ${keyOfOutcome} is not null`,
+        union select o.id, ${place} from ${keyOfOutcome(names)} o(id) where o.id is not null`,
     },
     {
       table: queue,

@@ -4,8 +4,9 @@ import type { Run } from '../database/database.ts'
 import { laneIdSql } from '../database/lane-id.ts'
 import { notifyGroup } from '../schema/current/append-wake.ts'
 import { copiedColumns, copiedValues } from '../schema/current/group-parts.ts'
+import { membersOf } from '../schema/current/json-members.ts'
 import { groupOf } from '../schema/current/message-columns.ts'
-import type { Names } from '../schema/names.ts'
+import type { AxisNames, Names } from '../schema/names.ts'
 import { firstWindow, matchingRows, scanArguments, type Window } from './scan.ts'
 
 /** What a step has queued, how many deleted payloads it has passed, and the last sequence that it has examined. */
@@ -40,8 +41,11 @@ export async function queueNext(
 }
 
 /** The metadata of `m`, with the replay id `$3` as its last member in place of an earlier one. */
-const markedMetadata = `coalesce(nullif(regexp_replace(m.metadata, '(,?"replayId":"[^"]*")?}$', ''), '{') || ',', '{')
-  || '"replayId":"' || $3::text || '"}'`
+function markedMetadata(axis: AxisNames): string {
+  return `'{' || concat_ws(',', (select string_agg(to_json(e.key)::text || ':' || e.value, ',' order by e.n)
+      from json_each_text(${membersOf(axis, 'm.metadata')}) with ordinality e(key, value, n) where e.key <> 'replayId'),
+    '"replayId":' || to_json($3::text)::text) || '}'`
+}
 
 async function moveToQueue(
   run: Run,
@@ -54,7 +58,7 @@ async function moveToQueue(
   // Leases of schema version 3 find a row below their position only by its due time.
   await run(
     `with ${given}, d as (delete from ${axis.done} d where d.seq = any ($1::bigint[])), m as (
-      update ${axis.message} m set metadata = ${markedMetadata} from q where m.seq = q.seq
+      update ${axis.message} m set metadata = ${markedMetadata(axis)} from q where m.seq = q.seq
       returning m.seq, q.lane, ${groupOf('m')} as group_name, m.tenant, m.priority, m.contract_name as contract
     ) insert into ${axis.queue} (seq, due_at, lane, ${copiedColumns})
     select m.seq, clock_timestamp(), m.lane, ${copiedValues('m.', 'm.lane')} from m order by m.seq`,

@@ -126,6 +126,7 @@ export const migrations: readonly Migration[] = [
     marker: 'outbox_queue.turn_runs',
     name: 'turns of ordering keys, and a bound on identity locks',
     isAdditive: true,
+    functions: '(inbox|outbox)_json_members',
     statements: (names) => [
       ...[names.inbox, names.outbox].flatMap((axis) => [
         `alter table ${axis.queue} add column turn_runs smallint`,

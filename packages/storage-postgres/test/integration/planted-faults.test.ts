@@ -4,7 +4,7 @@ import pg from 'pg'
 import { ownDatabase, postgresBinding } from '../postgres-fixture.ts'
 
 const lanes = /pg_try_advisory_xact_lock\(-?\d+, hashtext\(q\.lane\) & \d+\)/u
-const locking = /v_length := 0;/u
+const locking = /if v_key\.has_failed\[1\].*/u
 
 /** Applies each replacement; one that matches nothing must not pass for a detected fault. */
 function replaced(definition: string, place: RegExp, replacement: string): string {

@@ -2,6 +2,7 @@ import type { AxisNames } from '../names.ts'
 import { blockingLetters, failureRecord, rowsOfLane, withFailure } from './function-parts.ts'
 import { isOver, place, rowsWithMessages } from './line.ts'
 import { leasedRowsOfLane } from './lost-leases.ts'
+import { sql, step } from './steps.ts'
 
 /** Lanes share this many mutexes, so that a lease cannot fill the lock table of the server. */
 export const laneLockSlots = 1024
@@ -23,71 +24,64 @@ export const stateOfRow: string = `case when q.lease_expires_at is not null then
         when q.attempts >= p_max_attempts then 'exhausted'
         when ${isSuspect} then 'suspect' else 'ready' end`
 
-/** The variables of {@link examineKey} and {@link recordKeys}. */
-export const keyVariables = `-- One element for each examined key.
+/** What {@link examineKey} passes on to {@link recordKeys}. */
+export const keyVariables: string = sql`
+  -- One element per examined key.
   v_lanes text[] collate "C" := '{}';
-  v_anchors bigint[];
-  v_behind bigint[];
-  v_run_from bigint[];
-  v_sleep_after bigint[];
-  v_deferred bigint[];
-  v_turn_runs integer[];
-  v_turn_places timestamptz[];
-  -- The key that is being examined.
-  v_slot integer;
-  v_key record;
-  v_single record;
-  v_window integer;
-  v_length integer;
-  v_locked tid[];
-  v_anchor bigint;
-  -- Over all keys.
-  v_runs integer := 0;
-  v_single_seqs bigint[];
-  v_single_lanes text[];
-  v_has_dropped boolean := false;
-  v_sleepers tid[];
-  v_sleep_ahead integer := 20;
-  v_woken bigint[];
-  v_leased_anchors bigint[] := '{}';
-  v_count bigint;`
+  v_anchors bigint[]; -- its row that stays in the line
+  v_behind bigint[]; -- the last row of its run
+  v_run_from bigint[]; -- the first row of its new run, if the key has a scan position
+  v_turn_runs integer[]; -- the runs of its turn so far, unless that is over
+  v_turn_places timestamptz[]; -- the place of that turn
+  -- Rows of all keys.
+  v_sleepers tid[]; -- leave the line
+  v_woken bigint[]; -- return to the line with their lease
+  v_leased_anchors bigint[] := '{}'; -- are leased, and wake their key when they end`
 
 /**
  * The part of `lease` for a row `v_row` with an ordering key, whose mutex it holds. The row only proposes its key: the
  * snapshot of the cursor is older than the mutex, so the key is read again.
  */
 export function examineKey(names: AxisNames): string {
-  return `v_slot := array_position(v_lanes, v_row.lane);
-        if v_slot is null or v_row.seq = v_deferred[v_slot] then
-          v_slot := coalesce(v_slot, cardinality(v_lanes) + 1);
-          v_lanes[v_slot] := v_row.lane;
-          v_deferred[v_slot] := null;
-          v_run_from[v_slot] := null;
-          v_anchor := null;
-          ${readKey(names)}
-          if v_key.running is null and v_key.is_blocked then
-            ${stopBehindLetter(names)}
-          elsif v_key.running is null and v_key.states[1] = v_leasable
-            and (v_source <> 'line' or v_key.places[1] is null or v_key.places[1] <= v_row.place) then
-            ${takeRun(names)}
-          else
-            ${chooseAnchor(names)}
-          end if;
-          v_anchors[v_slot] := v_anchor;
-          v_behind[v_slot] := v_key.running;
-          if v_row.seq > coalesce(v_anchor, v_sleep_after[v_slot]) then
-            -- In a backlog of many keys, each of its later rows would be met by another call.
-            v_locked := array(select q.ctid from ${names.queue} q where q.ctid = any (array(
-                select q.ctid from ${names.queue} q where ${rowsOfLane('v_row.lane', 'v_row.seq + 1')} order by q.lane, q.seq limit v_sleep_ahead))
-              and q.is_asleep::integer = 0 and q.lease_expires_at is null for update skip locked);
-            v_sleepers := v_sleepers || v_locked;
-            v_steps := v_steps + cardinality(v_locked);
-          end if;
-        end if;
-        if v_row.seq > coalesce(v_anchors[v_slot], v_sleep_after[v_slot]) then
-          v_sleepers := v_sleepers || v_row.tid;
-          v_steps := v_steps + 1;
-        end if;`
+  return step(
+    {
+      name: 'examine_key',
+      purpose:
+        'The row proposes its key, which is read again under its mutex. Rows that must wait leave the line.',
+      variables: ['v_slot integer', 'v_key record', 'v_window integer', 'v_locked tid[]', 'v_anchor bigint'],
+    },
+    sql`
+    v_slot := array_position(v_lanes, v_row.lane);
+    if v_slot is null or v_row.seq = v_deferred[v_slot] then
+      v_slot := coalesce(v_slot, cardinality(v_lanes) + 1);
+      v_lanes[v_slot] := v_row.lane;
+      v_deferred[v_slot] := null;
+      v_run_from[v_slot] := null;
+      ${readKey(names)}
+      if v_key.running is null and v_key.is_blocked then
+        ${stopBehindLetter(names)}
+      elsif v_key.running is null and v_key.states[1] = v_leasable
+        and (v_source <> 'line' or v_key.places[1] is null or v_key.places[1] <= v_row.place) then
+        ${takeRun(names)}
+      else
+        ${chooseAnchor(names)}
+      end if;
+      v_anchors[v_slot] := v_anchor;
+      v_behind[v_slot] := v_key.running;
+      if v_row.seq > coalesce(v_anchor, v_sleep_after[v_slot]) then
+        -- In a backlog of many keys, each of its later rows would be met by another call.
+        v_locked := array(select q.ctid from ${names.queue} q where q.ctid = any (array(
+            select q.ctid from ${names.queue} q where ${rowsOfLane('v_row.lane', 'v_row.seq + 1')} order by q.lane, q.seq limit v_sleep_ahead))
+          and q.is_asleep::integer = 0 and q.lease_expires_at is null for update skip locked);
+        v_sleepers := v_sleepers || v_locked;
+        v_steps := v_steps + cardinality(v_locked);
+      end if;
+    end if;
+    if v_row.seq > coalesce(v_anchors[v_slot], v_sleep_after[v_slot]) then
+      v_sleepers := v_sleepers || v_row.tid;
+      v_steps := v_steps + 1;
+    end if;`,
+  )
 }
 
 /** True for a row that is the only one of its key, if that has no dead letter. `safeFrom` is the key's position or null. */
@@ -110,7 +104,14 @@ export function looksSingle(names: AxisNames): string {
  * and this reads all their keys again, under the mutexes. A row that is no longer single is left for the next call.
  */
 export function confirmSingles(names: AxisNames): string {
-  return `if v_single_seqs is not null then
+  return step(
+    {
+      name: 'confirm_single_rows',
+      purpose: 'Drop the chosen rows that are no longer alone in their keys.',
+      variables: ['v_slot integer', 'v_single record'],
+    },
+    sql`
+    if v_single_seqs is not null then
       for v_single in
         select u.seq, u.lane, t.lane is not null as has_position, ${isSingle(names, 'u', 't.safe_from')} as is_confirmed
         from unnest(v_single_seqs, v_single_lanes) u(seq, lane)
@@ -128,7 +129,8 @@ export function confirmSingles(names: AxisNames): string {
       end loop;
       v_single_seqs := null;
       v_single_lanes := null;
-    end if;`
+    end if;`,
+  )
 }
 
 /** Gives a key its position after about 32 rows, without a counter for each key. */
@@ -145,85 +147,103 @@ function readKey(names: AxisNames): string {
   const rowsOfKey = `from ${rowsWithMessages(names)}
               where ${rowsOfLane('v_row.lane', 'least(coalesce(t.safe_from, 0), v_row.seq)')} order by q.lane, q.seq`
   const withPosition = `from (select) one left join ${names.lane} t on t.lane = v_row.lane`
-  return `select case when ${isBlocked} or (
-              select q.lease_expires_at is null and (not m.is_wanted or q.priority <> p_priority
-                or v_source = 'line' and not q.is_asleep and ${place} > v_row.place)
-              ${rowsOfKey} limit 1)
-            then 1 else least(p_per_key, p_limit - cardinality(v_seqs)) end into v_window ${withPosition};
-          select k.*, t.run_to, ${isBlocked} as is_blocked into v_key
-          ${withPosition} cross join lateral (
-            select array_agg(r.seq) as seqs, array_agg(r.tid) as tids, array_agg(r.bytes) as sizes,
-              array_agg(r.state) as states, array_agg(r.place) as places, array_agg(r.has_failed) as has_failed,
-              max(r.seq) filter (where r.state in ('leased', 'lost')) as running
-            from (
-              select q.seq, q.ctid as tid, q.attempts > q.losses as has_failed, m.bytes, ${stateOfRow} as state,
-                case when not q.is_asleep then ${place} end as place
-              ${rowsOfKey} limit v_window + 1) r) k;
-          if v_key.seqs[v_window + 1] < coalesce(v_key.run_to, 9e18::bigint)
-            and v_key.running is null and not v_key.is_blocked and v_key.states[1] <> 'waiting' then
-            -- Rows that were requeued or committed late can hide a run in flight behind them.
-            select (${leasedRowsOfLane(names, 'v_row.lane', 'v_key.seqs[1]', '0')} limit 1), ${isBlocked}
-            into v_key.running, v_key.is_blocked;
-          end if;`
+  return step(
+    { name: 'read_key', purpose: 'Read the first rows of the key into v_key, and find its run in flight.' },
+    sql`
+    select case when ${isBlocked} or (
+        select q.lease_expires_at is null and (not m.is_wanted or q.priority <> p_priority
+          or v_source = 'line' and not q.is_asleep and ${place} > v_row.place)
+        ${rowsOfKey} limit 1)
+      then 1 else least(p_per_key, p_limit - cardinality(v_seqs)) end into v_window ${withPosition};
+    select k.*, t.run_to, ${isBlocked} as is_blocked into v_key
+    ${withPosition} cross join lateral (
+      select array_agg(r.seq) as seqs, array_agg(r.tid) as tids, array_agg(r.bytes) as sizes,
+        array_agg(r.state) as states, array_agg(r.place) as places, array_agg(r.has_failed) as has_failed,
+        max(r.seq) filter (where r.state in ('leased', 'lost')) as running
+      from (
+        select q.seq, q.ctid as tid, q.attempts > q.losses as has_failed, m.bytes, ${stateOfRow} as state,
+          case when not q.is_asleep then ${place} end as place
+        ${rowsOfKey} limit v_window + 1) r) k;
+    if v_key.seqs[v_window + 1] < coalesce(v_key.run_to, 9e18::bigint)
+      and v_key.running is null and not v_key.is_blocked and v_key.states[1] <> 'waiting' then
+      -- Rows that were requeued or committed late can hide a run in flight behind them.
+      select (${leasedRowsOfLane(names, 'v_row.lane', 'v_key.seqs[1]', '0')} limit 1), ${isBlocked}
+      into v_key.running, v_key.is_blocked;
+    end if;`,
+  )
 }
 
 /** Takes the first rows of the key, up to one that cannot run or is locked. The row after them becomes the anchor. */
 function takeRun({ queue }: AxisNames): string {
-  return `-- A retried row runs alone: if it failed again, the rows behind it would have to be released.
-            if v_key.has_failed[1] then v_window := 1; end if;
-            v_locked := array[v_row.tid];
-            if v_key.tids <> v_locked then
-              v_locked := array(select q.ctid from ${queue} q where q.ctid = any (v_key.tids[:v_window + 1]) for update skip locked);
-            end if;
-            v_length := 0;
-            while v_length < v_window and v_bytes_left > 0 and v_key.states[v_length + 1] = v_leasable
-              and v_key.tids[v_length + 1] = any (v_locked)
-            loop
-              v_length := v_length + 1;
-              v_seqs := v_seqs || v_key.seqs[v_length];
-              v_tids := v_tids || v_key.tids[v_length];
-              v_bytes_left := v_bytes_left - v_key.sizes[v_length];
-            end loop;
-            if v_length > 0 then
-              v_runs := v_runs + 1;
-              v_key.running := v_key.seqs[v_length];
-              if v_key.tids[v_length + 1] = any (v_locked) then
-                v_anchor := v_key.seqs[v_length + 1];
-                if p_runs_per_turn > 1 and v_key.states[v_length + 1] = 'ready' then
-                  v_turn_places[v_slot] := v_row.place;
-                  v_turn_runs[v_slot] := (select nullif((coalesce(q.turn_runs, 0) + 1) % p_runs_per_turn, 0)
-                    from ${queue} q where q.seq = v_key.seqs[1]);
-                end if;
-                if p_suspects is not null and v_key.states[2] = 'suspect' then v_suspects := array[v_anchor]; end if;
-              elsif cardinality(v_key.seqs) > v_length then
-                v_leased_anchors := v_leased_anchors || v_key.running;
-              end if;
-              -- A lost run is found through a ready anchor. Without one, its own rows must be in the line.
-              if (v_anchor is null or v_key.states[v_length + 1] <> 'ready') and array_position(v_key.places, null) > 0 then
-                v_woken := v_woken || v_key.seqs[:v_length];
-              end if;
-              if v_key.run_to is not null or v_anchor is not null or ${isSampled('v_key.running', 'v_length')} then
-                v_run_from[v_slot] := v_key.seqs[1];
-              end if;
-            end if;`
+  return step(
+    {
+      name: 'take_run',
+      purpose: 'Choose consecutive rows of the key. The row after them becomes the anchor.',
+      variables: ['v_length integer := 0'],
+    },
+    sql`
+    -- A retried row runs alone: if it failed again, the rows behind it would have to be released.
+    if v_key.has_failed[1] then v_window := 1; end if;
+    v_locked := array[v_row.tid];
+    if v_key.tids <> v_locked then
+      v_locked := array(select q.ctid from ${queue} q where q.ctid = any (v_key.tids[:v_window + 1]) for update skip locked);
+    end if;
+    while v_length < v_window and v_bytes_left > 0 and v_key.states[v_length + 1] = v_leasable
+      and v_key.tids[v_length + 1] = any (v_locked)
+    loop
+      v_length := v_length + 1;
+      v_seqs := v_seqs || v_key.seqs[v_length];
+      v_tids := v_tids || v_key.tids[v_length];
+      v_bytes_left := v_bytes_left - v_key.sizes[v_length];
+    end loop;
+    if v_length > 0 then
+      v_runs := v_runs + 1;
+      v_key.running := v_key.seqs[v_length];
+      if v_key.tids[v_length + 1] = any (v_locked) then
+        v_anchor := v_key.seqs[v_length + 1];
+        if p_runs_per_turn > 1 and v_key.states[v_length + 1] = 'ready' then
+          v_turn_places[v_slot] := v_row.place;
+          v_turn_runs[v_slot] := (select nullif((coalesce(q.turn_runs, 0) + 1) % p_runs_per_turn, 0)
+            from ${queue} q where q.seq = v_key.seqs[1]);
+        end if;
+        if p_suspects is not null and v_key.states[2] = 'suspect' then v_suspects := array[v_anchor]; end if;
+      elsif cardinality(v_key.seqs) > v_length then
+        v_leased_anchors := v_leased_anchors || v_key.running;
+      end if;
+      -- A lost run is found through a ready anchor. Without one, its own rows must be in the line.
+      if (v_anchor is null or v_key.states[v_length + 1] <> 'ready') and array_position(v_key.places, null) > 0 then
+        v_woken := v_woken || v_key.seqs[:v_length];
+      end if;
+      if v_key.run_to is not null or v_anchor is not null or ${isSampled('v_key.running', 'v_length')} then
+        v_run_from[v_slot] := v_key.seqs[1];
+      end if;
+    end if;`,
+  )
 }
 
 /** For a key that does not run now: its first row without a lease stays in the line for all later ones. */
 function chooseAnchor({ queue }: AxisNames): string {
-  return `select q.seq into v_anchor from ${queue} q where q.seq = (
-              select q.seq from ${queue} q where ${rowsOfLane('v_row.lane', 'v_key.seqs[1]')} and q.lease_expires_at is null
-              order by q.lane, q.seq limit 1) for update skip locked;
-            if v_key.running is not null then
-              perform from ${queue} q where q.seq = v_key.running and ${isOver()};
-              if found then v_lost := v_lost || v_key.running; end if;
-            elsif v_anchor = v_key.seqs[1] then
-              case v_key.states[1]
-                when v_leasable then v_deferred[v_slot] := v_anchor;
-                when 'suspect' then v_suspects := v_suspects || v_anchor;
-                when 'exhausted' then v_exhausted := v_exhausted || v_anchor; v_steps := v_steps + 1;
-                else null;
-              end case;
-            end if;`
+  return step(
+    {
+      name: 'choose_anchor',
+      purpose: 'The key cannot run now. Its first row without a lease stays in the line.',
+    },
+    sql`
+    select q.seq into v_anchor from ${queue} q where q.seq = (
+      select q.seq from ${queue} q where ${rowsOfLane('v_row.lane', 'v_key.seqs[1]')} and q.lease_expires_at is null
+      order by q.lane, q.seq limit 1) for update skip locked;
+    if v_key.running is not null then
+      perform from ${queue} q where q.seq = v_key.running and ${isOver()};
+      if found then v_lost := v_lost || v_key.running; end if;
+    elsif v_anchor = v_key.seqs[1] then
+      case v_key.states[1]
+        when v_leasable then v_deferred[v_slot] := v_anchor;
+        when 'suspect' then v_suspects := v_suspects || v_anchor;
+        when 'exhausted' then v_exhausted := v_exhausted || v_anchor; v_steps := v_steps + 1;
+        else null;
+      end case;
+    end if;`,
+  )
 }
 
 /** Applies `block` or `park`. Rows sleep behind a dead letter only under its lock, so that its removal cannot miss them. */
@@ -234,24 +254,32 @@ function stopBehindLetter(names: AxisNames): string {
     code: `'KEY_PARKED'`,
     at: 'v_now',
   })
-  return `if p_policy = 'block' then
-              perform from (${blockingLetters(names, 'v_row.lane')} limit 1 for key share skip locked) d;
-              if found then v_sleep_after[v_slot] := 0; end if;
-            else
-              with x as (
-                delete from ${names.queue} q where q.seq = any (array(
-                  select q.seq from ${rowsWithMessages(names)}
-                  where ${rowsOfLane('v_row.lane', 'v_key.seqs[1]')} and q.lease_expires_at is null and m.is_wanted
-                  order by q.lane, q.seq limit 1000 for update of q skip locked))
-                returning q.seq, q.lane, q.attempts, q.first_failure_at, q.failures
-              ) insert into ${names.dead} (seq, ended_at, attempts, blocks, lane, category, code, first_failure_at, failures)
-              select x.seq, v_now, x.attempts, false, x.lane, 'UNKNOWN', 'KEY_PARKED',
-                coalesce(x.first_failure_at, v_now), ${withFailure('x.failures', parked)}
-              from x;
-              get diagnostics v_count = row_count;
-              v_parked := v_parked + v_count;
-              v_steps := v_steps + v_count;
-            end if;`
+  return step(
+    {
+      name: 'stop_behind_dead_letter',
+      purpose: 'Block the key, or dead-letter its rows.',
+      variables: ['v_count bigint'],
+    },
+    sql`
+    if p_policy = 'block' then
+      perform from (${blockingLetters(names, 'v_row.lane')} limit 1 for key share skip locked) d;
+      if found then v_sleep_after[v_slot] := 0; end if;
+    else
+      with x as (
+        delete from ${names.queue} q where q.seq = any (array(
+          select q.seq from ${rowsWithMessages(names)}
+          where ${rowsOfLane('v_row.lane', 'v_key.seqs[1]')} and q.lease_expires_at is null and m.is_wanted
+          order by q.lane, q.seq limit 1000 for update of q skip locked))
+        returning q.seq, q.lane, q.attempts, q.first_failure_at, q.failures
+      ) insert into ${names.dead} (seq, ended_at, attempts, blocks, lane, category, code, first_failure_at, failures)
+      select x.seq, v_now, x.attempts, false, x.lane, 'UNKNOWN', 'KEY_PARKED',
+        coalesce(x.first_failure_at, v_now), ${withFailure('x.failures', parked)}
+      from x;
+      get diagnostics v_count = row_count;
+      v_parked := v_parked + v_count;
+      v_steps := v_steps + v_count;
+    end if;`,
+  )
 }
 
 /**
@@ -260,27 +288,34 @@ function stopBehindLetter(names: AxisNames): string {
  * line, so that busy keys take turns.
  */
 export function recordKeys({ queue, lane }: AxisNames): string {
-  return `if v_sleepers is not null then
-    update ${queue} q set is_asleep = true, is_anchor = false, behind_seq = null where q.ctid = any (v_sleepers);
-  end if;
-  for v_at in 1..cardinality(v_lanes) loop
-    continue when v_anchors[v_at] is null;
-    update ${queue} q set is_anchor = true, is_asleep = false, behind_seq = v_behind[v_at],
-      turn_runs = v_turn_runs[v_at],
-      queued_at = case when v_turn_runs[v_at] is not null then v_turn_places[v_at]
-        when q.is_asleep or v_run_from[v_at] is not null then clock_timestamp() else q.queued_at end
-    where q.seq = v_anchors[v_at]
-      and (q.is_asleep or not q.is_anchor or v_run_from[v_at] is not null or q.behind_seq is distinct from v_behind[v_at]);
-  end loop;
-  if cardinality(v_lanes) > 0 and v_generation is not null then
-    insert into ${lane} as t (lane, generation, run_from, run_to, safe_from, pending_from, pending_xid, used_at)
-    select u.lane, v_generation, u.run_from, u.run_to, 0, least(u.run_to, v_sequence) + 1,
-      pg_current_xact_id()::text::bigint, v_now
-    from unnest(v_lanes, v_run_from, v_behind) u(lane, run_from, run_to) where u.run_from is not null
-    on conflict (lane) do update set generation = excluded.generation, run_from = excluded.run_from,
-      run_to = excluded.run_to, used_at = excluded.used_at,
-      safe_from = case when t.pending_xid <= v_xmin then least(t.pending_from, excluded.run_from) else t.safe_from end,
-      pending_from = case when t.pending_xid > v_xmin then t.pending_from else excluded.pending_from end,
-      pending_xid = case when t.pending_xid > v_xmin then t.pending_xid else excluded.pending_xid end;
-  end if;`
+  return step(
+    {
+      name: 'record_keys',
+      purpose: 'Write the sleeping rows, the anchors and the scan positions of the examined keys.',
+    },
+    sql`
+    if v_sleepers is not null then
+      update ${queue} q set is_asleep = true, is_anchor = false, behind_seq = null where q.ctid = any (v_sleepers);
+    end if;
+    for v_at in 1..cardinality(v_lanes) loop
+      continue when v_anchors[v_at] is null;
+      update ${queue} q set is_anchor = true, is_asleep = false, behind_seq = v_behind[v_at],
+        turn_runs = v_turn_runs[v_at],
+        queued_at = case when v_turn_runs[v_at] is not null then v_turn_places[v_at]
+          when q.is_asleep or v_run_from[v_at] is not null then clock_timestamp() else q.queued_at end
+      where q.seq = v_anchors[v_at]
+        and (q.is_asleep or not q.is_anchor or v_run_from[v_at] is not null or q.behind_seq is distinct from v_behind[v_at]);
+    end loop;
+    if cardinality(v_lanes) > 0 and v_generation is not null then
+      insert into ${lane} as t (lane, generation, run_from, run_to, safe_from, pending_from, pending_xid, used_at)
+      select u.lane, v_generation, u.run_from, u.run_to, 0, least(u.run_to, v_sequence) + 1,
+        pg_current_xact_id()::text::bigint, v_now
+      from unnest(v_lanes, v_run_from, v_behind) u(lane, run_from, run_to) where u.run_from is not null
+      on conflict (lane) do update set generation = excluded.generation, run_from = excluded.run_from,
+        run_to = excluded.run_to, used_at = excluded.used_at,
+        safe_from = case when t.pending_xid <= v_xmin then least(t.pending_from, excluded.run_from) else t.safe_from end,
+        pending_from = case when t.pending_xid > v_xmin then t.pending_from else excluded.pending_from end,
+        pending_xid = case when t.pending_xid > v_xmin then t.pending_xid else excluded.pending_xid end;
+    end if;`,
+  )
 }

@@ -9,6 +9,7 @@ import { groupLimitFunctions } from './group-limits.ts'
 import { restoreGroupFunction } from './group-parts.ts'
 import { keepFailureFunction } from './history-tables.ts'
 import { announceFailureFunction } from './jobs.ts'
+import { jsonMembersFunction } from './json-members.ts'
 import { leaseFunction } from './lease.ts'
 import { wakeKeyFunction } from './line.ts'
 import { endLeasesFunction } from './lost-leases.ts'
@@ -38,6 +39,7 @@ export function currentFunctions(names: Names): readonly string[] {
 
 function axisFunctions(names: Names, axis: AxisNames): readonly string[] {
   return [
+    ...jsonMembersFunction(axis),
     appendFunction(names, axis),
     ...appendOneFunctions(names, axis),
     appendWaitingFunction(axis),

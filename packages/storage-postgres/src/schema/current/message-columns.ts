@@ -1,10 +1,10 @@
 /*
  * The fields of a message that SQL reads. Rows that packages of schema version 3 or earlier wrote have them only in their
- * metadata, and so does an id that a text column cannot hold. That text is searched, not parsed: JSON types reject some
- * header values, and the metadata of a foreign row may be invalid.
+ * metadata, and so does an id that a text column cannot hold.
  */
 import { isStorableText } from '@litebus/core/adapter'
-import { literal } from '../names.ts'
+import type { AxisNames } from '../names.ts'
+import { membersOf } from './json-members.ts'
 import { indexedId, mentions, type MetadataId } from './search-indexes.ts'
 
 const idColumns: Readonly<Record<MetadataId, string>> = {
@@ -12,9 +12,6 @@ const idColumns: Readonly<Record<MetadataId, string>> = {
   causationId: 'causation_id',
   sourceId: 'source_id',
 }
-
-/** Matches the headers in the metadata, which can have the name of a field. */
-export const headersPattern: string = literal(String.raw`"headers":\{(?:"(?:[^"\\]|\\.)*"[:,]?)*\}`)
 
 /** The value of an id's column. */
 export function storedId(id: string | undefined): string | null {
@@ -27,26 +24,36 @@ export function groupOf(row: string): string {
     case when starts_with(${row}.metadata, '{"group":"') then split_part(${row}.metadata, '"', 4) else '' end)`
 }
 
+/** A message row in a query. */
+interface MessageRow {
+  readonly axis: AxisNames
+  readonly alias: string
+}
+
 /** True for a message row that has any id of this kind. */
-export function hasAnyId(row: string, field: MetadataId): string {
-  return `(${row}.${idColumns[field]} is not null or ${hasMember(row, `'"${field}":"'`)})`
+export function hasAnyId(row: MessageRow, field: MetadataId): string {
+  return `(${row.alias}.${idColumns[field]} is not null or ${hasMember(row, `'"${field}":"'`, `? '${field}'`)})`
 }
 
 /** True for a message row with this id. `bind` adds a text parameter, and returns its placeholder. */
 export function hasId(
-  row: string,
+  row: MessageRow,
   field: MetadataId,
   id: string,
   bind: (text: string | null) => string,
 ): string {
   const member = bind(`"${field}":${JSON.stringify(id)}`)
-  const metadata = `${row}.metadata`
+  const metadata = `${row.alias}.metadata`
+  const inMetadata = hasMember(row, member, `@> jsonb_build_object('${field}', ${bind(JSON.stringify(id))})`)
   return `${mentions(metadata, field)} and ${indexedId(metadata, field)} = ${indexedId(member, field)}
-    and coalesce(${row}.${idColumns[field]} = ${bind(storedId(id))}, ${hasMember(row, member)})`
+    and coalesce(${row.alias}.${idColumns[field]} = ${bind(storedId(id))}, ${inMetadata})`
 }
 
-/** The `case` keeps the regular expression from running on every row of a table that lacks the index. */
-function hasMember(row: string, member: string): string {
-  return `case when strpos(${row}.metadata, ${member}) > 0
-    then strpos(regexp_replace(${row}.metadata, ${headersPattern}, ''), ${member}) > 0 else false end`
+/**
+ * Only metadata that contains the text is parsed, to tell a member from a header of the same name. If it is not valid, the
+ * text decides.
+ */
+function hasMember({ axis, alias }: MessageRow, text: string, test: string): string {
+  return `case when strpos(${alias}.metadata, ${text}) > 0
+    then coalesce(${membersOf(axis, `${alias}.metadata`)}::jsonb ${test}, true) else false end`
 }

@@ -3,8 +3,8 @@ import { laneIdSql } from '../../database/lane-id.ts'
 import { priorityCodes } from '../../database/priority.ts'
 import { literal, type Names } from '../names.ts'
 import { leasingSettings } from './function-parts.ts'
+import { membersOf } from './json-members.ts'
 import { lineOrder, lineSettings } from './line.ts'
-import { headersPattern } from './message-columns.ts'
 
 /** Plans are cached, and may have been made while the tables were empty. */
 const settings = 'language plpgsql volatile set enable_seqscan = off'
@@ -101,7 +101,7 @@ begin
 end $litebus$`
 }
 
-/** A trigger, so that the report commits with the end of the job, whoever ends it. It must not fail, so it parses nothing. */
+/** A trigger, so that the report commits with the end of the job, whoever ends it. It must not fail, whatever the job contains. */
 function reportFunction(names: Names): string {
   const { sagaJob, inbox } = names
   return `create or replace function ${names.fn('saga_report')}() returns trigger
@@ -131,11 +131,11 @@ begin
       || chr(10), 'UTF8') || coalesce(j.body, ''),
     m.tenant,
     '{' || concat_ws(',', '"group":' || to_json(m.saga)::text,
-      substring(regexp_replace(j.metadata, ${headersPattern}, '') from ${literal(String.raw`"correlationId":"(?:[^"\\]|\\.)*"`)}),
-      '"causationId":' || to_json(m.sent_id)::text, substring(j.metadata from ${headersPattern})) || '}',
+      '"correlationId":' || (members ->> 'correlationId'),
+      '"causationId":' || to_json(m.sent_id)::text, '"headers":' || (members ->> 'headers')) || '}',
     j.trace, m.saga, j.correlation_id, m.ordering_key, ${laneIdSql('m.saga')},
     null, null, null, false, false, m.sent_id::text, null, null)
-  from ${inbox.message} j where j.seq = new.seq;
+  from ${inbox.message} j, ${membersOf(inbox, 'j.metadata')} members where j.seq = new.seq;
   return null;
 end $litebus$`
 }
