@@ -22,6 +22,9 @@ interface Share {
   readonly waiters: Waiters
 }
 
+/** The share of `bus.transaction`. No handler group can have this name, so requests do not wait behind handlers. */
+export const requestsGroup = '(application)'
+
 /** Connections that are left to the store, whose own statements take milliseconds and can share one. */
 const leftFree = 1
 
@@ -101,9 +104,14 @@ export class ConnectionBudget {
     return share.kind === 'inner' && this.#held > this.#slots ? this.#borrowed(slot, patience) : slot
   }
 
-  #mayTake({ kind, depth, held }: Share): boolean {
-    if (kind === 'locks' && held >= this.#maxLockWaits) return false
-    if (kind === 'inner' && this.#isTakenByOuter(depth)) return true
+  #mayTake(share: Share): boolean {
+    if (share.kind === 'locks' && share.held >= this.#maxLockWaits) return false
+    if (share.kind === 'inner' && this.#isTakenByOuter(share.depth)) return true
+    return this.#held + this.#keptFrom(share) < this.#slots
+  }
+
+  /** How many slots a share has to leave to idle groups and to inner transactions. */
+  #keptFrom({ name, kind, depth, held }: Share): number {
     let idleGroups = 0
     let idleDepths = 0
     for (const other of this.#shares.values()) {
@@ -111,10 +119,13 @@ export class ConnectionBudget {
       if (other.kind === 'group') idleGroups += 1
       else if (other.depth > depth) idleDepths += 1
     }
-    const forGroups = held === 0 ? 0 : Math.min(idleGroups, Math.ceil(this.#slots * part))
     // A pool that is too small for every depth still serves the outer ones.
     const forInner = Math.min(idleDepths, Math.max(0, this.#slots - 1 - depth))
-    return this.#held + forGroups + forInner < this.#slots
+    // A group must not wait for the long handlers of others, and one inner transaction can still borrow a connection.
+    if (held === 0) return kind === 'locks' ? forInner : Math.max(0, forInner - 1)
+    const kept = Math.min(idleGroups, Math.ceil(this.#slots * part)) + forInner
+    // A burst of requests would take every slot before the first of them has nested a transaction.
+    return name === requestsGroup && this.#slots * part >= 1 ? Math.max(1, kept) : kept
   }
 
   get #maxLockWaits(): number {
@@ -122,7 +133,7 @@ export class ConnectionBudget {
     return this.#slots === Infinity ? 2 : Math.max(1, Math.floor(this.#slots * part))
   }
 
-  /** Whether outer transactions hold every slot. They can, until the first inner one of a depth has shown the need. */
+  /** Whether outer transactions hold every slot. They can before the first inner one, or if many groups are busy. */
   #isTakenByOuter(depth: number): boolean {
     if (this.takesAll || this.#held !== this.#slots) return false
     return ![...this.#shares.values()].some((other) => other.depth >= depth && other.held > 0)

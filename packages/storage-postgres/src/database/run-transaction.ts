@@ -1,4 +1,5 @@
 import { completeWith } from './complete-with.ts'
+import { requestsGroup } from './connection-budget.ts'
 import { isMarked, type Database, type Run } from './database.ts'
 import type { PostgresTransaction } from './postgres-client.ts'
 import { sqlStateOf } from './translate-error.ts'
@@ -14,8 +15,7 @@ export async function runTransaction<T>(
   let result: T | undefined
   await completeWith(database, {
     doing: 'run a transaction',
-    // A share of the pool that no handler group can name, so that requests do not wait behind handlers.
-    group: '(application)',
+    group: requestsGroup,
     async work(transaction) {
       result = await work(transaction)
     },
