@@ -1,7 +1,5 @@
-import { readdirSync, readFileSync } from 'node:fs'
-import { fileURLToPath } from 'node:url'
+import type { EntryPoint } from './released-api.ts'
 
-const folder = fileURLToPath(new URL('../../fixtures/first-release/api/', import.meta.url))
 const declared = /^export (?:declare )?(?:abstract )?(function|const|class|interface|type) (\w+)(<)?/gm
 
 /**
@@ -11,17 +9,13 @@ const declared = /^export (?:declare )?(?:abstract )?(function|const|class|inter
 const objectsOfSdks: Readonly<Record<string, string>> = { KafkaTransportOptions: 'client' }
 const takesObjectsOfSdks: ReadonlySet<string> = new Set(['kafkaTransport'])
 
-/** The packages of the first version. */
-export const firstPackages: readonly string[] = readdirSync(folder).map((file) => file.replace('.d.ts', ''))
-
 /**
  * A program that compiles as long as the first API of a package is still usable: each function accepts its original
  * options and returns what its original callers expect. The compiler reports an error on the line of the name that
- * changed.
+ * changed. The program imports the declarations of the entry point from `file`.
  */
-export function apiProgram(name: string): string {
-  const file = `${folder}${name}.d.ts`
-  const found = [...readFileSync(file, 'utf8').matchAll(declared)]
+export function apiProgram({ specifier, declarations }: EntryPoint, file: string): string {
+  const found = [...declarations.matchAll(declared)]
   const values = new Set<string>()
   const types = new Set<string>()
   const options = new Set<string>()
@@ -34,8 +28,8 @@ export function apiProgram(name: string): string {
   }
   return [
     `import type * as First from '${file}'`,
-    `import * as Now from '@litebus/${name}'`,
-    `export type { ${[...types].join(', ')} } from '@litebus/${name}'`,
+    `import * as Now from '${specifier}'`,
+    `export type { ${[...types].join(', ')} } from '${specifier}'`,
     ...[...values]
       .filter((one) => !takesObjectsOfSdks.has(one))
       .map((one) => `export const ${one}: typeof First.${one} = Now.${one}`),

@@ -12,6 +12,7 @@ export const releases = {
   first: '2c1a59f5ccfb539a32a2bf8da2495b541cea1eaf',
   second: '5d27c64a403cd293511a1ab2a75c9b532118b755',
   third: 'cc33ec99e16909d8b606c628a2fe6be6005b2532',
+  fourth: '63acc5911b5bba6c6d7671bd471795adc71fc927',
 } as const
 
 /** The packages, examples and documentation of a release, in a temporary folder. */

@@ -51,7 +51,7 @@ export async function createExampleProject(workspace: string = root): Promise<Ex
     async check() {
       await runCommand(process.execPath, [...compiler, '--pretty', '-p', folder], {
         cwd: folder,
-        timeoutMs: 120_000,
+        timeoutMs: 300_000,
       })
     },
     run: (name, env = {}, timeoutMs = 60_000) =>

@@ -1,28 +1,13 @@
-import { readdirSync, readFileSync } from 'node:fs'
-import { fileURLToPath } from 'node:url'
-import { afterAll, beforeAll, describe, expect, it, test } from '@jest/globals'
-import {
-  dedupConformance,
-  registerSuite,
-  storeConformance,
-  transportConformance,
-  type BoundSuite,
-} from '@litebus/conformance'
-import { apiProgram, firstPackages } from '../../../support/compatibility/api-program.ts'
-import { memoryBinding, memoryDedupBinding } from '../../../fixtures/first-release/store-fixture.ts'
-import { createToyBroker } from '../../../fixtures/first-release/toy/toy-broker.ts'
-import { toyTransport } from '../../../fixtures/first-release/toy/toy-transport.ts'
+import { join } from 'node:path'
+import { afterAll, describe, expect, it, test } from '@jest/globals'
+import * as conformance from '@litebus/conformance'
+import { apiProgram } from '../../../support/compatibility/api-program.ts'
 import { comparableOutput } from '../../../support/compatibility/comparable-output.ts'
+import { addFirstAdapters } from '../../../support/compatibility/first-adapters.ts'
 import { checkOutRelease, releases } from '../../../support/compatibility/release-checkout.ts'
-import { addExampleApplications } from '../../../support/compatibility/released-examples.ts'
-import { createExampleProject, type ExampleProject } from '../../../support/readmes/example-project.ts'
-
-/*
- * What was written against the first state of the packages: examples, README programs, a store, and a transport. The files
- * below `fixtures/first-release` are as they were, and are never changed.
- */
-const first = fileURLToPath(new URL('../../../fixtures/first-release', import.meta.url))
-const programs = readdirSync(`${first}/programs`).map((file) => file.replace(/\.ts$/u, ''))
+import { entryPointsOf } from '../../../support/compatibility/released-api.ts'
+import { addExampleApplications, releasedExamples } from '../../../support/compatibility/released-examples.ts'
+import { createExampleProject } from '../../../support/readmes/example-project.ts'
 
 /** Compiles only if the compiler detects each of these breaking changes. */
 const brokenApi = `
@@ -36,39 +21,41 @@ export type { GoneOptions } from '@litebus/core'
 `
 
 const resources = new AsyncDisposableStack()
-let project: ExampleProject
-let onRelease: ExampleProject
-beforeAll(async () => {
-  const release = resources.use(await checkOutRelease(releases.first))
-  onRelease = resources.use(await createExampleProject(release.folder))
-  project = resources.use(await createExampleProject())
-  for (const name of programs) {
-    const code = readFileSync(`${first}/programs/${name}.ts`, 'utf8')
-    await project.add({ name, code })
-    await onRelease.add({ name, code })
-  }
-  for (const name of firstPackages) await project.add({ name: `api-${name}`, code: apiProgram(name) })
-  await project.add({ name: 'api-broken', code: brokenApi })
-  await addExampleApplications(project, release)
-})
 afterAll(() => resources.disposeAsync())
+
+const release = resources.use(await checkOutRelease(releases.first))
+const onRelease = resources.use(await createExampleProject(release.folder))
+const project = resources.use(await createExampleProject())
+const withoutServices = await releasedExamples(release, 'packages/*/README.md')
+const programs = [...withoutServices, ...(await releasedExamples(release, 'README.md'))]
+for (const program of programs) for (const one of [project, onRelease]) await one.add(program)
+const adapters = await addFirstAdapters(project, release)
 
 describe('programs of the first READMEs', () => {
   it('still type-check strictly, as does every use of the first API', async () => {
+    const entryPoints = entryPointsOf(release)
+    expect([entryPoints.length, programs.length]).toEqual([13, 18])
+    for (const entry of entryPoints) {
+      const name = entry.specifier.replace('@litebus/', '')
+      await project.add({ name: `first-${name}.d`, code: entry.declarations })
+      await project.add({ name: `api-${name}`, code: apiProgram(entry, `./first-${name}.d.ts`) })
+    }
+    await project.add({ name: 'api-broken', code: brokenApi })
+    await addExampleApplications(project, release)
     await expect(project.check()).resolves.toBeUndefined()
   }, 150_000)
 
-  test.each(programs.filter((name) => name.endsWith('.run')))(
-    '%s prints what it prints on the first release',
-    async (name) => {
+  test.each(withoutServices.filter(({ runnable }) => runnable))(
+    '$name prints what it prints on the first release',
+    async ({ name }) => {
       expect(comparableOutput(await project.run(name))).toEqual(comparableOutput(await onRelease.run(name)))
     },
   )
 })
 
-const passed = JSON.parse(readFileSync(`${first}/cases.json`, 'utf8')) as Readonly<
-  Record<'store' | 'dedup' | 'transport', readonly string[]>
->
+const firstConformance = (await import(
+  join(release.folder, 'packages/conformance/src/index.ts')
+)) as typeof conformance
 
 /** Cases that have another title now. */
 const renamed: Readonly<Record<string, string>> = {
@@ -76,55 +63,17 @@ const renamed: Readonly<Record<string, string>> = {
     'suspects: costs every other message of a batch at most two attempts when one ends its process again and again',
 }
 
-/** The cases that a suite had in the first version. */
-function casesOf(suite: BoundSuite, titles: readonly string[]): BoundSuite {
-  const known = new Set(titles.map((title) => renamed[title] ?? title))
+/** Registers the current version of each case that a suite had in the first release. */
+function registerFirstCases(suiteOf: (version: typeof conformance) => conformance.BoundSuite): void {
+  const suite = suiteOf(conformance)
+  const known = new Set(suiteOf(firstConformance).cases.map(({ title }) => renamed[title] ?? title))
   const missing = [...known].filter((title) => !suite.cases.some((one) => one.title === title))
   if (missing.length > 0)
     throw new Error(`expected every first case in ${suite.name}, found none for: ${missing.join('; ')}`)
-  return { ...suite, name: `first ${suite.name}`, cases: suite.cases.filter(({ title }) => known.has(title)) }
+  const cases = suite.cases.filter(({ title }) => known.has(title))
+  conformance.registerSuite({ ...suite, name: `first ${suite.name}`, cases }, { describe, it })
 }
 
-registerSuite(casesOf(storeConformance(memoryBinding), passed.store), { describe, it })
-registerSuite(casesOf(dedupConformance(memoryDedupBinding), passed.dedup), { describe, it })
-registerSuite(
-  casesOf(
-    transportConformance({
-      adapter: 'toy',
-      profile: {
-        kinds: { plain: toyTransport(createToyBroker()).capabilitiesOf('any') },
-        foreignPublisher: false,
-      },
-      open: () => {
-        const broker = createToyBroker()
-        let created = 0
-        return Promise.resolve({
-          createDestination() {
-            created += 1
-            const name = `queue-${String(created)}`
-            broker.declare(name)
-            return Promise.resolve({ destination: name, source: name })
-          },
-          connect: () => toyTransport(broker),
-          count: (source) => Promise.resolve(broker.count(source)),
-          deleteSource(source) {
-            broker.remove(source)
-            return Promise.resolve()
-          },
-          disrupt: {
-            cutConnections() {
-              broker.cut()
-              return Promise.resolve()
-            },
-            cancelConsumers(source) {
-              broker.cancel(source)
-              return Promise.resolve()
-            },
-          },
-        })
-      },
-    }),
-    passed.transport,
-  ),
-  { describe, it },
-)
+registerFirstCases(({ storeConformance }) => storeConformance(adapters.store))
+registerFirstCases(({ dedupConformance }) => dedupConformance(adapters.dedup))
+registerFirstCases(({ transportConformance }) => transportConformance(adapters.transport))

@@ -9,15 +9,23 @@ import {
   implementationProgram,
 } from '../../../support/compatibility/released-api.ts'
 import { addExampleApplications, releasedExamples } from '../../../support/compatibility/released-examples.ts'
-import { createExampleProject } from '../../../support/readmes/example-project.ts'
+import { createExampleProject, type ExampleProject } from '../../../support/readmes/example-project.ts'
 import { root } from '../../../support/readmes/pages.ts'
 import { prismaClient } from '../../../support/readmes/transaction-examples.ts'
 
 const second = await checkOutRelease(releases.second)
 const third = await checkOutRelease(releases.third)
+const fourth = await checkOutRelease(releases.fourth)
 afterAll(async () => {
-  for (const release of [second, third]) await release[Symbol.asyncDispose]()
+  for (const release of [second, third, fourth]) await release[Symbol.asyncDispose]()
 })
+
+/**
+ * Values of `@litebus/core/internal` whose types hold a unique symbol or a class with private fields. TypeScript compares
+ * those by identity, so only their presence is checked.
+ */
+const comparedByIdentity =
+  /^Now\.(?:busEncryption|leaseKey|storedMessageKey|Cipher|cipherOf|encryptedSagas|DataKey|handlerKeyOf|withHandlerKey|NestedTransactions|PriorityTurns|RecreatedSources) satisfies typeof Released\.\w+$/gmu
 
 describe.each([
   {
@@ -40,39 +48,45 @@ describe.each([
     ),
     withServices: await releasedExamples(third, '{README,docs/guides/{transactions,components}}.md'),
   },
+  {
+    name: 'fourth',
+    release: fourth,
+    entryPointCount: 35,
+    withoutServices: await releasedExamples(
+      fourth,
+      '{packages/*/README,docs/*/!(transactions|components|nestjs|custom-adapters)}.md',
+    ),
+    withServices: await releasedExamples(fourth, '{README,docs/guides/{transactions,components}}.md'),
+  },
 ])('the $name release', ({ name, release, entryPointCount, withoutServices, withServices }) => {
-  it('has an API that the current packages still satisfy', async () => {
+  async function addWrappers({ folder }: ExampleProject): Promise<void> {
+    for (const file of ['contracts.ts', `${name}.ts`])
+      await cp(join(root, 'integration-tests/fixtures/released-programs', file), join(folder, 'src', file))
+  }
+
+  // One project, since most of a type check goes into the packages themselves. An error names its file.
+  it('has an API, examples and wrappers that type-check on the current packages', async () => {
     await using project = await createExampleProject()
     const entryPoints = entryPointsOf(release)
     expect(entryPoints).toHaveLength(entryPointCount)
-    for (const entry of entryPoints)
-      await project.add({ name: entry.specifier, code: compatibilityProgram(entry) })
-    await expect(project.check()).resolves.toBeUndefined()
-  }, 150_000)
-
-  it('has examples that still type-check', async () => {
-    await using project = await createExampleProject()
+    for (const entry of entryPoints) {
+      const code = compatibilityProgram(entry).replaceAll(comparedByIdentity, '')
+      await project.add({ name: `callers/${entry.specifier}`, code })
+      // Where the third release contradicts the second, it stands; UPGRADING.md lists those types.
+      if (release !== second && !entry.specifier.endsWith('/internal'))
+        await project.add({ name: `implementers/${entry.specifier}`, code: implementationProgram(entry) })
+    }
     for (const example of [...withoutServices, ...withServices, prismaClient]) await project.add(example)
     await addExampleApplications(project, release)
+    await addWrappers(project)
+    await expect(project.check()).resolves.toBeUndefined()
+  }, 330_000)
+
+  it('has wrappers that type-check on its own packages', async () => {
+    await using project = await createExampleProject(release.folder)
+    await addWrappers(project)
     await expect(project.check()).resolves.toBeUndefined()
   }, 150_000)
-
-  it.each([
-    ['its own', release.folder],
-    ['the current', undefined],
-  ])(
-    'has wrappers and decorators that type-check on %s packages',
-    async (_, workspace) => {
-      await using project = await createExampleProject(workspace)
-      for (const file of ['contracts.ts', `${name}.ts`])
-        await cp(
-          join(root, 'integration-tests/fixtures/released-programs', file),
-          join(project.folder, 'src', file),
-        )
-      await expect(project.check()).resolves.toBeUndefined()
-    },
-    150_000,
-  )
 
   it.each(withoutServices.filter(({ runnable }) => runnable))(
     'has an example $name with unchanged output',
@@ -85,14 +99,6 @@ describe.each([
     },
   )
 })
-
-// Where the third release contradicts the second, it stands; UPGRADING.md lists those types.
-it('the public types of the third release can still be implemented and wrapped', async () => {
-  await using project = await createExampleProject()
-  for (const entry of entryPointsOf(third).filter(({ specifier }) => !specifier.endsWith('/internal')))
-    await project.add({ name: entry.specifier, code: implementationProgram(entry) })
-  await expect(project.check()).resolves.toBeUndefined()
-}, 150_000)
 
 describe('a release checkout', () => {
   it('runs programs on the released packages', async () => {

@@ -19,7 +19,7 @@ await describeWithServices(
   'on the current packages,',
   ['postgres', 'rabbitmq', 'startPostgresNode'],
   (services) => {
-    describe.each(Object.entries(releases))('the examples of the %s release', (_, commit) => {
+    describe.each(Object.entries(releases))('the examples of the %s release', (ordinal, commit) => {
       const resources = new AsyncDisposableStack()
       let release: ReleaseCheckout
       let project: ExampleProject
@@ -35,7 +35,7 @@ await describeWithServices(
           add: (name, code) => project.add({ name, code }),
           run: (name, env) => project.run(name, env),
         }
-        const page = commit === releases.third ? 'docs/guides/components.md' : 'README.md'
+        const page = ['first', 'second'].includes(ordinal) ? 'README.md' : 'docs/guides/components.md'
         const code = await readQuickStart(`${release.folder}/${page}`)
         expect(await runQuickStart(code, quickStart, services)).toEqual(['7'])
       })
