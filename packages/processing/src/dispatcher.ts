@@ -18,8 +18,9 @@ export interface DispatchContext {
    */
   begin(): boolean
   /**
-   * Runs the `afterDispatch` hook. A dispatcher that completes the message itself, for example in a transaction, calls
-   * this first. If the result is not `succeeded`, it must return that result without completing the message.
+   * Waits until the earlier successes of the ordering key are stored, and runs the `afterDispatch` hook. A dispatcher that
+   * completes the message itself, for example in a transaction, calls this first.
+   * If the result is not `succeeded`, it must return that result without completing the message.
    */
   completing?(): Promise<DispatchOutcome>
 }
@@ -42,6 +43,8 @@ export type DispatchOutcome =
       readonly kind: 'failed'
       readonly failure: Failure
       readonly retryAfterMs?: number
+      /** The messages of a batch whose handler has not run. They never share its failure. */
+      readonly unstarted?: ReadonlySet<LeasedEnvelope>
       /** The thrown error: its text is stored with the message, for operators. */
       readonly error?: unknown
     }

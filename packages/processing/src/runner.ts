@@ -16,10 +16,11 @@ import {
 import { hasTenantRate, inFreshContext, stackFrames, onNextTick, onNextTurn } from '@litebus/core/internal'
 import { abandon, createDispatch, overBudget, type DispatchOptions } from './dispatch.ts'
 import type { DispatchOutcome } from './dispatcher.ts'
-import type { HeldLeases, HeldWork, Pass } from './held-work.ts'
+import type { HeldLeases, HeldWork, WorkResult } from './held-work.ts'
 import type { LeaseCalls } from './lease-calls.ts'
 import type { DeadLetters } from './lease-pass.ts'
 import { createOverdueShare } from './overdue-share.ts'
+import { createPlainContracts } from './plain-contracts.ts'
 import type { ProcessorMetrics } from './processor-metrics.ts'
 import type { RunQueue } from './run-queue.ts'
 import { formBatch, isolate, mayHaveCommitted, splitBatch, type RunningBatch } from './running-batch.ts'
@@ -111,6 +112,7 @@ export function createRunner(options: RunnerOptions): Runner {
   const { batches } = options.dispatcher
   const runningBatches = new Set<RunningBatch>()
   const isolated = new Set<string>()
+  const plainContracts = createPlainContracts()
   let starts = 0
   /** Slots in use. */
   let running = 0
@@ -118,16 +120,15 @@ export function createRunner(options: RunnerOptions): Runner {
   let joined = 0
   let pumping = false
 
-  const done = (work: HeldWork, result: Parameters<Pass['done']>[0]): void => {
+  const done = (work: HeldWork, result: WorkResult): void => {
     if (work.stage === 'done') return
     if (result === 'persistFailed') options.onPersistFailed(work)
     if (result === 'persistFailed' || result === 'leaseLost')
       options.errorLog.unsettled(work.envelope.message, result)
     // A row that was never started has no outcome that could get lost.
     if (result === 'leaseLost' && work.stage !== 'queued') work.pass.counts.outcomeLost += 1
-    work.stage = 'done'
     held.remove(work)
-    work.pass.done(result)
+    work.end(result)
     onDone(queue.hasFreed(work))
   }
   const givenBack: ReleaseCallback = (work, answer) => {
@@ -223,9 +224,25 @@ export function createRunner(options: RunnerOptions): Runner {
       },
     )
   }
+  /** Lets a key continue after a success that is on its way to the store. */
+  const continueKey = (work: HeldWork): void => {
+    plainContracts.record(work, 'processor')
+    const successor = queue.successorOf(work)
+    if (successor === undefined || plainContracts.has(successor)) {
+      if (successor !== undefined) successor.predecessor = work
+      queue.goOn(work)
+      return
+    }
+    void work.ended.then(() => {
+      if (work.result === 'succeeded') queue.goOn(work)
+      else giveBackRestOfKey(work)
+      pump()
+    })
+  }
   const conclude = (work: HeldWork, outcome: DispatchOutcome): void => {
     if (outcome.kind === 'settled') {
       timeouts?.succeeded()
+      plainContracts.record(work, 'dispatcher')
       queue.goOn(work)
       done(work, 'succeeded')
       return
@@ -266,7 +283,7 @@ export function createRunner(options: RunnerOptions): Runner {
     work.stage = 'settling'
     work.isReturning = settled.kind === 'retry'
     settler.settle(work, settled, onAnswer)
-    if (settled.kind === 'succeeded') queue.goOn(work)
+    if (settled.kind === 'succeeded') continueKey(work)
     else giveBackRestOfKey(work)
   }
   const run = createDispatch(options, (work, outcome) => {
@@ -288,7 +305,7 @@ export function createRunner(options: RunnerOptions): Runner {
   }
   const releaseToRunAlone = (batch: RunningBatch): void => {
     isolate(batch, isolated)
-    for (const head of splitBatch(batch, queue)) conclude(head, { kind: 'unavailable', delayMs: 0 })
+    for (const head of splitBatch(batch, queue)) conclude(head, notRun)
   }
   const finishBatch = (batch: RunningBatch, outcome: DispatchOutcome | undefined): void => {
     const { first, works, runs } = batch
@@ -302,7 +319,8 @@ export function createRunner(options: RunnerOptions): Runner {
       for (const [head] of runs) queue.goOn(head)
       for (const work of works) done(work, 'succeeded')
     } else if (outcome !== undefined && mayHaveCommitted(outcome)) {
-      for (const work of works) conclude(work, outcome)
+      const unstarted = outcome.kind === 'failed' ? outcome.unstarted : undefined
+      for (const work of works) conclude(work, unstarted?.has(work.envelope) === true ? notRun : outcome)
     } else if (outcome?.kind === 'persistFailed') {
       // One message may be the cause. The release changes nothing if the batch did commit.
       releaseToRunAlone(batch)
@@ -347,7 +365,7 @@ export function createRunner(options: RunnerOptions): Runner {
     else if (!overdueShare.enter(work.envelope.message.id)) {
       giveBackRestOfKey(work, overdueRestMs)
       giveBack(work, overdueRestMs)
-    } else if (work.begin(now)) {
+    } else if (work.mayStore !== 'never' && work.begin(now)) {
       running += 1
       starts += 1
       work.stage = 'running'
@@ -419,6 +437,8 @@ export function createRunner(options: RunnerOptions): Runner {
  * together, which costs more than parsing them.
  */
 const startsAtOnce = 16
+
+const notRun: DispatchOutcome = { kind: 'unavailable', delayMs: 0 }
 
 const exhausted: DispatchOutcome = {
   kind: 'rejected',
