@@ -1,11 +1,10 @@
-import { ok } from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { createBus, type BusOptions } from '@litebus/bus'
 import { defineContract, defineHandler, silentLogger } from '@litebus/core'
 import { postgresStorage } from '@litebus/storage-postgres'
 import pg from 'pg'
 import { litebus } from '../../../packages/cli/test/run-litebus.ts'
-import { eventually, postgres } from '../services/index.ts'
+import { postgres } from '../services/index.ts'
 
 export const job = defineContract<string>({ name: 'job', version: 1 })
 const schema = 'litebus_billing'
@@ -18,16 +17,6 @@ export const writeGrants = [
   'select, insert, update, delete on all tables in',
   'usage, select on all sequences in',
 ]
-
-/** Waits until a condition holds. */
-export function until(condition: () => boolean | Promise<boolean>) {
-  return eventually(
-    async () => {
-      ok(await condition())
-    },
-    { expectation: String(condition) },
-  )
-}
 
 /** A fresh database with the schema of the service `billing`. */
 export async function openInstallation() {

@@ -36,3 +36,16 @@ export async function eventually<T>(
     await delay(intervalMs)
   }
 }
+
+/** Waits until a condition holds. Without an expectation, a failure quotes the source of the condition. */
+export function until(
+  condition: () => boolean | Promise<boolean>,
+  options: Partial<EventuallyOptions> = {},
+): Promise<void> {
+  return eventually(
+    async () => {
+      if (!(await condition())) throw new Error('the condition is false')
+    },
+    { expectation: String(condition), intervalMs: 20, ...options },
+  )
+}

@@ -1,5 +1,5 @@
 /* Nearly every test file loads this module, so it exports nothing that needs a broker client or another large library. */
-export { eventually, type EventuallyOptions } from './eventually.ts'
+export { eventually, until, type EventuallyOptions } from './eventually.ts'
 export { startPostgresNode, type PostgresNodeOptions } from './postgres/start-postgres-node.ts'
 export type { ServiceNode } from './service-node.ts'
 export {

@@ -9,6 +9,7 @@ import { memoryStorage } from '@litebus/storage-memory'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import { openTelemetry } from '../src/index.ts'
 import { sdkRecorder } from '../../../integration-tests/support/telemetry/sdk-recorder.ts'
+import { until } from '../../../integration-tests/support/services/eventually.ts'
 
 const orderPlaced = defineContract<{ secret: string }>({ name: 'order-placed', version: 1 })
 const invoiceIssued = defineContract<{ secret: string }>({ name: 'invoice-issued', version: 1 })
@@ -84,10 +85,6 @@ function services(messageTrace: 'parent' | 'link' = 'parent') {
   })
   const parked = () => broker.peek('mail.dead').length
   return { outbox, relay, ingress, worker, mail, attempts, baggages, parked, transport }
-}
-
-async function until(isTrue: () => boolean): Promise<void> {
-  while (!isTrue()) await new Promise((resolve) => setImmediate(resolve))
 }
 
 describe('one order', () => {

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals'
 import type { Delivery } from '@litebus/core/adapter'
 import { fakeFifoQueue } from './support/fake-fifo-queue.ts'
 import { subscribe } from './support/subscribe.ts'
-import { until } from './support/until.ts'
+import { until } from '../../../integration-tests/support/services/eventually.ts'
 
 function nameOf({ deliveryId = '' }: Delivery): string {
   return deliveryId
@@ -14,11 +14,11 @@ describe('several messages of a group in one receive', () => {
     queue.put('a/1', 'a/2', 'b/1', 'a/3')
     const deliveries: Delivery[] = []
     const subscription = await subscribe(queue, (delivery) => deliveries.push(delivery))
-    await until('deliveries', () => deliveries.length === 2)
+    await until(() => deliveries.length === 2, { expectation: 'deliveries' })
     expect(deliveries.map(nameOf)).toEqual(['a/1', 'b/1'])
     for (const count of [3, 4]) {
       await deliveries.find((one) => nameOf(one) === `a/${String(count - 2)}`)?.accept()
-      await until('deliveries', () => deliveries.length === count)
+      await until(() => deliveries.length === count, { expectation: 'deliveries' })
     }
     expect(deliveries.map(nameOf)).toEqual(['a/1', 'b/1', 'a/2', 'a/3'])
     await subscription.stop({ budgetMs: 0 })
@@ -29,14 +29,14 @@ describe('several messages of a group in one receive', () => {
     queue.put('a/1', 'a/2', 'a/3')
     const deliveries: Delivery[] = []
     const subscription = await subscribe(queue, (delivery) => deliveries.push(delivery))
-    await until('deliveries', () => deliveries.length === 1)
+    await until(() => deliveries.length === 1, { expectation: 'deliveries' })
     await deliveries[0]?.returnToQueue({ delayMs: 1500 })
     expect(queue.hidden).toEqual([
       { id: 'a/2', seconds: 0 },
       { id: 'a/3', seconds: 0 },
       { id: 'a/1', seconds: 2 },
     ])
-    await until('deliveries', () => deliveries.length === 2)
+    await until(() => deliveries.length === 2, { expectation: 'deliveries' })
     expect(deliveries.map(nameOf)).toEqual(['a/1', 'a/1'])
     await subscription.stop({ budgetMs: 0 })
   })
@@ -48,7 +48,7 @@ describe('several messages of a group in one receive', () => {
     const subscription = await subscribe(queue, (delivery) => {
       void (handled.push(nameOf(delivery)) === 1 ? delivery.returnToQueue() : delivery.accept())
     })
-    await until('an empty queue', () => queue.left.length === 0)
+    await until(() => queue.left.length === 0, { expectation: 'an empty queue' })
     expect(handled).toEqual(['a/1', 'a/1', 'a/2'])
     await subscription.stop({ budgetMs: 0 })
   })
@@ -74,7 +74,7 @@ describe('several messages of a group in one receive', () => {
     while (queue.left.length > 0) {
       crashed = false
       const subscription = await subscribe(queue, handle)
-      await until('deliveries', () => queue.left.length === 0 || crashed)
+      await until(() => queue.left.length === 0 || crashed, { expectation: 'deliveries' })
       await subscription.stop({ budgetMs: 0 })
     }
     for (const group of groups) {
@@ -94,7 +94,7 @@ describe('several messages of a group in one receive', () => {
         handled.push(nameOf(delivery))
         void (nameOf(delivery) === 'a/1' ? delivery.returnToQueue() : delivery.accept())
       })
-      await until('an empty queue', () => queue.left.length === 0)
+      await until(() => queue.left.length === 0, { expectation: 'an empty queue' })
       expect(handled).toEqual([...Array.from({ length: limit }, () => 'a/1'), 'a/2', 'a/3'])
       await subscription.stop({ budgetMs: 0 })
     },

@@ -3,7 +3,7 @@ import { silentLogger } from '@litebus/core'
 import type { SqsCalls } from '../src/calls.ts'
 import { fakeFifoQueue } from './support/fake-fifo-queue.ts'
 import { subscribe } from './support/subscribe.ts'
-import { until } from './support/until.ts'
+import { until } from '../../../integration-tests/support/services/eventually.ts'
 
 /** A subscription that acks every delivery, with one long poll pending. */
 async function polling(maxReceiveCount: number) {
@@ -27,7 +27,7 @@ async function polling(maxReceiveCount: number) {
     10,
     { logger: { ...silentLogger, warn: (_, fields) => void warnings.push(fields) } },
   )
-  await until('a poll', () => polls.length === 1)
+  await until(() => polls.length === 1, { expectation: 'a poll' })
   return { queue, polls, handled, warnings, subscription }
 }
 
@@ -45,7 +45,7 @@ describe('messages that a pending poll receives during a stop', () => {
     const { queue, polls, handled, warnings, subscription } = await polling(2)
     await subscription.stop({ budgetMs: 600_000 })
     queue.put('a/1')
-    await until('the requeue', () => queue.hidden.length === 1)
+    await until(() => queue.hidden.length === 1, { expectation: 'the requeue' })
     expect([handled, warnings, polls]).toEqual([[], [], [20_000]])
   })
 
@@ -54,7 +54,7 @@ describe('messages that a pending poll receives during a stop', () => {
     if (why === 'paused') await subscription.pause()
     await subscription.stop({ budgetMs: why === 'paused' ? 600_000 : 1 })
     queue.put('a/1', 'a/2')
-    await until('the requeues', () => queue.hidden.length === 2)
+    await until(() => queue.hidden.length === 2, { expectation: 'the requeues' })
     expect(handled).toEqual([])
     expect(warnings).toMatchObject([{ count: 2 }])
   })

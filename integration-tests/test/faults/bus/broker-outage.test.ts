@@ -1,9 +1,10 @@
 import { expect, it } from '@jest/globals'
 import { defineContract, defineHandler, silentLogger } from '@litebus/core'
 import { amqpTransport } from '@litebus/transport-amqp'
-import { openInstallation, until } from '../../../support/operations/installation.ts'
+import { openInstallation } from '../../../support/operations/installation.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 import { startTcpProxy } from '../../../support/services/tcp-proxy.ts'
+import { until } from '../../../support/services/eventually.ts'
 
 const placed = defineContract<number>({ name: 'placed', version: 1, stream: 'orders' })
 

@@ -2,8 +2,9 @@ import { expect, it } from '@jest/globals'
 import { createOperations } from '@litebus/operations'
 import { postgresStorage } from '@litebus/storage-postgres'
 import pg from 'pg'
-import { openInstallation, until } from '../../../support/operations/installation.ts'
+import { openInstallation } from '../../../support/operations/installation.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
+import { until } from '../../../support/services/eventually.ts'
 
 await describeWithServices(
   'litebus doctor',

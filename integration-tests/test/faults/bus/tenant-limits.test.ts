@@ -5,18 +5,10 @@ import { expect, test } from '@jest/globals'
 import { uuidV7 } from '@litebus/core'
 import { postgresStorage } from '@litebus/storage-postgres'
 import { startWorker, type WorkerProcess } from '../../../support/processes/worker-process.ts'
-import { eventually, postgres } from '../../../support/services/index.ts'
+import { postgres, until } from '../../../support/services/index.ts'
 
 const server = await postgres()
 const backlog = process.env['LITEBUS_LONG'] === '1' ? 100_000 : 5000
-
-const until = (expectation: string, condition: () => boolean) =>
-  eventually(
-    () => {
-      expect(condition()).toBe(true)
-    },
-    { expectation, timeoutMs: 60_000 },
-  )
 
 test('three processes keep to the limit of each tenant and pass a backlog, also after one is killed', async () => {
   await using scope = new AsyncDisposableStack()
@@ -73,7 +65,10 @@ test('three processes keep to the limit of each tenant and pass a backlog, also 
   async function expectPromptTurn(tenant: string): Promise<void> {
     await send(tenant, 6)
     const sentAt = leases.length
-    await until('all calls of a small tenant', () => answered.filter((one) => one === tenant).length >= 6)
+    await until(() => answered.filter((one) => one === tenant).length >= 6, {
+      expectation: 'all calls of a small tenant',
+      timeoutMs: 60_000,
+    })
     const own = leases.findIndex(({ tenants }) => tenants.includes(tenant))
     const passing = leases.slice(sentAt, own).filter(({ tenants }) => tenants.includes('busy'))
     expect(own).toBeGreaterThan(0)
@@ -84,10 +79,16 @@ test('three processes keep to the limit of each tenant and pass a backlog, also 
   for (const tenant of 'abc') await expectPromptTurn(tenant)
 
   isHolding = true
-  await until('both slots to be in use', () => callsOf('busy').length === 2)
+  await until(() => callsOf('busy').length === 2, {
+    expectation: 'both slots to be in use',
+    timeoutMs: 60_000,
+  })
   killed = Number(callsOf('busy')[0]?.worker)
   await workers[killed]?.kill()
-  await until('its slots to return before any lease expires', () => callsOf('busy').length === 2)
+  await until(() => callsOf('busy').length === 2, {
+    expectation: 'its slots to return before any lease expires',
+    timeoutMs: 60_000,
+  })
   isHolding = false
   for (const response of open.keys()) answer(response)
 

@@ -4,9 +4,9 @@ import { sendBatch } from '@litebus/bus'
 import { createConsole } from '@litebus/console'
 import { defineHandler, reject } from '@litebus/core'
 import { createServiceOperations } from '@litebus/operations'
-import { job, openInstallation, readGrants, until } from '../../../support/operations/installation.ts'
+import { job, openInstallation, readGrants } from '../../../support/operations/installation.ts'
 import { encryption, keys, rotated, secret } from '../../../support/payloads/keys.ts'
-import { eventually } from '../../../support/services/index.ts'
+import { eventually, until } from '../../../support/services/index.ts'
 
 const withKeys = [
   '--encryption',

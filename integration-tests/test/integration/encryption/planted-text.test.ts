@@ -4,9 +4,10 @@ import { jobOf, reportProgress, scheduleRecurring, type BusOptions } from '@lite
 import { defineContract, defineHandler, defineJob, failureOf, reject } from '@litebus/core'
 import { createServiceOperations } from '@litebus/operations'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
-import { openInstallation, until } from '../../../support/operations/installation.ts'
+import { openInstallation } from '../../../support/operations/installation.ts'
 import { columnsContaining, containsText } from '../../../support/payloads/byte-search.ts'
 import { encryption, secret } from '../../../support/payloads/keys.ts'
+import { until } from '../../../support/services/eventually.ts'
 
 const placed = defineContract<string>({ name: 'placed', version: 1, stream: 'orders' })
 const failing = defineContract<string>({ name: 'failing', version: 1 })

@@ -7,11 +7,10 @@ import { readSaga } from '@litebus/saga'
 import { postgresStorage } from '@litebus/storage-postgres'
 import { memoryStorage } from '@litebus/storage-memory'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
-import { until } from '../../../support/operations/installation.ts'
 import { columnsContaining } from '../../../support/payloads/byte-search.ts'
 import { encryption, keys, rotated, secret } from '../../../support/payloads/keys.ts'
 import { journalSaga, noted, opened, work } from '../../../support/sagas/journal-saga.ts'
-import { postgres } from '../../../support/services/index.ts'
+import { postgres, until } from '../../../support/services/index.ts'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
 const server = await postgres()

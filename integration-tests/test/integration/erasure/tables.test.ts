@@ -5,16 +5,11 @@ import { defineContract, defineHandler, defineJob, failureOf, reject } from '@li
 import { createServiceOperations } from '@litebus/operations'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import { by } from '../../../support/operations/in-memory.ts'
-import {
-  job,
-  openInstallation,
-  readGrants,
-  until,
-  writeGrants,
-} from '../../../support/operations/installation.ts'
+import { job, openInstallation, readGrants, writeGrants } from '../../../support/operations/installation.ts'
 import { columnsContaining } from '../../../support/payloads/byte-search.ts'
 import { secret } from '../../../support/payloads/keys.ts'
 import { journalSaga, noted, opened, work } from '../../../support/sagas/journal-saga.ts'
+import { until } from '../../../support/services/eventually.ts'
 
 const placed = defineContract<string>({ name: 'placed', version: 1, stream: 'orders' })
 const echo = defineJob<string, string>({ name: 'echo', version: 1 })

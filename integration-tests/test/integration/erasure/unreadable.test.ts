@@ -5,9 +5,9 @@ import { createServiceOperations } from '@litebus/operations'
 import { memoryStorage } from '@litebus/storage-memory'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import { by } from '../../../support/operations/in-memory.ts'
-import { until } from '../../../support/operations/installation.ts'
 import { encryption, secret } from '../../../support/payloads/keys.ts'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
+import { until } from '../../../support/services/eventually.ts'
 
 const contract = defineContract<string>({ name: 'placed', version: 1, stream: 'orders' })
 

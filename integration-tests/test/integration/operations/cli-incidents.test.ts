@@ -6,7 +6,8 @@ import type { BusOptions } from '@litebus/bus'
 import { defineContract, defineHandler, reject, retry, uuidV7 } from '@litebus/core'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import type { Ran } from '../../../../packages/cli/test/run-litebus.ts'
-import { openInstallation, readGrants, until, writeGrants } from '../../../support/operations/installation.ts'
+import { openInstallation, readGrants, writeGrants } from '../../../support/operations/installation.ts'
+import { until } from '../../../support/services/eventually.ts'
 
 const placed = defineContract<{ city: string }>({ name: 'order.placed', version: 1, stream: 'orders' })
 const ship = defineContract<{ city: string }>({ name: 'ship', version: 1 })

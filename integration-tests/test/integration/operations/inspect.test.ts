@@ -1,13 +1,8 @@
 import { expect, it } from '@jest/globals'
 import { defineContract, defineHandler, reject, uuidV7 } from '@litebus/core'
 import { createOperations } from '@litebus/operations'
-import {
-  job,
-  openInstallation,
-  until,
-  readGrants,
-  writeGrants,
-} from '../../../support/operations/installation.ts'
+import { job, openInstallation, readGrants, writeGrants } from '../../../support/operations/installation.ts'
+import { until } from '../../../support/services/eventually.ts'
 
 const followUp = defineContract<string>({ name: 'follow-up', version: 1 })
 const approval = () => ({

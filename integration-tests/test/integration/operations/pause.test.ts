@@ -1,7 +1,8 @@
 import { hostname } from 'node:os'
 import { expect, it } from '@jest/globals'
 import { defineHandler, reject } from '@litebus/core'
-import { job, openInstallation, until } from '../../../support/operations/installation.ts'
+import { job, openInstallation } from '../../../support/operations/installation.ts'
+import { until } from '../../../support/services/eventually.ts'
 
 it('a pause reaches three instances, survives their restart, and leaves other groups running', async () => {
   await using billing = await openInstallation()

@@ -14,15 +14,10 @@ import { createServiceOperations, followMessage, type Action } from '@litebus/op
 import { memoryStorage } from '@litebus/storage-memory'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import { z } from 'zod'
-import {
-  job,
-  openInstallation,
-  readGrants,
-  until,
-  writeGrants,
-} from '../../../support/operations/installation.ts'
+import { job, openInstallation, readGrants, writeGrants } from '../../../support/operations/installation.ts'
 import { postgresStorage } from '@litebus/storage-postgres'
 import { by, idle, inMemory, minute } from '../../../support/operations/in-memory.ts'
+import { until } from '../../../support/services/eventually.ts'
 
 it('reports work that nobody takes in doctor, health and the gauge, and stays ready', async () => {
   const gauges = new Map<unknown, () => number | undefined>()

@@ -5,8 +5,9 @@ import { readSaga } from '@litebus/saga'
 import { postgresStorage } from '@litebus/storage-postgres'
 import { openConsole } from '../../../../packages/console/test/arrange.ts'
 import { testedLibraries } from '../../../support/libraries/tested-libraries.ts'
-import { openInstallation, until, writeGrants } from '../../../support/operations/installation.ts'
+import { openInstallation, writeGrants } from '../../../support/operations/installation.ts'
 import { journalSaga, noted, opened, work } from '../../../support/sagas/journal-saga.ts'
+import { until } from '../../../support/services/eventually.ts'
 
 const installation = await openInstallation()
 afterAll(() => installation[Symbol.asyncDispose]())

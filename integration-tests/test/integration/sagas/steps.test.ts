@@ -14,9 +14,8 @@ import { createServiceOperations } from '@litebus/operations'
 import { defineSaga, readSaga } from '@litebus/saga'
 import { z } from 'zod'
 import { by } from '../../../support/operations/in-memory.ts'
-import { until } from '../../../support/operations/installation.ts'
 import { journalSaga, noted, opened, work, type Note } from '../../../support/sagas/journal-saga.ts'
-import { eventually } from '../../../support/services/index.ts'
+import { eventually, until } from '../../../support/services/index.ts'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
 const hour = 3_600_000

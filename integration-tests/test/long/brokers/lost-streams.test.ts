@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals'
 import { createServiceOperations } from '@litebus/operations'
 import { amqpTransport } from '@litebus/transport-amqp'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
-import { eventually, startTcpProxy } from '../../../support/services/index.ts'
+import { eventually, startTcpProxy, until } from '../../../support/services/index.ts'
 import { startEventLoad } from '../../../support/transports/event-load.ts'
 import { describeServiceBrokers } from '../../../support/transports/service-brokers.ts'
 
@@ -10,18 +10,9 @@ type Load = Awaited<ReturnType<typeof startEventLoad>>
 
 const subscribers = ['billing', 'mail', 'stock']
 
-function until(expectation: string, isMet: () => boolean): Promise<void> {
-  return eventually(
-    () => {
-      expect(isMet()).toBe(true)
-    },
-    { expectation, timeoutMs: 90_000 },
-  )
-}
-
 /** The events from `firstKept` on were not published before the loss. */
 async function expectRecovery(load: Load, stream: string, firstKept: number): Promise<void> {
-  await until('more events', () => load.published() > firstKept + 100)
+  await until(() => load.published() > firstKept + 100, { expectation: 'more events', timeoutMs: 90_000 })
   await load.end()
   await load.expectHandled(firstKept, load.published())
   const operations = createServiceOperations({ storage: load.publisher.storage })
@@ -55,7 +46,7 @@ await describeWithServices(
         // The subscribers are cut off first, so that the queues have events to lose.
         for (const proxy of [toOthers, toFirst, toPublisher]) {
           const count = load.published() + 20
-          await until('more events', () => load.published() > count)
+          await until(() => load.published() > count, { expectation: 'more events', timeoutMs: 90_000 })
           proxy.refuse()
           proxy.cut()
         }
@@ -69,7 +60,10 @@ await describeWithServices(
           { expectation: 'the stream', timeoutMs: 90_000, intervalMs: 3000 },
         )
         toPublisher.accept()
-        await until('a report', () => load.errors.join().includes('has lost the stream orders'))
+        await until(() => load.errors.join().includes('has lost the stream orders'), {
+          expectation: 'a report',
+          timeoutMs: 90_000,
+        })
         toOthers.accept()
         await expectRecovery(load, 'orders', firstKept)
       },

@@ -5,7 +5,7 @@ import { recognize, type Delivery } from '@litebus/core/adapter'
 import { describeWithServices } from '../../../../integration-tests/support/services/describe-with-services.ts'
 import { urlOfSqsQueue } from '../../../../integration-tests/support/services/sqs/sqs-client.ts'
 import { arrangeQueue, type ArrangedQueue } from '../support/arrange-queue.ts'
-import { until } from '../support/until.ts'
+import { until } from '../../../../integration-tests/support/services/eventually.ts'
 
 /** Calls SNS on the same server, with form-encoded requests and XML responses. */
 async function sns(url: string, parameters: Readonly<Record<string, string>>): Promise<string> {
@@ -25,7 +25,7 @@ async function sns(url: string, parameters: Readonly<Record<string, string>>): P
 async function firstOf({ transport, name }: ArrangedQueue): Promise<Delivery> {
   const deliveries: Delivery[] = []
   await transport.consumer.subscribe({ source: name, maxInFlight: 5 }, (one) => deliveries.push(one))
-  await until('the message', () => deliveries.length > 0)
+  await until(() => deliveries.length > 0, { expectation: 'the message' })
   const [first] = deliveries
   if (first === undefined) throw new Error('unreachable: the delivery was counted')
   await first.accept()

@@ -5,7 +5,7 @@ import { sqsSettings } from '../../../../integration-tests/support/services/sqs/
 import type { SqsFault } from '../../../../integration-tests/support/services/sqs/sqs-proxy.ts'
 import { writeMessage } from '../../src/headers.ts'
 import { arrangeQueue, requestsOf, type ArrangedQueue } from '../support/arrange-queue.ts'
-import { until } from '../support/until.ts'
+import { until } from '../../../../integration-tests/support/services/eventually.ts'
 
 const mebibyte = 1024 * 1024
 
@@ -182,7 +182,7 @@ await describeWithServices('publishing to SQS', ['sqs'], ({ sqs }) => {
     await using queue = await arrangeQueue(sqs, { options: { publishTimeoutMs: 20_000 } })
     queue.proxy.always('SendMessageBatch', { kind: 'refuse', status: 400, code: 'RequestThrottled' })
     const publishing = outcomesOf(queue, [queue.message('a')])
-    await until('a second attempt', () => requestsOf(queue.proxy, 'SendMessageBatch') > 1)
+    await until(() => requestsOf(queue.proxy, 'SendMessageBatch') > 1, { expectation: 'a second attempt' })
     await queue.transport.close()
     expect(await publishing).toEqual([expect.stringContaining('TRANSPORT_CLOSED')])
   })

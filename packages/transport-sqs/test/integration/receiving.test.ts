@@ -3,7 +3,7 @@ import type { Delivery, SubscriptionState } from '@litebus/core/adapter'
 import { describeWithServices } from '../../../../integration-tests/support/services/describe-with-services.ts'
 import type { SqsFault } from '../../../../integration-tests/support/services/sqs/sqs-proxy.ts'
 import { arrangeQueue, requestsOf } from '../support/arrange-queue.ts'
-import { until } from '../support/until.ts'
+import { until } from '../../../../integration-tests/support/services/eventually.ts'
 
 const options = { visibilityTimeoutMs: 2000, requestTimeoutMs: 1500 }
 
@@ -15,12 +15,12 @@ await describeWithServices('receiving from SQS', ['sqs'], ({ sqs }) => {
     const mine: Delivery[] = []
     const others: Delivery[] = []
     await transport.consumer.subscribe({ source: name, maxInFlight: 1, prefetch: 5 }, (one) => mine.push(one))
-    await until('all to be received', async () => (await queue.count()).hidden === 5)
+    await until(async () => (await queue.count()).hidden === 5, { expectation: 'all to be received' })
     await queue.connect().consumer.subscribe({ source: name, maxInFlight: 5 }, (one) => others.push(one))
     // Each extension lasts two seconds: without them all would have come again.
-    await until('extensions', () => requestsOf(proxy, 'ChangeMessageVisibilityBatch') >= 5)
+    await until(() => requestsOf(proxy, 'ChangeMessageVisibilityBatch') >= 5, { expectation: 'extensions' })
     for (let count = 1; count <= 5; count += 1) {
-      await until('the next delivery', () => mine.length === count)
+      await until(() => mine.length === count, { expectation: 'the next delivery' })
       expect(await mine[count - 1]?.accept()).toBe('settled')
     }
     expect(others).toEqual([])
@@ -57,7 +57,7 @@ await describeWithServices('receiving from SQS', ['sqs'], ({ sqs }) => {
       { source: name, maxInFlight: 5, onStateChange: (state) => states.push(state) },
       (one) => deliveries.push(one),
     )
-    await until('the message', () => deliveries.length === 1)
+    await until(() => deliveries.length === 1, { expectation: 'the message' })
     expect(await deliveries[0]?.accept()).toBe('settled')
     expect(states).toContain('recovering')
     expect(subscription.state).toBe('consuming')
@@ -69,7 +69,7 @@ await describeWithServices('receiving from SQS', ['sqs'], ({ sqs }) => {
     await transport.publisher.publish(['a', 'b', 'c'].map((id) => queue.message(id)))
     const deliveries: Delivery[] = []
     await transport.consumer.subscribe({ source: name, maxInFlight: 5 }, (one) => deliveries.push(one))
-    await until('the messages', () => deliveries.length === 3)
+    await until(() => deliveries.length === 3, { expectation: 'the messages' })
     proxy.meet('DeleteMessageBatch', {
       kind: 'change',
       answer: () => ({
@@ -99,7 +99,7 @@ await describeWithServices('receiving from SQS', ['sqs'], ({ sqs }) => {
     const subscription = await transport.consumer.subscribe({ source: name, maxInFlight: 5 }, (one) =>
       deliveries.push(one),
     )
-    await until('the message', () => deliveries.length === 1)
+    await until(() => deliveries.length === 1, { expectation: 'the message' })
     await subscription.pause()
     proxy.meet(action, { kind: 'stall' })
     const [delivery] = deliveries
@@ -116,15 +116,18 @@ await describeWithServices('receiving from SQS', ['sqs'], ({ sqs }) => {
     const subscription = await transport.consumer.subscribe({ source: name, maxInFlight: 5 }, (one) =>
       deliveries.push(one),
     )
-    await until('a receive that waits', () => requestsOf(proxy, 'ReceiveMessage') === 1)
+    await until(() => requestsOf(proxy, 'ReceiveMessage') === 1, { expectation: 'a receive that waits' })
     await subscription.pause()
     await transport.publisher.publish([queue.message('a')])
-    await until('the message to be held, and extended', () => {
-      return requestsOf(proxy, 'ChangeMessageVisibilityBatch') >= 3
-    })
+    await until(
+      () => {
+        return requestsOf(proxy, 'ChangeMessageVisibilityBatch') >= 3
+      },
+      { expectation: 'the message to be held, and extended' },
+    )
     expect(deliveries).toEqual([])
     await subscription.resume()
-    await until('the message', () => deliveries.length === 1)
+    await until(() => deliveries.length === 1, { expectation: 'the message' })
     expect(deliveries[0]?.deliveryCount).toBe(1)
     expect(await deliveries[0]?.accept()).toBe('settled')
   })
@@ -135,7 +138,7 @@ await describeWithServices('receiving from SQS', ['sqs'], ({ sqs }) => {
     })
     const { transport, proxy, name } = queue
     const subscription = await transport.consumer.subscribe({ source: name, maxInFlight: 5 }, () => undefined)
-    await until('a receive that waits', () => requestsOf(proxy, 'ReceiveMessage') === 1)
+    await until(() => requestsOf(proxy, 'ReceiveMessage') === 1, { expectation: 'a receive that waits' })
     await subscription.stop({ budgetMs: 0 })
     await queue.connect().publisher.publish([queue.message('a')])
     await transport.close()
@@ -152,7 +155,7 @@ await describeWithServices('receiving from SQS', ['sqs'], ({ sqs }) => {
     const subscribe = (): Promise<unknown> =>
       transport.consumer.subscribe({ source: name, maxInFlight: 1 }, (one) => deliveries.push(one))
     await Promise.all(Array.from({ length: 60 }, subscribe))
-    await until('all receives to wait', () => requestsOf(proxy, 'ReceiveMessage') >= 60)
+    await until(() => requestsOf(proxy, 'ReceiveMessage') >= 60, { expectation: 'all receives to wait' })
     proxy.always('SendMessageBatch', { kind: 'stall' })
     const abort = new AbortController()
     let published = false
@@ -160,8 +163,8 @@ await describeWithServices('receiving from SQS', ['sqs'], ({ sqs }) => {
     const publishing = transport.publisher.publish(batch, { signal: abort.signal }).finally(() => {
       published = true
     })
-    await until('publishes to stand still', () => requestsOf(proxy, 'SendMessageBatch') > 49)
-    await until('the message', () => deliveries.length === 1)
+    await until(() => requestsOf(proxy, 'SendMessageBatch') > 49, { expectation: 'publishes to stand still' })
+    await until(() => deliveries.length === 1, { expectation: 'the message' })
     expect(await deliveries[0]?.accept()).toBe('settled')
     expect(published).toBe(false)
     abort.abort()
@@ -178,14 +181,13 @@ await describeWithServices('receiving from SQS', ['sqs'], ({ sqs }) => {
     const deliveries: Delivery[] = []
     proxy.always('ChangeMessageVisibilityBatch', { kind: 'refuse', status: 500, code: 'InternalError' })
     await transport.consumer.subscribe({ source: name, maxInFlight: 5 }, (one) => deliveries.push(one))
-    await until('the message', () => deliveries.length === 1)
-    await until(
-      'it to be visible',
-      async () => (await queue.count()).ready === 1 || requestsOf(proxy, 'ReceiveMessage') > 2,
-    )
+    await until(() => deliveries.length === 1, { expectation: 'the message' })
+    await until(async () => (await queue.count()).ready === 1 || requestsOf(proxy, 'ReceiveMessage') > 2, {
+      expectation: 'it to be visible',
+    })
     expect(await deliveries[0]?.accept()).toBe('unknown')
     proxy.always('ChangeMessageVisibilityBatch')
-    await until('the message again', () => deliveries.length === 2)
+    await until(() => deliveries.length === 2, { expectation: 'the message again' })
     expect(deliveries[1]?.deliveryCount).toBeGreaterThan(1)
     expect(await deliveries[1]?.accept()).toBe('settled')
   })
@@ -200,13 +202,15 @@ await describeWithServices('receiving from SQS', ['sqs'], ({ sqs }) => {
     const deliveries: Delivery[] = []
     await transport.consumer.subscribe({ source: name, maxInFlight: 5 }, (one) => deliveries.push(one))
     expect(transport.capabilitiesOf(name)).toMatchObject({ deliveryLimit: 2, parksBeyondLimit: true })
-    await until('four timeouts to pass', () => requestsOf(proxy, 'ChangeMessageVisibilityBatch') >= 8)
+    await until(() => requestsOf(proxy, 'ChangeMessageVisibilityBatch') >= 8, {
+      expectation: 'four timeouts to pass',
+    })
     expect(deliveries).toHaveLength(1)
     for (const count of [1, 2, 3]) {
-      await until('the delivery', () => deliveries.length === count)
+      await until(() => deliveries.length === count, { expectation: 'the delivery' })
       await deliveries[count - 1]?.returnToQueue()
     }
-    await until('the dead letter', async () => (await dead.count()).ready === 1)
+    await until(async () => (await dead.count()).ready === 1, { expectation: 'the dead letter' })
   })
 
   it.each(['order 7', undefined])(
@@ -224,7 +228,7 @@ await describeWithServices('receiving from SQS', ['sqs'], ({ sqs }) => {
         await transport.publisher.publish([
           queue.message(`copy ${String(count)}`, orderingKey === undefined ? {} : { orderingKey }),
         ])
-        await until('the message', () => keys.length === count)
+        await until(() => keys.length === count, { expectation: 'the message' })
       }
       expect(keys[1]).toBe(keys[0])
       expect(typeof keys[0]).toBe(typeof key)

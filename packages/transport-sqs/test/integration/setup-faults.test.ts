@@ -4,7 +4,7 @@ import { sqsTransport, type SqsTransportOptions } from '@litebus/transport-sqs'
 import { describeWithServices } from '../../../../integration-tests/support/services/describe-with-services.ts'
 import { sqsSettings } from '../../../../integration-tests/support/services/sqs/sqs-client.ts'
 import { arrangeQueue } from '../support/arrange-queue.ts'
-import { until } from '../support/until.ts'
+import { until } from '../../../../integration-tests/support/services/eventually.ts'
 
 const secret = 'do-not-show'
 
@@ -62,7 +62,7 @@ await describeWithServices('a transport to SQS that cannot work', ['sqs'], ({ sq
     await queue.transport.consumer.subscribe({ source: queue.name, maxInFlight: 1 }, (delivery) => {
       void delivery[settle]().then((answer) => answers.push(answer))
     })
-    await until('both answers', () => answers.length === 2)
+    await until(() => answers.length === 2, { expectation: 'both answers' })
     expect(answers).toEqual(['unknown', 'unknown'])
     expect(lines).toEqual([
       { source: queue.name, action, reason: expect.stringContaining('a permission is missing'), count: 1 },
