@@ -1,4 +1,6 @@
 import { readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { pages, root } from './pages.ts'
 
 /** One block of TypeScript in a README. */
 export interface Example {
@@ -36,4 +38,19 @@ export async function readExamples(file: string, label: string): Promise<readonl
       output: next?.kind === 'text output' ? next.code : undefined,
     }
   })
+}
+
+/** The blocks of some pages of the current documentation. */
+export async function examplesOf(list: readonly string[]): Promise<readonly Example[]> {
+  const read = list.map((page) => readExamples(join(root, page), page.slice(0, -3).replaceAll('/', '-')))
+  return (await Promise.all(read)).flat()
+}
+
+/** `examples-with-services.test.ts` runs these. */
+const needServers = ['docs/guides/transactions.md', 'docs/guides/components.md']
+
+/** The runnable blocks of the current documentation that need no server. */
+export async function standaloneExamples(): Promise<readonly Example[]> {
+  const examples = await examplesOf(pages.filter((page) => !needServers.includes(page)))
+  return examples.filter(({ runnable }) => runnable)
 }

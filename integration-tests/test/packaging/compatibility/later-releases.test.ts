@@ -12,6 +12,7 @@ import { addExampleApplications, releasedExamples } from '../../../support/compa
 import { createExampleProject, type ExampleProject } from '../../../support/readmes/example-project.ts'
 import { root } from '../../../support/readmes/pages.ts'
 import { prismaClient } from '../../../support/readmes/transaction-examples.ts'
+import { standaloneExamples, type Example } from '../../../support/readmes/read-examples.ts'
 
 const second = await checkOutRelease(releases.second)
 const third = await checkOutRelease(releases.third)
@@ -27,7 +28,7 @@ afterAll(async () => {
 const comparedByIdentity =
   /^Now\.(?:busEncryption|leaseKey|storedMessageKey|Cipher|cipherOf|encryptedSagas|DataKey|handlerKeyOf|withHandlerKey|NestedTransactions|PriorityTurns|RecreatedSources) satisfies typeof Released\.\w+$/gmu
 
-describe.each([
+const laterReleases = [
   {
     name: 'second',
     release: second,
@@ -58,47 +59,61 @@ describe.each([
     ),
     withServices: await releasedExamples(fourth, '{README,docs/guides/{transactions,components}}.md'),
   },
-])('the $name release', ({ name, release, entryPointCount, withoutServices, withServices }) => {
-  async function addWrappers({ folder }: ExampleProject): Promise<void> {
-    for (const file of ['contracts.ts', `${name}.ts`])
-      await cp(join(root, 'integration-tests/fixtures/released-programs', file), join(folder, 'src', file))
-  }
+]
 
-  // One project, since most of a type check goes into the packages themselves. An error names its file.
-  it('has an API, examples and wrappers that type-check on the current packages', async () => {
-    await using project = await createExampleProject()
-    const entryPoints = entryPointsOf(release)
-    expect(entryPoints).toHaveLength(entryPointCount)
-    for (const entry of entryPoints) {
-      const code = compatibilityProgram(entry).replaceAll(comparedByIdentity, '')
-      await project.add({ name: `callers/${entry.specifier}`, code })
-      // Where the third release contradicts the second, it stands; UPGRADING.md lists those types.
-      if (release !== second && !entry.specifier.endsWith('/internal'))
-        await project.add({ name: `implementers/${entry.specifier}`, code: implementationProgram(entry) })
+describe.each(laterReleases)(
+  'the $name release',
+  ({ name, release, entryPointCount, withoutServices, withServices }) => {
+    async function addWrappers({ folder }: ExampleProject): Promise<void> {
+      for (const file of ['contracts.ts', `${name}.ts`])
+        await cp(join(root, 'integration-tests/fixtures/released-programs', file), join(folder, 'src', file))
     }
-    for (const example of [...withoutServices, ...withServices, prismaClient]) await project.add(example)
-    await addExampleApplications(project, release)
-    await addWrappers(project)
-    await expect(project.check()).resolves.toBeUndefined()
-  }, 330_000)
 
-  it('has wrappers that type-check on its own packages', async () => {
-    await using project = await createExampleProject(release.folder)
-    await addWrappers(project)
-    await expect(project.check()).resolves.toBeUndefined()
-  }, 150_000)
-
-  it.each(withoutServices.filter(({ runnable }) => runnable))(
-    'has an example $name with unchanged output',
-    async (example) => {
+    // One project, since most of a type check goes into the packages themselves. An error names its file.
+    it('has an API, examples and wrappers that type-check on the current packages', async () => {
       await using project = await createExampleProject()
-      await project.add(example)
-      expect(comparableOutput(await project.run(example.name))).toEqual(
-        comparableOutput(example.output ?? ''),
-      )
-    },
-  )
-})
+      const entryPoints = entryPointsOf(release)
+      expect(entryPoints).toHaveLength(entryPointCount)
+      for (const entry of entryPoints) {
+        const code = compatibilityProgram(entry).replaceAll(comparedByIdentity, '')
+        await project.add({ name: `callers/${entry.specifier}`, code })
+        // Where the third release contradicts the second, it stands; UPGRADING.md lists those types.
+        if (release !== second && !entry.specifier.endsWith('/internal'))
+          await project.add({ name: `implementers/${entry.specifier}`, code: implementationProgram(entry) })
+      }
+      for (const example of [...withoutServices, ...withServices, prismaClient]) await project.add(example)
+      await addExampleApplications(project, release)
+      await addWrappers(project)
+      await expect(project.check()).resolves.toBeUndefined()
+    }, 330_000)
+
+    it('has wrappers that type-check on its own packages', async () => {
+      await using project = await createExampleProject(release.folder)
+      await addWrappers(project)
+      await expect(project.check()).resolves.toBeUndefined()
+    }, 150_000)
+  },
+)
+
+// An example runs once, however many releases have it. `docs/examples.test.ts` runs those that the manual still has.
+const textOf = ({ code, output }: Example): string => JSON.stringify([code, output])
+const formerExamples = new Map(
+  laterReleases.flatMap(({ name, withoutServices }) =>
+    withoutServices
+      .filter(({ runnable }) => runnable)
+      .map((example) => [textOf(example), { ...example, release: name }] as const),
+  ),
+)
+for (const example of await standaloneExamples()) formerExamples.delete(textOf(example))
+
+it.each([...formerExamples.values()])(
+  'the $release release has an example $name with unchanged output',
+  async (example) => {
+    await using project = await createExampleProject()
+    await project.add(example)
+    expect(comparableOutput(await project.run(example.name))).toEqual(comparableOutput(example.output ?? ''))
+  },
+)
 
 describe('a release checkout', () => {
   it('runs programs on the released packages', async () => {

@@ -1,27 +1,19 @@
-import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { createExampleProject, type ExampleProject } from '../../../support/readmes/example-project.ts'
-import { pages, readPage, root } from '../../../support/readmes/pages.ts'
-import { readExamples, type Example } from '../../../support/readmes/read-examples.ts'
+import { pages, readPage } from '../../../support/readmes/pages.ts'
+import { examplesOf, standaloneExamples } from '../../../support/readmes/read-examples.ts'
 import { prismaClient, readTransactionExamples } from '../../../support/readmes/transaction-examples.ts'
 
 /** The conformance tests compare the toy broker's examples on this page with their own sources. */
 const checkedElsewhere = 'docs/contributing/custom-adapters.md'
 /** `nestjs.test.ts` compiles and runs it in projects of the Nest CLI. */
 const nestGuide = 'docs/guides/nestjs.md'
-/** `examples-with-services.test.ts` runs these. */
-const needServers = ['docs/guides/transactions.md', 'docs/guides/components.md']
-
-async function examplesOf(list: readonly string[]): Promise<Example[]> {
-  const read = list.map((page) => readExamples(join(root, page), page.slice(0, -3).replaceAll('/', '-')))
-  return (await Promise.all(read)).flat()
-}
 
 const examples = [
   ...(await examplesOf(pages.filter((page) => ![checkedElsewhere, nestGuide].includes(page)))),
   ...(await examplesOf([checkedElsewhere])).filter(({ code }) => !code.includes('./toy-broker.ts')),
 ]
-const standalone = await examplesOf(pages.filter((page) => !needServers.includes(page)))
+const runnable = await standaloneExamples()
 const transactionExamples = await readTransactionExamples()
 
 let project: ExampleProject
@@ -42,7 +34,6 @@ test('every block of TypeScript in the documentation has strict types', async ()
 }, 150_000)
 
 describe('each runnable block does what its page says', () => {
-  const runnable = standalone.filter((example) => example.runnable)
   test.each(runnable.map((example) => [example.name, example] as const))('%s', async (name, { output }) => {
     expect(await project.run(name)).toBe(output ?? '')
   })

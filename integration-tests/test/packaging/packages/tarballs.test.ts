@@ -46,6 +46,15 @@ function consumerOf(name: string): string {
   return join(work, name.replace('@litebus/', ''))
 }
 
+const installs = new Map<string, Promise<void>>()
+
+/** Installs a package into its consumer, once for all tests. */
+function installAlone(name: string): Promise<void> {
+  const install = installs.get(name) ?? installConsumer({ folder: consumerOf(name), names: [name], packed })
+  installs.set(name, install)
+  return install
+}
+
 test('every package of the workspace is packed', () => {
   expect([...packed.keys()].sort()).toEqual(names)
 })
@@ -62,7 +71,7 @@ test('no package is larger than its budget', async () => {
 })
 
 describe.each(names)('%s from its tarball', (name) => {
-  beforeAll(() => installConsumer({ folder: consumerOf(name), names: [name], packed }), 120_000)
+  beforeAll(() => installAlone(name), 120_000)
 
   test('pulls in nothing but packages of ours, the libraries that they are known to use, and its own SDK', async () => {
     const ours = closure([name], packed)
@@ -154,11 +163,11 @@ describe('all packages', () => {
 })
 
 describe.each([
-  ['without', ['@litebus/transport-kafka'], /^(OPTIONS_INVALID.*npm install kafkajs.*\n){2}$/u],
+  ['without', '@litebus/transport-kafka', /^(OPTIONS_INVALID.*npm install kafkajs.*\n){2}$/u],
   // The command-line tool installs KafkaJS.
-  ['with', ['@litebus/cli'], /^(TRANSPORT_UNAVAILABLE.*(?:Closed connection|Connection error).*\n){2}$/u],
-])('the Kafka transport %s KafkaJS installed', (label, installed, printed) => {
-  const folder = (): string => consumerOf(`${label}-kafkajs`)
+  ['with', '@litebus/cli', /^(TRANSPORT_UNAVAILABLE.*(?:Closed connection|Connection error).*\n){2}$/u],
+])('the Kafka transport %s KafkaJS installed', (_, installed, printed) => {
+  const folder = (): string => consumerOf(installed)
   const connect = `
     const server = process.getBuiltinModule('net').createServer((socket) => socket.destroy())
     server.listen(0, '127.0.0.1', async () => {
@@ -169,7 +178,7 @@ describe.each([
       await transport.close()
       server.close()
     })`
-  beforeAll(() => installConsumer({ folder: folder(), names: installed, packed }), 120_000)
+  beforeAll(() => installAlone(installed), 120_000)
 
   test.each(['esm', 'cjs'] as const)(
     'looks for it on first use in a bundle, as %s',
@@ -188,7 +197,7 @@ describe.each([
 })
 
 describe('the SQS transport without the SNS client', () => {
-  const folder = (): string => consumerOf('without-sns')
+  const folder = (): string => consumerOf('@litebus/transport-sqs')
   const apply = `
     const credentials = { accessKeyId: 'test', secretAccessKey: 'test' }
     const server = process.getBuiltinModule('net').createServer((socket) => socket.destroy())
@@ -203,7 +212,7 @@ describe('the SQS transport without the SNS client', () => {
       await transport.close()
       server.close()
     })`
-  beforeAll(() => installConsumer({ folder: folder(), names: ['@litebus/transport-sqs'], packed }), 120_000)
+  beforeAll(() => installAlone('@litebus/transport-sqs'), 120_000)
 
   test('can be bundled, and asks for the package only for streams', async () => {
     const bundled = `import { sqsTransport } from '@litebus/transport-sqs'${apply}`

@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url'
 import { expect, it } from '@jest/globals'
 import { describeWithServices } from '../../../../integration-tests/support/services/describe-with-services.ts'
 import { openDatabase } from '../arrange.ts'
+import { onSources } from '../../../../integration-tests/support/processes/on-sources.ts'
 
 const main = fileURLToPath(new URL('../../src/main.ts', import.meta.url))
 
@@ -17,7 +18,7 @@ async function runProgram(
   args: readonly string[],
   { env, typed }: { readonly env: Readonly<Record<string, string>>; readonly typed?: string },
 ): Promise<ProgramRun> {
-  const line = [process.execPath, '--conditions=@litebus/source', main, ...args]
+  const line = [process.execPath, ...onSources, main, ...args]
   const quoted = line.map((word) => `'${word}'`).join(' ')
   const [command = '', ...rest] = typed === undefined ? line : ['script', '-qec', quoted, '/dev/null']
   const child = spawn(command, rest, {
