@@ -19,7 +19,6 @@ allowBuilds:
   node: true
 nodeVersion: 24.21.0
 publicHoistPattern:
-  - '@arethetypeswrong/cli'
   - '@changesets/cli'
   - '@jest/globals'
   - '@microsoft/api-extractor'
@@ -33,6 +32,5 @@ publicHoistPattern:
   - 'knip'
   - 'node'
   - 'prettier'
-  - 'publint'
   - 'turbo'
   - 'typescript-eslint'
