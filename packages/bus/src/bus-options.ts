@@ -34,7 +34,7 @@ import { cipherOf, encryptionRule } from '@litebus/core/internal'
 import type { InboxProcessorOptions } from '@litebus/inbox'
 import type { IngressOptions } from '@litebus/ingress'
 import type { OutboxProcessorOptions } from '@litebus/outbox'
-import type { Schedule } from './scheduling/schedules.ts'
+import type { Schedule } from './features/timers/schedules.ts'
 
 /** A storage, as created by the `@litebus/storage-…` packages. */
 export interface BusStorage<TTransaction> extends Partial<AsyncDisposable> {

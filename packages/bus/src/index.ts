@@ -1,6 +1,6 @@
 export { type SendReceipt } from '@litebus/core'
-export { type Backlog } from './backlog.ts'
-export { publishBatch, sendBatch, type BatchEntry, type SendBatch } from './batches/send-batch.ts'
+export { type Backlog } from './lifecycle/backlog.ts'
+export { publishBatch, sendBatch, type BatchEntry, type SendBatch } from './send/send-batch.ts'
 export { createBus, type Bus, type BusStopReport, type LiteBus } from './bus.ts'
 export {
   type BusOptions,
@@ -10,9 +10,9 @@ export {
   type SendMiddleware,
   type WorkerOptions,
 } from './bus-options.ts'
-export { type Schedule } from './scheduling/schedules.ts'
+export { type Schedule } from './features/timers/schedules.ts'
 export { type TransactionOptions } from './transactions.ts'
-export { scheduleRecurring, type RecurringOptions } from './scheduling/schedule-recurring.ts'
-export { jobOf } from './jobs/job-of.ts'
-export { type Job, type JobOutcome, type JobStatus } from './jobs/job.ts'
-export { reportProgress } from './jobs/progress.ts'
+export { scheduleRecurring, type RecurringOptions } from './compat/schedule-recurring.ts'
+export { jobOf } from './compat/job-of.ts'
+export { type Job, type JobOutcome, type JobStatus } from './features/jobs/job.ts'
+export { reportProgress } from './features/jobs/progress.ts'

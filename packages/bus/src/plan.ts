@@ -3,9 +3,9 @@ import { createContractRegistry, type ServiceClaim, type ServiceTopology } from 
 import { isJob } from '@litebus/core/internal'
 import { readBusOptions, type BusOptions, type BusStorage, type ResolvedBusOptions } from './bus-options.ts'
 import { nameFaults, readGroups, type HandlerGroup } from './groups.ts'
-import { createForeignSends, type ForeignSends } from './jobs/foreign-sends.ts'
-import { isReaction, jobFaults } from './jobs/job-plan.ts'
-import { sagaJobFaults, withSagas } from './sagas.ts'
+import { createForeignSends, type ForeignSends } from './features/jobs/foreign-sends.ts'
+import { isReaction, jobFaults } from './features/jobs/job-plan.ts'
+import { sagaJobFaults, withSagas } from './features/sagas/sagas.ts'
 import { createTransactions, type BusTransactions } from './transactions.ts'
 
 type Contracts = readonly MessageContract<unknown>[]

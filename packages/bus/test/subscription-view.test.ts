@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals'
-import { viewsOf } from '../src/subscription-view.ts'
+import { viewsOf } from '../src/subscriptions/subscription-view.ts'
 
 it('keeps the identity of a handler that moves again before its first subscription has ended', () => {
   const rows = [

@@ -11,7 +11,7 @@ import { memoryStorage } from '@litebus/storage-memory'
 import { createBus } from '../bus.ts'
 import type { BusOptions, BusStorage, SendMiddleware } from '../bus-options.ts'
 import { planBus } from '../plan.ts'
-import { refuseTopic } from '../sending.ts'
+import { refuseTopic } from '../send/route.ts'
 
 /** Reports the calls that work only because a test bus has no broker. */
 export interface ProductionChecks<TTransaction> {

@@ -7,7 +7,7 @@ import {
   type SubscriptionSnapshot,
 } from '@litebus/core/adapter'
 import { ignoredNames } from '@litebus/core/internal'
-import type { BusPlan } from './plan.ts'
+import type { BusPlan } from '../plan.ts'
 import { viewsOf, type ContractView, type IsRemoved, type Subscription } from './subscription-view.ts'
 
 /**

@@ -27,11 +27,11 @@ import {
   type TimerStore,
 } from '@litebus/core/adapter'
 import { andThen, createLogThrottle, nextTimerCall, refuseMisspelt } from '@litebus/core/internal'
-import { pick } from '../bus-options.ts'
-import type { BusPlan } from '../plan.ts'
-import { withSendMiddleware } from '../sending.ts'
+import { pick } from '../../bus-options.ts'
+import type { BusPlan } from '../../plan.ts'
+import { withSendMiddleware } from '../../send/route.ts'
 import { ambiguitiesOf } from './cron-dialects.ts'
-import { recurs } from './schedule-recurring.ts'
+import { recurs } from '../../compat/schedule-recurring.ts'
 import { readSeries, type SeriesOptions } from './series.ts'
 import { readTiming, type Timing, type TimingOptions } from './timing.ts'
 

@@ -1,7 +1,7 @@
 import type { MessageContract } from '@litebus/core'
 import { failurePrefix, isJob } from '@litebus/core/internal'
-import type { ResolvedBusOptions } from '../bus-options.ts'
-import type { HandlerGroup } from '../groups.ts'
+import type { ResolvedBusOptions } from '../../bus-options.ts'
+import type { HandlerGroup } from '../../groups.ts'
 
 /** Whether a contract comes from `failureOf`. The store writes its messages only for a recorded subscription. */
 export function isReaction({ name }: MessageContract<unknown>): boolean {

@@ -1,7 +1,7 @@
 import type { MessageContract } from '@litebus/core'
 import type { JobStore } from '@litebus/core/adapter'
 import { idOfGroupCopy, isJob } from '@litebus/core/internal'
-import type { Subscriptions } from '../subscriptions.ts'
+import type { Subscriptions } from '../../subscriptions/subscriptions.ts'
 
 /** A timer gets the id of its group's copy only when it fires. This reports the id of its receipt as moved to that copy. */
 export function withTimerCopies(

@@ -10,7 +10,7 @@ import {
   type WriteOptions,
 } from '@litebus/core'
 import { definedOptions, toCaller } from '@litebus/core/adapter'
-import { inheritedBy } from '../delay.ts'
+import { inheritedBy } from './delay.ts'
 import { batchSlot, writeInRounds, type Slotted } from './write-rounds.ts'
 
 /** One message of {@link sendBatch} or {@link publishBatch}. */

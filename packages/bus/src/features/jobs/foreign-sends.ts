@@ -1,6 +1,6 @@
 import type { Clock } from '@litebus/core'
 import { isJob } from '@litebus/core/internal'
-import type { SendMiddleware } from '../bus-options.ts'
+import type { SendMiddleware } from '../../bus-options.ts'
 
 const maxSends = 10_000
 const maxAgeMs = 60_000

@@ -15,7 +15,7 @@ import {
   stalledInstrument,
 } from '@litebus/core/internal'
 import type { HealthReport, HostedPart } from '@litebus/host'
-import type { BusPlan } from './plan.ts'
+import type { BusPlan } from '../plan.ts'
 
 const healthMs = 15_000
 const surveyMs = 30_000

@@ -16,8 +16,8 @@ import {
 } from '@litebus/core/adapter'
 import { andThen, cipherOf, encryptedSagas, isEncrypted, sagaPrefix } from '@litebus/core/internal'
 import type { HostedPart } from '@litebus/host'
-import type { ResolvedBusOptions, SendMiddleware } from './bus-options.ts'
-import type { BusTransactions } from './transactions.ts'
+import type { ResolvedBusOptions, SendMiddleware } from '../../bus-options.ts'
+import type { BusTransactions } from '../../transactions.ts'
 
 /** What sagas need of the plan of their bus. */
 interface Plan<TTransaction> {

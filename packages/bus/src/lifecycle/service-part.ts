@@ -3,10 +3,10 @@ import type { Logger } from '@litebus/core'
 import { errorFields, sleep, type InstanceRegistry, type ServiceInstance } from '@litebus/core/adapter'
 import { createLogThrottle, withTimeoutOr } from '@litebus/core/internal'
 import type { HostedPart } from '@litebus/host'
-import { forwardStranded } from './forwarding.ts'
-import type { BusPlan } from './plan.ts'
+import { forwardStranded } from '../subscriptions/forwarding.ts'
+import type { BusPlan } from '../plan.ts'
 import { warnOfSecondStart } from './second-start.ts'
-import type { Subscriptions } from './subscriptions.ts'
+import type { Subscriptions } from '../subscriptions/subscriptions.ts'
 
 const renewMs = 15_000
 /** How soon a change of state, such as a pause, is recorded. */

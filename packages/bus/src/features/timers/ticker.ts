@@ -12,9 +12,9 @@ import {
   type TimerStore,
 } from '@litebus/core/adapter'
 import { cipherOf, missingKeyOf } from '@litebus/core/internal'
-import { pick } from '../bus-options.ts'
-import type { BusPlan } from '../plan.ts'
-import type { Subscriptions } from '../subscriptions.ts'
+import { pick } from '../../bus-options.ts'
+import type { BusPlan } from '../../plan.ts'
+import type { Subscriptions } from '../../subscriptions/subscriptions.ts'
 import { firstOwedTick, graceMs } from './schedule-history.ts'
 import type { ResolvedSchedule } from './schedules.ts'
 

@@ -20,12 +20,12 @@ import {
   type ServiceTopology,
 } from '@litebus/core/adapter'
 import { createLogThrottle, defaultMaxMessageBytes, streamTopic } from '@litebus/core/internal'
-import { batchSlot, type Slotted } from './batches/write-rounds.ts'
-import { pick, type OutgoingMessage, type SendMiddleware } from './bus-options.ts'
+import { batchSlot, type Slotted } from './write-rounds.ts'
+import { pick, type OutgoingMessage, type SendMiddleware } from '../bus-options.ts'
 import { hasDelay, withVisibility } from './delay.ts'
-import { distinct, type BusPlan } from './plan.ts'
-import { inboxWithSagaKeys } from './sagas.ts'
-import type { Subscriptions } from './subscriptions.ts'
+import { distinct, type BusPlan } from '../plan.ts'
+import { inboxWithSagaKeys } from '../features/sagas/sagas.ts'
+import type { Subscriptions } from '../subscriptions/subscriptions.ts'
 
 /** The outbox group of events and commands. Relays that know no streams do not lease it. */
 export const serviceGroup = 'service'

@@ -1,6 +1,6 @@
 import type { Clock, MessageStore } from '@litebus/core'
-import type { BusStorage } from './bus-options.ts'
-import type { Processor } from './engines.ts'
+import type { BusStorage } from '../bus-options.ts'
+import type { Processor } from '../engines.ts'
 
 /** The stored messages of a service that are not done, including delayed ones. Dead letters do not count. */
 export interface Backlog {

@@ -1,6 +1,6 @@
 import { ArgumentError, type JobContract } from '@litebus/core'
 import type { Bus } from '../bus.ts'
-import { jobKey, type Job, type JobSource } from './job.ts'
+import { jobKey, type Job, type JobSource } from '../features/jobs/job.ts'
 
 /**
  * The job with the `id` that `send` or `schedule` returned, through any bus or `LiteBusService` of its service.

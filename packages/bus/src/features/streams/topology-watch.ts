@@ -9,7 +9,7 @@ import {
   type TransportPublisher,
 } from '@litebus/core/adapter'
 import { RecreatedSources, withTimeoutOr } from '@litebus/core/internal'
-import { valuesOf, type BusPlan } from '../plan.ts'
+import { valuesOf, type BusPlan } from '../../plan.ts'
 import { findAbandonedStreams } from './abandoned-streams.ts'
 import { createReaderCheck } from './foreign-readers.ts'
 import { guardedPublisher } from './guarded-publisher.ts'

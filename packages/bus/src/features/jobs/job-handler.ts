@@ -15,8 +15,8 @@ import {
   isRetryOrReject,
   leaseKey,
 } from '@litebus/core/internal'
-import type { ResolvedBusOptions } from '../bus-options.ts'
-import type { HandlerGroup } from '../groups.ts'
+import type { ResolvedBusOptions } from '../../bus-options.ts'
+import type { HandlerGroup } from '../../groups.ts'
 import { progressKey, progressWriter } from './progress.ts'
 import { encodeResult } from './values.ts'
 

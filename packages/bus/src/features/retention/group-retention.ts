@@ -2,9 +2,9 @@ import { isDeepStrictEqual } from 'node:util'
 import { noTelemetry, type Logger } from '@litebus/core'
 import { errorFields, isolateTelemetry, readRetention, runRetentionLoop } from '@litebus/core/adapter'
 import type { HostedPart } from '@litebus/host'
-import { partDefaults } from './bus-options.ts'
-import type { HandlerGroup } from './groups.ts'
-import type { BusPlan } from './plan.ts'
+import { partDefaults } from '../../bus-options.ts'
+import type { HandlerGroup } from '../../groups.ts'
+import type { BusPlan } from '../../plan.ts'
 
 function retentionOf<TTransaction>(group: HandlerGroup<TTransaction> | undefined) {
   return group?.options.retention ?? partDefaults.retention
