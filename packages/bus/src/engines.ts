@@ -1,28 +1,21 @@
-import {
-  withMiddleware,
-  type AnyMessageHandler,
-  type BusContext,
-  type HandlerContext,
-  type StoredMessage,
-  type Transport,
-} from '@litebus/core'
+import type { StoredMessage, Transport } from '@litebus/core'
 import {
   isolateLogger,
   shareAbsence,
   type ContractSelector,
   type ServiceInstance,
   type TransportPublisher,
+  type WriterOptions,
 } from '@litebus/core/adapter'
 import { coalesce, createLogThrottle, defaultGroup, readableVersions } from '@litebus/core/internal'
-import { createInbox, createInboxProcessor } from '@litebus/inbox'
+import { createInbox, createInboxProcessor, type InboxProcessorOptions } from '@litebus/inbox'
 import { combineUnreadableHandlers, createIngress, type Ingress } from '@litebus/ingress'
 import { createOutboxProcessor } from '@litebus/outbox'
 import { partDefaults, pick } from './bus-options.ts'
 import { handledIn, replacementOf } from './subscriptions/forwarding.ts'
-import { groupsWithOwnRetention } from './features/retention/group-retention.ts'
-import { asJobHandler, jobTuning } from './features/jobs/job-handler.ts'
+import type { Feature } from './feature.ts'
+import type { HandleStep } from './handle/pipeline.ts'
 import type { BusPlan } from './plan.ts'
-import { inboxWithSagaKeys } from './features/sagas/sagas.ts'
 import { serviceGroup, serviceRouteOf } from './send/route.ts'
 import type { Subscriptions } from './subscriptions/subscriptions.ts'
 
@@ -94,6 +87,7 @@ function withPublisher(transport: Transport, publisher = transport.publisher): T
 export function createIngresses<TTransaction>(
   plan: BusPlan<TTransaction>,
   { groupsOf, lineageOf, isIgnored, refresh }: Subscriptions,
+  store: WriterOptions<TTransaction>['store'],
 ): ReadonlyMap<string, Ingress> {
   const { options, storage, sources, handled: contracts, topology } = plan
   const { transport, ingress: more } = options
@@ -102,7 +96,7 @@ export function createIngresses<TTransaction>(
   const derived = [...events, ...(topology?.commandSource === undefined ? [] : [topology.commandSource])]
   const inbox = createInbox({
     ...pick(options, 'logger', 'telemetry', 'encryption'),
-    store: inboxWithSagaKeys(plan),
+    store,
     contracts,
     allowUnknownContracts: true,
     groupsOf,
@@ -148,10 +142,10 @@ export function createIngresses<TTransaction>(
 interface WorkerParts<TTransaction> {
   readonly subscriptions: Subscriptions
   readonly ingresses: ReadonlyMap<string, Ingress>
-  /** Reads the other live instances. @defaultValue there are none */
-  readonly findPeers?: () => Promise<readonly ServiceInstance[]> | undefined
-  /** The members that the bus adds to the context of a handler. */
-  readonly extend: (context: HandlerContext<TTransaction>) => BusContext<TTransaction>
+  /** Reads the other live instances. */
+  readonly findPeers: () => Promise<readonly ServiceInstance[]>
+  readonly features: readonly Feature<TTransaction>[]
+  readonly pipeline: HandleStep<TTransaction>
 }
 
 /**
@@ -159,37 +153,13 @@ interface WorkerParts<TTransaction> {
  * messages to other groups, and dead-letters unreadable deliveries.
  */
 export function createWorkers<TTransaction>(
-  { options, storage, groups, transactions }: BusPlan<TTransaction>,
-  { subscriptions, ingresses, extend, findPeers }: WorkerParts<TTransaction>,
+  { options, storage, groups }: BusPlan<TTransaction>,
+  { subscriptions, ingresses, findPeers, features, pipeline }: WorkerParts<TTransaction>,
 ): Worker[] {
   if (options.sendOnly || options.handlers.length === 0) return []
   const unreadable = combineUnreadableHandlers(
     new Map([...ingresses].map(([source, ingress]) => [source, ingress.unreadableHandler])),
   )
-  const wrap = (handler: AnyMessageHandler<TTransaction>): AnyMessageHandler<TTransaction> => {
-    const wrapped = withMiddleware(asJobHandler(handler, storage.inbox.jobs, options), options.middleware)
-    const { batch } = wrapped
-    const handle: typeof wrapped.handle = (message, context) =>
-      transactions.runHandler(context.transaction, () =>
-        wrapped.handle(message, Object.assign(context, extend(context))),
-      )
-    return {
-      ...wrapped,
-      ...(batch && {
-        batch: {
-          ...batch,
-          insteadOf: handle,
-          handle(items) {
-            for (const { context } of items) Object.assign(context, extend(context))
-            return transactions.runHandler(items[0]?.context.transaction, () => batch.handle(items))
-          },
-        },
-      }),
-      handle,
-    }
-  }
-  const retainsByGroup =
-    storage.inbox.runGroupRetention !== undefined && groupsWithOwnRetention({ groups }).length > 0
   const throttle = createLogThrottle(options.clock, 60_000)
   const replaceUnhandled = async (message: StoredMessage): Promise<ReturnType<typeof replacementOf>> => {
     if (message.contractName === unreadable.contract.name) return undefined
@@ -204,33 +174,35 @@ export function createWorkers<TTransaction>(
       )
     return rows
   }
-  const peers = coalesce(async () => (await findPeers?.()) ?? [])
+  const peers = coalesce(findPeers)
+  const { control } = storage.given
   const sharedBudget = {}
   const withOwnBudget = Object.entries(options.groups)
     .filter(([, { maxHeldBytes }]) => maxHeldBytes !== undefined)
     .map(([label, { storedAs = label }]) => storedAs)
-  return groups.flatMap(({ name, handlers, options: more }) => {
+  return groups.flatMap((group) => {
+    const { name, handlers, options: more } = group
     const isDefault = name === defaultGroup
     if (!isDefault && handlers.length === 0 && !groups.some(({ movedFrom }) => movedFrom === name)) return []
     const builtIn = (isDefault && ingresses.size > 0) || handlers.length === 0 ? [unreadable] : []
-    const engine = createInboxProcessor({
+    const settings: InboxProcessorOptions<TTransaction> = {
       retention: partDefaults.retention,
       unknownContractWaitMs: partDefaults.unknownContractWaitMs,
       ...pick(options, 'clock', 'logger', 'telemetry', 'encryption', 'onError'),
-      ...(storage.control && { control: storage.control }),
+      ...(control && { control }),
       ...(withOwnBudget.includes(name) ? {} : { sharedBudget }),
-      ...jobTuning({ handlers, options: more }),
       ...more,
       ...(Array.isArray(more.contracts)
         ? { contracts: more.contracts.concat(builtIn.map(({ contract }) => contract.name)) }
         : {}),
       ...(isDefault ? {} : { group: name, name: `${more.name ?? 'inbox'}-${name}`, retention: false }),
-      ...(retainsByGroup && { retention: false }),
       replaceUnhandled,
       handledElsewhere: async () => handledIn(name, await peers()),
       store: storage.inbox,
-      handlers: [...handlers.map(wrap), ...builtIn],
-    })
+      handlers: [...handlers.map(pipeline), ...builtIn],
+    }
+    for (const { workerOptions } of features) Object.assign(settings, workerOptions?.(group))
+    const engine = createInboxProcessor(settings)
     const selected = handlers.filter(({ contract }) => more.contracts?.includes(contract.name) ?? true)
     const handles = readableVersions([...selected, ...builtIn].map(({ contract }) => contract))
     return [{ engine, group: name, handles, graceMs: more.graceMs, abortWaitMs: more.abortWaitMs }]

@@ -1,7 +1,8 @@
 export { type SendReceipt } from '@litebus/core'
 export { type Backlog } from './lifecycle/backlog.ts'
 export { publishBatch, sendBatch, type BatchEntry, type SendBatch } from './send/send-batch.ts'
-export { createBus, type Bus, type BusStopReport, type LiteBus } from './bus.ts'
+export { createBus } from './bus.ts'
+export { type Bus, type BusStopReport, type LiteBus } from './bus-types.ts'
 export {
   type BusOptions,
   type BusStorage,

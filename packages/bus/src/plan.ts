@@ -1,11 +1,8 @@
 import { OptionsError, type AnyMessageHandler, type MessageContract } from '@litebus/core'
-import { createContractRegistry, type ServiceClaim, type ServiceTopology } from '@litebus/core/adapter'
-import { isJob } from '@litebus/core/internal'
-import { readBusOptions, type BusOptions, type BusStorage, type ResolvedBusOptions } from './bus-options.ts'
+import { createContractRegistry, type ServiceProfile, type ServiceTopology } from '@litebus/core/adapter'
+import type { ResolvedBusOptions } from './bus-options.ts'
 import { nameFaults, readGroups, type HandlerGroup } from './groups.ts'
-import { createForeignSends, type ForeignSends } from './features/jobs/foreign-sends.ts'
-import { isReaction, jobFaults } from './features/jobs/job-plan.ts'
-import { sagaJobFaults, withSagas } from './features/sagas/sagas.ts'
+import { capabilitiesOf, completeStorage, unsupported, type CompleteStorage } from './storage.ts'
 import { createTransactions, type BusTransactions } from './transactions.ts'
 
 type Contracts = readonly MessageContract<unknown>[]
@@ -14,9 +11,8 @@ type Contracts = readonly MessageContract<unknown>[]
 export interface BusPlan<TTransaction> {
   readonly options: ResolvedBusOptions<TTransaction>
   /** The service's own storage. */
-  readonly storage: BusStorage<TTransaction> & { readonly claim?: ServiceClaim }
+  readonly storage: CompleteStorage<TTransaction>
   readonly transactions: BusTransactions<TTransaction>
-  readonly foreignSends: ForeignSends<TTransaction>
   /** All handler groups, the default one first. */
   readonly groups: readonly HandlerGroup<TTransaction>[]
   /** The sources that the options name. */
@@ -26,7 +22,7 @@ export interface BusPlan<TTransaction> {
   /** The streams of these contracts, including those that they have moved from. */
   readonly subscribed: readonly string[]
   /** Contracts that `send` writes to the service's own inbox. */
-  readonly jobs: Contracts
+  readonly local: Contracts
   /** Contracts that `send` delivers to their `receiver`. */
   readonly commands: Contracts
   /** Contracts that `send` delivers as `routing` says. */
@@ -37,17 +33,20 @@ export interface BusPlan<TTransaction> {
   readonly sharesSubscriptions: boolean
 }
 
+/** What a feature requires of the options. */
+export type PlanRule = <TTransaction>(
+  draft: Pick<BusPlan<TTransaction>, 'options' | 'groups' | 'handled' | 'local'>,
+) => { readonly faults: readonly string[]; readonly sharesSubscriptions?: boolean }
+
 /**
  * Validates the options of a bus, and decides where each contract goes.
  *
  * @throws OptionsError naming every fault.
  */
-export function planBus<TTransaction>(given: BusOptions<TTransaction>): BusPlan<TTransaction> {
-  const plan: BusPlan<TTransaction> = planOf(withSagas(readBusOptions(given), () => plan))
-  return plan
-}
-
-function planOf<TTransaction>(options: ResolvedBusOptions<TTransaction>): BusPlan<TTransaction> {
+export function createPlan<TTransaction>(
+  options: ResolvedBusOptions<TTransaction>,
+  rules: readonly PlanRule[],
+): BusPlan<TTransaction> {
   const { service, transport, sends, publishes, handlers } = options
   const groups = readGroups(options)
   createContractRegistry(sends)
@@ -62,33 +61,29 @@ function planOf<TTransaction>(options: ResolvedBusOptions<TTransaction>): BusPla
       ? []
       : sends.filter(({ receiver }) => service === undefined || receiver !== service)
   const commands = remote.filter(({ receiver }) => service !== undefined && receiver !== undefined)
-  const jobs = distinct([...handled, ...sends]).filter(
+  const local = distinct([...handled, ...sends]).filter(
     ({ name }) => !remote.some((sent) => sent.name === name),
   )
+  const required = rules.map((rule) => rule({ options, groups, handled, local }))
   const sharesSubscriptions =
     service !== undefined ||
     groups.length > 1 ||
     publishes.length > 0 ||
     sends.length > remote.length ||
-    handled.some(isReaction)
+    required.some((one) => one.sharesSubscriptions === true)
   const faults = [...shapeFaults(options, sources), ...serviceFaults(options, handled)]
-  faults.push(...jobFaults(options, groups, jobs), ...sagaJobFaults(options, jobs))
-  if (sharesSubscriptions && options.storage.subscriptions === undefined)
-    faults.push(
-      'expected a storage with subscriptions for service, groups or publishes, found one without; update the storage package',
-    )
+  faults.push(...required.flatMap((one) => one.faults))
+  if (sharesSubscriptions && !capabilitiesOf(options.storage).subscriptions)
+    faults.push(unsupported('subscriptions'))
   if (faults.length > 0) throw new OptionsError('bus', faults)
 
   const routed = remote.filter((contract) => !commands.includes(contract))
-  const plan = { options, groups, sources, handled, subscribed, jobs, commands, routed, sharesSubscriptions }
-  const on = (storage: BusPlan<TTransaction>['storage']) => {
-    const transactions = createTransactions(storage, options)
-    const sendMiddleware = [...options.sendMiddleware, transactions.guard]
-    const foreignSends = createForeignSends(options.clock, transactions.current)
-    if (jobs.some(isJob)) sendMiddleware.push(foreignSends.record)
-    return { ...plan, options: { ...options, sendMiddleware }, storage, transactions, foreignSends }
+  const plan = { options, groups, sources, handled, subscribed, local, commands, routed, sharesSubscriptions }
+  const withStorage = (profile?: ServiceProfile) => {
+    const storage = completeStorage(options.storage, profile)
+    return { ...plan, storage, transactions: createTransactions(storage.given, options) }
   }
-  if (service === undefined) return { ...on(options.storage), topology: undefined }
+  if (service === undefined) return { ...withStorage(), topology: undefined }
   const topology = transport?.topologyOf?.({
     service,
     publishes: valuesOf(publishes, 'stream'),
@@ -106,10 +101,10 @@ function planOf<TTransaction>(options: ResolvedBusOptions<TTransaction>): BusPla
     service,
     sources,
     hasHandlers: handlers.length > 0,
-    handles: valuesOf([...handled, ...jobs], 'name'),
+    handles: valuesOf([...handled, ...local], 'name'),
     sends: valuesOf([...remote, ...publishes], 'name'),
   }
-  return { ...on(options.storage.forService?.(profile) ?? options.storage), topology }
+  return { ...withStorage(profile), topology }
 }
 
 function shapeFaults<TTransaction>(

@@ -1,6 +1,8 @@
 import { ArgumentError, type JobContract } from '@litebus/core'
-import type { Bus } from '../bus.ts'
-import { jobKey, type Job, type JobSource } from '../features/jobs/job.ts'
+import type { Bus } from '../bus-types.ts'
+import type { Job } from '../features/jobs/job.ts'
+import type { Jobs } from '../features/jobs/jobs.ts'
+import { jobKey } from './symbols.ts'
 
 /**
  * The job with the `id` that `send` or `schedule` returned, through any bus or `LiteBusService` of its service.
@@ -12,7 +14,9 @@ export function jobOf<TResult, TTransaction>(
   contract: JobContract<unknown, TResult, unknown, never>,
   id: string,
 ): Job<TResult> {
-  const open = (('unwrap' in bus ? bus.unwrap() : bus) as Partial<JobSource>)[jobKey]
+  const open = (('unwrap' in bus ? bus.unwrap() : bus) as { readonly [jobKey]?: Jobs<unknown>['jobOf'] })[
+    jobKey
+  ]
   if (open === undefined)
     throw new ArgumentError(
       'expected a bus from createBus or createTestBus, found another value; if it is one, update its @litebus/bus',

@@ -10,6 +10,7 @@ import type {
   WriteOptions,
 } from '@litebus/core'
 import { toCaller } from '@litebus/core/adapter'
+import { recurs } from './symbols.ts'
 
 /** Options of {@link scheduleRecurring}: the key, either `cron` or `everyMs`, and the metadata of each tick. */
 export type RecurringOptions<TTransaction> = CancelOptions<TTransaction> &
@@ -26,9 +27,6 @@ export type RecurringOptions<TTransaction> = CancelOptions<TTransaction> &
         readonly everyMs: number
       }
   )
-
-/** Marks the options of a call of `schedule` as {@link RecurringOptions}, so that it passes through wrappers of a bus. */
-export const recurs: unique symbol = Symbol.for('litebus.recurs')
 
 /**
  * Creates or replaces a timer that repeats until `cancel`, through a bus or a handler's context. The header `scheduled-at`

@@ -16,7 +16,7 @@ export interface Backlog {
 export async function countBacklog<TTransaction>({
   inbox,
   outbox,
-}: BusStorage<TTransaction>): Promise<Backlog> {
+}: Pick<BusStorage<TTransaction>, 'inbox' | 'outbox'>): Promise<Backlog> {
   const pending = async (store: MessageStore<TTransaction>): Promise<number> => {
     const { awaiting, leased, retryScheduled } = await store.statusCounts()
     return awaiting + leased + retryScheduled

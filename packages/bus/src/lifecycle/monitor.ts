@@ -35,7 +35,7 @@ export function createMonitor<TTransaction>(
   logger: Logger,
 ): Monitor {
   const { clock } = options
-  const { operations: store, control, timers } = storage
+  const { operations: store, control, timers } = storage.given
   const telemetry = isolateTelemetry(options.telemetry ?? noTelemetry)
   const stopping = new AbortController()
   const isStopped = (): boolean => stopping.signal.aborted

@@ -1,15 +1,17 @@
 import { ArgumentError, type SendOptions } from '@litebus/core'
+import type { Outgoing } from './steps.ts'
 
 const forms = ['afterMs', 'at', 'visibility'] as const
 
-/** Whether options use a short form of `visibility`. The writer reports a value that is not an object. */
-export function hasDelay(options: unknown): boolean {
-  return typeof options === 'object' && options !== null && ('afterMs' in options || 'at' in options)
+/** Turns `afterMs` or `at` into `visibility`, so that middleware sees one form. The writer checks the range. */
+export function normalizeDelay<TTransaction>(outgoing: Outgoing<TTransaction>): Outgoing<TTransaction> {
+  const { options }: { options: SendOptions<TTransaction> } = outgoing
+  return 'afterMs' in options || 'at' in options
+    ? { ...outgoing, options: withVisibility(options) }
+    : outgoing
 }
 
-/** Turns `afterMs` or `at` into `visibility`, so that middleware sees one form. The writer checks the range. */
-export function withVisibility<TTransaction>(options: SendOptions<TTransaction>): SendOptions<TTransaction> {
-  if (!hasDelay(options)) return options
+function withVisibility<TTransaction>(options: SendOptions<TTransaction>): SendOptions<TTransaction> {
   const { afterMs, at, ...rest } = options
   const given = forms.filter((name) => options[name] !== undefined)
   if (given.length > 1)

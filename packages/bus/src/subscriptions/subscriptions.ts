@@ -64,7 +64,7 @@ export function subscriptionsOf<TTransaction>({ groups }: BusPlan<TTransaction>)
 /** Creates the subscriptions of one bus. */
 export function createSubscriptions<TTransaction>(plan: BusPlan<TTransaction>): Subscriptions {
   const { storage, groups, options, handled } = plan
-  const { subscriptions: store } = storage
+  const { subscriptions: store, supports } = storage
   const { clock } = options
   const handlers = subscriptionsOf(plan)
   const ignore = options.ingress?.ignore ?? options.ignore ?? []
@@ -90,11 +90,9 @@ export function createSubscriptions<TTransaction>(plan: BusPlan<TTransaction>): 
     [...views.values()].flatMap((view) => view[part])
   const currentOf = (contract: string): readonly Subscription[] => views.get(contract)?.current ?? []
 
-  const snapshot = async (transaction?: unknown): Promise<SubscriptionSnapshot> =>
-    store?.read?.(transaction) ?? { subscriptions: (await store?.list()) ?? [] }
   const read = async (): Promise<void> => {
     const startedAt = clock.monotonic()
-    const found = await snapshot()
+    const found = await store.read()
     if (startedAt < readAt) return
     update(found)
     readAt = startedAt
@@ -113,9 +111,9 @@ export function createSubscriptions<TTransaction>(plan: BusPlan<TTransaction>): 
     // An instance registers before it adds a subscription, so the peers include the authors of all that were read.
     const peers = (await findPeers?.()) ?? []
     const unused = obsolete.filter((row) => !peers.some((peer) => hasHandler(peer, row)))
-    if (missing.length > 0) await store?.add(missing)
+    if (missing.length > 0) await store.add(missing)
     isAdded = true
-    if (unused.length > 0) await store?.remove(unused)
+    if (unused.length > 0) await store.remove(unused)
     await read()
   }
   const warnOfOrphans = (): void => {
@@ -152,15 +150,15 @@ export function createSubscriptions<TTransaction>(plan: BusPlan<TTransaction>): 
     },
     refresh(transaction) {
       const oldest = clock.monotonic() - maxAgeMs
-      if (store === undefined || readAt > oldest) return undefined
+      if (!supports.subscriptions || readAt > oldest) return undefined
       // A read in progress may itself have begun too early.
       const shared = readOnce().then(() => (readAt > oldest ? undefined : readOnce()))
       if (transaction === undefined) return shared
       shared.catch(() => undefined)
-      if (store.read === undefined) return Number.isFinite(readAt) ? undefined : shared
+      if (!supports.subscriptionsInTransaction) return Number.isFinite(readAt) ? undefined : shared
       const readOwn = (): Promise<void> => {
         // The snapshot of the transaction may be old, so this read does not count for later calls.
-        const own = snapshot(transaction).then((found) => {
+        const own = store.read(transaction).then((found) => {
           if (readAt <= oldest) update(found)
         })
         // Once the shared read has arrived, later writes no longer wait, and must not overtake this one.

@@ -1,6 +1,7 @@
 import { ArgumentError, type ErrorContext, type Logger } from '@litebus/core'
 import { createLogThrottle } from '@litebus/core/internal'
-import type { LiteBus } from '../bus.ts'
+import type { LiteBus } from '../bus-types.ts'
+import type { Feature } from '../feature.ts'
 import type { BusPlan } from '../plan.ts'
 
 /** A failed attempt on a test bus. */
@@ -29,28 +30,24 @@ export function handlerErrors<TTransaction>(bus: LiteBus<TTransaction>): TestHan
 
 /** Makes each group record its errors, and log the first one of each contract, before it calls its own `onError`. */
 export function recordErrors<TTransaction>(
-  { groups, options }: BusPlan<TTransaction>,
+  { options }: BusPlan<TTransaction>,
   logger: Logger,
-): Pick<BusPlan<TTransaction>, 'groups'> & { readonly errors: readonly TestHandlerError[] } {
+): Feature<TTransaction> & { readonly errors: readonly TestHandlerError[] } {
   const errors: TestHandlerError[] = []
   const once = createLogThrottle(options.clock, Number.POSITIVE_INFINITY)
   return {
     errors,
-    groups: groups.map((group) => ({
-      ...group,
-      options: {
-        ...group.options,
-        onError(error, context) {
-          const { name: contractName } = context.contract
-          if (errors.length < maxErrors) errors.push({ ...context, error })
-          if (once(contractName) > 0)
-            logger.warn('a handler failed on the test bus: handlerErrors(bus) lists the errors', {
-              contractName,
-              stack: (Object(error) as Partial<Error>).stack,
-            })
-          return (group.options.onError ?? options.onError)?.(error, context)
-        },
+    workerOptions: (group) => ({
+      onError(error, context) {
+        const { name: contractName } = context.contract
+        if (errors.length < maxErrors) errors.push({ ...context, error })
+        if (once(contractName) > 0)
+          logger.warn('a handler failed on the test bus: handlerErrors(bus) lists the errors', {
+            contractName,
+            stack: (Object(error) as Partial<Error>).stack,
+          })
+        return (group.options.onError ?? options.onError)?.(error, context)
       },
-    })),
+    }),
   }
 }

@@ -9,13 +9,14 @@ import { definedOptions } from '@litebus/core/adapter'
 import { createLogThrottle } from '@litebus/core/internal'
 import { memoryStorage } from '@litebus/storage-memory'
 import { createBus } from '../bus.ts'
-import type { BusOptions, BusStorage, SendMiddleware } from '../bus-options.ts'
-import { planBus } from '../plan.ts'
+import type { BusOptions, BusStorage } from '../bus-options.ts'
+import { planBus } from '../runtime.ts'
 import { refuseTopic } from '../send/route.ts'
+import type { SendStep } from '../send/steps.ts'
 
 /** Reports the calls that work only because a test bus has no broker. */
 export interface ProductionChecks<TTransaction> {
-  readonly middleware: SendMiddleware<TTransaction>
+  readonly step: SendStep<TTransaction>
   /** For calls that need the message in the service's own inbox. */
   expectLocal(call: string, contract: MessageContract<unknown>): void
 }
@@ -59,14 +60,14 @@ export function checkAsInProduction<TTransaction>(
   }
   return {
     expectLocal,
-    middleware(outgoing, next) {
+    step(outgoing) {
       const { kind, contract } = outgoing
       if (kind === 'schedule' || kind === 'cancel') expectLocal(kind, contract)
       else if (plan && (kind === 'publish' || commands.some(({ name }) => name === contract.name)))
         check(() => {
           refuseTopic(outgoing)
         })
-      return next()
+      return outgoing
     },
   }
 }

@@ -1,4 +1,3 @@
-import { types } from 'node:util'
 import {
   ArgumentError,
   consoleLogger,
@@ -6,9 +5,7 @@ import {
   OptionsError,
   silentLogger,
   systemClock,
-  type BusContext,
   type Clock,
-  type HandlerContext,
   type MessageContract,
   type MessageQuery,
   type MessageRecord,
@@ -16,31 +13,24 @@ import {
   type SendMessage,
   type StoredMessage,
 } from '@litebus/core'
-import {
-  createContractRegistry,
-  createMessageWriter,
-  definedOptions,
-  isolateLogger,
-  optionFaults,
-} from '@litebus/core/adapter'
-import { busEncryption, cipherOf, defaultGroup, isJob, type Cipher } from '@litebus/core/internal'
+import { createContractRegistry, definedOptions, isolateLogger, optionFaults } from '@litebus/core/adapter'
+import { cipherOf, defaultGroup, isJob, type Cipher } from '@litebus/core/internal'
 import { createHost } from '@litebus/host'
 import { memoryStorage } from '@litebus/storage-memory'
-import { countBacklog } from '../lifecycle/backlog.ts'
-import type { LiteBus } from '../bus.ts'
-import { pick, type BusOptions, type BusStorage, type SendMiddleware } from '../bus-options.ts'
-import { createWorkers } from '../engines.ts'
+import { pick, type BusOptions, type BusStorage } from '../bus-options.ts'
+import type { LiteBus } from '../bus-types.ts'
+import { jobKey } from '../compat/symbols.ts'
 import { isReaction } from '../features/jobs/job-plan.ts'
-import { jobKey } from '../features/jobs/job.ts'
-import { createJobs } from '../features/jobs/jobs.ts'
-import { distinct, planBus } from '../plan.ts'
-import { createScheduler } from '../features/timers/scheduler.ts'
-import { createTimers } from '../features/timers/timers.ts'
-import { createStore, createWrite, notSendable, sendersOf, withSendMiddleware } from '../send/route.ts'
-import { createSubscriptions } from '../subscriptions/subscriptions.ts'
+import { countBacklog } from '../lifecycle/backlog.ts'
+import { createRuntime, planBus, type Runtime } from '../runtime.ts'
+import { normalizeDelay } from '../send/delay.ts'
+import { createRoute } from '../send/route.ts'
+import { createSenders } from '../send/senders.ts'
+import { pipelineOf } from '../send/steps.ts'
 import { decryptRecord } from './decrypt-record.ts'
 import { errorsKey, recordErrors } from './handler-errors.ts'
 import { checkAsInProduction } from './production-checks.ts'
+import { recordSends, relativeDelay } from './send-steps.ts'
 
 /** The options of your bus. A `transport` is never used, but the checks of a bus with one apply. */
 export interface TestBusOptions<TTransaction> extends Omit<BusOptions<TTransaction>, 'storage' | 'clock'> {
@@ -121,68 +111,14 @@ export async function createTestBus<TTransaction>(
       sendOnly: false,
     }),
   )
-  const { storage } = plan
+  const { options } = plan
+  const storage = plan.storage.given
   const logger = isolateLogger(given.logger ?? consoleLogger)
   const production = checkAsInProduction(given, { strict, logger })
-  const { groups, errors } = recordErrors(plan, logger)
-  const sendMiddleware = [...plan.options.sendMiddleware, production.middleware]
-  // The middleware has to run around the record of a message, and not at all for a delivery.
-  const options = { ...plan.options, sendMiddleware: [] }
-  const subscriptions = createSubscriptions(plan)
-
-  /** A database does not share the clock, so points in time become delays. The writer reports an invalid one. */
-  const toDelay: SendMiddleware<TTransaction> = ({ options: { visibility } }, next) =>
-    visibility !== undefined &&
-    'at' in visibility &&
-    types.isDate(visibility.at) &&
-    !Number.isNaN(visibility.at.getTime())
-      ? next({ visibility: { afterMs: Math.max(0, visibility.at.getTime() - clock.now()) } })
-      : next()
-  // The outbox is the record of what was sent, so that a rollback removes the entry.
-  const outbox = createMessageWriter('outbox', {
-    ...pick(options, 'requireTransaction', 'strictPayloads', 'maxMessageBytes', 'encryption', 'logger'),
-    store: storage.outbox,
-    contracts: distinct([...plan.jobs, ...options.publishes]),
-  })
-  const store = createStore(plan)
-  const record: SendMiddleware<TTransaction> = async (outgoing, next) => {
-    const { kind, contract } = outgoing
-    // With a broker, an event has to be listed and published.
-    const listed = (kind === 'publish' ? options.publishes : options.sends).some(
-      ({ name }) => name === contract.name,
-    )
-    if (given.transport !== undefined && !listed && (kind === 'publish' || contract.stream !== undefined))
-      throw notSendable({ kind, contract }, options.publishes)
-    const isLocal =
-      kind === 'publish' ||
-      plan.handled.some(({ name }) => name === contract.name) ||
-      !options.sends.some(({ name }) => name === contract.name)
-    // `jobOf` needs the id in the inbox.
-    const local = isLocal || isJob(contract) ? await next() : undefined
-    if (local === undefined || (kind === 'publish' && subscriptions.groupsOf(contract.name).length === 0))
-      return store(outbox, outgoing)
-    const { messageId = local.id } = outgoing.options
-    if (local.outcome === 'sent')
-      await store(outbox, { ...outgoing, options: { ...outgoing.options, messageId } })
-    return isJob(contract) ? local : { ...local, id: messageId }
-  }
-  const write = withSendMiddleware(
-    [...sendMiddleware, toDelay, record],
-    createWrite({ ...plan, options }, subscriptions),
-  )
-  const receive = sendersOf(
-    withSendMiddleware(
-      [toDelay],
-      createWrite({ ...plan, options: { ...options, requireTransaction: false } }, subscriptions),
-    ),
-  ).send
-  const timersOf = createTimers({
-    ...plan,
-    options: { ...options, sendMiddleware: [...sendMiddleware, toDelay] },
-  })
-  const extend = (context?: HandlerContext<TTransaction>): BusContext<TTransaction> => ({
-    ...sendersOf((outgoing) => write(plan.transactions.join(outgoing)), context),
-    ...timersOf(context),
+  const { errors, ...errorRecorder } = recordErrors(plan, logger)
+  const record = recordSends(plan, {
+    hasTransport: given.transport !== undefined,
+    groupsOf: (name) => runtime.subscriptions.groupsOf(name),
   })
 
   let nextDueInMs = Number.POSITIVE_INFINITY
@@ -194,11 +130,26 @@ export async function createTestBus<TTransaction>(
       return batch
     },
   }
-  const workers = createWorkers(
-    { ...plan, groups, storage: { ...storage, inbox } },
-    { subscriptions, ingresses: new Map(), extend },
-  )
-  const scheduler = createScheduler(plan, subscriptions, isolateLogger(options.logger))
+  const findPeers = () => Promise.resolve([])
+  const runtime: Runtime<TTransaction> = createRuntime(plan, {
+    findPeers,
+    runHandlers: () => runForWait(),
+    extraFeatures: [
+      { onSend: [production.step, relativeDelay(clock), record], workerOptions: () => ({ store: inbox }) },
+      errorRecorder,
+    ],
+  })
+  const { subscriptions, workers, scheduler, jobs } = runtime
+  // A delivery passes no middleware, needs no transaction, and is not recorded.
+  const receive = createSenders(
+    pipelineOf<TTransaction>([normalizeDelay, relativeDelay(clock)]),
+    createRoute(
+      { ...plan, options: { ...options, requireTransaction: false } },
+      subscriptions,
+      runtime.inbox,
+    ),
+    clock,
+  ).method('send')
 
   const busy = new Set<object>()
   /** With `skipsBusy`, the caller may be a handler, which must not wait for its own pass. */
@@ -226,49 +177,45 @@ export async function createTestBus<TTransaction>(
       await runUntilIdle()
     }
   }
-  const jobs = createJobs(plan, subscriptions, async () => {
+  const runForWait = async (): Promise<void> => {
     const running = run(true)
     runsOfWaits = Promise.allSettled([runsOfWaits, running]).then(() => undefined)
     await running
     // The pass of a waiting handler is not the last one.
     if (busy.size > 0) nextDueInMs = 0
-  })
+  }
   const stopHandlers = async (): Promise<void> => {
     await Promise.all(workers.map(({ engine }) => engine.stop()))
   }
   const host = createHost({
     parts: [
-      { name: 'storage', stop: () => storage[Symbol.asyncDispose]?.() },
-      ...(plan.jobs.some(isJob) ? [{ name: 'jobs', stop: () => jobs.stop(1000) }] : []),
+      { name: 'storage', stop: () => plan.storage.close() },
+      ...(plan.local.some(isJob) ? [{ name: 'jobs', stop: () => jobs.stop(1000) }] : []),
       { name: 'worker', stop: stopHandlers },
     ],
     ...pick(options, 'logger'),
   })
   const cipher = cipherOf(options.encryption)
-  await cipher.verify(isolateLogger(options.logger))
+  for (const { startCheck } of runtime.features) await startCheck?.start?.()
   if (options.migrate) await storage.schema?.migrate()
   await subscriptions.refresh()
-  if (plan.handled.some(isReaction)) await subscriptions.reconcile(() => Promise.resolve([]))
+  if (plan.handled.some(isReaction)) await subscriptions.reconcile(findPeers)
   await host.start()
 
   const hidden = {
     [errorsKey]: errors,
-    [busEncryption]: cipher,
     [jobKey](contract: MessageContract<unknown>, id: string) {
       production.expectLocal('jobOf', contract)
-      return jobs.source[jobKey](contract, id)
+      return jobs.jobOf(contract, id)
     },
   }
   return {
     ...host,
+    ...runtime.api,
     ...hidden,
-    ...extend(),
-    storage,
     prepare: () => Promise.resolve(),
     stopHandlers,
     runUntilIdle,
-    topology: () => [],
-    transaction: plan.transactions.run,
     now: () => new Date(clock.now()),
     async drain() {
       await runUntilIdle()

@@ -29,6 +29,7 @@ export function jobTuning<TTransaction>({
 }: Pick<HandlerGroup<TTransaction>, 'handlers' | 'options'>): {
   readonly heartbeatMs?: number
 } {
+  if ('heartbeatMs' in options) return {}
   const isSlower = (options.leaseMs ?? Infinity) / 4 > heartbeatMs
   return isSlower && handlers.some(({ contract }) => isJob(contract)) ? { heartbeatMs } : {}
 }

@@ -1,4 +1,4 @@
-import type { FinalFailure, MessageContract } from '@litebus/core'
+import type { FinalFailure } from '@litebus/core'
 
 /**
  * The state of a job. `waiting` includes the time between attempts. `noResult`: it has completed, but its result has
@@ -27,12 +27,4 @@ export interface Job<TResult> {
   wait(options: { readonly timeoutMs: number; readonly signal?: AbortSignal }): Promise<JobOutcome<TResult>>
   /** Ends it for good. If its handler is running, the signal aborts, and the transaction cannot commit. */
   cancel(): Promise<'cancelled' | 'alreadyEnded' | 'notFound'>
-}
-
-/** A method of the bus would break the applications' own implementations of its interface. */
-export const jobKey: unique symbol = Symbol.for('litebus.job')
-
-/** The part of a bus that {@link jobOf} calls. */
-export interface JobSource {
-  readonly [jobKey]: (contract: MessageContract<unknown>, id: string) => Job<unknown>
 }

@@ -1,9 +1,12 @@
-import { ArgumentError, InvalidOperationError } from '@litebus/core'
+import { ArgumentError, InvalidOperationError, type MessageContract } from '@litebus/core'
 import { optionFaults, type JobRecord } from '@litebus/core/adapter'
 import { cipherOf, coalesce, isJob } from '@litebus/core/internal'
+import type { Feature } from '../../feature.ts'
 import type { BusPlan } from '../../plan.ts'
 import type { Subscriptions } from '../../subscriptions/subscriptions.ts'
-import { jobKey, type Job, type JobOutcome, type JobSource } from './job.ts'
+import { createForeignSends } from './foreign-sends.ts'
+import type { Job, JobOutcome } from './job.ts'
+import { asJobHandler, jobTuning } from './job-handler.ts'
 import { isUnfinished, readJobs, statusOf } from './records.ts'
 import { withTimerCopies } from './timer-copies.ts'
 import { createWaiters } from './waiters.ts'
@@ -11,8 +14,8 @@ import { createWaiters } from './waiters.ts'
 const longestWaitMs = 2 ** 31 - 1
 
 /** The jobs of one bus. */
-export interface Jobs {
-  readonly source: JobSource
+export interface Jobs<TTransaction> extends Feature<TTransaction> {
+  readonly jobOf: (contract: MessageContract<unknown>, id: string) => Job<unknown>
   /** Answers the callers whose jobs have ended. */
   poll(): Promise<void>
   /** Answers the callers that still wait. */
@@ -21,22 +24,23 @@ export interface Jobs {
 
 /** With `runHandlers`, a wait runs the handlers of a bus that has no background work. */
 export function createJobs<TTransaction>(
-  { storage, options, jobs, transactions, foreignSends }: BusPlan<TTransaction>,
+  { storage, options, local, transactions }: BusPlan<TTransaction>,
   subscriptions: Subscriptions,
   runHandlers?: () => Promise<void>,
-): Jobs {
-  const store = storage.inbox.jobs && withTimerCopies(storage.inbox.jobs, jobs, subscriptions)
+): Jobs<TTransaction> {
+  const store = storage.inbox.jobs && withTimerCopies(storage.inbox.jobs, local, subscriptions)
   const waiters = store && createWaiters(store, options.clock)
   const cipher = cipherOf(options.encryption)
+  const foreignSends = createForeignSends(options.clock, transactions.current)
   const run = runHandlers && coalesce(() => runHandlers().then(() => waiters?.poll()))
 
-  const open: JobSource[typeof jobKey] = (contract, given) => {
+  const jobOf: Jobs<TTransaction>['jobOf'] = (contract, given) => {
     const { name: contractName } = contract
     if (!isJob(contract))
       throw new ArgumentError(
         `expected the contract of a job, found ${contractName}; declare it with defineJob`,
       )
-    if (store === undefined || waiters === undefined || !jobs.some(({ name }) => name === contractName))
+    if (store === undefined || waiters === undefined || !local.some(({ name }) => name === contractName))
       throw new ArgumentError(
         `expected a job of this service, found ${contractName}; add its handler, or list it in sends. Results do not cross a broker`,
       )
@@ -70,7 +74,11 @@ export function createJobs<TTransaction>(
     }
   }
   return {
-    source: { [jobKey]: open },
+    onSend: local.some(isJob) ? [foreignSends.record] : [],
+    onHandle: (handler) => asJobHandler(handler, store, options),
+    workerOptions: jobTuning,
+    flush: async (budgetMs) => waiters?.stop(Math.min(1000, budgetMs / 6)),
+    jobOf,
     poll: async () => waiters?.poll(),
     stop: async (limitMs) => waiters?.stop(limitMs),
   }

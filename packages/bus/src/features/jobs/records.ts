@@ -26,7 +26,7 @@ export function isUnfinished({ state }: JobRecord): boolean {
   return state === 'awaiting' || state === 'retryScheduled' || state === 'leased'
 }
 
-/** Decodes a row. One of another contract is not this job. */
+/** Decodes a row. If the id belongs to a message of another contract, the job is unknown. */
 export async function statusOf(
   contract: MessageContract<unknown>,
   record: JobRecord | undefined,

@@ -1,34 +1,54 @@
 import { isDeepStrictEqual } from 'node:util'
-import { noTelemetry, type Logger } from '@litebus/core'
-import { errorFields, isolateTelemetry, readRetention, runRetentionLoop } from '@litebus/core/adapter'
+import type { Logger, RetentionRequest } from '@litebus/core'
+import { readRetention } from '@litebus/core/adapter'
 import type { HostedPart } from '@litebus/host'
 import { partDefaults } from '../../bus-options.ts'
+import type { Feature } from '../../feature.ts'
 import type { HandlerGroup } from '../../groups.ts'
+import { retentionPart } from '../../lifecycle/retention-part.ts'
 import type { BusPlan } from '../../plan.ts'
 
 function retentionOf<TTransaction>(group: HandlerGroup<TTransaction> | undefined) {
   return group?.options.retention ?? partDefaults.retention
 }
 
-/** The groups that set a `retention` other than that of the default group. */
-export function groupsWithOwnRetention<TTransaction>({
-  groups,
-}: Pick<BusPlan<TTransaction>, 'groups'>): readonly HandlerGroup<TTransaction>[] {
-  return groups.filter(
-    (group) => group.setsRetention && !isDeepStrictEqual(retentionOf(group), retentionOf(groups[0])),
-  )
-}
-
-/** If groups differ in their retention, returns the part that runs it in place of the default group's processor. */
-export function groupRetentionPart<TTransaction>(
+/** If groups differ in their retention, runs it per group in place of the default group's processor. */
+export function createRetention<TTransaction>(
   plan: BusPlan<TTransaction>,
   logger: Logger,
+): Feature<TTransaction> {
+  const { groups, options, storage } = plan
+  const own = groups.filter(
+    (group) => group.setsRetention && !isDeepStrictEqual(retentionOf(group), retentionOf(groups[0])),
+  )
+  const describe = () => longestRetention(plan, own)
+  if (own.length === 0 || options.sendOnly) return { describe }
+  return {
+    describe,
+    workerOptions: () => (storage.runGroupRetention ? { retention: false } : {}),
+    background: () => groupRetentionPart(plan, own, logger),
+  }
+}
+
+function longestRetention<TTransaction>(
+  { groups, options: { relay } }: BusPlan<TTransaction>,
+  own: readonly HandlerGroup<TTransaction>[],
+): { readonly retentionMs?: number } {
+  const ofGroups = own.map(({ options: { retention } }) =>
+    retention === false ? { retentionMs: Number.MAX_SAFE_INTEGER } : retention,
+  )
+  const retentions = [groups[0]?.options.retention, relay?.retention, ...ofGroups].flatMap((retention) =>
+    typeof retention === 'object' ? (retention.retentionMs ?? []) : [],
+  )
+  return retentions.length === 0 ? {} : { retentionMs: Math.max(...retentions) }
+}
+
+function groupRetentionPart<TTransaction>(
+  plan: BusPlan<TTransaction>,
+  own: readonly HandlerGroup<TTransaction>[],
+  logger: Logger,
 ): HostedPart | undefined {
-  const { inbox: store } = plan.storage
-  const { clock, sendOnly, telemetry = noTelemetry } = plan.options
-  const own = groupsWithOwnRetention(plan)
-  if (own.length === 0 || sendOnly) return undefined
-  const runGroupRetention = store.runGroupRetention?.bind(store)
+  const { runGroupRetention } = plan.storage
   if (runGroupRetention === undefined) {
     logger.warn('the retention of the default group applies to all groups: update the storage package')
     return undefined
@@ -38,34 +58,14 @@ export function groupRetentionPart<TTransaction>(
     ...own.map((group) => ({ retention: retentionOf(group), groups: [group.name], isExcluded: false })),
   ]
   for (const { retention } of policies) if (typeof retention === 'object') readRetention(retention)
-  const stopping = new AbortController()
-  const follow = ({ retention, ...selection }: (typeof policies)[number]): Promise<void> => {
+  const loops = policies.map(({ retention, ...selection }) => {
     let after: string | undefined
-    return runRetentionLoop({
-      retention,
-      store,
-      clock,
-      telemetry: isolateTelemetry(telemetry),
-      signal: stopping.signal,
-      random: Math.random,
-      warn: () => undefined,
-      async run(request) {
-        const { examined, next } = await runGroupRetention(request, { ...selection, after })
-        after = next
-        return examined
-      },
-      onError(error) {
-        if (!stopping.signal.aborted) logger.warn('retention has failed: trying again', errorFields(error))
-      },
-    })
-  }
-  return {
-    name: 'retention',
-    start() {
-      for (const policy of policies) void follow(policy)
-    },
-    stop() {
-      stopping.abort()
-    },
-  }
+    const run = async (request: RetentionRequest): Promise<number> => {
+      const { examined, next } = await runGroupRetention(request, { ...selection, after })
+      after = next
+      return examined
+    }
+    return { retention, run }
+  })
+  return retentionPart('retention', plan, loops)
 }

@@ -45,7 +45,7 @@ export function createTopologyWatch<TTransaction>(
   const { transport, clock, topology: mode } = options
   if (topology === undefined || transport === undefined) return undefined
   const telemetry = isolateTelemetry(options.telemetry ?? noTelemetry)
-  const notes = plan.storage.subscriptions?.streams
+  const notes = plan.storage.streams
   const streams = notes
     ? valuesOf(options.publishes, 'stream').map((name) => new PublishedStream(name, notes, clock))
     : []

@@ -1,5 +1,5 @@
 import { isLiteBusError, OptionsError, type LogFields, type Logger } from '@litebus/core'
-import { errorFields, sleep, type Finding, type NewMessage } from '@litebus/core/adapter'
+import { errorFields, sleep, type NewMessage, type ServiceInstance } from '@litebus/core/adapter'
 import {
   copyForGroup,
   createLogThrottle,
@@ -23,12 +23,8 @@ const lockedMs = 100
 
 /** Moves due timers and ticks to the inbox. Every instance runs one; there is no leader. */
 export interface Scheduler {
-  /** Identifies its schedules. */
-  readonly digests: readonly string[]
-  /** Whether its last pass held due timers back. */
-  holdsTimers(): boolean
-  /** The failures of up to ten schedules that could not be stored with them. */
-  findings(): readonly Finding[]
+  /** Its schedules, whether its last pass held due timers back, and up to ten failures that could not be stored. */
+  readonly describe: () => Pick<ServiceInstance, 'schedules' | 'holdsTimers' | 'findings'>
   /** Runs one pass, and returns the milliseconds until the next is needed. `offsetMs` is added to the time of schedules. */
   pass(offsetMs?: number): Promise<number>
   /** Runs passes until nothing is due, or until a monotonic time. */
@@ -42,12 +38,12 @@ export function createScheduler<TTransaction>(
   plan: BusPlan<TTransaction>,
   subscriptions: Subscriptions,
   logger: Logger,
-  ingresses: ReadonlyMap<string, Ingress> = new Map(),
+  ingresses: ReadonlyMap<string, Ingress>,
 ): Scheduler | undefined {
-  const { options, storage, jobs } = plan
+  const { options, storage, local } = plan
   const { clock, transport } = options
   const { timers, inbox } = storage
-  const schedules = readSchedules(options.schedules, jobs, clock.now())
+  const schedules = readSchedules(options.schedules, local, clock.now())
   if (timers === undefined && schedules.length > 0)
     throw new OptionsError('bus', ['expected a storage with timers for schedules, found one without'])
   if (timers === undefined || options.sendOnly || options.handlers.length === 0) return undefined
@@ -88,7 +84,7 @@ export function createScheduler<TTransaction>(
     const onError = (error: unknown, contractName: string): void => void report(error, { contractName })
     const tickOf = createTickOf({ service: options.service, now, offsetMs, onError })
     const fired = await timers.fire(rowsOf, {
-      isCancellable: inbox.startTimers !== undefined,
+      isCancellable: storage.supports.timerStarts,
       onDeadLetter,
       tickOf,
     })
@@ -144,11 +140,11 @@ export function createScheduler<TTransaction>(
   const pruneIfDue = async (): Promise<void> => {
     if (clock.monotonic() < pruneAt || stopping.signal.aborted) return
     pruneAt = clock.monotonic() + pruneEveryMs
-    if ((await timers.prune?.()) === true) pruneAt = clock.monotonic()
+    if (await timers.prune()) pruneAt = clock.monotonic()
   }
   const warnOfIgnoredTimers = async (): Promise<void> => {
     if ((options.ignore ?? options.ingress?.ignore ?? plan.groups[0]?.options.ignore) === undefined) return
-    for (const [contractName, count] of (await timers.countPending?.()) ?? [])
+    for (const [contractName, count] of await timers.countPending())
       if (
         plan.groups[0]?.unsubscribes(contractName) === true &&
         subscriptions.groupsOf(contractName).length === 0
@@ -164,11 +160,14 @@ export function createScheduler<TTransaction>(
       await Promise.all([sleep(clock, waitMs, stopping.signal), pruneIfDue().catch(report)])
     }
   }
+  const digests = schedules.map(scheduleDigest)
   return {
     pass,
-    digests: schedules.map(scheduleDigest),
-    holdsTimers: () => holdsTimers,
-    findings: () => tickers.flatMap((ticker) => ticker.finding() ?? []).slice(0, 10),
+    describe: () => ({
+      schedules: digests,
+      holdsTimers,
+      findings: tickers.flatMap((ticker) => ticker.finding() ?? []).slice(0, 10),
+    }),
     async drain(deadline) {
       // The other half of the time is left for the handlers.
       const holdUntil = (clock.monotonic() + deadline) / 2

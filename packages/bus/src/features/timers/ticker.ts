@@ -9,11 +9,11 @@ import {
   type Finding,
   type NewMessage,
   type ScheduleRow,
-  type TimerStore,
 } from '@litebus/core/adapter'
 import { cipherOf, missingKeyOf } from '@litebus/core/internal'
 import { pick } from '../../bus-options.ts'
 import type { BusPlan } from '../../plan.ts'
+import type { CompleteTimers } from '../../storage.ts'
 import type { Subscriptions } from '../../subscriptions/subscriptions.ts'
 import { firstOwedTick, graceMs } from './schedule-history.ts'
 import type { ResolvedSchedule } from './schedules.ts'
@@ -34,7 +34,7 @@ export interface Ticker {
 }
 
 interface TickerParts<TTransaction> {
-  readonly timers: TimerStore<TTransaction>
+  readonly timers: CompleteTimers<TTransaction>
   readonly subscriptions: Subscriptions
   readonly rowsOf: (message: NewMessage) => readonly NewMessage[]
   readonly logger: Logger
@@ -43,14 +43,14 @@ interface TickerParts<TTransaction> {
 /** Creates the ticker of a schedule. */
 export function createTicker<TTransaction>(
   schedule: ResolvedSchedule,
-  { options, storage: { inbox }, jobs }: BusPlan<TTransaction>,
+  { options, storage: { inbox }, local }: BusPlan<TTransaction>,
   { timers, subscriptions, rowsOf, logger }: TickerParts<TTransaction>,
 ): Ticker {
   const { name, expression, contract } = schedule
   const writer = createMessageWriter('inbox', {
     ...pick(options, 'strictPayloads', 'maxMessageBytes', 'encryption', 'logger'),
     store: inbox,
-    contracts: jobs,
+    contracts: local,
   })
   const onError = isolateErrorListener(options.worker?.onError ?? options.onError, logger)
   let finding: Finding | undefined

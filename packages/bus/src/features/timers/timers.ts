@@ -7,7 +7,6 @@ import {
   type HandlerContext,
   type MessageContract,
   type ScheduleOptions,
-  type SendReceipt,
   type TimerReceipt,
   type Timers,
 } from '@litebus/core'
@@ -24,14 +23,14 @@ import {
   type NewTimer,
   type TimerCall,
   type TimerKey,
-  type TimerStore,
 } from '@litebus/core/adapter'
 import { andThen, createLogThrottle, nextTimerCall, refuseMisspelt } from '@litebus/core/internal'
 import { pick } from '../../bus-options.ts'
 import type { BusPlan } from '../../plan.ts'
-import { withSendMiddleware } from '../../send/route.ts'
+import type { SendPipeline, Write } from '../../send/steps.ts'
+import { unsupported, type CompleteTimers } from '../../storage.ts'
 import { ambiguitiesOf } from './cron-dialects.ts'
-import { recurs } from '../../compat/schedule-recurring.ts'
+import { recurs } from '../../compat/symbols.ts'
 import { readSeries, type SeriesOptions } from './series.ts'
 import { readTiming, type Timing, type TimingOptions } from './timing.ts'
 
@@ -57,20 +56,17 @@ const recurringNames = { ...messageNames, cron: true, timeZone: true, everyMs: t
 type MessageOptions<TTransaction> = Omit<ScheduleOptions<TTransaction>, keyof TimingOptions>
 
 /** Returns the timer methods of a bus or, with `from`, of a handler's context. */
-export function createTimers<TTransaction>({
-  options,
-  storage,
-  jobs,
-  transactions,
-}: BusPlan<TTransaction>): (from?: HandlerContext<TTransaction>) => Timers<TTransaction> {
-  const contracts = createContractRegistry(jobs)
+export function createTimers<TTransaction>(
+  { options, storage, local }: BusPlan<TTransaction>,
+  pipeline: SendPipeline<TTransaction>,
+): (from?: HandlerContext<TTransaction>) => Timers<TTransaction> {
+  const contracts = createContractRegistry(local)
   const writer = createMessageWriter('inbox', {
     ...pick(options, 'strictPayloads', 'maxMessageBytes', 'encryption', 'logger', 'telemetry'),
     store: storage.inbox,
-    contracts: jobs,
+    contracts: local,
   })
   const throttle = createLogThrottle(options.clock, 60_000)
-  const recordsCalls = storage.inbox.forgetTimerCalls !== undefined
   const sharingCommits = new Set(
     options.handlers.filter(({ maxPerCommit = 1 }) => maxPerCommit > 1).map(({ contract }) => contract.name),
   )
@@ -98,24 +94,22 @@ export function createTimers<TTransaction>({
       isSerialized: transaction != null && mustSerialize(transaction, timer.key),
     }
   }
-  const storeFor = ({ name, version }: MessageContract<unknown>, key: unknown): TimerStore<TTransaction> => {
+  const storeFor = (
+    { name, version }: MessageContract<unknown>,
+    key: unknown,
+  ): CompleteTimers<TTransaction> => {
     contracts.resolve(name, version)
     if (typeof key !== 'string' || key === '' || key.length > storeLimits.keyLength || !isStorableText(key))
       throw new ArgumentError(
         `expected the key of a timer of ${name} to be 1 to ${String(storeLimits.keyLength)} characters without NUL, found ${typeof key === 'string' ? `${String(key.length)} characters` : typeof key}`,
       )
     if (storage.timers !== undefined) return storage.timers
-    throw new InvalidOperationError(
-      'expected a storage with timers, found one without; update the storage package',
-    )
+    throw new InvalidOperationError(unsupported('timers'))
   }
-  const transactionOf = ({
-    transaction,
-    from,
-  }: Omit<CancelOptions<TTransaction>, 'key'>): TTransaction | undefined => {
+  const transactionOf = (given: Omit<CancelOptions<TTransaction>, 'key'>): TTransaction | undefined => {
+    const transaction = storage.transactionOf(given)
     if (transaction !== undefined) return transaction
-    const inherited = (from as Partial<HandlerContext<TTransaction & object>> | undefined)?.transaction
-    if (inherited !== undefined && storage.inbox.ownsTransaction?.(inherited) === true) return inherited
+    const inherited = (given.from as Partial<HandlerContext> | undefined)?.transaction
     if (inherited === undefined && !options.requireTransaction) return undefined
     throw new InvalidOperationError(
       'expected a transaction of this storage for the timer, found none; pass { transaction }. Nothing was written',
@@ -128,10 +122,8 @@ export function createTimers<TTransaction>({
     { visibility, rules }: Timing,
   ): Promise<TimerReceipt> => {
     const store = storeFor(contract, key)
-    if (rules !== undefined && store.appliesRules !== true)
-      throw new InvalidOperationError(
-        'expected a storage that supports maxWaitMs, unique and recurring timers, found one that does not; update the storage package',
-      )
+    if (rules !== undefined && !storage.supports.timerRules)
+      throw new InvalidOperationError(unsupported('timerRules'))
     // The ordering key makes a successor wait for the running job.
     const order = rules?.isUnique === true && {
       orderingKey: rest.orderingKey ?? orderingKeyOf(contract, key),
@@ -144,7 +136,7 @@ export function createTimers<TTransaction>({
     const onJoin = (id: string): void => {
       earlier = { id }
     }
-    const write = withSendMiddleware(options.sendMiddleware, async (outgoing): Promise<SendReceipt> => {
+    const write: Write<TTransaction> = async (outgoing) => {
       const transaction = transactionOf(outgoing.options)
       // The key is stored as the topic, which is part of the id that a handler derives.
       // Await nothing needlessly: the store has to see the transaction before the caller can end it.
@@ -152,16 +144,17 @@ export function createTimers<TTransaction>({
       const { from, tenantId = from?.tenantId, messageId } = outgoing.options
       const call = callOf('schedule', { key, contractName: contract.name, tenantId }, from, transaction)
       const timer = andThen(prepared, ({ visibility: due = { afterMs: 0 }, ...row }): NewTimer => {
-        const stored = recordsCalls ? asUnique(row, messageId !== undefined) : row
+        const stored = storage.supports.timerCalls ? asUnique(row, messageId !== undefined) : row
         return { key, message: stored, due, ...call, ...rules, onRepeat, onJoin }
       })
-      outcome = await setIn(store, timer, transaction)
+      outcome = await store.set(timer, transaction)
       return earlier === undefined
         ? { id: (await timer).message.id, outcome: 'sent' }
         : { id: earlier.id, outcome: 'alreadySent' }
-    })
-    const { id } = await write(
-      transactions.join({ kind: 'schedule', contract, message, options: { ...rest, ...order, visibility } }),
+    }
+    const { id } = await pipeline(
+      { kind: 'schedule', contract, message, options: { ...rest, ...order, visibility } },
+      () => write,
     )
     return { id, outcome, ...earlier }
   }
@@ -194,20 +187,17 @@ export function createTimers<TTransaction>({
     const store = storeFor(contract, key)
     let outcome: CancelOutcome = 'notFound'
     // The middleware that supplied the tenant or transaction of a timer has to supply those of its cancel too.
-    const write = withSendMiddleware(
-      options.sendMiddleware,
-      async ({ options: final }): Promise<SendReceipt> => {
-        const { tenantId = final.from?.tenantId } = final
-        const timer = { key, contractName: contract.name, tenantId }
-        const transaction = transactionOf(final)
-        outcome = await store.cancel(
-          { ...timer, ...callOf('cancel', timer, final.from, transaction) },
-          transaction,
-        )
-        return { id: key, outcome: 'sent' }
-      },
-    )
-    await write(transactions.join({ kind: 'cancel', contract, message: undefined, options: rest }))
+    const write: Write<TTransaction> = async ({ options: final }) => {
+      const { tenantId = final.from?.tenantId } = final
+      const timer = { key, contractName: contract.name, tenantId }
+      const transaction = transactionOf(final)
+      outcome = await store.cancel(
+        { ...timer, ...callOf('cancel', timer, final.from, transaction) },
+        transaction,
+      )
+      return { id: key, outcome: 'sent' }
+    }
+    await pipeline({ kind: 'cancel', contract, message: undefined, options: rest }, () => write)
     return outcome
   }
   return (from) => {
@@ -225,19 +215,6 @@ export function createTimers<TTransaction>({
         toCaller(cancel(contract, from === undefined ? given : { from, ...given })),
     }
   }
-}
-
-async function setIn<TTransaction>(
-  store: TimerStore<TTransaction>,
-  timer: NewTimer | Promise<NewTimer>,
-  transaction: TTransaction | undefined,
-): Promise<TimerReceipt['outcome']> {
-  if (!(timer instanceof Promise)) return store.set(timer, transaction)
-  // Avoid an unhandled rejection: the store awaits the timer later, or never if it refuses the transaction.
-  timer.catch(() => undefined)
-  return transaction === undefined || store.setWhenReady === undefined
-    ? store.set(await timer, transaction)
-    : store.setWhenReady(timer, transaction)
 }
 
 function orderingKeyOf({ name }: MessageContract<unknown>, key: string): string {

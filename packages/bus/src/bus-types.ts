@@ -1,0 +1,67 @@
+import type {
+  ContractWithInput,
+  MessageContract,
+  Payload,
+  PayloadOf,
+  SendOptions,
+  SendReceipt,
+  Timers,
+} from '@litebus/core'
+import type { TopologyResource } from '@litebus/core/adapter'
+import type { Host, ShutdownReport } from '@litebus/host'
+import type { BusStorage } from './bus-options.ts'
+import type { TransactionOptions } from './transactions.ts'
+import type { Backlog } from './lifecycle/backlog.ts'
+
+/** The result of stopping a bus. */
+export interface BusStopReport extends ShutdownReport {
+  /** The messages left for the next instance. Counted if this bus has sent any and the database responds in time. */
+  readonly left?: Backlog
+}
+
+/** The part of a {@link LiteBus} that sends, starts and stops. */
+export interface Bus<TTransaction> extends Host {
+  /** Stores a command or job in your transaction, or in one of its own. Its receiver gets it after the commit. */
+  send<T, TInput = T, TContract extends MessageContract<unknown> = never>(
+    contract: MessageContract<T> | ContractWithInput<unknown, TInput> | TContract,
+    message: Payload<TInput> | PayloadOf<TContract>,
+    options?: SendOptions<TTransaction>,
+  ): Promise<SendReceipt>
+}
+
+/** Sends and handles messages, and starts and stops all the components needed for that. */
+export interface LiteBus<TTransaction> extends Bus<TTransaction>, Timers<TTransaction> {
+  /** The storage that the bus works on. With `service`, that is the service's own part of the given storage. */
+  readonly storage: BusStorage<TTransaction>
+  /** Like `send`, for an event: every subscriber gets it, and having none is no error. */
+  publish<T, TInput = T, TContract extends MessageContract<unknown> = never>(
+    contract: MessageContract<T> | ContractWithInput<unknown, TInput> | TContract,
+    message: Payload<TInput> | PayloadOf<TContract>,
+    options?: SendOptions<TTransaction>,
+  ): Promise<SendReceipt>
+  /**
+   * Runs `work` in a transaction, and commits unless it throws. Messages and timers that it writes join it. Inside another
+   * one, or in a transactional handler, it is a savepoint of that transaction.
+   */
+  transaction<T>(work: (transaction: TTransaction) => Promise<T>, options?: TransactionOptions): Promise<T>
+  /**
+   * Starts the bus if necessary, receives until its sources are idle, handles and publishes all messages that are due,
+   * and returns what is left. It does not wait for retries, or longer than `timeoutMs` (30 000). For scripts and
+   * serverless functions.
+   */
+  drain(timeoutMs?: number): Promise<Backlog>
+  /** The objects that `service` needs on the broker, for infrastructure code. Does not connect. */
+  topology(): readonly TopologyResource[]
+  /** Runs only the first step of `start`, which prepares the storage, so that messages can be sent before handlers run. */
+  prepare(): Promise<void>
+  /**
+   * Stops receiving and lets running handlers finish, while sending and publishing continue until `stop`. For frameworks
+   * that close the dependencies of handlers before the HTTP server, as NestJS does.
+   */
+  stopHandlers(): Promise<void>
+  /** Stops all parts within one deadline. Idempotent: every call gets the same report. */
+  stop(): Promise<BusStopReport>
+}
+
+/** The methods that start and stop a bus. */
+export type BusLifecycle = Pick<LiteBus<unknown>, keyof Host | 'drain' | 'prepare' | 'stopHandlers'>

@@ -1,0 +1,24 @@
+import type { AnyMessageHandler } from '@litebus/core'
+import type { ServiceInstance } from '@litebus/core/adapter'
+import type { HostedPart } from '@litebus/host'
+import type { InboxProcessorOptions } from '@litebus/inbox'
+import type { HandlerGroup } from './groups.ts'
+import type { SendStep } from './send/steps.ts'
+
+/** The points at which a feature attaches to a bus. `runtime.ts` lists the features. This is not a public API. */
+export interface Feature<TTransaction> {
+  /** Steps of the send pipeline. They follow the application's middleware, so they see the final transaction. */
+  readonly onSend?: readonly SendStep<TTransaction>[]
+  /** A step of the handle pipeline. It wraps each handler, inside the application's middleware. */
+  readonly onHandle?: (handler: AnyMessageHandler<TTransaction>) => AnyMessageHandler<TTransaction>
+  /** Overrides options of a group's processor. */
+  readonly workerOptions?: (group: HandlerGroup<TTransaction>) => Partial<InboxProcessorOptions<TTransaction>>
+  /** A check that runs before the migration, in `start` and in `prepare`. */
+  readonly startCheck?: HostedPart
+  /** Creates its background work, which starts after the migration. A test bus has none. */
+  readonly background?: () => HostedPart | undefined
+  /** Its last use of the storage at a stop, which must take only a fraction of `budgetMs`. */
+  readonly flush?: (budgetMs: number) => Promise<void>
+  /** What it adds to the registration of this instance. The `findings` of all features are concatenated. */
+  readonly describe?: () => Partial<ServiceInstance>
+}

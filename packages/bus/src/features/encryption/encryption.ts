@@ -1,0 +1,13 @@
+import type { Logger } from '@litebus/core'
+import { cipherOf } from '@litebus/core/internal'
+import type { Feature } from '../../feature.ts'
+import type { BusPlan } from '../../plan.ts'
+
+/** Checks the keys at start. Writers and processors encrypt by themselves, since they also run without a bus. */
+export function createEncryption<TTransaction>(
+  { options: { encryption } }: BusPlan<TTransaction>,
+  logger: Logger,
+): Feature<TTransaction> {
+  if (encryption === undefined) return {}
+  return { startCheck: { name: 'encryption', start: () => cipherOf(encryption).verify(logger) } }
+}

@@ -1,0 +1,73 @@
+import { OptionsError } from '@litebus/core'
+import { isolateLogger, type SagaHost } from '@litebus/core/adapter'
+import { cipherOf, encryptedSagas, sagaPrefix } from '@litebus/core/internal'
+import type { ResolvedBusOptions, SendMiddleware } from '../../bus-options.ts'
+import type { BusPlan, PlanRule } from '../../plan.ts'
+import { capabilitiesOf, unsupported } from '../../storage.ts'
+
+/** Adds the handlers and the group of each saga. A dead letter must not hold back the timeouts of its instance. */
+export function withSagas<TTransaction>(
+  options: ResolvedBusOptions<TTransaction>,
+  plan: () => BusPlan<TTransaction>,
+): ResolvedBusOptions<TTransaction> {
+  const { sagas = [], storage, clock, sendOnly } = options
+  if (sagas.length === 0) return options
+  const cipher = cipherOf(options.encryption)
+  const host: SagaHost = {
+    inbox() {
+      const store = plan().storage.inbox as ReturnType<SagaHost['inbox']>
+      return { append: (...given) => store.append(...given), sagas: encryptedSagas(store.sagas, cipher) }
+    },
+    onRollback(undo) {
+      plan().transactions.onRollback(undo)
+    },
+    clock,
+    logger: isolateLogger(options.logger),
+  }
+  const handlers = [...options.handlers]
+  const groups = { ...options.groups }
+  const supports = capabilitiesOf(storage)
+  const faults = supports.sagas ? [] : [unsupported('sagas')]
+  for (const saga of sagas) {
+    const { name } = saga
+    const own = saga.handlers(host)
+    if (handlers.some(({ group }) => group === name) || groups[name]?.storedAs !== undefined)
+      faults.push(
+        `expected group ${name} to belong to its saga alone, found other handlers or storedAs; give them another group`,
+      )
+    if (!sendOnly && !supports.lentTransactions && own.some(({ transactional }) => transactional))
+      faults.push(
+        `expected the option transaction in saga ${name}, since this ORM opens its own, found none; add it, as in (work) => prisma.$transaction(work)`,
+      )
+    handlers.push(...own)
+    groups[name] = { onKeyDeadLetter: 'skip', ...groups[name] }
+  }
+  if (faults.length > 0) throw new OptionsError('bus', faults)
+  return { ...options, handlers, groups, sendMiddleware: options.sendMiddleware.map(sparingSignals) }
+}
+
+/** Middleware can only add headers to a saga's signals: under another tenant, key or id, they would miss their instance. */
+function sparingSignals<TTransaction>(
+  middleware: SendMiddleware<TTransaction>,
+): SendMiddleware<TTransaction> {
+  return (outgoing, next) => {
+    // The writer reports a value that is not a contract.
+    const { name } = Object(outgoing.contract) as { readonly name?: unknown }
+    return middleware(
+      outgoing,
+      String(name).startsWith(sagaPrefix) ? ({ headers } = {}) => next(headers && { headers }) : next,
+    )
+  }
+}
+
+/** Only a job in the service's own inbox can report back. */
+export const sagaRule: PlanRule = ({ options: { sagas = [] }, local }) => ({
+  faults: sagas.flatMap((saga) =>
+    saga.jobs
+      .filter((job) => !local.some(({ name }) => name === job.name))
+      .map(
+        ({ name }) =>
+          `expected a job of this service in saga ${saga.name}, found ${name}; add its handler. Another service has to answer with a message`,
+      ),
+  ),
+})

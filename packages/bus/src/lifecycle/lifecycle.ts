@@ -1,0 +1,211 @@
+import { silentLogger } from '@litebus/core'
+import { canClearContext, withTimeoutOr } from '@litebus/core/internal'
+import { createHost, type Host, type HostedPart, type StopBudget } from '@litebus/host'
+import { pick } from '../bus-options.ts'
+import type { BusLifecycle, BusStopReport } from '../bus-types.ts'
+import type { Runtime } from '../runtime.ts'
+import type { CompleteStorage } from '../storage.ts'
+import { countBacklog, drainAll, type Backlog } from './backlog.ts'
+import { describeInstance, withStartLine } from './describe-instance.ts'
+import { enginePart, stopShares } from './engine-part.ts'
+import { untilSourcesIdle } from './idle-sources.ts'
+import { createMonitor } from './monitor.ts'
+import { createServicePart, type ServicePart } from './service-part.ts'
+import { createStartStep, deferredPart, type StartStep } from './start-step.ts'
+
+/** A stop flushes the outbox for at most `flushMs` if the bus has written within `recentMs`. */
+const recentMs = 5000
+const flushMs = 1000
+
+/** Registers a real bus, and starts, drains and stops its components in order. */
+export function createLifecycle<TTransaction>(
+  runtime: Runtime<TTransaction>,
+): BusLifecycle & Pick<ServicePart, 'findPeers'> {
+  const { plan, logger, subscriptions, features, senders } = runtime
+  const { relays, ingresses, workers, scheduler, watch } = runtime
+  const { options, storage } = plan
+  const { clock, transport, shutdownBudgetMs } = options
+  const { instances } = storage.given
+  const state: { isRun?: boolean; left?: Backlog | undefined } = {}
+
+  const monitor = createMonitor(plan, () => host.health(), logger)
+  if (workers.length > 0 && !canClearContext())
+    logger.warn(
+      'on this runtime, handlers inherit the AsyncLocalStorage values of the code that first imported LiteBus: import it at startup, not in a request',
+    )
+  const service =
+    instances &&
+    createServicePart(instances, plan, { subscriptions, current: describeInstance(runtime, monitor), logger })
+  const { schema, topology } = startSteps(runtime, service)
+
+  const closeStorage = async ({ budgetMs }: StopBudget): Promise<void> => {
+    for (const { flush } of features) await flush?.(budgetMs)
+    if (senders.writes.count > 0)
+      state.left = await withTimeoutOr(
+        countBacklog(storage),
+        { clock, limitMs: Math.min(1000, budgetMs / 3) },
+        undefined,
+      )
+    if ((state.left?.unpublished ?? 0) > 0 && service?.hasPeers() !== true)
+      logger.warn(
+        'messages stay in the outbox until a bus runs again: in a script, call drain() before stop()',
+        { ...state.left },
+      )
+    senders.markClosed()
+    await storage.close()
+  }
+  /** Lets the relays publish what the last requests and handlers have sent, before they stop. */
+  const withLastFlush = (part: HostedPart): HostedPart => ({
+    ...part,
+    async stop(budget) {
+      if (clock.monotonic() - senders.writes.lastAt > recentMs) return part.stop?.(budget)
+      const limitMs = Math.min(flushMs, budget.graceMs / 2)
+      await Promise.allSettled(relays.map(({ engine }) => engine.drain(limitMs)))
+      return part.stop?.({ ...budget, graceMs: budget.graceMs - limitMs })
+    },
+  })
+  const onStorage = { after: plan.sharesSubscriptions ? schema : undefined, shutdownBudgetMs, logger, clock }
+  const onBroker = { ...onStorage, after: topology ?? onStorage.after }
+  const handling = [
+    ...enginePart('worker', workers, onStorage),
+    ...enginePart(
+      'ingress',
+      [...ingresses.values()].map((engine) => ({ engine })),
+      onBroker,
+    ),
+  ]
+  const storageParts = [
+    { name: 'storage', stop: closeStorage, probe: () => probeStorage(storage) },
+    ...features.map(({ startCheck }) => startCheck),
+    schema?.part,
+  ]
+  // In start order: dependencies first.
+  const parts: HostedPart[] = [
+    ...storageParts,
+    service && monitor.attachTo(service.part),
+    ...features.map(({ background }) => background?.()),
+    transport && {
+      name: 'transport',
+      start: () => transport.loadClient?.(),
+      stop: () => transport.close(),
+      async probe() {
+        await transport.probe()
+        return watch?.findings().some(({ severity }) => severity === 'error') === true
+          ? 'degraded'
+          : undefined
+      },
+    },
+    topology?.part,
+    ...enginePart('relay', relays, onBroker).map(withLastFlush),
+    scheduler &&
+      deferredPart(onStorage, {
+        name: 'scheduler',
+        start: () => scheduler.start(),
+        stop: (budget) => scheduler.stop(budget),
+      }),
+    ...handling,
+  ].filter((part) => part !== undefined)
+  const host: Host = createHost({
+    ...pick(options, 'exitAfterMs', 'clock', 'logger'),
+    parts: parts.map((part) =>
+      part === parts.at(-1) ? withStartLine(part, plan, [...ingresses.keys()], state) : part,
+    ),
+    shutdownBudgetMs: parts.reduce((sum, { stopBudgetMs = 0 }) => sum + stopBudgetMs, shutdownBudgetMs),
+  })
+  let draining: Promise<unknown> = Promise.resolve()
+  const preparation = createHost({
+    parts: [
+      ...parts.filter((part) => storageParts.includes(part) || part.name === 'transport'),
+      { name: 'service', stop: (budget) => service?.part.stop?.(budget) },
+    ],
+    clock,
+    shutdownBudgetMs,
+    logger: silentLogger,
+  })
+  const stop = async (): Promise<BusStopReport> => {
+    const report = await host.stop()
+    // A host that was never started stops no parts.
+    if (report.parts.length === 0) await preparation.stop()
+    return state.left === undefined ? report : Object.assign(report, { left: state.left })
+  }
+
+  return {
+    ...host,
+    findPeers: async () => (await service?.findPeers()) ?? [],
+    async drain(timeoutMs = 30_000) {
+      const deadline = clock.monotonic() + timeoutMs
+      await host.start()
+      // After an outage at start, the processors start only when these steps are done.
+      const ready = (topology ?? schema)?.done
+      if (ready !== undefined)
+        await withTimeoutOr(ready, { clock, limitMs: Math.max(0, deadline - clock.monotonic()) }, undefined)
+      await scheduler?.drain(deadline)
+      const processors = [...workers, ...relays].map(({ engine }) => engine)
+      // One at a time: the end of a drain would interrupt another.
+      const drained = draining.then(() =>
+        untilSourcesIdle(
+          () => drainAll(processors, { clock, deadline, writes: () => senders.writes.count }),
+          {
+            transport,
+            ingresses,
+            leftMs: deadline - clock.monotonic(),
+          },
+        ),
+      )
+      draining = drained.catch(() => undefined)
+      const unreceived = await drained
+      return { ...(await countBacklog(storage)), ...(unreceived > 0 && { unreceived }) }
+    },
+    run(...given) {
+      state.isRun = true
+      return host.run(...given)
+    },
+    prepare: () => preparation.start(),
+    async stopHandlers() {
+      const budgetMs = shutdownBudgetMs * stopShares.worker
+      const budget = { budgetMs, graceMs: budgetMs * 0.8, abortWaitMs: budgetMs * 0.15 }
+      // The engines keep their results, which `stop` reports.
+      await Promise.allSettled(handling.map((part) => Promise.resolve(part.stop?.(budget))))
+    },
+    stop,
+    async [Symbol.asyncDispose]() {
+      await stop()
+    },
+  }
+}
+
+/** Subscriptions are recorded before the broker has them, so that every instance keeps the events that then arrive. */
+function startSteps<TTransaction>(
+  { plan, subscriptions, watch, logger }: Runtime<TTransaction>,
+  service: ServicePart | undefined,
+): Partial<Record<'schema' | 'topology', StartStep>> {
+  const { storage, sharesSubscriptions } = plan
+  const { clock, transport, migrate } = plan.options
+  if (!sharesSubscriptions && !(migrate && storage.supports.migration)) return {}
+  const schema = createStartStep({
+    name: 'schema',
+    resource: storage.resource,
+    async work(signal) {
+      await storage.open(migrate)
+      if (!sharesSubscriptions) return
+      await subscriptions.record(signal, service?.findPeers)
+      void subscriptions.follow(signal)
+    },
+    logger,
+    clock,
+  })
+  if (watch === undefined || transport === undefined) return { schema }
+  const work = watch.start
+  return {
+    schema,
+    topology: createStartStep({ name: 'topology', resource: transport, work, after: schema, logger, clock }),
+  }
+}
+
+/** Without notifications work is still found, by polling. */
+async function probeStorage<TTransaction>({
+  inbox,
+}: CompleteStorage<TTransaction>): Promise<'degraded' | undefined> {
+  await inbox.probe()
+  return inbox.isWorkSignalDegraded() ? 'degraded' : undefined
+}

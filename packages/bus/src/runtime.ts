@@ -1,0 +1,121 @@
+/* The composition that the real bus and the test bus share. Features are attached here, and nowhere else. */
+import type { HandlerContext, Logger } from '@litebus/core'
+import { isolateLogger, type ServiceInstance, type WriterOptions } from '@litebus/core/adapter'
+import { busEncryption } from '@litebus/core/internal'
+import type { Ingress } from '@litebus/ingress'
+import { readBusOptions, type BusOptions } from './bus-options.ts'
+import type { BusLifecycle, LiteBus } from './bus-types.ts'
+import { jobKey } from './compat/symbols.ts'
+import {
+  createIngresses,
+  createRelays,
+  createWorkers,
+  type ConfiguredProcessor,
+  type Worker,
+} from './engines.ts'
+import type { Feature } from './feature.ts'
+import { createEncryption } from './features/encryption/encryption.ts'
+import { jobRule } from './features/jobs/job-plan.ts'
+import { createJobs, type Jobs } from './features/jobs/jobs.ts'
+import { createRetention } from './features/retention/group-retention.ts'
+import { sagaRule, withSagas } from './features/sagas/saga-plan.ts'
+import { createSagas } from './features/sagas/sagas.ts'
+import { createStreams } from './features/streams/streams.ts'
+import type { TopologyWatch } from './features/streams/topology-watch.ts'
+import { createScheduler, type Scheduler } from './features/timers/scheduler.ts'
+import { createTimers } from './features/timers/timers.ts'
+import { createHandlePipeline } from './handle/pipeline.ts'
+import { createPlan, type BusPlan } from './plan.ts'
+import { createSendPipeline } from './send/pipeline.ts'
+import { createRoute } from './send/route.ts'
+import { createSenders, type Senders } from './send/senders.ts'
+import { createSubscriptions, type Subscriptions } from './subscriptions/subscriptions.ts'
+
+/** The components of a bus on one storage. They are connected to each other, but not started. */
+export interface Runtime<TTransaction> {
+  readonly plan: BusPlan<TTransaction>
+  readonly logger: Logger
+  readonly subscriptions: Subscriptions
+  readonly features: readonly Feature<TTransaction>[]
+  /** The inbox for writers. */
+  readonly inbox: WriterOptions<TTransaction>['store']
+  readonly senders: Senders<TTransaction>
+  readonly relays: readonly ConfiguredProcessor[]
+  readonly ingresses: ReadonlyMap<string, Ingress>
+  readonly workers: readonly Worker[]
+  readonly jobs: Jobs<TTransaction>
+  readonly scheduler: Scheduler | undefined
+  readonly watch: TopologyWatch | undefined
+  /** The members of the bus, except those that start and stop it. */
+  readonly api: Omit<LiteBus<TTransaction>, keyof BusLifecycle>
+}
+
+/** What the real bus and the test bus do differently. */
+interface Environment<TTransaction> {
+  /** Reads the other live instances. */
+  readonly findPeers: () => Promise<readonly ServiceInstance[]>
+  /** Attached after the built-in features. */
+  readonly extraFeatures?: readonly Feature<TTransaction>[]
+  /** Without background work: runs the handlers while a caller waits for a job. */
+  readonly runHandlers?: () => Promise<void>
+}
+
+/**
+ * Validates the options of a bus and of its features.
+ *
+ * @throws OptionsError naming every fault.
+ */
+export function planBus<TTransaction>(given: BusOptions<TTransaction>): BusPlan<TTransaction> {
+  const options = withSagas(readBusOptions(given), () => plan)
+  const plan: BusPlan<TTransaction> = createPlan(options, [jobRule, sagaRule])
+  return plan
+}
+
+/** Creates the features, the two pipelines and the engines. */
+export function createRuntime<TTransaction>(
+  plan: BusPlan<TTransaction>,
+  { findPeers, extraFeatures = [], runHandlers }: Environment<TTransaction>,
+): Runtime<TTransaction> {
+  const { options } = plan
+  const logger = isolateLogger(options.logger)
+  const subscriptions = createSubscriptions(plan)
+
+  const jobs = createJobs(plan, subscriptions, runHandlers)
+  const { inbox, ...sagas } = createSagas(plan)
+  const { watch, ...streams } = createStreams(plan, findPeers, logger)
+  const route = createRoute(plan, subscriptions, inbox)
+  const relays = createRelays(plan, watch?.publisher)
+  const ingresses = createIngresses(plan, subscriptions, inbox)
+  const scheduler = createScheduler(plan, subscriptions, logger, ingresses)
+  const features: readonly Feature<TTransaction>[] = [
+    createEncryption(plan, logger),
+    createRetention(plan, logger),
+    jobs,
+    scheduler ?? {},
+    sagas,
+    streams,
+    ...extraFeatures,
+  ]
+
+  const sendPipeline = createSendPipeline(plan, features)
+  const senders = createSenders(sendPipeline, route, options.clock)
+  const timersOf = createTimers(plan, sendPipeline)
+  const methodsOf = (from?: HandlerContext<TTransaction>) => ({
+    send: senders.method('send', from),
+    publish: senders.method('publish', from),
+    ...timersOf(from),
+  })
+  const pipeline = createHandlePipeline(plan, features, methodsOf)
+  const workers = createWorkers(plan, { subscriptions, ingresses, findPeers, features, pipeline })
+
+  const api = {
+    ...methodsOf(),
+    storage: plan.storage.given,
+    topology: () => plan.topology?.resources ?? [],
+    transaction: plan.transactions.run,
+    [jobKey]: jobs.jobOf,
+    [busEncryption]: options.encryption,
+  }
+  const engines = { relays, ingresses, workers, scheduler, watch }
+  return { plan, logger, subscriptions, features, inbox, senders, jobs, api, ...engines }
+}

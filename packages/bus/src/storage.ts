@@ -1,0 +1,166 @@
+/* An older or third-party storage lacks optional members. This file has the fallback or the refusal for each. */
+import type { HandlerContext, MessageStore, TransactionalWriteOptions } from '@litebus/core'
+import type {
+  NewTimer,
+  ServiceClaim,
+  ServiceProfile,
+  StreamNotes,
+  SubscriptionStore,
+  TimerStore,
+} from '@litebus/core/adapter'
+import type { BusStorage } from './bus-options.ts'
+
+/** The part of an inbox that writers use. */
+export type InboxAppender<TTransaction> = Required<
+  Pick<
+    MessageStore<TTransaction>,
+    'axis' | 'append' | 'appendWhenReady' | 'ownsTransaction' | 'leaseFeatures' | 'supportsEncryption'
+  >
+>
+
+/** A timer store whose `set` also takes a timer that is still being encoded. */
+export interface CompleteTimers<TTransaction> extends Required<
+  Pick<TimerStore<TTransaction>, 'cancel' | 'state' | 'fire' | 'advance' | 'countPending' | 'prune'>
+> {
+  set(
+    timer: NewTimer | Promise<NewTimer>,
+    transaction: TTransaction | undefined,
+  ): ReturnType<TimerStore<TTransaction>['set']>
+}
+
+/** What a storage can do, where a fallback cannot hide the difference. */
+type Capability =
+  | keyof typeof refusals
+  | 'migration'
+  | 'lentTransactions'
+  | 'subscriptionsInTransaction'
+  | 'forwarding'
+  | 'timerStarts'
+  | 'timerCalls'
+
+/** The storage of one service, as the bus uses it. A part that is undefined has no fallback. */
+export interface CompleteStorage<TTransaction> {
+  /** The object of the storage package, which applications get as `bus.storage`. */
+  readonly given: BusStorage<TTransaction>
+  readonly supports: Readonly<Record<Capability, boolean>>
+  readonly inbox: MessageStore<TTransaction>
+  readonly outbox: MessageStore<TTransaction>
+  readonly appender: InboxAppender<TTransaction>
+  readonly subscriptions: Required<Pick<SubscriptionStore, 'read' | 'add' | 'remove'>>
+  readonly timers: CompleteTimers<TTransaction> | undefined
+  readonly streams: StreamNotes | undefined
+  readonly runGroupRetention: MessageStore['runGroupRetention']
+  /** The object under which its users share their reports of an outage. */
+  readonly resource: object
+  /** The transaction that a write joins: its own, or else that of the sending handler if it belongs to this storage. */
+  transactionOf(options: TransactionalWriteOptions<TTransaction>): TTransaction | undefined
+  /** Finds the service's tables, migrates them if asked to, and records their owner. */
+  open(migrate: boolean): Promise<void>
+  schemaName(): string | undefined
+  close(): Promise<void>
+}
+
+const refusals = {
+  subscriptions: 'with subscriptions for service, groups or publishes, found one without',
+  timers: 'with timers, found one without',
+  timerRules: 'that supports maxWaitMs, unique and recurring timers, found one that does not',
+  jobs: 'with inbox.jobs for defineJob and failureOf, found one without',
+  sagas: 'with timers and inbox.sagas, found one without',
+}
+
+/** The error text for a capability that is needed and missing. */
+export function unsupported(capability: keyof typeof refusals): string {
+  return `expected a storage ${refusals[capability]}; update the storage package`
+}
+
+/** The capabilities of a storage. */
+export function capabilitiesOf<TTransaction>(storage: BusStorage<TTransaction>): Record<Capability, boolean> {
+  const { inbox, timers, subscriptions } = storage
+  return {
+    migration: storage.schema !== undefined,
+    lentTransactions: storage.lendsTransactions !== false,
+    subscriptions: subscriptions !== undefined,
+    subscriptionsInTransaction: subscriptions?.read !== undefined,
+    forwarding: inbox.forward !== undefined,
+    timers: timers !== undefined,
+    timerRules: timers?.appliesRules === true,
+    timerStarts: inbox.startTimers !== undefined,
+    timerCalls: inbox.forgetTimerCalls !== undefined,
+    jobs: inbox.jobs !== undefined,
+    sagas: inbox.sagas !== undefined && timers !== undefined,
+  }
+}
+
+/** Completes a storage or, with a profile, that service's own part of it. */
+export function completeStorage<TTransaction>(
+  base: BusStorage<TTransaction>,
+  profile?: ServiceProfile,
+): CompleteStorage<TTransaction> {
+  const given: typeof base & { readonly claim?: ServiceClaim } =
+    (profile && base.forService?.(profile)) ?? base
+  const { inbox, outbox, subscriptions, timers, schema, claim } = given
+  const appender = completeAppender(inbox)
+  return {
+    given,
+    supports: capabilitiesOf(given),
+    inbox,
+    outbox,
+    appender,
+    subscriptions: {
+      read: async (transaction) =>
+        subscriptions?.read?.(transaction) ?? { subscriptions: (await subscriptions?.list()) ?? [] },
+      add: async (rows) => subscriptions?.add(rows),
+      remove: async (rows) => subscriptions?.remove(rows),
+    },
+    timers: timers && completeTimers(timers),
+    streams: subscriptions?.streams,
+    runGroupRetention: inbox.runGroupRetention?.bind(inbox),
+    resource: schema ?? inbox,
+    transactionOf({ transaction, from }) {
+      if (transaction !== undefined) return transaction
+      const inherited = (from as Partial<HandlerContext<TTransaction & object>> | undefined)?.transaction
+      return inherited && appender.ownsTransaction(inherited) ? inherited : undefined
+    },
+    async open(migrate) {
+      await claim?.locate()
+      if (migrate) await schema?.migrate()
+      await claim?.record()
+    },
+    schemaName: () => given.operations?.schemaName?.(),
+    close: async () => given[Symbol.asyncDispose]?.(),
+  }
+}
+
+function completeAppender<TTransaction>(inbox: MessageStore<TTransaction>): InboxAppender<TTransaction> {
+  return {
+    axis: inbox.axis,
+    supportsEncryption: inbox.supportsEncryption === true,
+    leaseFeatures: inbox.leaseFeatures ?? {},
+    ownsTransaction: (transaction) => inbox.ownsTransaction?.(transaction) === true,
+    append: (rows, options) => inbox.append(rows, options),
+    async appendWhenReady(rows, options) {
+      // A store that refuses the transaction never awaits the rows.
+      rows.catch(() => undefined)
+      return inbox.appendWhenReady?.(rows, options) ?? inbox.append(await rows, options)
+    },
+  }
+}
+
+function completeTimers<TTransaction>(store: TimerStore<TTransaction>): CompleteTimers<TTransaction> {
+  return {
+    async set(timer, transaction) {
+      if (!(timer instanceof Promise)) return store.set(timer, transaction)
+      // A store that refuses the transaction never awaits the timer.
+      timer.catch(() => undefined)
+      return transaction === undefined || store.setWhenReady === undefined
+        ? store.set(await timer, transaction)
+        : store.setWhenReady(timer, transaction)
+    },
+    cancel: (...given) => store.cancel(...given),
+    state: () => store.state(),
+    fire: (...given) => store.fire(...given),
+    advance: (...given) => store.advance(...given),
+    countPending: async () => store.countPending?.() ?? new Map(),
+    prune: async () => store.prune?.() ?? false,
+  }
+}

@@ -1,0 +1,53 @@
+/* The steps that a test bus adds to the send pipeline. */
+import { types } from 'node:util'
+import { noTelemetry, type Clock } from '@litebus/core'
+import type { GroupsOf } from '@litebus/core/adapter'
+import { isJob } from '@litebus/core/internal'
+import type { BusPlan } from '../plan.ts'
+import { createAppend } from '../send/append.ts'
+import { notSendable } from '../send/route.ts'
+import type { SendStep } from '../send/steps.ts'
+
+/** A database does not share the clock, so points in time become delays. The writer reports an invalid one. */
+export function relativeDelay<TTransaction>(clock: Clock): SendStep<TTransaction> {
+  return (outgoing) => {
+    const { at } = Object(outgoing.options.visibility) as { readonly at?: unknown }
+    if (!types.isDate(at) || Number.isNaN(at.getTime())) return outgoing
+    const visibility = { afterMs: Math.max(0, at.getTime() - clock.now()) }
+    return { ...outgoing, options: { ...outgoing.options, visibility } }
+  }
+}
+
+/** Records each send and publish in the outbox, so that a rollback removes the entry. */
+export function recordSends<TTransaction>(
+  plan: BusPlan<TTransaction>,
+  { hasTransport, groupsOf }: { readonly hasTransport: boolean; readonly groupsOf: GroupsOf },
+): SendStep<TTransaction> {
+  const { options } = plan
+  const record = createAppend('outbox', options, {
+    store: plan.storage.outbox,
+    contracts: [...plan.local, ...options.publishes],
+    telemetry: noTelemetry,
+  })
+  return async (outgoing, next) => {
+    const { kind, contract } = outgoing
+    if (kind === 'schedule' || kind === 'cancel') return next(outgoing)
+    // With a broker, an event has to be listed and published.
+    const listed = (kind === 'publish' ? options.publishes : options.sends).some(
+      ({ name }) => name === contract.name,
+    )
+    if (hasTransport && !listed && (kind === 'publish' || contract.stream !== undefined))
+      throw notSendable({ kind, contract }, options.publishes)
+    const isLocal =
+      kind === 'publish' ||
+      plan.handled.some(({ name }) => name === contract.name) ||
+      !options.sends.some(({ name }) => name === contract.name)
+    // `jobOf` needs the id in the inbox.
+    const local = isLocal || isJob(contract) ? await next(outgoing) : undefined
+    if (local === undefined || (kind === 'publish' && groupsOf(contract.name).length === 0))
+      return record(outgoing)
+    const { messageId = local.id } = outgoing.options
+    if (local.outcome === 'sent') await record({ ...outgoing, options: { ...outgoing.options, messageId } })
+    return isJob(contract) ? local : { ...local, id: messageId }
+  }
+}
