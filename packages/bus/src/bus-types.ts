@@ -1,8 +1,11 @@
 import type {
   ContractWithInput,
+  JobContract,
   MessageContract,
+  MessageSender,
   Payload,
   PayloadOf,
+  SagaInstance,
   SendOptions,
   SendReceipt,
   Timers,
@@ -10,6 +13,7 @@ import type {
 import type { TopologyResource } from '@litebus/core/adapter'
 import type { Host, ShutdownReport } from '@litebus/host'
 import type { BusStorage } from './bus-options.ts'
+import type { Job } from './features/jobs/job.ts'
 import type { TransactionOptions } from './transactions.ts'
 import type { Backlog } from './lifecycle/backlog.ts'
 
@@ -29,7 +33,7 @@ export interface Bus<TTransaction> extends Host {
   ): Promise<SendReceipt>
 }
 
-/** Sends and handles messages, and starts and stops all the components needed for that. */
+/** The members of a {@link MessageBus} that a fake or a decorator implements. This type never gains a required member. */
 export interface LiteBus<TTransaction> extends Bus<TTransaction>, Timers<TTransaction> {
   /** The storage that the bus works on. With `service`, that is the service's own part of the given storage. */
   readonly storage: BusStorage<TTransaction>
@@ -61,6 +65,34 @@ export interface LiteBus<TTransaction> extends Bus<TTransaction>, Timers<TTransa
   stopHandlers(): Promise<void>
   /** Stops all parts within one deadline. Idempotent: every call gets the same report. */
   stop(): Promise<BusStopReport>
+}
+
+/**
+ * Sends and handles messages, and starts and stops all the components needed for that. Without a type argument, it accepts
+ * a bus on any storage. Minor releases add members, so type a fake as {@link LiteBus}, or as a `Pick` of this type.
+ */
+// eslint-disable-next-line @typescript-eslint/no-explicit-any -- the transaction is both read and passed, so `unknown` fits no storage
+export interface MessageBus<TTransaction = any>
+  extends LiteBus<TTransaction>, Omit<MessageSender<TTransaction>, 'send' | 'publish'> {
+  /**
+   * The job with the `id` that `send` or `schedule` returned, on any bus of this service.
+   *
+   * @throws ArgumentError unless the contract comes from `defineJob`, and the bus sends it to its own service.
+   */
+  readonly jobOf: <TResult>(
+    contract: JobContract<unknown, TResult, unknown, never>,
+    id: string,
+  ) => Job<TResult>
+  /**
+   * Reads an instance of one of this service's sagas. Returns undefined before its start, and once its state is deleted.
+   *
+   * @throws PayloadError if the contract refuses the state, and MessageContractNotRegisteredError if that is newer.
+   */
+  readonly readSaga: <TState>(
+    saga: { readonly state: MessageContract<TState> },
+    key: string,
+    options?: { readonly tenantId?: string | undefined },
+  ) => Promise<SagaInstance<TState> | undefined>
 }
 
 /** The methods that start and stop a bus. */

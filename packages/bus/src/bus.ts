@@ -1,5 +1,5 @@
 import type { BusOptions } from './bus-options.ts'
-import type { LiteBus } from './bus-types.ts'
+import type { LiteBus, MessageBus } from './bus-types.ts'
 import { createLifecycle } from './lifecycle/lifecycle.ts'
 import { createRuntime, planBus, type Runtime } from './runtime.ts'
 
@@ -9,7 +9,10 @@ import { createRuntime, planBus, type Runtime } from './runtime.ts'
  *
  * @throws OptionsError naming every fault.
  */
-export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBus<TTransaction> {
+export function createBus<TTransaction>(given: BusOptions<TTransaction>): MessageBus<TTransaction>
+/** Never chosen for a call. It keeps `ReturnType<typeof createBus>` a type that a fake can implement. */
+export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBus<TTransaction>
+export function createBus<TTransaction>(given: BusOptions<TTransaction>): MessageBus<TTransaction> {
   const runtime: Runtime<TTransaction> = createRuntime(planBus(given), { findPeers: () => findPeers() })
   const { findPeers, ...lifecycle } = createLifecycle(runtime)
   return { ...lifecycle, ...runtime.api }

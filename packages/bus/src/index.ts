@@ -1,8 +1,8 @@
-export { type SendReceipt } from '@litebus/core'
+export { type BatchEntry, type RecurringOptions, type SendReceipt } from '@litebus/core'
 export { type Backlog } from './lifecycle/backlog.ts'
-export { publishBatch, sendBatch, type BatchEntry, type SendBatch } from './send/send-batch.ts'
+export { publishBatch, sendBatch, type SendBatch } from './compat/send-batch.ts'
 export { createBus } from './bus.ts'
-export { type Bus, type BusStopReport, type LiteBus } from './bus-types.ts'
+export { type Bus, type BusStopReport, type LiteBus, type MessageBus } from './bus-types.ts'
 export {
   type BusOptions,
   type BusStorage,
@@ -13,7 +13,7 @@ export {
 } from './bus-options.ts'
 export { type Schedule } from './features/timers/schedules.ts'
 export { type TransactionOptions } from './transactions.ts'
-export { scheduleRecurring, type RecurringOptions } from './compat/schedule-recurring.ts'
+export { scheduleRecurring } from './compat/schedule-recurring.ts'
 export { jobOf } from './compat/job-of.ts'
 export { type Job, type JobOutcome, type JobStatus } from './features/jobs/job.ts'
-export { reportProgress } from './features/jobs/progress.ts'
+export { reportProgress } from './compat/report-progress.ts'

@@ -1,10 +1,10 @@
 /* The composition that the real bus and the test bus share. Features are attached here, and nowhere else. */
-import type { HandlerContext, Logger } from '@litebus/core'
+import type { HandlerContext, Logger, MessageSender } from '@litebus/core'
 import { isolateLogger, type ServiceInstance, type WriterOptions } from '@litebus/core/adapter'
 import { busEncryption } from '@litebus/core/internal'
 import type { Ingress } from '@litebus/ingress'
 import { readBusOptions, type BusOptions } from './bus-options.ts'
-import type { BusLifecycle, LiteBus } from './bus-types.ts'
+import type { BusLifecycle, MessageBus } from './bus-types.ts'
 import { jobKey } from './compat/symbols.ts'
 import {
   createIngresses,
@@ -17,6 +17,7 @@ import type { Feature } from './feature.ts'
 import { createEncryption } from './features/encryption/encryption.ts'
 import { jobRule } from './features/jobs/job-plan.ts'
 import { createJobs, type Jobs } from './features/jobs/jobs.ts'
+import { refuseProgress } from './features/jobs/progress.ts'
 import { createRetention } from './features/retention/group-retention.ts'
 import { sagaRule, withSagas } from './features/sagas/saga-plan.ts'
 import { createSagas } from './features/sagas/sagas.ts'
@@ -47,7 +48,7 @@ export interface Runtime<TTransaction> {
   readonly scheduler: Scheduler | undefined
   readonly watch: TopologyWatch | undefined
   /** The members of the bus, except those that start and stop it. */
-  readonly api: Omit<LiteBus<TTransaction>, keyof BusLifecycle>
+  readonly api: Omit<MessageBus<TTransaction>, keyof BusLifecycle>
 }
 
 /** What the real bus and the test bus do differently. */
@@ -81,7 +82,7 @@ export function createRuntime<TTransaction>(
   const subscriptions = createSubscriptions(plan)
 
   const jobs = createJobs(plan, subscriptions, runHandlers)
-  const { inbox, ...sagas } = createSagas(plan)
+  const { inbox, readSaga, ...sagas } = createSagas(plan)
   const { watch, ...streams } = createStreams(plan, findPeers, logger)
   const route = createRoute(plan, subscriptions, inbox)
   const relays = createRelays(plan, watch?.publisher)
@@ -100,12 +101,14 @@ export function createRuntime<TTransaction>(
   const sendPipeline = createSendPipeline(plan, features)
   const senders = createSenders(sendPipeline, route, options.clock)
   const timersOf = createTimers(plan, sendPipeline)
-  const methodsOf = (from?: HandlerContext<TTransaction>) => ({
-    send: senders.method('send', from),
-    publish: senders.method('publish', from),
+  const methodsOf = (from?: HandlerContext<TTransaction>): MessageSender<TTransaction> => ({
+    ...senders.methodsOf(from),
     ...timersOf(from),
   })
-  const pipeline = createHandlePipeline(plan, features, methodsOf)
+  const pipeline = createHandlePipeline(plan, features, (context) => ({
+    ...methodsOf(context),
+    reportProgress: refuseProgress,
+  }))
   const workers = createWorkers(plan, { subscriptions, ingresses, findPeers, features, pipeline })
 
   const api = {
@@ -113,6 +116,8 @@ export function createRuntime<TTransaction>(
     storage: plan.storage.given,
     topology: () => plan.topology?.resources ?? [],
     transaction: plan.transactions.run,
+    jobOf: jobs.jobOf,
+    readSaga,
     [jobKey]: jobs.jobOf,
     [busEncryption]: options.encryption,
   }

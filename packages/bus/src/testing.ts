@@ -5,8 +5,10 @@ export {
   type TestBusOptions,
   type TestDeadLetter,
   type TestMessage,
+  type TestMessageBus,
 } from './testing/test-bus.ts'
-export { handlerErrors, type TestHandlerError } from './testing/handler-errors.ts'
+export { handlerErrors } from './compat/handler-errors.ts'
+export { type TestHandlerError } from './testing/handler-errors.ts'
 export type {
   Backlog,
   Bus,
@@ -14,7 +16,11 @@ export type {
   BusStopReport,
   BusStorage,
   GroupOptions,
+  Job,
+  JobOutcome,
+  JobStatus,
   LiteBus,
+  MessageBus,
   OutgoingMessage,
   Schedule,
   SendMiddleware,

@@ -54,6 +54,13 @@ export {
   type SendReceipt,
   type TransactionalBusContext,
 } from './handlers/message-sender.ts'
+export type {
+  BatchEntry,
+  MessageBusContext,
+  MessageSender,
+  RecurringOptions,
+  SendMessages,
+} from './handlers/bus-context.ts'
 export { withMiddleware, type HandlerMiddleware } from './handlers/middleware.ts'
 export { type ClockContext, type HandlerContext } from './handlers/handler-context.ts'
 export { postpone, retry, reject, type HandlerResult } from './handlers/handler-result.ts'
@@ -140,6 +147,7 @@ export { wireHeaders } from './wire/header-names.ts'
 export * from './deprecated.ts'
 export type { RateLimit } from './ports/lease.ts'
 export type { AnySaga } from './sagas/any-saga.ts'
+export type { SagaInstance } from './sagas/saga-instance.ts'
 export { defineJob, type ContractReturning, type JobContract, type Returning } from './jobs/define-job.ts'
 export { failureOf, type FailedMessage, type FinalFailure } from './jobs/failure-of.ts'
 export type { Priority } from './messages/priority.ts'

@@ -44,7 +44,7 @@ export function OnMessage<T, TReturned>(
   contract: JobContract<T, unknown, unknown, TReturned>,
   options?: OnMessageOptions,
 ): HandlerDecorator<T, TReturned>
-/** Makes a method the handler of a contract. It is called with the payload and a {@link MessageContext}. */
+/** Makes a method the handler of a contract. It is called with the payload and a `MessageBusContext`. */
 export function OnMessage<T>(contract: MessageContract<T>, options?: OnMessageOptions): HandlerDecorator<T>
 export function OnMessage<T>(contract: MessageContract<T>, options?: OnMessageOptions): HandlerDecorator<T> {
   return decorator({ isBatch: false, options: { ...options, contract } })

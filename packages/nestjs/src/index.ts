@@ -12,5 +12,5 @@ export {
 export { LiteBusHealthIndicator, type LiteBusHealth } from './health.ts'
 export { LiteBusModule } from './module.ts'
 export { provideSaga } from './sagas.ts'
-export { LiteBusService } from './service.ts'
+export { LiteBusService, MessageBusService } from './service.ts'
 export type { InjectedFactory, LiteBusModuleOptions, MessageContext, TransactionHostLike } from './types.ts'

@@ -11,7 +11,7 @@ import type {
 import { ModulesContainer } from '@nestjs/core'
 import { LiteBusHealthIndicator } from './health.ts'
 import { busFactoryToken, BusRuntime, type BusFactory } from './runtime.ts'
-import { LiteBusService } from './service.ts'
+import { LiteBusService, MessageBusService } from './service.ts'
 import type { InjectedFactory, LiteBusModuleOptions } from './types.ts'
 
 const optionsToken = 'LiteBusOptions'
@@ -43,15 +43,16 @@ export class LiteBusModule {
         {
           provide: LiteBusService,
           inject: [BusRuntime],
-          useFactory: (runtime: BusRuntime) => new LiteBusService(() => runtime.bus()),
+          useFactory: (runtime: BusRuntime) => new MessageBusService(() => runtime.bus()),
         },
+        { provide: MessageBusService, useExisting: LiteBusService },
         {
           provide: LiteBusHealthIndicator,
           inject: [LiteBusService],
           useFactory: (bus: LiteBusService) => new LiteBusHealthIndicator(bus),
         },
       ],
-      exports: [BusRuntime, LiteBusService, LiteBusHealthIndicator],
+      exports: [BusRuntime, MessageBusService, LiteBusService, LiteBusHealthIndicator],
     }
   }
 }

@@ -1,4 +1,4 @@
-import type { BusOptions, LiteBus } from '@litebus/bus'
+import type { BusOptions, MessageBus } from '@litebus/bus'
 import { InvalidOperationError, OptionsError } from '@litebus/core'
 import { optionFaults } from '@litebus/core/adapter'
 import type { ModulesContainer } from '@nestjs/core'
@@ -16,7 +16,7 @@ export const busFactoryToken = 'LiteBusFactory'
 export interface BusFactory {
   /** Changes the options of the application after they were checked. */
   readonly adapt?: (options: LiteBusModuleOptions) => LiteBusModuleOptions
-  readonly create: (options: BusOptions<unknown>) => LiteBus<unknown> | Promise<LiteBus<unknown>>
+  readonly create: (options: BusOptions<unknown>) => MessageBus<unknown> | Promise<MessageBus<unknown>>
 }
 
 /** Owns the bus, which can be created only after the providers that inject it, because they are its handlers. */
@@ -24,7 +24,7 @@ export class BusRuntime {
   readonly #options: LiteBusModuleOptions
   readonly #modules: ModulesContainer
   readonly #factory: BusFactory
-  #bus: LiteBus<unknown> | undefined
+  #bus: MessageBus<unknown> | undefined
 
   constructor(options: LiteBusModuleOptions, modules: ModulesContainer, factory: BusFactory) {
     this.#options = options
@@ -32,7 +32,7 @@ export class BusRuntime {
     this.#factory = factory
   }
 
-  bus(): LiteBus<unknown> {
+  bus(): MessageBus<unknown> {
     if (this.#bus !== undefined) return this.#bus
     throw new InvalidOperationError(
       'expected an initialized application, found the bus used earlier; use it in onModuleInit or later instead of a constructor or factory, and call init() on a testing module',

@@ -1,6 +1,6 @@
-import type { LiteBus } from '@litebus/bus'
+import type { LiteBus, MessageBus } from '@litebus/bus'
 
-/** The injectable bus. It can be used from `onModuleInit` until the HTTP server has closed. */
+/** The members of {@link MessageBusService} that a fake implements. This class never gains a member, and is also a token. */
 export class LiteBusService<TTransaction = unknown> {
   /** Returns the underlying bus, for its `storage`, `topology` or `drain`. The module starts and stops it. */
   readonly unwrap: () => LiteBus<TTransaction>
@@ -20,4 +20,29 @@ export class LiteBusService<TTransaction = unknown> {
   readonly cancel: LiteBus<TTransaction>['cancel'] = (...args) => this.unwrap().cancel(...args)
   /** Runs `work` in a transaction of the storage. With an ORM, use the ORM's transactions instead. */
   readonly transaction: LiteBus<TTransaction>['transaction'] = (...args) => this.unwrap().transaction(...args)
+}
+
+/** The injectable bus. It can be used from `onModuleInit` until the HTTP server has closed. Minor releases add members. */
+export class MessageBusService<TTransaction = unknown> extends LiteBusService<TTransaction> {
+  /** Returns the underlying bus, for its `storage`, `topology` or `drain`. The module starts and stops it. */
+  override readonly unwrap: () => MessageBus<TTransaction>
+
+  /** Called by `LiteBusModule`. */
+  constructor(unwrap: () => MessageBus<TTransaction>) {
+    super(unwrap)
+    this.unwrap = unwrap
+  }
+
+  /** Stores many commands or jobs in one statement. */
+  readonly sendBatch: MessageBus<TTransaction>['sendBatch'] = (...args) => this.unwrap().sendBatch(...args)
+  /** Stores many events in one statement. */
+  readonly publishBatch: MessageBus<TTransaction>['publishBatch'] = (...args) =>
+    this.unwrap().publishBatch(...args)
+  /** Creates or replaces a timer that repeats. */
+  readonly scheduleRecurring: MessageBus<TTransaction>['scheduleRecurring'] = (...args) =>
+    this.unwrap().scheduleRecurring(...args)
+  /** Reads, awaits or cancels a job. */
+  readonly jobOf: MessageBus<TTransaction>['jobOf'] = (...args) => this.unwrap().jobOf(...args)
+  /** Reads an instance of a saga. */
+  readonly readSaga: MessageBus<TTransaction>['readSaga'] = (...args) => this.unwrap().readSaga(...args)
 }

@@ -1,5 +1,5 @@
 /* `@litebus/nestjs/testing` */
-import { createTestBus, type TestBus, type TestBusOptions } from '@litebus/bus/testing'
+import { createTestBus, type TestBus, type TestBusOptions, type TestMessageBus } from '@litebus/bus/testing'
 import { InvalidOperationError, silentLogger } from '@litebus/core'
 import { definedOptions } from '@litebus/core/adapter'
 import type { INestApplicationContext } from '@nestjs/common'
@@ -40,9 +40,16 @@ export function withTestBus<Builder, TTransaction>(
  */
 export function getTestBus<TTransaction = unknown>(
   app: Pick<INestApplicationContext, 'get'>,
-): TestBus<TTransaction> {
+): TestMessageBus<TTransaction>
+/** Never chosen for a call. It keeps `ReturnType<typeof getTestBus>` a type that a fake can implement. */
+export function getTestBus<TTransaction = unknown>(
+  app: Pick<INestApplicationContext, 'get'>,
+): TestBus<TTransaction>
+export function getTestBus<TTransaction = unknown>(
+  app: Pick<INestApplicationContext, 'get'>,
+): TestMessageBus<TTransaction> {
   const bus = app.get(BusRuntime).bus()
-  if ('deliver' in bus) return bus as TestBus<TTransaction>
+  if ('deliver' in bus) return bus as TestMessageBus<TTransaction>
   throw new InvalidOperationError(
     'expected a test bus, found the bus of the application; call withTestBus(Test.createTestingModule(…)) before compile()',
   )

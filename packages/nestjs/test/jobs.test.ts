@@ -1,10 +1,9 @@
 import { describe, expect, it, jest } from '@jest/globals'
-import { jobOf, reportProgress, scheduleRecurring } from '@litebus/bus'
-import { handlerErrors } from '@litebus/bus/testing'
+import { jobOf } from '@litebus/bus'
 import { manualClock } from '@litebus/conformance'
-import { defineJob, failureOf, postpone, silentLogger, type ClockContext } from '@litebus/core'
+import { defineJob, failureOf, postpone, silentLogger, type MessageBusContext } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
-import { HandlerGroup, LiteBusService, OnMessage, type MessageContext } from '../src/index.ts'
+import { HandlerGroup, MessageBusService, OnMessage } from '../src/index.ts'
 import { getTestBus, withTestBus } from '../src/testing.ts'
 import { builderOf, placed, start, startWithTestBus, type Order } from './fixture.ts'
 
@@ -15,17 +14,17 @@ const quote = defineJob<number, number>({ name: 'quote', version: 1 })
 class Shop {
   readonly seen: [string, Date][] = []
   @OnMessage(quote, { maxAttempts: 1, transactional: true })
-  quote(items: number, context: MessageContext) {
+  quote(items: number, context: MessageBusContext) {
     if (items < 0) throw new Error('negative')
-    reportProgress(context, 'asking')
+    context.reportProgress('asking')
     return items === 0 ? postpone({ afterMs: 10 * minute }) : items * 250
   }
   @OnMessage(failureOf(quote))
-  react({ message }: { message: number }, { now }: MessageContext & ClockContext) {
+  react({ message }: { message: number }, { now }: MessageBusContext) {
     this.seen.push([`failed ${String(message)}`, now()])
   }
   @OnMessage(placed)
-  note({ id }: Order, { now }: MessageContext & ClockContext) {
+  note({ id }: Order, { now }: MessageBusContext) {
     this.seen.push([id, now()])
   }
 }
@@ -41,7 +40,7 @@ describe.each(['real', 'test'])('on a %s bus', (kind) => {
     const time = kind === 'test' ? getTestBus(app) : clock
     const startMs = Number(time.now())
     return {
-      bus: app.get<LiteBusService>(LiteBusService),
+      bus: app.get<MessageBusService>(MessageBusService),
       /** Returns what has run so far, each with its minute. */
       async after(minutes: number) {
         await time.advance(minutes * minute)
@@ -55,7 +54,7 @@ describe.each(['real', 'test'])('on a %s bus', (kind) => {
 
   it('jobs have results, progress, cancellation and a reaction to their failure', async () => {
     await using shop = await open()
-    const send = async (items: number) => jobOf(shop.bus, quote, (await shop.bus.send(quote, items)).id)
+    const send = async (items: number) => shop.bus.jobOf(quote, (await shop.bus.send(quote, items)).id)
     const [good, slow, bad] = [await send(2), await send(0), await send(-1)]
     const outcome = good.wait({ timeoutMs: minute })
     expect(await shop.after(1)).toEqual(['failed -1 at 0'])
@@ -63,6 +62,14 @@ describe.each(['real', 'test'])('on a %s bus', (kind) => {
     expect(await bad.status()).toMatchObject({ state: 'failed' })
     expect(await slow.status()).toEqual({ state: 'waiting', progress: 'asking' })
     expect(await slow.cancel()).toBe('cancelled')
+  })
+
+  it('batches are stored, and the function jobOf takes the service', async () => {
+    await using shop = await open()
+    const [receipt] = await shop.bus.sendBatch(quote, [{ message: 1 }], { tenantId: 'a' })
+    await shop.bus.publishBatch(placed, [{ message: { id: 'event' } }])
+    expect(await shop.after(1)).toEqual(['event at 0'])
+    expect(await jobOf(shop.bus, quote, receipt?.id ?? '').status()).toMatchObject({ result: 250 })
   })
 
   it('priorities, tenant limits and delays apply', async () => {
@@ -90,7 +97,7 @@ describe.each(['real', 'test'])('on a %s bus', (kind) => {
   it('a recurring timer ticks until it is cancelled', async () => {
     await using shop = await open()
     await shop.after(1)
-    await scheduleRecurring(shop.bus, placed, { id: 'tick' }, { key: 'k', everyMs: minute, priority: 'low' })
+    await shop.bus.scheduleRecurring(placed, { id: 'tick' }, { key: 'k', everyMs: minute, priority: 'low' })
     await shop.after(2.5)
     await shop.bus.cancel(placed, { key: 'k' })
     expect(await shop.after(2)).toEqual(['tick at 2', 'tick at 3'])
@@ -101,7 +108,7 @@ it('a test bus shows the error of a method', async () => {
   const warn = jest.spyOn(console, 'warn')
   await using app = await startWithTestBus({ providers: [Shop] })
   await app.bus.deliver(quote, -1)
-  expect(handlerErrors(app.bus)).toMatchObject([{ error: new Error('negative') }])
+  expect(app.bus.handlerErrors()).toMatchObject([{ error: new Error('negative') }])
   expect(JSON.stringify(warn.mock.calls)).toContain('negative')
 })
 

@@ -13,7 +13,7 @@ import { readDefinition } from './options.ts'
 import { holdBack, Refusal } from './refusal.ts'
 import { createStateCodec } from './state.ts'
 import { Turn, type Context, type Runtime } from './turn.ts'
-import type { Saga, SagaOptions } from './types.ts'
+import type { Saga, SagaOptions, StepMethods } from './types.ts'
 
 /**
  * Declares a business process with one instance per tenant and business key. Each step commits the state together with
@@ -22,7 +22,7 @@ import type { Saga, SagaOptions } from './types.ts'
  * @throws OptionsError naming every fault.
  */
 export function defineSaga<TState, TTimeout extends string = never, TTransaction = unknown>(
-  options: SagaOptions<TState, TTimeout, TTransaction>,
+  options: SagaOptions<TState, TTimeout, TTransaction, StepMethods<NoInfer<TTransaction>>>,
 ): Saga<TState, TTransaction> {
   const definition = readDefinition(options as unknown as SagaOptions<unknown, string>)
   const { name, retentionMs, routes, jobs } = definition

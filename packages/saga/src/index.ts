@@ -1,5 +1,6 @@
 export { defineSaga } from './define-saga.ts'
-export { readSaga, type SagaInstance } from './read-saga.ts'
+export type { SagaInstance } from '@litebus/core'
+export { readSaga } from './read-saga.ts'
 export type {
   JobEnd,
   LateContext,
@@ -10,4 +11,5 @@ export type {
   SagaStep,
   SagaSteps,
   StepHandlers,
+  StepMethods,
 } from './types.ts'

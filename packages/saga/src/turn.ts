@@ -2,10 +2,12 @@ import {
   ArgumentError,
   InvalidOperationError,
   uuidV7,
+  type BatchEntry,
   type ClockContext,
   type HandlerResult,
   type MessageContract,
-  type SendMessage,
+  type SendOptions,
+  type SendReceipt,
   type StoredMessage,
   type TransactionalBusContext,
   type Visibility,
@@ -16,13 +18,14 @@ import type { Signal } from './contracts.ts'
 import { correlationOf, keptKeysOf } from './kept.ts'
 import type { Definition } from './options.ts'
 import type { StateCodec } from './state.ts'
-import type { SagaContext } from './types.ts'
+import type { SagaContext, StepMethods } from './types.ts'
 
 const recordedSteps = 20
 
 /** The context of a saga's handler. */
 export type Context = TransactionalBusContext<unknown> &
-  ClockContext & { readonly [storedMessageKey]: StoredMessage }
+  ClockContext &
+  Partial<StepMethods> & { readonly [storedMessageKey]: StoredMessage }
 
 /** A saga in one bus. */
 export interface Runtime extends Definition, SagaHost {
@@ -94,23 +97,23 @@ export class Turn {
         )
       this.timers.set(timeout, due)
     }
-    const writer =
-      (kind: 'send' | 'publish'): SendMessage<unknown> =>
-      (...given) => {
-        checkOpen()
-        const write = this.#write(kind, ...given)
-        writes.push(write.catch(() => undefined))
-        return write.then()
-      }
+    const track = <T>(start: () => Promise<T>): Promise<T> => {
+      checkOpen()
+      const write = start()
+      writes.push(write.catch(() => undefined))
+      return write.then()
+    }
     const countJobs = (): number => this.pendingJobs + this.#jobIds.size
-    const saga: SagaContext<string> = {
+    const saga: SagaContext<string> & StepMethods = {
       ...definedOptions<Pick<Context, 'tenantId' | 'correlationId'>>({ tenantId, correlationId }),
       ...{ key: record.key, messageId, headers, attempt, signal, now, transaction },
       get pendingJobs() {
         return countJobs()
       },
-      send: writer('send'),
-      publish: writer('publish'),
+      send: (...given) => track(() => this.#write('send', ...given)),
+      publish: (...given) => track(() => this.#write('publish', ...given)),
+      sendBatch: (...given) => track(() => this.#writeBatch('sendBatch', ...given)),
+      publishBatch: (...given) => track(() => this.#writeBatch('publishBatch', ...given)),
       setTimeout(timeout, due) {
         // Without a time, `schedule` has to refuse the call.
         changeTimeout(timeout, { ...due })
@@ -200,12 +203,40 @@ export class Turn {
     options: Parameters<Context['send']>[2] = {},
   ): ReturnType<Context['send']> {
     const { transaction, [kind]: write } = this.#context
-    const isOrdered = !isJob(contract) && (options.visibility ?? options.afterMs ?? options.at) === undefined
     const receipt = await write<unknown>(contract, message, {
-      ...(isOrdered && { orderingKey: this.record.key }),
+      ...this.#defaultKey(contract, options),
       ...options,
       transaction,
     })
+    return this.#countJob(contract, receipt)
+  }
+
+  async #writeBatch(
+    kind: keyof StepMethods,
+    contract: MessageContract<unknown>,
+    entries: readonly BatchEntry<unknown>[],
+    options: SendOptions<unknown> = {},
+  ): Promise<SendReceipt[]> {
+    const { transaction, [kind]: write } = this.#context
+    if (write === undefined)
+      throw new InvalidOperationError(`expected a bus with ${kind}, found an older one; update @litebus/bus`)
+    const withKey = (entry: BatchEntry<unknown>): BatchEntry<unknown> => {
+      const { options: own } = { ...entry }
+      return { ...entry, options: { ...this.#defaultKey(contract, { ...options, ...own }), ...own } }
+    }
+    // The bus reports a value that is not a list of entries.
+    const keyed = Array.isArray(entries) ? entries.map(withKey) : entries
+    const receipts = await write<unknown>(contract, keyed, { ...options, transaction })
+    return receipts.map((receipt) => this.#countJob(contract, receipt))
+  }
+
+  /** The business key orders what a step sends, except jobs and delayed messages. */
+  #defaultKey(contract: MessageContract<unknown>, options: SendOptions<unknown>): { orderingKey?: string } {
+    const isDelayed = (options.visibility ?? options.afterMs ?? options.at) !== undefined
+    return isJob(contract) || isDelayed || 'orderingKey' in options ? {} : { orderingKey: this.record.key }
+  }
+
+  #countJob(contract: MessageContract<unknown>, receipt: SendReceipt): SendReceipt {
     if (receipt.outcome === 'sent' && this.runtime.jobs.some((job) => job.contract.name === contract.name)) {
       this.#jobIds.add(receipt.id)
       this.runtime.onRollback(() => this.#jobIds.delete(receipt.id))

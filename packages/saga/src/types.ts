@@ -6,6 +6,7 @@ import type {
   HandlerContext,
   JobContract,
   MessageContract,
+  MessageSender,
   Visibility,
 } from '@litebus/core'
 import type { RejectResult, RetryResult } from '@litebus/core/adapter'
@@ -37,6 +38,12 @@ export interface SagaContext<
   readonly complete: () => void
 }
 
+/** What `defineSaga` adds to the context of each step, as `TMethods` of its options. Minor releases add members. */
+export type StepMethods<TTransaction = unknown> = Pick<
+  MessageSender<TTransaction>,
+  'sendBatch' | 'publishBatch'
+>
+
 /** The next state. `retry`, `postpone` and `reject` roll the step back, as a throw does. */
 export type NextState<TState> =
   TState | RetryResult | RejectResult | Promise<TState | RetryResult | RejectResult>
@@ -49,11 +56,15 @@ export type JobEnd<T, TResult> = { readonly id: string; readonly message: T | un
 )
 
 /** The functions of a step that continues an instance. */
-export interface StepHandlers<T, TState, TTimeout extends string, TTransaction> {
+export interface StepHandlers<T, TState, TTimeout extends string, TTransaction, TMethods = unknown> {
   /** Runs while the instance is running. */
-  readonly handle: (message: T, state: TState, saga: SagaContext<TTimeout, TTransaction>) => NextState<TState>
+  readonly handle: (
+    message: T,
+    state: TState,
+    saga: SagaContext<TTimeout, TTransaction> & TMethods,
+  ) => NextState<TState>
   /** Runs instead after it has ended. @defaultValue the message becomes a dead letter with the code `SAGA_ENDED` */
-  readonly late?: (message: T, state: TState, saga: LateContext<TTransaction>) => NextState<TState>
+  readonly late?: (message: T, state: TState, saga: LateContext<TTransaction> & TMethods) => NextState<TState>
 }
 
 /** A step, made by one of {@link SagaSteps}. */
@@ -65,37 +76,50 @@ export interface SagaStep {
 }
 
 /** Declares the steps of a saga. `key` returns the business key of a message: 1 to 400 characters. */
-export interface SagaSteps<TState, TTimeout extends string, TTransaction> {
+export interface SagaSteps<TState, TTimeout extends string, TTransaction, TMethods = unknown> {
   /** Creates the instance. If that exists, the message goes to an `on` of the same contract, or is skipped. */
   readonly start: <T>(
     contract: MessageContract<T>,
     step: {
       readonly key: (message: T) => string
-      readonly handle: (message: T, saga: SagaContext<TTimeout, TTransaction>) => NextState<TState>
+      readonly handle: (message: T, saga: SagaContext<TTimeout, TTransaction> & TMethods) => NextState<TState>
     },
   ) => SagaStep
   /** Continues the instance. A message that precedes the start is kept until then. */
   readonly on: <T>(
     contract: MessageContract<T>,
-    step: { readonly key: (message: T) => string } & StepHandlers<T, TState, TTimeout, TTransaction>,
+    step: { readonly key: (message: T) => string } & StepHandlers<
+      T,
+      TState,
+      TTimeout,
+      TTransaction,
+      TMethods
+    >,
   ) => SagaStep
   /** Continues the instance once for each of these jobs that it has sent. */
   readonly onJob: <T, TResult>(
     contract: JobContract<T, TResult, unknown, never>,
-    step: StepHandlers<JobEnd<T, TResult>, TState, TTimeout, TTransaction>,
+    step: StepHandlers<JobEnd<T, TResult>, TState, TTimeout, TTransaction, TMethods>,
   ) => SagaStep
 }
 
 /** Options of {@link defineSaga}. */
-export interface SagaOptions<TState, TTimeout extends string = never, TTransaction = unknown> {
+export interface SagaOptions<
+  TState,
+  TTimeout extends string = never,
+  TTransaction = unknown,
+  TMethods = unknown,
+> {
   /** Type, version, schema and upcasters of the state. Its name is that of the saga and of its handler group. */
   readonly state: MessageContract<TState>
   /** Returns the steps, of which at least one is a `start`. */
-  readonly steps: (steps: SagaSteps<NoInfer<TState>, NoInfer<TTimeout>, TTransaction>) => readonly SagaStep[]
+  readonly steps: (
+    steps: SagaSteps<NoInfer<TState>, NoInfer<TTimeout>, TTransaction, TMethods>,
+  ) => readonly SagaStep[]
   /** The step of each timeout, by name. @defaultValue none */
   readonly timeouts?: {
     readonly [Name in TTimeout]: NoInfer<
-      (state: TState, saga: SagaContext<TTimeout, TTransaction>) => NextState<TState>
+      (state: TState, saga: SagaContext<TTimeout, TTransaction> & TMethods) => NextState<TState>
     >
   }
   /** Opens the transaction of a step, for an ORM that has to do so itself. @defaultValue the storage opens it */

@@ -1,39 +1,18 @@
 import type {
-  CancelOptions,
   ContractWithInput,
   MessageContract,
   Payload,
   PayloadOf,
+  RecurringOptions,
   ScheduleOptions,
   TimerReceipt,
   Timers,
-  WriteOptions,
 } from '@litebus/core'
 import { toCaller } from '@litebus/core/adapter'
+import { seriesReceipt } from '../features/timers/series.ts'
 import { recurs } from './symbols.ts'
 
-/** Options of {@link scheduleRecurring}: the key, either `cron` or `everyMs`, and the metadata of each tick. */
-export type RecurringOptions<TTransaction> = CancelOptions<TTransaction> &
-  Pick<WriteOptions, 'orderingKey' | 'priority' | 'correlationId' | 'causationId' | 'headers'> &
-  (
-    | {
-        /** Cron expression of five fields, or six with seconds first. Weekday 1 is Monday. */
-        readonly cron: string
-        /** IANA time zone of the expression. @defaultValue 'UTC' */
-        readonly timeZone?: string
-      }
-    | {
-        /** Milliseconds until the first tick and between ticks, at least 1000. */
-        readonly everyMs: number
-      }
-  )
-
-/**
- * Creates or replaces a timer that repeats until `cancel`, through a bus or a handler's context. The header `scheduled-at`
- * has the time of each tick.
- *
- * @throws ArgumentError for an invalid interval, expression or time zone.
- */
+/** `bus.scheduleRecurring` as a function, for any object with `schedule`. The call passes through that method. */
 export function scheduleRecurring<
   TTransaction,
   T,
@@ -46,9 +25,5 @@ export function scheduleRecurring<
   options: RecurringOptions<NoInfer<TTransaction>>,
 ): Promise<Omit<TimerReceipt, 'id'>> {
   const marked = { ...options, [recurs]: true } as unknown as ScheduleOptions<TTransaction>
-  return toCaller(
-    sender
-      .schedule<T, TInput, TContract>(contract, message, marked)
-      .then(({ outcome, isRepeat }) => ({ outcome, ...(isRepeat && { isRepeat }) })),
-  )
+  return toCaller(sender.schedule<T, TInput, TContract>(contract, message, marked).then(seriesReceipt))
 }

@@ -1,8 +1,35 @@
+import type { SendOptions } from '@litebus/core'
 import { createMessageWriter, isolateTelemetry, type WriterOptions } from '@litebus/core/adapter'
+import { refuseMisspelt } from '@litebus/core/internal'
 import { pick, type ResolvedBusOptions } from '../bus-options.ts'
 import { distinct } from '../plan.ts'
 import type { Write } from './steps.ts'
 import { batchSlot } from './write-rounds.ts'
+
+const ingressNames = { body: true, bodyIsValidated: true, sourceId: true } as const
+
+/** An error lists only the own properties, so the options for an ingress are accepted but not suggested. */
+const optionNames: Record<keyof SendOptions<unknown>, true> = Object.assign(
+  Object.create(ingressNames) as typeof ingressNames,
+  {
+    transaction: true,
+    afterMs: true,
+    at: true,
+    visibility: true,
+    orderingKey: true,
+    priority: true,
+    tenantId: true,
+    messageId: true,
+    idempotency: true,
+    sendKey: true,
+    from: true,
+    correlationId: true,
+    causationId: true,
+    headers: true,
+    trace: true,
+    topic: true,
+  } as const,
+)
 
 /** Creates the end of the send pipeline: a writer encodes a message and appends it, alone or with the rest of its batch. */
 export function createAppend<TTransaction>(
@@ -26,6 +53,7 @@ export function createAppend<TTransaction>(
   const telemetry = bus.telemetry && isolateTelemetry(bus.telemetry)
   return async function append(outgoing) {
     const { contract, message, options, [batchSlot]: slot } = outgoing
+    refuseMisspelt(outgoing.kind, options, optionNames)
     // A batch is written outside of the span that middleware has started for this message.
     const trace = slot && (options.trace ?? telemetry?.currentTrace?.())
     const { receipt, status } = await (slot === undefined

@@ -1,11 +1,8 @@
 import {
   ArgumentError,
-  type BusContext,
-  type ContractWithInput,
-  type MessageContract,
-  type Payload,
-  type PayloadOf,
-  type SendOptions,
+  type BatchEntry,
+  type SendMessage,
+  type SendMessages,
   type SendReceipt,
   type WriteOptions,
 } from '@litebus/core'
@@ -13,34 +10,14 @@ import { definedOptions, toCaller } from '@litebus/core/adapter'
 import { inheritedBy } from './delay.ts'
 import { batchSlot, writeInRounds, type Slotted } from './write-rounds.ts'
 
-/** One message of {@link sendBatch} or {@link publishBatch}. */
-export interface BatchEntry<T> {
-  /** The payload. */
-  readonly message: T
-  /** Overrides the options of the batch; headers are merged. */
-  readonly options?: Omit<SendOptions<never>, 'transaction'>
+/** Makes `sendBatch` of `send`, or `publishBatch` of `publish`. */
+export function batchMethod<TTransaction, Kind extends 'send' | 'publish'>(
+  sender: Readonly<Record<Kind, SendMessage<TTransaction>>>,
+  kind: Kind,
+): SendMessages<TTransaction> {
+  return (contract, entries, options) =>
+    toCaller(sendAll((message, own) => sender[kind]<unknown>(contract, message, own), entries, options))
 }
-
-/** Stores up to 10 000 messages through a bus, a handler's context or a `LiteBusService`. Returns receipts in their order. */
-export type SendBatch<TMethod extends 'send' | 'publish'> = <
-  TTransaction,
-  T,
-  TInput = T,
-  TContract extends MessageContract<unknown> = never,
->(
-  sender: Pick<BusContext<TTransaction>, TMethod>,
-  contract: MessageContract<T> | ContractWithInput<unknown, TInput> | TContract,
-  entries: readonly BatchEntry<Payload<TInput> | PayloadOf<TContract>>[],
-  options?: Omit<SendOptions<NoInfer<TTransaction>>, 'messageId' | 'idempotency' | 'sendKey'>,
-) => Promise<SendReceipt[]>
-
-/** Like `send` for each entry, but stores all of them or none, in one statement. */
-export const sendBatch: SendBatch<'send'> = (sender, contract, entries, options) =>
-  toCaller(sendAll((message, own) => sender.send<unknown>(contract, message, own), entries, options))
-
-/** Like `publish` for each entry, but stores all of them or none, in one statement. */
-export const publishBatch: SendBatch<'publish'> = (sender, contract, entries, options) =>
-  toCaller(sendAll((message, own) => sender.publish<unknown>(contract, message, own), entries, options))
 
 const maxEntries = 10_000
 

@@ -3,18 +3,22 @@ import {
   StoreUnavailableError,
   type Clock,
   type HandlerContext,
+  type MessageSender,
   type SendMessage,
   type SendOptions,
   type SendReceipt,
 } from '@litebus/core'
 import { toCaller } from '@litebus/core/adapter'
+import { batchMethod } from './send-batch.ts'
 import type { Route, SendPipeline } from './steps.ts'
 import { batchSlot, type Slotted } from './write-rounds.ts'
 
 /** The entry of the send pipeline. */
 export interface Senders<TTransaction> {
-  /** Creates a method of the bus or, with `from`, of a handler's context. */
-  method(kind: 'send' | 'publish', from?: HandlerContext<TTransaction>): SendMessage<TTransaction>
+  /** Creates the methods of the bus or, with `from`, of a handler's context. */
+  methodsOf(
+    from?: HandlerContext<TTransaction>,
+  ): Pick<MessageSender<TTransaction>, 'send' | 'publish' | 'sendBatch' | 'publishBatch'>
   /** The number of successful calls, and the monotonic time of the last. */
   readonly writes: { readonly count: number; readonly lastAt: number }
   /** From now on, errors name the stop of the bus as the reason why the store is unavailable. */
@@ -41,8 +45,9 @@ export function createSenders<TTransaction>(
       { cause },
     )
   }
-  return {
-    method: (kind, from) => (contract, message, given) => {
+  const method =
+    (kind: 'send' | 'publish', from?: HandlerContext<TTransaction>): SendMessage<TTransaction> =>
+    (contract, message, given) => {
       // The slot leaves the options, which middleware may reuse for a message of its own.
       const { [batchSlot]: slot, ...options }: Slotted<SendOptions<TTransaction>> = {
         ...(from && { from }),
@@ -50,6 +55,15 @@ export function createSenders<TTransaction>(
       }
       const outgoing = { kind, contract, message, options, ...(slot && { [batchSlot]: slot }) }
       return toCaller(pipeline(outgoing, route).then(count, explain))
+    }
+  return {
+    methodsOf(from) {
+      const single = { send: method('send', from), publish: method('publish', from) }
+      return {
+        ...single,
+        sendBatch: batchMethod(single, 'send'),
+        publishBatch: batchMethod(single, 'publish'),
+      }
     },
     writes,
     markClosed() {

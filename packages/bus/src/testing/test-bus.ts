@@ -18,8 +18,8 @@ import { cipherOf, defaultGroup, isJob, type Cipher } from '@litebus/core/intern
 import { createHost } from '@litebus/host'
 import { memoryStorage } from '@litebus/storage-memory'
 import { pick, type BusOptions, type BusStorage } from '../bus-options.ts'
-import type { LiteBus } from '../bus-types.ts'
-import { jobKey } from '../compat/symbols.ts'
+import type { LiteBus, MessageBus } from '../bus-types.ts'
+import { errorsKey, jobKey } from '../compat/symbols.ts'
 import { isReaction } from '../features/jobs/job-plan.ts'
 import { countBacklog } from '../lifecycle/backlog.ts'
 import { createRuntime, planBus, type Runtime } from '../runtime.ts'
@@ -28,7 +28,7 @@ import { createRoute } from '../send/route.ts'
 import { createSenders } from '../send/senders.ts'
 import { pipelineOf } from '../send/steps.ts'
 import { decryptRecord } from './decrypt-record.ts'
-import { errorsKey, recordErrors } from './handler-errors.ts'
+import { recordErrors, type TestHandlerError } from './handler-errors.ts'
 import { checkAsInProduction } from './production-checks.ts'
 import { recordSends, relativeDelay } from './send-steps.ts'
 
@@ -78,6 +78,13 @@ export interface TestBus<TTransaction> extends LiteBus<TTransaction> {
   deadLetters(): Promise<TestDeadLetter[]>
 }
 
+/** A {@link TestBus} with all methods of a {@link MessageBus}. Minor releases add members. */
+// eslint-disable-next-line @typescript-eslint/no-explicit-any -- as for MessageBus
+export interface TestMessageBus<TTransaction = any> extends TestBus<TTransaction>, MessageBus<TTransaction> {
+  /** The first 10 000 errors of its handlers, oldest first, including those that a retry has overcome. */
+  handlerErrors(): TestHandlerError[]
+}
+
 const maxPasses = 10_000
 
 /**
@@ -85,9 +92,16 @@ const maxPasses = 10_000
  *
  * @throws OptionsError naming every fault.
  */
+export function createTestBus<TTransaction>(
+  testOptions: TestBusOptions<TTransaction>,
+): Promise<TestMessageBus<TTransaction>>
+/** Never chosen for a call. It keeps `ReturnType<typeof createTestBus>` a type that a fake can implement. */
+export function createTestBus<TTransaction>(
+  testOptions: TestBusOptions<TTransaction>,
+): Promise<TestBus<TTransaction>>
 export async function createTestBus<TTransaction>(
   testOptions: TestBusOptions<TTransaction>,
-): Promise<TestBus<TTransaction>> {
+): Promise<TestMessageBus<TTransaction>> {
   const { strict = false, ...given } = testOptions
   const faults = optionFaults('', { strict }, { shape: { strict: 'boolean?' } })
   if (faults.length > 0) throw new OptionsError('bus', faults)
@@ -149,7 +163,7 @@ export async function createTestBus<TTransaction>(
       runtime.inbox,
     ),
     clock,
-  ).method('send')
+  ).methodsOf().send
 
   const busy = new Set<object>()
   /** With `skipsBusy`, the caller may be a handler, which must not wait for its own pass. */
@@ -202,17 +216,16 @@ export async function createTestBus<TTransaction>(
   if (plan.handled.some(isReaction)) await subscriptions.reconcile(findPeers)
   await host.start()
 
-  const hidden = {
-    [errorsKey]: errors,
-    [jobKey](contract: MessageContract<unknown>, id: string) {
-      production.expectLocal('jobOf', contract)
-      return jobs.jobOf(contract, id)
-    },
+  const jobOf: MessageBus['jobOf'] = (contract, id) => {
+    production.expectLocal('jobOf', contract)
+    return jobs.jobOf(contract, id)
   }
   return {
     ...host,
     ...runtime.api,
-    ...hidden,
+    ...{ [errorsKey]: errors, [jobKey]: jobOf },
+    jobOf,
+    handlerErrors: () => [...errors],
     prepare: () => Promise.resolve(),
     stopHandlers,
     runUntilIdle,

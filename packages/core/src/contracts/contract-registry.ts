@@ -130,6 +130,13 @@ export function encodeNow<T>(contract: MessageContract<T>, message: T): Uint8Arr
 }
 
 function serialize<T>(contract: MessageContract<T>, message: T): Uint8Array {
+  // A job needs no payload, and JSON has no `undefined`.
+  if (
+    message === undefined &&
+    contract.result !== undefined &&
+    (contract.schema ?? contract.serializer) === undefined
+  )
+    return jsonSerializer.serialize(null)
   try {
     return (contract.serializer ?? jsonSerializer).serialize(message)
   } catch (cause) {

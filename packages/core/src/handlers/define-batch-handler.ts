@@ -1,6 +1,7 @@
 import { ArgumentError } from '../errors/errors.ts'
 import { optional, type OptionShape } from '../options/option-rules.ts'
 import { optionFaults, optionsOf, rangeFaults } from '../options/read-options.ts'
+import type { MessageBusContext } from './bus-context.ts'
 import type { ClockContext } from './handler-context.ts'
 import { handlerShape } from './handler-faults.ts'
 import type {
@@ -64,7 +65,7 @@ const shape: OptionShape<BatchHandlerOptions<unknown>> = {
 export function defineBatchHandler<T, TTransaction>(
   options: Omit<BatchHandlerOptions<T, TTransaction>, 'handle'> & {
     readonly handle: (
-      items: readonly (BatchItem<T, TTransaction> & { readonly context: ClockContext })[],
+      items: readonly (BatchItem<T, TTransaction> & { readonly context: MessageBusContext<TTransaction> })[],
       context: BatchContext<TTransaction> & ClockContext,
     ) => HandlerReturn
   },

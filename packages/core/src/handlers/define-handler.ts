@@ -1,5 +1,5 @@
 import { ArgumentError } from '../errors/errors.ts'
-import type { ClockContext, HandlerContext } from './handler-context.ts'
+import type { HandlerContext } from './handler-context.ts'
 import { copyHandler, handlerFaults } from './handler-faults.ts'
 import type {
   HandlerReturn,
@@ -7,7 +7,7 @@ import type {
   MessageHandler,
   TransactionalContext,
 } from './message-handler.ts'
-import type { BusContext } from './message-sender.ts'
+import type { MessageBusContext } from './bus-context.ts'
 import type { ContractReturning, Returning } from '../jobs/define-job.ts'
 
 /**
@@ -20,7 +20,7 @@ export function defineHandler<T, TTransaction = unknown, TReturned = never>(
     readonly contract: ContractReturning<T, TReturned>
     readonly handle: (
       message: T,
-      context: HandlingContext<TTransaction> & BusContext<TTransaction> & ClockContext,
+      context: HandlingContext<TTransaction> & MessageBusContext<TTransaction>,
     ) => Returning<NoInfer<TReturned>>
   },
 ): MessageHandler<T, TTransaction> {
@@ -43,7 +43,7 @@ export function defineTransactionalHandler<T, TTransaction, TReturned = never>(
     readonly contract: ContractReturning<T, TReturned>
     readonly handle: (
       message: T,
-      context: TransactionalContext<TTransaction> & BusContext<TTransaction> & ClockContext,
+      context: TransactionalContext<TTransaction> & MessageBusContext<TTransaction>,
     ) => Returning<NoInfer<TReturned>>
   },
 ): MessageHandler<T, TTransaction> {
@@ -57,7 +57,7 @@ export function defineTransactionalHandler<T, TTransaction, TReturned = never>(
     handle: (message: T, context: HandlerContext<TTransaction>) =>
       handle(
         message,
-        context as TransactionalContext<TTransaction> & BusContext<TTransaction> & ClockContext,
+        context as TransactionalContext<TTransaction> & MessageBusContext<TTransaction>,
       ) as HandlerReturn,
   })
 }

@@ -10,18 +10,22 @@ export type TransactionOf<TStorage> = TStorage extends { readonly inbox: Message
 
 /** The functions that declare handlers, for one type of transaction. */
 export interface HandlersFor<TTransaction> {
+  // Declared as methods, so that an implementation that knows fewer members of the context stays assignable.
   /** Declares a plain handler. */
-  readonly defineHandler: <T, TReturned = never>(
+  defineHandler<T, TReturned = never>(
+    this: void,
     handler: Parameters<typeof defineHandler<T, TTransaction, TReturned>>[0],
-  ) => MessageHandler<T, TTransaction>
+  ): MessageHandler<T, TTransaction>
   /** Declares a handler that runs in the transaction that completes its message. */
-  readonly defineTransactionalHandler: <T, TReturned = never>(
+  defineTransactionalHandler<T, TReturned = never>(
+    this: void,
     handler: Parameters<typeof defineTransactionalHandler<T, TTransaction, TReturned>>[0],
-  ) => MessageHandler<T, TTransaction>
+  ): MessageHandler<T, TTransaction>
   /** Declares a handler that takes several messages in one transaction. */
-  readonly defineBatchHandler: <T>(
+  defineBatchHandler<T>(
+    this: void,
     options: Parameters<typeof defineBatchHandler<T, TTransaction>>[0],
-  ) => MessageHandler<T, TTransaction>
+  ): MessageHandler<T, TTransaction>
 }
 
 /** Types `transaction` in handlers as that of a storage. Only the type of the storage is used. */

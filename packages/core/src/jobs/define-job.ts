@@ -20,13 +20,18 @@ export type ContractReturning<T, TReturned> = MessageContract<T> &
   Pick<JobContract<T, unknown, T, TReturned>, '~result'>
 
 /** What the handler of a {@link ContractReturning} returns. */
-export type Returning<TReturned> = [TReturned] extends [never]
-  ? HandlerReturn
-  : TReturned | RetryResult | RejectResult | Promise<TReturned | RetryResult | RejectResult>
+export type Returning<TReturned> =
+  | ([TReturned] extends [never] ? HandlerReturn : never)
+  // Outside the condition, which stays unresolved in a generic function.
+  | TReturned
+  | RetryResult
+  | RejectResult
+  | Promise<TReturned | RetryResult | RejectResult>
 
 /**
  * Declares a contract whose handler can return a result and report progress, and whose messages `jobOf` can follow and
- * cancel. The types come from `schema` and `result`, or from the type arguments.
+ * cancel. The types come from `schema` and `result`, or from the type arguments. Without a schema, the payload
+ * can be `void`: it is sent as `undefined`, and stored as `null`.
  *
  * @throws ArgumentError as `defineContract` does.
  */

@@ -16,9 +16,10 @@ import {
   leaseKey,
 } from '@litebus/core/internal'
 import type { ResolvedBusOptions } from '../../bus-options.ts'
+import { progressKey } from '../../compat/symbols.ts'
 import type { HandlerGroup } from '../../groups.ts'
-import { progressKey, progressWriter } from './progress.ts'
-import { encodeResult } from './values.ts'
+import { progressWriter } from './progress.ts'
+import { encodeProgress, encodeResult } from './values.ts'
 
 const heartbeatMs = 1000
 
@@ -72,6 +73,11 @@ export function asJobHandler<TTransaction>(
       })
       lease.result = stored('result', text)
     }
+    const writeProgress = progressWriter(clock, (text) =>
+      store
+        .setProgress(lease, stored('progress', text))
+        .catch(warnOf('the progress of a job could not be stored')),
+    )
     const added = {
       completeIn(transaction: TTransaction, result?: unknown) {
         run.result = result
@@ -80,11 +86,10 @@ export function asJobHandler<TTransaction>(
         run.completed.catch(() => undefined)
         return run.completed
       },
-      [progressKey]: progressWriter(clock, (text) =>
-        store
-          .setProgress(lease, stored('progress', text))
-          .catch(warnOf('the progress of a job could not be stored')),
-      ),
+      reportProgress(progress: unknown) {
+        writeProgress(encodeProgress(progress))
+      },
+      [progressKey]: writeProgress,
     }
     Object.defineProperties(context, Object.getOwnPropertyDescriptors(added))
     try {

@@ -1,11 +1,12 @@
 import { ArgumentError, InvalidOperationError, type MessageContract } from '@litebus/core'
 import { optionFaults, type JobRecord } from '@litebus/core/adapter'
 import { cipherOf, coalesce, isJob } from '@litebus/core/internal'
+import type { MessageBus } from '../../bus-types.ts'
 import type { Feature } from '../../feature.ts'
 import type { BusPlan } from '../../plan.ts'
 import type { Subscriptions } from '../../subscriptions/subscriptions.ts'
 import { createForeignSends } from './foreign-sends.ts'
-import type { Job, JobOutcome } from './job.ts'
+import type { Job, JobOutcome, JobStatus } from './job.ts'
 import { asJobHandler, jobTuning } from './job-handler.ts'
 import { isUnfinished, readJobs, statusOf } from './records.ts'
 import { withTimerCopies } from './timer-copies.ts'
@@ -15,7 +16,7 @@ const longestWaitMs = 2 ** 31 - 1
 
 /** The jobs of one bus. */
 export interface Jobs<TTransaction> extends Feature<TTransaction> {
-  readonly jobOf: (contract: MessageContract<unknown>, id: string) => Job<unknown>
+  readonly jobOf: MessageBus['jobOf']
   /** Answers the callers whose jobs have ended. */
   poll(): Promise<void>
   /** Answers the callers that still wait. */
@@ -34,7 +35,7 @@ export function createJobs<TTransaction>(
   const foreignSends = createForeignSends(options.clock, transactions.current)
   const run = runHandlers && coalesce(() => runHandlers().then(() => waiters?.poll()))
 
-  const jobOf: Jobs<TTransaction>['jobOf'] = (contract, given) => {
+  const jobOf = <TResult>(contract: MessageContract<unknown>, given: string): Job<TResult> => {
     const { name: contractName } = contract
     if (!isJob(contract))
       throw new ArgumentError(
@@ -57,7 +58,7 @@ export function createJobs<TTransaction>(
       return (await store.cancel(record.id)) ? 'cancelled' : cancel(record.id)
     }
     return {
-      status: async () => statusOf(contract, await read(), cipher),
+      status: async () => (await statusOf(contract, await read(), cipher)) as JobStatus<TResult>,
       cancel: () => cancel(),
       async wait(limits) {
         checkLimits(limits)
@@ -69,7 +70,7 @@ export function createJobs<TTransaction>(
         await running
         if (answer === undefined && foreignSends.has(id))
           throw beforeCommit('that the transaction which sent it is open or has rolled back')
-        return (await statusOf(contract, answer, cipher)) as JobOutcome<unknown>
+        return (await statusOf(contract, answer, cipher)) as JobOutcome<TResult>
       },
     }
   }

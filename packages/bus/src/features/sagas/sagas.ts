@@ -1,4 +1,6 @@
-import type { WriterOptions } from '@litebus/core/adapter'
+import { readSagaInstance, type WriterOptions } from '@litebus/core/adapter'
+import { cipherOf, encryptedSagas } from '@litebus/core/internal'
+import type { MessageBus } from '../../bus-types.ts'
 import type { Feature } from '../../feature.ts'
 import { retentionPart } from '../../lifecycle/retention-part.ts'
 import type { BusPlan } from '../../plan.ts'
@@ -8,14 +10,18 @@ import { inboxWithSagaKeys } from './saga-keys.ts'
 interface Sagas<TTransaction> extends Feature<TTransaction> {
   /** The inbox for sends and for deliveries from the broker. */
   readonly inbox: WriterOptions<TTransaction>['store']
+  readonly readSaga: MessageBus['readSaga']
 }
 
 /** Attaches the ordering keys of sagas, and the deletion of ended instances. */
 export function createSagas<TTransaction>(plan: BusPlan<TTransaction>): Sagas<TTransaction> {
-  const { sagas = [], sendOnly } = plan.options
+  const { sagas = [], sendOnly, encryption } = plan.options
   const { inbox } = plan.storage
   const { sagas: store } = inbox
+  const decrypting = store && encryptedSagas(store, cipherOf(encryption))
   return {
+    readSaga: async ({ state }, key, { tenantId } = {}) =>
+      readSagaInstance(decrypting, state, { key, tenantId }),
     inbox: sagas.length === 0 ? inbox : inboxWithSagaKeys(plan),
     background() {
       if (sagas.length === 0 || sendOnly || store === undefined) return undefined

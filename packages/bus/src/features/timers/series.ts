@@ -1,4 +1,4 @@
-import { ArgumentError } from '@litebus/core'
+import { ArgumentError, type TimerReceipt } from '@litebus/core'
 import { liteBusNamespace, uuidV5, type FireOptions } from '@litebus/core/adapter'
 import { cronFault, cronTicks } from './cron.ts'
 import { graceMs } from './schedule-history.ts'
@@ -19,6 +19,11 @@ export function readSeries(name: string, options: SeriesOptions, now: number): T
   const recurrence = recurrenceOf(name, options, now)
   const tickAt = nextTick(recurrence, Math.floor(now), now)
   return { visibility: { at: new Date(tickAt) }, rules: { series: { recurrence, tickAt } } }
+}
+
+/** The receipt of a recurring timer has no id, since each tick gets its own. */
+export function seriesReceipt({ outcome, isRepeat }: TimerReceipt): Omit<TimerReceipt, 'id'> {
+  return { outcome, ...(isRepeat && { isRepeat }) }
 }
 
 function recurrenceOf(name: string, options: SeriesOptions, now: number): string {

@@ -6,6 +6,7 @@ import {
   type CancelOutcome,
   type HandlerContext,
   type MessageContract,
+  type MessageSender,
   type ScheduleOptions,
   type TimerReceipt,
   type Timers,
@@ -31,7 +32,7 @@ import type { SendPipeline, Write } from '../../send/steps.ts'
 import { unsupported, type CompleteTimers } from '../../storage.ts'
 import { ambiguitiesOf } from './cron-dialects.ts'
 import { recurs } from '../../compat/symbols.ts'
-import { readSeries, type SeriesOptions } from './series.ts'
+import { readSeries, seriesReceipt, type SeriesOptions } from './series.ts'
 import { readTiming, type Timing, type TimingOptions } from './timing.ts'
 
 const cancelNames = { key: true, transaction: true, tenantId: true, from: true } as const
@@ -59,7 +60,9 @@ type MessageOptions<TTransaction> = Omit<ScheduleOptions<TTransaction>, keyof Ti
 export function createTimers<TTransaction>(
   { options, storage, local }: BusPlan<TTransaction>,
   pipeline: SendPipeline<TTransaction>,
-): (from?: HandlerContext<TTransaction>) => Timers<TTransaction> {
+): (
+  from?: HandlerContext<TTransaction>,
+) => Pick<MessageSender<TTransaction>, keyof Timers | 'scheduleRecurring'> {
   const contracts = createContractRegistry(local)
   const writer = createMessageWriter('inbox', {
     ...pick(options, 'strictPayloads', 'maxMessageBytes', 'encryption', 'logger', 'telemetry'),
@@ -211,6 +214,8 @@ export function createTimers<TTransaction>(
     return {
       schedule: (contract, message, given) =>
         toCaller(schedule(contract, message, from === undefined ? given : { from, ...given })),
+      scheduleRecurring: (contract, message, given) =>
+        toCaller(setSeries(contract, message, { ...(from && { from }), ...given }).then(seriesReceipt)),
       cancel: (contract, given) =>
         toCaller(cancel(contract, from === undefined ? given : { from, ...given })),
     }
