@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { createBus, type LiteBus } from '@litebus/bus'
+import { createBus, type MessageBus } from '@litebus/bus'
 import { defineContract, defineHandler, reject, silentLogger, type Transport } from '@litebus/core'
 import { postgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
 import { orderPlaced } from './demo-settings.ts'
@@ -16,7 +16,7 @@ export function createBilling(
   connection: string,
   transport: Transport,
   failsOnce: Set<string>,
-): LiteBus<PostgresTransaction> {
+): MessageBus<PostgresTransaction> {
   const issueInvoice = defineHandler({
     contract: orderPlaced,
     async handle({ orderId, currency }, context) {

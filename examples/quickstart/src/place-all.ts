@@ -1,4 +1,4 @@
-import type { LiteBus } from '@litebus/bus'
+import type { MessageBus } from '@litebus/bus'
 import { createOrderTable, placeOrder } from '@litebus/example-orders-and-billing/place-order'
 import type { PostgresTransaction } from '@litebus/storage-postgres'
 import type { Pool } from 'pg'
@@ -16,7 +16,7 @@ export interface PlacedOrders {
 /** Places all orders, and one whose transaction is rolled back. */
 export async function placeAll(
   pool: Pool,
-  bus: LiteBus<PostgresTransaction>,
+  bus: MessageBus<PostgresTransaction>,
   orders: readonly SampleOrder[],
 ): Promise<PlacedOrders> {
   await createOrderTable(pool)
@@ -28,7 +28,7 @@ export async function placeAll(
   return { ids, rolledBack: await rollBackOne(bus) }
 }
 
-async function rollBackOne(bus: LiteBus<PostgresTransaction>): Promise<string> {
+async function rollBackOne(bus: MessageBus<PostgresTransaction>): Promise<string> {
   const cancelled = new Error('the order was cancelled')
   let messageId = ''
   try {

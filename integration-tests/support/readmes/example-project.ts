@@ -36,8 +36,12 @@ export async function createExampleProject(workspace: string = root): Promise<Ex
     join(folder, 'tsconfig.json'),
     JSON.stringify({
       extends: join(root, 'tsconfig.test.json'),
-      // README examples declare results without using them.
-      compilerOptions: { typeRoots: [join(root, 'node_modules/@types')], noUnusedLocals: false },
+      // README examples declare results without using them, and their handlers return one only to refuse a message.
+      compilerOptions: {
+        typeRoots: [join(root, 'node_modules/@types')],
+        noUnusedLocals: false,
+        noImplicitReturns: false,
+      },
       include: ['src'],
     }),
   )

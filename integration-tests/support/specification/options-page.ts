@@ -18,6 +18,8 @@ const documented: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     HandlerContext: 'the second argument of a handler',
     HandlingContext: 'the second argument of a handler in an inbox',
     BusContext: 'the second argument of a handler on a bus',
+    MessageSender: 'a bus, and the second argument of its handlers',
+    MessageBusContext: 'the second argument of a handler on a bus',
     TransactionalWriteOptions: '`send`, `publish`, `enqueue` and `accept`',
     SendOptions: '`send` and `publish`',
     TenantLimits: '`tenantLimits`',

@@ -1,6 +1,5 @@
 import { createBus } from '@litebus/bus'
 import { defineHandler, isLiteBusError } from '@litebus/core'
-import { readSaga } from '@litebus/saga'
 import { postgresStorage } from '@litebus/storage-postgres'
 import fastify from 'fastify'
 import { openTransport } from '../service/broker.ts'
@@ -44,7 +43,7 @@ app.post<{ Body: Payment }>('/payments', async ({ body }, reply) => {
   }
 })
 app.get<{ Params: { orderId: string } }>('/checkouts/:orderId', async ({ params }, reply) => {
-  const instance = await readSaga(bus, checkout, params.orderId)
+  const instance = await bus.readSaga(checkout, params.orderId)
   return instance?.state ?? reply.code(404).send({ error: 'expected a known order' })
 })
 

@@ -1,4 +1,4 @@
-import type { LiteBus } from '@litebus/bus'
+import type { MessageBus } from '@litebus/bus'
 import { isLiteBusError } from '@litebus/core'
 import type { PostgresTransaction } from '@litebus/storage-postgres'
 import fastify, { type FastifyInstance } from 'fastify'
@@ -9,7 +9,7 @@ import { placeOrder } from './place-order.ts'
 const strictUtf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
 /** The HTTP side of the order service: `POST /orders` with a JSON body that has an `orderId`. */
-export function orderApp(bus: LiteBus<PostgresTransaction>): FastifyInstance {
+export function orderApp(bus: MessageBus<PostgresTransaction>): FastifyInstance {
   const app = fastify({ bodyLimit: 1024 * 1024 })
   // The bytes are needed as they came: parsing and printing them again would change them.
   app.removeAllContentTypeParsers()

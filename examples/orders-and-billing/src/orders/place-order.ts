@@ -1,4 +1,4 @@
-import type { LiteBus } from '@litebus/bus'
+import type { MessageBus } from '@litebus/bus'
 import type { MessageContract } from '@litebus/core'
 import type { PostgresTransaction } from '@litebus/storage-postgres'
 import type { Pool } from 'pg'
@@ -26,7 +26,7 @@ export async function placeOrder(
   {
     bus,
     contract = orderPlaced,
-  }: { readonly bus: LiteBus<PostgresTransaction>; readonly contract?: MessageContract<Order> },
+  }: { readonly bus: MessageBus<PostgresTransaction>; readonly contract?: MessageContract<Order> },
 ): Promise<Placement> {
   return bus.transaction(async (transaction) => {
     const inserted = await transaction.query(

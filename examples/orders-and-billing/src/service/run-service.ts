@@ -1,4 +1,4 @@
-import type { LiteBus } from '@litebus/bus'
+import type { MessageBus } from '@litebus/bus'
 import type { Logger } from '@litebus/core'
 import type { PostgresTransaction } from '@litebus/storage-postgres'
 import type { FastifyInstance } from 'fastify'
@@ -6,7 +6,7 @@ import type { Pool } from 'pg'
 import type { ServiceConfig } from './config.ts'
 
 interface Service {
-  readonly bus: LiteBus<PostgresTransaction>
+  readonly bus: MessageBus<PostgresTransaction>
   readonly app: FastifyInstance
   readonly pool: Pool
   readonly createTables?: (pool: Pool) => Promise<void>
