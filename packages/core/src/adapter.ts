@@ -382,4 +382,4 @@ export type {
 export type { SagaHost } from './sagas/any-saga.ts'
 export { type JobRecord, type JobStore } from './ports/job-store.ts'
 export { bodyDigest, isSameBody } from './encryption/body-digest.ts'
-export { readSagaInstance } from './sagas/saga-instance.ts'
+export { readSagaInstance, type SagaInstance } from './sagas/saga-instance.ts'
