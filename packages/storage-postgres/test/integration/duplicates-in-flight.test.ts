@@ -1,18 +1,14 @@
-import { afterAll, beforeAll, expect, it } from '@jest/globals'
+import { afterAll, expect, it } from '@jest/globals'
 import pg from 'pg'
 import { isLiteBusError, uuidV7 } from '@litebus/core'
 import type { NewMessage } from '@litebus/core/adapter'
 import { postgresStorage } from '../../src/index.ts'
-import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
+import { databaseUrl, migratedSchema as schema } from '../postgres-fixture.ts'
 
-const schema = freshSchema()
 const storage = postgresStorage({ connection: databaseUrl(), schema, listen: false })
 const inFlight = 'DUPLICATE_IN_FLIGHT'
 
-beforeAll(() => storage.schema.migrate())
-
 afterAll(async () => {
-  await dropSchema(schema)
   await storage.close()
 })
 
@@ -107,4 +103,25 @@ it("aborts neither transaction if single writes and large batches contend for ea
   expect(await large.write(keyed('g', 2))).toBe('inserted')
   await Promise.all([small.commit(), large.commit()])
   expect(await Promise.all([small.locks(), large.locks()])).toEqual([0, 0])
+})
+
+it("keeps the locks of many open transactions within the server's lock table, and still detects duplicates", async () => {
+  await using scope = new AsyncDisposableStack()
+  const { rows } = await storage.transaction((transaction) =>
+    transaction.query(
+      `select current_setting('max_locks_per_transaction')::int * current_setting('max_connections')::int as slots`,
+    ),
+  )
+  const half = Number(rows[0]?.['slots']) / 2
+  let locks = 0
+  let last = ''
+  for (let written = 0; written < half + 800; written += 400) {
+    const caller = scope.use(await openCaller())
+    last = `open-${String(written)}`
+    const keys = manyKeyed(last).map((one) => ({ ...one, idIsNew: true }))
+    for (const page of [0, 400]) expect(await caller.write(...keys.slice(page, page + 400))).toBe('inserted')
+    locks += (await caller.locks()) ?? 0
+  }
+  expect(locks).toBeLessThan(1.02 * half)
+  expect(await scope.use(await openCaller()).write(keyed(last, 7))).toBe(inFlight)
 })

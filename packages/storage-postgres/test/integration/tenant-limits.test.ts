@@ -1,31 +1,30 @@
 import { afterEach, beforeEach, expect, it } from '@jest/globals'
 import type { LeasedEnvelope } from '@litebus/core/adapter'
 import pg from 'pg'
-import { eventually } from '../../../../integration-tests/support/services/index.ts'
+import { eventually, type TestDatabase } from '../../../../integration-tests/support/services/index.ts'
 import { postgresStorage, type PostgresStorage } from '../../src/index.ts'
 import { messagesOf } from '../gated-lease.ts'
 import { poolWith } from '../pool-with.ts'
-import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
+import { migratedDatabase, migratedSchema as schema } from '../postgres-fixture.ts'
 
 const hour = 3_600_000
 const tenantLimits = { concurrency: 1, rateLimit: { max: 1, perMs: hour } }
 const request = { owner: 'w', limit: 100, leaseMs: hour, maxAttempts: 5, tenantLimits }
 let read = 0
-let schema: string
+let database: TestDatabase
 let pool: pg.Pool
 let storage: PostgresStorage
 
 beforeEach(async () => {
-  schema = freshSchema()
-  pool = new pg.Pool({ connectionString: databaseUrl(), max: 1, options: `-c search_path=${schema}` })
+  database = await migratedDatabase()
+  pool = new pg.Pool({ connectionString: database.url, max: 1, options: `-c search_path=${schema}` })
   storage = postgresStorage({ pool: counting(), schema, listen: false })
-  await storage.schema.migrate()
 })
 
 afterEach(async () => {
   await storage.close()
   await pool.end()
-  await dropSchema(schema)
+  await database[Symbol.asyncDispose]()
 })
 
 const ofTenant = (tenantId: string, key?: string) => messagesOf(key, 1).map((one) => ({ ...one, tenantId }))
@@ -54,12 +53,17 @@ function counting(): ReturnType<typeof poolWith> {
 }
 
 it.each([
-  [1, false],
-  [1, true],
-  [2000, false],
+  [1, false, false],
+  [1, true, false],
+  [2000, false, false],
+  [1, false, true],
 ])(
-  'reads few rows beside the backlog of %d tenants at their limit (keys: %s)',
-  async (tenants, hasKeys) => {
+  'reads few rows beside the backlog of %d tenants at their limit (keys: %s, open transaction: %s)',
+  async (tenants, hasKeys, isOpen) => {
+    await using scope = new AsyncDisposableStack()
+    const other = scope.adopt(new pg.Client(database.url), (client) => client.end())
+    await other.connect()
+    if (isOpen) await other.query('begin; select pg_current_xact_id()')
     // Plans are made while the tables are almost empty.
     await storage.inbox.append(ofTenant('first'))
     await leaseAll()
@@ -86,7 +90,7 @@ it.each([
 )
 
 it('finds the tenant of a transaction that commits late', async () => {
-  await using sender = postgresStorage({ connection: databaseUrl(), schema, listen: false })
+  await using sender = postgresStorage({ connection: database.url, schema, listen: false })
   await sender.transaction(async (transaction) => {
     await sender.inbox.append(ofTenant('late'), { transaction })
     for (const tenant of 'abcde') {
