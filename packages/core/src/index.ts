@@ -148,7 +148,13 @@ export * from './deprecated.ts'
 export type { RateLimit } from './ports/lease.ts'
 export type { AnySaga } from './sagas/any-saga.ts'
 export type { SagaInstance } from './sagas/saga-instance.ts'
-export { defineJob, type ContractReturning, type JobContract, type Returning } from './jobs/define-job.ts'
+export {
+  defineJob,
+  type ContractReturning,
+  type JobContract,
+  type JobReturn,
+  type Returning,
+} from './jobs/define-job.ts'
 export { failureOf, type FailedMessage, type FinalFailure } from './jobs/failure-of.ts'
 export type { Priority } from './messages/priority.ts'
 export type { TenantLimit, TenantLimits } from './ports/lease.ts'

@@ -8,7 +8,7 @@ import type {
   TransactionalContext,
 } from './message-handler.ts'
 import type { MessageBusContext } from './bus-context.ts'
-import type { ContractReturning, Returning } from '../jobs/define-job.ts'
+import type { ContractReturning, JobReturn, Returning } from '../jobs/define-job.ts'
 
 /**
  * Declares a handler; the type of the message comes from the contract.
@@ -21,7 +21,7 @@ export function defineHandler<T, TTransaction = unknown, TReturned = never>(
     readonly handle: (
       message: T,
       context: HandlingContext<TTransaction> & MessageBusContext<TTransaction>,
-    ) => Returning<NoInfer<TReturned>>
+    ) => Returning<NoInfer<TReturned>> | JobReturn<NoInfer<TReturned>>
   },
 ): MessageHandler<T, TTransaction> {
   requireHandler(handler)
@@ -44,7 +44,7 @@ export function defineTransactionalHandler<T, TTransaction, TReturned = never>(
     readonly handle: (
       message: T,
       context: TransactionalContext<TTransaction> & MessageBusContext<TTransaction>,
-    ) => Returning<NoInfer<TReturned>>
+    ) => Returning<NoInfer<TReturned>> | JobReturn<NoInfer<TReturned>>
   },
 ): MessageHandler<T, TTransaction> {
   requireHandler(handler)

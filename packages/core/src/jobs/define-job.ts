@@ -20,13 +20,11 @@ export type ContractReturning<T, TReturned> = MessageContract<T> &
   Pick<JobContract<T, unknown, T, TReturned>, '~result'>
 
 /** What the handler of a {@link ContractReturning} returns. */
-export type Returning<TReturned> =
-  | ([TReturned] extends [never] ? HandlerReturn : never)
-  // Outside the condition, which stays unresolved in a generic function.
-  | TReturned
-  | RetryResult
-  | RejectResult
-  | Promise<TReturned | RetryResult | RejectResult>
+export type Returning<TReturned> = [TReturned] extends [never] ? HandlerReturn : JobReturn<TReturned>
+
+/** What the handler of a job returns. Unlike {@link Returning}, it can be checked inside a generic function. */
+export type JobReturn<TReturned> =
+  TReturned | RetryResult | RejectResult | Promise<TReturned | RetryResult | RejectResult>
 
 /**
  * Declares a contract whose handler can return a result and report progress, and whose messages `jobOf` can follow and
