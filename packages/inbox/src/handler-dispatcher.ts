@@ -27,13 +27,13 @@ import { batchingOf, handleTogether, type HandlerBatches } from './batching.ts'
 import { dispatchInTransaction } from './dispatch-in-transaction.ts'
 import { createDuplicateWaits } from './duplicate-waits.ts'
 import { handlerOf } from './handler-overrides.ts'
-import { createStartJobs } from './jobs.ts'
+import { createStartJobs } from './features/jobs.ts'
 import { MessageContext, type ContextParts } from './message-context.ts'
 import { tellFailedAfterwards } from './open-completion.ts'
 import { createSharedCommitPauses } from './shared-commit-pauses.ts'
-import { createStartTimers, forgetCallsIfPostponed } from './timers.ts'
+import { createStartTimers, forgetCallsIfPostponed } from './features/timers.ts'
 import type { UnknownContractPolicy } from './unknown-contracts.ts'
-import { decodeStored, type DecodedRow } from './decode-stored.ts'
+import { decodeStored, type DecodedRow } from './features/encryption.ts'
 
 /** Options of {@link createHandlerDispatcher}. */
 export interface HandlerDispatcherOptions<TTransaction> {
