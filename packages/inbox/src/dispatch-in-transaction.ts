@@ -1,5 +1,11 @@
 import { isLiteBusError } from '@litebus/core'
-import type { Lease, SettleOptions, SettleResult } from '@litebus/core/adapter'
+import {
+  errorFields,
+  type GivenUpLog,
+  type Lease,
+  type SettleOptions,
+  type SettleResult,
+} from '@litebus/core/adapter'
 import { announceCommit } from '@litebus/core/internal'
 import type { DispatchContext, DispatchOutcome } from '@litebus/processing'
 
@@ -89,5 +95,13 @@ export async function dispatchInTransaction<TTransaction>({
     signal.removeEventListener('abort', endBeforeWork)
     stopping.removeEventListener('abort', endBeforeWork)
     givenUp.removeEventListener('abort', end)
+  }
+}
+
+/** Leasing still works while other handlers hold the connections, so without this report nothing would show the shortage. */
+export function noTransactionReporter(givenUp: GivenUpLog): (lease: Lease, error: unknown) => void {
+  return ({ id: messageId }, error) => {
+    const failure = { category: 'DEPENDENCY', code: 'NO_TRANSACTION' } as const
+    givenUp.report({ ...failure, as: 'skipped', messageId, place: 'inbox', fields: errorFields(error) })
   }
 }

@@ -6,55 +6,39 @@ import {
   errorFields,
   failureOfResult,
   isContractUnknownHere,
+  type DecodedMessage,
   type GivenUpLog,
   type HandlerRegistry,
-  type Lease,
   type LeasedEnvelope,
   type RegisteredHandler,
 } from '@litebus/core/adapter'
-import {
-  cipherOf,
-  isJob,
-  isPostponed,
-  isTransactionEndedByHandler,
-  missingKeyOf,
-  reasonOfResult,
-  withHandlerKey,
-  type Cipher,
-} from '@litebus/core/internal'
+import { isPostponed, isTransactionEndedByHandler, reasonOfResult } from '@litebus/core/internal'
 import type { DispatchContext, Dispatcher, DispatchOutcome } from '@litebus/processing'
 import { batchingOf, handleTogether, type HandlerBatches } from './batching.ts'
-import { dispatchInTransaction } from './dispatch-in-transaction.ts'
+import { dispatchInTransaction, noTransactionReporter } from './dispatch-in-transaction.ts'
+import type { DispatchSteps } from './dispatch-steps.ts'
 import { createDuplicateWaits } from './duplicate-waits.ts'
 import { handlerOf } from './handler-overrides.ts'
-import { createStartJobs } from './features/jobs.ts'
-import { MessageContext, type ContextParts } from './message-context.ts'
+import { MessageContext } from './message-context.ts'
 import { tellFailedAfterwards } from './open-completion.ts'
 import { createSharedCommitPauses } from './shared-commit-pauses.ts'
-import { createStartTimers, forgetCallsIfPostponed } from './features/timers.ts'
 import type { UnknownContractPolicy } from './unknown-contracts.ts'
-import { decodeStored, type DecodedRow } from './features/encryption.ts'
 
 /** Options of {@link createHandlerDispatcher}. */
-export interface HandlerDispatcherOptions<TTransaction> {
+export interface HandlerDispatcherOptions<TTransaction, TRow extends DecodedMessage> {
   /** Handlers by contract. */
   readonly registry: HandlerRegistry<TTransaction>
   /** Store whose transactions complete messages. */
   readonly store: Pick<
     MessageStore<TTransaction>,
-    | 'completeIn'
-    | 'completeInTransaction'
-    | 'completeBatchInTransaction'
-    | 'startTimers'
-    | 'forgetTimerCalls'
-    | 'jobs'
+    'completeIn' | 'completeInTransaction' | 'completeBatchInTransaction'
   >
   /** The highest `maxMessages` or `maxPerCommit` of the handlers; 0 without any. */
   readonly largestBatch?: number
   /** Decides on messages without a handler. */
   readonly onUnknownContract: UnknownContractPolicy
-  /** Decrypts messages. */
-  readonly cipher?: Cipher
+  /** What features do before and after a handler. */
+  readonly steps: DispatchSteps<TRow>
   /** Time source. */
   readonly clock: Clock
   /** Logs messages that are skipped because no transaction is available. */
@@ -66,51 +50,50 @@ export interface HandlerDispatcherOptions<TTransaction> {
 }
 
 /** Dispatches leased messages to handlers. Avoids async functions, so that only the handler and its schema are awaited. */
-export function createHandlerDispatcher<TTransaction>({
+export function createHandlerDispatcher<TTransaction, TRow extends DecodedMessage>({
   registry,
   store,
   largestBatch = 0,
-  cipher = cipherOf(),
+  steps,
   clock,
   givenUp,
   logger,
   classifier,
   onUnknownContract,
-}: HandlerDispatcherOptions<TTransaction>): Dispatcher {
+}: HandlerDispatcherOptions<TTransaction, TRow>): Dispatcher {
   const lines = createBoundedLines({ clock })
   const now = (): Date => new Date(clock.now())
   const waitIfDuplicate = createDuplicateWaits(clock, givenUp)
-  /** Report it explicitly: leasing still works while other handlers hold the connections, so nothing else would show it. */
-  const onNoTransaction = ({ id: messageId }: Lease, error: unknown): void => {
-    const failure = { category: 'DEPENDENCY', code: 'NO_TRANSACTION' } as const
-    givenUp.report({ ...failure, as: 'skipped', messageId, place: 'inbox', fields: errorFields(error) })
+  const onNoTransaction = noTransactionReporter(givenUp)
+  const contextOf = (
+    { handler, envelope, row, dispatch }: HandlerCall<TTransaction, TRow>,
+    transaction?: TTransaction,
+  ): MessageContext<TTransaction> => {
+    const parts = { dispatch, store, now }
+    const context = new MessageContext(
+      handler,
+      envelope,
+      transaction === undefined ? parts : { ...parts, transaction },
+    )
+    steps.beforeHandler(context, row)
+    return context
   }
-  const startTimers = createStartTimers(store, onNoTransaction)
-  const startJobs = store.jobs ? createStartJobs(store.jobs, startTimers, onNoTransaction) : startTimers
-  const starterOf = ({ contract }: Pick<DecodedRow, 'contract'>): typeof startTimers =>
-    isJob(contract) ? startJobs : startTimers
-  const handle: typeof runHandler = (decoded, envelope, context) =>
-    envelope.message.timerId === undefined && !isJob(decoded.contract)
-      ? runHandler(decoded, envelope, context)
-      : starterOf(decoded)([envelope], context, (isCancelled) =>
-          isCancelled(envelope) ? { kind: 'succeeded' } : runHandler(decoded, envelope, context),
-        )
+  const handle: typeof runHandler = (row, envelope, context) =>
+    steps.admissionOf(row.contract)([envelope], context, (isCancelled) =>
+      isCancelled(envelope) ? { kind: 'succeeded' } : runHandler(row, envelope, context),
+    )
   const runHandler = (
-    { contract, message, key }: DecodedRow,
+    row: TRow,
     envelope: LeasedEnvelope,
     context: DispatchContext,
   ): Promise<DispatchOutcome> | DispatchOutcome => {
+    const { contract, message } = row
     const handler = registry.find(contract.name, contract.version)
-    const call: HandlerCall<TTransaction> = {
-      handler,
-      envelope,
-      key,
-      parts: { dispatch: context, store, now },
-    }
+    const call = { handler, envelope, row, dispatch: context }
     if (handler.transactional === true) {
       const inTransaction = async (transaction: TTransaction): Promise<DispatchOutcome> => {
         const own = contextOf(call, transaction)
-        return forgetCallsIfPostponed(store, own, outcomeOf(await handler.handle(message, own)))
+        return steps.afterHandler(own, outcomeOf(await handler.handle(message, own)))
       }
       return dispatchInTransaction({
         complete: (work, options) => store.completeInTransaction(envelope.lease, work, options),
@@ -118,7 +101,7 @@ export function createHandlerDispatcher<TTransaction>({
         context,
         handle: inTransaction,
         onNoTransaction,
-      }).catch((error: unknown) => waitForKey(error) ?? waitIfDuplicate(envelope.message.id, error))
+      }).catch((error: unknown) => steps.waitAfter(error) ?? waitIfDuplicate(envelope.message.id, error))
     }
     const own = contextOf(call)
     const result = handler.handle(message, own)
@@ -126,12 +109,12 @@ export function createHandlerDispatcher<TTransaction>({
     return Promise.resolve(result).then(
       (answer) =>
         own.completion === undefined
-          ? forgetCallsIfPostponed(store, own, outcomeOf(answer))
+          ? steps.afterHandler(own, outcomeOf(answer))
           : completed(own, outcomeOf(answer)),
       (error: unknown) => {
         if (own.completion !== undefined) return failedWithCompletion(own, error)
         // Sagas and NestJS put the transaction of an ORM on the context.
-        const wait = own.transaction === undefined ? undefined : waitForKey(error)
+        const wait = own.transaction === undefined ? undefined : steps.waitAfter(error)
         if (wait === undefined) throw error
         return wait
       },
@@ -153,7 +136,7 @@ export function createHandlerDispatcher<TTransaction>({
     }
     return (
       (await completion?.outcome(answered.kind === 'succeeded' ? 'succeeded' : 'failed', onUnnoticed)) ??
-      forgetCallsIfPostponed(store, own, answered)
+      steps.afterHandler(own, answered)
     )
   }
   const failedWithCompletion = async (
@@ -169,9 +152,7 @@ export function createHandlerDispatcher<TTransaction>({
   const undecodable = (envelope: LeasedEnvelope, error: unknown): ReturnType<UnknownContractPolicy> =>
     isContractUnknownHere(error)
       ? onUnknownContract(envelope, error)
-      : (waitForKey(error) ?? { kind: 'failed', failure: classifyFailure(error, classifier), error })
-  const decode = ({ message }: LeasedEnvelope): DecodedRow | Promise<DecodedRow> =>
-    decodeStored(message, registry.contracts, cipher)
+      : (steps.waitAfter(error) ?? { kind: 'failed', failure: classifyFailure(error, classifier), error })
   const completeBatch = store.completeBatchInTransaction?.bind(store)
   const pauses = createSharedCommitPauses(clock, logger)
   const batches: HandlerBatches | undefined = completeBatch && {
@@ -184,23 +165,22 @@ export function createHandlerDispatcher<TTransaction>({
       const [{ lease, message: first }] = envelopes
       const handler = handlerOf(registry, first) as Required<RegisteredHandler<TTransaction>>
       const decoded = await Promise.all(
-        envelopes.map(async (envelope) => ({ envelope, ...(await decode(envelope)) })),
+        envelopes.map(async (envelope) => ({ envelope, row: await steps.decode(envelope.message) })),
       )
       const leases = envelopes.map((envelope) => envelope.lease)
       const unstarted = new Set(envelopes)
-      return starterOf(handler)(envelopes, context, (isCancelled) =>
+      return steps.admissionOf(handler.contract)(envelopes, context, (isCancelled) =>
         dispatchInTransaction<TTransaction>({
           complete: (work, options) => completeBatch(leases, work, options),
           lease,
           context,
           async handle(transaction, beforeNext) {
-            const parts = { dispatch: context, store, now }
             const items = decoded
               .filter(({ envelope }) => !isCancelled(envelope))
-              .map(({ envelope, message, key }) => ({
+              .map(({ envelope, row }) => ({
                 envelope,
-                message,
-                context: contextOf({ handler, envelope, key, parts }, transaction),
+                message: row.message,
+                context: contextOf({ handler, envelope, row, dispatch: context }, transaction),
                 span: spans?.get(envelope),
               }))
             if (items.length === 0) return { kind: 'succeeded' }
@@ -218,17 +198,16 @@ export function createHandlerDispatcher<TTransaction>({
   return {
     ...(batches !== undefined && largestBatch > 0 ? { batches } : {}),
     dispatch(envelope, context) {
-      let decoded: DecodedRow | Promise<DecodedRow>
+      let decoded: TRow | Promise<TRow>
       try {
-        decoded = decode(envelope)
+        decoded = steps.decode(envelope.message)
       } catch (error) {
         return undecodable(envelope, error)
       }
       return decoded instanceof Promise
         ? decoded.then(
-            // The wait for a key does not count towards the timeout.
             (row) =>
-              row.key === undefined || context.begin()
+              !steps.restartsTimeout(row) || context.begin()
                 ? handle(row, envelope, context)
                 : { kind: 'unavailable', delayMs: 0 },
             (error: unknown) => undecodable(envelope, error),
@@ -247,16 +226,11 @@ function isPromiseLike(result: HandlerResult | Promise<HandlerResult>): result i
   return typeof (result as Partial<PromiseLike<unknown>> | undefined)?.then === 'function'
 }
 
-interface HandlerCall<TTransaction> {
+interface HandlerCall<TTransaction, TRow> {
   readonly handler: RegisteredHandler<TTransaction>
   readonly envelope: LeasedEnvelope
-  readonly key: DecodedRow['key']
-  readonly parts: Omit<ContextParts<TTransaction>, 'transaction'>
-}
-
-/** Only for a handler that has not run or was rolled back. Any other would repeat its effects without end. */
-function waitForKey(keyError: unknown): DispatchOutcome | undefined {
-  return missingKeyOf(keyError) === undefined ? undefined : { kind: 'unavailable', delayMs: 0, keyError }
+  readonly row: TRow
+  readonly dispatch: DispatchContext
 }
 
 function outcomeOf(result: HandlerResult): DispatchOutcome {
@@ -271,14 +245,4 @@ function outcomeOf(result: HandlerResult): DispatchOutcome {
   return failed === undefined
     ? { kind: 'succeeded' }
     : { kind: 'failed', ...failed, error: reasonOfResult(result) }
-}
-
-function contextOf<TTransaction>(
-  { handler, envelope, key, parts }: HandlerCall<TTransaction>,
-  transaction?: TTransaction,
-): MessageContext<TTransaction> {
-  return withHandlerKey(
-    new MessageContext(handler, envelope, transaction === undefined ? parts : { ...parts, transaction }),
-    key,
-  )
 }

@@ -37,6 +37,7 @@ import {
   type ProcessorTuning,
 } from '@litebus/processing'
 import { batchingOf } from './batching.ts'
+import { createDispatchSteps } from './features/steps.ts'
 import { createHandlerDispatcher } from './handler-dispatcher.ts'
 import { handlerOverrides } from './handler-overrides.ts'
 import { recordedDispatcher } from './recorded-dispatcher.ts'
@@ -152,7 +153,7 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
   })
   const cipher = cipherOf(options.encryption, clock)
   const dispatcher = createHandlerDispatcher({
-    cipher,
+    steps: createDispatchSteps(store, registry.contracts, cipher, givenUp),
     registry,
     store,
     largestBatch,

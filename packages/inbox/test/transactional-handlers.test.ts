@@ -8,7 +8,9 @@ import {
   silentLogger,
 } from '@litebus/core'
 import { createGivenUpLog, createHandlerRegistry } from '@litebus/core/adapter'
+import { cipherOf } from '@litebus/core/internal'
 import { effectful, effects } from './effects.ts'
+import { createDispatchSteps } from '../src/features/steps.ts'
 import { createHandlerDispatcher } from '../src/handler-dispatcher.ts'
 import { createInbox, defineTransactionalHandler } from '../src/index.ts'
 import { bench, orderPlaced } from './arrange.ts'
@@ -209,6 +211,7 @@ describe('the signal of a handler', () => {
     await createHandlerDispatcher({
       onUnknownContract: () => ({ kind: 'unavailable', delayMs: 0 }),
       registry,
+      steps: createDispatchSteps(storage.inbox, registry.contracts, cipherOf(), givenUp),
       store: storage.inbox,
       clock,
       givenUp,

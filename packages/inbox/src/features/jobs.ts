@@ -1,6 +1,6 @@
 import type { JobStore, Lease } from '@litebus/core/adapter'
 import { coalesce } from '@litebus/core/internal'
-import type { StartTimers } from './timers.ts'
+import type { Admit } from '../dispatch-steps.ts'
 
 /**
  * Precedes `start` with a check that no job was cancelled while it was prefetched. Inside the handler's transaction,
@@ -8,9 +8,9 @@ import type { StartTimers } from './timers.ts'
  */
 export function createStartJobs(
   store: JobStore,
-  start: StartTimers,
+  start: Admit,
   onError: (lease: Lease, error: unknown) => void,
-): StartTimers {
+): Admit {
   const readLeased = coalesce(
     async (ids: readonly (readonly string[])[]) =>
       new Set((await store.read(ids.flat())).flatMap(({ id, state }) => (state === 'leased' ? id : []))),

@@ -1,25 +1,17 @@
 import type { HandlerContext } from '@litebus/core'
-import type { Lease, LeasedEnvelope, TimerInbox } from '@litebus/core/adapter'
+import type { Lease, TimerInbox } from '@litebus/core/adapter'
 import { timerCallsOf } from '@litebus/core/internal'
-import type { DispatchContext, DispatchOutcome } from '@litebus/processing'
+import type { DispatchOutcome } from '@litebus/processing'
+import type { Admit, Outcome } from '../dispatch-steps.ts'
 
-type Outcome = DispatchOutcome | Promise<DispatchOutcome>
-
-/** Marks the timers among some messages as started, then calls `run` with a test for those that were cancelled before. */
-export type StartTimers = (
-  envelopes: readonly [LeasedEnvelope, ...LeasedEnvelope[]],
-  context: DispatchContext,
-  run: (isCancelled: (envelope: LeasedEnvelope) => boolean) => Outcome,
-) => Promise<DispatchOutcome>
-
-/** The start commits before the handler's transaction opens, so a rollback does not make a timer cancellable again. */
-export function createStartTimers(
-  store: TimerInbox,
-  onError: (lease: Lease, error: unknown) => void,
-): StartTimers {
-  return async (envelopes, context, run) => {
+/**
+ * Marks the timers among some messages as started. That commits before the handler's transaction opens, so a rollback does
+ * not make a timer cancellable again.
+ */
+export function createStartTimers(store: TimerInbox, onError: (lease: Lease, error: unknown) => void): Admit {
+  const start: Admit = async (envelopes, context, run) => {
     const ids = envelopes.flatMap(({ message }) => message.timerId ?? [])
-    if (ids.length === 0 || store.startTimers === undefined) return run(() => false)
+    if (store.startTimers === undefined) return run(() => false)
     let cancelled: readonly (string | undefined)[] | undefined
     try {
       cancelled = await store.startTimers(ids)
@@ -30,6 +22,11 @@ export function createStartTimers(
     if (cancelled === undefined || !context.begin()) return { kind: 'unavailable', delayMs: 250 }
     return run(({ message }) => cancelled.includes(message.timerId))
   }
+  // Other messages start without a promise.
+  return (envelopes, context, run) =>
+    envelopes.some(({ message }) => message.timerId !== undefined)
+      ? start(envelopes, context, run)
+      : run(() => false)
 }
 
 /** The run after a `postpone` continues the work instead of repeating it, so its calls for timers count as new. */
@@ -40,7 +37,7 @@ export function forgetCallsIfPostponed(
 ): Outcome {
   if (outcome.kind !== 'unavailable' || outcome.isPostponed !== true) return outcome
   const ids = timerCallsOf(context)
-  if (ids.length === 0 || store.forgetTimerCalls === undefined) return outcome
+  if (store.forgetTimerCalls === undefined) return outcome
   // An outage must not use an attempt. The next run then counts as a retry, as it does after a crash.
   return store
     .forgetTimerCalls(ids)
