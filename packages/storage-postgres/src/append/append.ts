@@ -37,6 +37,16 @@ export interface AppendContext {
   readonly undo: (ids: readonly string[]) => Promise<void>
 }
 
+/** What the SQL functions return instead of the time of the write. */
+const answers = {
+  /** One statement is not enough, for example because a message conflicts with another. */
+  needsTransaction: '?',
+  /** Only the function that waits for locks can write them, for example beside a large batch. */
+  mustWait: '~',
+  /** Followed by the positions of the messages that other transactions are writing. */
+  lockedByOthers: '!',
+}
+
 /** Chooses how to write a batch that has its own transaction. */
 export function planOf(messages: readonly NewMessage[]): 'oneStatement' | 'oneStatementIfNew' | 'steps' {
   if (messages.length <= 1) return 'oneStatement'
@@ -54,9 +64,9 @@ export async function appendNew(
   assertStorable(messages)
   const { values } = appendCall(messages, { inCommitOrder })
   const answer = await call(write, axis, { name: 'append_new', values })
-  if (answer === '?' || answer === '~') return undefined
+  if (answer === answers.needsTransaction || answer === answers.mustWait) return undefined
   const slots = messages.map((_, slot) => slot)
-  if (answer.startsWith('!')) throw inFlight(answer.slice(1), { slots, messages })
+  if (answer.startsWith(answers.lockedByOthers)) throw inFlight(answer.slice(1), { slots, messages })
   const createdAt = new Date(Number(answer))
   return messages.map((message) => ({ status: 'inserted', receipt: receiptOf(message, createdAt) }))
 }
@@ -177,8 +187,9 @@ async function insert({ context, messages, results }: Progress, slots: readonly 
   const first =
     only !== undefined && batch.length === 1 ? appendOneCall(only, context) : appendCall(batch, context)
   let answer = await call(write, axis, first)
-  if (answer === '~') answer = await call(write, axis, appendCall(batch, { ...context, waits: true }))
-  if (answer.startsWith('!')) throw inFlight(answer.slice(1), { slots, messages })
+  if (answer === answers.mustWait)
+    answer = await call(write, axis, appendCall(batch, { ...context, waits: true }))
+  if (answer.startsWith(answers.lockedByOthers)) throw inFlight(answer.slice(1), { slots, messages })
   const [created, list] = answer.split(':')
   const createdAt = new Date(Number(created))
   const places = list === undefined ? undefined : new Set(list.split(',').filter(Boolean).map(Number))
