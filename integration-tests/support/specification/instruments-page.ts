@@ -9,7 +9,7 @@ export function instrumentsPage(): Promise<string> {
   return format(
     `# Instruments
 
-Generated from the catalogue in \`packages/core/src/telemetry/instruments.ts\`. Names do not change. A counter moves at the
+Generated from the catalogue in \`packages/core/src/util/telemetry/instruments.ts\`. Names do not change. A counter moves at the
 moment that its description names, and at no other.
 ${scopes.map(sectionOf).join('')}`,
     { parser: 'markdown', printWidth: 120 },

@@ -10,7 +10,7 @@ export {
   validate,
   type DecodedMessage,
   type ContractRegistry,
-} from './contracts/contract-registry.ts'
+} from './api/contracts/contract-registry.ts'
 export {
   createDeliveryLedger,
   type DeliveryFacts,
@@ -18,55 +18,60 @@ export {
   type SettlementDriver,
   type DeliveryLedgerOptions,
   type DeliveryLedger,
-} from './deliveries/delivery-ledger.ts'
-export { answerIfAny, answerTo, boundCalls, type AnswerLimits } from './time/timeout-aliases.ts'
-export { shortLived } from './deliveries/short-lived.ts'
-export { createLinkedList, type LinkedList, type ListEntry } from './collections/linked-list.ts'
-export { createTransport, type SimpleBroker } from './publishing/create-transport.ts'
+} from './transport-kit/deliveries/delivery-ledger.ts'
+export { answerIfAny, answerTo, boundCalls, type AnswerLimits } from './compat/timeout-aliases.ts'
+export { shortLived } from './transport-kit/deliveries/short-lived.ts'
+export { createLinkedList, type LinkedList, type ListEntry } from './util/collections/linked-list.ts'
+export { createTransport, type SimpleBroker } from './transport-kit/publishing/create-transport.ts'
 export {
   createTransportConsumer,
   type ManagedConsumer,
   type ConsumerLimits,
   type Subscribe,
   type SubscribeRequest,
-} from './deliveries/transport-consumer.ts'
-export { plainQueue, publishRefusal } from './publishing/publish-refusal.ts'
+} from './transport-kit/deliveries/transport-consumer.ts'
+export { plainQueue, publishRefusal } from './transport-kit/publishing/publish-refusal.ts'
 export {
   createSubscription,
   type AttachFailure,
   type ManagedSubscription,
   type ManagedSubscriptionOptions,
   type SubscriptionDriver,
-} from './deliveries/subscription.ts'
+} from './transport-kit/deliveries/subscription.ts'
 export {
   createSettlementAuthority,
   type SettlementAuthorityState,
   type SettlementAuthority,
-} from './deliveries/settlement-authority.ts'
-export { brokerUnavailable, transportClosed, withoutSecrets } from './errors/transport-errors.ts'
-export { errorText } from './policies/error-text.ts'
-export { errorFields, errorType } from './errors/error-type.ts'
-export { type DeliveryFault, type DeliveryPart } from './errors/delivery-fault.ts'
-export { type LiteBusErrorOptions } from './errors/litebus-error.ts'
-export { isolateErrorListener } from './handlers/error-listener.ts'
-export { type HandlerIdentity } from './handlers/handler-context.ts'
+} from './transport-kit/deliveries/settlement-authority.ts'
+export { brokerUnavailable, transportClosed, withoutSecrets } from './api/errors/transport-errors.ts'
+export { errorText } from './engine-kit/policies/error-text.ts'
+export { errorFields, errorType } from './api/errors/error-type.ts'
+export { type DeliveryFault, type DeliveryPart } from './api/errors/delivery-fault.ts'
+export { type LiteBusErrorOptions } from './api/errors/litebus-error.ts'
+export { isolateErrorListener } from './api/handlers/error-listener.ts'
+export { type HandlerIdentity } from './api/handlers/handler-context.ts'
 export {
   createHandlerRegistry,
   type RegisteredHandler,
   type HandlerRegistry,
-} from './handlers/handler-registry.ts'
-export { failureOfResult, type Hold, type RetryResult, type RejectResult } from './handlers/handler-result.ts'
-export { recognize } from './foreign/foreign-message.ts'
+} from './api/handlers/handler-registry.ts'
+export {
+  failureOfResult,
+  type Hold,
+  type RetryResult,
+  type RejectResult,
+} from './api/handlers/handler-result.ts'
+export { recognize } from './api/foreign/foreign-message.ts'
 export {
   liteBusNamespace,
   idOfSend,
   idsOfDeliveries,
   idOfHop,
   type SendIdentity,
-} from './ids/deterministic-ids.ts'
-export { isUuid, normalizeUuid, uuidV5 } from './ids/uuid.ts'
-export { statusOf, type Axis, type MessageState, type MessageStatus } from './messages/message-state.ts'
-export { type MessageMetadata, type NewMessage } from './messages/new-message.ts'
+} from './util/ids/deterministic-ids.ts'
+export { isUuid, normalizeUuid, uuidV5 } from './util/ids/uuid.ts'
+export { statusOf, type Axis, type MessageState, type MessageStatus } from './api/messages/message-state.ts'
+export { type MessageMetadata, type NewMessage } from './api/messages/new-message.ts'
 export {
   optional,
   type DefaultedRule,
@@ -75,7 +80,7 @@ export {
   type OptionShape,
   type PortRule,
   required,
-} from './options/option-rules.ts'
+} from './util/options/option-rules.ts'
 export {
   defaultsOf,
   resolveGroup,
@@ -86,10 +91,10 @@ export {
   type ReadOptions,
   rangeFaults,
   withDefaults,
-} from './options/read-options.ts'
-export { definedOptions } from './options/defined-options.ts'
-export { type Mutable } from './options/mutable.ts'
-export { checkOptions, type OptionChecks } from './options/option-checks.ts'
+} from './util/options/read-options.ts'
+export { definedOptions } from './util/options/defined-options.ts'
+export { type Mutable } from './util/options/mutable.ts'
+export { checkOptions, type OptionChecks } from './util/options/option-checks.ts'
 export {
   backoffDefaults,
   backoffDelayMs,
@@ -97,40 +102,40 @@ export {
   backoffRule,
   reconnectDefaults,
   resolveReconnect,
-} from './policies/backoff.ts'
-export { classifyFailure } from './policies/classify-failure.ts'
+} from './engine-kit/policies/backoff.ts'
+export { classifyFailure } from './engine-kit/policies/classify-failure.ts'
 export {
   failureCategories,
   nonRetryableCategories,
   failureCode,
   isFailure,
   executionBudgetExceeded,
-} from './policies/failure.ts'
-export { classifyHandlerFailure } from './policies/classify-handler-failure.ts'
-export { deploymentDelayMs } from './policies/deployment-delay.ts'
-export { guardClassifier } from './policies/guard-classifier.ts'
-export { IngressAckPolicy } from './policies/ingress-ack-policy.ts'
-export { isContractUnknownHere, isNewerVersion } from './policies/newer-version.ts'
+} from './engine-kit/policies/failure.ts'
+export { classifyHandlerFailure } from './engine-kit/policies/classify-handler-failure.ts'
+export { deploymentDelayMs } from './engine-kit/policies/deployment-delay.ts'
+export { guardClassifier } from './engine-kit/policies/guard-classifier.ts'
+export { IngressAckPolicy } from './engine-kit/policies/ingress-ack-policy.ts'
+export { isContractUnknownHere, isNewerVersion } from './engine-kit/policies/newer-version.ts'
 export {
   isRetryable,
   decideRetry,
   type RetryAction,
   type RetryDecision,
   type RetryInput,
-} from './policies/retry-decision.ts'
+} from './engine-kit/policies/retry-decision.ts'
 export {
   resolveRetryProfile,
   retryProfileFaults,
   type ResolvedRetryProfile,
-} from './policies/retry-profile.ts'
+} from './engine-kit/policies/retry-profile.ts'
 export {
   createTimeoutBudget,
   resolveTimeoutBudget,
   timeoutBudgetRule,
   type TimeoutBudget,
-} from './policies/timeout-budget.ts'
-export { unwrapException } from './policies/unwrap-exception.ts'
-export { runRetentionLoop, type RetentionLoopOptions } from './stores/retention-loop.ts'
+} from './engine-kit/policies/timeout-budget.ts'
+export { unwrapException } from './engine-kit/policies/unwrap-exception.ts'
+export { runRetentionLoop, type RetentionLoopOptions } from './store-kit/stores/retention-loop.ts'
 export {
   type RedriveAudit,
   type RedriveAuditFilter,
@@ -169,18 +174,22 @@ export {
   type SettleOutcome,
   type SettleResult,
 } from './ports/lease.ts'
-export { createBoundedLines, type BoundedLines, type LineBounds } from './logging/summarizing-throttle.ts'
+export {
+  createBoundedLines,
+  type BoundedLines,
+  type LineBounds,
+} from './util/logging/summarizing-throttle.ts'
 export {
   createGivenUpLog,
   type GivenUpAs,
   type GivenUpLog,
   type GivenUpLogOptions,
   type GivenUpMessage,
-} from './logging/given-up-log.ts'
-export { absenceOf, shareAbsence, type Absence, type AbsenceRetry } from './logging/startup-outage.ts'
-export { reportMissingBroker, type MissingBrokerOptions } from './logging/report-missing-broker.ts'
-export { isolateLogger, isolateTelemetry } from './logging/isolate.ts'
-export { isolateSubscriber, type SubscriberEvents } from './logging/isolate-subscriber.ts'
+} from './util/logging/given-up-log.ts'
+export { absenceOf, shareAbsence, type Absence, type AbsenceRetry } from './util/logging/startup-outage.ts'
+export { reportMissingBroker, type MissingBrokerOptions } from './util/logging/report-missing-broker.ts'
+export { isolateLogger, isolateTelemetry } from './util/logging/isolate.ts'
+export { isolateSubscriber, type SubscriberEvents } from './util/logging/isolate-subscriber.ts'
 export { type SchemaInfo } from './ports/message-query.ts'
 export {
   type StoredReceipt,
@@ -201,7 +210,7 @@ export {
   type SpanOptions,
 } from './ports/telemetry.ts'
 export { type BrokerProperties, type OutboundMessage } from './ports/transport-message.ts'
-export { defaultContentType } from './wire/header-names.ts'
+export { defaultContentType } from './transport-kit/wire/header-names.ts'
 export {
   type TransportCapabilities,
   type PublishOutcome,
@@ -213,18 +222,18 @@ export {
   type TransportConsumer,
   type TransportBrowser,
 } from './ports/transport.ts'
-export { hasMessageShape } from './publishing/has-message-shape.ts'
-export { publishFailures } from './publishing/publish-failures.ts'
-export { publishInKeyOrder } from './publishing/publish-in-key-order.ts'
-export { storeRule } from './stores/store-rule.ts'
+export { hasMessageShape } from './transport-kit/publishing/has-message-shape.ts'
+export { publishFailures } from './transport-kit/publishing/publish-failures.ts'
+export { publishInKeyOrder } from './transport-kit/publishing/publish-in-key-order.ts'
+export { storeRule } from './store-kit/stores/store-rule.ts'
 export {
   leaseRequestDefaults,
   maxPerKeyRange,
   assertLeaseRequest,
   claimantOf,
-} from './stores/lease-request.ts'
-export { decideSlot, type KnownMessage, type SlotDecision } from './stores/slot-decision.ts'
-export { assertDedupClaim, resolveDedupRetention } from './stores/dedup-arguments.ts'
+} from './store-kit/stores/lease-request.ts'
+export { decideSlot, type KnownMessage, type SlotDecision } from './store-kit/stores/slot-decision.ts'
+export { assertDedupClaim, resolveDedupRetention } from './store-kit/stores/dedup-arguments.ts'
 export {
   readMessageFilter,
   readMessageQuery,
@@ -233,7 +242,7 @@ export {
   readRetention,
   retentionShape,
   type ResolvedMessageQuery,
-} from './stores/administration-arguments.ts'
+} from './store-kit/stores/administration-arguments.ts'
 export type {
   DeadLetterCause,
   DeadLetterCount,
@@ -242,40 +251,40 @@ export type {
   DeadLetterSearch,
   ErrorCount,
 } from './ports/dead-letter-query.ts'
-export { normalizeError } from './stores/error-texts.ts'
-export { boundedDelayMs } from './stores/bounded-delay.ts'
-export { storeLimits, assertStorable, isStorableText } from './messages/storable.ts'
-export { isTransactionEnded } from './errors/transaction-ended.ts'
-export { asStoreNotReached, isStoreNotReached } from './errors/store-not-reached.ts'
-export { assertRoom } from './stores/pending-limit.ts'
-export { leaseExpired, keyParked, failureHistoryLength } from './stores/store-codes.ts'
+export { normalizeError } from './store-kit/stores/error-texts.ts'
+export { boundedDelayMs } from './store-kit/stores/bounded-delay.ts'
+export { storeLimits, assertStorable, isStorableText } from './api/messages/storable.ts'
+export { isTransactionEnded } from './api/errors/transaction-ended.ts'
+export { asStoreNotReached, isStoreNotReached } from './api/errors/store-not-reached.ts'
+export { assertRoom } from './store-kit/stores/pending-limit.ts'
+export { leaseExpired, keyParked, failureHistoryLength } from './store-kit/stores/store-codes.ts'
 export {
   SuspectGate,
   type GateDecision,
   type SuspectGateOptions,
   suspectPatienceRule,
   type GateGrant,
-} from './stores/suspect-gate.ts'
+} from './store-kit/stores/suspect-gate.ts'
 export {
   gateSuspects,
   type SeparateLease,
   type SeparateLeaser,
   type SuspectGating,
-} from './stores/gate-suspects.ts'
-export { createDeadline, type Deadline } from './time/deadline.ts'
-export { createCommonLimit, type CommonLimit } from './time/common-limit.ts'
-export { inTime, within, withinOr, type Patience, type TimeLimit } from './time/timeout-aliases.ts'
-export { sleep } from './time/sleep.ts'
-export { untilAborted, whenAborted } from './time/until-aborted.ts'
-export { maxTimerMs, clampTimerMs } from './time/timer-limits.ts'
-export { headerBounds, checkHeaderBounds, type HeaderBounds } from './wire/header-bounds.ts'
+} from './store-kit/stores/gate-suspects.ts'
+export { createDeadline, type Deadline } from './util/time/deadline.ts'
+export { createCommonLimit, type CommonLimit } from './util/time/common-limit.ts'
+export { inTime, within, withinOr, type Patience, type TimeLimit } from './compat/timeout-aliases.ts'
+export { sleep } from './util/time/sleep.ts'
+export { untilAborted, whenAborted } from './util/time/until-aborted.ts'
+export { maxTimerMs, clampTimerMs } from './util/time/timer-limits.ts'
+export { headerBounds, checkHeaderBounds, type HeaderBounds } from './transport-kit/wire/header-bounds.ts'
 export {
   hopHeaders,
   legacyHeaders,
   isReservedHeader,
   isBrokerHeader,
   isListedHeader,
-} from './wire/header-names.ts'
+} from './transport-kit/wire/header-names.ts'
 export {
   findHeader,
   readText,
@@ -283,12 +292,17 @@ export {
   readPositiveInteger,
   readNonNegativeInteger,
   textOf,
-} from './wire/header-readers.ts'
-export { headerText } from './wire/header-text.ts'
-export { storableId, readHeaders, type WireMetadata, type ReadHeadersOptions } from './wire/read-headers.ts'
-export { writeTrace, readTrace } from './wire/trace-header.ts'
-export { readVisibility, writeVisibility } from './wire/visibility-header.ts'
-export { writeHeaders } from './wire/write-headers.ts'
+} from './transport-kit/wire/header-readers.ts'
+export { headerText } from './transport-kit/wire/header-text.ts'
+export {
+  storableId,
+  readHeaders,
+  type WireMetadata,
+  type ReadHeadersOptions,
+} from './transport-kit/wire/read-headers.ts'
+export { writeTrace, readTrace } from './transport-kit/wire/trace-header.ts'
+export { readVisibility, writeVisibility } from './transport-kit/wire/visibility-header.ts'
+export { writeHeaders } from './transport-kit/wire/write-headers.ts'
 export {
   createMessageWriter,
   receiptOf,
@@ -296,8 +310,8 @@ export {
   type WriterOptions,
   type MessageWriter,
   maxMessageBytesRule,
-} from './writers/message-writer.ts'
-export { prepareMessage, type WriterSettings } from './writers/prepare-message.ts'
+} from './engine-kit/writers/message-writer.ts'
+export { prepareMessage, type WriterSettings } from './engine-kit/writers/prepare-message.ts'
 export {
   allInstruments,
   axisInstruments,
@@ -305,10 +319,13 @@ export {
   transportInstruments,
   type AxisInstruments,
   type Instrument,
-} from './telemetry/instruments.ts'
-export { recordedPublisher, type RecordedPublisherOptions } from './publishing/recorded-publisher.ts'
-export { unpatched } from './telemetry/unpatched.ts'
-export { unrecorded, unrecordedWhile } from './telemetry/unrecorded.ts'
+} from './util/telemetry/instruments.ts'
+export {
+  recordedPublisher,
+  type RecordedPublisherOptions,
+} from './transport-kit/publishing/recorded-publisher.ts'
+export { unpatched } from './util/telemetry/unpatched.ts'
+export { unrecorded, unrecordedWhile } from './util/telemetry/unrecorded.ts'
 export { type Finding, type InstanceRegistry, type ServiceInstance } from './ports/instance-registry.ts'
 export {
   type ServiceDescription,
@@ -318,7 +335,7 @@ export {
   type TopologyResource,
 } from './ports/service-topology.ts'
 export { type StreamNote, type StreamNotes } from './ports/stream-notes.ts'
-export { type GroupsOf } from './messages/group-copy.ts'
+export { type GroupsOf } from './api/messages/group-copy.ts'
 export {
   type GroupSubscription,
   type ServiceClaim,
@@ -367,9 +384,9 @@ export type {
   WorkStore,
 } from './ports/work-store.ts'
 export type { Erasure, ErasureCounts, ErasureSelection } from './ports/erasure.ts'
-export type { Stall } from './stalls/find-stalls.ts'
-export type { ScheduleState } from './stalls/schedule-state.ts'
-export type { WaitReason } from './stalls/wait-reason.ts'
+export type { Stall } from './store-kit/stalls/find-stalls.ts'
+export type { ScheduleState } from './store-kit/stalls/schedule-state.ts'
+export type { WaitReason } from './store-kit/stalls/wait-reason.ts'
 export type { MessageSummary } from './ports/message-summary.ts'
 export type {
   SagaFilter,
@@ -379,7 +396,7 @@ export type {
   SagaStatus,
   SagaStore,
 } from './ports/saga-store.ts'
-export type { SagaHost } from './sagas/any-saga.ts'
+export type { SagaHost } from './api/sagas/any-saga.ts'
 export { type JobRecord, type JobStore } from './ports/job-store.ts'
-export { bodyDigest, isSameBody } from './encryption/body-digest.ts'
-export { readSagaInstance, type SagaInstance } from './sagas/saga-instance.ts'
+export { bodyDigest, isSameBody } from './engine-kit/encryption/body-digest.ts'
+export { readSagaInstance, type SagaInstance } from './api/sagas/saga-instance.ts'

@@ -4,8 +4,8 @@
  */
 import './node-version.ts'
 
-export { canClearContext, inFreshContext } from './handlers/fresh-context.ts'
-export { maxBufferedBytes } from './deliveries/delivery-ledger.ts'
+export { canClearContext, inFreshContext } from './api/handlers/fresh-context.ts'
+export { maxBufferedBytes } from './transport-kit/deliveries/delivery-ledger.ts'
 export {
   missingPermission,
   missingResource,
@@ -14,66 +14,77 @@ export {
   unsafeResource,
   type ServiceLayout,
   type ServiceNames,
-} from './deliveries/service-layout.ts'
-export { warnOfMissingInternal, type SdkInternal } from './logging/missing-internal.ts'
-export { createLogThrottle, type LogThrottle } from './logging/log-throttle.ts'
-export { warnOfUndefinedProcessorFilters } from './options/undefined-filters.ts'
-export { countErrors, errorContains, normalizeError, statusCodePattern } from './stores/error-texts.ts'
-export { bodyBytes } from './stores/body-bytes.ts'
+} from './transport-kit/deliveries/service-layout.ts'
+export { warnOfMissingInternal, type SdkInternal } from './util/logging/missing-internal.ts'
+export { createLogThrottle, type LogThrottle } from './util/logging/log-throttle.ts'
+export { warnOfUndefinedProcessorFilters } from './util/options/undefined-filters.ts'
+export {
+  countErrors,
+  errorContains,
+  normalizeError,
+  statusCodePattern,
+} from './store-kit/stores/error-texts.ts'
+export { bodyBytes } from './store-kit/stores/body-bytes.ts'
 export {
   createPublishCall,
   PendingPublish,
   type PublishCall,
   type PublishCallOptions,
-} from './publishing/publish-call.ts'
-export { collectOutcomes } from './publishing/publish-in-key-order.ts'
-export { withTimeout, withTimeoutOr, type Timeout } from './time/with-timeout.ts'
-export { ignoredNames, ignoreRule, type IgnoredContracts } from './contracts/ignored-contracts.ts'
-export { sourceInService } from './ids/deterministic-ids.ts'
-export { isPostponed, reasonOfResult } from './handlers/handler-result.ts'
-export { applicationHeaders, type ApplicationHeaders } from './wire/read-headers.ts'
-export { readForeign, type Recognized } from './foreign/foreign-message.ts'
+} from './transport-kit/publishing/publish-call.ts'
+export { collectOutcomes } from './transport-kit/publishing/publish-in-key-order.ts'
+export { withTimeout, withTimeoutOr, type Timeout } from './util/time/with-timeout.ts'
+export { ignoredNames, ignoreRule, type IgnoredContracts } from './api/contracts/ignored-contracts.ts'
+export { sourceInService } from './util/ids/deterministic-ids.ts'
+export { isPostponed, reasonOfResult } from './api/handlers/handler-result.ts'
+export { applicationHeaders, type ApplicationHeaders } from './transport-kit/wire/read-headers.ts'
+export { readForeign, type Recognized } from './api/foreign/foreign-message.ts'
 export {
   copyForGroup,
   defaultGroup,
   forwardedCopy,
   lineageOfRow,
   type GroupsOf,
-} from './messages/group-copy.ts'
-export { copyHandler, handlerFaults } from './handlers/handler-faults.ts'
-export { leaseFeatureShape } from './stores/lease-request.ts'
-export { allowedCount, burstOf, hasGroupLimit, limitedBatch, type Allowance } from './stores/group-limits.ts'
-export { nextTokenInMs } from './stores/group-limits.ts'
-export { isDeadlock } from './policies/classify-failure.ts'
-export { maxPerKeyOf } from './stores/lease-request.ts'
-export { PriorityTurns } from './stores/priority-turns.ts'
-export { describeTenantLimits, hasTenantRate, limitOfTenant } from './stores/tenant-limits.ts'
-export { priorities } from './messages/priority.ts'
-export { createKeyedQueue } from './stores/keyed-queue.ts'
-export { appendTimers } from './stores/append-timers.ts'
-export { nextTimerCall, timerCallsOf } from './handlers/timer-calls.ts'
-export { timerLimits } from './stores/timer-limits.ts'
-export { refuseMisspelt } from './writers/option-names.ts'
-export { defaultMaxMessageBytes } from './writers/message-writer.ts'
+} from './api/messages/group-copy.ts'
+export { copyHandler, handlerFaults } from './api/handlers/handler-faults.ts'
+export { leaseFeatureShape } from './store-kit/stores/lease-request.ts'
+export {
+  allowedCount,
+  burstOf,
+  hasGroupLimit,
+  limitedBatch,
+  type Allowance,
+} from './store-kit/stores/group-limits.ts'
+export { nextTokenInMs } from './store-kit/stores/group-limits.ts'
+export { isDeadlock } from './engine-kit/policies/classify-failure.ts'
+export { maxPerKeyOf } from './store-kit/stores/lease-request.ts'
+export { PriorityTurns } from './store-kit/stores/priority-turns.ts'
+export { describeTenantLimits, hasTenantRate, limitOfTenant } from './store-kit/stores/tenant-limits.ts'
+export { priorities } from './api/messages/priority.ts'
+export { createKeyedQueue } from './store-kit/stores/keyed-queue.ts'
+export { appendTimers } from './store-kit/stores/append-timers.ts'
+export { nextTimerCall, timerCallsOf } from './api/handlers/timer-calls.ts'
+export { timerLimits } from './store-kit/stores/timer-limits.ts'
+export { refuseMisspelt } from './engine-kit/writers/option-names.ts'
+export { defaultMaxMessageBytes } from './engine-kit/writers/message-writer.ts'
 export {
   groupWaitingInstruments,
   keysRepairedInstrument,
   stalledInstrument,
   unroutedInstrument,
-} from './telemetry/instruments.ts'
-export { isTransactionEndedByHandler } from './errors/transaction-ended.ts'
-export { completeControlLog, controlRetentionMs, pauseOf } from './stores/control-log.ts'
-export { summaryOf } from './stores/message-summary.ts'
+} from './util/telemetry/instruments.ts'
+export { isTransactionEndedByHandler } from './api/errors/transaction-ended.ts'
+export { completeControlLog, controlRetentionMs, pauseOf } from './store-kit/stores/control-log.ts'
+export { summaryOf } from './store-kit/stores/message-summary.ts'
 export {
   cancelledByOperator,
   filterOfChange,
   historyRetentionMs,
   isNewestFirst,
-} from './stores/work-rules.ts'
-export { messageStates } from './messages/message-state.ts'
-export { stackFrames } from './errors/stack-frames.ts'
-export { findStalls, stallCauses } from './stalls/find-stalls.ts'
-export { scheduleDigest, scheduleStateOf } from './stalls/schedule-state.ts'
+} from './store-kit/stores/work-rules.ts'
+export { messageStates } from './api/messages/message-state.ts'
+export { stackFrames } from './api/errors/stack-frames.ts'
+export { findStalls, stallCauses } from './store-kit/stalls/find-stalls.ts'
+export { scheduleDigest, scheduleStateOf } from './store-kit/stalls/schedule-state.ts'
 export {
   canHandle,
   describePause,
@@ -84,29 +95,29 @@ export {
   skipsDeadLetters,
   type Situation,
   type SituationSource,
-} from './stalls/situation.ts'
-export { reasonOf } from './stalls/wait-reason.ts'
-export { createCallScope, type CallScope } from './handlers/call-scope.ts'
+} from './store-kit/stalls/situation.ts'
+export { reasonOf } from './store-kit/stalls/wait-reason.ts'
+export { createCallScope, type CallScope } from './compat/call-scope.ts'
 export {
   announceCommit,
   commitOf,
   createTransactionScope,
   type ScopedTransaction,
   type TransactionScope,
-} from './handlers/transaction-scope.ts'
-export { NestedTransactions, type Savepoint } from './stores/nested-transactions.ts'
-export { alignedClock, coalesce } from './time/shared-polling.ts'
-export { onNextTick, onNextTurn } from './time/event-loop.ts'
-export { readableVersions } from './contracts/readable-versions.ts'
+} from './api/handlers/transaction-scope.ts'
+export { NestedTransactions, type Savepoint } from './store-kit/stores/nested-transactions.ts'
+export { alignedClock, coalesce } from './util/time/shared-polling.ts'
+export { onNextTick, onNextTurn } from './util/time/event-loop.ts'
+export { readableVersions } from './api/contracts/readable-versions.ts'
 export {
   sagaPrefix,
   sagaStatuses,
   storedMessageKey,
   timerOfSaga,
   type JobReport,
-} from './sagas/saga-rules.ts'
-export { createHandleInTransaction, type HandleInTransaction } from './handlers/own-transaction.ts'
-export { streamTopic } from './messages/stream-topic.ts'
+} from './api/sagas/saga-rules.ts'
+export { createHandleInTransaction, type HandleInTransaction } from './api/handlers/own-transaction.ts'
+export { streamTopic } from './api/messages/stream-topic.ts'
 export {
   countKinds,
   erasedSaga,
@@ -115,18 +126,18 @@ export {
   isSelectedDelivery,
   isSelectedTimer,
   type ErasureKind,
-} from './erasure/erasure-rules.ts'
-export { RecreatedSources } from './deliveries/recreated-sources.ts'
-export { jsonLosses, jsonLossesButDates, jsonRefusals } from './contracts/json-losses.ts'
-export { failureBody, failurePrefix } from './jobs/failure-of.ts'
-export { decodeResult, parseJobValue } from './jobs/job-result.ts'
-export { isJob, isRetryOrReject, leaseKey } from './jobs/job-rules.ts'
-export { idOfGroupCopy } from './ids/deterministic-ids.ts'
-export { keyedDigestBytes } from './encryption/body-digest.ts'
-export { andThen, cipherOf, type Cipher } from './encryption/cipher.ts'
-export { isStoreOutage, missingKeyOf, type DataKey } from './encryption/data-key.ts'
-export { busEncryption, encryptedSagas } from './encryption/encrypted-sagas.ts'
-export { encryptionRule } from './encryption/encryption-options.ts'
+} from './store-kit/erasure/erasure-rules.ts'
+export { RecreatedSources } from './transport-kit/deliveries/recreated-sources.ts'
+export { jsonLosses, jsonLossesButDates, jsonRefusals } from './api/contracts/json-losses.ts'
+export { failureBody, failurePrefix } from './api/jobs/failure-of.ts'
+export { decodeResult, parseJobValue } from './api/jobs/job-result.ts'
+export { isJob, isRetryOrReject, leaseKey } from './api/jobs/job-rules.ts'
+export { idOfGroupCopy } from './util/ids/deterministic-ids.ts'
+export { keyedDigestBytes } from './engine-kit/encryption/body-digest.ts'
+export { andThen, cipherOf, type Cipher } from './engine-kit/encryption/cipher.ts'
+export { isStoreOutage, missingKeyOf, type DataKey } from './engine-kit/encryption/data-key.ts'
+export { busEncryption, encryptedSagas } from './engine-kit/encryption/encrypted-sagas.ts'
+export { encryptionRule } from './engine-kit/encryption/encryption-options.ts'
 export {
   encryptedContentType,
   envelopePrefix,
@@ -137,6 +148,6 @@ export {
   outcomeKeyPattern,
   payloadOf,
   reportPattern,
-} from './encryption/envelope.ts'
-export { handlerKeyOf, withHandlerKey } from './ids/handler-key.ts'
-export { propertiesHeader, receivedPrefix, unreadableContract } from './messages/unreadable-contract.ts'
+} from './engine-kit/encryption/envelope.ts'
+export { handlerKeyOf, withHandlerKey } from './util/ids/handler-key.ts'
+export { propertiesHeader, receivedPrefix, unreadableContract } from './api/messages/unreadable-contract.ts'

@@ -1,5 +1,5 @@
 import { expect, it, jest } from '@jest/globals'
-import { consoleLogger } from '../src/logging/loggers.ts'
+import { consoleLogger } from '../src/util/logging/loggers.ts'
 
 it('escapes the control characters that JSON allows', () => {
   using warn = jest.spyOn(console, 'warn').mockImplementation(() => undefined)

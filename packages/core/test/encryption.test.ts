@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { inspect } from 'node:util'
 import { expect, it } from '@jest/globals'
-import { cipherOf } from '../src/encryption/cipher.ts'
+import { cipherOf } from '../src/engine-kit/encryption/cipher.ts'
 
 const page = readFileSync(new URL('../../../docs/guides/personal-data.md', import.meta.url), 'utf8')
 const vector = /^litebus-enc1~\S+~k1~\S+$/mu.exec(page)?.[0] ?? ''

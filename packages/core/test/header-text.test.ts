@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals'
 import { textOf } from '../src/adapter.ts'
-import { headerText } from '../src/wire/header-text.ts'
+import { headerText } from '../src/transport-kit/wire/header-text.ts'
 
 describe.each([
   ['a Buffer', (text: string): Uint8Array => Buffer.from(text)],

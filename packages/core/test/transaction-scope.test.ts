@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { afterEach, expect, it, jest } from '@jest/globals'
-import { createTransactionScope } from '../src/handlers/transaction-scope.ts'
+import { createTransactionScope } from '../src/api/handlers/transaction-scope.ts'
 import { silentLogger, systemClock, type Clock } from '../src/index.ts'
 
 afterEach(() => void jest.useRealTimers())

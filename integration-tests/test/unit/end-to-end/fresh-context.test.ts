@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path'
 import { expect, it } from '@jest/globals'
 
 const node22 = join(dirname(createRequire(import.meta.url).resolve('node-22/package.json')), 'bin/node')
-const source = new URL('../../../../packages/core/src/handlers/fresh-context.ts', import.meta.url)
+const source = new URL('../../../../packages/core/src/api/handlers/fresh-context.ts', import.meta.url)
 
 const program = `
 const scope = new (require('node:async_hooks').AsyncLocalStorage)()

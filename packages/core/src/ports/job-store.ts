@@ -1,4 +1,4 @@
-import type { MessageState } from '../messages/message-state.ts'
+import type { MessageState } from '../api/messages/message-state.ts'
 import type { FailureRecord, Lease } from './lease.ts'
 
 /** What an inbox knows about the course of one row. */

@@ -1,5 +1,5 @@
-import type { MessageState } from '../messages/message-state.ts'
-import type { StoredMessage } from '../messages/new-message.ts'
+import type { MessageState } from '../api/messages/message-state.ts'
+import type { StoredMessage } from '../api/messages/new-message.ts'
 import type { FailureRecord } from './lease.ts'
 
 /** An operator's message filter. All given fields must match; times refer to creation. */

@@ -1,7 +1,7 @@
 import type { DeadLetterReader } from './dead-letter-query.ts'
-import type { Axis } from '../messages/message-state.ts'
-import type { NewMessage } from '../messages/new-message.ts'
-import type { TraceContext } from '../messages/trace-context.ts'
+import type { Axis } from '../api/messages/message-state.ts'
+import type { NewMessage } from '../api/messages/new-message.ts'
+import type { TraceContext } from '../api/messages/trace-context.ts'
 import type { Telemetry } from './telemetry.ts'
 import type { TimerInbox } from './timer-store.ts'
 import type {

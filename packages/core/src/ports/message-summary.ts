@@ -1,5 +1,5 @@
-import type { Priority } from '../messages/priority.ts'
-import type { Axis, MessageState } from '../messages/message-state.ts'
+import type { Priority } from '../api/messages/priority.ts'
+import type { Axis, MessageState } from '../api/messages/message-state.ts'
 import type { FailureRecord } from './lease.ts'
 
 /** A stored message without its payload and headers. After retention, only its id, contract, tenant and times remain. */

@@ -1,4 +1,4 @@
-import type { Axis } from '../messages/message-state.ts'
+import type { Axis } from '../api/messages/message-state.ts'
 import type { Finding, ServiceInstance } from './instance-registry.ts'
 import type { MessageSummary } from './message-summary.ts'
 import type { Listed, ListRange } from './list-range.ts'

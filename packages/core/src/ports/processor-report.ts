@@ -1,5 +1,5 @@
-import type { Hold } from '../handlers/handler-result.ts'
-import type { Axis } from '../messages/message-state.ts'
+import type { Hold } from '../api/handlers/handler-result.ts'
+import type { Axis } from '../api/messages/message-state.ts'
 import type { RateLimit, TenantLimits } from './lease.ts'
 
 /** The options that limit a group. */

@@ -1,4 +1,4 @@
-import type { NewMessage, Visibility } from '../messages/new-message.ts'
+import type { NewMessage, Visibility } from '../api/messages/new-message.ts'
 
 /** Identifies a timer. */
 export interface TimerKey {

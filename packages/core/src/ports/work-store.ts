@@ -1,4 +1,4 @@
-import type { Axis, MessageState } from '../messages/message-state.ts'
+import type { Axis, MessageState } from '../api/messages/message-state.ts'
 import type { Erasure, ErasureCounts, ErasureSelection } from './erasure.ts'
 import type { FailureRecord } from './lease.ts'
 import type { Listed, ListPosition, ListRange } from './list-range.ts'

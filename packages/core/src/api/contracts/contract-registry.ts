@@ -1,0 +1,286 @@
+import type { StandardSchemaV1 } from '@standard-schema/spec'
+import { MessageContractNotRegisteredError, OptionsError, PayloadError } from '../errors/errors.ts'
+import { missingUpcaster } from '../errors/delivery-fault.ts'
+import { jsonRefusals } from './json-losses.ts'
+import { jsonSerializer } from './json-serializer.ts'
+import { contractFaults } from './contract-faults.ts'
+import type { MessageContract, PayloadSerializer } from './message-contract.ts'
+import { pathPart } from './path-part.ts'
+import { classifyFailure } from '../../engine-kit/policies/classify-failure.ts'
+import type { FailureCategory } from '../../engine-kit/policies/failure.ts'
+
+const encoder = new TextEncoder()
+
+/** Transient failures of a service that a schema, serializer or upcaster calls. */
+const passingFaults: ReadonlySet<FailureCategory> = new Set([
+  'DEPENDENCY',
+  'TIMEOUT',
+  'THROTTLED',
+  'CONFLICT',
+  'CANCELLED',
+])
+
+/** Whether contract code failed because a service that it calls is unavailable; the message itself may be valid. */
+function isPassing(cause: unknown): boolean {
+  return passingFaults.has(classifyFailure(cause).category)
+}
+
+/** A message with the registered contract whose version it now has. */
+export interface DecodedMessage {
+  /** The contract that is registered here. */
+  readonly contract: MessageContract<unknown>
+  /** The message, upcast and validated. */
+  readonly message: unknown
+}
+
+/** The contracts that a service knows. */
+export interface ContractRegistry {
+  /** The contract that handles messages of this name and version, directly or by upcasting. */
+  resolve(name: string, version: number): MessageContract<unknown>
+  /** Parses, upcasts and validates a body, given as bytes or as already decoded UTF-8 text. */
+  decode(name: string, version: number, body: Uint8Array | string): Promise<DecodedMessage>
+  /** Like `decode`, but synchronous if no step is asynchronous; it then throws instead of rejecting. */
+  decodeNow(
+    name: string,
+    version: number,
+    body: Uint8Array | string,
+  ): DecodedMessage | Promise<DecodedMessage>
+}
+
+/**
+ * Builds a registry. `resolve` and `decode` throw `MessageContractNotRegisteredError` for an unknown name or version,
+ * and `PayloadError` for an unreadable body, a missing upcaster or a failed schema validation.
+ *
+ * @throws OptionsError when two contracts have the same name and version.
+ */
+export function createContractRegistry(contracts: readonly MessageContract<unknown>[]): ContractRegistry {
+  if (!Array.isArray(contracts)) {
+    throw new OptionsError('contracts', [`expected a list of contracts, found ${typeof contracts}`])
+  }
+  const versionsByName = new Map<string, MessageContract<unknown>[]>()
+  const faults = contracts.flatMap((contract: unknown, index) =>
+    contractFaults(contract).map((fault) => `${fault} (contract at place ${String(index)})`),
+  )
+  if (faults.length > 0) throw new OptionsError('contracts', faults)
+  for (const contract of contracts as readonly MessageContract<unknown>[]) {
+    const versions = versionsByName.get(contract.name) ?? []
+    if (versions.some((known) => known.version === contract.version)) {
+      faults.push(
+        `expected one contract a name and version, found two of ${contract.name} version ${String(contract.version)}`,
+      )
+    }
+    versions.push(contract)
+    versions.sort((a, b) => a.version - b.version)
+    versionsByName.set(contract.name, versions)
+  }
+  if (faults.length > 0) throw new OptionsError('contracts', faults)
+
+  const resolve = (name: string, version: number): MessageContract<unknown> => {
+    const versions = versionsByName.get(name) ?? []
+    for (const contract of versions) if (contract.version >= version) return contract
+    const known = versions.map((candidate) => String(candidate.version)).join(', ')
+    if (known === '') {
+      // Logs must not show the received name, so list the registered names instead.
+      const registered = `a registered contract: ${[...versionsByName.keys()].join(', ')}`
+      throw new MessageContractNotRegisteredError(
+        `expected a registered contract, found ${printable(name)} version ${String(version)}; register it before use`,
+        { deliveryFault: { part: 'contract', expected: registered, found: name.length } },
+      )
+    }
+    throw new MessageContractNotRegisteredError(
+      `expected contract ${printable(name)} in version ${known} or older, found version ${String(version)}; register the newer version`,
+      { deliveryFault: { part: 'version', expected: `version ${known} or older` } },
+    )
+  }
+  const decodeNow: ContractRegistry['decodeNow'] = (name, version, body) => {
+    const contract = resolve(name, version)
+    const message = lift(contract, version, parse(contract, body))
+    if (isPromise(message)) {
+      const valid = Promise.resolve(message).then((lifted) => validateNow(contract, lifted))
+      return valid.then((value) => ({ contract, message: value }))
+    }
+    if (contract.schema === undefined) return { contract, message }
+    const valid = validateNow(contract, message)
+    return valid instanceof Promise
+      ? valid.then((value: unknown) => ({ contract, message: value }))
+      : { contract, message: valid }
+  }
+  return {
+    resolve,
+    decodeNow,
+    decode: async (name, version, body) => decodeNow(name, version, body),
+  }
+}
+
+/**
+ * Validates a message and turns it into bytes, before any write.
+ *
+ * @throws PayloadError when the schema refuses it or it cannot be serialized.
+ */
+export async function encodeMessage<T>(contract: MessageContract<T>, message: T): Promise<Uint8Array> {
+  return encodeNow(contract, message)
+}
+
+/** Like `encodeMessage`, but synchronous unless the schema is asynchronous; it then throws instead of rejecting. */
+export function encodeNow<T>(contract: MessageContract<T>, message: T): Uint8Array | Promise<Uint8Array> {
+  const valid = validateNow(contract, message)
+  return valid instanceof Promise
+    ? valid.then(() => serialize(contract, message))
+    : serialize(contract, message)
+}
+
+function serialize<T>(contract: MessageContract<T>, message: T): Uint8Array {
+  // A job needs no payload, and JSON has no `undefined`.
+  if (
+    message === undefined &&
+    contract.result !== undefined &&
+    (contract.schema ?? contract.serializer) === undefined
+  )
+    return jsonSerializer.serialize(null)
+  try {
+    return (contract.serializer ?? jsonSerializer).serialize(message)
+  } catch (cause) {
+    const found = contract.serializer === undefined ? jsonRefusals(message, cause) : []
+    throw new PayloadError(
+      found.length === 0
+        ? `expected a message of ${label(contract)} that can be serialized`
+        : `expected a message of ${label(contract)} that JSON can carry, found ${found.join(', ')}; convert it, or give the contract a serializer`,
+      { cause },
+    )
+  }
+}
+
+/**
+ * Validates a message without serializing it, for writes that store the received bytes.
+ *
+ * @throws PayloadError when the schema refuses it.
+ */
+export async function validate<T>(contract: MessageContract<T>, message: unknown): Promise<unknown> {
+  return await validateNow(contract, message)
+}
+
+/** Returns a promise only if the schema does. */
+export function validateNow<T>(contract: MessageContract<T>, message: unknown): unknown {
+  if (contract.schema === undefined) return message
+  const failed = (cause: unknown): unknown => {
+    if (isPassing(cause)) return cause
+    return new PayloadError(`the schema of ${label(contract)} failed while validating`, {
+      cause,
+      deliveryFault: { part: 'schema' },
+    })
+  }
+  let answer: StandardSchemaV1.Result<T> | PromiseLike<StandardSchemaV1.Result<T>>
+  try {
+    answer = contract.schema['~standard'].validate(message)
+  } catch (cause) {
+    throw failed(cause)
+  }
+  if (!isPromise(answer)) return accepted(contract, answer)
+  return Promise.resolve(answer).then(
+    (result) => accepted(contract, result),
+    (cause: unknown) => {
+      throw failed(cause)
+    },
+  )
+}
+
+function accepted<T>(contract: MessageContract<T>, result: StandardSchemaV1.Result<T>): unknown {
+  if (!isResult(result)) {
+    throw new PayloadError(
+      `expected the schema of ${label(contract)} to return a value or issues, found another result; correct the schema`,
+    )
+  }
+  if (result.issues === undefined) return result.value
+  throw new PayloadError(
+    `expected a message that the schema of ${label(contract)} accepts, found ${String(result.issues.length)} issue(s) at ${result.issues.slice(0, 5).map(issuePath).join(', ')}`,
+    { deliveryFault: { part: 'schema' } },
+  )
+}
+
+/** Avoids `instanceof`: schemas may use their own promise implementation. */
+function isPromise<T>(answer: T | PromiseLike<T>): answer is PromiseLike<T> {
+  return typeof (answer as Partial<PromiseLike<T>> | null | undefined)?.then === 'function'
+}
+
+/** Schemas may be untyped code: a malformed result must not count as valid. */
+function isResult(result: unknown): boolean {
+  return typeof result === 'object' && result !== null && ('issues' in result || 'value' in result)
+}
+
+/** Returns a promise only if the serializer does. */
+function parse(contract: MessageContract<unknown>, body: Uint8Array | string): unknown {
+  let parsed: unknown
+  try {
+    parsed = deserialize(contract.serializer ?? jsonSerializer, body)
+  } catch (cause) {
+    throw parseFailure(contract, body, cause)
+  }
+  if (!isPromise(parsed)) return parsed
+  return Promise.resolve(parsed).catch((cause: unknown) => {
+    throw parseFailure(contract, body, cause)
+  })
+}
+
+function deserialize(serializer: PayloadSerializer, body: Uint8Array | string): unknown {
+  if (typeof body !== 'string') return serializer.deserialize(body)
+  return serializer.deserializeText === undefined
+    ? serializer.deserialize(encoder.encode(body))
+    : serializer.deserializeText(body)
+}
+
+function parseFailure(
+  contract: MessageContract<unknown>,
+  body: Uint8Array | string,
+  cause: unknown,
+): unknown {
+  if (isPassing(cause)) return cause
+  return new PayloadError(`expected a body of ${label(contract)} that can be parsed`, {
+    cause,
+    deliveryFault: { part: 'body', expected: 'a body that can be parsed', found: body.length },
+  })
+}
+
+/** Returns a promise only if the payload is one, or an upcaster returns one. */
+function lift(contract: MessageContract<unknown>, from: number, payload: unknown): unknown {
+  if (from >= contract.version) return payload
+  if (isPromise(payload)) return Promise.resolve(payload).then((value) => lift(contract, from, value))
+  return lift(contract, from + 1, upcast(contract, from, payload))
+}
+
+function upcast(contract: MessageContract<unknown>, from: number, payload: unknown): unknown {
+  const upcaster = contract.upcast?.[from]
+  if (upcaster === undefined) {
+    throw new PayloadError(
+      `expected an upcaster of contract ${contract.name} from version ${String(from)} to ${String(from + 1)}, found none; add it to the contract`,
+      { deliveryFault: { part: 'version', expected: missingUpcaster } },
+    )
+  }
+  const fail = (cause: unknown): never => {
+    if (isPassing(cause)) throw cause
+    throw new PayloadError(`the upcaster of contract ${contract.name} from version ${String(from)} failed`, {
+      cause,
+      deliveryFault: { part: 'version' },
+    })
+  }
+  try {
+    const lifted = upcaster(payload)
+    return isPromise(lifted) ? Promise.resolve(lifted).catch(fail) : lifted
+  } catch (cause) {
+    return fail(cause)
+  }
+}
+
+function issuePath(issue: StandardSchemaV1.Issue): string {
+  const path = (issue.path ?? [])
+    .slice(0, 8)
+    .map((part) => pathPart(typeof part === 'object' ? part.key : part))
+  return path.length === 0 ? 'the root' : path.join('.')
+}
+
+function label(contract: { readonly name: string; readonly version: number }): string {
+  return `contract ${contract.name} version ${String(contract.version)}`
+}
+
+function printable(text: string): string {
+  return JSON.stringify(text.slice(0, 200))
+}

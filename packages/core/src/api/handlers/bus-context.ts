@@ -1,0 +1,71 @@
+import type { ContractWithInput, MessageContract, Payload, PayloadOf } from '../contracts/message-contract.ts'
+import type { WriteOptions } from '../../ports/writers.ts'
+import type { ClockContext, HandlerContext } from './handler-context.ts'
+import type { BusContext, SendOptions, SendReceipt } from './message-sender.ts'
+import type { CancelOptions, TimerReceipt } from './timers.ts'
+
+/** One message of `sendBatch` or `publishBatch`. */
+export interface BatchEntry<T> {
+  /** The payload. */
+  readonly message: T
+  /** Overrides the options of the batch; headers are merged. */
+  readonly options?: Omit<SendOptions<never>, 'transaction'>
+}
+
+/** Stores up to 10 000 messages in one statement, all or none. Returns the receipts in their order. */
+export type SendMessages<TTransaction> = <T, TInput = T, TContract extends MessageContract<unknown> = never>(
+  contract: MessageContract<T> | ContractWithInput<unknown, TInput> | TContract,
+  entries: readonly BatchEntry<Payload<TInput> | PayloadOf<TContract>>[],
+  options?: Omit<SendOptions<TTransaction>, 'messageId' | 'idempotency' | 'sendKey'>,
+) => Promise<SendReceipt[]>
+
+/** Options of `scheduleRecurring`: the key, either `cron` or `everyMs`, and the metadata of each tick. */
+export type RecurringOptions<TTransaction> = CancelOptions<TTransaction> &
+  Pick<WriteOptions, 'orderingKey' | 'priority' | 'correlationId' | 'causationId' | 'headers'> &
+  (
+    | {
+        /** Cron expression of five fields, or six with seconds first. Weekday 1 is Monday. */
+        readonly cron: string
+        /** IANA time zone of the expression. @defaultValue 'UTC' */
+        readonly timeZone?: string
+      }
+    | {
+        /** Milliseconds until the first tick and between ticks, at least 1000. */
+        readonly everyMs: number
+      }
+  )
+
+/** The methods that a bus and a handler's context have in common. Minor releases add members: do not implement it. */
+export interface MessageSender<TTransaction> extends BusContext<TTransaction> {
+  /** Like `send` for each entry, but stores all of them or none, in one statement. */
+  readonly sendBatch: SendMessages<TTransaction>
+  /** Like `publish` for each entry, but stores all of them or none, in one statement. */
+  readonly publishBatch: SendMessages<TTransaction>
+  /**
+   * Creates or replaces a timer that repeats until `cancel`. The header `scheduled-at` has the time of each tick.
+   *
+   * @throws ArgumentError for an invalid interval, expression or time zone.
+   */
+  readonly scheduleRecurring: <T, TInput = T, TContract extends MessageContract<unknown> = never>(
+    contract: MessageContract<T> | ContractWithInput<unknown, TInput> | TContract,
+    message: Payload<TInput> | PayloadOf<TContract>,
+    options: RecurringOptions<TTransaction>,
+  ) => Promise<Omit<TimerReceipt, 'id'>>
+}
+
+/**
+ * The context of a handler in a bus. Without a type argument, it accepts that of any handler on any storage. Minor
+ * releases add members, so type a fake as a `Pick` of those that it has.
+ */
+// eslint-disable-next-line @typescript-eslint/no-explicit-any -- the transaction is both read and passed, so `unknown` fits no storage
+export interface MessageBusContext<TTransaction = any>
+  extends HandlerContext<TTransaction>, MessageSender<TTransaction>, ClockContext {
+  /**
+   * Sets the progress of the running job to a JSON value of up to 1 KiB. The latest value is written in the background, at
+   * most four times a second, and outside the handler's transaction.
+   *
+   * @throws PayloadError for an invalid value.
+   * @throws InvalidOperationError outside the handler of a job.
+   */
+  readonly reportProgress: (progress: unknown) => void
+}

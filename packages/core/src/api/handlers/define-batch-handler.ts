@@ -1,0 +1,102 @@
+import { ArgumentError } from '../errors/errors.ts'
+import { optional, type OptionShape } from '../../util/options/option-rules.ts'
+import { optionFaults, optionsOf, rangeFaults } from '../../util/options/read-options.ts'
+import type { MessageBusContext } from './bus-context.ts'
+import type { ClockContext } from './handler-context.ts'
+import { handlerShape } from './handler-faults.ts'
+import type {
+  HandlerBatching,
+  HandlerReturn,
+  MessageHandler,
+  TransactionalContext,
+} from './message-handler.ts'
+import type { BusContext } from './message-sender.ts'
+
+/** One message of a batch. */
+export interface BatchItem<T, TTransaction = unknown> {
+  /** The decoded message. */
+  readonly message: T
+  /** Its own context: what is sent through it inherits this message's tenant and correlation id. */
+  readonly context: TransactionalContext<TTransaction> & BusContext<TTransaction>
+}
+
+/** What the messages of a batch share. */
+export type BatchContext<TTransaction = unknown> = Pick<
+  TransactionalContext<TTransaction>,
+  'transaction' | 'signal' | 'stopping'
+>
+
+/** Options of {@link defineBatchHandler}. */
+export interface BatchHandlerOptions<T, TTransaction = unknown> extends Omit<
+  MessageHandler<T, TTransaction>,
+  'handle' | 'batch' | 'transactional' | 'maxPerCommit'
+> {
+  /** Maximum number of messages per call, from 1 to 1000. A batch never waits for more. @defaultValue 100 */
+  readonly maxMessages?: number
+  /** Runs the handler without middleware, which wraps single messages. Required in a bus that has any. @defaultValue false */
+  readonly skipMiddleware?: boolean
+  /** Handles one or more messages, those of one ordering key in order. A throw or a returned result rolls all back. */
+  readonly handle: (
+    items: readonly BatchItem<T, TTransaction>[],
+    context: BatchContext<TTransaction>,
+  ) => HandlerReturn
+}
+
+const defaultMaxMessages = 100
+
+const shape: OptionShape<BatchHandlerOptions<unknown>> = {
+  contract: handlerShape.contract,
+  name: handlerShape.name,
+  group: handlerShape.group,
+  maxAttempts: handlerShape.maxAttempts,
+  backoff: handlerShape.backoff,
+  timeoutMs: handlerShape.timeoutMs,
+  maxMessages: optional.integer(defaultMaxMessages, { min: 1, max: 1000 }),
+  skipMiddleware: handlerShape.transactional,
+  handle: 'function',
+}
+
+/**
+ * Declares a handler that takes several messages in one transaction of the store. A failed batch is split until the
+ * failing message runs alone; only that run counts as an attempt.
+ *
+ * @throws ArgumentError when contract or function are missing, or an option is not valid.
+ */
+export function defineBatchHandler<T, TTransaction>(
+  options: Omit<BatchHandlerOptions<T, TTransaction>, 'handle'> & {
+    readonly handle: (
+      items: readonly (BatchItem<T, TTransaction> & { readonly context: MessageBusContext<TTransaction> })[],
+      context: BatchContext<TTransaction> & ClockContext,
+    ) => HandlerReturn
+  },
+): MessageHandler<T, TTransaction> {
+  const given = options as unknown as BatchHandlerOptions<unknown>
+  const malformed = optionFaults('handler.', given, { shape })
+  const faults = malformed.length > 0 ? malformed : rangeFaults('handler.', given, shape)
+  if (faults.length > 0) throw new ArgumentError(faults.join('; '))
+  const {
+    maxMessages = defaultMaxMessages,
+    skipMiddleware = false,
+    handle,
+    ...common
+  } = optionsOf<object>(options, shape) as typeof options
+  const handleOne: MessageHandler<T, TTransaction>['handle'] = (message, context) =>
+    batch.handle([{ message, context }])
+  const batch: HandlerBatching<TTransaction> = {
+    insteadOf: handleOne,
+    maxMessages,
+    skipMiddleware,
+    handle(untyped) {
+      type Item = Parameters<typeof handle>[0][number]
+      const items = untyped as readonly [Item, ...Item[]]
+      const { transaction, signal, stopping, now } = items[0].context
+      return handle(items, { transaction, signal, stopping, now })
+    },
+  }
+  return Object.freeze<MessageHandler<T, TTransaction>>({
+    ...common,
+    transactional: true,
+    batch,
+    handle: handleOne,
+  })
+}

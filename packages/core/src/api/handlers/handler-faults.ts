@@ -1,0 +1,52 @@
+import { optional, type OptionShape } from '../../util/options/option-rules.ts'
+import { optionFaults, optionsOf, rangeFaults } from '../../util/options/read-options.ts'
+import { backoffRule } from '../../engine-kit/policies/backoff.ts'
+import type { MessageHandler } from './message-handler.ts'
+
+/** Validation rules for a handler. */
+export const handlerShape: OptionShape<MessageHandler<unknown>> = {
+  contract: 'object',
+  name: 'text?',
+  group: 'text?',
+  maxAttempts: optional.integer(undefined, { min: 1, max: 1_000_000 }),
+  backoff: backoffRule(),
+  timeoutMs: optional.duration(undefined, { min: 1 }),
+  transactional: optional.checked(optional.any(undefined), (checks, name, value: unknown) => {
+    checks.that(typeof value === 'boolean', `expected ${name} to be true or false, found ${typeof value}`)
+  }),
+  maxPerCommit: optional.integer(undefined, { min: 1, max: 1000 }),
+  batch: 'any?',
+  handle: 'function',
+}
+
+/** Options whose names the class of a handler may also use for its own methods. */
+const methodNames: ReadonlySet<string> = new Set([
+  'group',
+  'maxAttempts',
+  'backoff',
+  'timeoutMs',
+  'maxPerCommit',
+  'batch',
+])
+
+/** The rules of one handler, without those whose name is a method of its class. */
+function shapeOf(given: unknown): OptionShape<object> {
+  const handler = Object(given) as Readonly<Record<string, unknown>>
+  const isMethod = (name: string): boolean =>
+    methodNames.has(name) && !Object.hasOwn(handler, name) && typeof handler[name] === 'function'
+  return Object.fromEntries(Object.entries(handlerShape).filter(([name]) => !isMethod(name)))
+}
+
+/** Copies a handler, also one whose `handle` is a method of its class. */
+export function copyHandler<T extends object>(handler: T): T {
+  const { batch, ...copy } = optionsOf<object>(handler, shapeOf(handler)) as MessageHandler<unknown>
+  // If `handle` was replaced, for example by a permission check, batches must not bypass it.
+  return (batch !== undefined && batch.insteadOf === copy.handle ? { ...copy, batch } : copy) as T
+}
+
+/** Lists the faults of a handler, however it was created: with a misspelt property it would run, but not as intended. */
+export function handlerFaults(given: unknown): readonly string[] {
+  const shape = shapeOf(given)
+  const faults = optionFaults('handler.', given as object, { shape })
+  return faults.length > 0 ? faults : rangeFaults('handler.', given as object, shape)
+}

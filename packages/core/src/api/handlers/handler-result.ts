@@ -1,0 +1,91 @@
+import { failureCode, type Failure } from '../../engine-kit/policies/failure.ts'
+import { boundedDelayMs } from '../../store-kit/stores/bounded-delay.ts'
+
+/** What a handler may return. No value means success; a thrown error is a failure, which the classifier categorizes. */
+export type HandlerResult = undefined | RetryResult | RejectResult
+
+/** The handler asks for another attempt. */
+export interface RetryResult {
+  /** Identifies the type of result. */
+  readonly kind: 'retry'
+  /** Short stable code. */
+  readonly code: string
+  /** Delay that the handler asks for; absent or `NaN`: the backoff decides. */
+  readonly afterMs?: number
+  /** Set by `postpone`: this run does not count as an attempt. */
+  readonly isPostponed?: boolean
+  /** Set by a saga that postpones the message. */
+  readonly hold?: Hold
+}
+
+/** Tells operators why a message is postponed. It must contain nothing from payloads. */
+export interface Hold {
+  /** What the message waits for, as a sentence. */
+  readonly text: string
+  /** What to do if the wait lasts. */
+  readonly remedy: string
+}
+
+/** The handler will never be able to handle the message. */
+export interface RejectResult {
+  /** Identifies the type of result. */
+  readonly kind: 'reject'
+  /** Short stable code. */
+  readonly code: string
+  /** Explanation for operators. It is stored with the dead letter in an inbox, and never logged. */
+  readonly reason?: string
+}
+
+/** Asks for another attempt, after `afterMs` or after the backoff. */
+export function retry(options: { readonly code: string; readonly afterMs?: number }): RetryResult {
+  const code = failureCode(options.code)
+  return options.afterMs === undefined
+    ? { kind: 'retry', code }
+    : { kind: 'retry', code, afterMs: options.afterMs }
+}
+
+/**
+ * Runs the message again after `afterMs` without counting an attempt, for example after HTTP 429. A handler's transaction
+ * is rolled back, and later messages of the ordering key wait. If `afterMs` is `NaN`, the backoff decides.
+ */
+export function postpone({ afterMs }: { readonly afterMs: number }): RetryResult {
+  return { kind: 'retry', code: 'POSTPONED', afterMs, isPostponed: true }
+}
+
+/** Whether a handler returned `postpone`. */
+export function isPostponed(result: HandlerResult): boolean {
+  return result?.kind === 'retry' && result.isPostponed === true
+}
+
+/** Dead-letters the message: category `REJECTED`, permanent. */
+export function reject({ code, reason }: { readonly code: string; readonly reason?: string }): RejectResult {
+  return { kind: 'reject', code: failureCode(code), ...(reason === undefined ? {} : { reason }) }
+}
+
+/** The text that is stored with the failure of a handler result. */
+export function reasonOfResult(result: unknown): string | undefined {
+  const { kind, reason } = (result ?? {}) as Partial<Record<'kind' | 'reason', unknown>>
+  if (kind === 'retry' || kind === 'reject') return typeof reason === 'string' ? reason : undefined
+  const found = result === null ? 'null' : typeof result
+  return `expected the handler to return nothing, retry() or reject(), found a value of type ${found}. The handler has run, so a redrive repeats its effects outside the transaction. Await the last call instead of returning it`
+}
+
+/**
+ * Maps a handler result to a failure and the requested delay; `undefined` for success. Accepts any value from untyped
+ * code: a result other than nothing, `retry` or `reject` is a handler bug, not a success.
+ */
+export function failureOfResult(
+  result: HandlerResult,
+): { readonly failure: Failure; readonly retryAfterMs?: number } | undefined {
+  if (result === undefined) return undefined
+  const { kind, code, afterMs } = ((result as unknown) ?? {}) as Partial<RetryResult>
+  if (kind === 'retry') {
+    const failure: Failure = { category: 'UNKNOWN', code: failureCode(String(code)) }
+    // Untyped code may pass a header's text, or `null` for a missing header.
+    const delayMs = Number((afterMs as unknown) ?? Number.NaN)
+    return Number.isNaN(delayMs) ? { failure } : { failure, retryAfterMs: boundedDelayMs(delayMs) }
+  }
+  return (kind as string | undefined) === 'reject'
+    ? { failure: { category: 'REJECTED', code: failureCode(String(code)) } }
+    : { failure: { category: 'CONFIGURATION', code: 'HANDLER_RESULT_INVALID' } }
+}

@@ -1,0 +1,34 @@
+import type { MessageStore } from '../../ports/message-store.ts'
+import { defineBatchHandler } from './define-batch-handler.ts'
+import { defineHandler, defineTransactionalHandler } from './define-handler.ts'
+import type { MessageHandler } from './message-handler.ts'
+
+/** The type of a storage's transactions, as in `TransactionOf<typeof storage>`. */
+export type TransactionOf<TStorage> = TStorage extends { readonly inbox: MessageStore<infer TTransaction> }
+  ? TTransaction
+  : never
+
+/** The functions that declare handlers, for one type of transaction. */
+export interface HandlersFor<TTransaction> {
+  // Declared as methods, so that an implementation that knows fewer members of the context stays assignable.
+  /** Declares a plain handler. */
+  defineHandler<T, TReturned = never>(
+    this: void,
+    handler: Parameters<typeof defineHandler<T, TTransaction, TReturned>>[0],
+  ): MessageHandler<T, TTransaction>
+  /** Declares a handler that runs in the transaction that completes its message. */
+  defineTransactionalHandler<T, TReturned = never>(
+    this: void,
+    handler: Parameters<typeof defineTransactionalHandler<T, TTransaction, TReturned>>[0],
+  ): MessageHandler<T, TTransaction>
+  /** Declares a handler that takes several messages in one transaction. */
+  defineBatchHandler<T>(
+    this: void,
+    options: Parameters<typeof defineBatchHandler<T, TTransaction>>[0],
+  ): MessageHandler<T, TTransaction>
+}
+
+/** Types `transaction` in handlers as that of a storage. Only the type of the storage is used. */
+export const handlersFor: <TTransaction>(storage: {
+  readonly inbox: MessageStore<TTransaction>
+}) => HandlersFor<TTransaction> = () => ({ defineHandler, defineTransactionalHandler, defineBatchHandler })

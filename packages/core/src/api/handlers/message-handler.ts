@@ -1,0 +1,81 @@
+import type { MessageContract } from '../contracts/message-contract.ts'
+import type { BackoffOptions } from '../../engine-kit/policies/backoff.ts'
+import type { HandlerContext } from './handler-context.ts'
+import type { HandlerResult } from './handler-result.ts'
+
+/** What a handler function returns: a result or nothing, directly or as a promise. */
+export type HandlerReturn = Promise<HandlerResult> | Promise<void> | HandlerResult | void
+
+/** Handles messages of one contract. */
+export interface MessageHandler<T, TTransaction = unknown> {
+  /** Contract in the version that the handler knows; older stored versions are upcast to it. */
+  readonly contract: MessageContract<T>
+  /**
+   * Name, unique within the service. Ids of what the handler sends depend on it.
+   * @defaultValue the contract name
+   */
+  readonly name?: string
+  /**
+   * Handler group. Each group gets its own copy of a message, with its own retries, dead letter and key order. A group
+   * has at most one handler per contract and version.
+   * @defaultValue 'default'
+   */
+  readonly group?: string
+  /** Attempts before a message is dead-lettered, including the first. Inbox only. @defaultValue the processor's */
+  readonly maxAttempts?: number
+  /** Delay between attempts; each member overrides the processor's. Inbox only. */
+  readonly backoff?: BackoffOptions
+  /** Milliseconds until an attempt's signal is aborted. Inbox only. @defaultValue the processor's `executionBudgetMs` */
+  readonly timeoutMs?: number
+  /** True: the handler runs in the transaction that completes its message. @defaultValue false */
+  readonly transactional?: boolean
+  /**
+   * For a transactional handler: up to this many waiting messages, at most 1000, run one after another in one transaction.
+   * They share its locks, `SET LOCAL` values and `timeoutMs`. Inbox only.
+   * @defaultValue 1
+   */
+  readonly maxPerCommit?: number
+  /** Set by `defineBatchHandler`. `handle` then gets only the messages that run alone. */
+  readonly batch?: HandlerBatching<TTransaction>
+  /** Handles the message. Returns nothing, `retry(...)`, `postpone(...)` or `reject(...)`; a throw is a failure. */
+  readonly handle: (message: T, context: HandlerContext<TTransaction>) => HandlerReturn
+}
+
+/** How a transactional handler takes several messages at once. */
+export interface HandlerBatching<TTransaction = unknown> {
+  /** The `handle` of the handler for which batches stand in. With another one, messages run singly. */
+  readonly insteadOf: unknown
+  /** Maximum number of messages per call. */
+  readonly maxMessages: number
+  /** Whether the handler runs without middleware. */
+  readonly skipMiddleware: boolean
+  /** Handles messages of the handler's contract, whose contexts share one transaction. */
+  readonly handle: (
+    items: readonly { readonly message: unknown; readonly context: HandlerContext<TTransaction> }[],
+  ) => HandlerReturn
+}
+
+/** A handler of any contract: the element type of handler lists. */
+export interface AnyMessageHandler<TTransaction = unknown> extends Omit<
+  MessageHandler<unknown, TTransaction>,
+  'handle'
+> {
+  /** Handles the message, which has the contract's type. */
+  readonly handle: (message: never, context: HandlerContext<TTransaction>) => HandlerReturn
+}
+
+/** The context of a handler that opens its own transactions. */
+export interface HandlingContext<TTransaction = unknown> extends HandlerContext<TTransaction> {
+  /**
+   * Completes the message in the handler's own transaction, so that its effects happen once: a commit stores both the
+   * effects and the completion, a rollback neither. Call it last, await it, and roll back if it throws. Only available
+   * in an inbox. The handler of a job passes its result.
+   */
+  readonly completeIn: (transaction: TTransaction, result?: unknown) => Promise<void>
+}
+
+/** A handler that runs in the transaction that completes its message: its effects in the same database happen once. */
+export interface TransactionalContext<TTransaction> extends HandlerContext<TTransaction> {
+  /** The open transaction. It is committed by the library, after the handler. */
+  readonly transaction: TTransaction
+}

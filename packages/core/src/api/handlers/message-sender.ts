@@ -1,0 +1,42 @@
+import type { ContractWithInput, MessageContract, Payload, PayloadOf } from '../contracts/message-contract.ts'
+import type { TransactionalWriteOptions } from '../../ports/writers.ts'
+import type { TransactionalContext } from './message-handler.ts'
+import type { Timers } from './timers.ts'
+
+/** Confirms that a message is stored, not that it was handled. */
+export interface SendReceipt {
+  /** Id of the message. */
+  readonly id: string
+  /** `alreadySent`: a message of the same id or idempotency key was there before. */
+  readonly outcome: 'sent' | 'alreadySent'
+}
+
+/** Options of `send` and `publish`. A delayed message blocks the later messages of its ordering key. */
+export interface SendOptions<TTransaction> extends TransactionalWriteOptions<TTransaction> {
+  /** Milliseconds until the message is due. Short for `visibility: { afterMs }`. @defaultValue at once */
+  readonly afterMs?: number
+  /** When the message is due. Short for `visibility: { at }`. @defaultValue at once */
+  readonly at?: Date
+}
+
+/** Stores a message in the given transaction, or in one of its own. It is delivered after the commit. */
+export type SendMessage<TTransaction> = <T, TInput = T, TContract extends MessageContract<unknown> = never>(
+  contract: MessageContract<T> | ContractWithInput<unknown, TInput> | TContract,
+  message: Payload<TInput> | PayloadOf<TContract>,
+  options?: SendOptions<TTransaction>,
+) => Promise<SendReceipt>
+
+/**
+ * The part of a handler's context that a bus adds; other processors and consumers do not have it. Messages inherit the
+ * handler's transaction, tenant and correlation id, and have the same id on each attempt.
+ */
+export interface BusContext<TTransaction = unknown> extends Timers<TTransaction> {
+  /** Sends a command or job to its one receiver. */
+  readonly send: SendMessage<TTransaction>
+  /** Publishes an event to all of its subscribers. */
+  readonly publish: SendMessage<TTransaction>
+}
+
+/** The context of a transactional handler in a bus. */
+export interface TransactionalBusContext<TTransaction>
+  extends TransactionalContext<TTransaction>, BusContext<TTransaction> {}

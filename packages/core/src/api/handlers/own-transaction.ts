@@ -1,0 +1,59 @@
+import { isRetryOrReject } from '../jobs/job-rules.ts'
+import { errorFields } from '../errors/error-type.ts'
+import { createLogThrottle } from '../../util/logging/log-throttle.ts'
+import type { Logger } from '../../ports/logger.ts'
+import { systemClock } from '../../util/time/system-clock.ts'
+import { postpone, type HandlerResult } from './handler-result.ts'
+import type { HandlerReturn, HandlingContext } from './message-handler.ts'
+import { announceCommit } from './transaction-scope.ts'
+
+const noTransactionDelayMs = 1000
+
+/**
+ * Runs a handler in a transaction of an ORM that also completes its message. Any result but success rolls back. If the
+ * handler cannot be started, no attempt is used.
+ */
+export type HandleInTransaction = (
+  context: HandlingContext,
+  handle: () => HandlerReturn,
+  hasResult: boolean,
+) => Promise<HandlerResult>
+
+/** Creates the {@link HandleInTransaction} of one bus. `opener` names `open` in logs. */
+export function createHandleInTransaction(
+  opener: string,
+  open: (work: (transaction: unknown) => Promise<void>) => PromiseLike<unknown>,
+  logger: Logger,
+): HandleInTransaction {
+  const throttle = createLogThrottle(systemClock)
+  return async (context, handle, hasResult) => {
+    const attempt: { isOpen: boolean; result?: HandlerResult } = { isOpen: false }
+    const committed = Promise.withResolvers<boolean>()
+    try {
+      await open(async (transaction) => {
+        attempt.isOpen = true
+        announceCommit(transaction, committed.promise)
+        Object.assign(context, { transaction })
+        // The wait for a connection can outlast the attempt, and the providers that the handler needs.
+        const isLate = context.signal.aborted || context.stopping.aborted
+        const returned = isLate ? postpone({ afterMs: 0 }) : ((await handle()) as HandlerResult)
+        if (!hasResult || isRetryOrReject(returned)) attempt.result = returned
+        if (attempt.result !== undefined) throw new Error('the handler did not complete its message')
+        await context.completeIn(transaction, returned)
+      })
+      committed.resolve(true)
+      return undefined
+    } catch (error) {
+      committed.resolve(false)
+      if (attempt.result !== undefined) return attempt.result
+      if (attempt.isOpen) throw error
+      const count = throttle()
+      if (count > 0)
+        logger.warn(
+          `${opener} could not open a transaction, so messages wait: check the connection and pool size of the ORM`,
+          { count, ...errorFields(error) },
+        )
+      return postpone({ afterMs: noTransactionDelayMs })
+    }
+  }
+}

@@ -1,0 +1,165 @@
+import { AsyncLocalStorage } from 'node:async_hooks'
+import { TransactionEndedError } from '../errors/transaction-ended.ts'
+import { createLogThrottle } from '../../util/logging/log-throttle.ts'
+import type { Clock } from '../../ports/clock.ts'
+import type { Logger } from '../../ports/logger.ts'
+import { createRunningTime } from '../../util/time/running-time.ts'
+
+/** A transaction, as the code that runs in it sees it. */
+export interface ScopedTransaction<TValue> {
+  /** What writes in the transaction get. */
+  readonly value: TValue
+  /** Resolves when the transaction has ended, with whether it is known to have committed. */
+  readonly committed: Promise<boolean>
+  /** Whether it is part of the surrounding transaction. */
+  readonly isNested?: boolean
+  /** The handle that writes name, if they have to learn of a rollback. */
+  readonly handle?: unknown
+}
+
+/** Tells asynchronous code which transaction it was started in, and what became of that transaction. */
+export interface TransactionScope<TValue> {
+  /** Runs the work of a transaction. */
+  run<T>(transaction: ScopedTransaction<TValue>, work: () => T): Promise<Awaited<T>>
+  /** The value of the surrounding transaction, while its work runs. */
+  current(): TValue | undefined
+  /** The value of the transaction that started the calling code, even if it has ended. */
+  origin(): TValue | undefined
+  /** Whether that transaction, or one around it, has rolled back. */
+  hasRolledBack(): boolean
+  /**
+   * Calls `write` at once with the value of the surrounding transaction. If that is ending, its outcome is awaited first.
+   * After a commit there is no value.
+   *
+   * @throws TransactionEndedError after a rollback.
+   */
+  join<T>(write: (value: TValue | undefined) => Promise<T>): Promise<T>
+}
+
+interface Frame<TValue> {
+  readonly value: TValue
+  readonly parent: Frame<TValue> | undefined
+  readonly ended: Promise<void>
+  /** What to call if it rolls back. */
+  readonly undos: (() => void)[]
+  isWorking: boolean
+  isCommitted?: boolean
+  /** In running time. */
+  refusesUntil: number
+}
+
+/**
+ * How long writes are refused after a rollback. Node gives an interval or a socket the context in which it was created, so
+ * only time tells its callbacks from the remaining branches of the failed work.
+ */
+const refusalMs = 60_000
+
+/** Creates a {@link TransactionScope}. */
+export function createTransactionScope<TValue>(clock: Clock, logger: Logger): TransactionScope<TValue> {
+  const frames = new AsyncLocalStorage<Frame<TValue>>()
+  const throttle = createLogThrottle(clock, refusalMs)
+  const once = createLogThrottle(clock, Number.POSITIVE_INFINITY)
+  const time = createRunningTime(clock)
+  /** The refusal counts from the end of the work or of the transaction, whichever is later. */
+  const onEnd = (frame: Frame<TValue>): void => {
+    if (uncommitted(frame).some(isRolledBack)) frame.refusesUntil = time.after(refusalMs)
+  }
+  /** The innermost frame first. */
+  const uncommitted = (innermost = frames.getStore()): Frame<TValue>[] => {
+    const found = []
+    for (let frame = innermost; frame !== undefined; frame = frame.parent)
+      if (frame.isCommitted !== true) found.push(frame)
+    return found
+  }
+  const join: TransactionScope<TValue>['join'] = (write) => {
+    const around = uncommitted()
+    const [frame] = around
+    if (!around.some(isRolledBack))
+      return frame?.isWorking === false ? frame.ended.then(() => join(write)) : write(frame?.value)
+    if (around.some(({ isWorking, refusesUntil }) => isWorking || time.now() < refusesUntil)) {
+      const count = throttle()
+      if (count > 0)
+        logger.warn(
+          'write refused: the transaction that started its code was rolled back; if it does not belong to that transaction, use bus.transaction(work, { independent: true })',
+          { count },
+        )
+      return Promise.reject(new TransactionEndedError())
+    }
+    if (once() > 0)
+      logger.warn(
+        'a write commits on its own long after the transaction that started its code was rolled back: create intervals and connections outside of transactions',
+      )
+    return write(undefined)
+  }
+  /** Registers with the savepoint of the calling code, if that is in the transaction. */
+  const onRollback = (transaction: Frame<TValue>, undo: () => void): void => {
+    const calling = uncommitted()
+    const around = calling.includes(transaction) ? calling : uncommitted(transaction)
+    if (around.some(isRolledBack)) undo()
+    else around[0]?.undos.push(undo)
+  }
+  /** The writes of a released savepoint roll back with the transaction around it. */
+  const passOnUndos = (frame: Frame<TValue>): void => {
+    const around = uncommitted(frame)
+    const undos = frame.undos.splice(0)
+    if (around.some(isRolledBack)) for (const undo of undos.reverse()) undo()
+    else for (const undo of undos) around[0]?.undos.push(undo)
+  }
+  return {
+    async run<T>(
+      { value, committed, isNested, handle }: ScopedTransaction<TValue>,
+      work: () => T,
+    ): Promise<Awaited<T>> {
+      const frame: Frame<TValue> = {
+        value,
+        parent: isNested === true ? frames.getStore() : undefined,
+        undos: [],
+        isWorking: true,
+        refusesUntil: Number.NEGATIVE_INFINITY,
+        ended: committed.then((isCommitted) => {
+          frame.isCommitted = isCommitted
+          passOnUndos(frame)
+          onEnd(frame)
+        }),
+      }
+      if (isNested !== true && Object(handle) === handle)
+        rollbacks.set(handle as object, onRollback.bind(undefined, frame))
+      try {
+        return await frames.run(frame, work)
+      } finally {
+        frame.isWorking = false
+        onEnd(frame)
+      }
+    },
+    current() {
+      const around = uncommitted()
+      return around[0]?.isWorking === true && !around.some(isRolledBack) ? around[0].value : undefined
+    },
+    origin: () => frames.getStore()?.value,
+    hasRolledBack: () => uncommitted().some(isRolledBack),
+    join,
+  }
+}
+
+function isRolledBack({ isCommitted }: Frame<unknown>): boolean {
+  return isCommitted === false
+}
+
+const rollbacks = new WeakMap<object, (undo: () => void) => void>()
+
+/** Calls `undo` if what is now written in a transaction gets rolled back. Does nothing unless a scope runs that transaction. */
+export function onRollbackOf(transaction: unknown, undo: () => void): void {
+  rollbacks.get(transaction as object)?.(undo)
+}
+
+const commits = new WeakMap<object, Promise<boolean>>()
+
+/** Lets the code around a handler learn the outcome of its transaction, which ends after the handler has returned. */
+export function announceCommit(transaction: unknown, committed: Promise<boolean>): void {
+  if (Object(transaction) === transaction) commits.set(transaction as object, committed)
+}
+
+/** The outcome that {@link announceCommit} has announced for the transaction of a handler. */
+export function commitOf(transaction: unknown): Promise<boolean> | undefined {
+  return commits.get(transaction as object)
+}

@@ -1,0 +1,32 @@
+import type { MessageContract } from '../contracts/message-contract.ts'
+import type { AnyMessageHandler } from '../handlers/message-handler.ts'
+import type { NewMessage } from '../messages/new-message.ts'
+import type { Clock } from '../../ports/clock.ts'
+import type { Logger } from '../../ports/logger.ts'
+import type { MessageStore } from '../../ports/message-store.ts'
+
+/** What a bus gives to its sagas. */
+export interface SagaHost {
+  /** The service's inbox. Available once the bus is created. */
+  readonly inbox: () => Required<Pick<MessageStore, 'append' | 'sagas'>>
+  /** Calls `undo` if a surrounding savepoint of `bus.transaction` rolls back. */
+  readonly onRollback: (undo: () => void) => void
+  /** Time source. */
+  readonly clock: Clock
+  /** Where log lines go. */
+  readonly logger: Logger
+}
+
+/** A saga from `defineSaga` of `@litebus/saga`, as a bus sees it. */
+export interface AnySaga<TTransaction = unknown> {
+  /** Its name, which is also that of its handler group. */
+  readonly name: string
+  /** How long ended instances are kept, in milliseconds. */
+  readonly retentionMs: number
+  /** The jobs that report to it. */
+  readonly jobs: readonly MessageContract<unknown>[]
+  /** The business key of a message, if it can be read. Never throws or rejects. */
+  keyOf(message: NewMessage): string | undefined | Promise<string | undefined>
+  /** Creates its handlers. */
+  handlers(host: SagaHost): readonly AnyMessageHandler<TTransaction>[]
+}

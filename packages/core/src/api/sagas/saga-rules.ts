@@ -1,0 +1,31 @@
+import type { FinalFailure } from '../jobs/failure-of.ts'
+import type { SagaKey, SagaStatus } from '../../ports/saga-store.ts'
+import type { TimerKey } from '../../ports/timer-store.ts'
+
+/** The key under which the context of an inbox handler has its stored message. */
+export const storedMessageKey: unique symbol = Symbol.for('litebus.message')
+
+/** Begins the contract names `<prefix><saga>` of timeouts, and `<prefix><saga>:<job>` of reports. */
+export const sagaPrefix = 'litebus.saga:'
+
+/** The first line of a job's report, which has the format of `failureBody`. With neither result nor failure, it was cancelled. */
+export interface JobReport {
+  /** The instance that sent the job. */
+  readonly instanceId: string
+  /** The id that `send` returned. */
+  readonly messageId: string
+  /** That of the job, so that an erasure by key finds this copy. */
+  readonly orderingKey?: string | undefined
+  /** The stored result. */
+  readonly result?: string | undefined
+  /** Why it has become a dead letter. */
+  readonly failure?: FinalFailure | undefined
+}
+
+/** The timer behind a timeout. */
+export function timerOfSaga({ saga, key, tenantId }: SagaKey, timeout: string): TimerKey {
+  return { contractName: sagaPrefix + saga, key: `${timeout}:${key}`, tenantId }
+}
+
+/** All statuses of an instance. */
+export const sagaStatuses: readonly SagaStatus[] = ['running', 'waiting', 'completed', 'aborted']

@@ -1,0 +1,203 @@
+import type { MessageContract } from '../../api/contracts/message-contract.ts'
+import { errorFields } from '../../api/errors/error-type.ts'
+import { InboxIngressError, OptionsError } from '../../api/errors/errors.ts'
+import { isLiteBusError } from '../../api/errors/litebus-error.ts'
+import { failureBody } from '../../api/jobs/failure-of.ts'
+import type { NewMessage } from '../../api/messages/new-message.ts'
+import { errorText } from '../policies/error-text.ts'
+import type { Clock } from '../../ports/clock.ts'
+import type { Logger } from '../../ports/logger.ts'
+import { systemClock } from '../../util/time/system-clock.ts'
+import { clearBodies } from './body-digest.ts'
+import { altered, type DataKey } from './data-key.ts'
+import { cipherBrand, keyIdFault, type EncryptionOptions } from './encryption-options.ts'
+import {
+  envelopePrefix,
+  isEncrypted,
+  keyIdOf,
+  payloadOf,
+  reportedIn,
+  type Content,
+  type MessageContent,
+} from './envelope.ts'
+import { createKeyCache, type KeyCache, type Patience } from './key-cache.ts'
+import type { JobReport } from '../../api/sagas/saga-rules.ts'
+
+/** Continues synchronously if possible: a write has to reach its store before the caller can end the transaction. */
+export function andThen<T, R>(value: T | Promise<T>, next: (value: T) => R | Promise<R>): R | Promise<R> {
+  return value instanceof Promise ? value.then(next) : next(value)
+}
+
+/** The cipher of some validated options. Without any, it has no keys, so that encrypted messages wait. */
+export function cipherOf(
+  options: EncryptionOptions = { keys: {} },
+  clock: Clock = systemClock,
+  briefMs = 1000,
+): Cipher {
+  return isCipher(options) ? options : new Cipher(options, createKeyCache(options.keys, clock, briefMs))
+}
+
+function isCipher(options: EncryptionOptions): options is Cipher {
+  return cipherBrand in options
+}
+
+/** The body of an encrypted message, with its key. */
+interface Decrypted {
+  readonly body: Uint8Array
+  readonly key?: DataKey | undefined
+}
+
+/** Encrypts and decrypts for one service. It can be passed on in place of its options. */
+export class Cipher implements EncryptionOptions {
+  /** Empty, so that printed options show no keys. */
+  readonly keys: EncryptionOptions['keys'] = {}
+  readonly #options: EncryptionOptions
+  readonly #key: KeyCache
+
+  constructor(options: EncryptionOptions, cache: KeyCache) {
+    this.#options = options
+    this.#key = cache
+    Object.defineProperty(this, cipherBrand, { value: true })
+  }
+
+  /** Whether it encrypts new messages. */
+  get encrypts(): boolean {
+    return this.#options.currentKey !== undefined
+  }
+
+  /**
+   * Fetches the keys that the options name. An outage of the provider is only logged, like one of the database.
+   *
+   * @throws OptionsError if the provider answers without a valid key.
+   */
+  async verify(logger: Logger): Promise<void> {
+    const ids = [this.#options.currentKey, this.#options.identityKey].filter((id) => typeof id === 'string')
+    for (const result of await Promise.allSettled(ids.map(async (id) => this.#key(id, 'full')))) {
+      if (result.status === 'fulfilled') continue
+      const { cause } = result.reason as Error
+      if (isLiteBusError(cause, 'OPTIONS_INVALID')) throw cause
+      logger.warn('an encryption key is unavailable: sends fail until it returns', errorFields(result.reason))
+    }
+  }
+
+  /** The key for new content of a tenant; undefined if this cipher only decrypts. */
+  keyFor(tenantId: string | undefined, patience: Patience = 'full'): DataKey | undefined | Promise<DataKey> {
+    const { currentKey } = this.#options
+    if (typeof currentKey !== 'function')
+      return currentKey === undefined ? undefined : this.#key(currentKey, patience)
+    const id = currentKey(tenantId === '' ? undefined : tenantId)
+    const fault = keyIdFault('currentKey', id)
+    if (fault !== undefined) throw new OptionsError('encryption', [fault])
+    return this.#key(id, patience)
+  }
+
+  /** A digest under the identity key. Requires {@link Cipher.encrypts}. */
+  digest(scope: string, content: Content): string | Promise<string> {
+    return andThen(this.#key(this.#options.identityKey ?? '', 'full'), (key) => key.digest(scope, content))
+  }
+
+  /** Encrypts the body of a message that has its id. */
+  encryptMessage(message: NewMessage, patience: Patience): NewMessage | Promise<NewMessage> {
+    return andThen(this.keyFor(message.tenantId, patience), (key) =>
+      key === undefined
+        ? message
+        : andThen(this.digest(message.id, message.body), (digest) => {
+            const body = Buffer.from(key.encrypt(purposeOf(message), message.body, digest), 'latin1')
+            if (message.idIsNew !== true) clearBodies.set(body, message.body)
+            return { ...message, body }
+          }),
+    )
+  }
+
+  /** Encrypts a corrected body as the stored one is, since the ids of its follow-ups depend on that key. */
+  async encryptLike(stored: MessageContent, body: Uint8Array): Promise<Uint8Array> {
+    if (!isEncrypted(payloadOf(stored))) return body
+    const key = await this.#keyOf(payloadOf(stored), 'full')
+    return Buffer.from(key.encrypt(purposeOf(stored), body, key.digest('correction', stored.body)))
+  }
+
+  /** Returns undefined for a body in clear text. Throws or rejects as {@link DataKey.decrypt} does. */
+  decryptMessage(
+    message: MessageContent,
+    patience: Patience = 'full',
+  ): Decrypted | undefined | Promise<Decrypted> {
+    const reported = reportedIn(message)
+    if (reported !== undefined) return this.#decryptReport(message.body, reported, patience)
+    const content = payloadOf(message)
+    if (!isEncrypted(content)) return undefined
+    return andThen(this.#keyOf(content, patience), (key) => ({
+      body: key.decrypt(purposeOf(message), content),
+      key,
+    }))
+  }
+
+  /** Decrypts a result, an error text or the like. Clear text is returned as it is. */
+  async decryptText(purpose: string, text: string, patience: Patience = 'full'): Promise<string> {
+    return keyIdOf(text) === undefined
+      ? text
+      : (await this.#keyOf(text, patience)).decrypt(purpose, text).toString()
+  }
+
+  /** The same for bytes. */
+  async decryptBytes(purpose: string, bytes: Uint8Array, patience: Patience = 'full'): Promise<Uint8Array> {
+    return isEncrypted(bytes) ? (await this.#keyOf(bytes, patience)).decrypt(purpose, bytes) : bytes
+  }
+
+  /** The error text to store, under the key of its message or else the current one. Undefined if that is not at hand. */
+  errorText(error: unknown, message?: MessageContent): string | undefined {
+    const content = message === undefined ? '' : payloadOf(message)
+    const decrypted = message && atHand(() => this.decryptMessage(message, 'brief'))
+    const text = errorText(error, Buffer.from(decrypted?.body ?? content).toString())
+    if (text === undefined || (!this.encrypts && !isEncrypted(content))) return text
+    const key =
+      atHand(() => this.#keyOf(content, 'brief')) ?? atHand(() => this.keyFor(message?.tenantId, 'brief'))
+    return key?.encrypt('error', text)
+  }
+
+  /** Throws an `InboxIngressError` if `requireEncrypted` refuses a delivery. */
+  admit(contractName: string, body: Uint8Array, contracts: readonly MessageContract<unknown>[]): void {
+    if (this.#options.requireEncrypted !== true || isEncrypted(body)) return
+    if (contracts.some(({ name, clearOnBroker }) => name === contractName && clearOnBroker === true)) return
+    throw new InboxIngressError(
+      'expected an encrypted body, found clear text; set encryption.currentKey in its sender, or clearOnBroker in its contract',
+      { deliveryFault: { part: 'body', expected: 'an encrypted body' } },
+    )
+  }
+
+  #keyOf(envelope: Content, patience: Patience): DataKey | Promise<DataKey> {
+    const id = keyIdOf(envelope)
+    if (id === undefined) throw altered()
+    return this.#key(id, patience)
+  }
+
+  async #decryptReport(body: Uint8Array, reported: MessageContent, patience: Patience): Promise<Decrypted> {
+    const line = Buffer.from(body.subarray(0, body.length - reported.body.length)).toString()
+    if (!isEncrypted(reported.body) && !line.includes(envelopePrefix)) return { body }
+    const { failure, result, ...rest } = JSON.parse(line) as JobReport
+    const text = failure?.text && (await this.decryptText('error', failure.text, patience))
+    const facts = {
+      ...rest,
+      failure: failure && { ...failure, text },
+      result: result && (await this.decryptText('result', result, patience)),
+    }
+    const decrypted = await this.decryptMessage(reported, patience)
+    return { body: failureBody(facts, (decrypted ?? reported).body), key: decrypted?.key }
+  }
+}
+
+/** Id and tenant are left out: fan-out, timers and the ingress change them. */
+function purposeOf({ contractName, contractVersion }: MessageContent): string {
+  return `body ${contractName} ${String(contractVersion)}`
+}
+
+/** The result, if there is one without waiting. */
+function atHand<T>(work: () => T | Promise<T>): T | undefined {
+  try {
+    const result = work()
+    if (!(result instanceof Promise)) return result
+    result.catch(() => undefined)
+  } catch {
+    // The dispatch has reported it.
+  }
+  return undefined
+}

@@ -1,0 +1,77 @@
+/*
+ * The format of encrypted content: `litebus-enc1~digest~keyId~keyCheck~data`. It is ASCII, so that it fits text columns,
+ * and so that PostgreSQL leases and SQS need no second encoding. docs/guides/personal-data.md specifies it.
+ */
+import { failurePrefix } from '../../api/jobs/failure-of.ts'
+import type { StoredMessage } from '../../api/messages/new-message.ts'
+import { sagaPrefix } from '../../api/sagas/saga-rules.ts'
+
+/** Starts all encrypted content. */
+export const envelopePrefix = 'litebus-enc1~'
+/** The content type of an encrypted body on a broker. */
+export const encryptedContentType = 'application/vnd.litebus.encrypted'
+/** Matches a key id. */
+export const keyIdPattern = '[A-Za-z0-9_.:@-]{1,128}'
+/** No header is longer. */
+export const maxHeaderBytes = 180
+
+const header = new RegExp(`^${envelopePrefix}[A-Za-z0-9_-]{0,30}~(${keyIdPattern})~`, 'u')
+
+/** Bytes, or the text that a store has decoded from them. */
+export type Content = Uint8Array | string
+/** What decrypting needs of a message. */
+export type MessageContent = Pick<
+  StoredMessage,
+  'contractName' | 'contractVersion' | 'body' | 'text' | 'tenantId'
+>
+
+/** The start of some content, with one character per byte. */
+export function asciiOf(content: Content, length: number = content.length): string {
+  if (typeof content === 'string') return content.slice(0, length)
+  return Buffer.from(content.buffer, content.byteOffset, content.byteLength).toString('latin1', 0, length)
+}
+
+/** Whether content claims to be an envelope. It may still be malformed. */
+export function isEncrypted(content: Content): boolean {
+  if (typeof content === 'string') return content.startsWith(envelopePrefix)
+  return (
+    content[0] === envelopePrefix.charCodeAt(0) && asciiOf(content, envelopePrefix.length) === envelopePrefix
+  )
+}
+
+/** The key id of an envelope; undefined for other content. */
+export function keyIdOf(content: Content): string | undefined {
+  return header.exec(asciiOf(content, maxHeaderBytes))?.[1]
+}
+
+/** Matches the prefix of the contracts whose bodies a store builds: a line of facts, then the stored body of another row. */
+export const reportPattern: string = `^(?:${failurePrefix}|${sagaPrefix}[^:]+:)`.replaceAll('.', '[.]')
+const reportPrefix = new RegExp(reportPattern, 'u')
+
+/** For such a report, the message within it. */
+export function reportedIn(message: MessageContent): MessageContent | undefined {
+  if (!reportPrefix.test(message.contractName) || isEncrypted(message.body)) return undefined
+  const { contractName, contractVersion, body } = message
+  return {
+    contractName: contractName.replace(reportPrefix, ''),
+    contractVersion,
+    body: body.subarray(body.indexOf(0x0a) + 1),
+  }
+}
+
+/** Captures the key id of the error text or result in the first line of a report. */
+export const outcomeKeyPattern: string = `"(?:text|result)": ?"${envelopePrefix}~([^~"]+)~`
+const outcomeKey = new RegExp(outcomeKeyPattern, 'u')
+
+/** The distinct keys that a body needs; undefined stands for a payload in clear text. */
+export function keyIdsOf(message: MessageContent): (string | undefined)[] {
+  const payload = payloadOf(message)
+  const line = reportedIn(message) ? asciiOf(message.body, message.body.length - payload.length) : ''
+  const ofPayload = payload.length === 0 ? [] : [keyIdOf(payload)]
+  return [...new Set([...ofPayload, ...(outcomeKey.exec(line)?.slice(1) ?? [])])]
+}
+
+/** The part of a stored body that is the payload, encrypted or not. */
+export function payloadOf(message: MessageContent): Content {
+  return reportedIn(message)?.body ?? message.text ?? message.body
+}

@@ -1,0 +1,71 @@
+import { isLiteBusError } from '../../api/errors/litebus-error.ts'
+import { ownCode } from './classify-failure.ts'
+import { unwrapException } from './unwrap-exception.ts'
+
+/** Longest text of an error that is kept, in bytes of UTF-8. */
+const errorTextBytes = 1024
+
+/** The end of a `JSON.parse` error message, which quotes the input. */
+const quotedJson = /, (?:\.\.\.)?"[\s\S]*"(?:\.\.\.)?(?= is not valid JSON)/u
+
+/** Bounds a chain of causes, which may be circular. */
+const maxCauses = 5
+
+/**
+ * The text of any thrown value and its causes, for operators: at most 1 KB, truncated at a character boundary, with the
+ * message's payload removed. Undefined if there is no text. Never throws.
+ */
+export function errorText(error: unknown, payload = ''): string | undefined {
+  const [first, ...causes] = chainOf(error, payload)
+  if (first === undefined) return undefined
+  // A long first text, such as an ORM's failed query, leaves half of the room to its causes.
+  const tail = cut(
+    causes.map((text) => `; caused by: ${text}`).join(''),
+    Math.max(errorTextBytes / 2, errorTextBytes - Buffer.byteLength(first)),
+  )
+  return cut(first, errorTextBytes - Buffer.byteLength(tail)) + tail
+}
+
+/** The texts of an error and its causes, except those that an earlier text quotes. */
+function chainOf(error: unknown, payload: string): readonly string[] {
+  const texts: string[] = []
+  try {
+    let current = unwrapException(error)
+    for (let depth = 0; depth <= maxCauses; depth += 1) {
+      const text = ownText(current, payload)
+      if (text !== '' && !texts.some((earlier) => earlier.includes(text)))
+        texts.push(codePrefix(current) + text)
+      // LiteBus errors omit the text of their cause on purpose: a parser or driver may quote payload fields or secrets.
+      if (typeof current !== 'object' || current === null || isLiteBusError(current)) break
+      current = unwrapException((current as Error).cause)
+    }
+  } catch {
+    // A getter has thrown; the texts before it are still useful.
+  }
+  return texts
+}
+
+function ownText(error: unknown, payload: string): string {
+  const text: unknown = typeof error === 'object' && error !== null ? (error as Error).message : error
+  if (typeof text !== 'string') return ''
+  const bare = payload.length > 2 ? text.replaceAll(payload, '[payload]') : text
+  // Databases reject lone surrogates and NUL.
+  return cut(bare.replace(quotedJson, ', the text'), errorTextBytes).toWellFormed().replaceAll('\0', '\uFFFD')
+}
+
+/**
+ * Codes like `card_declined` or 11000 are not used as failure codes, which reach logs and brokers, so prefix the text
+ * with them.
+ */
+function codePrefix(error: unknown): string {
+  if (typeof error !== 'object' || error === null || error instanceof DOMException) return ''
+  const { code } = error as { readonly code?: unknown }
+  const isCode = Number.isSafeInteger(code) || (typeof code === 'string' && /^[\w./-]{1,64}$/u.test(code))
+  return isCode && ownCode(error) === undefined ? `${String(code)}: ` : ''
+}
+
+function cut(text: string, bytes: number): string {
+  // Writes whole characters only.
+  const { read } = new TextEncoder().encodeInto(text, new Uint8Array(bytes))
+  return text.slice(0, read)
+}

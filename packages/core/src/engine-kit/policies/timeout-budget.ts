@@ -1,0 +1,97 @@
+import { definedOptions } from '../../util/options/defined-options.ts'
+import { optional, type DefaultedRule, type OptionShape } from '../../util/options/option-rules.ts'
+import { defaultsOf, resolveGroup } from '../../util/options/read-options.ts'
+import type { Clock } from '../../ports/clock.ts'
+import { categoriesRule } from './categories-rule.ts'
+import type { FailureCategory } from './failure.ts'
+
+/**
+ * Limits how many messages may be dead-lettered because a dependency of the handler did not respond. When the budget is
+ * used up, a consumer holds its deliveries and waits, and a processor releases the message without using its last
+ * attempt. This keeps an outage from dead-lettering a whole queue.
+ */
+export interface TimeoutBudgetOptions {
+  /** Failure categories that the budget applies to. @defaultValue TIMEOUT and DEPENDENCY */
+  readonly categories?: readonly FailureCategory[]
+  /** Interval at which the budget grows by one dead letter, in milliseconds. @defaultValue 5 minutes */
+  readonly refillMs?: number
+  /** Dead letters added to the budget for each message that succeeds. @defaultValue 1 */
+  readonly perSuccess?: number
+  /** Maximum and initial size of the budget. @defaultValue 10 */
+  readonly max?: number
+}
+
+/** A token bucket: each dead letter takes one token. No I/O. */
+export interface TimeoutBudget {
+  /** Whether a failure of this category needs a token. */
+  applies(category: FailureCategory): boolean
+  /** Takes a token, if there is one. */
+  take(): boolean
+  /** Records a successful message, which adds tokens. */
+  succeeded(): void
+  /** Milliseconds until there is a token, 0 when there is one now. */
+  untilToken(): number
+}
+
+/**
+ * Creates a full budget: a few messages that always fail block nothing, and an outage dead-letters at most `max` before
+ * refills limit the rate.
+ */
+export function createTimeoutBudget(
+  options: Required<TimeoutBudgetOptions>,
+  clock: Pick<Clock, 'monotonic'>,
+): TimeoutBudget {
+  const categories = new Set(options.categories)
+  let tokens = options.max
+  let since = clock.monotonic()
+  const refill = (): void => {
+    const now = clock.monotonic()
+    const gained = Math.floor((now - since) / options.refillMs)
+    if (gained <= 0) return
+    tokens = Math.min(options.max, tokens + gained)
+    since += gained * options.refillMs
+  }
+  return {
+    applies: (category) => categories.has(category),
+    take() {
+      refill()
+      if (tokens < 1) return false
+      tokens -= 1
+      return true
+    },
+    succeeded() {
+      refill()
+      tokens = Math.min(options.max, tokens + options.perSuccess)
+    },
+    untilToken() {
+      refill()
+      return tokens >= 1 ? 0 : since + options.refillMs - clock.monotonic()
+    },
+  }
+}
+
+const shape: OptionShape<TimeoutBudgetOptions> = {
+  categories: categoriesRule(['TIMEOUT', 'DEPENDENCY']),
+  refillMs: optional.duration(5 * 60_000, { min: 1 }),
+  perSuccess: optional.integer(1, { max: 1000 }),
+  max: optional.integer(10, { min: 1, max: 1_000_000 }),
+}
+
+/** Fills in the defaults; undefined if the budget is disabled. */
+export function resolveTimeoutBudget(
+  given: TimeoutBudgetOptions | false | undefined,
+): Required<TimeoutBudgetOptions> | undefined {
+  if (given === false) return undefined
+  return { ...defaultsOf(shape), ...definedOptions(given ?? {}) } as Required<TimeoutBudgetOptions>
+}
+
+/** The rule of a `timeoutBudget` option. */
+export const timeoutBudgetRule: DefaultedRule = optional.checked(
+  optional.any(undefined),
+  (checks, name, given: unknown) => {
+    if (given === false) return
+    if (typeof given === 'object')
+      checks.faults.push(...resolveGroup(`${name}.`, definedOptions(given ?? {}), shape).faults)
+    else checks.faults.push(`expected ${name} to be an object or false, found ${typeof given}`)
+  },
+)

@@ -1,0 +1,284 @@
+import { createPayloadInspector } from './payload-inspector.ts'
+import type { Logger } from '../../ports/logger.ts'
+import { createContractRegistry } from '../../api/contracts/contract-registry.ts'
+import type { MessageContract } from '../../api/contracts/message-contract.ts'
+import { OptionsError, InvalidOperationError } from '../../api/errors/errors.ts'
+import type { HandlerContext } from '../../api/handlers/handler-context.ts'
+import { copyForGroup, defaultGroup, type GroupsOf } from '../../api/messages/group-copy.ts'
+import type { Axis } from '../../api/messages/message-state.ts'
+import type { NewMessage } from '../../api/messages/new-message.ts'
+import type { TraceContext } from '../../api/messages/trace-context.ts'
+import type { Mutable } from '../../util/options/mutable.ts'
+import { optional, type DefaultedRule, type OptionShape } from '../../util/options/option-rules.ts'
+import { resolveOptions } from '../../util/options/read-options.ts'
+import { isolateTelemetry, isolateLogger } from '../../util/logging/isolate.ts'
+import type { AppendResult, MessageAppender, MessageStore, StoredReceipt } from '../../ports/message-store.ts'
+import type { Telemetry } from '../../ports/telemetry.ts'
+import type { BatchOptions, TransactionalWriteOptions, WriteItem } from '../../ports/writers.ts'
+import { storeRule } from '../../store-kit/stores/store-rule.ts'
+import { isTransactionEnded } from '../../api/errors/transaction-ended.ts'
+import { fanOut } from './fan-out.ts'
+import { batchNames, refuseMisshapen, refuseMisspelt, slotNames, writeNames } from './option-names.ts'
+import { prepareNow, type WriterSettings } from './prepare-message.ts'
+import { createRoundTripCheck } from './round-trip.ts'
+import { createWarnOnce, warnOfOptions, warnOfRepeat } from './write-warnings.ts'
+import { cipherOf } from '../encryption/cipher.ts'
+import { encryptionRule, type EncryptionOptions } from '../encryption/encryption-options.ts'
+
+/** Options of a writer of either axis. */
+export interface WriterOptions<TTransaction> {
+  /** The inbox or outbox of a storage. */
+  readonly store: Pick<
+    MessageStore<TTransaction>,
+    'axis' | 'append' | 'appendWhenReady' | 'ownsTransaction' | 'leaseFeatures' | 'supportsEncryption'
+  >
+  /** Contracts that may be written. */
+  readonly contracts: readonly MessageContract<unknown>[]
+  /**
+   * Whether a write with `bodyIsValidated` may name a contract that is not in `contracts`. An ingress with
+   * `storeEverything` needs this.
+   * @defaultValue false
+   */
+  readonly allowUnknownContracts?: boolean
+  /** Writes every message for the processors of this group, under its own id. @defaultValue the default group */
+  readonly group?: string
+  /** Writes one row per handler group of a contract, all or none. @defaultValue one row */
+  readonly groupsOf?: GroupsOf
+  /** The name from which the ids of a group's rows derive. @defaultValue the name of the group */
+  readonly lineageOf?: (contractName: string, group: string) => string
+  /** Called before each write with its transaction, to refresh the data behind `groupsOf`. The write waits for a returned promise. */
+  readonly refresh?: (transaction: unknown) => Promise<void> | undefined
+  /** Largest body in bytes; 0 means no limit. @defaultValue 4 MiB */
+  readonly maxMessageBytes?: number
+  /**
+   * `commit`: producers of one ordering key are serialized, so that their messages keep commit order.
+   * @defaultValue 'happensBefore'
+   */
+  readonly ordering?: 'happensBefore' | 'commit'
+  /** Messages without their own trace context get that of the code that writes them. @defaultValue none */
+  readonly telemetry?: Telemetry
+  /** Refuses to write without the caller's transaction, which is easy to forget. @defaultValue false */
+  readonly requireTransaction?: boolean
+  /**
+   * Refuses messages that JSON would silently change: a `Map` becomes `{}`, `NaN` becomes `null`, a `Date` arrives as
+   * text. Also refuses those that their own schema rejects after serialization.
+   * If false, the first such message of each contract is logged.
+   * @defaultValue false
+   */
+  readonly strictPayloads?: boolean
+  /** Encrypts the bodies. @defaultValue none */
+  readonly encryption?: EncryptionOptions
+  /** Where log lines go. @defaultValue warnings and errors go to the console */
+  readonly logger?: Logger
+}
+
+/** The default of `maxMessageBytes`. */
+export const defaultMaxMessageBytes: number = 4 * 1024 * 1024
+
+/** The rule of `maxMessageBytes`, shared by the writers and the ingress that feeds an inbox. */
+export const maxMessageBytesRule: DefaultedRule = optional.integer(defaultMaxMessageBytes)
+
+const writerShape = (axis: Axis): OptionShape<WriterOptions<never>> => ({
+  store: storeRule(axis, { members: ['axis', 'append'] }),
+  contracts: 'list',
+  group: 'text?',
+  groupsOf: 'function?',
+  lineageOf: 'function?',
+  refresh: 'function?',
+  allowUnknownContracts: optional.kind('boolean?', false),
+  maxMessageBytes: maxMessageBytesRule,
+  ordering: optional.oneOf('happensBefore', ['happensBefore', 'commit']),
+  telemetry: optional.telemetry,
+  requireTransaction: optional.kind('boolean?', false),
+  strictPayloads: optional.kind('boolean?', false),
+  encryption: encryptionRule,
+  logger: optional.logger,
+})
+
+/** The logic shared by inbox and outbox: prepares messages, appends them, and returns one result for each. */
+export interface MessageWriter<TTransaction> {
+  /** Writes all items or none. */
+  write(items: readonly WriteItem[], options?: BatchOptions<TTransaction>): Promise<readonly AppendResult[]>
+  /** Validates and serializes a message without writing it. Returns a promise only if its schema is asynchronous. */
+  prepare(item: WriteItem): NewMessage | Promise<NewMessage>
+  /** Writes one message. */
+  writeOne<T>(
+    contract: MessageContract<T>,
+    message: T,
+    options?: TransactionalWriteOptions<TTransaction>,
+  ): Promise<AppendResult>
+}
+
+/**
+ * Builds a writer of an axis.
+ *
+ * @throws OptionsError when the store is of the other axis, or options are not valid.
+ */
+export function createMessageWriter<TTransaction>(
+  axis: Axis,
+  given: WriterOptions<TTransaction>,
+): MessageWriter<TTransaction> {
+  const { options, checks } = resolveOptions<
+    typeof given,
+    'group' | 'groupsOf' | 'lineageOf' | 'refresh' | 'encryption'
+  >(axis, given, {
+    shape: writerShape(axis),
+  })
+  const { contracts, maxMessageBytes, ordering, telemetry, requireTransaction, strictPayloads, logger } =
+    options
+  checks.that(
+    options.encryption === undefined || options.store.supportsEncryption === true,
+    'expected a store that supports encryption, found one without supportsEncryption: upgrade the storage package',
+  )
+  if (checks.faults.length > 0) throw new OptionsError(axis, checks.faults)
+  const store = appenderOf(options)
+  const isolated = isolateTelemetry(telemetry)
+  const warn = createWarnOnce(isolateLogger(logger))
+  const settings: WriterSettings = {
+    registry: createContractRegistry(contracts),
+    maxMessageBytes,
+    allowUnknownContracts: options.allowUnknownContracts,
+    encryption: options.encryption && cipherOf(options.encryption),
+    storesContentType: axis === 'outbox',
+    lacksPriorities: options.store.leaseFeatures?.priority !== true,
+    currentTrace: () => isolated.currentTrace?.(),
+    inspect: createPayloadInspector({ strict: strictPayloads, logger: isolateLogger(logger) }),
+    checkRoundTrip: createRoundTripCheck(strictPayloads, warn),
+  }
+
+  /** The transaction of the handler that sends, if the write can join it. */
+  const transactionOfHandler = (items: readonly WriteItem[]): TTransaction | undefined => {
+    for (const { contract, options } of items) {
+      const transaction = (options?.from as Partial<HandlerContext<TTransaction & object>> | undefined)
+        ?.transaction
+      if (transaction === undefined) continue
+      if (store.ownsTransaction?.(transaction) === true) return transaction
+      warn(
+        contract,
+        "a transactional handler sends through another storage or after its commit, so the message is not part of its transaction: await the send, and pass transaction or use the handler's storage",
+      )
+    }
+    return undefined
+  }
+  const write: MessageWriter<TTransaction>['write'] = async (items, batch = {}) => {
+    refuseMisspelt(axis, batch, batchNames)
+    refuseMisshapen(axis, items)
+    const { transaction = transactionOfHandler(items) } = batch
+    if (requireTransaction && transaction === undefined) {
+      throw new InvalidOperationError(
+        `expected the transaction that requireTransaction asks for, found none: nothing was written; pass { transaction } with the options of the write`,
+      )
+    }
+    for (const item of items) {
+      if (item.options !== undefined) refuseMisspelt(axis, item.options, slotNames)
+    }
+    // Await nothing before calling the store: if the caller does not await this write, its transaction might end first.
+    const messages = prepareAll(
+      items.map((item) => withTransaction(item, batch.transaction)),
+      settings,
+    )
+    for (const item of items) warnOfOptions(item, warn)
+    const options = transaction === undefined ? { ordering } : { ordering, transaction }
+    if (!(messages instanceof Promise)) return messages.length === 0 ? [] : store.append(messages, options)
+    // Avoid an unhandled rejection: a store that refuses the transaction never awaits the messages.
+    messages.catch(() => undefined)
+    return transaction === undefined || store.appendWhenReady === undefined
+      ? store.append(await messages, options)
+      : store.appendWhenReady(messages, options)
+  }
+  return {
+    async write(items, batch) {
+      const results = await write(items, batch)
+      for (const [index, item] of items.entries())
+        if (results[index]?.status === 'existing') warnOfRepeat(item, warn)
+      return results
+    },
+    prepare: (item) => prepareNow(item, settings),
+    async writeOne(contract, message, options = {}) {
+      refuseMisspelt(axis, options, writeNames)
+      const { transaction, ...slot } = options
+      const items = [{ contract, message, options: slot }]
+      const [result] = await write(items, transaction === undefined ? {} : { transaction })
+      if (result === undefined)
+        throw new OptionsError(axis, ['expected one result a message from the store, found none'])
+      if (result.status === 'existing') warnOfRepeat({ contract, options }, warn)
+      return result
+    },
+  }
+}
+
+function appenderOf<TTransaction>({
+  store,
+  group = defaultGroup,
+  groupsOf,
+  lineageOf,
+  refresh,
+}: WriterOptions<TTransaction>): MessageAppender<TTransaction> {
+  if (group === defaultGroup && groupsOf === undefined) return store
+  const rowsOf = (message: NewMessage): NewMessage[] => {
+    const groups = groupsOf?.(message.contractName) ?? []
+    if (groups.length > 0)
+      return groups.map((name) => copyForGroup(message, name, lineageOf?.(message.contractName, name)))
+    return [group === defaultGroup ? message : { ...message, group }]
+  }
+  return fanOut(store, rowsOf, refresh)
+}
+
+/** The id of a handler's send depends on which earlier sends were rolled back, so it has to know its transaction. */
+function withTransaction(item: WriteItem, transaction: unknown): WriteItem {
+  if (transaction === undefined || item.options?.from === undefined) return item
+  const options = { ...item.options, transaction }
+  return { ...item, options }
+}
+
+/** Returns a promise only if a message is prepared asynchronously. */
+function prepareAll(
+  items: readonly WriteItem[],
+  settings: WriterSettings,
+): readonly NewMessage[] | Promise<readonly NewMessage[]> {
+  const prepared: (NewMessage | Promise<NewMessage>)[] = []
+  const all = async (): Promise<readonly NewMessage[]> =>
+    Promise.all(prepared.map((message) => Promise.resolve(message)))
+  try {
+    for (const item of items) prepared.push(prepareNow(item, settings))
+  } catch (error) {
+    // Avoid unhandled rejections: other messages may fail too, and are no longer awaited.
+    all().catch(() => undefined)
+    throw error
+  }
+  return prepared.every(isReady) ? prepared : all()
+}
+
+function isReady(message: NewMessage | Promise<NewMessage>): message is NewMessage {
+  return !(message instanceof Promise)
+}
+
+/**
+ * Returns the result of a write to its caller, marking a `TransactionEndedError` as handled. A write whose transaction
+ * was already rolled back is refused and logged by its store, and loses nothing. If the caller did not await it, the
+ * unhandled rejection would by default end the Node.js process at each such rollback.
+ */
+export function toCaller<T>(writing: Promise<T>): Promise<T> {
+  const answer = writing.catch((error: unknown) => {
+    if (isTransactionEnded(error)) answer.catch(() => undefined)
+    throw error
+  })
+  return answer
+}
+
+/** The part of a receipt that both axes share. */
+export function receiptOf(receipt: StoredReceipt): {
+  readonly id: string
+  readonly contract: { readonly name: string; readonly version: number }
+  readonly tenantId?: string
+  readonly trace?: TraceContext
+} {
+  const { id, contractName, contractVersion, tenantId, trace } = receipt
+  const shared: Mutable<ReturnType<typeof receiptOf>> = {
+    id,
+    contract: { name: contractName, version: contractVersion },
+  }
+  if (tenantId !== undefined) shared.tenantId = tenantId
+  if (trace !== undefined) shared.trace = trace
+  return shared
+}

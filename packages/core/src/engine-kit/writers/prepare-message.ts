@@ -1,0 +1,244 @@
+import type { PayloadInspector } from './payload-inspector.ts'
+import { createHash } from 'node:crypto'
+import type { ContractRegistry } from '../../api/contracts/contract-registry.ts'
+import { encodeNow } from '../../api/contracts/contract-registry.ts'
+import type { MessageContract } from '../../api/contracts/message-contract.ts'
+import { shortLived } from '../../transport-kit/deliveries/short-lived.ts'
+import { ArgumentError, MessageContractNotRegisteredError } from '../../api/errors/errors.ts'
+import { idOfSend } from '../../util/ids/deterministic-ids.ts'
+import { isUuid, normalizeUuid, uuidV7 } from '../../util/ids/uuid.ts'
+import type { NewMessage } from '../../api/messages/new-message.ts'
+import type { TraceContext } from '../../api/messages/trace-context.ts'
+import type { Mutable } from '../../util/options/mutable.ts'
+import type { WriteItem, WriteOptions } from '../../ports/writers.ts'
+import type { RoundTripCheck } from './round-trip.ts'
+import { writeFaults } from './write-faults.ts'
+import { type HandlerIdentity } from '../../api/handlers/handler-context.ts'
+import { andThen, cipherOf } from '../encryption/cipher.ts'
+import type { EncryptionOptions } from '../encryption/encryption-options.ts'
+import { encryptedContentType, isEncrypted } from '../encryption/envelope.ts'
+import { jsonSerializer } from '../../api/contracts/json-serializer.ts'
+
+/** A writer's settings for preparing messages. */
+export interface WriterSettings {
+  /** Contracts that may be written. */
+  readonly registry: ContractRegistry
+  /** Whether a validated body may be of a contract that is not registered. @defaultValue false */
+  readonly allowUnknownContracts?: boolean
+  /** Largest body in bytes; 0 means no limit. */
+  readonly maxMessageBytes: number
+  /**
+   * Whether the content type of a contract's serializer is stored, for a relay to publish with the message.
+   * @defaultValue false
+   */
+  readonly storesContentType?: boolean
+  /** Whether the store would ignore a priority. @defaultValue false */
+  readonly lacksPriorities?: boolean
+  /** Encrypts bodies once their ids are derived. */
+  readonly encryption?: EncryptionOptions | undefined
+  /** Checks messages before they are serialized. */
+  readonly inspect?: PayloadInspector
+  /** Checks messages after they are serialized. */
+  readonly checkRoundTrip?: RoundTripCheck
+  /** Trace context of the code that writes. */
+  readonly currentTrace?: (() => TraceContext | undefined) | undefined
+}
+
+/**
+ * Validates, serializes and identifies one message before any write; when it throws, nothing was written.
+ *
+ * @throws ArgumentError when an option is not valid or the body is too large.
+ * @throws MessageContractNotRegisteredError when the contract is not registered.
+ * @throws PayloadError when the message is refused by its schema or cannot be serialized, or received bytes cannot be
+ * decoded or are refused.
+ */
+export async function prepareMessage(item: WriteItem, settings: WriterSettings): Promise<NewMessage> {
+  return prepareNow(item, settings)
+}
+
+/** Like `prepareMessage`, but synchronous if no step is asynchronous; it then throws instead of rejecting. */
+export function prepareNow(item: WriteItem, settings: WriterSettings): NewMessage | Promise<NewMessage> {
+  const prepared = prepareClear(item, settings)
+  const cipher = settings.encryption && cipherOf(settings.encryption)
+  // A delivery that is encrypted is stored as it is, so that receiving needs no key.
+  if (cipher?.encrypts !== true || (isValidated(item) && isEncrypted(item.options.body))) return prepared
+  return andThen(prepared, (clear) =>
+    andThen(cipher.encryptMessage(clear, isValidated(item) ? 'brief' : 'full'), (message) => {
+      if (!isValidated(item)) refuseTooLarge(message.body, settings)
+      if (settings.storesContentType !== true) return message
+      // The row says what the broker gets, since the relay may be of a release that does not know the contract.
+      const { clearOnBroker, serializer = jsonSerializer } = settings.registry.resolve(
+        clear.contractName,
+        clear.contractVersion,
+      )
+      return {
+        ...message,
+        contentType: clearOnBroker === true ? serializer.contentType : encryptedContentType,
+      }
+    }),
+  )
+}
+
+function prepareClear(item: WriteItem, settings: WriterSettings): NewMessage | Promise<NewMessage> {
+  if (isValidated(item)) return prepareValidated(item, settings)
+  const { contract, message, options = {} } = item
+  refuseFaults(options)
+  const finish = (body: Uint8Array): NewMessage => {
+    refuseTooLarge(body, settings)
+    return newMessage(contract, { options, body, settings })
+  }
+  const { body } = options
+  if (body === undefined) {
+    settings.inspect?.(contract, message)
+    const encoded = serialize(contract, message, settings)
+    return encoded instanceof Promise ? encoded.then(finish) : finish(encoded)
+  }
+  refuseTooLarge(body, settings)
+  // Decode now: a body that the receiver cannot read would be lost after the sender was told that the write succeeded.
+  const decoded = settings.registry.decodeNow(contract.name, contract.version, body)
+  return decoded instanceof Promise ? decoded.then(() => finish(body)) : finish(body)
+}
+
+/** An item with a body that the caller has already validated. */
+type ValidatedItem = WriteItem & { readonly options: WriteOptions & { readonly body: Uint8Array } }
+
+/** Whether an item has a body that the caller has already validated. */
+function isValidated(item: WriteItem): item is ValidatedItem {
+  const { options } = item
+  return options?.body !== undefined && options.bodyIsValidated === true
+}
+
+/** Prepares an item with an already validated body; always synchronous. */
+function prepareValidated({ contract, options }: ValidatedItem, settings: WriterSettings): NewMessage {
+  const { body } = options
+  refuseFaults(options)
+  // No size check: the caller has applied its own limit, and rejecting the body here would lose an admitted delivery.
+  if (settings.allowUnknownContracts !== true) settings.registry.resolve(contract.name, contract.version)
+  return newMessage(contract, { options, body, settings })
+}
+
+function refuseFaults(options: WriteOptions): void {
+  const faults = writeFaults(options)
+  if (faults.length > 0) throw new ArgumentError(faults.join('; '))
+}
+
+function refuseTooLarge(body: Uint8Array, { maxMessageBytes }: WriterSettings): void {
+  if (maxMessageBytes === 0 || body.byteLength <= maxMessageBytes) return
+  throw new ArgumentError(
+    `expected a body of at most ${String(maxMessageBytes)} bytes, found ${String(body.byteLength)}${isEncrypted(body) ? ' after encryption' : ''}; raise maxMessageBytes if the broker allows it, in every receiver first, or send a reference`,
+  )
+}
+
+function newMessage(
+  { name, version }: Pick<MessageContract<unknown>, 'name' | 'version'>,
+  {
+    options,
+    body,
+    settings,
+  }: { readonly options: WriteOptions; readonly body: Uint8Array; readonly settings: WriterSettings },
+): NewMessage {
+  const {
+    orderingKey,
+    topic,
+    headers,
+    sourceId,
+    idempotency,
+    visibility,
+    from,
+    priority = 'normal',
+  } = options
+  if (priority !== 'normal' && settings.lacksPriorities === true)
+    throw new ArgumentError(
+      'expected a store that supports priority, found one without it in leaseFeatures: upgrade the storage package',
+    )
+  const tenantId = options.tenantId ?? from?.tenantId
+  const correlationId = options.correlationId ?? from?.correlationId ?? (from && firstIdOf(from))
+  const causationId = options.causationId ?? from?.messageId
+  const trace = options.trace ?? settings.currentTrace?.() ?? from?.trace
+  const contentType =
+    settings.storesContentType === true
+      ? settings.registry.resolve(name, version).serializer?.contentType
+      : undefined
+  const given = givenId(name, options, body)
+  const message: Mutable<NewMessage> = shortLived({
+    id: given ?? uuidV7(),
+    contractName: name,
+    contractVersion: version,
+    body,
+  })
+  if (given === undefined) message.idIsNew = true
+  else if (options.messageId === undefined && isFirstOfItsKey(name, options, body)) message.idNamesSend = true
+  if (tenantId !== undefined && tenantId !== '') message.tenantId = tenantId
+  if (orderingKey !== undefined) message.orderingKey = orderingKey
+  if (priority !== 'normal') message.priority = priority
+  if (topic !== undefined) message.topic = topic
+  if (correlationId !== undefined) message.correlationId = correlationId
+  if (causationId !== undefined) message.causationId = causationId
+  if (trace !== undefined) message.trace = trace
+  if (headers !== undefined) message.headers = headers
+  if (sourceId !== undefined) message.sourceId = sourceId
+  if (contentType !== undefined) message.contentType = contentType
+  if (idempotency !== undefined) message.idempotency = idempotency
+  if (visibility !== undefined) message.visibility = visibility
+  return message
+}
+
+/** The id that the sender of a handled message knows. Ids of third parties are left out, since a broker may refuse them. */
+function firstIdOf({ sourceId = '', messageId }: HandlerIdentity): string | undefined {
+  return [sourceId, messageId].find(isUuid)
+}
+
+function serialize(
+  contract: MessageContract<unknown>,
+  message: unknown,
+  { registry, checkRoundTrip }: WriterSettings,
+): Uint8Array | Promise<Uint8Array> {
+  const registered = registry.resolve(contract.name, contract.version)
+  if (registered.version !== contract.version) {
+    throw new MessageContractNotRegisteredError(
+      `expected contract ${contract.name} in version ${String(registered.version)}, found version ${String(contract.version)}; write the version that is registered`,
+    )
+  }
+  const checked = (body: Uint8Array): Uint8Array | Promise<Uint8Array> =>
+    checkRoundTrip?.(registered, message, body)?.then(() => body) ?? body
+  const encoded = encodeNow(registered, message)
+  return encoded instanceof Promise ? encoded.then(checked) : checked(encoded)
+}
+
+/**
+ * Whether a handler uses a send key for the first time in this run, or again with the same body and topic. Reusing a
+ * key for another body or topic is a handler bug: the second message would be dropped as a duplicate.
+ */
+function isFirstOfItsKey(
+  contractName: string,
+  { from, sendKey, topic }: WriteOptions,
+  body: Uint8Array,
+): boolean {
+  if (from === undefined || sendKey === undefined) return false
+  const sent = JSON.stringify(['key', contractName, sendKey])
+  const withBody = `${sent}:${createHash('sha256').update(body).digest('hex')}:${topic ?? ''}`
+  const isFirst = !from.sent.has(sent) || from.sent.has(withBody)
+  from.sent.set(sent, 1)
+  from.sent.set(withBody, 1)
+  return isFirst
+}
+
+/** The explicit id, or the id derived from a handler's send; `undefined` if a new id should be generated. */
+function givenId(
+  contractName: string,
+  options: WriteOptions & { readonly transaction?: unknown },
+  body: Uint8Array,
+): string | undefined {
+  if (options.messageId !== undefined) return normalizeUuid(options.messageId)
+  const { from, sendKey, topic, tenantId, orderingKey, transaction } = options
+  if (from === undefined) return undefined
+  const address = [topic, tenantId === from.tenantId ? undefined : tenantId, orderingKey]
+  return idOfSend({
+    from,
+    contractName,
+    body,
+    address,
+    transaction,
+    ...(sendKey === undefined ? {} : { sendKey }),
+  })
+}

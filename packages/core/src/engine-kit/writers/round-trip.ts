@@ -1,0 +1,135 @@
+import { validateNow } from '../../api/contracts/contract-registry.ts'
+import { jsonLosses } from '../../api/contracts/json-losses.ts'
+import { jsonSerializer } from '../../api/contracts/json-serializer.ts'
+import type { MessageContract } from '../../api/contracts/message-contract.ts'
+import { pathPart } from '../../api/contracts/path-part.ts'
+import { PayloadError } from '../../api/errors/errors.ts'
+import type { WarnOnce } from './write-warnings.ts'
+
+/**
+ * Reads a serialized message as its receiver will. Returns a promise only if the write has to wait for the result.
+ *
+ * @throws PayloadError in strict mode, if the contract's own schema rejects it.
+ */
+export type RoundTripCheck = (
+  contract: MessageContract<unknown>,
+  message: unknown,
+  body: Uint8Array,
+) => Promise<unknown> | undefined
+
+/*
+ * A check repeats the validation, so warnings come from a sample per contract: the first message, every hundredth, and
+ * the first hundred that JSON changes.
+ */
+const sampleEvery = 100
+const changedSamples = 100
+
+/** Creates the check of one writer. */
+export function createRoundTripCheck(strict: boolean, warn: WarnOnce): RoundTripCheck {
+  const counts = new Map<MessageContract<unknown>, { written: number; changed: number }>()
+
+  const isSampled = (contract: MessageContract<unknown>, message: unknown): boolean => {
+    const count = counts.get(contract) ?? { written: 0, changed: 0 }
+    counts.set(contract, count)
+    if (count.written++ % sampleEvery === 0) return true
+    if (
+      contract.serializer !== undefined ||
+      count.changed >= changedSamples ||
+      jsonLosses(message).length === 0
+    )
+      return false
+    count.changed += 1
+    return true
+  }
+  const review = async (contract: MessageContract<unknown>, body: Uint8Array): Promise<void> => {
+    try {
+      const output = await validateNow(contract, await deserialize(contract, body))
+      if (contract.serializer === undefined) await reviewOutput(contract, body, output, warn)
+    } catch (error) {
+      if (strict || !isRejection(error)) return
+      warn(
+        contract,
+        'the schema rejects the serialized message, so its receiver cannot handle it: describe the serialized form, such as text for a date',
+        { reason: error.message },
+      )
+    }
+  }
+  return (contract, message, body) => {
+    if (contract.schema === undefined) return undefined
+    if (isSampled(contract, message)) void review(contract, body)
+    return strict ? assertAccepted(contract, body) : undefined
+  }
+}
+
+function deserialize({ serializer = jsonSerializer }: MessageContract<unknown>, body: Uint8Array): unknown {
+  return serializer.deserialize(body)
+}
+
+/** Other errors prove nothing: a sender may lack the key to decrypt its own messages. */
+function isRejection(error: unknown): error is PayloadError {
+  return error instanceof PayloadError && error.deliveryFault?.part === 'schema'
+}
+
+function assertAccepted(contract: MessageContract<unknown>, body: Uint8Array): Promise<unknown> | undefined {
+  const fail = (cause: unknown): void => {
+    if (!isRejection(cause)) return
+    throw new PayloadError(
+      `${cause.message} after serialization; let the schema describe the serialized form, such as text for a date`,
+      { cause },
+    )
+  }
+  try {
+    const parsed = deserialize(contract, body)
+    const output =
+      parsed instanceof Promise
+        ? parsed.then((value) => validateNow(contract, value))
+        : validateNow(contract, parsed)
+    if (output instanceof Promise) return output.catch(fail)
+  } catch (error) {
+    fail(error)
+  }
+  return undefined
+}
+
+/** The input of a schema is stored, not its output. Warns of fields that the schema strips or makes up. */
+async function reviewOutput(
+  contract: MessageContract<unknown>,
+  body: Uint8Array,
+  output: unknown,
+  warn: WarnOnce,
+): Promise<void> {
+  const text = JSON.stringify(output)
+  const isStable = JSON.stringify(await validateNow(contract, deserialize(contract, body))) === text
+  if (!isStable)
+    warn(
+      contract,
+      'the schema returns different values for one message, so each attempt gets other ones: set ids and times in the sender, not as defaults',
+    )
+
+  const input = deserialize(contract, body)
+  const fields = new Set(removeMissing(input, output, ''))
+  if (fields.size === 0) return
+  // If the schema fails or returns another value without these fields, it does use them, for example to rename them.
+  const without = await Promise.resolve()
+    .then(() => validateNow(contract, input))
+    .catch(() => undefined)
+  if (without === undefined || (isStable && JSON.stringify(without) !== text)) return
+  warn(contract, 'fields that the schema strips are still stored and published: remove them before sending', {
+    fields: [...fields].slice(0, 10).join(', '),
+  })
+}
+
+/** Deletes the fields of `input` that `output` lacks, and yields their paths. */
+function* removeMissing(input: unknown, output: unknown, path: string): Generator<string> {
+  if (!isObject(input) || !isObject(output)) return
+  const isList = Array.isArray(input)
+  for (const [name, value] of Object.entries(input)) {
+    const field = path + (isList ? '*' : pathPart(name))
+    if (name in output) yield* removeMissing(value, output[name], `${field}.`)
+    else if (!isList && Reflect.deleteProperty(input, name)) yield field
+  }
+}
+
+function isObject(value: unknown): value is Record<string, unknown> {
+  return typeof value === 'object' && value !== null
+}

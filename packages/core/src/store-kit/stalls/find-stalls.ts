@@ -1,0 +1,131 @@
+import type { Axis } from '../../api/messages/message-state.ts'
+import type { MessageSummary } from '../../ports/message-summary.ts'
+import type { WorkStore } from '../../ports/work-store.ts'
+import { scheduleStateOf } from './schedule-state.ts'
+import { overdueMs, standstillMs, type Situation } from './situation.ts'
+import { reasonOf } from './wait-reason.ts'
+
+/** Every cause of a stall. */
+export const stallCauses: readonly Stall['cause'][] = [
+  'blocked',
+  'paused',
+  'noWorker',
+  'noHandler',
+  'noBroker',
+  'noKey',
+  'saga',
+  'limited',
+  'unclaimed',
+  'running',
+  'timers',
+  'schedule',
+]
+
+/** Work that is due, and not expected to finish without help. */
+export interface Stall {
+  /** For messages, the `detail` of their reason, or else its `code`. */
+  readonly cause:
+    | 'blocked'
+    | 'paused'
+    | 'noWorker'
+    | 'noHandler'
+    | 'noBroker'
+    | 'noKey'
+    | 'saga'
+    | 'limited'
+    | 'unclaimed'
+    | 'running'
+    | 'timers'
+    | 'schedule'
+  /** What is wrong. */
+  readonly problem: string
+  /** What to do. */
+  readonly remedy: string
+  /** The message that has waited longest, of one group and contract version. */
+  readonly message?: MessageSummary
+  /** The name of the schedule. */
+  readonly schedule?: string
+}
+
+/** Finds the stalled messages, timers and schedules of a service. */
+export async function findStalls(work: WorkStore, situation: Situation): Promise<readonly Stall[]> {
+  return [
+    ...(await stalledMessages(work, 'inbox', situation)),
+    ...(await stalledMessages(work, 'outbox', situation)),
+    ...stalledTimers(situation),
+    ...stalledSchedules(situation),
+  ]
+}
+
+async function stalledMessages(work: WorkStore, axis: Axis, situation: Situation): Promise<Stall[]> {
+  const ids = situation.instances
+    .flatMap(({ processors = [] }) => processors.filter((one) => one.axis === axis))
+    .flatMap(({ running, deferred = [], missingKeys = [], holds = [] }) => [
+      ...running.filter(({ elapsedMs }) => elapsedMs > standstillMs).map(({ id }) => id),
+      ...deferred,
+      ...holds.map(({ id }) => id),
+      ...missingKeys.map(({ messageId }) => messageId),
+    ])
+    .slice(0, 1000)
+  const reported = ids.length === 0 ? [] : await work.browse(axis, { ids }, { limit: ids.length })
+  const stalls: Stall[] = []
+  const seen = new Set<string>()
+  for (const item of [...(await work.front(axis)), ...reported.map((one) => ({ ...one.item, count: 1 }))]) {
+    const reason = await reasonOf(item, situation)
+    if (reason?.remedy === undefined) continue
+    const { message, count } = item
+    // Many instances of a saga wait for the same thing.
+    const subject = reason.detail === 'saga' ? reason.text : message.id
+    if (seen.has(subject)) continue
+    seen.add(subject)
+    const more = count > 1 ? ` At least ${String(count - 1)} more of this contract are waiting.` : ''
+    stalls.push({
+      cause: (reason.detail ?? reason.code) as Stall['cause'],
+      problem: `The ${axis} message ${message.id} (${message.contractName}, group ${message.group}) is stalled. ${reason.text}${more}`,
+      remedy: reason.remedy,
+      message,
+    })
+  }
+  return stalls
+}
+
+function stalledTimers({ now, nextTimerAt = now, instances }: Situation): Stall[] {
+  if (now - nextTimerAt <= overdueMs) return []
+  const problem = `Timers have been due since ${new Date(nextTimerAt).toISOString()}.`
+  return [
+    instances.some(({ holdsTimers }) => holdsTimers === true)
+      ? {
+          cause: 'timers',
+          problem: `${problem} They are held back until the messages that wait at the broker have been received.`,
+          remedy: 'Check the connection to the broker, and the backlog of the queues.',
+        }
+      : { cause: 'timers', problem, remedy: 'Start an instance that has handlers, or check its logs.' },
+  ]
+}
+
+function stalledSchedules(situation: Situation): Stall[] {
+  const states = situation.schedules.map((row) => ({ ...row, state: scheduleStateOf(row, situation) }))
+  const active = new Set(states.filter(({ state }) => state === 'active').map(({ name }) => name))
+  return states.flatMap(({ name, state, nextAt, outcome = {} }) => {
+    const stall = (problem: string, remedy: string): Stall[] => [
+      { cause: 'schedule', schedule: name, problem: `The schedule ${name} ${problem}`, remedy },
+    ]
+    const { error, messageId = '', skippingSince = situation.now } = outcome
+    if (state === 'failing')
+      return stall(
+        `cannot write its message: ${error?.text ?? ''}`,
+        'Fix the error. The tick is retried until then.',
+      )
+    if (state === 'overdue' && !active.has(name))
+      return stall(
+        `has been due since ${new Date(nextAt).toISOString()}.`,
+        'Start an instance that has it, or check its logs.',
+      )
+    if (state === 'skipping' && situation.now - skippingSince > standstillMs)
+      return stall(
+        `has skipped its ticks since ${new Date(skippingSince).toISOString()}, because its last message is unfinished.`,
+        `Run the message ${messageId} now, or cancel it.`,
+      )
+    return []
+  })
+}

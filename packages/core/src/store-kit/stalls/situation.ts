@@ -1,0 +1,95 @@
+import type { Axis } from '../../api/messages/message-state.ts'
+import type { Clock } from '../../ports/clock.ts'
+import type { ControlChange, ControlLog } from '../../ports/control-store.ts'
+import type { ServiceInstance } from '../../ports/instance-registry.ts'
+import type { LiveInstance, OperationsStore } from '../../ports/operations-store.ts'
+import type { ProcessorReport } from '../../ports/processor-report.ts'
+import type { TimerState, TimerStore } from '../../ports/timer-store.ts'
+
+/** Ready work that nobody has taken for this long is stalled. */
+export const overdueMs = 60_000
+/** So is work that has waited this long for handlers that do not end. */
+export const standstillMs = 300_000
+
+/** The parts of a storage that say why work waits. */
+export interface SituationSource {
+  /** Its queries. */
+  readonly store: OperationsStore
+  /** Its pauses. */
+  readonly control?: ControlLog | undefined
+  /** Its timers, which also tell the time of the store. */
+  readonly timers?: Pick<TimerStore, 'state'> | undefined
+  /** The time of a storage without timers. */
+  readonly clock: Clock
+}
+
+/** The state of a service, apart from its messages. */
+export interface Situation extends TimerState {
+  /** The running buses. */
+  readonly instances: readonly LiveInstance[]
+  /** The pauses that are in effect. */
+  readonly pauses: readonly ControlChange[]
+  /** Whether a group has a processor, including one without a bus. The first call reads the whole queue. */
+  readonly hasProcessor: (axis: Axis, group: string) => Promise<boolean>
+}
+
+/** Reads the situation. */
+export async function readSituation({ store, control, timers, clock }: SituationSource): Promise<Situation> {
+  const backlogs: Partial<Record<Axis, ReturnType<OperationsStore['backlogs']>>> = {}
+  return {
+    instances: await store.instances(),
+    pauses: (await control?.pauses()) ?? [],
+    ...((await timers?.state()) ?? { now: clock.now(), nextTimerAt: undefined, schedules: [] }),
+    hasProcessor: async (axis, group) =>
+      (await (backlogs[axis] ??= store.backlogs(axis))).some(
+        (one) => one.group === group && one.hasProcessor,
+      ),
+  }
+}
+
+/** Whether an instance handles the messages of an inbox group, or publishes those of an outbox group. */
+export function isServedBy(
+  { groups = [], sends, processors }: ServiceInstance,
+  axis: Axis,
+  group: string,
+): boolean {
+  if (axis === 'inbox') return groups.includes(group)
+  return processors?.some((one) => one.axis === axis && one.group === group) ?? sends.length > 0
+}
+
+/** Whether an instance has a handler in a group for a contract, or for one version of it. */
+export function canHandle(instance: ServiceInstance, group: string, name: string, version?: number): boolean {
+  const { leases, handles } = instance
+  return (
+    leases?.some(
+      (one) =>
+        one.group === group &&
+        one.name === name &&
+        (version === undefined || one.versions?.includes(version) !== false),
+    ) ??
+    (isServedBy(instance, 'inbox', group) &&
+      (handles.length === 0 || handles.includes(name) || name.startsWith('litebus.')))
+  )
+}
+
+/** The reports of the processors of a group. */
+export function processorsOf(
+  instances: readonly LiveInstance[],
+  { axis, group }: { readonly axis: Axis; readonly group: string },
+): readonly (ProcessorReport & { readonly instance: LiveInstance })[] {
+  return instances.flatMap((instance) =>
+    (instance.processors ?? [])
+      .filter((one) => one.axis === axis && one.group === group)
+      .map((one) => ({ ...one, instance })),
+  )
+}
+
+/** Whether the keys of a group continue after a dead letter. */
+export function skipsDeadLetters(...group: Parameters<typeof processorsOf>): boolean {
+  return processorsOf(...group).some((one) => one.skipsDeadLetters)
+}
+
+/** Says who has paused what, and why. */
+export function describePause({ actor, group, reason }: ControlChange): string {
+  return `${actor} has paused ${group === undefined ? 'the service' : `the handler group ${group}`}: ${reason}`
+}

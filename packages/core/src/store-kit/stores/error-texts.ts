@@ -1,0 +1,31 @@
+import type { ErrorCount } from '../../ports/dead-letter-query.ts'
+
+/** Matches a status code with its keyword. JavaScript and PostgreSQL read this pattern alike. */
+export const statusCodePattern: string = String.raw`(?:status|code|http|answered|returned):? \d{3}(?![\w-])`
+
+const statusOrWord = new RegExp(String.raw`(${statusCodePattern})|[\w-]+`, 'gi')
+
+/** Replaces each word that has a digit with `*`, so that errors with one cause compare equal. "answered 503" stays. */
+export function normalizeError(text: string): string {
+  return text.replaceAll(statusOrWord, (word, status?: string) =>
+    status === undefined && /\d/u.test(word) ? '*' : word,
+  )
+}
+
+/** Whether an error text, or its normalized form, contains `part`. */
+export function errorContains(text: string, part: string): boolean {
+  // An empty text, as from an unset shell variable, must not select everything.
+  return part !== '' && (text.includes(part) || normalizeError(text).includes(part))
+}
+
+/** Counts texts by their normalized form, the most frequent first. */
+export function countErrors(texts: readonly string[]): readonly ErrorCount[] {
+  const counts = new Map<string, { text: string; sample: string; count: number }>()
+  for (const sample of texts) {
+    const text = normalizeError(sample)
+    const entry = counts.get(text) ?? { text, sample, count: 0 }
+    entry.count += 1
+    counts.set(text, entry)
+  }
+  return [...counts.values()].sort((one, other) => other.count - one.count)
+}

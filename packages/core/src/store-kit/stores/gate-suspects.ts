@@ -1,0 +1,144 @@
+import type { Axis } from '../../api/messages/message-state.ts'
+import type { Clock } from '../../ports/clock.ts'
+import type { Lease, LeaseBatch, LeaseRequest } from '../../ports/lease.ts'
+import type { MessageLeaser } from '../../ports/message-store.ts'
+import { assertLeaseRequest, claimantOf } from './lease-request.ts'
+import type { SuspectGate } from './suspect-gate.ts'
+
+/** The result of leasing either ordinary messages or a suspect. */
+export interface SeparateLease {
+  /** The leased messages. */
+  readonly batch: LeaseBatch
+  /** Whether there may be due suspects that were not leased. */
+  readonly suspectsWaiting: boolean
+}
+
+/** A store with separate lease calls for ordinary messages and suspects; {@link gateSuspects} picks one. */
+export interface SeparateLeaser<TTransaction> extends Omit<MessageLeaser<TTransaction>, 'lease'> {
+  /** Leases due messages that are not suspects. With `passesSuspects`, no slot or token is kept for a waiting suspect. */
+  leaseOrdinary(request: LeaseRequest & { readonly passesSuspects?: boolean }): Promise<SeparateLease>
+  /** Leases at most one suspect: a message that lost its last leases and may be crashing its process. */
+  leaseSuspect(request: LeaseRequest): Promise<SeparateLease>
+}
+
+/** Options of {@link gateSuspects}. */
+export interface SuspectGating {
+  /** Inbox or outbox. */
+  readonly axis: Axis
+  /** Shared by the stores of one process that work on the same data. */
+  readonly gate: SuspectGate
+  /** Time source. */
+  readonly clock: Clock
+}
+
+const nothing: LeaseBatch = Object.freeze({ envelopes: [], parked: 0, more: false })
+
+/** Limit on store calls per lease: a suspect that is gone, then ordinary messages, then a newly found suspect. */
+const mostCalls = 3
+
+/** Combines `leaseOrdinary` and `leaseSuspect` into one `lease`; the gate chooses between them on each call. */
+export function gateSuspects<TTransaction>(
+  store: SeparateLeaser<TTransaction>,
+  { axis, gate, clock }: SuspectGating,
+): MessageLeaser<TTransaction> {
+  const ended = (leases: readonly Lease[]): void => {
+    gate.ended(axis, leases, clock.monotonic())
+  }
+
+  /** Unless the gate is `closed`, always reports back with `granted`, even if the store call fails. */
+  const leaseOnce = async (
+    request: LeaseRequest,
+  ): Promise<SeparateLease & { readonly askAgain: boolean }> => {
+    const claimant = claimantOf(axis, request)
+    const decision = gate.ask(claimant, clock.monotonic())
+    if (decision === 'closed') return { batch: nothing, suspectsWaiting: true, askAgain: false }
+    let leased: SeparateLease = { batch: nothing, suspectsWaiting: false }
+    let askAgain = false
+    try {
+      leased = await (decision === 'shared'
+        ? store.leaseOrdinary(gate.hasRunningSuspect ? { ...request, passesSuspects: true } : request)
+        : store.leaseSuspect(request))
+    } finally {
+      const nowMs = clock.monotonic()
+      const leases = leased.batch.envelopes.map((envelope) => envelope.lease)
+      const { suspectsWaiting } = leased
+      const untilMs = nowMs + request.leaseMs
+      askAgain = gate.granted({ decision, claimant, axis, leases, untilMs, suspectsWaiting }, nowMs)
+    }
+    return { ...leased, askAgain }
+  }
+
+  const completeBatch = store.completeBatchInTransaction?.bind(store)
+  return {
+    async lease(request) {
+      assertLeaseRequest(request)
+      request.signal?.throwIfAborted()
+      let found = await leaseOnce(request)
+      for (let calls = 1; found.askAgain && calls < mostCalls; calls += 1) {
+        const { parked } = found.batch
+        const next = await leaseOnce(request).catch((error: unknown) => {
+          if (parked === 0) throw error
+        })
+        // Still report the dead letters to the caller; a persistent fault fails its next call.
+        if (next === undefined) return { ...found.batch, withheld: true }
+        found = { ...next, batch: joined(found.batch, next.batch) }
+      }
+      return found.suspectsWaiting ? { ...found.batch, withheld: true } : found.batch
+    },
+    async renew(leases, leaseMs) {
+      const results = await store.renew(leases, leaseMs)
+      const stands = leases.filter((_, index) => results[index] !== 'lost')
+      gate.renewed(axis, stands, clock.monotonic() + leaseMs)
+      if (stands.length < leases.length) ended(leases.filter((_, index) => results[index] === 'lost'))
+      return results
+    },
+    async settle(outcomes, options) {
+      const results = await store.settle(outcomes, options)
+      ended(outcomes.map((outcome) => outcome.lease))
+      return results
+    },
+    async release(leases, options) {
+      await store.release(leases, options)
+      ended(leases)
+    },
+    async completeInTransaction(lease, work, options) {
+      const result = await store.completeInTransaction(lease, work, options)
+      ended([lease])
+      return result
+    },
+    ...(completeBatch && {
+      async completeBatchInTransaction(leases, work, options) {
+        const result = await completeBatch(leases, work, options)
+        // After a rollback, the leases that were not lost are still held.
+        if (result === 'applied') ended(leases)
+        return result
+      },
+    }),
+    ...(store.completeIn === undefined
+      ? {}
+      : {
+          async completeIn(lease, transaction) {
+            const completion = await store.completeIn?.(lease, transaction)
+            if (completion === undefined) ended([lease])
+            return (
+              completion && {
+                outcome: () =>
+                  completion.outcome().finally(() => {
+                    ended([lease])
+                  }),
+              }
+            )
+          },
+        }),
+  }
+}
+
+function joined(first: LeaseBatch, second: LeaseBatch): LeaseBatch {
+  const parkedMessages = [...(first.parkedMessages ?? []), ...(second.parkedMessages ?? [])]
+  return {
+    ...second,
+    parked: first.parked + second.parked,
+    ...(parkedMessages.length === 0 ? {} : { parkedMessages }),
+    more: first.more || second.more,
+  }
+}

@@ -1,0 +1,31 @@
+import { defaultGroup } from '../../api/messages/group-copy.ts'
+import type { Axis } from '../../api/messages/message-state.ts'
+import { definedOptions } from '../../util/options/defined-options.ts'
+import type { MessageRecord } from '../../ports/message-query.ts'
+import type { MessageSummary } from '../../ports/message-summary.ts'
+
+/** A record without its payload and headers. `bytes` is the size of the body, which need not be loaded. */
+export function summaryOf(axis: Axis, record: MessageRecord, bytes: number): MessageSummary {
+  const { message, state, attempts, dueAt, endedAt, failures } = record
+  return definedOptions<MessageSummary>({
+    axis,
+    id: message.id,
+    contractName: message.contractName,
+    contractVersion: message.contractVersion,
+    group: message.group ?? defaultGroup,
+    tenantId: message.tenantId,
+    orderingKey: message.orderingKey,
+    priority: message.priority,
+    correlationId: message.correlationId,
+    causationId: message.causationId,
+    sourceId: message.sourceId,
+    idempotencyKey: message.idempotencyKey,
+    state,
+    attempts,
+    createdAt: message.createdAt,
+    dueAt,
+    endedAt,
+    failures,
+    bytes: record.payload === 'stored' ? bytes : undefined,
+  })
+}

@@ -1,0 +1,264 @@
+import type { Axis } from '../../api/messages/message-state.ts'
+import { optional, type DefaultedRule, type OptionShape } from '../../util/options/option-rules.ts'
+import { withDefaults } from '../../util/options/read-options.ts'
+import type { Lease } from '../../ports/lease.ts'
+
+/** What a store may lease now: ordinary messages, exactly one suspect, or nothing because it is the turn of a suspect. */
+export type GateDecision = 'shared' | 'suspect' | 'closed'
+
+/** Options of a {@link SuspectGate}. */
+export interface SuspectGateOptions {
+  /**
+   * Longest continuous time that suspects may block ordinary messages, in milliseconds; these then get an equally long
+   * turn. A suspect waits up to half this time for held leases to end, then runs alongside them.
+   * @defaultValue 5000
+   */
+  readonly patienceMs?: number
+  /** Called when processors that were refused should ask again. */
+  readonly onChange?: () => void
+}
+
+/** The rule of a storage's `suspectPatienceMs`, which becomes the `patienceMs` of its gate. */
+export const suspectPatienceRule: DefaultedRule = optional.nullable(optional.duration(5000))
+
+const shape: OptionShape<SuspectGateOptions> = {
+  patienceMs: suspectPatienceRule,
+  onChange: optional.nullable(optional.kind('function?', () => undefined)),
+}
+
+/** The result of one lease call. */
+export interface GateGrant {
+  /** The decision that the call was made under. */
+  readonly decision: Exclude<GateDecision, 'closed'>
+  /** The processor that made the call. */
+  readonly claimant: string
+  /** Axis of the leases. */
+  readonly axis: Axis
+  /** The leases, possibly none. */
+  readonly leases: readonly Lease[]
+  /** Monotonic time at which they expire locally. */
+  readonly untilMs: number
+  /** Whether the call saw suspects that it did not lease. Ordinary messages may be paused to give them a turn. */
+  readonly suspectsWaiting: boolean
+}
+
+/** Identifies the running suspect. */
+interface Suspect {
+  readonly axis: Axis
+  readonly sequence: string
+}
+
+/** Generation and local expiry of a lease. Leases of one call with the same generation share one object. */
+interface Held {
+  readonly generation: string
+  readonly untilMs: number
+}
+
+/** How long no suspect is leased after a call for one returned none, for example because its row was locked. */
+const restMs = 1000
+
+/** Limit on tracked processors, since stopped ones are not removed. */
+const mostClaims = 100
+
+/** Interval between scans for expired leases while no suspect is waiting or running. */
+const pruneMs = 10_000
+
+/**
+ * Isolates suspects. A message that lost two leases in a row may be crashing its process, and messages leased with it
+ * become suspects too. Processors that share a storage run one suspect at a time, so that it cannot take the others
+ * down again. Ordinary messages wait while a suspect runs, and a suspect waits for held leases to end. Both waits are
+ * bounded, so that neither an hours-long handler nor a thousand suspects can starve other work.
+ *
+ * The gate has no clock and does no I/O: times are passed in.
+ */
+export class SuspectGate {
+  readonly #patienceMs: number
+  readonly #onChange: () => void
+  /** Processors whose last poll saw suspects, and when each began to wait for held leases to end. */
+  readonly #claims = new Map<string, number | undefined>()
+  /** Processors that were refused in this turn and have not had an empty poll since. */
+  readonly #refused = new Set<string>()
+  readonly #held: Readonly<Record<Axis, Map<string, Held>>> = { inbox: new Map(), outbox: new Map() }
+  #callsInFlight = 0
+  /** The suspect that is running or being leased. */
+  #suspect: Suspect | 'leasing' | undefined
+  /** When the gate closed to ordinary messages. */
+  #closedSinceMs: number | undefined
+  /** No suspect is leased before this time: it is the turn of ordinary messages. */
+  #openUntilMs = Number.NEGATIVE_INFINITY
+  /** No suspect is leased before this time: the last call for one returned none. */
+  #restsUntilMs = Number.NEGATIVE_INFINITY
+  /** Processors that saw suspects and were denied one; the processor that had the last suspect yields to them. */
+  readonly #waiting = new Set<string>()
+  /** The processor that leased the last suspect, until it has yielded to others. */
+  #last: string | undefined
+  #nextPruneMs = 0
+
+  /** Builds an open gate. */
+  constructor(options: SuspectGateOptions = {}) {
+    const { patienceMs, onChange } = withDefaults(options, shape)
+    this.#patienceMs = patienceMs
+    this.#onChange = onChange
+  }
+
+  /** Number of held, unexpired leases known to this gate. */
+  get heldCount(): number {
+    return this.#held.inbox.size + this.#held.outbox.size
+  }
+
+  /** Whether a suspect runs, so that no other can for an unknown time. */
+  get hasRunningSuspect(): boolean {
+    return typeof this.#suspect === 'object'
+  }
+
+  /** Decides what `claimant` may lease now. Every answer but `closed` must be followed by {@link SuspectGate.granted}. */
+  ask(claimant: string, nowMs: number): GateDecision {
+    const isAwaited = this.#claims.size > 0 || this.#suspect !== undefined
+    if (isAwaited || nowMs >= this.#nextPruneMs) this.#prune(nowMs)
+    if (this.#isTurnOver(nowMs)) this.#open(nowMs)
+    const decision = this.#decide(claimant, nowMs)
+    if (decision === 'shared') this.#callsInFlight += 1
+    else if (decision === 'suspect') this.#suspect = 'leasing'
+    else this.#refused.add(claimant)
+    return decision
+  }
+
+  /**
+   * Records the result of a lease call; a failed call has no leases. Returns true if the call leased nothing and an
+   * immediate retry might succeed.
+   */
+  granted(grant: GateGrant, nowMs: number): boolean {
+    const { decision, claimant, axis, leases, suspectsWaiting } = grant
+    const [lease] = leases
+    this.#hold(axis, leases, grant.untilMs)
+    if (decision === 'suspect') {
+      this.#suspectLeased(grant, nowMs)
+      return lease === undefined
+    }
+    this.#callsInFlight -= 1
+    if (!suspectsWaiting) this.#claims.delete(claimant)
+    else if (!this.#claims.has(claimant)) this.#claims.set(claimant, undefined)
+    if (lease !== undefined) return false
+    this.#refused.delete(claimant)
+    // With no ordinary work left, end its turn early so that suspects can run.
+    if (this.#isAlone && this.#refused.size === 0) this.#openUntilMs = nowMs
+    return suspectsWaiting && this.#mayRun(nowMs)
+  }
+
+  /** Records renewed leases. */
+  renewed(axis: Axis, leases: readonly Lease[], untilMs: number): void {
+    const held = this.#held[axis]
+    const stands = ({ sequence, generation }: Lease): boolean => held.get(sequence)?.generation === generation
+    this.#hold(axis, leases.filter(stands), untilMs)
+  }
+
+  /** Records leases that were settled, released or lost. */
+  ended(axis: Axis, leases: readonly Lease[], nowMs: number): void {
+    const held = this.#held[axis]
+    const suspect = this.#suspect
+    for (const { sequence, generation } of leases) {
+      if (held.get(sequence)?.generation !== generation) continue
+      held.delete(sequence)
+      this.#endSuspect(axis, sequence)
+    }
+    const mayBegin = this.#closedSinceMs !== undefined && this.heldCount === 0
+    const hasEnded = suspect !== this.#suspect
+    if (hasEnded && this.#isTurnOver(nowMs)) this.#open(nowMs)
+    else if (mayBegin || hasEnded) this.#onChange()
+  }
+
+  /** No lease is held, and no ordinary lease call is in flight. */
+  get #isAlone(): boolean {
+    return this.heldCount === 0 && this.#callsInFlight === 0
+  }
+
+  #mayRun(nowMs: number): boolean {
+    return this.#suspect === undefined && nowMs >= Math.max(this.#openUntilMs, this.#restsUntilMs)
+  }
+
+  /** Records a lease call for a suspect. An empty result ends the suspects' turn. */
+  #suspectLeased({ claimant, axis, leases: [lease], suspectsWaiting }: GateGrant, nowMs: number): void {
+    this.#claims.delete(claimant)
+    if (lease === undefined) {
+      this.#suspect = undefined
+      this.#restsUntilMs = nowMs + restMs
+      this.#open(nowMs)
+      return
+    }
+    this.#suspect = { axis, sequence: lease.sequence }
+    this.#last = claimant
+    if (suspectsWaiting) this.#claims.set(claimant, undefined)
+  }
+
+  #decide(claimant: string, nowMs: number): GateDecision {
+    const hasClaim = this.#claims.has(claimant)
+    if (!hasClaim || !this.#mayRun(nowMs) || this.#letsOthersGoFirst(claimant)) {
+      if (hasClaim) this.#waiting.add(claimant)
+      return this.#closedSinceMs === undefined ? 'shared' : 'closed'
+    }
+    if (this.#closedSinceMs === undefined) {
+      this.#closedSinceMs = nowMs
+      this.#refused.clear()
+    }
+    const sinceMs = this.#claims.get(claimant) ?? nowMs
+    this.#claims.set(claimant, sinceMs)
+    // A processor that polls rarely may have started waiting in an earlier turn.
+    const waitedMs = nowMs - Math.min(sinceMs, this.#closedSinceMs)
+    return this.#isAlone || waitedMs >= this.#patienceMs / 2 ? 'suspect' : 'closed'
+  }
+
+  /** The processor that had the last suspect yields to waiting ones, but only once: they may have stopped. */
+  #letsOthersGoFirst(claimant: string): boolean {
+    if (this.#last !== claimant) return false
+    this.#last = undefined
+    this.#waiting.delete(claimant)
+    const isAwaited = this.#waiting.size > 0
+    this.#waiting.clear()
+    return isAwaited
+  }
+
+  #isTurnOver(nowMs: number): boolean {
+    if (this.#closedSinceMs === undefined) return false
+    const isVacant = this.#suspect === undefined && this.#claims.size === 0
+    return isVacant || nowMs - this.#closedSinceMs >= this.#patienceMs
+  }
+
+  /** Reopens the gate: ordinary messages get a turn as long as their wait, at most `patienceMs`. */
+  #open(nowMs: number): void {
+    if (this.#closedSinceMs === undefined) return
+    this.#openUntilMs = nowMs + Math.min(nowMs - this.#closedSinceMs, this.#patienceMs)
+    this.#closedSinceMs = undefined
+    if (this.#refused.size > 0) this.#onChange()
+  }
+
+  #hold(axis: Axis, leases: readonly Lease[], untilMs: number): void {
+    const map = this.#held[axis]
+    let held: Held | undefined
+    for (const { sequence, generation } of leases) {
+      if (held?.generation !== generation) held = { generation, untilMs }
+      map.set(sequence, held)
+    }
+  }
+
+  #endSuspect(axis: Axis, sequence: string): void {
+    const suspect = this.#suspect
+    if (typeof suspect !== 'object' || suspect.axis !== axis || suspect.sequence !== sequence) return
+    this.#suspect = undefined
+  }
+
+  #prune(nowMs: number): void {
+    this.#nextPruneMs = nowMs + pruneMs
+    for (const axis of ['inbox', 'outbox'] as const) {
+      for (const [sequence, held] of this.#held[axis]) {
+        if (held.untilMs > nowMs) continue
+        this.#held[axis].delete(sequence)
+        this.#endSuspect(axis, sequence)
+      }
+    }
+    // Safe to clear: live processors register again when they next see suspects.
+    if (this.#claims.size > mostClaims) {
+      this.#claims.clear()
+      this.#waiting.clear()
+    }
+  }
+}

@@ -1,9 +1,0 @@
-import type { Axis } from '../messages/message-state.ts'
-import { optional, required, type DefaultedRule, type PortRule } from '../options/option-rules.ts'
-
-/** The rule of a `store` option that needs the members of `port` and the face of one axis. */
-export function storeRule(axis: Axis, port: PortRule): DefaultedRule {
-  return optional.checked(required.kind(port), (checks, _name, store: { readonly axis: Axis }) => {
-    checks.that(store.axis === axis, `expected the ${axis} face of a store, found the ${store.axis}`)
-  })
-}

@@ -1,0 +1,83 @@
+import { TopologyMismatchError } from '../../api/errors/errors.ts'
+import type { Finding } from '../../ports/instance-registry.ts'
+import type { ServiceDescription, ServiceTopology, TopologyResource } from '../../ports/service-topology.ts'
+
+/** How a broker names the objects of services. Deployed systems depend on these names, so they never change. */
+export interface ServiceNames {
+  /** The topic or exchange of a stream. */
+  readonly stream: (stream: string) => string
+  /** The subscription of a service to a stream. */
+  readonly subscription: (service: string, stream: string) => string
+  /** The queue or topic with the commands of a service. */
+  readonly commands: (service: string) => string
+}
+
+/** The default names. They cannot collide, because service and stream names contain no dots. */
+export const serviceNames: ServiceNames = {
+  stream: (stream) => `${stream}.events`,
+  subscription: (service, stream) => `${service}.from.${stream}`,
+  commands: (service) => `${service}.commands`,
+}
+
+/** The objects that a service uses. Both sides list a stream or command queue, so that either can start first. */
+export interface ServiceLayout {
+  /** Streams to which it publishes or subscribes. */
+  readonly streams: readonly string[]
+  /** One unfiltered subscription per stream, so that a new handler changes nothing on the broker. */
+  readonly subscriptions: readonly { readonly name: string; readonly stream: string }[]
+  /** Its own command queue and those of its receivers. */
+  readonly commandQueues: readonly string[]
+  /** Its sources and routes. */
+  readonly paths: Omit<ServiceTopology, 'resources' | 'apply' | 'verify'>
+}
+
+/** Names the objects of a service. */
+export function serviceLayout(
+  { service, publishes, subscribes, sendsTo, receivesCommands }: ServiceDescription,
+  names: ServiceNames = serviceNames,
+): ServiceLayout {
+  const subscribed = subscribes.map(({ stream }) => stream)
+  const subscriptions = subscribed.map((stream) => ({
+    name: names.subscription(service, stream),
+    stream: names.stream(stream),
+  }))
+  return {
+    streams: [...new Set([...publishes, ...subscribed])].map(names.stream),
+    subscriptions,
+    commandQueues: [...new Set([...(receivesCommands ? [service] : []), ...sendsTo])].map(names.commands),
+    paths: {
+      eventSources: subscriptions.map(({ name }) => name),
+      ...(receivesCommands ? { commandSource: names.commands(service) } : {}),
+      eventRoute: (stream) => ({ destination: names.stream(stream) }),
+      commandRoute: (receiver) => ({ destination: names.commands(receiver) }),
+    },
+  }
+}
+
+/** An object of a service does not exist. */
+export function missingResource({
+  kind,
+  name,
+}: Pick<TopologyResource, 'kind' | 'name'>): TopologyMismatchError {
+  return new TopologyMismatchError(
+    `expected the ${kind} ${name} on the broker, found none; create the objects that bus.topology() lists, ` +
+      "or set the bus option topology: 'create'",
+  )
+}
+
+/** The broker denied a request to create or inspect an object of a service. */
+export function missingPermission(permission: string, name: string): TopologyMismatchError {
+  return new TopologyMismatchError(
+    `expected the permission ${permission} for ${name}, found that the broker denies access; grant it, or create the ` +
+      "objects that bus.topology() lists and set the bus option topology: 'verify' (reads only) or 'assume' (no check)",
+  )
+}
+
+/** An existing object has a setting that can lose or reorder messages. */
+export function unsafeResource(
+  { kind, name }: Pick<TopologyResource, 'kind' | 'name'>,
+  fault: string,
+  remedy: string,
+): Finding {
+  return { check: 'queues', severity: 'error', problem: `The ${kind} ${name} ${fault}.`, remedy }
+}

@@ -1,0 +1,90 @@
+import { createHash } from 'node:crypto'
+import type { HandlerIdentity } from '../../api/handlers/handler-context.ts'
+import { nameUuids } from './uuid.ts'
+import { handlerKeyOf } from './handler-key.ts'
+import { nextOccurrence } from './occurrences.ts'
+
+/** The one namespace of all ids that LiteBus derives. It never changes: ids of stored messages depend on it. */
+export const liteBusNamespace = '6f0c1d52-9d0e-5c0b-8d5b-3f6f7b0a4e21'
+
+/** The values that distinguish the messages sent by one handler. */
+export interface SendIdentity {
+  /** Handler that sends. */
+  readonly from: HandlerIdentity
+  /** Contract name of the message that is sent. */
+  readonly contractName: string
+  /** Body that is sent; used when there is no key. */
+  readonly body: Uint8Array
+  /** Key given by the user. */
+  readonly sendKey?: string
+  /** Topic, tenant and ordering key, if the sender specifies them. */
+  readonly address?: readonly (string | undefined)[]
+  /** The transaction of the send. If a bus rolls it back, the send does not count as an earlier one. */
+  readonly transaction?: unknown
+}
+
+/**
+ * The id of a message that a handler sends. It is the same for every run of the handler on the same message, so that a
+ * retry creates no new ids. Derived from inbound id, handler, contract and send key. Without a key, it uses the body,
+ * its address and the number of earlier sends of that body to that address, since a handler may send one body to
+ * several destinations in varying order. The position among all sends is never used: if a retry took another branch,
+ * different messages would get the same id.
+ */
+export function idOfSend({
+  from,
+  contractName,
+  body,
+  sendKey,
+  address = [],
+  transaction,
+}: SendIdentity): string {
+  const parts = [from.messageId, from.handler, contractName]
+  if (sendKey !== undefined) return derive([...parts, 'key', sendKey])
+  // A plain hash would let a reader of the id confirm a guessed body.
+  const digest = handlerKeyOf(from)?.digest('send', body) ?? createHash('sha256').update(body).digest('hex')
+  // Omit an empty address, so that ids still match those of stored messages.
+  const place = address.some((part) => part !== undefined) ? [JSON.stringify(address)] : []
+  const counted = [contractName, digest, ...place].join(':')
+  const occurrence = nextOccurrence(from, counted, transaction)
+  return derive([...parts, 'body', digest, occurrence, ...place])
+}
+
+/** Row id of a delivery: one source message delivered to two destinations of a service is two rows. */
+export function idOfDelivery(destination: string, sourceId: string): string {
+  return idsOfDeliveries(destination)(sourceId)
+}
+
+/** The destination for `idOfDelivery` if several services read one source, as they do a Kafka topic. */
+export function sourceInService(source: string, service: string | undefined): string {
+  return service === undefined ? source : JSON.stringify([service, source])
+}
+
+/** Like `idOfDelivery`, for many deliveries of one source: the common prefix of the name is built once. */
+export function idsOfDeliveries(destination: string): (sourceId: string) => string {
+  const beginning = JSON.stringify(['ingress', destination]).slice(0, -1)
+  return (sourceId) => idOfName(`${beginning},${JSON.stringify(sourceId)}]`)
+}
+
+/**
+ * The deduplication id of a hop (retry copy, dead-letter copy, redrive). Only a republish of the same hop repeats it.
+ * With the message id instead, a deduplicating destination would drop the copy as a duplicate.
+ */
+export function idOfHop(hop: {
+  readonly messageId: string
+  readonly kind: 'retry' | 'deadLetter' | 'redrive'
+  readonly attempt: number
+  readonly redriveId?: string
+}): string {
+  return derive(['hop', hop.messageId, hop.kind, hop.attempt, hop.redriveId ?? ''])
+}
+
+/** Row id of a handler group's copy of a message. */
+export function idOfGroupCopy(messageId: string, group: string): string {
+  return derive(['group', group, messageId])
+}
+
+const idOfName = nameUuids(liteBusNamespace)
+
+function derive(parts: readonly (string | number)[]): string {
+  return idOfName(JSON.stringify(parts))
+}
