@@ -81,7 +81,7 @@ export function createPlan<TTransaction>(
   const plan = { options, groups, sources, handled, subscribed, local, commands, routed, sharesSubscriptions }
   const withStorage = (profile?: ServiceProfile) => {
     const storage = completeStorage(options.storage, profile)
-    return { ...plan, storage, transactions: createTransactions(storage.given, options) }
+    return { ...plan, storage, transactions: createTransactions(storage, options) }
   }
   if (service === undefined) return { ...withStorage(), topology: undefined }
   const topology = transport?.topologyOf?.({

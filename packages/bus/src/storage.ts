@@ -1,5 +1,10 @@
 /* An older or third-party storage lacks optional members. This file has the fallback or the refusal for each. */
-import type { HandlerContext, MessageStore, TransactionalWriteOptions } from '@litebus/core'
+import {
+  InvalidOperationError,
+  type HandlerContext,
+  type MessageStore,
+  type TransactionalWriteOptions,
+} from '@litebus/core'
 import type {
   NewTimer,
   ServiceClaim,
@@ -52,6 +57,8 @@ export interface CompleteStorage<TTransaction> {
   readonly runGroupRetention: MessageStore['runGroupRetention']
   /** The object under which its users share their reports of an outage. */
   readonly resource: object
+  /** @throws InvalidOperationError for the storage of an ORM. */
+  transactions(): Required<Pick<BusStorage<TTransaction>, 'transaction' | 'savepoint'>>
   /** The transaction that a write joins: its own, or else that of the sending handler if it belongs to this storage. */
   transactionOf(options: TransactionalWriteOptions<TTransaction>): TTransaction | undefined
   /** Finds the service's tables, migrates them if asked to, and records their owner. */
@@ -116,6 +123,16 @@ export function completeStorage<TTransaction>(
     streams: subscriptions?.streams,
     runGroupRetention: inbox.runGroupRetention?.bind(inbox),
     resource: schema ?? inbox,
+    transactions() {
+      if (given.transaction === undefined)
+        throw new InvalidOperationError(
+          'expected a storage that opens transactions, found one for an ORM; open the transaction with the ORM, and pass it to send',
+        )
+      return {
+        transaction: given.transaction.bind(given),
+        savepoint: (outer, work) => given.savepoint?.(outer, work),
+      }
+    },
     transactionOf({ transaction, from }) {
       if (transaction !== undefined) return transaction
       const inherited = (from as Partial<HandlerContext<TTransaction & object>> | undefined)?.transaction

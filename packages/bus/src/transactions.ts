@@ -1,7 +1,8 @@
-import { ArgumentError, InvalidOperationError, type HandlerContext, type HandlerReturn } from '@litebus/core'
+import { ArgumentError, type HandlerContext, type HandlerReturn } from '@litebus/core'
 import { isolateLogger, optionFaults, toCaller } from '@litebus/core/adapter'
 import { commitOf, createLogThrottle, createTransactionScope } from '@litebus/core/internal'
-import type { BusStorage, OutgoingMessage, ResolvedBusOptions, SendMiddleware } from './bus-options.ts'
+import type { OutgoingMessage, ResolvedBusOptions, SendMiddleware } from './bus-options.ts'
+import type { CompleteStorage } from './storage.ts'
 
 /** Options of `bus.transaction`. */
 export interface TransactionOptions {
@@ -48,7 +49,7 @@ async function withNested<T>(nested: Promise<boolean>[], work: T): Promise<Await
 
 /** Creates the transactions of one bus. */
 export function createTransactions<TTransaction>(
-  storage: BusStorage<TTransaction>,
+  storage: CompleteStorage<TTransaction>,
   { clock, logger: given, requireTransaction }: ResolvedBusOptions<TTransaction>,
 ): BusTransactions<TTransaction> {
   const logger = isolateLogger(given)
@@ -59,10 +60,7 @@ export function createTransactions<TTransaction>(
     work: (transaction: TTransaction) => Promise<T>,
     outer?: Surrounding<TTransaction>,
   ): Promise<T> => {
-    if (storage.transaction === undefined)
-      throw new InvalidOperationError(
-        'expected a storage that opens transactions, found one for an ORM; open the transaction with the ORM, and pass it to send',
-      )
+    const opener = storage.transactions()
     const { promise: committed, resolve } = Promise.withResolvers<boolean>()
     const undos: (() => void)[] = []
     const enter = (transaction: TTransaction, isNested: boolean): Promise<T> => {
@@ -75,13 +73,13 @@ export function createTransactions<TTransaction>(
         withNested(value.nested, work(transaction)),
       )
     }
-    const nested = outer && storage.savepoint?.(outer.transaction, () => enter(outer.transaction, true))
+    const nested = outer && opener.savepoint(outer.transaction, () => enter(outer.transaction, true))
     if (outer !== undefined && nested === undefined && once('savepoint') > 0)
       logger.warn(
         'a nested bus.transaction commits on its own, because the storage has no savepoints: update the storage package',
       )
     if (nested !== undefined) outer?.nested.push(committed)
-    const running = nested ?? storage.transaction((transaction) => enter(transaction, false))
+    const running = nested ?? opener.transaction((transaction) => enter(transaction, false))
     resolve(
       running.then(
         () => true,
@@ -122,7 +120,7 @@ export function createTransactions<TTransaction>(
       const from = options.from as Partial<HandlerContext<TTransaction>> | undefined
       if (origin.isOfHandler && from?.transaction != null) {
         // The store admits a write that is chained to a statement of the handler, even after the handler has returned.
-        const isOpen = !scope.hasRolledBack() && storage.inbox.ownsTransaction?.(from.transaction) === true
+        const isOpen = !scope.hasRolledBack() && storage.appender.ownsTransaction(from.transaction)
         return isOpen ? next() : scope.join(() => next())
       }
       if (!origin.isOfHandler || requireTransaction)
