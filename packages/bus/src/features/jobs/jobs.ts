@@ -1,0 +1,101 @@
+import { ArgumentError, InvalidOperationError, type MessageContract } from '@litebus/core'
+import { optionFaults, type JobRecord } from '@litebus/core/adapter'
+import { cipherOf, coalesce, isJob } from '@litebus/core/internal'
+import type { MessageBus } from '../../bus-types.ts'
+import type { Feature } from '../../feature.ts'
+import type { BusPlan } from '../../plan.ts'
+import type { Subscriptions } from '../../subscriptions/subscriptions.ts'
+import { createForeignSends } from './foreign-sends.ts'
+import type { Job, JobOutcome, JobStatus } from './job.ts'
+import { asJobHandler, jobTuning } from './job-handler.ts'
+import { isUnfinished, readJobs, statusOf } from './records.ts'
+import { withTimerCopies } from './timer-copies.ts'
+import { createWaiters } from './waiters.ts'
+
+const longestWaitMs = 2 ** 31 - 1
+
+/** The jobs of one bus. */
+export interface Jobs<TTransaction> extends Feature<TTransaction> {
+  readonly jobOf: MessageBus['jobOf']
+  /** Answers the callers whose jobs have ended. */
+  poll(): Promise<void>
+  /** Answers the callers that still wait. */
+  stop(limitMs: number): Promise<void>
+}
+
+/** With `runHandlers`, a wait runs the handlers of a bus that has no background work. */
+export function createJobs<TTransaction>(
+  { storage, options, local, transactions }: BusPlan<TTransaction>,
+  subscriptions: Subscriptions,
+  runHandlers?: () => Promise<void>,
+): Jobs<TTransaction> {
+  const store = storage.inbox.jobs && withTimerCopies(storage.inbox.jobs, local, subscriptions)
+  const waiters = store && createWaiters(store, options.clock)
+  const cipher = cipherOf(options.encryption)
+  const foreignSends = createForeignSends(options.clock, transactions.current)
+  const run = runHandlers && coalesce(() => runHandlers().then(() => waiters?.poll()))
+
+  const jobOf = <TResult>(contract: MessageContract<unknown>, given: string): Job<TResult> => {
+    const { name: contractName } = contract
+    if (!isJob(contract))
+      throw new ArgumentError(
+        `expected the contract of a job, found ${contractName}; declare it with defineJob`,
+      )
+    if (store === undefined || waiters === undefined || !local.some(({ name }) => name === contractName))
+      throw new ArgumentError(
+        `expected a job of this service, found ${contractName}; add its handler, or list it in sends. Results do not cross a broker`,
+      )
+    if (typeof given !== 'string')
+      throw new ArgumentError(`expected the id from the receipt of send, found ${typeof given}`)
+    const id = given.toLowerCase()
+    const read = async (): Promise<JobRecord | undefined> => (await readJobs(store, [id])).get(id)
+    /** The row can end or move between the read and the cancellation. */
+    const cancel = async (tried?: string): ReturnType<Job<unknown>['cancel']> => {
+      const record = await read()
+      if (record?.contractName !== contractName) return 'notFound'
+      if (record.state === 'cancelled') return 'cancelled'
+      if (!isUnfinished(record) || record.id === tried) return 'alreadyEnded'
+      return (await store.cancel(record.id)) ? 'cancelled' : cancel(record.id)
+    }
+    return {
+      status: async () => (await statusOf(contract, await read(), cipher)) as JobStatus<TResult>,
+      cancel: () => cancel(),
+      async wait(limits) {
+        checkLimits(limits)
+        if (transactions.current() !== undefined) throw beforeCommit('one inside a transaction')
+        const waiting = waiters.wait({ id, contractName }, limits)
+        const running = run?.()
+        const answer = await Promise.race([waiting, running?.then(() => waiting) ?? waiting])
+        if (typeof answer === 'string') return { state: answer }
+        await running
+        if (answer === undefined && foreignSends.has(id))
+          throw beforeCommit('that the transaction which sent it is open or has rolled back')
+        return (await statusOf(contract, answer, cipher)) as JobOutcome<TResult>
+      },
+    }
+  }
+  return {
+    onSend: local.some(isJob) ? [foreignSends.record] : [],
+    onHandle: (handler) => asJobHandler(handler, store, options),
+    workerOptions: jobTuning,
+    flush: async (budgetMs) => waiters?.stop(Math.min(1000, budgetMs / 6)),
+    jobOf,
+    poll: async () => waiters?.poll(),
+    stop: async (limitMs) => waiters?.stop(limitMs),
+  }
+}
+
+function beforeCommit(found: string): Error {
+  return new InvalidOperationError(
+    `expected a wait for a job after the commit, found ${found}; return the id from the transaction, and wait outside`,
+  )
+}
+
+function checkLimits(given: unknown): void {
+  const limits = Object(given) as { readonly timeoutMs?: unknown; readonly signal?: unknown }
+  const { timeoutMs } = limits
+  const faults = [...optionFaults('', limits, { shape: { timeoutMs: 'any?', signal: 'object?' } })]
+  if (!(typeof timeoutMs === 'number' && timeoutMs >= 1 && timeoutMs <= longestWaitMs))
+    faults.push(`expected timeoutMs from 1 to ${String(longestWaitMs)}, found ${String(timeoutMs)}`)
+  if (faults.length > 0) throw new ArgumentError(faults.join('; '))
+}

@@ -1,0 +1,206 @@
+import {
+  isolateLogger,
+  sleep,
+  type GroupsOf,
+  type GroupSubscription,
+  type ServiceInstance,
+  type SubscriptionSnapshot,
+} from '@litebus/core/adapter'
+import { ignoredNames } from '@litebus/core/internal'
+import type { BusPlan } from '../plan.ts'
+import { viewsOf, type ContractView, type IsRemoved, type Subscription } from './subscription-view.ts'
+
+/**
+ * Longest time for which an instance decides by the subscriptions that it has read. An instance that adds one waits as
+ * long before it subscribes at the broker, so that no other instance skips its first events.
+ */
+const maxAgeMs = 2000
+
+/** Registers this instance, and returns the other live ones. */
+type FindPeers = () => Promise<readonly ServiceInstance[]>
+
+/** The subscriptions of this instance, together with those that other releases of the service have recorded. */
+export interface Subscriptions {
+  /** By contract name. */
+  readonly views: ReadonlyMap<string, ContractView>
+  /** The groups that get a contract, the default one first. */
+  readonly groupsOf: GroupsOf
+  /** The name from which the ids of a group's rows derive. */
+  readonly lineageOf: (contractName: string, group: string) => string
+  readonly isRemoved: IsRemoved
+  /** Whether deliveries of a contract are acked without being stored. */
+  readonly isIgnored: (contractName: string) => boolean
+  /** Whether the recorded subscriptions have been read at least once. */
+  readonly isLoaded: boolean
+  /** Recorded groups that this instance does not have. */
+  readonly foreignGroups: readonly string[]
+  /**
+   * Reads the recorded subscriptions if they are too old. Returns a promise only then. A caller that is in a transaction
+   * passes it, because waiting for a second connection could exhaust the pool.
+   */
+  readonly refresh: (transaction?: unknown) => Promise<void> | undefined
+  /** Records the subscriptions of this instance. Resolves when the other instances know them. */
+  record(signal: AbortSignal, findPeers: FindPeers | undefined): Promise<void>
+  /** Adds those of this instance that are missing, and removes obsolete ones once no live instance has their handler. */
+  reconcile(findPeers: FindPeers): Promise<void>
+  /** Keeps them fresh until the signal aborts. */
+  follow(signal: AbortSignal): Promise<void>
+}
+
+/** The subscriptions that follow from the handlers of a bus. */
+export function subscriptionsOf<TTransaction>({ groups }: BusPlan<TTransaction>): GroupSubscription[] {
+  const contractsOf = new Map(
+    groups.map(({ name, handlers }) => [name, new Set(handlers.map(({ contract }) => contract.name))]),
+  )
+  return groups.flatMap(({ name: group, movedFrom }) =>
+    [...(contractsOf.get(group) ?? [])].map((contract) => ({
+      contract,
+      group,
+      movedFrom: contractsOf.get(movedFrom ?? '')?.has(contract) === true ? undefined : movedFrom,
+    })),
+  )
+}
+
+/** Creates the subscriptions of one bus. */
+export function createSubscriptions<TTransaction>(plan: BusPlan<TTransaction>): Subscriptions {
+  const { storage, groups, options, handled } = plan
+  const { subscriptions: store, supports } = storage
+  const { clock } = options
+  const handlers = subscriptionsOf(plan)
+  const ignore = options.ingress?.ignore ?? options.ignore ?? []
+  const matchesIgnore = ignoredNames(ignore, handled)
+  // A function also matches contracts that its author has never seen, so it ends no subscription.
+  const isListed = (contract: string): boolean => typeof ignore !== 'function' && matchesIgnore(contract)
+  const isRemoved: IsRemoved = ({ contract, group }) =>
+    groups.find(({ name }) => name === group)?.unsubscribes(contract) ?? isListed(contract)
+
+  let views = viewsOf(handlers, { subscriptions: [] }, { isRemoved, isLater: () => false })
+  /** The subscriptions that every read of this instance has found. */
+  let inherited: ReadonlySet<string> | undefined
+  const update = (found: SubscriptionSnapshot): void => {
+    const keys = new Set(found.subscriptions.map(keyOf).filter((key) => inherited?.has(key) ?? true))
+    inherited = keys
+    views = viewsOf(handlers, found, { isRemoved, isLater: (row) => !keys.has(keyOf(row)) })
+  }
+  let readAt = Number.NEGATIVE_INFINITY
+  let reading: Promise<void> | undefined
+  const readsByTransaction = new WeakMap<object, Promise<void>>()
+  let isAdded = false
+  const all = (part: 'own' | 'recorded' | 'current' | 'obsolete'): Subscription[] =>
+    [...views.values()].flatMap((view) => view[part])
+  const currentOf = (contract: string): readonly Subscription[] => views.get(contract)?.current ?? []
+
+  const read = async (): Promise<void> => {
+    const startedAt = clock.monotonic()
+    const found = await store.read()
+    if (startedAt < readAt) return
+    update(found)
+    readAt = startedAt
+  }
+  const readOnce = (): Promise<void> => (reading ??= read().finally(() => (reading = undefined)))
+
+  const reconcile = async (findPeers: FindPeers | undefined): Promise<void> => {
+    await read()
+    const missing = [...views.values()].flatMap(({ own, recorded }) =>
+      own.filter(
+        (row) => !isAdded || !recorded.some((one) => one.group === row.group && one.lineage === row.lineage),
+      ),
+    )
+    const obsolete = all('obsolete')
+    if (missing.length + obsolete.length === 0) return
+    // An instance registers before it adds a subscription, so the peers include the authors of all that were read.
+    const peers = (await findPeers?.()) ?? []
+    const unused = obsolete.filter((row) => !peers.some((peer) => hasHandler(peer, row)))
+    if (missing.length > 0) await store.add(missing)
+    isAdded = true
+    if (unused.length > 0) await store.remove(unused)
+    await read()
+  }
+  const warnOfOrphans = (): void => {
+    const logger = isolateLogger(options.logger)
+    for (const [contractName, { own, current }] of views)
+      for (const { group } of current.filter((row) => !own.includes(row))) {
+        if (own[0] !== undefined)
+          logger.warn(
+            `another group also gets this contract, but has no handler here: if the handler has moved, set groups: { '${own[0].group}': { movedFrom: '${group}' } }`,
+            { contractName, group },
+          )
+        else if (groups[0]?.ignoresDelivery(contractName) === true)
+          logger.warn(
+            'another release has subscribed to this contract, so the ignore function does not apply and its messages wait: if its handler is gone for good, pass ignore as a list that names it',
+            { contractName, group },
+          )
+      }
+  }
+  return {
+    get views() {
+      return views
+    },
+    groupsOf: (contract) => currentOf(contract).map(({ group }) => group),
+    lineageOf: (contract, group) => currentOf(contract).find((row) => row.group === group)?.lineage ?? group,
+    isRemoved,
+    isIgnored: (contract) => currentOf(contract).length === 0 && matchesIgnore(contract),
+    get isLoaded() {
+      return Number.isFinite(readAt)
+    },
+    get foreignGroups() {
+      return [...new Set(all('current').map(({ group }) => group))].filter(
+        (group) => !groups.some(({ name }) => name === group),
+      )
+    },
+    refresh(transaction) {
+      const oldest = clock.monotonic() - maxAgeMs
+      if (!supports.subscriptions || readAt > oldest) return undefined
+      // A read in progress may itself have begun too early.
+      const shared = readOnce().then(() => (readAt > oldest ? undefined : readOnce()))
+      if (transaction === undefined) return shared
+      shared.catch(() => undefined)
+      if (!supports.subscriptionsInTransaction) return Number.isFinite(readAt) ? undefined : shared
+      const readOwn = (): Promise<void> => {
+        // The snapshot of the transaction may be old, so this read does not count for later calls.
+        const own = store.read(transaction).then((found) => {
+          if (readAt <= oldest) update(found)
+        })
+        // Once the shared read has arrived, later writes no longer wait, and must not overtake this one.
+        return Promise.race([own, shared.catch(() => own)])
+      }
+      // A handle may be a proxy for several transactions, so the failure of one read says nothing about the next.
+      const handle = Object(transaction) as object
+      const pending = readsByTransaction.get(handle)
+      if (pending !== undefined) return pending.catch(readOwn)
+      const first = readOwn().finally(() => readsByTransaction.delete(handle))
+      readsByTransaction.set(handle, first)
+      return first
+    },
+    reconcile,
+    async record(signal, findPeers) {
+      await reconcile(findPeers)
+      // A replica may have added them a moment ago.
+      const youngestMs = Math.min(...all('recorded').map(({ ageMs }) => ageMs))
+      if (handlers.length > 0 && youngestMs < maxAgeMs && (await findPeers?.())?.length !== 0) {
+        await sleep(clock, maxAgeMs - youngestMs, signal)
+        await read()
+      }
+      warnOfOrphans()
+    },
+    async follow(signal) {
+      for (;;) {
+        await sleep(clock, maxAgeMs / 2, signal)
+        if (signal.aborted) return
+        // The worker and the relay report an unavailable store.
+        await readOnce().catch(() => undefined)
+      }
+    },
+  }
+}
+
+function keyOf({ group, contract }: GroupSubscription): string {
+  return `${group} ${contract}`
+}
+
+function hasHandler({ subscriptions, groups, handles }: ServiceInstance, row: GroupSubscription): boolean {
+  return (
+    subscriptions?.some(({ contract, group }) => contract === row.contract && group === row.group) ??
+    (groups?.includes(row.group) === true && handles.includes(row.contract))
+  )
+}
