@@ -1,0 +1,114 @@
+import {
+  InvalidOperationError,
+  isLiteBusError,
+  reject,
+  type AnyMessageHandler,
+  type HandlerResult,
+  type HandlingContext,
+} from '@litebus/core'
+import { errorFields, isolateLogger, type JobStore, type Lease } from '@litebus/core/adapter'
+import {
+  cipherOf,
+  createLogThrottle,
+  handlerKeyOf,
+  isJob,
+  isRetryOrReject,
+  leaseKey,
+} from '@litebus/core/internal'
+import type { ResolvedBusOptions } from '../../bus-options.ts'
+import { progressKey } from '../../compat/symbols.ts'
+import type { HandlerGroup } from '../../groups.ts'
+import { progressWriter } from './progress.ts'
+import { encodeProgress, encodeResult } from './values.ts'
+
+const heartbeatMs = 1000
+
+/** A running handler learns of a cancellation from the next renewal, so groups with jobs renew more often. */
+export function jobTuning<TTransaction>({
+  handlers,
+  options,
+}: Pick<HandlerGroup<TTransaction>, 'handlers' | 'options'>): {
+  readonly heartbeatMs?: number
+} {
+  if ('heartbeatMs' in options) return {}
+  const isSlower = (options.leaseMs ?? Infinity) / 4 > heartbeatMs
+  return isSlower && handlers.some(({ contract }) => isJob(contract)) ? { heartbeatMs } : {}
+}
+
+/** Makes the handler of a job leave its result on its lease, so that middleware and processor see an ordinary success. */
+export function asJobHandler<TTransaction>(
+  handler: AnyMessageHandler<TTransaction>,
+  store: JobStore | undefined,
+  { clock, logger, encryption }: ResolvedBusOptions<TTransaction>,
+): AnyMessageHandler<TTransaction> {
+  const { contract } = handler
+  if (store === undefined || !isJob(contract)) return handler
+  const throttle = createLogThrottle(clock)
+  const warnOf =
+    (text: string) =>
+    (error: unknown): undefined => {
+      const count = throttle(text)
+      if (count > 0)
+        isolateLogger(logger).warn(text, { contractName: contract.name, count, ...errorFields(error) })
+    }
+  const handle: typeof handler.handle = async (message, given): Promise<HandlerResult> => {
+    const context = given as HandlingContext<TTransaction> & { readonly [leaseKey]?: Lease }
+    const { [leaseKey]: lease } = context
+    if (lease === undefined)
+      throw new InvalidOperationError(
+        'expected an inbox that supports jobs, found an older one; update @litebus/inbox',
+      )
+    lease.result = undefined
+
+    // Taken first: a missing key must not fail a handler that has had its effects.
+    const key = encryption && (handlerKeyOf(context) ?? (await cipherOf(encryption).keyFor(context.tenantId)))
+    const stored = (purpose: string, text: string): string =>
+      text === '' ? text : (key?.encrypt(purpose, text) ?? text)
+    const run: { completed?: Promise<void>; result?: unknown; refusal?: unknown } = {}
+    const completeIn = context.completeIn
+    const keep = async (result: unknown): Promise<void> => {
+      const text = await encodeResult(contract, result).catch((error: unknown) => {
+        run.refusal = error
+        throw error
+      })
+      lease.result = stored('result', text)
+    }
+    const writeProgress = progressWriter(clock, (text) =>
+      store
+        .setProgress(lease, stored('progress', text))
+        .catch(warnOf('the progress of a job could not be stored')),
+    )
+    const added = {
+      completeIn(transaction: TTransaction, result?: unknown) {
+        run.result = result
+        run.completed = keep(result).then(() => completeIn(transaction))
+        // If the handler does not await it, its error is thrown below.
+        run.completed.catch(() => undefined)
+        return run.completed
+      },
+      reportProgress(progress: unknown) {
+        writeProgress(encodeProgress(progress))
+      },
+      [progressKey]: writeProgress,
+    }
+    Object.defineProperties(context, Object.getOwnPropertyDescriptors(added))
+    try {
+      const returned: unknown = await handler.handle(message, context)
+      if (isRetryOrReject(returned)) return returned
+      await (run.completed ?? keep(returned))
+      if (run.completed !== undefined && run.result === undefined && returned !== undefined)
+        throw new InvalidOperationError(
+          `expected the result of ${contract.name} in completeIn(transaction, result), found it only in the return value, which is too late to store`,
+        )
+      return undefined
+    } catch (error) {
+      if (!isLiteBusError(run.refusal, 'PAYLOAD_INVALID')) throw error
+      // A retry would repeat the handler's effects.
+      return reject({ code: 'RESULT_INVALID', reason: run.refusal.message })
+    } finally {
+      // Middleware may call the handler again.
+      Object.assign(context, { completeIn })
+    }
+  }
+  return { ...handler, handle }
+}

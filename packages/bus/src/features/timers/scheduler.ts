@@ -1,0 +1,192 @@
+import { isLiteBusError, OptionsError, type LogFields, type Logger } from '@litebus/core'
+import { errorFields, sleep, type NewMessage, type ServiceInstance } from '@litebus/core/adapter'
+import {
+  copyForGroup,
+  createLogThrottle,
+  inFreshContext,
+  scheduleDigest,
+  stackFrames,
+  withTimeoutOr,
+} from '@litebus/core/internal'
+import type { StopBudget } from '@litebus/host'
+import type { Ingress } from '@litebus/ingress'
+import type { BusPlan } from '../../plan.ts'
+import type { Subscriptions } from '../../subscriptions/subscriptions.ts'
+import { catchUpCheckMs, createCatchUp } from './catch-up.ts'
+import { readSchedules } from './schedules.ts'
+import { createTickOf } from './series.ts'
+import { createTicker } from './ticker.ts'
+
+const pruneEveryMs = 600_000
+/** Wait after a pass in which the due timers were locked by others. */
+const lockedMs = 100
+
+/** Moves due timers and ticks to the inbox. Every instance runs one; there is no leader. */
+export interface Scheduler {
+  /** Its schedules, whether its last pass held due timers back, and up to ten failures that could not be stored. */
+  readonly describe: () => Pick<ServiceInstance, 'schedules' | 'holdsTimers' | 'findings'>
+  /** Runs one pass, and returns the milliseconds until the next is needed. `offsetMs` is added to the time of schedules. */
+  pass(offsetMs?: number): Promise<number>
+  /** Runs passes until nothing is due, or until a monotonic time. */
+  drain(deadline: number): Promise<void>
+  start(): Promise<void>
+  stop(budget: StopBudget): Promise<void>
+}
+
+/** Creates the scheduler of a bus that runs handlers. */
+export function createScheduler<TTransaction>(
+  plan: BusPlan<TTransaction>,
+  subscriptions: Subscriptions,
+  logger: Logger,
+  ingresses: ReadonlyMap<string, Ingress>,
+): Scheduler | undefined {
+  const { options, storage, local } = plan
+  const { clock, transport } = options
+  const { timers, inbox } = storage
+  const schedules = readSchedules(options.schedules, local, clock.now())
+  if (timers === undefined && schedules.length > 0)
+    throw new OptionsError('bus', ['expected a storage with timers for schedules, found one without'])
+  if (timers === undefined || options.sendOnly || options.handlers.length === 0) return undefined
+  const pollMs = options.worker?.pollMs ?? 1000
+  const throttle = createLogThrottle(clock, 60_000)
+  const stopping = new AbortController()
+  let pruneAt = Number.NEGATIVE_INFINITY
+  let holdsTimers = false
+  let running: Promise<unknown> | undefined
+
+  const rowsOf = (message: NewMessage): readonly NewMessage[] => {
+    const groups = subscriptions.groupsOf(message.contractName)
+    return groups.length === 0
+      ? [message]
+      : groups.map((group) =>
+          copyForGroup(message, group, subscriptions.lineageOf(message.contractName, group)),
+        )
+  }
+  const tickers = schedules.map((schedule) =>
+    createTicker(schedule, plan, { timers, subscriptions, rowsOf, logger }),
+  )
+  const catchUp =
+    transport === undefined || ingresses.size === 0
+      ? undefined
+      : createCatchUp({ ingresses, transport, pollMs, clock, logger })
+  const onDeadLetter = ({ id: messageId, contractName }: NewMessage, error: unknown): void => {
+    const count = throttle(`timer ${contractName}`)
+    if (count > 0)
+      logger.error('a timer conflicts with another message, and became a dead letter', {
+        messageId,
+        contractName,
+        count,
+        ...errorFields(error),
+      })
+  }
+  const fire = async (now: number, offsetMs: number): Promise<number> => {
+    await subscriptions.refresh()
+    const onError = (error: unknown, contractName: string): void => void report(error, { contractName })
+    const tickOf = createTickOf({ service: options.service, now, offsetMs, onError })
+    const fired = await timers.fire(rowsOf, {
+      isCancellable: storage.supports.timerStarts,
+      onDeadLetter,
+      tickOf,
+    })
+    return fired > 0 ? 0 : lockedMs
+  }
+  const failedWhileUp = new Set<string>()
+  /** Logs a failure, unless the whole store is unavailable: the worker reports that. */
+  const report = async (error: unknown, subject: LogFields = {}): Promise<number> => {
+    const name = JSON.stringify(subject)
+    if (isLiteBusError(error, 'STORE_UNAVAILABLE')) {
+      const isUp = await inbox.probe().then(
+        () => true,
+        () => false,
+      )
+      // The store may have returned since the failure, so only a second one proves a fault of its own.
+      const isRepeat = isUp && failedWhileUp.has(name)
+      if (isUp) failedWhileUp.add(name)
+      else failedWhileUp.clear()
+      if (!isRepeat) return pollMs
+    }
+    const count = throttle(name)
+    if (count > 0)
+      logger.error('timers or schedules could not be run: trying again', {
+        ...subject,
+        ...stackFrames(error),
+        count,
+        ...errorFields(error),
+      })
+    return pollMs
+  }
+  const timersFailed = (error: unknown): Promise<number> => {
+    if (isLiteBusError(error, 'STORE_UNAVAILABLE')) catchUp?.storeFailed()
+    return report(error)
+  }
+  const passOnce = ({ offsetMs = 0, mayHold = true }): Promise<{ waitMs: number; isHeld: boolean }> =>
+    inFreshContext(async () => {
+      const { now, nextTimerAt = Number.POSITIVE_INFINITY, schedules: rows } = await timers.state()
+      const isHeld = mayHold && (await catchUp?.holds(now, nextTimerAt)) === true
+      holdsTimers = isHeld
+      let waitMs = isHeld ? catchUpCheckMs : nextTimerAt - now
+      if (waitMs <= 0) waitMs = await fire(now, offsetMs).catch(timersFailed)
+      const time = now + offsetMs
+      for (const ticker of tickers) {
+        const tickInMs = await ticker.tick(rows, time).then(
+          (nextAt) => nextAt - time,
+          (error: unknown) => report(error, { schedule: ticker.name }),
+        )
+        waitMs = Math.max(0, Math.min(waitMs, tickInMs))
+      }
+      return { waitMs, isHeld }
+    })
+  const pass = async (offsetMs = 0): Promise<number> => (await passOnce({ offsetMs })).waitMs
+  const pruneIfDue = async (): Promise<void> => {
+    if (clock.monotonic() < pruneAt || stopping.signal.aborted) return
+    pruneAt = clock.monotonic() + pruneEveryMs
+    if (await timers.prune()) pruneAt = clock.monotonic()
+  }
+  const warnOfIgnoredTimers = async (): Promise<void> => {
+    if ((options.ignore ?? options.ingress?.ignore ?? plan.groups[0]?.options.ignore) === undefined) return
+    for (const [contractName, count] of await timers.countPending())
+      if (
+        plan.groups[0]?.unsubscribes(contractName) === true &&
+        subscriptions.groupsOf(contractName).length === 0
+      )
+        logger.warn(
+          'an ignored contract has pending timers, which will be dropped when they are due: keep its handler until litebus timers lists none',
+          { contractName, count },
+        )
+  }
+  const run = async (): Promise<void> => {
+    while (!stopping.signal.aborted) {
+      const waitMs = Math.min(pollMs, await pass().catch(timersFailed))
+      await Promise.all([sleep(clock, waitMs, stopping.signal), pruneIfDue().catch(report)])
+    }
+  }
+  const digests = schedules.map(scheduleDigest)
+  return {
+    pass,
+    describe: () => ({
+      schedules: digests,
+      holdsTimers,
+      findings: tickers.flatMap((ticker) => ticker.finding() ?? []).slice(0, 10),
+    }),
+    async drain(deadline) {
+      // The other half of the time is left for the handlers.
+      const holdUntil = (clock.monotonic() + deadline) / 2
+      while (clock.monotonic() < deadline && !stopping.signal.aborted) {
+        const { waitMs, isHeld } = await passOnce({ mayHold: clock.monotonic() < holdUntil })
+        if (isHeld) await sleep(clock, Math.min(waitMs, holdUntil - clock.monotonic()), stopping.signal)
+        else if (waitMs > 0) return
+      }
+    },
+    start: () =>
+      inFreshContext(async () => {
+        for (const ticker of tickers) await ticker.start()
+        running = Promise.all([warnOfIgnoredTimers().catch(report), run()])
+      }),
+    async stop(budget) {
+      stopping.abort()
+      // A pass is atomic, so it need not be awaited for long.
+      if (running !== undefined)
+        await withTimeoutOr(running, { clock, limitMs: Math.min(500, budget.graceMs) }, undefined)
+    },
+  }
+}

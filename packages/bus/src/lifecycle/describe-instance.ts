@@ -1,0 +1,85 @@
+import { hostname } from 'node:os'
+import { env, pid } from 'node:process'
+import { consoleLogger, uuidV7 } from '@litebus/core'
+import { definedOptions, isolateLogger, type Finding, type ServiceInstance } from '@litebus/core/adapter'
+import type { HostedPart } from '@litebus/host'
+import { valuesOf, type BusPlan } from '../plan.ts'
+import type { Runtime } from '../runtime.ts'
+import { subscriptionsOf } from '../subscriptions/subscriptions.ts'
+import type { Monitor } from './monitor.ts'
+
+const noNotifications: Finding = {
+  check: 'pooler',
+  severity: 'warning',
+  problem:
+    'Notifications do not arrive, as behind a pooler in transaction mode. Messages wait for the next poll, and after a crash for their lease to expire.',
+  remedy: 'Set listen in postgresStorage to a direct connection.',
+}
+
+/** Returns a function that describes a bus in its current state, for the other instances and for operators. */
+export function describeInstance<TTransaction>(
+  { plan, features, workers, relays, ingresses }: Runtime<TTransaction>,
+  monitor: Monitor,
+): () => ServiceInstance {
+  const { service, version, transport, publishes, sendOnly, worker, clock } = plan.options
+  const profile = definedOptions<ServiceInstance>({
+    id: uuidV7(),
+    service,
+    host: hostname(),
+    pid,
+    version: version ?? env['npm_package_version'],
+    startedAt: new Date(clock.now()).toISOString(),
+    groups: sendOnly ? [] : plan.groups.filter(({ handlers }) => handlers.length > 0).map(({ name }) => name),
+    subscriptions: subscriptionsOf(plan),
+    leases: workers.flatMap(({ group, handles }) => handles.map((selector) => ({ ...selector, group }))),
+    marksReplays: true,
+    startsTimers: plan.storage.supports.timerStarts,
+    schedules: [],
+    holdsTimers: false,
+    sources: sendOnly ? [] : plan.sources.map((source) => transport?.readerOf?.(source) ?? source),
+    // A worker with a filter takes no messages of others.
+    handles: sendOnly || worker?.contracts !== undefined ? [] : valuesOf(plan.handled, 'name'),
+    sends: transport === undefined ? [] : valuesOf([...plan.routed, ...plan.commands, ...publishes], 'name'),
+  })
+  const current = (): ServiceInstance => ({
+    ...profile,
+    downParts: monitor.downParts(),
+    processors: [...workers, ...relays].flatMap(({ engine }) => engine.report?.() ?? []),
+    pausedGroups: workers
+      .filter(({ engine, group }) => engine.state === 'paused' && profile.groups?.includes(group))
+      .map(({ group }) => group),
+    findings: [
+      ...(plan.storage.inbox.isWorkSignalDegraded() ? [noNotifications] : []),
+      ...[...ingresses.values()].flatMap((ingress) => ingress.findings?.() ?? []),
+    ],
+  })
+  return () =>
+    features.reduce((instance, { describe }) => {
+      const { findings = [], ...fields } = describe?.() ?? {}
+      return { ...instance, ...fields, findings: [...(instance.findings ?? []), ...findings] }
+    }, current())
+}
+
+/**
+ * Logs what a bus works on, once its last part has started. The default logger drops `info`, but prints this line for a
+ * service that has called `run`. Scripts and tests stay silent.
+ */
+export function withStartLine<TTransaction>(
+  part: HostedPart,
+  { options, storage }: BusPlan<TTransaction>,
+  queues: readonly string[],
+  state: { readonly isRun?: boolean },
+): HostedPart {
+  return {
+    ...part,
+    async start(...values) {
+      await part.start?.(...values)
+      const level = options.logger === consoleLogger && state.isRun === true ? 'warn' : 'info'
+      isolateLogger(options.logger)[level]('bus started', {
+        service: options.service,
+        schema: storage.schemaName(),
+        queues: queues.join(', '),
+      })
+    },
+  }
+}
