@@ -54,13 +54,14 @@ export function* deadlocks({ orderedRequests }: Journal) {
   if (orderedRequests.length > 1) yield victims.length > 1 && `${victims.join(' and ')} ended in deadlocks`
 }
 
-/** On average, a lease call reads less than half of a backlog that cannot run. */
+/** On average, a lease call reads less than half of a backlog that cannot run. Sweeps may read it twice a second. */
 export function* rereads({ flood, rowsRead }: Journal) {
-  if (flood && rowsRead !== undefined)
-    yield (
-      rowsRead > (flood.leaseCalls * flood.rows) / 2 &&
-      `${String(flood.leaseCalls)} lease calls read a backlog ${(rowsRead / flood.rows).toFixed()} times`
-    )
+  if (flood === undefined || rowsRead === undefined) return
+  const times = Math.round(rowsRead / flood.rows)
+  yield (
+    times > flood.leaseCalls / 2 + flood.ms / 500 &&
+    `${String(flood.leaseCalls)} lease calls read a backlog ${String(times)} times`
+  )
 }
 
 /** The store wakes the next message of a key without its repair pass. */

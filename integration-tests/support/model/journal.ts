@@ -148,8 +148,8 @@ export class Journal {
   /** The locks of a transaction after a large batch. */
   readonly lockCounts: { label: string; locks: number }[] = []
   readonly orderedRequests: { label: string; isVictim: boolean }[] = []
-  /** The length of a `flood`, and the lease calls of its group while it lasted. */
-  flood: { rows: number; leaseCalls: number } | undefined
+  /** The size and duration of a `flood`, and the lease calls of its group while it lasted. */
+  flood: { rows: number; leaseCalls: number; ms: number } | undefined
   /** The lease calls of the group `mail`. */
   leaseCalls = 0
   /** The rows that a database has read from its inbox queues. */

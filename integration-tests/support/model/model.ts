@@ -221,7 +221,10 @@ function* priorities(journal: Journal, facts: Facts) {
 function* turns(journal: Journal, facts: Facts) {
   const { batches } = journal
   const { alone, jobs, limitsTenants } = lineOf(journal, facts)
-  for (const job of jobs) {
+  // With tenant limits, a database looks back 500 rows for late commits, and leaves older ones to its sweep.
+  const exceedsLookback =
+    !journal.isInstant && (journal.flood !== undefined || journal.runs.length + journal.calls.length > 500)
+  for (const job of jobs.filter((one) => !exceedsLookback || !limitsTenants(one))) {
     const own = batches.find(({ labels }) => labels.includes(job.label))
     const later = jobs.filter(
       (other) =>

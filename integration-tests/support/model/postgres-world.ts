@@ -54,6 +54,8 @@ export async function postgresWorld(url: string): Promise<World> {
     for name in select format('%I.%I', schemaname, tablename) from pg_tables
       where schemaname in ('a', 'b', 'model') and tablename <> 'migration' order by tablename desc
     loop execute 'delete from ' || name; end loop;
+    for name in select format('%I.%I', schemaname, sequencename) from pg_sequences where schemaname in ('a', 'b')
+    loop execute format('alter sequence %s restart', name); end loop;
     perform setval('model.skipped_ms', 0); end $$`)
   const totalReads = async (): Promise<number> =>
     Number(
