@@ -198,12 +198,13 @@ function finish(raw: History): History {
 
 const keys = fc.constantFrom(undefined, 0, 1)
 
-export const histories: fc.Arbitrary<History> = record<History>({
-  commands: fc.oneof(...mixes.map((mix) => list(command(mix), 30, 1))),
-  services: list(service, 2, 1),
-  broker: fc.constantFrom('none', 'queues', 'log'),
-  keys,
-}).map(finish)
+export const historiesOf = (maxCommands: number): fc.Arbitrary<History> =>
+  record<History>({
+    commands: fc.oneof(...mixes.map((mix) => list(command(mix), maxCommands, 1))),
+    services: list(service, 2, 1),
+    broker: fc.constantFrom('none', 'queues', 'log'),
+    keys,
+  }).map(finish)
 
 /** A scenario with a delay on the wire, followed by generated commands. */
 export const variations: fc.Arbitrary<History> = fc

@@ -136,7 +136,7 @@ export async function postgresWorld(url: string): Promise<World> {
         if (state === 'running') continue
         const leftMs = end - elapsed()
         // A long wait takes growing steps, which saves most polls.
-        const leastMs = wire.delayed > 0 ? 1 : Math.min(isDone ? 1000 : 5000, 100 + (ms - leftMs) / 4)
+        const leastMs = wire.delayed > 0 ? 1 : Math.min(isDone ? 1000 : 5000, 100 + (ms - leftMs) / 2)
         const stepMs = Math.ceil(
           Math.max(1, Math.min(leftMs, Math.max(leastMs, timers.nextAt() - monotonic()))),
         )

@@ -7,6 +7,8 @@ export interface Scenario {
   /** The rules that must have a case to judge. */
   readonly judges: readonly RuleName[]
   readonly history: History
+  /** It differs little from another one, so PostgreSQL runs it only in `test:long`. */
+  readonly isVariant?: boolean
 }
 
 function scenario(
@@ -21,6 +23,9 @@ function scenario(
     history: { broker: 'none', services: [{ instances: 1, handlers: [], ...service }], commands },
   }
 }
+
+const variantsOfFirst = (all: readonly Scenario[]): Scenario[] =>
+  all.map((one, index) => ({ ...one, isVariant: index > 0 }))
 
 const on = 0
 const job = { send: 'job' } as const
@@ -321,28 +326,30 @@ const failures = [
 
 const backlog = { on, backlog: 'scattered', tenants: true, priorities: true } as const
 const backlogs = [
-  ...(['concurrency', 'rate', 'tenantConcurrency', 'tenantRate'] as const).flatMap((limit) => [
+  ...(['concurrency', 'rate', 'tenantConcurrency', 'tenantRate'] as const).map((limit) =>
     scenario(
       `a backlog keeps the limit ${limit}`,
-      [
-        'turns',
-        /rate/iu.test(limit) ? 'rates' : 'concurrency',
-        ...(limit === 'concurrency' ? ['priorities' as const] : []),
-      ],
-      { ...mail('plain'), limit, instances: limit === 'concurrency' ? 1 : 2 },
+      ['turns', /rate/iu.test(limit) ? 'rates' : 'concurrency'],
+      { ...mail('plain'), limit, instances: 2 },
       [backlog],
     ),
-    ...(limit === 'rate'
-      ? []
-      : [
-          scenario(
-            `a backlog under the limit ${limit} keeps its priorities in a move`,
-            ['effects'],
-            { ...mail('plain'), limit },
-            [backlog, { on, deploy: { move: 0, to: 'audit' } }, { on, rollout: 'finish' }],
-          ),
-        ]),
-  ]),
+  ),
+  scenario(
+    'a backlog keeps its priorities',
+    ['turns', 'priorities'],
+    { ...mail('plain'), limit: 'concurrency' },
+    [backlog],
+  ),
+  ...variantsOfFirst(
+    (['tenantConcurrency', 'concurrency', 'tenantRate'] as const).map((limit) =>
+      scenario(
+        `a backlog under the limit ${limit} keeps its priorities in a move`,
+        ['effects'],
+        { ...mail('plain'), limit },
+        [backlog, { on, deploy: { move: 0, to: 'audit' } }, { on, rollout: 'finish' }],
+      ),
+    ),
+  ),
   scenario('an urgent job does not wait for long keys', ['urgency'], mail('plain'), [
     { on, overload: 'bulk' },
   ]),
@@ -443,25 +450,27 @@ const sagas = [
     { on, saga: ['race', 'race', 'job', 'race', 'set'] },
     { on: 1, saga: ['race', 'race', 'open', 'race'] },
   ]),
-  ...[3, 6, 9, 12, 15, 18].map((crashAfterCalls) =>
-    scenario(
-      `a saga keeps its rules through a rollback, and a crash after ${String(crashAfterCalls)} calls`,
-      ['sagas'],
-      { saga: true },
-      [
-        { on, saga: ['throw', 'job', 'reject'] },
-        { on, crashAfterCalls },
-        { on, saga: ['open', 'set', 'open', 'job'] },
-        wait(60_000),
-        { on, saga: ['linger', 'set'] },
-        wait(10_000),
-        { on, deploy: { add: { contract: 'newJob', group: 'mail', kind: 'plain' } } },
-        { on, rollout: 'finish' },
-        { on, saga: ['open', 'set'] },
-        { on, rollout: 'rollBack' },
-        { on, saga: ['job', 'end', 'set'] },
-        wait(90_000),
-      ],
+  ...variantsOfFirst(
+    [9, 3, 6, 12, 15, 18].map((crashAfterCalls) =>
+      scenario(
+        `a saga keeps its rules through a rollback, and a crash after ${String(crashAfterCalls)} calls`,
+        ['sagas'],
+        { saga: true },
+        [
+          { on, saga: ['throw', 'job', 'reject'] },
+          { on, crashAfterCalls },
+          { on, saga: ['open', 'set', 'open', 'job'] },
+          wait(60_000),
+          { on, saga: ['linger', 'set'] },
+          wait(10_000),
+          { on, deploy: { add: { contract: 'newJob', group: 'mail', kind: 'plain' } } },
+          { on, rollout: 'finish' },
+          { on, saga: ['open', 'set'] },
+          { on, rollout: 'rollBack' },
+          { on, saga: ['job', 'end', 'set'] },
+          wait(90_000),
+        ],
+      ),
     ),
   ),
 ]

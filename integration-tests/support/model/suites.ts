@@ -54,8 +54,10 @@ export function describeStores(
 }
 
 export function describeScenarios(scenarios: readonly Scenario[]): void {
-  describeStores(['a'], ({ rules, run }) => {
-    it.each(scenarios.map((one) => [one.name, one] as const))(
+  describeStores(['a'], ({ name, rules, run }) => {
+    const hasVariants = name === 'memory' || process.env['LITEBUS_LONG'] === '1'
+    const selected = scenarios.filter(({ isVariant }) => hasVariants || !isVariant)
+    it.each(selected.map((one) => [one.name, one] as const))(
       '%s',
       async (_, { history, judges }) => {
         const { broken, judged } = await run(history)

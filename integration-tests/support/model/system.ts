@@ -135,8 +135,10 @@ export function createSystem(history: History, world: World, broker: MemoryBroke
     }
     const endMs = world.clock.now()
     // A message can pass from one place to the next between two reads, so it takes several quiet rounds.
-    for (let waited = 0, quiet = 0; quiet < 3 && waited < patienceMs; waited += 2000) {
-      await world.pass(2000)
+    for (let waited = 0, quiet = 0; quiet < 3 && waited < patienceMs;) {
+      const roundMs = quiet > 0 ? 1000 : Math.min(10_000, 2000 + waited / 4)
+      await world.pass(roundMs)
+      waited += roundMs
       await replaceCrashed()
       for (const service of services) await complete('redrive', service.operator.redrive())
       journal.unfinished = (

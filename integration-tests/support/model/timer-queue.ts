@@ -5,9 +5,12 @@ import type { Clock } from '@litebus/core'
 export function createTimerQueue(monotonic: () => number) {
   const timers = new Set<{ at: number; callback: () => void }>()
   const schedule: Clock['schedule'] = (delayMs, callback) => {
+    const context = new AsyncResource('Timer')
     const timer = {
       at: Math.ceil((monotonic() + Math.max(1, delayMs)) / 10) * 10,
-      callback: AsyncResource.bind(callback),
+      callback: () => {
+        context.runInAsyncScope(callback)
+      },
     }
     timers.add(timer)
     return { cancel: () => void timers.delete(timer), unref: () => undefined }

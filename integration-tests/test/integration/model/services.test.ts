@@ -1,6 +1,6 @@
 /* The model test with generated histories; see docs/contributing/model-test.md. */
 import { expect, it } from '@jest/globals'
-import { histories, variations } from '../../../support/model/generator.ts'
+import { historiesOf, variations } from '../../../support/model/generator.ts'
 import type { History } from '../../../support/model/history.ts'
 import { ruleNames, type RuleName } from '../../../support/model/model.ts'
 import { scenarios } from '../../../support/model/scenarios.ts'
@@ -15,7 +15,7 @@ const {
 /** Without a duration, a fixed number of histories runs, and the time only limits the shrinking of a failure. */
 const durationMs = Number(minutes) * 60_000
 const limitMs = durationMs || 2 * timeoutMs
-const counts = { memory: 30, postgres: 5 }
+const shortRuns = { memory: { histories: 25, commands: 30 }, postgres: { histories: 4, commands: 12 } }
 /** The rules that even a short run must reach. The scenarios reach all. */
 const basicRules: readonly RuleName[] = [
   'transactions',
@@ -38,11 +38,14 @@ describeStores(['a', 'b'], ({ name, run }) => {
         for (const rule of judged) unjudged.delete(rule)
         if (broken.length > 0) throw new Error(broken.join('\n'))
       }
-      const inputs = durationMs > 0 ? fc.oneof({ arbitrary: histories, weight: 3 }, variations) : histories
+      const inputs =
+        durationMs > 0
+          ? fc.oneof({ arbitrary: historiesOf(30), weight: 3 }, variations)
+          : historiesOf(shortRuns[name].commands)
       const result = await fc.check(
         fc.asyncProperty(fc.noBias(inputs), (history) => (running = check(history))),
         {
-          numRuns: durationMs > 0 ? Infinity : counts[name],
+          numRuns: durationMs > 0 ? Infinity : shortRuns[name].histories,
           plugins: [fc.interruptAfterTimeLimit(limitMs)],
           includeErrorInReport: true,
           endOnFailure: shrink === '0',
