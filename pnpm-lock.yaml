@@ -778,6 +778,22 @@ importers:
       '@litebus/core':
         specifier: workspace:^
         version: link:../core
+    devDependencies:
+      '@litebus/bus':
+        specifier: workspace:^
+        version: link:../bus
+      '@litebus/operations':
+        specifier: workspace:^
+        version: link:../operations
+      '@litebus/storage-memory':
+        specifier: workspace:^
+        version: link:../storage-memory
+      '@litebus/storage-postgres':
+        specifier: workspace:^
+        version: link:../storage-postgres
+      zod:
+        specifier: 4.6.7
+        version: 4.6.7
 
   packages/storage-memory:
     dependencies:

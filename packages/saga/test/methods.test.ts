@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals'
 import { createTestBus } from '@litebus/bus/testing'
 import { defineContract, defineHandler, defineJob } from '@litebus/core'
-import { defineSaga, readSaga } from '@litebus/saga'
+import { defineSaga, readSaga } from '../src/index.ts'
 
 const opened = defineContract<string>({ name: 'opened', version: 1 })
 const noted = defineContract<string>({ name: 'noted', version: 1 })

@@ -1,10 +1,10 @@
 import { expect, it } from '@jest/globals'
 import { createBus } from '@litebus/bus'
 import { defineContract, defineHandler } from '@litebus/core'
-import { defineSaga, readSaga } from '@litebus/saga'
+import { defineSaga, readSaga } from '../src/index.ts'
 import { memoryStorage } from '@litebus/storage-memory'
-import { inMemory, minute } from '../../../support/operations/in-memory.ts'
-import { journalSaga, noted, opened, work } from '../../../support/sagas/journal-saga.ts'
+import { inMemory, minute } from '../../../integration-tests/support/operations/in-memory.ts'
+import { journalSaga, noted, opened, work } from '../../../integration-tests/support/sagas/journal-saga.ts'
 
 const handlers = [defineHandler({ contract: work, handle: () => 1 })]
 const step = { key: () => 'k', handle: () => [] }

@@ -11,12 +11,18 @@ import {
   silentLogger,
 } from '@litebus/core'
 import { createServiceOperations } from '@litebus/operations'
-import { defineSaga, readSaga } from '@litebus/saga'
+import { defineSaga, readSaga } from '../../src/index.ts'
 import { z } from 'zod'
-import { by } from '../../../support/operations/in-memory.ts'
-import { journalSaga, noted, opened, work, type Note } from '../../../support/sagas/journal-saga.ts'
-import { eventually, until } from '../../../support/services/index.ts'
-import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
+import { by } from '../../../../integration-tests/support/operations/in-memory.ts'
+import {
+  journalSaga,
+  noted,
+  opened,
+  work,
+  type Note,
+} from '../../../../integration-tests/support/sagas/journal-saga.ts'
+import { eventually, until } from '../../../../integration-tests/support/services/index.ts'
+import { storageKinds, testStorage } from '../../../../integration-tests/support/storages/tested-storages.ts'
 
 const hour = 3_600_000
 const id = '7'

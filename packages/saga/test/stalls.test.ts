@@ -2,10 +2,10 @@ import { expect, it } from '@jest/globals'
 import { createBus } from '@litebus/bus'
 import { defineContract, defineHandler, postpone, retry, silentLogger } from '@litebus/core'
 import { createServiceOperations } from '@litebus/operations'
-import { readSaga } from '@litebus/saga'
-import { memoryWorld } from '../../../support/model/worlds.ts'
-import { by } from '../../../support/operations/in-memory.ts'
-import { journalSaga, noted, opened, work } from '../../../support/sagas/journal-saga.ts'
+import { readSaga } from '../src/index.ts'
+import { memoryWorld } from '../../../integration-tests/support/model/worlds.ts'
+import { by } from '../../../integration-tests/support/operations/in-memory.ts'
+import { journalSaga, noted, opened, work } from '../../../integration-tests/support/sagas/journal-saga.ts'
 
 function openService() {
   const world = memoryWorld()
