@@ -1,5 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { TransactionEndedError } from '../errors/transaction-ended.ts'
+import { announceRollbacks } from '../../util/ids/occurrences.ts'
 import { createLogThrottle } from '../../util/logging/log-throttle.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { Logger } from '../../ports/logger.ts'
@@ -123,7 +124,7 @@ export function createTransactionScope<TValue>(clock: Clock, logger: Logger): Tr
         }),
       }
       if (isNested !== true && Object(handle) === handle)
-        rollbacks.set(handle as object, onRollback.bind(undefined, frame))
+        announceRollbacks(handle as object, onRollback.bind(undefined, frame))
       try {
         return await frames.run(frame, work)
       } finally {
@@ -143,13 +144,6 @@ export function createTransactionScope<TValue>(clock: Clock, logger: Logger): Tr
 
 function isRolledBack({ isCommitted }: Frame<unknown>): boolean {
   return isCommitted === false
-}
-
-const rollbacks = new WeakMap<object, (undo: () => void) => void>()
-
-/** Calls `undo` if what is now written in a transaction gets rolled back. Does nothing unless a scope runs that transaction. */
-export function onRollbackOf(transaction: unknown, undo: () => void): void {
-  rollbacks.get(transaction as object)?.(undo)
 }
 
 const commits = new WeakMap<object, Promise<boolean>>()

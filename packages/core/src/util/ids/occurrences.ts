@@ -1,5 +1,13 @@
 import type { HandlerIdentity } from '../../api/handlers/handler-context.ts'
-import { onRollbackOf } from '../../api/handlers/transaction-scope.ts'
+
+type OnRollback = (undo: () => void) => void
+
+const rollbacks = new WeakMap<object, OnRollback>()
+
+/** Lets the writes in a transaction learn that they were rolled back. Those in other transactions keep their numbers. */
+export function announceRollbacks(transaction: object, onRollback: OnRollback): void {
+  rollbacks.set(transaction, onRollback)
+}
 
 /** For each attempt and name, the numbers whose writes were rolled back, the lowest last. */
 const freed = new WeakMap<object, Map<string, number[]>>()
@@ -12,7 +20,7 @@ export function nextOccurrence({ sent }: HandlerIdentity, name: string, transact
   const count = sent.get(name) ?? 0
   const occurrence = freed.get(sent)?.get(name)?.pop() ?? count
   if (occurrence === count) sent.set(name, count + 1)
-  onRollbackOf(transaction, () => {
+  rollbacks.get(transaction as object)?.(() => {
     const byName = freed.get(sent) ?? new Map<string, number[]>()
     const numbers = byName.get(name) ?? []
     numbers.splice(numbers.findLastIndex((other) => other > occurrence) + 1, 0, occurrence)
