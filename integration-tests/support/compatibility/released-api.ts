@@ -72,10 +72,26 @@ const specialChecks: Readonly<Record<string, string>> = {
   // A class with private fields is compared by identity.
   SuspectGate: publicMembersCheck('SuspectGate'),
   LiteBusHealthIndicator: publicMembersCheck('LiteBusHealthIndicator'),
+  NestedTransactions: publicMembersCheck('NestedTransactions'),
+  PriorityTurns: publicMembersCheck('PriorityTurns'),
+  RecreatedSources: publicMembersCheck('RecreatedSources'),
   PendingPublish: publicMembersCheck('PendingPublish', '<string>'),
   createPublishCall: '(Now.createPublishCall<any>) satisfies typeof Released.createPublishCall<any>',
   gateSuspects:
     "Now.gateSuspects satisfies <T>(store: Released.SeparateLeaser<T>, gating: Omit<Released.SuspectGating, 'gate'> & { gate: Now.SuspectGate }) => Released.MessageLeaser<T>",
+  Cipher: 'released<keyof Released.Cipher>() satisfies keyof Now.Cipher',
+  DataKey: 'released<keyof Released.DataKey>() satisfies keyof Now.DataKey',
+  cipherOf: 'Now.cipherOf(...released<Parameters<typeof Released.cipherOf>>()) satisfies Now.Cipher',
+  encryptedSagas:
+    'Now.encryptedSagas(released<Parameters<typeof Released.encryptedSagas>[0]>(), Now.cipherOf()) satisfies ReturnType<typeof Released.encryptedSagas>',
+  handlerKeyOf:
+    'Now.handlerKeyOf(...released<Parameters<typeof Released.handlerKeyOf>>()) satisfies Now.DataKey | undefined',
+  withHandlerKey:
+    'Now.withHandlerKey(released<Parameters<typeof Released.withHandlerKey>[0]>(), released<Now.DataKey | undefined>())',
+  // So is a unique symbol.
+  busEncryption: 'Now.busEncryption satisfies symbol',
+  leaseKey: 'Now.leaseKey satisfies symbol',
+  storedMessageKey: 'Now.storedMessageKey satisfies symbol',
   // Its second type parameter cannot be inferred.
   resolveOptions:
     "(Now.resolveOptions<{ a?: 1; b?: 2 }, 'b'>) satisfies typeof Released.resolveOptions<{ a?: 1; b?: 2 }, 'b'>",

@@ -21,13 +21,6 @@ afterAll(async () => {
   for (const release of [second, third, fourth]) await release[Symbol.asyncDispose]()
 })
 
-/**
- * Values of `@litebus/core/internal` whose types hold a unique symbol or a class with private fields. TypeScript compares
- * those by identity, so only their presence is checked.
- */
-const comparedByIdentity =
-  /^Now\.(?:busEncryption|leaseKey|storedMessageKey|Cipher|cipherOf|encryptedSagas|DataKey|handlerKeyOf|withHandlerKey|NestedTransactions|PriorityTurns|RecreatedSources) satisfies typeof Released\.\w+$/gmu
-
 const laterReleases = [
   {
     name: 'second',
@@ -75,7 +68,7 @@ describe.each(laterReleases)(
       const entryPoints = entryPointsOf(release)
       expect(entryPoints).toHaveLength(entryPointCount)
       for (const entry of entryPoints) {
-        const code = compatibilityProgram(entry).replaceAll(comparedByIdentity, '')
+        const code = compatibilityProgram(entry)
         await project.add({ name: `callers/${entry.specifier}`, code })
         // Where the third release contradicts the second, it stands; UPGRADING.md lists those types.
         if (release !== second && !entry.specifier.endsWith('/internal'))
