@@ -9,19 +9,19 @@
 -- ======== 1. Sequences ========
 
 -- Feeds seq. Key order depends on CACHE 1.
-CREATE SEQUENCE litebus.inbox_sequence START 1 CACHE 1;
+CREATE SEQUENCE litebus.inbox_sequence MINVALUE 1 START 1 CACHE 1;
 
 -- Feeds lease generations.
-CREATE SEQUENCE litebus.inbox_generation START 1 CACHE 1;
+CREATE SEQUENCE litebus.inbox_generation MINVALUE 1 START 1 CACHE 1;
 
 -- A bit set of the contracts that idle processors wait for, which an append reads without a query.
-CREATE SEQUENCE litebus.inbox_sought START 0 CACHE 1;
+CREATE SEQUENCE litebus.inbox_sought MINVALUE 0 START 0 CACHE 1;
 
 -- Feeds the generations of claims.
-CREATE SEQUENCE litebus.dedup_generation START 1 CACHE 1;
+CREATE SEQUENCE litebus.dedup_generation MINVALUE 1 START 1 CACHE 1;
 
 -- Feeds redrive.id.
-CREATE SEQUENCE litebus.redrive_id_seq START 1 CACHE 1;
+CREATE SEQUENCE litebus.redrive_id_seq MINVALUE 1 START 1 CACHE 1;
 
 -- ======== 2. Tables, each with its indexes and triggers ========
 
@@ -98,7 +98,7 @@ CREATE TABLE litebus.inbox_queue (
   PRIMARY KEY (seq)
 ) WITH (fillfactor=34, autovacuum_vacuum_scale_factor=0.01, autovacuum_vacuum_threshold=1000, autovacuum_analyze_scale_factor=0.05, autovacuum_vacuum_cost_delay=0);
 
--- Delayed rows without a key, for that poll and for gauges.
+-- Delayed rows without a key, for the poll of idle groups and for gauges.
 CREATE INDEX inbox_queue_due ON litebus.inbox_queue USING btree (group_name, due_at) WHERE ((due_at IS NOT NULL) AND (lane IS NULL));
 
 -- The rows of an ordering key.
@@ -1715,7 +1715,7 @@ begin
   return found;
 end $function$;
 
--- Extends leases, skipping locked rows.
+-- Extends leases. Returns * for all, or a letter per lease: renewed (r), locked and skipped (s), lost (l).
 CREATE OR REPLACE FUNCTION litebus.inbox_renew(p_seqs bigint[], p_generations bigint[], p_owner text, p_lease_ms double precision)
  RETURNS text
  LANGUAGE plpgsql

@@ -22,6 +22,8 @@ export interface BusTransactions<TTransaction> {
   ) => Promise<T>
   /** The surrounding transaction of `run` or of a handler. */
   readonly current: () => TTransaction | undefined
+  /** The transaction that started the calling code, even if it has ended. */
+  readonly origin: () => TTransaction | undefined
   /** Calls `undo` if a surrounding savepoint of `run` rolls back, before its caller continues. */
   onRollback(undo: () => void): void
   /** Runs a handler in the scope of its transaction, if it has one. */
@@ -101,6 +103,7 @@ export function createTransactions<TTransaction>(
   return {
     run: (work, options) => toCaller(run(work, options)),
     current: () => scope.current()?.transaction,
+    origin: () => scope.origin()?.transaction,
     onRollback: (undo) => scope.current()?.onRollback?.(undo),
     runHandler(transaction, handle) {
       const committed = commitOf(transaction)

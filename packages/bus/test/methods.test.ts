@@ -6,6 +6,7 @@ import {
   defineHandler,
   defineJob,
   defineTransactionalHandler,
+  postpone,
   silentLogger,
   type JobContract,
   type MessageBusContext,
@@ -136,4 +137,19 @@ it('a job needs no payload, but another message does', async () => {
   for (const { id } of receipts)
     expect(await bus.jobOf(sweep, id).status()).toEqual({ state: 'succeeded', result: 'swept' })
   await expect(bus.send<unknown>(note, undefined)).rejects.toMatchObject({ code: 'PAYLOAD_INVALID' })
+})
+
+it('refuses a misspelt option of readSaga', async () => {
+  await using bus = await createTestBus({ handlers: [doubler] })
+  await expect(bus.readSaga({ state: note }, '7', { tenant: 'a' } as object)).rejects.toThrow('tenantId')
+})
+
+it('postpones a handler that has used no timer without a call for timers', async () => {
+  const storage = memoryStorage()
+  const forget = jest.spyOn(storage.inbox, 'forgetTimerCalls')
+  const handle = jest.fn(() => postpone({ afterMs: 60_000 }))
+  await using bus = createBus({ storage, handlers: [defineTransactionalHandler({ contract: note, handle })] })
+  await bus.send(note, 'later')
+  await bus.drain()
+  expect([handle.mock.calls.length, forget.mock.calls.length]).toEqual([1, 0])
 })

@@ -39,6 +39,7 @@ export function createProgress(options: ProgressOptions, owner: string, held: He
   let leasedAt = clock.monotonic()
   let caughtUpAt: number | undefined
   let limit: ProcessorReport['waitsFor']
+  let hasSuspects = false
   const deferred = createSample<string>(clock)
   const holds = createSample<Required<ProcessorReport>['holds'][number]>(clock)
   const missingKeys = createMissingKeys(options)
@@ -52,6 +53,7 @@ export function createProgress(options: ProgressOptions, owner: string, held: He
       else holds.put(id, { ...hold, id, attempts: attempt - 1 }, delayMs)
     },
     leased({ envelopes, more, limitedBy, withheld, hasLimitedTenants }) {
+      hasSuspects = limitedBy === undefined && withheld === true
       // A suspect waits until all slots are free.
       limit = limitedBy ?? (withheld === true ? 'concurrency' : more ? limit : undefined)
       if (hasLimitedTenants === true) limit ??= 'tenantLimits'
@@ -76,6 +78,7 @@ export function createProgress(options: ProgressOptions, owner: string, held: He
         limits: { concurrency, globalConcurrency, rateLimit, tenantLimits },
         skipsDeadLetters: options.onKeyDeadLetter === 'skip',
         waitsFor: blockedBy === 'pause' ? undefined : (blockedBy ?? limit),
+        ...(hasSuspects && blockedBy === undefined && { waitsForSuspects: true }),
         progressAgoMs: Math.round(now - Math.max(leasedAt, running.at(-1)?.startedAt ?? leasedAt)),
         caughtUpAgoMs: caughtUpAt === undefined ? undefined : Math.round(now - caughtUpAt),
         deferred: deferred.values(),

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals'
 import { sleep, type NewMessage } from '@litebus/core/adapter'
 import type { Processor } from '../src/index.ts'
-import { bench, succeed, type Bench } from './arrange.ts'
+import { bench, gate, succeed, type Bench } from './arrange.ts'
 
 const none = (count: number): undefined[] => Array.from({ length: count }, () => undefined)
 
@@ -149,4 +149,18 @@ describe('while a suspect waits', () => {
     expect((await subject.storage.inbox.statusCounts()).leased).toBeLessThan(50)
     await stop(subject, ...slow)
   })
+})
+
+it('reports that it waits for suspects while one of them runs', async () => {
+  const { add, clock, processor, storage } = bench()
+  await add(undefined, undefined)
+  await storage.another().inbox.lease({ owner: 'crashed', limit: 2, leaseMs: 1, maxAttempts: 2 })
+  const end = gate()
+  await using subject = processor(() => end.promise.then(succeed), { maxAttempts: 2 })
+  subject.start()
+  await clock.advance(10_000)
+  const waiting = subject.report?.()
+  end.open()
+  await clock.advance(10_000)
+  expect([waiting?.waitsForSuspects, subject.report?.().waitsForSuspects]).toEqual([true, undefined])
 })

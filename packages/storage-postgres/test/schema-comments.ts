@@ -378,7 +378,7 @@ export const objectComments: Record<string, string> = {
   inbox_queue_turns: 'The line by tenant. The expression keeps the planner from confusing the two',
   inbox_queue_lane: 'The rows of an ordering key',
   inbox_queue_ready: 'New rows without a key, for the poll of idle groups',
-  inbox_queue_due: 'Delayed rows without a key, for that poll and for gauges',
+  inbox_queue_due: 'Delayed rows without a key, for the poll of idle groups and for gauges',
   inbox_queue_lane_due: 'Delayed rows with a key, for gauges',
   inbox_done_payload: 'For the retention of payloads',
   inbox_done_identity: 'For the retention of ids and keys',
@@ -417,7 +417,8 @@ export const objectComments: Record<string, string> = {
   inbox_admit: 'Locks the limits of a group, and tells whether they allow a lease',
   inbox_charge: 'Charges leased rows to the limits of their group',
   inbox_may_be_due: 'Tells whether a group at its limit has work',
-  inbox_renew: 'Extends leases, skipping locked rows',
+  inbox_renew:
+    'Extends leases. Returns * for all, or a letter per lease: renewed (r), locked and skipped (s), lost (l)',
   inbox_release: 'Ends leases without an outcome, and refunds their attempts',
   inbox_settle_succeeded: 'Records successes',
   inbox_settle_failed: 'Records retries and dead letters',

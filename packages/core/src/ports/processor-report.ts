@@ -28,6 +28,8 @@ export interface ProcessorReport {
   readonly skipsDeadLetters: boolean
   /** What keeps it from leasing more. */
   readonly waitsFor?: keyof ProcessorLimits | 'broker' | undefined
+  /** Whether the `concurrency` that it waits for is that of suspects, which run one at a time. */
+  readonly waitsForSuspects?: boolean
   /** Milliseconds since it last leased or started a message, or since it was created. */
   readonly progressAgoMs: number
   /** Milliseconds since a lease last left no ready message behind. */

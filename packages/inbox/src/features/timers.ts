@@ -37,7 +37,7 @@ export function forgetCallsIfPostponed(
 ): Outcome {
   if (outcome.kind !== 'unavailable' || outcome.isPostponed !== true) return outcome
   const ids = timerCallsOf(context)
-  if (store.forgetTimerCalls === undefined) return outcome
+  if (ids.length === 0 || store.forgetTimerCalls === undefined) return outcome
   // An outage must not use an attempt. The next run then counts as a retry, as it does after a crash.
   return store
     .forgetTimerCalls(ids)

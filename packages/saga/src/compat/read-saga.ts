@@ -1,12 +1,15 @@
+import { AsyncLocalStorage } from 'node:async_hooks'
 import type { EncryptionOptions, MessageContract, MessageStore, SagaInstance } from '@litebus/core'
 import { readSagaInstance } from '@litebus/core/adapter'
-import { busEncryption, cipherOf, encryptedSagas } from '@litebus/core/internal'
+import { busEncryption, cipherOf, encryptedSagas, missingKeyOf } from '@litebus/core/internal'
 
 /** A bus has the symbol, the method or both, depending on its version. A decorator of one has at most the method. */
 interface SagaReader<TState> {
   readonly [busEncryption]?: EncryptionOptions
   readSaga?(saga: object, key: string, options: object): Promise<SagaInstance<TState> | undefined>
 }
+
+const delegating = new AsyncLocalStorage<object>()
 
 /** `bus.readSaga` as a function, for a bus that is typed as `LiteBus` or comes from an earlier version. */
 export async function readSaga<TState>(
@@ -16,8 +19,17 @@ export async function readSaga<TState>(
   { tenantId }: { readonly tenantId?: string | undefined } = {},
 ): Promise<SagaInstance<TState> | undefined> {
   const reader = bus as SagaReader<TState>
-  if (reader.readSaga && !(busEncryption in reader)) return reader.readSaga(saga, key, { tenantId })
   const { sagas } = bus.storage.inbox
   const store = sagas && encryptedSagas(sagas, cipherOf(reader[busEncryption]))
-  return readSagaInstance(store, saga.state, { key, tenantId })
+  return readSagaInstance(store, saga.state, { key, tenantId }).catch((error: unknown) => {
+    // Only the method of a decorator reaches the keys. It comes last, because that of a facade may call this function.
+    if (
+      missingKeyOf(error) === undefined ||
+      busEncryption in reader ||
+      !reader.readSaga ||
+      delegating.getStore() === bus
+    )
+      throw error
+    return delegating.run(bus, () => reader.readSaga?.(saga, key, { tenantId }))
+  })
 }

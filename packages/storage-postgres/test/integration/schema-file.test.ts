@@ -16,7 +16,7 @@ const header = `-- The schema after all migrations, for reading and review. To i
 
 const definitions = `
 with relation as (select * from pg_class where relnamespace = 'litebus'::regnamespace), object (kind, owner, name, text) as (
-  select 'sequence', null::text, c.relname::text, format('CREATE SEQUENCE %s START %s CACHE %s', c.oid::regclass, s.seqstart, s.seqcache)
+  select 'sequence', null::text, c.relname::text, format('CREATE SEQUENCE %s MINVALUE %s START %s CACHE %s', c.oid::regclass, s.seqmin, s.seqstart, s.seqcache)
   from relation c join pg_sequence s on s.seqrelid = c.oid
   union all
   select 'table', c.relname, c.relname, format(E'CREATE %sTABLE %s (\\n  %s\\n)%s',

@@ -1,4 +1,5 @@
-import { readSagaInstance, type WriterOptions } from '@litebus/core/adapter'
+import { ArgumentError } from '@litebus/core'
+import { optionFaults, readSagaInstance, type WriterOptions } from '@litebus/core/adapter'
 import { cipherOf, encryptedSagas } from '@litebus/core/internal'
 import type { MessageBus } from '../../bus-types.ts'
 import type { Feature } from '../../feature.ts'
@@ -20,8 +21,11 @@ export function createSagas<TTransaction>(plan: BusPlan<TTransaction>): Sagas<TT
   const { sagas: store } = inbox
   const decrypting = store && encryptedSagas(store, cipherOf(encryption))
   return {
-    readSaga: async ({ state }, key, { tenantId } = {}) =>
-      readSagaInstance(decrypting, state, { key, tenantId }),
+    async readSaga({ state }, key, options = {}) {
+      const faults = optionFaults('', options, { shape: { tenantId: 'any?' } })
+      if (faults.length > 0) throw new ArgumentError(`readSaga: ${faults.join('; ')}`)
+      return readSagaInstance(decrypting, state, { key, tenantId: options.tenantId })
+    },
     inbox: sagas.length === 0 ? inbox : inboxWithSagaKeys(plan),
     background() {
       if (sagas.length === 0 || sendOnly || store === undefined) return undefined

@@ -195,7 +195,10 @@ function readyReason(
     return {
       code: 'queued',
       detail: 'limited',
-      text: `It is due, and waits because its group has reached its ${String(limit.waitsFor)}.`,
+      text:
+        limit.waitsForSuspects === true
+          ? 'It is due, and waits while messages that may have crashed a process run one at a time.'
+          : `It is due, and waits because its group has reached its ${String(limit.waitsFor)}.`,
       ...(idleMs >
         patienceWith(processors.flatMap(({ running }) => running)) + (limit.limits.rateLimit?.perMs ?? 0) && {
         remedy:
