@@ -31,6 +31,13 @@ await describeWithServices('the PostgreSQL of the tests', ['postgres'], ({ postg
     expect(await ask(first.url, 'show server_encoding')).toEqual([{ server_encoding: 'UTF8' }])
   })
 
+  test('gives every caller a migrated database that no earlier caller has changed', async () => {
+    await using changed = await postgres.migratedDatabase()
+    await ask(changed.url, 'drop table litebus.dedup cascade')
+    await using next = await postgres.migratedDatabase()
+    expect(await ask(next.url, 'select from litebus.dedup')).toEqual([])
+  })
+
   test('drops the database at disposal even while a session is open in it', async () => {
     const database = await postgres.createDatabase()
     const name = new URL(database.url).pathname.slice(1)
