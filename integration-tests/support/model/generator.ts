@@ -13,7 +13,7 @@ import {
   type Send,
   type ServiceSpec,
 } from './history.ts'
-import { scenarios } from './scenarios.ts'
+import { scenarios } from './scenarios/index.ts'
 
 const yes = fc.constant(true as const)
 const index = fc.nat(11)

@@ -5,7 +5,7 @@ import type { History } from './history.ts'
 import { ruleNames, type RuleName, type Verdict } from './model.ts'
 import { postgresWorld, prepareDatabase } from './postgres-world.ts'
 import { runHistory } from './run-history.ts'
-import type { Scenario } from './scenarios.ts'
+import type { Scenario } from './scenarios/scenario.ts'
 import { memoryWorld } from './worlds.ts'
 
 /** For one history on a loaded machine. */

@@ -3,7 +3,7 @@ import { expect, it } from '@jest/globals'
 import { historiesOf, variations } from '../../../support/model/generator.ts'
 import type { History } from '../../../support/model/history.ts'
 import { ruleNames, type RuleName } from '../../../support/model/model.ts'
-import { scenarios } from '../../../support/model/scenarios.ts'
+import { scenarios } from '../../../support/model/scenarios/index.ts'
 import { describeStores, timeoutMs } from '../../../support/model/suites.ts'
 import { fc } from '../../../support/random/fast-check.ts'
 

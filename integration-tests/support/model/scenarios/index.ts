@@ -1,0 +1,8 @@
+/* Histories for the states that generated commands rarely reach. Each runs on both stores. */
+import { backlogs } from './backlogs.ts'
+import { contention } from './contention.ts'
+import { failures } from './failures.ts'
+import { features } from './features.ts'
+import { sagas } from './sagas.ts'
+
+export const scenarios = { contention, failures, backlogs, features, sagas }

@@ -1,0 +1,45 @@
+/* What scenarios are written with. */
+import type { Command, HandlerSpec, History, Operation, Send, ServiceSpec } from '../history.ts'
+import type { RuleName } from '../model.ts'
+
+export interface Scenario {
+  readonly name: string
+  /** The rules that must have a case to judge. */
+  readonly judges: readonly RuleName[]
+  readonly history: History
+  /** It differs little from another one, so PostgreSQL runs it only in `test:long`. */
+  readonly isVariant?: boolean
+}
+
+export function scenario(
+  name: string,
+  judges: readonly RuleName[],
+  service: Partial<ServiceSpec>,
+  commands: readonly Command[],
+): Scenario {
+  return {
+    name,
+    judges,
+    history: { broker: 'none', services: [{ instances: 1, handlers: [], ...service }], commands },
+  }
+}
+
+export const variantsOfFirst = (all: readonly Scenario[]): Scenario[] =>
+  all.map((one, index) => ({ ...one, isVariant: index > 0 }))
+
+export const on = 0
+export const job = { send: 'job' } as const
+export const keyed = { ...job, key: 'k1' } as const
+export const hold = { hold: 'long' } as const
+export const drain = { on, drain: true } as const
+export const redrive = { on, redrive: true } as const
+export const wait = (waitMs: number): Command => ({ on, waitMs })
+export const request = (...operations: Operation[]) => ({ on, request: operations })
+export const transaction = (...operations: Operation[]) => ({ transaction: operations })
+export const jobThat = (...followUps: Operation[]): Send => ({ ...job, followUps })
+export const times = <T>(length: number, item: T): T[] => Array.from({ length }, () => item)
+/** Jobs run in the group `mail`, and all other messages in `default`. */
+export const mail = (kind: HandlerSpec['kind']) => ({
+  handlers: [{ contract: 'job', group: 'mail', kind }] as const,
+})
+export const trigger = { schedule: 'unique', afterMs: 0 }
