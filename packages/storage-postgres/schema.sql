@@ -721,6 +721,8 @@ begin
     perform pg_advisory_xact_lock(t.k) from (
       select distinct hashtextextended('t' || l.lane, '1833036238137245910'::bigint) as k from unnest(p_lanes) l(lane) where l.lane is not null order by 1) t;
   end if;
+  -- Before the timeout is lowered: a wait for a migration or an index build is no duplicate.
+  lock table "litebus"."inbox_message", "litebus"."inbox_queue" in row exclusive mode;
   begin
     perform set_config('lock_timeout', '100ms', true);
     if not p_locks then

@@ -145,7 +145,7 @@ export function createHandlerDispatcher<TTransaction, TRow extends DecodedMessag
   ): Promise<DispatchOutcome> => {
     const outcome = await completion?.outcome('failed')
     if (outcome === undefined) throw error
-    tellFailedAfterwards(logger, messageId, error)
+    if (outcome.kind !== 'unavailable') tellFailedAfterwards(logger, messageId, error)
     return outcome
   }
   /** The outcome of a decoding failure, which may be transient if the schema calls a service. */

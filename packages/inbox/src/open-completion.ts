@@ -62,7 +62,7 @@ export class HandlerCompletion<TTransaction> {
     this.#refusal = hooked
     throw new InvalidOperationError(
       hooked.kind === 'unavailable'
-        ? 'expected the previous message of the ordering key to be completed, found that it will run again: roll back'
+        ? 'expected the previous message of the ordering key to be completed, found it unfinished: roll back, this one runs again without using an attempt'
         : 'expected the afterDispatch hook to succeed, it failed: roll back',
     )
   }

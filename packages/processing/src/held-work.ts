@@ -1,6 +1,6 @@
 import type { Clock } from '@litebus/core'
 import type { Lease, LeasedEnvelope, LeaseGuard } from '@litebus/core/adapter'
-import { bodyBytes } from '@litebus/core/internal'
+import { bodyBytes, withTimeoutOr } from '@litebus/core/internal'
 import type { DispatchPolicies, DispatchPolicy } from './dispatch-policies.ts'
 import type { DispatchContext, DispatchOutcome } from './dispatcher.ts'
 
@@ -15,6 +15,9 @@ export interface WorkTerms {
   /** Runs the `afterDispatch` hook. */
   readonly completing: (work: HeldWork) => Promise<DispatchOutcome>
 }
+
+/** A completion waits in an open transaction, whose connection or locks the settle of its predecessor may need. */
+const predecessorWaitMs = 1000
 
 /** How a row has left its processor. */
 export type WorkResult = keyof Omit<PassSummary, 'leased' | 'outcomeLost'>
@@ -174,9 +177,14 @@ export class HeldWork {
 
   /** Waits for the predecessor and runs the `afterDispatch` hook, before the dispatcher completes the message itself. */
   async completing(): Promise<DispatchOutcome> {
-    if (this.mayStore === 'later') await this.predecessor?.ended
-    if (this.mayStore === 'never' || this.stage === 'done') return { kind: 'unavailable', delayMs: 0 }
     this.isCompleting = true
+    if (this.predecessor !== undefined && this.mayStore === 'later')
+      await withTimeoutOr(
+        this.predecessor.ended,
+        { clock: this.#terms.clock, limitMs: predecessorWaitMs },
+        undefined,
+      )
+    if (this.mayStore !== 'now' || this.stage === 'done') return { kind: 'unavailable', delayMs: 0 }
     return this.#terms.completing(this)
   }
 

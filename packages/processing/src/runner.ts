@@ -240,9 +240,9 @@ export function createRunner(options: RunnerOptions): Runner {
     })
   }
   const conclude = (work: HeldWork, outcome: DispatchOutcome): void => {
+    if (outcome.kind === 'settled' || work.isCompleting) plainContracts.record(work, 'dispatcher')
     if (outcome.kind === 'settled') {
       timeouts?.succeeded()
-      plainContracts.record(work, 'dispatcher')
       queue.goOn(work)
       done(work, 'succeeded')
       return

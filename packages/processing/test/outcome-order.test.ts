@@ -78,6 +78,17 @@ describe.each([
   })
 })
 
+it('rolls a completion back rather than let it wait long for that success, and uses no attempt', async () => {
+  const { clock, seen, start, states, stored } = await arrange('grant', 'grant')
+  const subject = await start('completion')
+  await clock.advance(2000)
+  const early = await states()
+  stored.open('applied')
+  await clock.advance(2000)
+  await subject.stop()
+  expect([early[1], (await states())[1], seen.at(-1)?.attempt]).toEqual(['awaiting', 'succeeded', 1])
+})
+
 it('starts a plain handler before that success is stored, but none that may open a transaction', async () => {
   const { clock, seen, start, stored } = await arrange('grant', 'grant', 'revoke')
   const subject = await start('success')

@@ -271,6 +271,7 @@ function openStorage(resolved: ResolvedOptions, isPlaced: boolean): Required<Pos
     })
   const end = async (): Promise<void> => {
     closed.abort()
+    database.forgetGroups()
     givenUp.inbox.close()
     givenUp.outbox.close()
     const tidying = Promise.all([

@@ -6,7 +6,9 @@ import { ConnectionBudget } from '../src/database/connection-budget.ts'
 /** A budget of four slots, with work that holds its slot until it is ended. */
 function arrange() {
   const clock = manualClock()
-  const budget = ConnectionBudget.of(new pg.Pool({ max: 5 }))
+  const budget = ConnectionBudget.of(
+    Object.defineProperty(new pg.Pool({ max: 5 }), 'waitingCount', { value: 1 }),
+  )
   const patience = { clock, limitMs: 1000 }
   const used = { now: 0, most: 0 }
   const within = async (group: string, work: (recalled?: AbortSignal) => Promise<unknown>) => {
@@ -58,7 +60,7 @@ it("recalls the store's connection from an inner transaction that keeps it", asy
   await request('a', 3)
   let signal: AbortSignal | undefined
   void within('a', () => within('a', (recalled) => new Promise(() => (signal = recalled))))
-  await clock.advance(999)
+  await clock.advance(1999)
   expect(signal?.aborted).toBe(false)
   await clock.advance(2)
   expect(String(signal?.reason)).toContain('raise max of the pool')

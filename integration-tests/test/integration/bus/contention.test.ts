@@ -7,7 +7,7 @@ import {
   type PostgresTransaction,
 } from '@litebus/storage-postgres'
 import pg from 'pg'
-import { eventually, postgres } from '../../../support/services/index.ts'
+import { eventually, postgres, until } from '../../../support/services/index.ts'
 
 const server = await postgres()
 const job = defineContract<number>({ name: 'job', version: 1 })
@@ -95,6 +95,35 @@ describe('while a transaction holds locks', () => {
     await other.query('commit')
     await Promise.allSettled(requests)
   })
+})
+
+it('keeps a connection for each service on a shared pool', async () => {
+  await using scope = new AsyncDisposableStack()
+  const { url } = scope.use(await server.migratedDatabase('litebus_busy'))
+  const pool = scope.adopt(new pg.Pool({ connectionString: url, max: 5 }), (one) => one.end())
+  const end = Promise.withResolvers<undefined>()
+  const started: string[] = []
+  const open = (service: string) => {
+    const handle = () => {
+      started.push(service)
+      return end.promise
+    }
+    const handlers = [defineTransactionalHandler({ contract: job, handle })]
+    return scope.use(
+      createBus({ service, storage: postgresStorage({ pool }), handlers, logger: silentLogger }),
+    )
+  }
+  const [busy, idle] = [open('busy'), open('idle')]
+  scope.defer(() => {
+    end.resolve(undefined)
+  })
+  await idle.drain()
+  await busy.start()
+  await sendBatch(busy, job, entriesOf(range(8)))
+  await until(() => started.length >= 3)
+  await idle.send(job, 0)
+  await until(() => started.includes('idle'))
+  expect(started).toEqual(['busy', 'busy', 'busy', 'idle'])
 })
 
 it('queues requests that each open an independent transaction', async () => {

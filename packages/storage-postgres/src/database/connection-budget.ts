@@ -31,6 +31,9 @@ const leftFree = 1
 /** The part of the slots that is kept for idle groups at most, and the part that may wait for locks. */
 const part = 0.25
 
+/** How long an inner transaction may keep the store's own connection from statements that wait for it. */
+const loanMs = 2000
+
 /** Deeper transactions compete with those of this depth. */
 const maxDepth = 3
 
@@ -51,6 +54,7 @@ const budgets = new WeakMap<PostgresPool, ConnectionBudget>()
 export class ConnectionBudget {
   /** Whether such work leaves no connection to the store. */
   readonly takesAll: boolean
+  readonly #pool: { readonly waitingCount?: unknown }
   readonly #slots: number
   readonly #shares = new Map<string, Share>()
   #held = 0
@@ -58,6 +62,7 @@ export class ConnectionBudget {
   /** There is no limit if the pool does not report its size. `pg` also accepts a numeric string. */
   private constructor(pool: PostgresPool) {
     const size = Number((pool as { readonly options?: { readonly max?: unknown } }).options?.max)
+    this.#pool = pool as object
     this.takesAll = size === 1
     this.#slots = size > 0 ? Math.max(1, size - leftFree) : Infinity
   }
@@ -72,6 +77,13 @@ export class ConnectionBudget {
   /** Keeps a slot for a group while it holds none, so that slow groups cannot take all of them. */
   expectGroup(group: string): void {
     this.#share(group, 'group')
+  }
+
+  /** Stops keeping slots for the idle groups whose names start with a prefix. */
+  forgetGroups(prefix: string): void {
+    for (const { name, held, waiters } of this.#shares.values())
+      if (name.startsWith(prefix) && held + waiters.size === 0) this.#shares.delete(name)
+    this.#admit()
   }
 
   /**
@@ -139,14 +151,16 @@ export class ConnectionBudget {
     return ![...this.#shares.values()].some((other) => other.depth >= depth && other.held > 0)
   }
 
-  /** To end that deadlock, one inner transaction borrows the store's connection, for as long as the store would wait for it. */
-  #borrowed(slot: Slot, { clock, limitMs }: Patience): Slot {
+  /** To end that deadlock, one inner transaction borrows the store's connection. */
+  #borrowed(slot: Slot, { clock }: Patience): Slot {
     const recall = new AbortController()
-    const timer = clock.schedule(limitMs, () => {
+    const check = (): void => {
       if (this.#held <= this.#slots) return
-      const fault = `expected a connection for an inner transaction, found only that for lease renewals, which it has kept for ${String(limitMs)} ms: raise max of the pool`
-      recall.abort(new StoreUnavailableError(fault))
-    })
+      const fault = `expected a connection for an inner transaction, found only that for lease renewals, which it may keep for ${String(loanMs)} ms: raise max of the pool`
+      if (this.#pool.waitingCount === 0) timer = clock.schedule(loanMs, check)
+      else recall.abort(new StoreUnavailableError(fault))
+    }
+    let timer = clock.schedule(loanMs, check)
     return {
       ...slot,
       recalled: recall.signal,

@@ -7,7 +7,7 @@ import { isLockTimeout } from './translate-error.ts'
 import { createNamedSemaphores, type Patience } from './waiters.ts'
 
 /** A transaction of the store that can meet a lock of the application. */
-export interface ContendedCall {
+interface ContendedCall {
   /** Description of the operation, for error messages. */
   readonly doing: string
   /** Equal for calls that need the same lock. It appears in no message. @defaultValue unknown */
@@ -23,6 +23,8 @@ type RunTransaction = <T>(doing: string, work: (run: Run) => Promise<T>, lockTim
 
 /** The lock timeout of a try without a slot. Such a try is as short as the store's other statements. */
 const briefMs = 20
+/** How long a call first keeps a slot before others get their turn. It doubles, since the server's queue may be long. */
+const firstTurnMs = 1000
 const firstPauseMs = 25
 const longestPauseMs = 1000
 
@@ -36,8 +38,8 @@ export function createContended(
   transaction: RunTransaction,
 ): RunContended {
   const budget = ConnectionBudget.of(pool)
-  // One call holds the lock, and one is ready to take it.
-  const perLock = createNamedSemaphores(2)
+  // Keeps the calls for a lock in their order, although the first may be between two tries.
+  const perLock = createNamedSemaphores(1)
   // These bound what can queue in the pool ahead of a renewal, and keep repeated tries from delaying first ones.
   const firstTries = createNamedSemaphores(8)
   const laterTries = createNamedSemaphores(1)
@@ -57,19 +59,24 @@ export function createContended(
       }
     }
     const repeat = async (): ReturnType<typeof attempt> => {
+      let turnMs = firstTurnMs
       for (let pauseMs = 0; ; pauseMs = Math.min(Math.max(2 * pauseMs, firstPauseMs), longestPauseMs)) {
         const slot = await budget.forLockWait({ clock, limitMs: Math.min(pauseMs, remaining().limitMs) })
-        if (slot !== undefined) {
-          // Ends before the statement timeout, which would close the connection.
-          return attempt(Math.max(briefMs, 0.95 * remaining().limitMs)).finally(() => {
+        let done
+        if (slot === undefined)
+          done = await (pauseMs === 0 ? firstTries : laterTries)('', remaining(), () => attempt(briefMs))
+        else {
+          // The server's statement timeout must not come first, or the connection would be closed.
+          const waitMs = Math.min(turnMs, remaining().limitMs, 0.9 * statementTimeoutMs)
+          turnMs *= 2
+          done = await attempt(Math.max(briefMs, waitMs)).finally(() => {
             slot.release()
           })
         }
-        const done = await (pauseMs === 0 ? firstTries : laterTries)('', remaining(), () => attempt(briefMs))
         if (done !== undefined || remaining().limitMs <= 0) return done
       }
     }
-    const slow = clock.schedule(limitMs / 2, locks.sample)
+    const slow = clock.schedule(0.6 * limitMs, locks.sample)
     try {
       const done = await (lock === undefined ? repeat() : perLock(lock, remaining(), repeat))
       if (done !== undefined) return done.result

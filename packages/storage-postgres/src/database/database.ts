@@ -1,8 +1,9 @@
+import { randomUUID } from 'node:crypto'
 import { InvalidOperationError, StoreUnavailableError } from '@litebus/core'
 import { untilAborted } from '@litebus/core/adapter'
 import { createLogThrottle, defaultGroup } from '@litebus/core/internal'
 import { withConnection, type ConnectionSource, type OwnConnection } from './own-connection.ts'
-import { ConnectionBudget } from './connection-budget.ts'
+import { ConnectionBudget, requestsGroup } from './connection-budget.ts'
 import { createContended, type RunContended } from './contended.ts'
 import { lendTransaction, type LentTransaction } from './lent-transaction.ts'
 import { createLockMonitor } from './lock-monitor.ts'
@@ -38,6 +39,8 @@ export interface Database {
   ): Promise<T>
   /** Records that handlers of a group may call {@link Database.transactionOf}. */
   expectGroup(group: string): void
+  /** Leaves the connections that were kept for its groups to the other storages on the pool. */
+  forgetGroups(): void
   /** The transaction for which {@link Database.transactionOf} has lent this client, unless it has committed. */
   lentAs(client: object): LentTransaction | undefined
   /** Runs one statement at the default isolation level, for reads that do not depend on it. */
@@ -83,6 +86,10 @@ export function createDatabase(source: ConnectionSource): Database {
     if (count > 0) source.logger.warn(text, { count })
   }
   const budget = ConnectionBudget.of(source.pool)
+  // Other storages on the pool have groups of the same names.
+  const ownGroups = randomUUID()
+  const shareOf = (group: string = defaultGroup): string =>
+    group === requestsGroup ? group : ownGroups + group
   const locks = createLockMonitor(source.clock, (text, values) => read('read lock waits', text, values))
   const slotPatience = { clock: source.clock, limitMs: source.connectTimeoutMs, onSlow: locks.sample }
   const watched: ConnectionSource = {
@@ -169,7 +176,7 @@ export function createDatabase(source: ConnectionSource): Database {
       }
       // The slot is freed once the caller stops waiting, even if the work never ends.
       const inSlot = async (): ReturnType<typeof work> => {
-        const slot = await budget.forTransaction(group ?? defaultGroup, slotPatience)
+        const slot = await budget.forTransaction(shareOf(group), slotPatience)
         if (slot === undefined) {
           const { limitMs: waitedMs } = slotPatience
           throw new StoreUnavailableError(
@@ -191,7 +198,10 @@ export function createDatabase(source: ConnectionSource): Database {
       return untilAborted(inSlot(), given)
     },
     expectGroup(group) {
-      budget.expectGroup(group)
+      budget.expectGroup(shareOf(group))
+    },
+    forgetGroups() {
+      budget.forgetGroups(ownGroups)
     },
     lentAs: (client) => lentClients.get(client),
     expectOtherIsolation() {

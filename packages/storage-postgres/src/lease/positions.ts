@@ -31,11 +31,17 @@ interface Position extends Mark {
   readonly leased: number
 }
 
-/**
- * Rows that a scan rereads to find late commits; older ones are left to the sweep. Leased rows soon are dead index entries,
- * which cost little. The rows of a tenant at its limit stay, and each scan would fetch them.
- */
-export const lookbacks = { ordinary: 20_000, tenantLimits: 500 } as const
+/** How far a scan goes back to find late commits; older ones are left to the sweep. */
+export interface Lookback {
+  readonly rows: number
+  readonly scans: number
+}
+
+/** Leased rows soon are dead index entries, which cost little. The rows of a tenant at its limit stay, and each scan fetches them. */
+export const lookbacks: Readonly<Record<'ordinary' | 'tenantLimits', Lookback>> = {
+  ordinary: { rows: 20_000, scans: Infinity },
+  tenantLimits: { rows: 500, scans: 10 },
+}
 
 /**
  * Tracks where scans start, so that they skip the dead index entries below. A transaction that commits late adds rows
@@ -51,10 +57,10 @@ export class ScanPositions {
   #candidate: number | undefined
   #leased = 0
   #xmin = 0
-  readonly #lookback: number
+  readonly #lookback: Lookback
 
   /** Starts at the beginning of the line. */
-  constructor(lookback: number = lookbacks.ordinary) {
+  constructor(lookback: Lookback = lookbacks.ordinary) {
     this.#lookback = lookback
   }
 
@@ -67,7 +73,7 @@ export class ScanPositions {
   get start(): number {
     const { safe } = this
     if ((this.#positions[1]?.xid ?? Infinity) <= this.#xmin) return safe
-    const near = this.#positions.find(({ leased }) => this.#leased - leased <= this.#lookback)
+    const near = this.#positions.find(({ leased }) => this.#leased - leased <= this.#lookback.rows)
     return (near ?? this.#positions.at(-1))?.value ?? safe
   }
 
@@ -89,7 +95,7 @@ export class ScanPositions {
     if (xid !== undefined && ticket.candidate !== undefined && ticket.candidate > last) {
       this.#positions.push({ value: ticket.candidate, xid, leased: this.#leased })
     }
-    this.#leased += leased
+    this.#leased += Math.max(leased, this.#lookback.rows / this.#lookback.scans)
     this.#candidate = Math.max(this.#candidate ?? 0, value)
     this.#xmin = Math.max(this.#xmin, xmin)
     if (this.#positions.length > 256) this.#thin()

@@ -1,6 +1,6 @@
 import type { DecodedLease } from './decode-leased.ts'
 import { filterArguments, lineArguments, type LineRequest } from './lease-context.ts'
-import { lookbacks, SafeMark, ScanPositions, type ScanTicket } from './positions.ts'
+import { lookbacks, SafeMark, ScanPositions, type Lookback, type ScanTicket } from './positions.ts'
 import { TenantRotation } from './tenant-rotation.ts'
 
 /** How far idle scans may lead their position before one spends a transaction id on advancing it. */
@@ -46,7 +46,7 @@ export class PassedRows {
   progress: DatabaseProgress = { server: '', now: 0, sequence: 0 }
 
   /** Starts at the beginning of the line. */
-  constructor(lookback: number) {
+  constructor(lookback: Lookback) {
     this.line = new ScanPositions(lookback)
   }
 }
@@ -65,10 +65,10 @@ export class ScanState {
   nextRepairMs = 0
   /** The lane after which the repair pass continues. */
   repairCursor = ''
-  readonly #lookback: number
+  readonly #lookback: Lookback
 
   /** Starts without positions. */
-  constructor(lookback: number = lookbacks.ordinary) {
+  constructor(lookback: Lookback = lookbacks.ordinary) {
     this.#lookback = lookback
     this.passed = new PassedRows(lookback)
   }

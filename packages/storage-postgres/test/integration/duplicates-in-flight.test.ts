@@ -2,6 +2,7 @@ import { afterAll, expect, it } from '@jest/globals'
 import pg from 'pg'
 import { isLiteBusError, uuidV7 } from '@litebus/core'
 import type { NewMessage } from '@litebus/core/adapter'
+import { until } from '../../../../integration-tests/support/services/index.ts'
 import { postgresStorage } from '../../src/index.ts'
 import { databaseUrl, migratedSchema as schema } from '../postgres-fixture.ts'
 
@@ -124,4 +125,15 @@ it("keeps the locks of many open transactions within the server's lock table, an
   }
   expect(locks).toBeLessThan(1.02 * half)
   expect(await scope.use(await openCaller()).write(keyed(last, 7))).toBe(inFlight)
+})
+
+it('does not take a table lock for a duplicate of a large batch', async () => {
+  let writing: Promise<unknown> | undefined
+  await storage.transaction(async (transaction) => {
+    await transaction.query(`lock ${schema}.inbox_message in share mode`)
+    writing = storage.inbox.append(manyKeyed('locked')).catch(String)
+    const waits = `select from pg_locks where pg_backend_pid() = any (pg_blocking_pids(pid)) and waitstart < clock_timestamp() - interval '0.5 s'`
+    await until(async () => (await transaction.query(waits)).rows.length > 0)
+  })
+  expect(await writing).toHaveLength(1200)
 })

@@ -131,6 +131,8 @@ declare
   v_answer text;
 begin
   ${takeTurns(names)}
+  -- Before the timeout is lowered: a wait for a migration or an index build is no duplicate.
+  lock table ${names.message}, ${names.queue} in row exclusive mode;
   begin
     perform set_config('lock_timeout', '100ms', true);
     if not p_locks then
