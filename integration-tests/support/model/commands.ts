@@ -13,8 +13,6 @@ import type { Service, System } from './system.ts'
 
 /** How long a release runs at least. In this time, the registration of a crashed instance expires. */
 const releaseMs = 65_000
-/** A lease can keep rereading the batch that was being written during its scan. */
-const floodBatch = 250
 /** The commands that do not wait for background requests. In a `block`, none does. */
 const concurrent = [
   'request',
@@ -75,11 +73,11 @@ export function createCommands(history: History, system: System) {
     { flood: tenantId, meanwhile }: Extract<Command, { flood: unknown }>,
     label: string,
   ): Promise<void> => {
-    const rows = world.sql ? 4000 : floodBatch
-    const entries = Array.from({ length: floodBatch }, () => ({ message: 'flood' }))
+    const rows = world.sql ? 4000 : 100
+    const entries = Array.from({ length: rows }, () => ({ message: 'flood' }))
     const before = { calls: journal.leaseCalls, ms: world.clock.monotonic() }
-    for (let sent = 0; sent < rows; sent += floodBatch)
-      await complete(label, sendBatch(bus, contractOf('job', ''), entries, { tenantId }))
+
+    await complete(label, sendBatch(bus, contractOf('job', ''), entries, { tenantId }))
     await executeAll(meanwhile, label)
     journal.flood = {
       rows,

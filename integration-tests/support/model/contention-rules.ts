@@ -18,8 +18,13 @@ export function* isolation({ unrelated, calls }: Journal, { effective }: Facts) 
 }
 
 /** Without a fault or a stop, a handler keeps its lease however long it runs. */
-export function* renewals({ runs, isCalm }: Journal) {
-  for (const { label, isAborted = false } of isCalm ? runs : []) yield isAborted && `${label} lost its lease`
+export function* renewals({ runs, batches, isCalm }: Journal) {
+  for (const { label, messageId, start, end, isAborted = false } of isCalm ? runs : []) {
+    const isLeasedAgain = batches.some(
+      (one) => one.start > start && one.end < end && one.messageIds.includes(messageId),
+    )
+    yield (isAborted || isLeasedAgain) && `${label} lost its lease`
+  }
 }
 
 /** Beside slow jobs of low priority, an urgent one starts before the slots of a worker have been refilled three times. */

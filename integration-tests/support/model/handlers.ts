@@ -113,7 +113,9 @@ export function handlerOf(
       }
       if (failure === 'throw' || failure === 'rollback') throw new Error('scripted')
       if (failure === 'reject') return reject({ code: 'SCRIPTED' })
-      return failure === 'retry' ? retry({ code: 'AGAIN', afterMs: 8000 }) : postpone({ afterMs: 3000 })
+      const afterMs = failure === 'retry' ? 8000 : 3000
+      run.againMs = world.clock.monotonic() + afterMs
+      return failure === 'retry' ? retry({ code: 'AGAIN', afterMs }) : postpone({ afterMs })
     }
     return undefined
   }

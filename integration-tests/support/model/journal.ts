@@ -64,6 +64,8 @@ export interface Run extends Span {
   succeeded: boolean
   /** Whether its signal was aborted when it ended. */
   isAborted?: boolean
+  /** The earliest time for which it has asked to run again. An operator can lift it. */
+  againMs?: number
 }
 
 /** An operator's change to one row. It ends when the row is redriven. */
@@ -126,6 +128,7 @@ export class Journal {
     owner: string
     startMs: number
     labels: readonly string[]
+    messageIds: readonly string[]
     priorities: readonly (string | undefined)[]
   })[] = []
   readonly actions: RowAction[] = []

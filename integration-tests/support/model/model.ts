@@ -1,7 +1,16 @@
 /* The rules of docs/concepts/guarantees.md. This file must import nothing from the packages. */
-import * as contentionRules from './contention-rules.ts'
+import {
+  deadlocks,
+  isolation,
+  lockTable,
+  renewals,
+  rereads,
+  seniority,
+  urgency,
+  wakeUps,
+} from './contention-rules.ts'
 import { factsOf, isBefore, overlap, visibleAt, type Facts } from './facts.ts'
-import * as jobRules from './job-rules.ts'
+import { cancellations, reactions, results } from './job-rules.ts'
 import {
   maxAttempts,
   permanentCodes,
@@ -26,6 +35,7 @@ const rules = {
   turns,
   priorities,
   delays,
+  backoffs,
   timers,
   maxWait,
   unique,
@@ -35,9 +45,18 @@ const rules = {
   rates,
   pauses,
   changes,
-  ...jobRules,
+  results,
+  cancellations,
+  reactions,
   sagas,
-  ...contentionRules,
+  isolation,
+  renewals,
+  urgency,
+  seniority,
+  lockTable,
+  deadlocks,
+  rereads,
+  wakeUps,
   reasons,
   progress,
 } satisfies Record<string, (journal: Journal, facts: Facts) => Iterable<string | false>>
@@ -169,13 +188,24 @@ function* attempts({ runs, deadLetters }: Journal) {
     yield attempt !== maxAttempts && `${label} was given up after ${String(attempt)} attempts`
 }
 
-/** A delayed message does not start early, unless an operator runs it. A `Date` drops fractions of a millisecond. */
+/** A `Date` drops fractions of a millisecond, and the clock of a database can differ a little. */
+const toleranceMs = (isInstant: boolean): number => (isInstant ? 1 : 250)
+
+/** A retried or postponed message waits as long as its handler has asked. The messages of a failed batch run again at once. */
+function* backoffs({ runs, actions, isCalm, isInstant }: Journal) {
+  for (const { label, messageId, subscriber, start, againMs } of isCalm ? runs : []) {
+    if (againMs === undefined || ['batch', 'sharedCommit'].includes(subscriber.kind)) continue
+    const next = runs.find((run) => run.messageId === messageId && run.start > start)
+    if (next && !actions.some((one) => one.label === label))
+      yield next.timeMs + toleranceMs(isInstant) < againMs && `${label} ran again too early`
+  }
+}
+
+/** A delayed message does not start early, unless an operator runs it. */
 function* delays({ runs, dueMs, isCalm, isInstant }: Journal) {
-  // The clock of a database can differ a little.
-  const toleranceMs = isInstant ? 1 : 250
   for (const { label, timeMs } of runs)
     if (isCalm && dueMs.get(label))
-      yield timeMs + toleranceMs < Number(dueMs.get(label)) && `${label} started before it was due`
+      yield timeMs + toleranceMs(isInstant) < Number(dueMs.get(label)) && `${label} started before it was due`
 }
 
 /** The batches that no other overlapped, and the jobs of backlogs, each of which is ready from its commit on. */

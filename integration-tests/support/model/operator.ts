@@ -95,9 +95,11 @@ export function createOperator(
       label: string,
       orphan?: Release['handlers'][number],
     ): Promise<void> {
-      if (action === 'runNow') journal.dueMs.forEach((_, delayed) => journal.dueMs.set(delayed, 0))
-      if (action === 'runNow') await attempt({ action, state: index % 2 ? 'awaiting' : 'retryScheduled' })
-      else if (action === 'moveTimer' || action === 'cancelTimer')
+      if (action === 'runNow') {
+        await attempt({ action, state: index % 2 ? 'awaiting' : 'retryScheduled' })
+        journal.dueMs.forEach((_, delayed) => journal.dueMs.set(delayed, 0))
+        for (const run of journal.runs) delete run.againMs
+      } else if (action === 'moveTimer' || action === 'cancelTimer')
         await changeTimer(action, index % 2 ? 'k2' : 'k1', label)
       else if (action === 'erase') await erase(operations, storage, journal, index)
       else if (action === 'replay') await operations.replay({ ...by, idleTimeoutMs: 2000 })

@@ -20,6 +20,9 @@ const timeouts = {
 /** The server detects deadlocks and times locks out in real time. While a statement waits, the clock is only this much faster. */
 const speedBesideLocks = 20
 
+const tables = `select format('%I.%I', schemaname, tablename) from pg_tables
+  where schemaname in ('a', 'b', 'model') and tablename <> 'migration' order by tablename desc`
+
 const connectionTo = (url: string) => ({ connectionString: url, options: `-c search_path=${searchPath}` })
 
 /** Installs the clock, the application's tables and the schemas of the services in an empty database. */
@@ -41,6 +44,9 @@ export async function prepareDatabase(url: string, services: readonly ('a' | 'b'
     await pool.query(`do $$ declare name text; begin
       for name in select oid::regprocedure from pg_proc where pronamespace::regnamespace::text in ('a', 'b') and proconfig::text like '%search_path%'
       loop execute format('alter function %s set search_path = ${searchPath}', name); end loop; end $$`)
+    // Otherwise the plans of a history would depend on the statistics of earlier ones.
+    await pool.query(`do $$ declare name text; begin
+      for name in ${tables} loop execute format('alter table %s set (autovacuum_enabled = off)', name); end loop; end $$`)
   } finally {
     await pool.end()
   }
@@ -51,9 +57,8 @@ export async function postgresWorld(url: string): Promise<World> {
   const client = new pg.Client(connectionTo(url))
   await client.connect()
   await client.query(`do $$ declare name text; begin
-    for name in select format('%I.%I', schemaname, tablename) from pg_tables
-      where schemaname in ('a', 'b', 'model') and tablename <> 'migration' order by tablename desc
-    loop execute 'delete from ' || name; end loop;
+    for name in ${tables}
+    loop execute case when pg_total_relation_size(name) > 250000 then 'truncate ' else 'delete from ' end || name; end loop;
     for name in select format('%I.%I', schemaname, sequencename) from pg_sequences where schemaname in ('a', 'b')
     loop execute format('alter sequence %s restart', name); end loop;
     perform setval('model.skipped_ms', 0); end $$`)

@@ -21,8 +21,10 @@ export function recordLeases(
       message.contractName === failedJob.name ? '' : (message.headers?.['label'] ?? ''),
     )
     const priorities = batch.envelopes.map(({ message }) => message.priority)
+    const messageIds = batch.envelopes.map(({ message }) => message.originalId ?? message.id)
     const owner = `${request.owner}${request.except ? ' unhandled' : ''}`
-    if (labels.length > 0) journal.batches.push({ ...span, end: journal.step(), owner, labels, priorities })
+    if (labels.length > 0)
+      journal.batches.push({ ...span, end: journal.step(), owner, labels, messageIds, priorities })
     return batch
   }
   return {

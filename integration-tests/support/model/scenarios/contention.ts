@@ -27,7 +27,20 @@ const unrelated: Command = {
   ],
 }
 
+const timers = Array.from({ length: crowd }, (_, index) => ({ schedule: `t${String(index)}`, afterMs: 0 }))
+
 export const contention = [
+  scenario('the callers of many locked timers stop no other work', ['isolation'], mail('transactional'), [
+    {
+      on,
+      block: [transaction(...timers, hold)],
+      meanwhile: [
+        ...timers.map((timer): Command => ({ ...request(timer), background: true })),
+        wait(1000),
+        unrelated,
+      ],
+    },
+  ]),
   scenario(
     'the callers of a timer that a long handler has locked stop no other work',
     ['isolation', 'renewals', 'unique'],

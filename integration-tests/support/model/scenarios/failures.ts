@@ -100,14 +100,14 @@ export const failures = [
   ...(['plain', 'transactional', 'batch'] as const).map((kind) =>
     scenario(
       `a key of a ${kind} handler waits for delays, retries and dead letters`,
-      ['order', 'delays', 'identity'],
+      ['order', 'delays', 'identity', ...(kind === 'batch' ? [] : ['backoffs' as const])],
       { ...mail(kind), instances: 2 },
       [
         request(
           transaction(
             { ...keyed, fails: ['reject'] },
             keyed,
-            { ...keyed, fails: ['throw', 'postpone'] },
+            { ...keyed, fails: ['throw', 'retry', 'postpone'] },
             keyed,
           ),
           { ...job, delay: 'at' },
