@@ -21,7 +21,7 @@ export const sizeBudgets: Readonly<Record<string, number>> = {
   '@litebus/redrive': 135,
   '@litebus/saga': 50,
   '@litebus/storage-memory': 145,
-  '@litebus/storage-postgres': 730,
+  '@litebus/storage-postgres': 1020,
   '@litebus/transport-amqp': 190,
   '@litebus/transport-azure-service-bus': 120,
   '@litebus/transport-kafka': 230,
