@@ -39,7 +39,7 @@ async function arrange(...contracts: string[]) {
   return {
     ...parts,
     stored,
-    async start(ending: keyof typeof endings) {
+    start: async (ending: keyof typeof endings) => {
       const subject = parts.processor((envelope, context) =>
         envelope.message.id === messages[0]?.id ? succeed() : endings[ending](envelope, context),
       )

@@ -138,7 +138,7 @@ it('queues requests that each open an independent transaction', async () => {
   expect(mails).toHaveLength(20)
 })
 
-it.each<[string, (client: pg.Client, text: string) => Promise<unknown>]>([
+it.each<[string, (client: Pick<pg.Client, 'query'>, text: string) => Promise<unknown>]>([
   ['promise', (client, text) => client.query(text).catch(String)],
   [
     'callback',
@@ -150,7 +150,8 @@ it.each<[string, (client: pg.Client, text: string) => Promise<unknown>]>([
 ])('replaces a connection that a statement with a %s has found read-only', async (_, send) => {
   await using parts = await arrange()
   const { bus, warn } = parts
-  const write = (text: string) => bus.transaction((transaction) => send(transaction as pg.Client, text))
+  const write = (text: string) =>
+    bus.transaction((transaction) => send(transaction as Pick<pg.Client, 'query'>, text))
   await write('set default_transaction_read_only = on')
   await expect(write('insert into effects values (1)')).rejects.toThrow()
   await write('insert into effects values (1)')
