@@ -2396,8 +2396,12 @@ begin
   where s.key = p_key and s.saga = p_saga and s.tenant = p_tenant for update;
   if found then return v_found; end if;
   perform pg_advisory_xact_lock(hashtextextended(json_build_array(p_key, p_saga, p_tenant)::text, '1833036238137245910'::bigint));
-  select json_build_array(s.saga, s.key, s.tenant, s.id, s.status, s.correlation_id, s.version, s.progress, encode(s.body, 'base64'))::text into v_found from "litebus"."saga" s
+  loop
+    select json_build_array(s.saga, s.key, s.tenant, s.id, s.status, s.correlation_id, s.version, s.progress, encode(s.body, 'base64'))::text into v_found from "litebus"."saga" s
   where s.key = p_key and s.saga = p_saga and s.tenant = p_tenant for update;
+    -- A restart replaces the row, and a statement that has waited for the old one does not see the new one.
+    exit when found or not exists (select from "litebus"."saga" s where s.key = p_key and s.saga = p_saga and s.tenant = p_tenant);
+  end loop;
   return coalesce(v_found, '');
 end $function$;
 

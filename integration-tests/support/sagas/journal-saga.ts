@@ -16,10 +16,12 @@ export const work = defineJob<string, number>({ name: 'work', version: 1 })
 type Options = Partial<SagaOptions<string[], 'due'>> & {
   /** Runs at the end of each step. False rejects it. */
   readonly after?: (text: string, saga: SagaContext<'due'>) => unknown
+  /** Further options of the start step. */
+  readonly opening?: { readonly restart: boolean }
 }
 
 /** A saga whose state lists its steps. */
-export function journalSaga({ after, ...options }: Options = {}) {
+export function journalSaga({ after, opening, ...options }: Options = {}) {
   const key = ({ id }: Note) => id
   async function handle(
     { text, timeoutMs, does }: Omit<Note, 'id'>,
@@ -36,7 +38,7 @@ export function journalSaga({ after, ...options }: Options = {}) {
     state: defineContract({ name: 'journal', version: 1 }),
     timeouts: { due: (state, saga) => handle({ text: 'due' }, state, saga) },
     steps: ({ start, on, onJob }) => [
-      start(opened, { key, handle: (note, saga) => handle(note, [], saga) }),
+      start(opened, { ...opening, key, handle: (note, saga) => handle(note, [], saga) }),
       on(noted, { key, handle, late: ({ text }, state) => [...state, `late ${text}`] }),
       onJob(work, {
         handle(job, state, saga) {

@@ -10,13 +10,10 @@ import type { Turn } from './turn.ts'
 const unkeyedWaitMs = 15 * 60_000
 
 /** Handles a message of a `start` or an `on`. */
-export async function onMessage(
-  turn: Turn,
-  { contract, start, on }: Route,
-  message: unknown,
-): Promise<HandlerResult> {
+export async function onMessage(turn: Turn, route: Route, message: unknown): Promise<HandlerResult> {
   const { record, runtime } = turn
-  if (record.status !== 'waiting') return on && inOrder(turn, () => proceed(turn, contract.name, on, message))
+  const { contract, start } = route
+  if (record.status !== 'waiting') return inOrder(turn, () => afterStart(turn, route, message))
   const kept = decodeKept(record.body)
   if (start !== undefined) {
     turn.timers.set(startTimeout, undefined)
@@ -32,6 +29,31 @@ export async function onMessage(
   return turn.save(`${contract.name} (kept)`, {
     body: encodeKept([...kept, copyOf(turn.message, record.key)]),
   })
+}
+
+/** Handles a message for an instance that runs or has ended. */
+async function afterStart(
+  turn: Turn,
+  { contract, start, on }: Route,
+  message: unknown,
+): Promise<HandlerResult> {
+  const { record, runtime } = turn
+  const hasEnded = record.status !== 'running'
+  if (hasEnded && start?.restart === true) {
+    turn.restart()
+    return turn.run(contract.name, (saga) => start.handle(message, saga))
+  }
+  if (on !== undefined) return proceed(turn, contract.name, on, message)
+  if (hasEnded)
+    throw new Refusal(
+      'SAGA_ENDED',
+      `expected a new key for ${contract.name}, found its instance of saga ${runtime.name} ${record.status}; set restart in the start step, or purge this message`,
+    )
+  runtime.warn(
+    `a start was skipped, because its instance is running: to handle it, add an on step for ${contract.name}`,
+    turn.message.id,
+  )
+  return turn.save(`${contract.name} (skipped)`)
 }
 
 /** Handles a timeout, or the end of the kept messages. */
@@ -79,7 +101,7 @@ export async function onReport(
   if (report.instanceId !== turn.record.id)
     throw new Refusal(
       'SAGA_ENDED',
-      `expected the instance of saga ${turn.runtime.name} that sent the job, found it deleted; purge this message`,
+      `expected the instance of saga ${turn.runtime.name} that sent the job, found it deleted or replaced; purge this message`,
     )
   return inOrder(turn, async () => {
     const end = await endOf(job.contract, report, turn.message.contractVersion)

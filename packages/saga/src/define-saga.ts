@@ -5,6 +5,7 @@ import {
   type HandlingContext,
   type MessageContract,
 } from '@litebus/core'
+import type { SagaHost } from '@litebus/core/adapter'
 import { createHandleInTransaction, createLogThrottle, storedMessageKey } from '@litebus/core/internal'
 import { reportsOf, signalsOf, type Report, type Signal } from './contracts.ts'
 import { onMessage, onReport, onSignal } from './decide.ts'
@@ -33,22 +34,27 @@ export function defineSaga<TState, TTimeout extends string = never, TTransaction
     state: options.state,
     jobs: jobs.map(({ contract }) => contract),
     keyOf: createKeyReader(routes),
-    handlers: (host) => handlersOf({ ...parts, ...host }),
+    handlers: (host) => handlersOf({ ...parts, ...host, warn: warningsOf(name, host) }),
+  }
+}
+
+function warningsOf(saga: string, { clock, logger }: SagaHost): Runtime['warn'] {
+  const throttle = createLogThrottle(clock, 60_000)
+  return (text, messageId) => {
+    const count = throttle(text)
+    if (count > 0) logger.warn(text, { saga, messageId, count })
   }
 }
 
 function handlersOf(runtime: Runtime): AnyMessageHandler[] {
   const { name: saga, transaction, clock, logger } = runtime
   const inOwnTransaction = transaction && createHandleInTransaction(`saga ${saga}`, transaction, logger)
-  const throttle = createLogThrottle(clock, 60_000)
   const refuse = (error: unknown, { [storedMessageKey]: { id, createdAt } }: Context): HandlerResult => {
     if (!(error instanceof Refusal)) throw error
     const { code, message: reason, releaseWaitMs } = error
     if (releaseWaitMs === undefined || clock.now() - createdAt.getTime() >= releaseWaitMs)
       return reject({ code, reason })
-    const count = throttle(code)
-    if (count > 0)
-      logger.warn(`a message waits for another release: ${reason}`, { saga, messageId: id, count })
+    runtime.warn(`a message waits for another release: ${reason}`, id)
     return holdBack(createdAt, clock.now(), {
       text: `It waits for another release: ${reason}.`,
       remedy: 'Deploy that release. If it is gone for good, cancel the message.',

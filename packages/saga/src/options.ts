@@ -12,7 +12,10 @@ export type Continuation = StepHandlers<unknown, unknown, string, unknown>
 export interface Route {
   readonly contract: MessageContract<unknown>
   readonly key: (message: unknown) => unknown
-  readonly start?: { readonly handle: (message: unknown, saga: SagaContext<string>) => unknown }
+  readonly start?: {
+    readonly handle: (message: unknown, saga: SagaContext<string>) => unknown
+    readonly restart?: boolean
+  }
   readonly on?: Continuation
 }
 
@@ -42,7 +45,7 @@ const shape: OptionShape<Options> = {
   maxStateBytes: optional.integer(256 * 1024, { min: 1, max: 16 * 1024 * 1024 }),
 }
 const stepShapes = {
-  start: { key: 'function', handle: 'function' },
+  start: { key: 'function', handle: 'function', restart: 'boolean?' },
   on: { key: 'function', handle: 'function', late: 'function?' },
   onJob: { handle: 'function', late: 'function?' },
 } as const

@@ -12,7 +12,13 @@ import {
   type TransactionalBusContext,
   type Visibility,
 } from '@litebus/core'
-import { definedOptions, type NewMessage, type SagaHost, type SagaRecord } from '@litebus/core/adapter'
+import {
+  definedOptions,
+  type NewMessage,
+  type SagaHost,
+  type SagaKey,
+  type SagaRecord,
+} from '@litebus/core/adapter'
 import { isJob, isRetryOrReject, storedMessageKey, timerOfSaga } from '@litebus/core/internal'
 import type { Signal } from './contracts.ts'
 import { correlationOf, keptKeysOf } from './kept.ts'
@@ -31,6 +37,8 @@ export type Context = TransactionalBusContext<unknown> &
 export interface Runtime extends Definition, SagaHost {
   readonly codec: StateCodec
   readonly signals: MessageContract<Signal>
+  /** Logs each text at most once a minute. */
+  readonly warn: (text: string, messageId: string) => void
 }
 
 /** What one message does to a locked instance. Nothing about the instance is written before `save`. */
@@ -38,7 +46,7 @@ export class Turn {
   readonly runtime: Runtime
   readonly message: StoredMessage
   /** The instance as it was locked. A key without one has a blank that is `waiting`. */
-  readonly record: SagaRecord
+  record: SagaRecord
   readonly timeouts: Map<string, string>
   /** The timers to set or, without a time, to cancel. */
   readonly timers: Map<string, Visibility | undefined> = new Map<string, Visibility | undefined>()
@@ -47,20 +55,12 @@ export class Turn {
   catchUp: string | undefined
   readonly #context: Context
   readonly #jobIds = new Set<string>()
+  #isRestart = false
 
   static async begin(runtime: Runtime, context: Context, key: string): Promise<Turn> {
     const sagaKey = { saga: runtime.name, key, tenantId: context.tenantId }
     const found = await runtime.inbox().sagas.lock(sagaKey, context.transaction)
-    const record = found ?? {
-      ...sagaKey,
-      id: uuidV7(),
-      status: 'waiting',
-      correlationId: correlationOf(context[storedMessageKey]),
-      version: runtime.state.version,
-      body: undefined,
-      progress: { timeouts: {}, pendingJobs: 0, steps: [] },
-    }
-    return new Turn(runtime, context, record)
+    return new Turn(runtime, context, found ?? blankOf(sagaKey, runtime, context[storedMessageKey]))
   }
 
   private constructor(runtime: Runtime, context: Context, record: SagaRecord) {
@@ -71,6 +71,14 @@ export class Turn {
     this.pendingJobs = record.progress.pendingJobs
     this.catchUp = record.progress.catchUp
     this.#context = context
+  }
+
+  /** Replaces an ended instance with a blank. Its new id keeps the reports of earlier jobs out. */
+  restart(): void {
+    this.record = blankOf(this.record, this.runtime, this.message)
+    this.timeouts.clear()
+    this.pendingJobs = 0
+    this.#isRestart = true
   }
 
   /** Runs code of the application, and saves the state that it returns. */
@@ -183,6 +191,7 @@ export class Turn {
       ...kept,
       ...keptKeysOf({ ...record, ...change }),
     }
+    if (this.#isRestart) await this.remove()
     await runtime.inbox().sagas.save({ ...record, ...change, progress }, [...this.#jobIds], transaction)
   }
 
@@ -191,7 +200,7 @@ export class Turn {
     return this.runtime.inbox().sagas.findUnkeyed(this.message.id, this.#context.transaction)
   }
 
-  /** Deletes a waiting instance. */
+  /** Deletes an instance that is waiting or has ended. */
   async remove(): Promise<undefined> {
     await this.runtime.inbox().sagas.remove(this.record, this.#context.transaction)
   }
@@ -242,5 +251,19 @@ export class Turn {
       this.runtime.onRollback(() => this.#jobIds.delete(receipt.id))
     }
     return receipt
+  }
+}
+
+function blankOf({ saga, key, tenantId }: SagaKey, { state }: Runtime, message: StoredMessage): SagaRecord {
+  return {
+    saga,
+    key,
+    tenantId,
+    id: uuidV7(),
+    status: 'waiting',
+    correlationId: correlationOf(message),
+    version: state.version,
+    body: undefined,
+    progress: { timeouts: {}, pendingJobs: 0, steps: [] },
   }
 }

@@ -77,12 +77,14 @@ export interface SagaStep {
 
 /** Declares the steps of a saga. `key` returns the business key of a message: 1 to 400 characters. */
 export interface SagaSteps<TState, TTimeout extends string, TTransaction, TMethods = unknown> {
-  /** Creates the instance. If that exists, the message goes to an `on` of the same contract, or is skipped. */
+  /** Creates the instance. While that runs, the message goes to an `on` of the same contract, or is skipped with a warning. */
   readonly start: <T>(
     contract: MessageContract<T>,
     step: {
       readonly key: (message: T) => string
       readonly handle: (message: T, saga: SagaContext<TTimeout, TTransaction> & TMethods) => NextState<TState>
+      /** Replaces an instance that has ended. @defaultValue false: the message goes to `late`, or becomes a dead letter */
+      readonly restart?: boolean
     },
   ) => SagaStep
   /** Continues the instance. A message that precedes the start is kept until then. */

@@ -253,6 +253,8 @@ export async function createTestBus<TTransaction>(
         const stepMs = Math.min(end - offsetMs, Math.ceil(nextDueInMs))
         offsetMs += stepMs
         await storage.advanceTime?.(stepMs)
+        for (const { name, retentionMs } of options.sagas ?? [])
+          await storage.inbox.sagas?.prune(name, { retentionMs, limit: 2 ** 31 - 1 })
         await settle()
       }
     },

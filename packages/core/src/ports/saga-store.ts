@@ -31,7 +31,7 @@ export interface SagaProgress {
 
 /** A stored instance. */
 export interface SagaRecord extends SagaKey {
-  /** A UUIDv7. It differs if the key is used again after retention. */
+  /** A UUIDv7. It differs if the key is used again. */
   readonly id: string
   /** Where it stands. */
   readonly status: SagaStatus
@@ -67,7 +67,7 @@ export interface SagaStore<TTransaction = unknown> {
    * the instance's key as ordering key. Those that a savepoint has undone are subtracted from `pendingJobs`.
    */
   save(record: SagaRecord, jobIds: readonly string[], transaction: TTransaction): Promise<void>
-  /** Deletes a locked instance that is `waiting`. */
+  /** Deletes a locked instance that is `waiting` or has ended. The key stays locked, and `save` can give it a new one. */
   remove(key: SagaKey, transaction: TTransaction): Promise<void>
   /**
    * The id of an older, unfinished inbox row of the same group and tenant that has been due, and lacks `hasSagaKey`. Timeouts

@@ -1,6 +1,5 @@
 import { describe, expect, it } from '@jest/globals'
-import { createBus, sendBatch, type BusOptions } from '@litebus/bus'
-import { createTestBus } from '@litebus/bus/testing'
+import { createBus, sendBatch } from '@litebus/bus'
 import {
   defineContract,
   defineHandler,
@@ -23,35 +22,10 @@ import {
 } from '../../../../integration-tests/support/sagas/journal-saga.ts'
 import { eventually, until } from '../../../../integration-tests/support/services/index.ts'
 import { storageKinds, testStorage } from '../../../../integration-tests/support/storages/tested-storages.ts'
-
-const hour = 3_600_000
-const id = '7'
-const working = defineHandler({
-  contract: work,
-  handle: (text) => (text === 'bad' ? reject({ code: 'BAD' }) : text.length),
-})
-type Options = Omit<BusOptions<unknown>, 'storage'>
+import { hour, id, openSaga, working, type Options } from './open-saga.ts'
 
 describe.each(storageKinds)('a saga in %s', (kind) => {
-  async function open(saga = journalSaga(), options: Options = {}) {
-    const bus = await createTestBus({
-      sagas: [saga],
-      handlers: [working],
-      ...(await testStorage(kind)).forTestBus(),
-      ...options,
-    })
-    return {
-      ...bus,
-      begin: (note?: Partial<Note>) => bus.deliver(opened, { id, text: 'start', ...note }),
-      note: (text: string, note?: Partial<Note>) => bus.deliver(noted, { id, text, ...note }),
-      state: async (tenantId?: string) => (await readSaga(bus, saga, id, { tenantId }))?.state,
-      codes: async () => (await bus.deadLetters()).map(({ code }) => code),
-      async redrive() {
-        await bus.storage.inbox.requeue({ ids: (await bus.deadLetters()).map(({ message }) => message.id) })
-        await bus.runUntilIdle()
-      },
-    }
-  }
+  const open = openSaga.bind(undefined, kind)
   async function service() {
     const scope = new AsyncDisposableStack()
     const storage = scope.use(await testStorage(kind)).open
@@ -164,7 +138,6 @@ describe.each(storageKinds)('a saga in %s', (kind) => {
     await bus.send(opened, { id, text: 'start', does: 'sendJob', timeoutMs: hour })
     await bus.note('end', { does: 'complete' })
     await bus.note('a')
-    await bus.begin()
     expect([await bus.state(), await bus.codes()]).toEqual([['start', 'end', 'late a'], ['SAGA_ENDED']])
     expect((await bus.storage.timers?.state())?.nextTimerAt).toBeUndefined()
   })

@@ -25,5 +25,9 @@ export async function advanceTime(database: Database, names: Names, ms: number):
       `update ${names.inbox.tenant} set counted_at = counted_at - $1::float8 * interval '1 millisecond'`,
       [ms],
     )
+    await run(
+      `update ${names.saga} set ended_at = ended_at - $1::float8 * interval '1 millisecond' where ended_at is not null`,
+      [ms],
+    )
   })
 }

@@ -62,7 +62,11 @@ begin
   ${read}
   if found then return v_found; end if;
   perform pg_advisory_xact_lock(hashtextextended(json_build_array(p_key, p_saga, p_tenant)::text, ${literal(names.inbox.lockSeed)}::bigint));
-  ${read}
+  loop
+    ${read}
+    -- A restart replaces the row, and a statement that has waited for the old one does not see the new one.
+    exit when found or not exists (select from ${names.saga} s where s.key = p_key and s.saga = p_saga and s.tenant = p_tenant);
+  end loop;
   return coalesce(v_found, '');
 end $litebus$`
 }
