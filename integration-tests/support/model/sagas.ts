@@ -57,6 +57,8 @@ export function sagaPartsOf(release: Release, { journal, world }: Environment) {
     timeouts: { due: (state, context) => record({ action: 'due', label: '' }, state, context) },
     steps: ({ start, on, onJob }) => [
       start(opened, { key, handle: (message, context) => handle(message, [], context) }),
+      // Otherwise a start after the end would be a dead letter that no redrive resolves.
+      on(opened, { key, handle: (_, state) => state, late: (_, state) => state }),
       on(noted, {
         key,
         handle,
