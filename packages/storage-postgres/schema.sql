@@ -2243,6 +2243,10 @@ begin
       r.trace, coalesce(nullif(r.group_name, 'default'), ''),
       case when r.members ->> 'correlationId' is not null then r.correlation_id
         when r.members ->> 'sourceId' is not null then r.source_id else v_id end);
+    -- The compensation of a saga must not wait behind the failure that causes it.
+    update "litebus"."inbox_dead" x set blocks = false where x.seq = new.seq
+      and exists (select from "litebus"."saga" s where s.key = r.ordering_key collate "default" and s.saga = r.group_name collate "default"
+        and s.tenant = r.tenant collate "default" and s.status <> 'waiting');
   end loop;
   return null;
 end $function$;
@@ -2486,6 +2490,8 @@ begin
   delete from "litebus"."saga_job" w where w.id = v_id returning w.* into m;
   if not found then return null; end if;
   if tg_relid = '"litebus"."inbox_dead"'::regclass then
+    -- A compensation must not wait behind the failure that causes it.
+    update "litebus"."inbox_dead" x set blocks = false where x.seq = new.seq and new.lane is not null;
     if new.code <> 'CANCELLED_BY_OPERATOR' then
       v_outcome := jsonb_build_object('failure',
         jsonb_build_object('category', new.category, 'code', new.code, 'text', new.failures -> -1 -> 'm'));

@@ -4,21 +4,24 @@ import { cancelledByOperator, defaultGroup, failureBody, failurePrefix } from '@
 import { append } from './append.ts'
 import type { AxisState } from './axis-state.ts'
 import type { Row } from './row.ts'
+import type { MemorySagas } from './sagas.ts'
 import type { Transactions } from './transaction.ts'
 
 interface Parts {
   readonly state: AxisState
   readonly transactions: Transactions
+  readonly sagas: MemorySagas
   /** The subscriptions to a contract with their lineages, oldest first. */
   readonly subscribersOf: (contract: string) => readonly GroupSubscription[]
 }
 
 /** Appends one message per handler of `failureOf`; while a handler moves, for its newer group. */
 export function announceFailure(
-  { state, transactions, subscribersOf }: Parts,
-  { message, attempts, failures }: Row,
+  { state, transactions, sagas, subscribersOf }: Parts,
+  row: Row,
   now: number,
 ): void {
+  const { message, attempts, failures } = row
   const contractName = failurePrefix + message.contractName
   const groups = new Map(subscribersOf(contractName).map(({ group, lineage = group }) => [lineage, group]))
   const last = failures.at(-1)
@@ -45,6 +48,10 @@ export function announceFailure(
       causationId: messageId,
     }),
   )
+  const { orderingKey: key } = message
+  // The compensation of a saga must not wait behind the failure that causes it.
+  if (key !== undefined && [...groups.values()].some((saga) => sagas.hasStarted({ saga, key, tenantId })))
+    state.skip(row)
   const transaction = transactions.begin()
   append({ state, transactions, transaction, now, maxPendingRows: Infinity }, reactions)
   transaction.commit()

@@ -120,6 +120,13 @@ export class AxisState {
     this.unblock(row)
   }
 
+  /** Lets the ordering key of a dead letter continue without it. */
+  skip(row: Row): void {
+    if (row.message.orderingKey === undefined || !blocksKey(row)) return
+    row.isSetAside = true
+    this.unblock(row)
+  }
+
   /** Removes a dead letter from those that block its key. */
   unblock(row: Row): void {
     const id = laneIdOf(row.message)

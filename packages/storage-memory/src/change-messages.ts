@@ -39,8 +39,7 @@ export function changeRows(state: AxisState, change: MessageChange, rows: readon
         state.park(row, cancelledByOperator, now)
         break
       case 'skip':
-        row.isSetAside = true
-        state.unblock(row)
+        state.skip(row)
         break
       case 'purge':
         state.forget(row)

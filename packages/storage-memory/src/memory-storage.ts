@@ -85,7 +85,7 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
   axes.inbox.state.onSuccess = sagas.report
   axes.inbox.state.onDeadLetter = (row, now) => {
     sagas.report(row, now)
-    announceFailure({ ...axes.inbox, transactions, subscribersOf }, row, now)
+    announceFailure({ ...axes.inbox, transactions, sagas, subscribersOf }, row, now)
   }
   const services = new Map<string, MemoryStorage>()
   const control = createMemoryControl(resolved.clock)

@@ -14,7 +14,7 @@ export interface Row {
   bodyDigest: string | undefined
   /** The body before its first correction. */
   originalBody?: Uint8Array | undefined
-  /** Whether it is a dead letter that an operator has skipped or cancelled. */
+  /** Whether it is a dead letter that an operator has skipped or cancelled, or whose key continues for a saga. */
   isSetAside?: boolean
   /** Whether the application has cancelled it. */
   isCancelled?: boolean

@@ -30,6 +30,8 @@ export interface MemorySagas {
   readonly store: SagaStore<MemoryTransaction>
   /** Appends the report of a row that has ended, if an instance waits for it. */
   readonly report: (row: Row, now: number) => void
+  /** Whether a key has a committed instance that has started. */
+  hasStarted(key: SagaKey): boolean
   keyUses(): KeyUse[]
   /** Ends a running instance for an operator, and returns it. */
   end(key: SagaKey, isPreview: boolean): Promise<SagaRecord | undefined>
@@ -127,6 +129,7 @@ export function createMemorySagas(state: AxisState, transactions: Transactions, 
   }
   return {
     store,
+    hasStarted: (key) => (instances.committed.get(nameOf(key))?.record.status ?? 'waiting') !== 'waiting',
     keyUses: () =>
       [...instances.committed.values()]
         .flatMap(({ record: { body, progress } }) =>
@@ -169,7 +172,8 @@ export function createMemorySagas(state: AxisState, transactions: Transactions, 
         transaction.rollback()
       }
     },
-    report({ message, place, result, movedTo, isCancelled, failures }, now) {
+    report(row, now) {
+      const { message, place, result, movedTo, isCancelled, failures } = row
       const job = jobs.committed.get(message.id)
       const last = place === 'dead' ? failures.at(-1) : undefined
       if (job === undefined || (last ?? result ?? movedTo ?? isCancelled) === undefined) return
@@ -178,6 +182,7 @@ export function createMemorySagas(state: AxisState, transactions: Transactions, 
         jobs.committed.set(movedTo, job)
         return
       }
+      if (place === 'dead') state.skip(row)
       const { saga, key, tenantId, ...ids } = job
       const { contractName, contractVersion, correlationId, trace, headers, body } = message
       const failure =

@@ -34,7 +34,7 @@ export interface WorkItem {
   readonly owner?: string | undefined
   /** Milliseconds since it took its place in the line, or its lease expired. Negative until then. */
   readonly readyMs?: number | undefined
-  /** Whether it is a dead letter that an operator has skipped or cancelled. */
+  /** Whether it is a dead letter that an operator has skipped or cancelled, or whose key continues for a saga. */
   readonly isSetAside?: boolean | undefined
   /** The encryption key of its payload. */
   readonly keyId?: string | undefined

@@ -8,7 +8,7 @@ import { groupOf } from './message-columns.ts'
  * Appends one message per handler of `failureOf`; while a handler moves, for its newer group. A trigger, so that this
  * commits with the dead letter whoever writes it. It must not fail, whatever the body and the metadata are.
  */
-export function announceFailureFunction({ inbox, subscription, lineage }: Names): string {
+export function announceFailureFunction({ inbox, subscription, lineage, saga }: Names): string {
   return `create or replace function ${inbox.fn('announce_failure')}() returns trigger
 ${leasingSettings} security definer set search_path = pg_catalog, pg_temp
 as $litebus$
@@ -40,6 +40,10 @@ begin
       r.trace, coalesce(nullif(r.group_name, '${defaultGroup}'), ''),
       case when r.members ->> 'correlationId' is not null then r.correlation_id
         when r.members ->> 'sourceId' is not null then r.source_id else v_id end);
+    -- The compensation of a saga must not wait behind the failure that causes it.
+    update ${inbox.dead} x set blocks = false where x.seq = new.seq
+      and exists (select from ${saga} s where s.key = r.ordering_key collate "default" and s.saga = r.group_name collate "default"
+        and s.tenant = r.tenant collate "default" and s.status <> 'waiting');
   end loop;
   return null;
 end $litebus$`

@@ -119,6 +119,8 @@ begin
   delete from ${sagaJob} w where w.id = v_id returning w.* into m;
   if not found then return null; end if;
   if tg_relid = ${literal(inbox.dead)}::regclass then
+    -- A compensation must not wait behind the failure that causes it.
+    update ${inbox.dead} x set blocks = false where x.seq = new.seq and new.lane is not null;
     if new.code <> ${literal(cancelledByOperator.code)} then
       v_outcome := jsonb_build_object('failure',
         jsonb_build_object('category', new.category, 'code', new.code, 'text', new.failures -> -1 -> 'm'));
