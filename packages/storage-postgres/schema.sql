@@ -148,6 +148,12 @@ CREATE INDEX inbox_done_payload ON litebus.inbox_done USING btree (ended_at) WHE
 CREATE TRIGGER citus_mark BEFORE INSERT ON litebus.inbox_done FOR EACH STATEMENT EXECUTE FUNCTION litebus.citus_mark();
 ALTER TABLE litebus.inbox_done DISABLE TRIGGER citus_mark;
 
+-- Keeps saga_report_plain deferred until the commit, when any result has been stored.
+CREATE TRIGGER saga_defer_report BEFORE INSERT ON litebus.inbox_done FOR EACH STATEMENT WHEN ((pg_relation_size('litebus.saga_job'::regclass) > 0)) EXECUTE FUNCTION litebus.saga_defer_report();
+
+-- Appends the report of a job for its saga.
+CREATE CONSTRAINT TRIGGER saga_report_plain AFTER INSERT ON litebus.inbox_done DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN ((pg_relation_size('litebus.saga_job'::regclass) > 0)) EXECUTE FUNCTION litebus.saga_report();
+
 -- Appends the report of a job for its saga.
 CREATE TRIGGER saga_report AFTER INSERT OR UPDATE OF moved_to ON litebus.inbox_done FOR EACH ROW WHEN (((new.result IS NOT NULL) OR (new.moved_to IS NOT NULL) OR new.is_cancelled)) EXECUTE FUNCTION litebus.saga_report();
 
@@ -2470,6 +2476,16 @@ begin
       and strpos(coalesce(m.metadata, ''), '"hasSagaKey":true') = 0 limit 1), '');
 end $function$;
 
+-- Keeps saga_report_plain deferred until the commit, when any result has been stored.
+CREATE OR REPLACE FUNCTION litebus.saga_defer_report()
+ RETURNS trigger
+ LANGUAGE plpgsql
+AS $function$
+begin
+  set constraints "litebus".saga_report_plain deferred;
+  return null;
+end $function$;
+
 -- Appends the report of a job for its saga.
 CREATE OR REPLACE FUNCTION litebus.saga_report()
  RETURNS trigger
@@ -2500,8 +2516,8 @@ begin
     insert into "litebus"."saga_job" (id, sent_id, instance_id, ordering_key, saga, tenant)
     values (new.moved_to, m.sent_id, m.instance_id, m.ordering_key, m.saga, m.tenant) on conflict do nothing;
     return null;
-  else
-    v_outcome := jsonb_build_object('result', new.result);
+  elsif new.is_cancelled is not true then
+    v_outcome := jsonb_build_object('result', coalesce(new.result, ''));
   end if;
   perform "litebus"."inbox_append_one_full"(gen_random_uuid(), j.contract_version, 'litebus.saga:' || m.saga || ':' || j.contract_name,
     convert_to(jsonb_strip_nulls(jsonb_build_object('instanceId', m.instance_id, 'messageId', m.sent_id, 'orderingKey', j.ordering_key) || v_outcome)::text

@@ -49,5 +49,10 @@ export async function endOf(
     })
   if (failure !== undefined) return { id, message, state: 'failed', failure }
   if (result === undefined) return { id, message, state: 'cancelled' }
-  return { id, message, state: 'succeeded', result: await decodeResult(job, result) }
+  try {
+    return { id, message, state: 'succeeded', result: await decodeResult(job, result) }
+  } catch (error) {
+    if (result !== '' || !isLiteBusError(error, 'PAYLOAD_INVALID')) throw error
+    return { id, message, state: 'failed', failure: { category: 'VALIDATION', code: 'RESULT_MISSING' } }
+  }
 }

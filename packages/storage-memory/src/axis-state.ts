@@ -17,6 +17,8 @@ export class AxisState {
   queued = 0
   onDeadLetter: ((row: Row, now: number) => void) | undefined
   onSuccess: ((row: Row, now: number) => void) | undefined
+  /** Called when an unfinished row is deleted. */
+  onPurge: ((row: Row) => void) | undefined
   #sequence = 0
   #generation = 0
   #ticket = 0
@@ -104,7 +106,10 @@ export class AxisState {
 
   /** Deletes a row permanently. */
   forget(row: Row): void {
-    if (row.place === 'queue') this.dequeue(row, 'gone')
+    if (row.place === 'queue') {
+      this.dequeue(row, 'gone')
+      this.onPurge?.(row)
+    }
     if (row.place === 'dead') this.unpark(row)
     this.history.forgetTexts(row.message.id)
     row.place = 'gone'

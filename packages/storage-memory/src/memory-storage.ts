@@ -83,6 +83,9 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
   const { subscribersOf, ...subscriptions } = createMemorySubscriptions(resolved.clock)
   const sagas = createMemorySagas(axes.inbox.state, transactions, resolved.clock)
   axes.inbox.state.onSuccess = sagas.report
+  axes.inbox.state.onPurge = (row) => {
+    sagas.report(row, resolved.clock.now())
+  }
   axes.inbox.state.onDeadLetter = (row, now) => {
     sagas.report(row, now)
     announceFailure({ ...axes.inbox, transactions, sagas, subscribersOf }, row, now)

@@ -173,10 +173,10 @@ export function createMemorySagas(state: AxisState, transactions: Transactions, 
       }
     },
     report(row, now) {
-      const { message, place, result, movedTo, isCancelled, failures } = row
+      const { message, place, movedTo, isCancelled, failures } = row
       const job = jobs.committed.get(message.id)
       const last = place === 'dead' ? failures.at(-1) : undefined
-      if (job === undefined || (last ?? result ?? movedTo ?? isCancelled) === undefined) return
+      if (job === undefined) return
       jobs.committed.delete(message.id)
       if (movedTo !== undefined) {
         jobs.committed.set(movedTo, job)
@@ -185,6 +185,7 @@ export function createMemorySagas(state: AxisState, transactions: Transactions, 
       if (place === 'dead') state.skip(row)
       const { saga, key, tenantId, ...ids } = job
       const { contractName, contractVersion, correlationId, trace, headers, body } = message
+      const result = place === 'done' && isCancelled !== true ? (row.result ?? '') : undefined
       const failure =
         last === undefined || last.code === cancelledByOperator.code
           ? undefined

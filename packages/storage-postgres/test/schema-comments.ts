@@ -440,6 +440,7 @@ export const objectComments: Record<string, string> = {
   saga_lock: 'Locks a business key, and returns its instance',
   saga_save: 'Writes or deletes an instance, and registers its jobs',
   saga_unkeyed: 'Finds an older message without a business key, which a timeout must not overtake',
+  saga_defer_report: 'Keeps saga_report_plain deferred until the commit, when any result has been stored',
   saga_report: 'Appends the report of a job for its saga',
   citus_mark: 'Makes Citus use two-phase commit. Its triggers are disabled on other servers',
   citus_prepare: 'Hands citus_marker to Citus, and enables one trigger per call',

@@ -1,8 +1,17 @@
 import { describe, expect, it } from '@jest/globals'
-import { defineContract, defineHandler, failureOf, reject } from '@litebus/core'
+import {
+  defineContract,
+  defineHandler,
+  defineJob,
+  defineTransactionalHandler,
+  failureOf,
+  reject,
+} from '@litebus/core'
+import type { ClientBase } from 'pg'
+import { z } from 'zod'
 import { journalSaga, opened, work } from '../../../../integration-tests/support/sagas/journal-saga.ts'
 import { storageKinds } from '../../../../integration-tests/support/storages/tested-storages.ts'
-import { id, openSaga } from './open-saga.ts'
+import { hour, id, openSaga } from './open-saga.ts'
 
 const command = defineContract<string>({ name: 'command', version: 1 })
 const key = () => id
@@ -58,4 +67,47 @@ describe.each(storageKinds)('a saga in %s', (kind) => {
     await bus.begin()
     expect([await bus.state(), await bus.codes()]).toEqual([['start', 'bad BAD', 'undo 4'], ['BAD']])
   })
+
+  it.each([
+    ['succeeded', z.undefined()],
+    ['RESULT_MISSING', z.number()],
+  ])('hears of a job that is completed without a result: %s', async (expected, result: z.ZodType) => {
+    const job = defineJob<string, unknown>({ name: 'command', version: 1, result })
+    const saga = journalSaga({
+      steps: ({ start, onJob }) => [
+        start(opened, { key, handle: (_, { send }) => send(job, 'a').then(() => []) }),
+        onJob(job, {
+          handle: (end, state) => [...state, end.state === 'failed' ? end.failure.code : end.state],
+        }),
+      ],
+    })
+    await using bus = await open(saga, {
+      handlers: [defineHandler({ contract: job, handle: () => reject({ code: 'UNREACHED' }) })],
+      middleware: [({ contract }, next) => (contract.name === job.name ? undefined : next())],
+    })
+    await bus.begin()
+    expect([await bus.state(), await bus.codes()]).toEqual([[expected], []])
+  })
+
+  it('hears once of a job that is purged, before or after its end', async () => {
+    await using bus = await open(
+      journalSaga({ after: (text, { send }) => text !== 'bad' || send(work, 'slow', { afterMs: hour }) }),
+    )
+    await bus.begin({ text: 'bad', does: 'sendJob' })
+    expect(await bus.storage.inbox.purge({ contracts: [work.name] })).toBe(2)
+    await bus.advance(hour)
+    expect(await bus.state()).toEqual(['bad', 'bad BAD', 'slow cancelled'])
+    expect((await bus.storage.inbox.query({ contracts: [work.name] })).records).toEqual([])
+  })
+})
+
+it('reports the result of a job whose handler makes all constraints immediate', async () => {
+  const handler = defineTransactionalHandler({
+    contract: work,
+    handle: (_, { transaction }) =>
+      (transaction as ClientBase).query('set constraints all immediate').then(() => 3),
+  })
+  await using bus = await openSaga('PostgreSQL', journalSaga(), { handlers: [handler] })
+  await bus.begin({ does: 'sendJob' })
+  expect(await bus.state()).toEqual(['start', 'start 3'])
 })

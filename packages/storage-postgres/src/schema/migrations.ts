@@ -1,4 +1,5 @@
 import { currentFunctions } from './current/functions.ts'
+import { plainReportTriggers } from './current/sagas.ts'
 import { grantFunctionLike, grantLike } from './grants.ts'
 import type { Names } from './names.ts'
 import { functionsOfVersion1 } from './released/v1-functions.ts'
@@ -126,7 +127,7 @@ export const migrations: readonly Migration[] = [
     marker: 'outbox_queue.turn_runs',
     name: 'turns of ordering keys, and a bound on identity locks',
     isAdditive: true,
-    functions: '(inbox|outbox)_json_members',
+    functions: '(inbox|outbox)_json_members|saga_defer_report',
     statements: (names) => [
       ...[names.inbox, names.outbox].flatMap((axis) => [
         `alter table ${axis.queue} add column turn_runs smallint`,
@@ -134,6 +135,7 @@ export const migrations: readonly Migration[] = [
         `drop function ${axis.fn('lease')}, ${axis.fn('tenant_front')}`,
       ]),
       ...currentFunctions(names),
+      ...plainReportTriggers(names),
       ...[names.inbox, names.outbox].map((axis) =>
         grantFunctionLike(
           `${axis.fn('renew')}(bigint[], bigint[], text, double precision)`,

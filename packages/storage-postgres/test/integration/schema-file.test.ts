@@ -29,7 +29,7 @@ with relation as (select * from pg_class where relnamespace = 'litebus'::regname
       from pg_attribute a left join pg_attrdef d on d.adrelid = c.oid and d.adnum = a.attnum
       where a.attrelid = c.oid and a.attnum > 0 and not a.attisdropped order by a.attnum
     ) || array(
-      select pg_get_constraintdef(k.oid) from pg_constraint k where k.conrelid = c.oid and k.contype <> 'n' order by k.conname
+      select pg_get_constraintdef(k.oid) from pg_constraint k where k.conrelid = c.oid and k.contype not in ('n', 't') order by k.conname
     ), E',\\n  '), ' WITH (' || array_to_string(c.reloptions, ', ') || ')')
   from relation c where c.relkind = 'r'
   union all

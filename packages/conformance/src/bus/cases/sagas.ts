@@ -157,6 +157,9 @@ export const sagaCases: readonly BusCase[] = [
           ({ lease }) =>
             storage.transaction(async (transaction) => inbox.completeIn?.({ ...lease, result }, transaction)),
         ],
+        [{ result: '' }, ({ lease }) => inbox.settle([{ kind: 'succeeded', lease }])],
+        [{ result: '' }, ({ lease }) => inbox.completeInTransaction(lease, () => Promise.resolve())],
+        [{}, ({ lease }) => inbox.release([lease]).then(() => inbox.purge({ ids: [lease.id] }))],
         [{}, ({ lease }) => inbox.jobs?.cancel(lease.id)],
         [
           { result },

@@ -16,7 +16,13 @@ export function sagaJson({ withBody }: { readonly withBody: boolean }): string {
 
 /** The functions of sagas. */
 export function sagaFunctions(names: Names): readonly string[] {
-  return [unkeyedFunction(names), lockFunction(names), saveFunction(names), reportFunction(names)]
+  return [
+    unkeyedFunction(names),
+    lockFunction(names),
+    saveFunction(names),
+    reportFunction(names),
+    deferReportFunction(names),
+  ]
 }
 
 /**
@@ -105,6 +111,31 @@ begin
 end $litebus$`
 }
 
+/**
+ * Reports a job that is completed like a plain message. It waits for the commit, because a result or a move follows the
+ * insert. The size check spares the call in services whose sagas send no jobs.
+ */
+export function plainReportTriggers(names: Names): readonly string[] {
+  const hasJobs = `pg_relation_size(${literal(names.sagaJob)}) > 0`
+  return [
+    `create constraint trigger saga_report_plain after insert on ${names.inbox.done} initially deferred for each row
+  when (${hasJobs}) execute function ${names.fn('saga_report')}()`,
+    `create trigger saga_defer_report before insert on ${names.inbox.done}
+  when (${hasJobs}) execute function ${names.fn('saga_defer_report')}()`,
+  ]
+}
+
+/** A handler may have made all constraints immediate. */
+function deferReportFunction(names: Names): string {
+  return `create or replace function ${names.fn('saga_defer_report')}() returns trigger
+language plpgsql volatile
+as $litebus$
+begin
+  set constraints ${names.schema}.saga_report_plain deferred;
+  return null;
+end $litebus$`
+}
+
 /** A trigger, so that the report commits with the end of the job, whoever ends it. It must not fail, whatever the job contains. */
 function reportFunction(names: Names): string {
   const { sagaJob, inbox } = names
@@ -129,8 +160,8 @@ begin
     insert into ${sagaJob} (id, sent_id, instance_id, ordering_key, saga, tenant)
     values (new.moved_to, m.sent_id, m.instance_id, m.ordering_key, m.saga, m.tenant) on conflict do nothing;
     return null;
-  else
-    v_outcome := jsonb_build_object('result', new.result);
+  elsif new.is_cancelled is not true then
+    v_outcome := jsonb_build_object('result', coalesce(new.result, ''));
   end if;
   perform ${inbox.fn('append_one_full')}(gen_random_uuid(), j.contract_version, ${literal(sagaPrefix)} || m.saga || ':' || j.contract_name,
     convert_to(jsonb_strip_nulls(jsonb_build_object('instanceId', m.instance_id, 'messageId', m.sent_id, 'orderingKey', j.ordering_key) || v_outcome)::text
