@@ -249,3 +249,55 @@ it('a saga with the transaction of an ORM waits for the keys of a delivery and o
   await system.world.pass(60_000)
   for (const key of ['k1', 'k2']) expect(await readSaga(bus, saga, key)).toMatchObject({ state: 1 })
 })
+
+/** A saga that lists its messages, under a business key that differs from their ordering key. */
+function listingSaga() {
+  const key = () => '7'
+  return defineSaga({
+    state: defineContract<string>({ name: 'listing', version: 1 }),
+    steps: ({ start, on }) => [
+      start(job, { key, handle: (text) => text }),
+      on(job, { key, handle: (text, state) => state + text }),
+    ],
+  })
+}
+
+it.each(['cannot be fetched', 'never arrives'] as const)(
+  'a saga keeps the order of deliveries whose key %s at first',
+  async (fault) => {
+    await using services = open(faults[fault])
+    const saga = listingSaga()
+    const sender = await services.sender()
+    const bus = await services.receiver({
+      encryption: { ...byTenant, keys: services.provider },
+      handlers: [],
+      sagas: [saga],
+    })
+    const letters = 'abcdefghijklmnopqrstuvwxyz'
+    for (const text of letters) {
+      await sender.send(job, text, { tenantId: 'k2', orderingKey: 'order-7' })
+      await services.world.pass(700)
+      if (text === 'k') services.state.fault = undefined
+    }
+    await services.world.pass(60_000)
+    expect((await bus.readSaga(saga, '7'))?.state).toBe(letters)
+  },
+)
+
+it.each([
+  ['is unknown', 1],
+  ['cannot be fetched', 0],
+] as const)('a delivery for a saga is stored in the end if its key %s', async (fault, storedAtOnce) => {
+  await using services = open(faults[fault])
+  const sender = await services.sender()
+  await services.receiver({
+    encryption: { ...byTenant, keys: services.provider },
+    handlers: [],
+    sagas: [listingSaga()],
+  })
+  await sender.send(job, 'a', { tenantId: 'k2' })
+  await services.world.pass(30_000)
+  expect((await services.operations.messages()).items).toHaveLength(storedAtOnce)
+  await services.world.pass(90_000)
+  expect((await services.operations.messages()).items).toHaveLength(1)
+})

@@ -7,7 +7,7 @@ import {
   failureOf,
   reject,
 } from '@litebus/core'
-import type { ClientBase } from 'pg'
+import type { PostgresTransaction } from '@litebus/storage-postgres'
 import { z } from 'zod'
 import { journalSaga, opened, work } from '../../../../integration-tests/support/sagas/journal-saga.ts'
 import { storageKinds } from '../../../../integration-tests/support/storages/tested-storages.ts'
@@ -105,7 +105,7 @@ it('reports the result of a job whose handler makes all constraints immediate', 
   const handler = defineTransactionalHandler({
     contract: work,
     handle: (_, { transaction }) =>
-      (transaction as ClientBase).query('set constraints all immediate').then(() => 3),
+      (transaction as PostgresTransaction).query('set constraints all immediate').then(() => 3),
   })
   await using bus = await openSaga('PostgreSQL', journalSaga(), { handlers: [handler] })
   await bus.begin({ does: 'sendJob' })

@@ -3,24 +3,32 @@ import type { NewMessage } from '@litebus/core/adapter'
 import { andThen, cipherOf, isEncrypted } from '@litebus/core/internal'
 import type { BusPlan } from '../../plan.ts'
 import type { InboxAppender } from '../../storage.ts'
+import { createKeyOutageCheck } from './key-outages.ts'
 
 /**
  * The inbox for writers. A saga's copy of a message gets the business key as its ordering key, so that a timeout cannot pass
  * it, and a busy instance occupies one slot. A delayed message is left alone: it would block the instance.
  */
 export function inboxWithSagaKeys<TTransaction>({
-  options: { sagas = [], encryption },
+  options: { sagas = [], encryption, clock },
   storage: { appender },
 }: BusPlan<TTransaction>): InboxAppender<TTransaction> {
   const cipher = cipherOf(encryption)
-  /** A delivery that cannot be decrypted is stored as it is: a timeout can only wait for what is in the inbox. */
+  const isKeyOutage = createKeyOutageCheck(clock)
+  /**
+   * During an outage, the error makes the ingress hold the delivery and its successors, which would otherwise overtake it.
+   * Any other delivery that cannot be decrypted is stored as it is: a timeout can only wait for what is in the inbox.
+   */
+  const withoutKey = (error: unknown): undefined => {
+    if (isKeyOutage(error)) throw error
+  }
   const keyOf = (saga: AnySaga<TTransaction> | undefined, row: NewMessage): ReturnType<AnySaga['keyOf']> => {
     if (saga === undefined || !isEncrypted(row.body)) return saga?.keyOf(row)
     try {
       const key = andThen(cipher.decryptMessage(row, 'brief'), (clear) =>
         saga.keyOf({ ...row, body: (clear ?? row).body }),
       )
-      return key instanceof Promise ? key.catch(() => undefined) : key
+      return key instanceof Promise ? key.catch(withoutKey) : key
     } catch {
       return undefined
     }

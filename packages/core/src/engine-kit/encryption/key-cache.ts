@@ -92,7 +92,7 @@ export function createKeyCache(keys: EncryptionOptions['keys'], clock: Clock, br
 }
 
 function tooSlow(id: string): Error {
-  return keyUnavailable(id, 'that its provider has not answered yet')
+  return keyUnavailable(id, 'that its provider has not answered yet', new DOMException('', 'TimeoutError'))
 }
 
 function keep<T>(entries: Map<string, T>, id: string, entry: T): void {
