@@ -78,16 +78,16 @@ function handlersOf(runtime: Runtime): AnyMessageHandler[] {
   return [
     ...runtime.routes.map((route) =>
       handler(route.contract, async (message: unknown, context) =>
-        onMessage(await Turn.begin(runtime, context, keyOf(route, message)), route, message),
+        Turn.take(runtime, context, keyOf(route, message), (turn) => onMessage(turn, route, message)),
       ),
     ),
     ...runtime.jobs.map((job) =>
       handler(reportsOf(saga, job.contract), async (report: Report, context) =>
-        onReport(await Turn.begin(runtime, context, context.orderingKey ?? ''), job, report),
+        Turn.take(runtime, context, context.orderingKey ?? '', (turn) => onReport(turn, job, report)),
       ),
     ),
     handler(runtime.signals, async (signal: Signal, context) =>
-      onSignal(await Turn.begin(runtime, context, signal.key), signal),
+      Turn.take(runtime, context, signal.key, (turn) => onSignal(turn, signal)),
     ),
   ]
 }

@@ -23,6 +23,7 @@ import { isJob, isRetryOrReject, storedMessageKey, timerOfSaga } from '@litebus/
 import type { Signal } from './contracts.ts'
 import { correlationOf, keptKeysOf } from './kept.ts'
 import type { Definition } from './options.ts'
+import { outsideRole, type InRole } from './role.ts'
 import type { StateCodec } from './state.ts'
 import type { SagaContext, StepMethods } from './types.ts'
 
@@ -54,16 +55,26 @@ export class Turn {
   pendingJobs: number
   catchUp: string | undefined
   readonly #context: Context
+  readonly #inRole: InRole
   readonly #jobIds = new Set<string>()
   #isRestart = false
 
-  static async begin(runtime: Runtime, context: Context, key: string): Promise<Turn> {
-    const sagaKey = { saga: runtime.name, key, tenantId: context.tenantId }
-    const found = await runtime.inbox().sagas.lock(sagaKey, context.transaction)
-    return new Turn(runtime, context, found ?? blankOf(sagaKey, runtime, context[storedMessageKey]))
+  /** Locks an instance, and lets `decide` act on it. */
+  static take(
+    runtime: Runtime,
+    context: Context,
+    key: string,
+    decide: (turn: Turn) => Promise<HandlerResult>,
+  ): Promise<HandlerResult> {
+    return outsideRole(runtime, context.transaction, async (inRole) => {
+      const sagaKey = { saga: runtime.name, key, tenantId: context.tenantId }
+      const found = await runtime.inbox().sagas.lock(sagaKey, context.transaction)
+      const record = found ?? blankOf(sagaKey, runtime, context[storedMessageKey])
+      return decide(new Turn(runtime, context, record, inRole))
+    })
   }
 
-  private constructor(runtime: Runtime, context: Context, record: SagaRecord) {
+  private constructor(runtime: Runtime, context: Context, record: SagaRecord, inRole: InRole) {
     this.runtime = runtime
     this.message = context[storedMessageKey]
     this.record = record
@@ -71,6 +82,7 @@ export class Turn {
     this.pendingJobs = record.progress.pendingJobs
     this.catchUp = record.progress.catchUp
     this.#context = context
+    this.#inRole = inRole
   }
 
   /** Replaces an ended instance with a blank. Its new id keeps the reports of earlier jobs out. */
@@ -134,14 +146,15 @@ export class Turn {
         if (next.status === 'running') next.status = 'completed'
       },
     }
-    let state: unknown
-    try {
-      state = await step(saga)
-    } finally {
-      next.isOpen = false
-      // A job has to be counted even if its send was not awaited.
-      await Promise.all(writes)
-    }
+    const state = await this.#inRole(async () => {
+      try {
+        return await step(saga)
+      } finally {
+        next.isOpen = false
+        // A job has to be counted even if its send was not awaited.
+        await Promise.all(writes)
+      }
+    })
     if (isRetryOrReject(state)) return state
     if (next.status !== 'running')
       for (const timeout of [...this.timeouts.keys(), ...this.timers.keys()])

@@ -75,6 +75,11 @@ export interface SagaStore<TTransaction = unknown> {
    * and reports, whose contracts begin with `litebus.saga:`, do not count. A store may bound its search.
    */
   findUnkeyed(messageId: string, transaction: TTransaction): Promise<string | undefined>
+  /**
+   * If the transaction has taken a role that cannot write instances, returns to that of the connection, and resolves to a
+   * function that takes the role again. @defaultValue the role stays
+   */
+  suspendRole?(transaction: TTransaction): Promise<(() => Promise<unknown>) | undefined>
   /** Reads a committed instance. */
   read(key: SagaKey): Promise<SagaRecord | undefined>
   /** Committed instances, in the order of their ids. */

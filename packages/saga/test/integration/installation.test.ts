@@ -2,7 +2,7 @@ import { afterAll, expect, it } from '@jest/globals'
 import { createTestBus } from '@litebus/bus/testing'
 import { defineHandler } from '@litebus/core'
 import { readSaga } from '../../src/index.ts'
-import { postgresStorage } from '@litebus/storage-postgres'
+import { postgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
 import { openConsole } from '../../../console/test/arrange.ts'
 import { testedLibraries } from '../../../../integration-tests/support/libraries/tested-libraries.ts'
 import {
@@ -29,7 +29,9 @@ it.each(testedLibraries)(
       ...(storage.lendsTransactions === false && { transaction: library.transaction }),
       after: (text, { transaction }) => library.insert(transaction as never, text).then(() => text !== 'bad'),
     })
-    const bus = scope.use(await createTestBus({ storage, sagas: [saga], handlers }))
+    const bus = scope.use(
+      await createTestBus({ storage, sagas: [saga], handlers, middleware: [(_, next) => next()] }),
+    )
     await bus.deliver(noted, { id, text: 'early', does: 'sendJob' })
     await bus.deliver(opened, { id, text: 'start', timeoutMs: hour })
     await bus.deliver(noted, { id, text: 'bad', does: 'sendJob', timeoutMs: 9 * hour })
@@ -41,6 +43,36 @@ it.each(testedLibraries)(
     expect((await readSaga(bus, saga, id))?.state).toEqual(steps)
   },
 )
+
+it('runs only the steps under a role that middleware sets', async () => {
+  const { name } = await installation.createRole([])
+  const roles = new Set<unknown>()
+  const noteRole = async (transaction: unknown) =>
+    roles.add(
+      JSON.stringify((await (transaction as PostgresTransaction).query('select current_user as name')).rows),
+    )
+  const saga = journalSaga({
+    after: (text, { transaction }) => noteRole(transaction).then(() => text !== 'bad'),
+  })
+  await using bus = await createTestBus({
+    storage: postgresStorage({ connection: url, schema: 'roles' }),
+    sagas: [saga],
+    handlers,
+    middleware: [
+      async ({ transaction }, next) => {
+        await transaction?.query(`set local role ${name}`)
+        await next()
+        await noteRole(transaction)
+        await transaction?.query('reset role')
+      },
+    ],
+  })
+  for (const text of ['early', 'bad']) await bus.deliver(noted, { id: '7', text })
+  await bus.deliver(opened, { id: '7', text: 'start', timeoutMs: hour })
+  await bus.advance(hour)
+  expect((await bus.readSaga(saga, '7'))?.state).toEqual(['start', 'early', 'due'])
+  expect([...roles]).toEqual([JSON.stringify([{ name }])])
+})
 
 it('runs with the documented grants, and operators find and end its instances', async () => {
   const role = await installation.createRole(writeGrants)

@@ -140,6 +140,7 @@ export function storageFor<TTransaction extends object>(
           lock: async (key, transaction) => sagas.lock(key, clientOf(transaction)),
           save: async (record, jobIds, transaction) => sagas.save(record, jobIds, clientOf(transaction)),
           findUnkeyed: async (id, transaction) => sagas.findUnkeyed(id, clientOf(transaction)),
+          suspendRole: async (transaction) => sagas.suspendRole?.(clientOf(transaction)),
           remove: async (key, transaction) => sagas.remove(key, clientOf(transaction)),
         },
       }),

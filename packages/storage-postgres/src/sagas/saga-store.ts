@@ -19,6 +19,9 @@ import type { Names } from '../schema/names.ts'
 const keyArguments = '$1::text, $2::text, $3::text'
 const isInstance = `(s.key, s.saga, s.tenant) = (${keyArguments})`
 const keyValues = ({ key, saga, tenantId = '' }: SagaKey): string[] => [key, saga, tenantId]
+/** The current role, unless it can write a table. Without access to the schema, looking the table up would fail. */
+const restrictedRole = `case when not has_schema_privilege($1::text, 'usage') then current_setting('role')
+  when not has_table_privilege($2::text, 'update') then current_setting('role') else '' end`
 
 /** Builds the saga instances of an installation. `migrated` rejects while the schema is not. */
 export function createSagaStore(
@@ -59,6 +62,12 @@ export function createSagaStore(
     async findUnkeyed(messageId, transaction) {
       const expression = `${names.fn('saga_unkeyed')}($1::text::uuid)`
       return (await call(transaction, expression, [messageId])) || undefined
+    },
+    async suspendRole(transaction) {
+      const role = await call(transaction, restrictedRole, [names.schemaName, names.saga])
+      if (role === '') return undefined
+      await call(transaction, `set_config('role', null, true)`, [])
+      return () => call(transaction, `set_config('role', $1::text, true)`, [role])
     },
     read: async (key) =>
       (

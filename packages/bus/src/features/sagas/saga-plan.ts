@@ -21,6 +21,10 @@ export function withSagas<TTransaction>(
     onRollback(undo) {
       plan().transactions.onRollback(undo)
     },
+    ...(options.middleware.length > 0 && {
+      suspendRole: async (transaction) =>
+        plan().storage.inbox.sagas?.suspendRole?.(transaction as TTransaction),
+    }),
     clock,
     logger: isolateLogger(options.logger),
   }

@@ -4,6 +4,7 @@ import type { NewMessage } from '../messages/new-message.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { Logger } from '../../ports/logger.ts'
 import type { MessageStore } from '../../ports/message-store.ts'
+import type { SagaStore } from '../../ports/saga-store.ts'
 
 /** What a bus gives to its sagas. */
 export interface SagaHost {
@@ -11,6 +12,8 @@ export interface SagaHost {
   readonly inbox: () => Required<Pick<MessageStore, 'append' | 'sagas'>>
   /** Calls `undo` if a surrounding savepoint of `bus.transaction` rolls back. */
   readonly onRollback: (undo: () => void) => void
+  /** That of the store. Absent if the bus has no middleware that could set a role. */
+  readonly suspendRole?: SagaStore['suspendRole']
   /** Time source. */
   readonly clock: Clock
   /** Where log lines go. */
