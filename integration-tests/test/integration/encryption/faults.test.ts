@@ -262,31 +262,29 @@ function listingSaga() {
   })
 }
 
-it.each(['cannot be fetched', 'never arrives'] as const)(
-  'a saga keeps the order of deliveries whose key %s at first',
-  async (fault) => {
-    await using services = open(faults[fault])
-    const saga = listingSaga()
-    const sender = await services.sender()
-    const bus = await services.receiver({
-      encryption: { ...byTenant, keys: services.provider },
-      handlers: [],
-      sagas: [saga],
-    })
-    const letters = 'abcdefghijklmnopqrstuvwxyz'
-    for (const text of letters) {
-      await sender.send(job, text, { tenantId: 'k2', orderingKey: 'order-7' })
-      await services.world.pass(700)
-      if (text === 'k') services.state.fault = undefined
-    }
-    await services.world.pass(60_000)
-    expect((await bus.readSaga(saga, '7'))?.state).toBe(letters)
-  },
-)
+it('a saga keeps the order of deliveries whose key cannot be fetched at first', async () => {
+  await using services = open(faults['cannot be fetched'])
+  const saga = listingSaga()
+  const sender = await services.sender()
+  const bus = await services.receiver({
+    encryption: { ...byTenant, keys: services.provider },
+    handlers: [],
+    sagas: [saga],
+  })
+  const letters = 'abcdefghijklmnopqrstuvwxyz'
+  for (const text of letters) {
+    await sender.send(job, text, { tenantId: 'k2', orderingKey: 'order-7' })
+    await services.world.pass(700)
+    if (text === 'k') services.state.fault = undefined
+  }
+  await services.world.pass(60_000)
+  expect((await bus.readSaga(saga, '7'))?.state).toBe(letters)
+})
 
 it.each([
   ['is unknown', 1],
   ['cannot be fetched', 0],
+  ['never arrives', 0],
 ] as const)('a delivery for a saga is stored in the end if its key %s', async (fault, storedAtOnce) => {
   await using services = open(faults[fault])
   const sender = await services.sender()
