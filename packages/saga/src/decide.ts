@@ -12,7 +12,7 @@ const unkeyedWaitMs = 15 * 60_000
 /** Handles a message of a `start` or an `on`. */
 export async function onMessage(turn: Turn, route: Route, message: unknown): Promise<HandlerResult> {
   const { record, runtime } = turn
-  const { contract, start } = route
+  const { contract, start, on } = route
   if (record.status !== 'waiting') return inOrder(turn, () => afterStart(turn, route, message))
   const kept = decodeKept(record.body)
   if (start !== undefined) {
@@ -20,6 +20,7 @@ export async function onMessage(turn: Turn, route: Route, message: unknown): Pro
     await turn.requeue(kept)
     return turn.run(contract.name, (saga) => start.handle(message, saga))
   }
+  if (on?.ignoreMissing === true) return undefined
   if (wasKept(turn.message))
     throw new Refusal(
       'SAGA_NOT_STARTED',
@@ -43,6 +44,7 @@ async function afterStart(
     turn.restart()
     return turn.run(contract.name, (saga) => start.handle(message, saga))
   }
+  if (hasEnded && on?.ignoreMissing === true && on.late === undefined) return undefined
   if (on !== undefined) return proceed(turn, contract.name, on, message)
   if (hasEnded)
     throw new Refusal(

@@ -16,7 +16,7 @@ export interface Route {
     readonly handle: (message: unknown, saga: SagaContext<string>) => unknown
     readonly restart?: boolean
   }
-  readonly on?: Continuation
+  readonly on?: Continuation & { readonly ignoreMissing?: boolean }
 }
 
 /** A saga whose options are checked. */
@@ -46,7 +46,7 @@ const shape: OptionShape<Options> = {
 }
 const stepShapes = {
   start: { key: 'function', handle: 'function', restart: 'boolean?' },
-  on: { key: 'function', handle: 'function', late: 'function?' },
+  on: { key: 'function', handle: 'function', late: 'function?', ignoreMissing: 'boolean?' },
   onJob: { handle: 'function', late: 'function?' },
 } as const
 

@@ -90,13 +90,11 @@ export interface SagaSteps<TState, TTimeout extends string, TTransaction, TMetho
   /** Continues the instance. A message that precedes the start is kept until then. */
   readonly on: <T>(
     contract: MessageContract<T>,
-    step: { readonly key: (message: T) => string } & StepHandlers<
-      T,
-      TState,
-      TTimeout,
-      TTransaction,
-      TMethods
-    >,
+    step: {
+      readonly key: (message: T) => string
+      /** Drops a message that precedes the start or, without `late`, follows the end. @defaultValue false */
+      readonly ignoreMissing?: boolean
+    } & StepHandlers<T, TState, TTimeout, TTransaction, TMethods>,
   ) => SagaStep
   /** Continues the instance once for each of these jobs that it has sent. */
   readonly onJob: <T, TResult>(

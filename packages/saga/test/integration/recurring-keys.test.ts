@@ -2,10 +2,11 @@ import { describe, expect, it, jest } from '@jest/globals'
 import { silentLogger } from '@litebus/core'
 import { createServiceOperations } from '@litebus/operations'
 import { encryption } from '../../../../integration-tests/support/payloads/keys.ts'
-import { journalSaga, opened, work } from '../../../../integration-tests/support/sagas/journal-saga.ts'
+import { journalSaga, noted, opened, work } from '../../../../integration-tests/support/sagas/journal-saga.ts'
 import { storageKinds } from '../../../../integration-tests/support/storages/tested-storages.ts'
 import { hour, id, openSaga } from './open-saga.ts'
 
+const key = () => id
 const opening = { restart: true }
 
 describe.each(storageKinds)('a recurring key in %s', (kind) => {
@@ -84,5 +85,28 @@ describe.each(storageKinds)('a recurring key in %s', (kind) => {
       await bus.send(opened, { id, text: 'start', does: 'complete' }, { afterMs: 0 })
     await bus.runUntilIdle()
     expect([steps.join(''), await bus.state()]).toEqual(['beginend'.repeat(40), ['start']])
+  })
+
+  it.each([
+    [{}, []],
+    [{ late: (_: unknown, state: string[]) => [...state, 'late'] }, ['late']],
+  ])('ignores messages without a running instance, unless late takes them: %#', async (step, later) => {
+    const saga = journalSaga({
+      steps: ({ start, on }) => [
+        start(opened, { key, handle: () => [] }),
+        on(noted, {
+          ...step,
+          key,
+          ignoreMissing: true,
+          handle: ({ text }, _, { complete }) => (complete(), [text]),
+        }),
+      ],
+    })
+    await using bus = await open(saga)
+    await bus.note('before')
+    expect(await bus.storage.inbox.sagas?.list({}, { limit: 1 })).toEqual([])
+    await bus.begin()
+    for (const text of ['during', 'after']) await bus.note(text)
+    expect([await bus.state(), await bus.codes()]).toEqual([['during', ...later], []])
   })
 })
