@@ -1,5 +1,6 @@
 /* What a message, a signal and a report mean for an instance in each status. */
 import type { HandlerResult } from '@litebus/core'
+import { isJob } from '@litebus/core/internal'
 import { endOf, startTimeout, type Report, type Signal } from './contracts.ts'
 import { copyOf, decodeKept, encodeKept, wasKept } from './kept.ts'
 import type { Continuation, Definition, Route } from './options.ts'
@@ -13,14 +14,23 @@ const unkeyedWaitMs = 15 * 60_000
 export async function onMessage(turn: Turn, route: Route, message: unknown): Promise<HandlerResult> {
   const { record, runtime } = turn
   const { contract, start, on } = route
-  if (record.status !== 'waiting') return inOrder(turn, () => afterStart(turn, route, message))
+  if (record.status !== 'waiting') {
+    const handle = (): Promise<HandlerResult> => afterStart(turn, route, message)
+    // The caller of a job would not get the result of a copy.
+    return (start?.result ?? on?.result) === undefined ? inOrder(turn, handle) : handle()
+  }
   const kept = decodeKept(record.body)
   if (start !== undefined) {
     turn.timers.set(startTimeout, undefined)
     await turn.requeue(kept)
-    return turn.run(contract.name, (saga) => start.handle(message, saga))
+    return begin(turn, contract.name, start, message)
   }
   if (on?.ignoreMissing === true) return undefined
+  if (isJob(contract))
+    throw new Refusal(
+      'SAGA_NOT_STARTED',
+      `expected an instance of saga ${runtime.name} for the job ${contract.name}, found none; send or redrive it after the start`,
+    )
   if (wasKept(turn.message))
     throw new Refusal(
       'SAGA_NOT_STARTED',
@@ -42,7 +52,7 @@ async function afterStart(
   const hasEnded = record.status !== 'running'
   if (hasEnded && start?.restart === true) {
     turn.restart()
-    return turn.run(contract.name, (saga) => start.handle(message, saga))
+    return begin(turn, contract.name, start, message)
   }
   if (hasEnded && on?.ignoreMissing === true && on.late === undefined) return undefined
   if (on !== undefined) return proceed(turn, contract.name, on, message)
@@ -50,6 +60,11 @@ async function afterStart(
     throw new Refusal(
       'SAGA_ENDED',
       `expected a new key for ${contract.name}, found its instance of saga ${runtime.name} ${record.status}; set restart in the start step, or purge this message`,
+    )
+  if (start?.result !== undefined)
+    throw new Refusal(
+      'SAGA_ALREADY_STARTED',
+      `expected a new key for ${contract.name}, found its instance of saga ${runtime.name} running; add an on step that answers it, or purge this message`,
     )
   runtime.warn(
     `a start was skipped, because its instance is running: to handle it, add an on step for ${contract.name}`,
@@ -119,16 +134,30 @@ async function inOrder(turn: Turn, handle: () => Promise<HandlerResult>): Promis
   return turn.save()
 }
 
+function begin(
+  turn: Turn,
+  name: string,
+  start: NonNullable<Route['start']>,
+  message: unknown,
+): Promise<HandlerResult> {
+  return turn.run(
+    name,
+    (saga) => start.handle(message, saga),
+    (state) => start.result?.(state, message),
+  )
+}
+
 async function proceed(
   turn: Turn,
   name: string,
-  { handle, late }: Continuation,
+  { handle, late, result }: Continuation,
   message: unknown,
 ): Promise<HandlerResult> {
   const { record, runtime } = turn
   const state = await runtime.codec.decode(record)
-  if (record.status === 'running') return turn.run(name, (saga) => handle(message, state, saga))
-  if (late !== undefined) return turn.run(`${name} (late)`, (saga) => late(message, state, saga))
+  const resultOf = (next: unknown): unknown => result?.(next, message)
+  if (record.status === 'running') return turn.run(name, (saga) => handle(message, state, saga), resultOf)
+  if (late !== undefined) return turn.run(`${name} (late)`, (saga) => late(message, state, saga), resultOf)
   throw new Refusal(
     'SAGA_ENDED',
     `expected a running instance of saga ${runtime.name} for ${name}, found it ${record.status}; add late to the step, or purge this message`,

@@ -6,7 +6,7 @@ import {
   type MessageContract,
 } from '@litebus/core'
 import type { SagaHost } from '@litebus/core/adapter'
-import { createHandleInTransaction, createLogThrottle, storedMessageKey } from '@litebus/core/internal'
+import { createHandleInTransaction, createLogThrottle, isJob, storedMessageKey } from '@litebus/core/internal'
 import { reportsOf, signalsOf, type Report, type Signal } from './contracts.ts'
 import { onMessage, onReport, onSignal } from './decide.ts'
 import { createKeyReader, keyOf } from './keys.ts'
@@ -72,7 +72,7 @@ function handlersOf(runtime: Runtime): AnyMessageHandler[] {
       const context = given as Context & HandlingContext
       const handle = (): Promise<HandlerResult> =>
         decide(message, context).catch((error: unknown) => refuse(error, context))
-      return inOwnTransaction?.(context, handle, false) ?? handle()
+      return inOwnTransaction?.(context, handle, isJob(contract)) ?? handle()
     },
   })
   return [

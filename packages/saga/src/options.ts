@@ -5,14 +5,19 @@ import type { SagaContext, SagaOptions, SagaStep, StepHandlers } from './types.t
 
 type Options = SagaOptions<unknown, string>
 
+/** The part of a step that answers a job. */
+export interface Answering {
+  readonly result?: (state: unknown, message: unknown) => unknown
+}
+
 /** The functions of `on` or `onJob`, without their types. */
-export type Continuation = StepHandlers<unknown, unknown, string, unknown>
+export type Continuation = StepHandlers<unknown, unknown, string, unknown> & Answering
 
 /** What a saga does with the messages of one contract. */
 export interface Route {
   readonly contract: MessageContract<unknown>
   readonly key: (message: unknown) => unknown
-  readonly start?: {
+  readonly start?: Answering & {
     readonly handle: (message: unknown, saga: SagaContext<string>) => unknown
     readonly restart?: boolean
   }
@@ -45,8 +50,14 @@ const shape: OptionShape<Options> = {
   maxStateBytes: optional.integer(256 * 1024, { min: 1, max: 16 * 1024 * 1024 }),
 }
 const stepShapes = {
-  start: { key: 'function', handle: 'function', restart: 'boolean?' },
-  on: { key: 'function', handle: 'function', late: 'function?', ignoreMissing: 'boolean?' },
+  start: { key: 'function', handle: 'function', restart: 'boolean?', result: 'function?' },
+  on: {
+    key: 'function',
+    handle: 'function',
+    late: 'function?',
+    ignoreMissing: 'boolean?',
+    result: 'function?',
+  },
   onJob: { handle: 'function', late: 'function?' },
 } as const
 
@@ -61,6 +72,15 @@ export function readDefinition(given: Options): Definition {
     checks.that(
       kind !== 'onJob' || isJob(contract),
       `expected a job in ${label}, found another contract; declare it with defineJob`,
+    )
+    const { result, ignoreMissing } = { ...step } as NonNullable<Route['on']>
+    checks.that(
+      result === undefined || isJob(contract),
+      `expected a job for the result of ${label}, found another contract; declare it with defineJob`,
+    )
+    checks.that(
+      ignoreMissing !== true || !isJob(contract),
+      `expected no ignoreMissing in ${label}, found it on a job, which would succeed without running; remove it`,
     )
     return { ...step, kind, contract }
   }

@@ -93,8 +93,12 @@ export class Turn {
     this.#isRestart = true
   }
 
-  /** Runs code of the application, and saves the state that it returns. */
-  async run(name: string, step: (saga: SagaContext<string>) => unknown): Promise<HandlerResult> {
+  /** Runs code of the application, and saves the state that it returns. The bus stores what `resultOf` answers for a job. */
+  async run(
+    name: string,
+    step: (saga: SagaContext<string>) => unknown,
+    resultOf: (state: unknown) => unknown,
+  ): Promise<HandlerResult> {
     const { runtime, record } = this
     const { messageId, tenantId, correlationId, headers, attempt, signal, now, transaction } = this.#context
     const isStart = record.status === 'waiting'
@@ -159,12 +163,13 @@ export class Turn {
     if (next.status !== 'running')
       for (const timeout of [...this.timeouts.keys(), ...this.timers.keys()])
         this.timers.set(timeout, undefined)
-    return this.save(name, {
+    await this.save(name, {
       status: next.status,
       version: runtime.state.version,
       body: await runtime.codec.encode(state),
       ...(isStart && { correlationId: correlationOf(this.message) }),
     })
+    return resultOf(state) as HandlerResult
   }
 
   /** Puts messages at the end of the instance's ordering key. Those that are ahead of them there have to follow them. */

@@ -2,6 +2,7 @@ import type {
   AnySaga,
   BusContext,
   ClockContext,
+  ContractReturning,
   FinalFailure,
   HandlerContext,
   JobContract,
@@ -78,22 +79,26 @@ export interface SagaStep {
 /** Declares the steps of a saga. `key` returns the business key of a message: 1 to 400 characters. */
 export interface SagaSteps<TState, TTimeout extends string, TTransaction, TMethods = unknown> {
   /** Creates the instance. While that runs, the message goes to an `on` of the same contract, or is skipped with a warning. */
-  readonly start: <T>(
-    contract: MessageContract<T>,
+  readonly start: <T, TResult = never>(
+    contract: ContractReturning<T, TResult>,
     step: {
       readonly key: (message: T) => string
       readonly handle: (message: T, saga: SagaContext<TTimeout, TTransaction> & TMethods) => NextState<TState>
       /** Replaces an instance that has ended. @defaultValue false: the message goes to `late`, or becomes a dead letter */
       readonly restart?: boolean
+      /** For a job: derives its result from the state that the step has returned. @defaultValue no result */
+      readonly result?: (state: TState, message: T) => NoInfer<TResult>
     },
   ) => SagaStep
   /** Continues the instance. A message that precedes the start is kept until then. */
-  readonly on: <T>(
-    contract: MessageContract<T>,
+  readonly on: <T, TResult = never>(
+    contract: ContractReturning<T, TResult>,
     step: {
       readonly key: (message: T) => string
       /** Drops a message that precedes the start or, without `late`, follows the end. @defaultValue false */
       readonly ignoreMissing?: boolean
+      /** For a job: derives its result from the state that the step has returned. @defaultValue no result */
+      readonly result?: (state: TState, message: T) => NoInfer<TResult>
     } & StepHandlers<T, TState, TTimeout, TTransaction, TMethods>,
   ) => SagaStep
   /** Continues the instance once for each of these jobs that it has sent. */

@@ -20,6 +20,10 @@ it.each<[string, Parameters<typeof journalSaga>[0]]>([
   ['start(opened).key', { steps: ({ start }) => [start(opened, { handle: () => [] })] }],
   // @ts-expect-error -- it is not a job
   ['defineJob', { steps: ({ onJob }) => [onJob(noted, { handle: () => [] })] }],
+  // @ts-expect-error -- only a job has a result
+  ['a job for the result', { steps: ({ start }) => [start(opened, { ...step, result: () => 1 })] }],
+  // @ts-expect-error -- the result is a number
+  ['no ignoreMissing', { steps: ({ on }) => [on(work, { ...step, ignoreMissing: true, result: () => '' })] }],
   ['retentionMs', { retentionMs: -1 }],
 ])('defineSaga expects %s', (text, options) => {
   expect(() => journalSaga(options)).toThrow(text)
