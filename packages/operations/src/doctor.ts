@@ -19,6 +19,7 @@ export async function runDoctor(context: Context): Promise<readonly Finding[]> {
       ...(await checkWorkers(context, instances)),
       ...(await checkPauses(context)),
       ...(await checkProgress(context)),
+      ...(await checkSagas(context)),
       ...(await checkRetention(context, instances)),
     )
   } catch (error) {
@@ -70,6 +71,22 @@ async function checkProgress(context: Context): Promise<readonly Finding[]> {
   return stalls
     .filter(({ cause }) => cause !== 'paused' && cause !== 'noWorker')
     .map(({ problem, remedy }) => ({ check: 'workers', severity: 'error', problem, remedy }))
+}
+
+async function checkSagas({ storage }: Context): Promise<readonly Finding[]> {
+  const limit = 100
+  const stuck = (await storage.inbox.sagas?.listStuck?.({ status: 'running' }, { limit })) ?? []
+  return [...Map.groupBy(stuck, ({ item }) => item.saga)].map(([saga, instances]) => {
+    const count = `${stuck.length === limit ? 'at least ' : ''}${String(instances.length)}`
+    const keys = instances.slice(0, 5).map(({ item }) => item.key)
+    return {
+      check: 'workers',
+      severity: 'warning',
+      problem: `Instances of the saga ${saga} have a dead letter, or wait for job reports that will not come: ${count}. Oldest keys: ${keys.join(', ')}.`,
+      remedy:
+        'List them with litebus sagas --stuck, and see the cause with litebus show-saga KEY. Redrive or skip the dead letter, or end the instance.',
+    }
+  })
 }
 
 async function checkWorkers(

@@ -1,3 +1,4 @@
+import type { StatusCounts } from '@litebus/core'
 import { isUuid, type Axis, type BlockedKey } from '@litebus/core/adapter'
 import { skipsDeadLetters } from '@litebus/core/internal'
 import { intervals, pointsOf } from './activity.ts'
@@ -28,8 +29,16 @@ export function operationsOf(context: Context): Operations {
   return {
     ...createDeadLetters(context),
     async overview() {
-      const [inbox, outbox] = await Promise.all([storage.inbox.statusCounts(), storage.outbox.statusCounts()])
-      return { inbox, outbox, pauses: await control.pauses(), instances: (await store.instances()).length }
+      const instances = await store.instances()
+      /** A store does not know which groups pass their dead letters, as those of sagas do. */
+      const countsOf = async (axis: Axis): Promise<StatusCounts> => {
+        const counts = await storage[axis].statusCounts()
+        const keys = counts.keysBlocked === 0 ? [] : await store.blockedKeys(axis, { limit: 1000 })
+        const passed = keys.filter(({ item }) => skipsDeadLetters(instances, item.blockedBy))
+        return { ...counts, keysBlocked: Math.max(0, counts.keysBlocked - passed.length) }
+      }
+      const [inbox, outbox] = await Promise.all([countsOf('inbox'), countsOf('outbox')])
+      return { inbox, outbox, pauses: await control.pauses(), instances: instances.length }
     },
     activity: async (axis, windowMs) =>
       pointsOf(await store.activity(axis, readArguments('activity', { axis, windowMs }).windowMs, intervals)),

@@ -1,9 +1,19 @@
-import type { PendingTimer, SagaFilter, SagaKey, SagaRecord, SagaStatus } from '@litebus/core/adapter'
+import type {
+  MessageSummary,
+  PendingTimer,
+  SagaFilter,
+  SagaKey,
+  SagaRecord,
+  SagaStatus,
+  WorkFilter,
+} from '@litebus/core/adapter'
 import { encryptedSagas, timerOfSaga } from '@litebus/core/internal'
 import type { ServiceContext } from './options.ts'
 import { readPage } from './pages.ts'
 import { readRequest } from './service-arguments.ts'
 import type { Page, PageRequest } from './types.ts'
+
+const shown = 20
 
 /** Selects one instance of a saga. */
 export interface SagaSelection {
@@ -29,16 +39,24 @@ export interface SagaSummary extends SagaSelection {
   readonly steps: readonly { readonly name: string; readonly messageId: string; readonly at: Date }[]
 }
 
-/** An instance with its pending timeouts. */
+/** An instance with what it waits for. */
 export interface SagaDetails extends SagaSummary {
   /** A timeout has no timer while its message is in the inbox, or if an operator has deleted it. */
   readonly timeouts: readonly { readonly name: string; readonly timer: PendingTimer | undefined }[]
+  /** Whether a message for it is a dead letter, or it waits for reports that will not come. */
+  readonly isStuck?: boolean
+  /** Up to 20 dead letters with its key and tenant, in any group of the inbox: its steps, and the commands that it has sent. */
+  readonly deadLetters?: readonly MessageSummary[]
+  /** Up to 20 unfinished messages with its key and tenant, and up to 20 of its unfinished jobs. */
+  readonly awaits?: readonly MessageSummary[]
 }
 
 /** Reads the instances of sagas. */
 export interface SagaOperations {
-  /** Lists instances, oldest first. Without `key` or `status`, the running ones. */
-  sagas(request?: SagaFilter & PageRequest): Promise<Page<SagaSummary>>
+  /** Lists instances, oldest first. Without `key` or `status`, the running ones. `stuck` selects by `isStuck`. */
+  sagas(
+    request?: SagaFilter & PageRequest & { readonly stuck?: boolean | undefined },
+  ): Promise<Page<SagaSummary>>
   /** Reads one instance. */
   saga(selection: SagaSelection): Promise<SagaDetails | undefined>
   /** Its serialized state, decrypted if its key is available. A user interface must require the permission for payloads. */
@@ -46,7 +64,12 @@ export interface SagaOperations {
 }
 
 /** Creates the queries of sagas. A storage that does not support them has none. */
-export function createSagaOperations({ storage: { inbox }, store, cipher }: ServiceContext): SagaOperations {
+export function createSagaOperations({
+  storage: { inbox },
+  store,
+  work,
+  cipher,
+}: ServiceContext): SagaOperations {
   const read = async (selection: SagaSelection, sagas = inbox.sagas): Promise<SagaRecord | undefined> => {
     const { saga, key, tenant: tenantId } = readRequest('saga', selection)
     return sagas?.read({ saga, key, tenantId })
@@ -66,12 +89,29 @@ export function createSagaOperations({ storage: { inbox }, store, cipher }: Serv
     }
     return undefined
   }
+  const browse = async (filter: WorkFilter): Promise<MessageSummary[]> =>
+    (await work.browse('inbox', filter, { limit: shown })).map(({ item }) => item.message)
+  const messagesOf = async ({
+    id,
+    saga,
+    key,
+    tenantId: tenant = '',
+  }: SagaRecord): Promise<Pick<SagaDetails, 'isStuck' | 'deadLetters' | 'awaits'>> => {
+    const keyed = await browse({ tenant, orderingKey: key })
+    const jobIds = (await inbox.sagas?.jobIdsOf?.(id, shown)) ?? []
+    const ids = jobIds.filter((jobId) => !keyed.some((message) => message.id === jobId))
+    return {
+      isStuck: (await inbox.sagas?.listStuck?.({ saga, key, tenant }, { limit: 1 }))?.length === 1,
+      deadLetters: await browse({ tenant, orderingKey: key, state: 'parked' }),
+      awaits: ids.length === 0 ? keyed : [...keyed, ...(await browse({ ids }))],
+    }
+  }
   return {
     async sagas(request = {}) {
-      const { limit, after, ...filter } = readRequest('sagas', request)
+      const { limit, after, stuck = false, ...filter } = readRequest('sagas', request)
       const status = filter.status ?? (filter.key === undefined ? 'running' : undefined)
       const page = await readPage(
-        [async (range) => inbox.sagas?.list({ ...filter, status }, range) ?? []],
+        [async (range) => inbox.sagas?.[stuck ? 'listStuck' : 'list']?.({ ...filter, status }, range) ?? []],
         { limit, after },
         () => 0,
       )
@@ -84,7 +124,7 @@ export function createSagaOperations({ storage: { inbox }, store, cipher }: Serv
       const timeouts = await Promise.all(
         names.map(async (name) => ({ name, timer: await timerOf(record, name) })),
       )
-      return { ...summaryOf(record), timeouts }
+      return { ...summaryOf(record), timeouts, ...(await messagesOf(record)) }
     },
     async sagaState(selection) {
       const record = await read(selection, inbox.sagas && encryptedSagas(inbox.sagas, cipher)).catch(() =>

@@ -73,6 +73,7 @@ const shapes: Readonly<
     key: someText,
     tenant: anyText,
     status: optional.oneOf(undefined, sagaStatuses),
+    stuck: 'boolean?',
     ...page,
   },
   saga: instance,

@@ -20,6 +20,7 @@ import {
 } from '@litebus/core/internal'
 import { append } from './append.ts'
 import type { AxisState } from './axis-state.ts'
+import { laneIdOf } from './lane.ts'
 import { inRange } from './list-range.ts'
 import { tenantOf, type Row } from './row.ts'
 import type { MemoryTransaction, OpenTransaction, Transactions } from './transaction.ts'
@@ -65,6 +66,28 @@ export function createMemorySagas(state: AxisState, transactions: Transactions, 
       return work(nameOf(key), transactions.use(handle))
     })
   }
+  const jobIdsOf = (instanceId: string): string[] =>
+    [...jobs.committed].flatMap(([id, job]) => (job.instanceId === instanceId ? id : []))
+  const isStuck = ({ id, saga: group, tenantId = '', key: orderingKey, progress }: SagaRecord): boolean => {
+    const lane = state.groups.get(group)?.lanes.get(laneIdOf({ group, tenantId, orderingKey }) ?? '')
+    return lane === undefined ? progress.pendingJobs > 0 && jobIdsOf(id).length === 0 : lane.letters.size > 0
+  }
+  const listWhere =
+    (isWanted: (record: SagaRecord) => boolean): SagaStore['list'] =>
+    (filter, range) => {
+      const found = [...instances.committed.values()].filter(({ record }) => {
+        const fields = { ...record, tenant: record.tenantId ?? '' }
+        return (
+          (['saga', 'key', 'tenant', 'status'] as const).every(
+            (name) => (filter[name] ?? fields[name]) === fields[name],
+          ) && isWanted(record)
+        )
+      })
+      return inRange(
+        found.map(({ record }) => ({ item: { ...record, body: undefined }, position: ['0', record.id] })),
+        range,
+      )
+    }
   const store: SagaStore<MemoryTransaction> = {
     lock: (key, handle) => locked(key, handle, (name) => instances.latest(name)?.record),
     save: (record, jobIds, handle) =>
@@ -102,18 +125,9 @@ export function createMemorySagas(state: AxisState, transactions: Transactions, 
       return Promise.resolve([...state.byId.values()].find(isAhead)?.message.id)
     },
     read: (key) => Promise.resolve(instances.committed.get(nameOf(key))?.record),
-    list(filter, range) {
-      const found = [...instances.committed.values()].filter(({ record }) => {
-        const fields = { ...record, tenant: record.tenantId ?? '' }
-        return (['saga', 'key', 'tenant', 'status'] as const).every(
-          (name) => (filter[name] ?? fields[name]) === fields[name],
-        )
-      })
-      return inRange(
-        found.map(({ record }) => ({ item: { ...record, body: undefined }, position: ['0', record.id] })),
-        range,
-      )
-    },
+    list: listWhere(() => true),
+    listStuck: listWhere(isStuck),
+    jobIdsOf: (instanceId, limit) => Promise.resolve(jobIdsOf(instanceId).slice(0, limit)),
     prune(saga, { retentionMs, limit }) {
       const pruned = new Set<string>()
       for (const [name, { record, endedAt = Infinity }] of instances.committed) {
@@ -161,8 +175,7 @@ export function createMemorySagas(state: AxisState, transactions: Transactions, 
         const change = changeOf(before)
         if (change === undefined) return undefined
         await store.save(change.record, [], transaction)
-        for (const [id, job] of jobs.committed)
-          if (job.instanceId === change.record.id) jobs.committed.delete(id)
+        for (const id of jobIdsOf(change.record.id)) jobs.committed.delete(id)
         transaction.commit()
         return {
           kind: change.kind,

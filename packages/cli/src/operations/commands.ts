@@ -122,11 +122,12 @@ function addInspection(add: Add): void {
   paged(add('schedules', 'list recurring messages with their state and last error', schedules), 'all')
   paged(
     ofSaga(add('sagas [key]', 'list the running instances of sagas, or all with one business key', sagas)),
-  ).addOption(new Option('--status <status>', 'only those with this status').choices(sagaStatuses))
-  ofSaga(add('show-saga <key>', 'show the steps and timeouts of an instance', showSaga)).option(
-    '--state',
-    'include its state, which may contain personal data',
   )
+    .addOption(new Option('--status <status>', 'only those with this status').choices(sagaStatuses))
+    .option('--stuck', 'only those with a dead letter, or with job reports that will not come')
+  ofSaga(
+    add('show-saga <key>', 'show the steps and dead letters of an instance, and what it awaits', showSaga),
+  ).option('--state', 'include its state, which may contain personal data')
   inStore(add('history', 'show successes, dead letters and backlog over time', history))
     .option('--last <duration>', 'from 1m to 30d, 1h by default')
     .option('--group <name>', 'only this handler group')

@@ -1,9 +1,10 @@
 import { isUtf8 } from 'node:buffer'
-import type { PageRequest, SagaFilter, SagaSelection, SagaSummary } from '@litebus/operations'
+import type { MessageSummary, PageRequest, SagaFilter, SagaSelection, SagaSummary } from '@litebus/operations'
 import { commandLine } from '../command-line.ts'
 import { escaped, json as toJson, plain, table, type Column } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
 import { printPage, timeOf, type Invocation } from './invocation.ts'
+import { lastErrorOf, placeOf, stateNames } from './message-columns.ts'
 import { perform, type ActionOptions } from './perform.ts'
 
 type OnInstance<Options = object> = Invocation<Options & Pick<SagaFilter, 'saga' | 'tenant'>>
@@ -18,8 +19,18 @@ const columns: readonly Column<SagaSummary>[] = [
   { title: 'last step', value: ({ steps }) => `${timeOf(steps.at(-1)?.at)} ${steps.at(-1)?.name ?? ''}` },
 ]
 
+const messageColumns: readonly Column<MessageSummary>[] = [
+  { title: 'message', value: ({ id }) => id },
+  { title: 'place', value: placeOf },
+  { title: 'contract', value: ({ contractName }) => contractName },
+  { title: 'state', value: ({ state }) => stateNames[state] },
+  { title: 'last error', value: lastErrorOf },
+]
+
 /** Prints instances. */
-export async function sagas(invocation: Invocation<SagaFilter & PageRequest>): Promise<void> {
+export async function sagas(
+  invocation: Invocation<SagaFilter & PageRequest & { readonly stuck?: boolean }>,
+): Promise<void> {
   const { operations, options, argument: key, scope } = invocation
   printPage(invocation, await operations.sagas({ ...options, key }), {
     columns,
@@ -31,7 +42,7 @@ export async function sagas(invocation: Invocation<SagaFilter & PageRequest>): P
   })
 }
 
-/** Prints one instance with its steps and timeouts. */
+/** Prints one instance with its steps, timeouts and messages. */
 export async function showSaga(invocation: OnInstance<{ readonly state?: boolean }>): Promise<void> {
   const { operations, options, terminal, json, scope } = invocation
   const selection = await instanceOf(invocation)
@@ -61,7 +72,12 @@ export async function showSaga(invocation: OnInstance<{ readonly state?: boolean
       ),
     )
   if (state !== undefined) terminal.out(`State: ${escaped(state)}`)
-  terminal.err(`For its waiting messages and dead letters: ${commandLine('find', selection.key, scope)}`)
+  const { deadLetters = [], awaits = [], isStuck = false } = details
+  const messages = [...deadLetters, ...awaits]
+  if (isStuck) terminal.out('Stuck: a message for it is a dead letter, or job reports will not come.')
+  if (messages.length === 0) return
+  terminal.out(`\n${table(messages, messageColumns, terminal)}`)
+  terminal.err(`For the cause and the remedy: ${commandLine('show', messages[0]?.id, scope)}`)
 }
 
 /** Ends a running instance. */

@@ -18,7 +18,7 @@ import {
   urlOf,
 } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
-import { messageLink, searchLink } from '../ui/messages.ts'
+import { messageLink, messageTable, searchLink } from '../ui/messages.ts'
 import { refreshMs, requestedPage, workOf, type View, type Visit } from '../visit.ts'
 import { bodyCard } from './payload.ts'
 import { timerTable } from './schedules.ts'
@@ -37,11 +37,17 @@ export async function sagasPage(visit: Visit): Promise<View> {
   const key = query.get('q') || undefined
   const status =
     sagaStatuses.find((one) => one === query.get('status')) ?? (key === undefined ? 'running' : undefined)
-  const page = await read(workOf(visit).sagas({ ...requestedPage(visit), key, status }))
+  const show = query.get('show') === 'stuck' ? 'stuck' : 'all'
+  const page = await read(
+    workOf(visit).sagas({ ...requestedPage(visit), key, status, stuck: show === 'stuck' }),
+  )
   return {
     heading: 'Sagas',
     refreshMs,
-    tools: choices(visit, 'status', status, sagaStatuses, (one) => statuses[one][1]),
+    tools: [
+      choices(visit, 'status', status, sagaStatuses, (one) => statuses[one][1]),
+      choices(visit, 'show', show, ['all', 'stuck'], (one) => (one === 'all' ? 'All' : 'Only stuck')),
+    ],
     content: card(
       'Instances',
       searchForm('sagas', 'Business key', key),
@@ -73,6 +79,8 @@ export async function sagaPage(visit: Visit): Promise<View> {
     refreshMs,
     tools: instance.status === 'running' && offer(visit, 'endSaga', selection),
     content: [
+      instance.isStuck === true &&
+        notice('warning', 'It is stuck: a message for it is a dead letter, or job reports will not come.'),
       card(
         'Instance',
         facts({
@@ -84,6 +92,8 @@ export async function sagaPage(visit: Visit): Promise<View> {
           'Pending jobs': String(instance.pendingJobs),
         }),
       ),
+      card('Dead letters', messageTable(visit, instance.deadLetters ?? [], 'None has its key.')),
+      card('Unfinished messages and jobs', messageTable(visit, instance.awaits ?? [], 'None.')),
       state === undefined
         ? card(
             'State',

@@ -84,6 +84,13 @@ export interface SagaStore<TTransaction = unknown> {
   read(key: SagaKey): Promise<SagaRecord | undefined>
   /** Committed instances, in the order of their ids. */
   list(filter: SagaFilter, range: ListRange): Promise<readonly Listed<Omit<SagaRecord, 'body'>>[]>
+  /**
+   * Like `list`, for the instances that need an operator. Either a dead letter that is not set aside has their group and
+   * key, or they have `pendingJobs`, but neither an unfinished job nor an unfinished message. @defaultValue none
+   */
+  listStuck?(filter: SagaFilter, range: ListRange): ReturnType<SagaStore['list']>
+  /** The message ids of up to `limit` jobs of an instance that have not ended. @defaultValue none */
+  jobIdsOf?(instanceId: string, limit: number): Promise<readonly string[]>
   /** Deletes up to `limit` instances that ended at least `retentionMs` ago, and returns their number. */
   prune(saga: string, request: { readonly retentionMs: number; readonly limit: number }): Promise<number>
 }

@@ -8,8 +8,9 @@ import {
   reject,
 } from '@litebus/core'
 import type { PostgresTransaction } from '@litebus/storage-postgres'
+import { createServiceOperations } from '@litebus/operations'
 import { z } from 'zod'
-import { journalSaga, opened, work } from '../../../../integration-tests/support/sagas/journal-saga.ts'
+import { journalSaga, noted, opened, work } from '../../../../integration-tests/support/sagas/journal-saga.ts'
 import { storageKinds } from '../../../../integration-tests/support/storages/tested-storages.ts'
 import { hour, id, openSaga } from './open-saga.ts'
 
@@ -87,6 +88,33 @@ describe.each(storageKinds)('a saga in %s', (kind) => {
     })
     await bus.begin()
     expect([await bus.state(), await bus.codes()]).toEqual([[expected], []])
+  })
+
+  it('is stuck with a dead letter or a lost report, but not while it waits', async () => {
+    await using bus = await open(
+      journalSaga({
+        after: (text, { send }) =>
+          text === 'start' ? send(work, 'slow', { afterMs: hour }) : text !== 'bad',
+      }),
+    )
+    const { inbox } = bus.storage
+    const operations = createServiceOperations({ storage: bus.storage })
+    const stuck = async () => (await operations.sagas({ stuck: true })).items.map(({ tenant }) => tenant)
+    for (const tenantId of ['a😀', 'b']) await bus.deliver(opened, { id, text: 'start' }, { tenantId })
+    await bus.deliver(noted, { id, text: 'bad' }, { tenantId: 'a😀' })
+    expect(await stuck()).toEqual(['a😀'])
+    const awaits = [{ contractName: 'work' }]
+    const read = (tenant: string) => operations.saga({ saga: 'journal', key: id, tenant })
+    expect(await read('a😀')).toMatchObject({
+      isStuck: true,
+      awaits,
+      deadLetters: [{ contractName: 'noted' }],
+    })
+    expect(await read('b')).toMatchObject({ isStuck: false, awaits, deadLetters: [] })
+    await inbox.purge({ contracts: [noted.name, work.name] })
+    expect(await stuck()).toEqual([])
+    await inbox.purge({ contracts: ['litebus.saga:journal:work'] })
+    expect((await stuck()).sort()).toEqual(['a😀', 'b'])
   })
 
   it('hears once of a job that is purged, before or after its end', async () => {

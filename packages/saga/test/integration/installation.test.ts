@@ -17,6 +17,7 @@ afterAll(() => installation[Symbol.asyncDispose]())
 const { url, sql, cli } = installation
 await sql('create table public.orders (id text primary key)')
 const handlers = [defineHandler({ contract: work, handle: () => 1 })]
+const say = async (...args: string[]) => JSON.stringify(await cli(...args))
 const hour = 3_600_000
 
 it.each(testedLibraries)(
@@ -82,7 +83,6 @@ it('runs with the documented grants, and operators find and end its instances', 
     await bus.send(opened, { id: '7', text: 'secret', does: 'sendJob', timeoutMs: hour }, { tenantId })
     await until(async () => (await readSaga(bus, saga, '7', { tenantId }))?.state.length === 2)
   }
-  const say = async (...args: string[]) => JSON.stringify(await cli(...args))
   expect(await say('sagas')).toMatch(/journal +7 +a +running.*work succeeded/u)
   expect(await say('show-saga', '7')).toContain('found several')
   expect(await say('show-saga', '7', '--tenant', 'a')).not.toContain('secret')
@@ -103,4 +103,23 @@ it('runs with the documented grants, and operators find and end its instances', 
   expect(await operator.text(`?page=saga&${instance}`)).toMatch(/secret.*due:7.*work succeeded/su)
   await operator.post(await operator.action(`?page=endSaga&${instance}`), { reason: 'test', count: '1' })
   expect(await viewer.text('?page=sagas')).toContain('No instance matches')
+})
+
+it('shows a stuck instance in doctor, the CLI and the console, without a blocked key', async () => {
+  const saga = journalSaga({
+    after: (text, { send }) => text !== 'bad' && send(work, text, { afterMs: hour }),
+  })
+  await using bus = await installation.start({ sagas: [saga], handlers })
+  for (const id of ['order-1', 'order-2']) await bus.send(opened, { id, text: 'start' })
+  await bus.send(noted, { id: 'order-2', text: 'bad' })
+  await bus.drain()
+  expect(await say('doctor')).toMatch(/saga journal have a dead letter.*: 1\. Oldest keys: order-2/u)
+  expect(await say('show-saga', 'order-2')).toMatch(/Stuck.*noted +dead letter +PLANNED.*work +waiting/u)
+  const viewer = openConsole({ storage: installation.storage })
+  for (const list of [await say('sagas', '--stuck'), await viewer.text('?page=sagas&show=stuck')])
+    expect(list.match(/order-\d/gu)).toEqual(['order-2'])
+  expect(await viewer.text('?page=saga&saga=journal&key=order-2')).toMatch(
+    /It is stuck.*PLANNED.*Unfinished.*work/su,
+  )
+  await until(async () => !(await say('status')).includes('blocked-keys'))
 })

@@ -11,8 +11,10 @@ import { sagaPrefix } from '@litebus/core/internal'
 import { plainArray } from '../database/array-literal.ts'
 import { evaluate, HeldTransactionEnded, holdTransaction } from '../database/callers-transaction.ts'
 import type { Database } from '../database/database.ts'
+import { laneIdSql } from '../database/lane-id.ts'
 import { olderThan } from '../database/older-than.ts'
 import type { PostgresTransaction } from '../database/postgres-client.ts'
+import { blockingLetters, rowsOfLane } from '../schema/current/function-parts.ts'
 import { sagaJson } from '../schema/current/sagas.ts'
 import type { Names } from '../schema/names.ts'
 
@@ -33,6 +35,18 @@ export function createSagaStore(
     await migrated()
     return (await database.read('read sagas', text, values)).map(([json]) => recordOf(String(json)))
   }
+  const listWhere =
+    (condition: string): SagaStore['list'] =>
+    async ({ key, saga, tenant, status }, { limit, after }) => {
+      const records = await select(
+        `select ${sagaJson({ withBody: false })} from ${names.saga} s
+        where ($1::text is null or s.key = $1) and ($2::text is null or s.saga = $2) and ($3::text is null or s.tenant = $3)
+          and ($4::text is null or s.status = $4) and ($5::uuid is null or s.id > $5) and ${condition}
+        order by s.id limit $6::integer`,
+        [key, saga, tenant, status, after?.find(isUuid), limit].map((value) => value ?? null),
+      )
+      return records.map((item) => ({ item, position: ['0', item.id] }))
+    }
   return {
     async lock(key, transaction) {
       const json = await call(transaction, `${names.fn('saga_lock')}(${keyArguments})`, keyValues(key))
@@ -76,15 +90,16 @@ export function createSagaStore(
           keyValues(key),
         )
       )[0],
-    async list({ key, saga, tenant, status }, { limit, after }) {
-      const records = await select(
-        `select ${sagaJson({ withBody: false })} from ${names.saga} s
-        where ($1::text is null or s.key = $1) and ($2::text is null or s.saga = $2) and ($3::text is null or s.tenant = $3)
-          and ($4::text is null or s.status = $4) and ($5::uuid is null or s.id > $5)
-        order by s.id limit $6::integer`,
-        [key, saga, tenant, status, after?.find(isUuid), limit].map((value) => value ?? null),
+    list: listWhere('true'),
+    listStuck: listWhere(isStuck(names)),
+    async jobIdsOf(instanceId, limit) {
+      await migrated()
+      const rows = await database.read(
+        'read sagas',
+        `${unfinishedJobs(names, '$1::uuid')} limit $2::integer`,
+        [instanceId, limit],
       )
-      return records.map((item) => ({ item, position: ['0', item.id] }))
+      return rows.map(([id]) => String(id))
     },
     async prune(saga, { retentionMs, limit }) {
       await migrated()
@@ -101,6 +116,20 @@ export function createSagaStore(
       return Number(count)
     },
   }
+}
+
+function unfinishedJobs({ sagaJob, inbox }: Names, instanceId: string): string {
+  return `select j.id::text from ${sagaJob} j join ${inbox.message} w on w.id = j.id join ${inbox.queue} q on q.seq = w.seq
+    where j.instance_id = ${instanceId}`
+}
+
+/** The condition of `listStuck`, for an instance `s`. */
+function isStuck(names: Names): string {
+  const lane = `(${laneIdSql('s.saga')})`
+  return `(select exists (${blockingLetters(names.inbox, lane)})
+      or (s.progress ->> 'pendingJobs')::integer > 0 and not exists (${unfinishedJobs(names, 's.id')})
+        and not exists (select from ${names.inbox.queue} q where ${rowsOfLane(lane, '0')})
+    from (select s.tenant, s.key as ordering_key) m)`
 }
 
 /** The row of a running instance, and the statement with which an operator ends it and deletes its timers. */
