@@ -173,12 +173,18 @@ export function createOperator(
         groups: ['flow'],
         limit: 1000,
       })
-      /** After a rollback, the messages of a saga wait for the release that wrote its state. */
+      const { records: deadSteps } = await storage.inbox.query({
+        states: ['parked'],
+        groups: ['flow'],
+        limit: 1,
+      })
+      /** A step has failed or, after a rollback, the messages of a saga wait for the release that wrote its state. */
       const isTrueOfSaga = (text: string): boolean =>
-        /waits for (?:another release|the older message)/u.test(text) &&
-        ofSaga.some(
-          ({ message }) => text.includes(message.id) && clock.now() - Number(message.createdAt) > 60_000,
-        )
+        (text.includes('saga flow have a dead letter') && deadSteps.length > 0) ||
+        (/waits for (?:another release|the older message)/u.test(text) &&
+          ofSaga.some(
+            ({ message }) => text.includes(message.id) && clock.now() - Number(message.createdAt) > 60_000,
+          ))
       journal.inspections.push({
         step: journal.step(),
         paused: journal.pauses
