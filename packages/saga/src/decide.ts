@@ -26,7 +26,7 @@ export async function onMessage(turn: Turn, route: Route, message: unknown): Pro
     return begin(turn, contract.name, start, message)
   }
   if (on?.ignoreMissing === true) return undefined
-  if (isJob(contract))
+  if (on?.result !== undefined)
     throw new Refusal(
       'SAGA_NOT_STARTED',
       `expected an instance of saga ${runtime.name} for the job ${contract.name}, found none; send or redrive it after the start`,
@@ -35,6 +35,11 @@ export async function onMessage(turn: Turn, route: Route, message: unknown): Pro
     throw new Refusal(
       'SAGA_NOT_STARTED',
       `expected an instance of saga ${runtime.name} within startWaitMs, found none; redrive this message after its start`,
+    )
+  if (isJob(contract))
+    runtime.warn(
+      `a job counts as succeeded, but is only kept until its instance starts: to fail it instead, add result to the step of ${contract.name}`,
+      turn.message.id,
     )
   if (!turn.timeouts.has(startTimeout)) turn.timers.set(startTimeout, { afterMs: runtime.startWaitMs })
   return turn.save(`${contract.name} (kept)`, {

@@ -1,5 +1,5 @@
-import { describe, expect, it } from '@jest/globals'
-import { defineJob, reject } from '@litebus/core'
+import { describe, expect, it, jest } from '@jest/globals'
+import { defineJob, reject, silentLogger } from '@litebus/core'
 import { z } from 'zod'
 import { journalSaga, noted, opened } from '../../../../integration-tests/support/sagas/journal-saga.ts'
 import { storageKinds } from '../../../../integration-tests/support/storages/tested-storages.ts'
@@ -58,5 +58,21 @@ describe.each(storageKinds)('a job for a saga in %s', (kind) => {
     await bus.note('early')
     await bus.send(opened, { id, text: 'start' })
     expect(await bus.ask(append, 'a')).toMatchObject({ result: 'a' })
+  })
+
+  it('is kept until the start, with a warning, if its step has no result', async () => {
+    const warn = jest.fn()
+    const job = defineJob<string>({ name: 'append', version: 1 })
+    const saga = journalSaga({
+      steps: ({ start, on }) => [
+        start(opened, { key, handle: () => [] }),
+        on(job, { key, handle: (text) => [text] }),
+      ],
+    })
+    await using bus = await openSaga(kind, saga, { logger: { ...silentLogger, warn } })
+    await bus.deliver(job, 'early')
+    await bus.begin()
+    expect(await bus.state()).toEqual(['early'])
+    expect(warn).toHaveBeenCalledWith(expect.stringContaining('add result'), expect.anything())
   })
 })
