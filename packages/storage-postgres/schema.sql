@@ -95,6 +95,7 @@ CREATE TABLE litebus.inbox_queue (
   progress text,                             -- The progress of a job
   was_released boolean,                      -- Tells a postponed row from a delayed one
   turn_runs smallint,                        -- Runs that its key has had in its current turn
+  is_awaited boolean,                        -- A saga waits for the report of this job
   PRIMARY KEY (seq)
 ) WITH (fillfactor=34, autovacuum_vacuum_scale_factor=0.01, autovacuum_vacuum_threshold=1000, autovacuum_analyze_scale_factor=0.05, autovacuum_vacuum_cost_delay=0);
 
@@ -127,6 +128,9 @@ END), to_timestamp(((seq)::double precision / (1000000)::double precision))), se
 -- Returns the first remaining row of a key to the line.
 CREATE TRIGGER wake_key AFTER DELETE ON litebus.inbox_queue FOR EACH ROW WHEN (old.is_anchor) EXECUTE FUNCTION litebus.inbox_wake_key();
 
+-- Makes a job that leaves the queue report at the commit, unless it has reported by then.
+CREATE TRIGGER saga_defer_report AFTER DELETE ON litebus.inbox_queue FOR EACH ROW WHEN (old.is_awaited) EXECUTE FUNCTION litebus.saga_defer_report();
+
 -- Finished messages, until retention deletes them.
 CREATE TABLE litebus.inbox_done (
   seq bigint NOT NULL,                       -- The row in inbox_message
@@ -147,12 +151,6 @@ CREATE INDEX inbox_done_payload ON litebus.inbox_done USING btree (ended_at) WHE
 -- Makes Citus use two-phase commit. Its triggers are disabled on other servers.
 CREATE TRIGGER citus_mark BEFORE INSERT ON litebus.inbox_done FOR EACH STATEMENT EXECUTE FUNCTION litebus.citus_mark();
 ALTER TABLE litebus.inbox_done DISABLE TRIGGER citus_mark;
-
--- Keeps saga_report_plain deferred until the commit, when any result has been stored.
-CREATE TRIGGER saga_defer_report BEFORE INSERT ON litebus.inbox_done FOR EACH STATEMENT WHEN ((pg_relation_size('litebus.saga_job'::regclass) > 0)) EXECUTE FUNCTION litebus.saga_defer_report();
-
--- Appends the report of a job for its saga.
-CREATE CONSTRAINT TRIGGER saga_report_plain AFTER INSERT ON litebus.inbox_done DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN ((pg_relation_size('litebus.saga_job'::regclass) > 0)) EXECUTE FUNCTION litebus.saga_report();
 
 -- Appends the report of a job for its saga.
 CREATE TRIGGER saga_report AFTER INSERT OR UPDATE OF moved_to ON litebus.inbox_done FOR EACH ROW WHEN (((new.result IS NOT NULL) OR (new.moved_to IS NOT NULL) OR new.is_cancelled)) EXECUTE FUNCTION litebus.saga_report();
@@ -391,6 +389,9 @@ CREATE TABLE litebus.saga_job (
 
 -- The jobs of an instance.
 CREATE INDEX saga_job_instance ON litebus.saga_job USING btree (instance_id);
+
+-- Appends the report of a job for its saga.
+CREATE CONSTRAINT TRIGGER saga_report_plain AFTER UPDATE ON litebus.saga_job DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION litebus.saga_report();
 
 -- The service that owns this schema.
 CREATE TABLE litebus.service (
@@ -2433,6 +2434,8 @@ begin
     select u.id, u.id, p_id, p_key, p_saga, p_tenant from unnest(p_jobs) u(id)
     where exists (select from "litebus"."inbox_message" m where m.id = u.id offset 0);
     get diagnostics v_sent = row_count;
+    update "litebus"."inbox_queue" q set is_awaited = true
+    where q.seq = any (array(select a.seq from "litebus"."inbox_message" a where a.id = any (p_jobs)));
     if v_sent < cardinality(p_jobs) then
       p_progress := jsonb_set(p_progress::jsonb, '{pendingJobs}',
         to_jsonb((p_progress ->> 'pendingJobs')::integer - cardinality(p_jobs) + v_sent));
@@ -2476,13 +2479,17 @@ begin
       and strpos(coalesce(m.metadata, ''), '"hasSagaKey":true') = 0 limit 1), '');
 end $function$;
 
--- Keeps saga_report_plain deferred until the commit, when any result has been stored.
+-- Makes a job that leaves the queue report at the commit, unless it has reported by then.
 CREATE OR REPLACE FUNCTION litebus.saga_defer_report()
  RETURNS trigger
  LANGUAGE plpgsql
+ SECURITY DEFINER
+ SET enable_seqscan TO 'off'
+ SET search_path TO 'pg_catalog', 'pg_temp'
 AS $function$
 begin
   set constraints "litebus".saga_report_plain deferred;
+  update "litebus"."saga_job" j set id = j.id where j.id = (select m.id from "litebus"."inbox_message" m where m.seq = old.seq);
   return null;
 end $function$;
 
@@ -2499,13 +2506,21 @@ CREATE OR REPLACE FUNCTION litebus.saga_report()
  SET search_path TO 'pg_catalog', 'pg_temp'
 AS $function$
 declare
-  v_id uuid := (select j.id from "litebus"."inbox_message" j where j.seq = new.seq);
+  v_is_plain boolean := tg_relid = '"litebus"."saga_job"'::regclass;
+  v_id uuid;
   v_outcome jsonb := '{}';
   m record;
 begin
+  if v_is_plain then
+    v_id := new.id;
+  else
+    v_id := (select j.id from "litebus"."inbox_message" j where j.seq = new.seq);
+  end if;
   delete from "litebus"."saga_job" w where w.id = v_id returning w.* into m;
   if not found then return null; end if;
-  if tg_relid = '"litebus"."inbox_dead"'::regclass then
+  if v_is_plain then
+    v_outcome := jsonb_build_object('result', '');
+  elsif tg_relid = '"litebus"."inbox_dead"'::regclass then
     -- A compensation must not wait behind the failure that causes it.
     update "litebus"."inbox_dead" x set blocks = false where x.seq = new.seq and new.lane is not null;
     if new.code <> 'CANCELLED_BY_OPERATOR' then
@@ -2515,9 +2530,11 @@ begin
   elsif new.moved_to is not null then
     insert into "litebus"."saga_job" (id, sent_id, instance_id, ordering_key, saga, tenant)
     values (new.moved_to, m.sent_id, m.instance_id, m.ordering_key, m.saga, m.tenant) on conflict do nothing;
+    update "litebus"."inbox_queue" q set is_awaited = true
+    where q.seq = any (array(select a.seq from "litebus"."inbox_message" a where a.id = any (array[new.moved_to])));
     return null;
-  elsif new.is_cancelled is not true then
-    v_outcome := jsonb_build_object('result', coalesce(new.result, ''));
+  else
+    v_outcome := jsonb_build_object('result', new.result);
   end if;
   perform "litebus"."inbox_append_one_full"(gen_random_uuid(), j.contract_version, 'litebus.saga:' || m.saga || ':' || j.contract_name,
     convert_to(jsonb_strip_nulls(jsonb_build_object('instanceId', m.instance_id, 'messageId', m.sent_id, 'orderingKey', j.ordering_key) || v_outcome)::text
@@ -2529,7 +2546,7 @@ begin
     j.trace, m.saga, j.correlation_id, m.ordering_key, coalesce('@' || nullif(m.saga, '') || '|', '')
     || length(regexp_replace(m.tenant, '[𐀀-􏿿]', '..', 'g')) || '|' || m.tenant || m.ordering_key,
     null, null, null, false, false, m.sent_id::text, null, null)
-  from "litebus"."inbox_message" j, "litebus"."inbox_json_members"(j.metadata) members where j.seq = new.seq;
+  from "litebus"."inbox_message" j, "litebus"."inbox_json_members"(j.metadata) members where j.id = v_id;
   return null;
 end $function$;
 

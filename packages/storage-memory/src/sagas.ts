@@ -89,6 +89,7 @@ export function createMemorySagas(state: AxisState, transactions: Transactions, 
       )
     }
   const store: SagaStore<MemoryTransaction> = {
+    reportsEveryEnd: true,
     lock: (key, handle) => locked(key, handle, (name) => instances.latest(name)?.record),
     save: (record, jobIds, handle) =>
       locked(record, handle, (name, transaction) => {

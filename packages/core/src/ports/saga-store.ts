@@ -59,13 +59,15 @@ export interface SagaFilter {
 
 /** The instances of a service's sagas. */
 export interface SagaStore<TTransaction = unknown> {
+  /** Whether a purged job reports as cancelled, and a success without a result reports the empty one. @defaultValue false */
+  readonly reportsEveryEnd?: boolean
   /** Locks a key until the transaction ends, even if it has no instance, and returns its instance. */
   lock(key: SagaKey, transaction: TTransaction): Promise<SagaRecord | undefined>
   /**
-   * Writes a locked instance. `jobIds` are inbox rows that this transaction has written. When one of them first succeeds,
-   * is cancelled or purged, or becomes a dead letter, the store appends a report in the same commit: for the saga's group, with
+   * Writes a locked instance. `jobIds` are inbox rows that this transaction has written. When one of them first gets a
+   * result, is cancelled or becomes a dead letter, the store appends a report in the same commit: for the saga's group, with
    * the instance's key as ordering key. Those that a savepoint has undone are subtracted from `pendingJobs`.
-   * A success without a result reports the empty one. A dead letter that is reported does not block its own ordering key.
+   * A dead letter that is reported does not block its own ordering key.
    */
   save(record: SagaRecord, jobIds: readonly string[], transaction: TTransaction): Promise<void>
   /** Deletes a locked instance that is `waiting` or has ended. The key stays locked, and `save` can give it a new one. */

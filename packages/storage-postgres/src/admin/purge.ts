@@ -51,12 +51,11 @@ export async function deleteRows(
   )
   const unleased = `select q.seq from ${axis.queue} q where q.seq = any ($1::bigint[])
     and (q.lease_expires_at is null or q.lease_expires_at <= clock_timestamp()) order by q.seq for update skip locked`
-  if (axis.sagaJob !== undefined && queued.length > 0) {
+  if (axis.axis === 'inbox' && queued.length > 0) {
     // A job that a saga waits for is cancelled first, so that it reports.
     const cancelled = await run(
       `with q as (
-        delete from ${axis.queue} q where q.seq = any (array(${unleased})) and exists (
-          select from ${axis.message} m join ${axis.sagaJob} j on j.id = m.id where m.seq = q.seq offset 0)
+        delete from ${axis.queue} q where q.seq = any (array(${unleased})) and q.is_awaited
         returning q.seq
       ) insert into ${axis.done} (seq, ended_at, is_cancelled) select q.seq, clock_timestamp(), true from q returning seq::text`,
       [queued],

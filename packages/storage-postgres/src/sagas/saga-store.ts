@@ -48,6 +48,7 @@ export function createSagaStore(
       return records.map((item) => ({ item, position: ['0', item.id] }))
     }
   return {
+    reportsEveryEnd: true,
     async lock(key, transaction) {
       const json = await call(transaction, `${names.fn('saga_lock')}(${keyArguments})`, keyValues(key))
       return json === '' ? undefined : recordOf(json)

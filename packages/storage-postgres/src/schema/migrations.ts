@@ -1,5 +1,5 @@
 import { currentFunctions } from './current/functions.ts'
-import { plainReportTriggers } from './current/sagas.ts'
+import { plainReports } from './current/sagas.ts'
 import { grantFunctionLike, grantLike } from './grants.ts'
 import type { Names } from './names.ts'
 import { functionsOfVersion1 } from './released/v1-functions.ts'
@@ -135,7 +135,7 @@ export const migrations: readonly Migration[] = [
         `drop function ${axis.fn('lease')}, ${axis.fn('tenant_front')}`,
       ]),
       ...currentFunctions(names),
-      ...plainReportTriggers(names),
+      ...plainReports(names),
       ...[names.inbox, names.outbox].map((axis) =>
         grantFunctionLike(
           `${axis.fn('renew')}(bigint[], bigint[], text, double precision)`,

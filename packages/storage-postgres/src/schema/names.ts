@@ -12,8 +12,6 @@ export interface AxisNames {
   readonly done: string
   /** Dead letters. */
   readonly dead: string
-  /** The messages that sagas wait for. Only the inbox has them. */
-  readonly sagaJob: string | undefined
   /** Dead letters that were redriven or purged. */
   readonly failure: string
   /** Scan positions and current runs of busy ordering keys. */
@@ -140,7 +138,6 @@ export function namesOf(schemaName: string, prefix: string): Names {
     queue: qualify(`${which}_queue`),
     done: qualify(`${which}_done`),
     dead: qualify(`${which}_dead`),
-    sagaJob: which === 'inbox' ? qualify('saga_job') : undefined,
     failure: qualify(`${which}_failure`),
     lane: qualify(`${which}_lane`),
     tenant: qualify(`${which}_tenant`),

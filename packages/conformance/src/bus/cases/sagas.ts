@@ -157,9 +157,6 @@ export const sagaCases: readonly BusCase[] = [
           ({ lease }) =>
             storage.transaction(async (transaction) => inbox.completeIn?.({ ...lease, result }, transaction)),
         ],
-        [{ result: '' }, ({ lease }) => inbox.settle([{ kind: 'succeeded', lease }])],
-        [{ result: '' }, ({ lease }) => inbox.completeInTransaction(lease, () => Promise.resolve())],
-        [{}, ({ lease }) => inbox.release([lease]).then(() => inbox.purge({ ids: [lease.id] }))],
         [{}, ({ lease }) => inbox.jobs?.cancel(lease.id)],
         [
           { result },
@@ -177,6 +174,21 @@ export const sagaCases: readonly BusCase[] = [
           },
         ],
       ]
+      if (inbox.sagas?.reportsEveryEnd === true)
+        ends.push(
+          [{ result: '' }, ({ lease }) => inbox.settle([{ kind: 'succeeded', lease }])],
+          [{ result: '' }, ({ lease }) => inbox.completeInTransaction(lease, () => Promise.resolve())],
+          [{}, ({ lease }) => inbox.release([lease]).then(() => inbox.purge({ ids: [lease.id] }))],
+          [
+            { result: '' },
+            async ({ lease, message }) => {
+              await inbox.forward?.(lease, [{ ...message, body: message.body, id: uuidV7(), group: 'mail' }])
+              await inbox.settle([
+                { kind: 'succeeded', lease: only(await leaseAll(inbox, { group: 'mail' })).lease },
+              ])
+            },
+          ],
+        )
       for (const [outcome, end] of ends) {
         const inherited = { correlationId: record.key, headers: { correlationId: '"' } }
         const job = aMessage({ ...inherited, contractName: 'charge', body: Buffer.from('7') })

@@ -97,6 +97,7 @@ begin
     select u.id, u.id, p_id, p_key, p_saga, p_tenant from unnest(p_jobs) u(id)
     where exists (select from ${names.inbox.message} m where m.id = u.id offset 0);
     get diagnostics v_sent = row_count;
+    ${markAwaited(names, 'p_jobs')};
     if v_sent < cardinality(p_jobs) then
       p_progress := jsonb_set(p_progress::jsonb, '{pendingJobs}',
         to_jsonb((p_progress ->> 'pendingJobs')::integer - cardinality(p_jobs) + v_sent));
@@ -111,27 +112,33 @@ begin
 end $litebus$`
 }
 
-/**
- * Reports a job that is completed like a plain message. It waits for the commit, because a result or a move follows the
- * insert. The size check spares the call in services whose sagas send no jobs.
- */
-export function plainReportTriggers(names: Names): readonly string[] {
-  const hasJobs = `pg_relation_size(${literal(names.sagaJob)}) > 0`
+/** Flags the queue rows of jobs, so that other messages fire no trigger. `ids` is an SQL array. */
+function markAwaited({ inbox }: Names, ids: string): string {
+  return `update ${inbox.queue} q set is_awaited = true
+    where q.seq = any (array(select a.seq from ${inbox.message} a where a.id = any (${ids})))`
+}
+
+/** Reports a job that is completed like a plain message. That is known only at the commit: a result or a move follows the completion. */
+export function plainReports(names: Names): readonly string[] {
+  const { inbox, sagaJob } = names
   return [
-    `create constraint trigger saga_report_plain after insert on ${names.inbox.done} initially deferred for each row
-  when (${hasJobs}) execute function ${names.fn('saga_report')}()`,
-    `create trigger saga_defer_report before insert on ${names.inbox.done}
-  when (${hasJobs}) execute function ${names.fn('saga_defer_report')}()`,
+    `alter table ${inbox.queue} add column is_awaited boolean`,
+    markAwaited(names, `array(select j.id from ${sagaJob} j)`),
+    `create trigger saga_defer_report after delete on ${inbox.queue} for each row
+  when (old.is_awaited) execute function ${names.fn('saga_defer_report')}()`,
+    `create constraint trigger saga_report_plain after update on ${sagaJob} initially deferred for each row
+  execute function ${names.fn('saga_report')}()`,
   ]
 }
 
-/** A handler may have made all constraints immediate. */
+/** Queues `saga_report_plain`. As a trigger of the queue, that would fire early if a handler has made all constraints immediate. */
 function deferReportFunction(names: Names): string {
   return `create or replace function ${names.fn('saga_defer_report')}() returns trigger
-language plpgsql volatile
+${settings} security definer set search_path = pg_catalog, pg_temp
 as $litebus$
 begin
   set constraints ${names.schema}.saga_report_plain deferred;
+  update ${names.sagaJob} j set id = j.id where j.id = (select m.id from ${names.inbox.message} m where m.seq = old.seq);
   return null;
 end $litebus$`
 }
@@ -143,13 +150,21 @@ function reportFunction(names: Names): string {
 ${leasingSettings} security definer set search_path = pg_catalog, pg_temp
 as $litebus$
 declare
-  v_id uuid := (select j.id from ${inbox.message} j where j.seq = new.seq);
+  v_is_plain boolean := tg_relid = ${literal(sagaJob)}::regclass;
+  v_id uuid;
   v_outcome jsonb := '{}';
   m record;
 begin
+  if v_is_plain then
+    v_id := new.id;
+  else
+    v_id := (select j.id from ${inbox.message} j where j.seq = new.seq);
+  end if;
   delete from ${sagaJob} w where w.id = v_id returning w.* into m;
   if not found then return null; end if;
-  if tg_relid = ${literal(inbox.dead)}::regclass then
+  if v_is_plain then
+    v_outcome := jsonb_build_object('result', '');
+  elsif tg_relid = ${literal(inbox.dead)}::regclass then
     -- A compensation must not wait behind the failure that causes it.
     update ${inbox.dead} x set blocks = false where x.seq = new.seq and new.lane is not null;
     if new.code <> ${literal(cancelledByOperator.code)} then
@@ -159,9 +174,10 @@ begin
   elsif new.moved_to is not null then
     insert into ${sagaJob} (id, sent_id, instance_id, ordering_key, saga, tenant)
     values (new.moved_to, m.sent_id, m.instance_id, m.ordering_key, m.saga, m.tenant) on conflict do nothing;
+    ${markAwaited(names, 'array[new.moved_to]')};
     return null;
-  elsif new.is_cancelled is not true then
-    v_outcome := jsonb_build_object('result', coalesce(new.result, ''));
+  else
+    v_outcome := jsonb_build_object('result', new.result);
   end if;
   perform ${inbox.fn('append_one_full')}(gen_random_uuid(), j.contract_version, ${literal(sagaPrefix)} || m.saga || ':' || j.contract_name,
     convert_to(jsonb_strip_nulls(jsonb_build_object('instanceId', m.instance_id, 'messageId', m.sent_id, 'orderingKey', j.ordering_key) || v_outcome)::text
@@ -172,7 +188,7 @@ begin
       '"causationId":' || to_json(m.sent_id)::text, '"headers":' || (members ->> 'headers')) || '}',
     j.trace, m.saga, j.correlation_id, m.ordering_key, ${laneIdSql('m.saga')},
     null, null, null, false, false, m.sent_id::text, null, null)
-  from ${inbox.message} j, ${membersOf(inbox, 'j.metadata')} members where j.seq = new.seq;
+  from ${inbox.message} j, ${membersOf(inbox, 'j.metadata')} members where j.id = v_id;
   return null;
 end $litebus$`
 }
