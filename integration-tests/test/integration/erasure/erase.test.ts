@@ -147,7 +147,8 @@ describe.each(storageKinds)('an erasure in %s', (kind) => {
       ['again'],
       ['stays'],
     ])
-    expect([(await bus.operations.timers()).items, await bus.deadLetters()]).toEqual([[], []])
+    expect((await bus.operations.timers()).items).toEqual([])
+    expect(await bus.deadLetters()).toMatchObject([{ code: 'SAGA_ENDED' }, { code: 'SAGA_ENDED' }])
   })
 
   it('reports a cancelled job to a saga that continues', async () => {
