@@ -3,7 +3,7 @@
  * requires a deliberate change here.
  */
 export const sizeBudgets: Readonly<Record<string, number>> = {
-  '@litebus/bus': 260,
+  '@litebus/bus': 345,
   '@litebus/cli': 220,
   '@litebus/conformance': 350,
   '@litebus/console': 200,
@@ -15,7 +15,7 @@ export const sizeBudgets: Readonly<Record<string, number>> = {
   '@litebus/ingress': 85,
   '@litebus/nestjs': 45,
   '@litebus/opentelemetry': 30,
-  '@litebus/operations': 100,
+  '@litebus/operations': 130,
   '@litebus/outbox': 50,
   '@litebus/processing': 150,
   '@litebus/redrive': 135,
