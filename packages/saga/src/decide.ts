@@ -1,5 +1,6 @@
 /* What a message, a signal and a report mean for an instance in each status. */
 import type { HandlerResult } from '@litebus/core'
+import { isJob } from '@litebus/core/internal'
 import { endOf, startTimeout, type Report, type Signal } from './contracts.ts'
 import { copyOf, decodeKept, encodeKept, wasKept } from './kept.ts'
 import type { Continuation, Definition, Route } from './options.ts'
@@ -10,28 +11,71 @@ import type { Turn } from './turn.ts'
 const unkeyedWaitMs = 15 * 60_000
 
 /** Handles a message of a `start` or an `on`. */
-export async function onMessage(
-  turn: Turn,
-  { contract, start, on }: Route,
-  message: unknown,
-): Promise<HandlerResult> {
+export async function onMessage(turn: Turn, route: Route, message: unknown): Promise<HandlerResult> {
   const { record, runtime } = turn
-  if (record.status !== 'waiting') return on && inOrder(turn, () => proceed(turn, contract.name, on, message))
+  const { contract, start, on } = route
+  if (record.status !== 'waiting') {
+    const handle = (): Promise<HandlerResult> => afterStart(turn, route, message)
+    // The caller of a job would not get the result of a copy.
+    return (start?.result ?? on?.result) === undefined ? inOrder(turn, handle) : handle()
+  }
   const kept = decodeKept(record.body)
   if (start !== undefined) {
     turn.timers.set(startTimeout, undefined)
     await turn.requeue(kept)
-    return turn.run(contract.name, (saga) => start.handle(message, saga))
+    return begin(turn, contract.name, start, message)
   }
+  if (on?.ignoreMissing === true) return undefined
+  if (on?.result !== undefined)
+    throw new Refusal(
+      'SAGA_NOT_STARTED',
+      `expected an instance of saga ${runtime.name} for the job ${contract.name}, found none; send or redrive it after the start`,
+    )
   if (wasKept(turn.message))
     throw new Refusal(
       'SAGA_NOT_STARTED',
       `expected an instance of saga ${runtime.name} within startWaitMs, found none; redrive this message after its start`,
     )
+  if (isJob(contract))
+    runtime.warn(
+      `a job counts as succeeded, but is only kept until its instance starts: to fail it instead, add result to the step of ${contract.name}`,
+      turn.message.id,
+    )
   if (!turn.timeouts.has(startTimeout)) turn.timers.set(startTimeout, { afterMs: runtime.startWaitMs })
   return turn.save(`${contract.name} (kept)`, {
     body: encodeKept([...kept, copyOf(turn.message, record.key)]),
   })
+}
+
+/** Handles a message for an instance that runs or has ended. */
+async function afterStart(
+  turn: Turn,
+  { contract, start, on }: Route,
+  message: unknown,
+): Promise<HandlerResult> {
+  const { record, runtime } = turn
+  const hasEnded = record.status !== 'running'
+  if (hasEnded && start?.restart === true) {
+    turn.restart()
+    return begin(turn, contract.name, start, message)
+  }
+  if (hasEnded && on?.ignoreMissing === true && on.late === undefined) return undefined
+  if (on !== undefined) return proceed(turn, contract.name, on, message)
+  if (hasEnded)
+    throw new Refusal(
+      'SAGA_ENDED',
+      `expected a new key for ${contract.name}, found its instance of saga ${runtime.name} ${record.status}; set restart in the start step, or purge this message`,
+    )
+  if (start?.result !== undefined)
+    throw new Refusal(
+      'SAGA_ALREADY_STARTED',
+      `expected a new key for ${contract.name}, found its instance of saga ${runtime.name} running; add an on step that answers it, or purge this message`,
+    )
+  runtime.warn(
+    `a start was skipped, because its instance is running: to handle it, add an on step for ${contract.name}`,
+    turn.message.id,
+  )
+  return turn.save(`${contract.name} (skipped)`)
 }
 
 /** Handles a timeout, or the end of the kept messages. */
@@ -79,7 +123,7 @@ export async function onReport(
   if (report.instanceId !== turn.record.id)
     throw new Refusal(
       'SAGA_ENDED',
-      `expected the instance of saga ${turn.runtime.name} that sent the job, found it deleted; purge this message`,
+      `expected the instance of saga ${turn.runtime.name} that sent the job, found it deleted or replaced; purge this message`,
     )
   return inOrder(turn, async () => {
     const end = await endOf(job.contract, report, turn.message.contractVersion)
@@ -95,16 +139,30 @@ async function inOrder(turn: Turn, handle: () => Promise<HandlerResult>): Promis
   return turn.save()
 }
 
+function begin(
+  turn: Turn,
+  name: string,
+  start: NonNullable<Route['start']>,
+  message: unknown,
+): Promise<HandlerResult> {
+  return turn.run(
+    name,
+    (saga) => start.handle(message, saga),
+    (state) => start.result?.(state, message),
+  )
+}
+
 async function proceed(
   turn: Turn,
   name: string,
-  { handle, late }: Continuation,
+  { handle, late, result }: Continuation,
   message: unknown,
 ): Promise<HandlerResult> {
   const { record, runtime } = turn
   const state = await runtime.codec.decode(record)
-  if (record.status === 'running') return turn.run(name, (saga) => handle(message, state, saga))
-  if (late !== undefined) return turn.run(`${name} (late)`, (saga) => late(message, state, saga))
+  const resultOf = (next: unknown): unknown => result?.(next, message)
+  if (record.status === 'running') return turn.run(name, (saga) => handle(message, state, saga), resultOf)
+  if (late !== undefined) return turn.run(`${name} (late)`, (saga) => late(message, state, saga), resultOf)
   throw new Refusal(
     'SAGA_ENDED',
     `expected a running instance of saga ${runtime.name} for ${name}, found it ${record.status}; add late to the step, or purge this message`,

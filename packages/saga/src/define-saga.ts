@@ -5,7 +5,8 @@ import {
   type HandlingContext,
   type MessageContract,
 } from '@litebus/core'
-import { createHandleInTransaction, createLogThrottle, storedMessageKey } from '@litebus/core/internal'
+import type { SagaHost } from '@litebus/core/adapter'
+import { createHandleInTransaction, createLogThrottle, isJob, storedMessageKey } from '@litebus/core/internal'
 import { reportsOf, signalsOf, type Report, type Signal } from './contracts.ts'
 import { onMessage, onReport, onSignal } from './decide.ts'
 import { createKeyReader, keyOf } from './keys.ts'
@@ -33,22 +34,27 @@ export function defineSaga<TState, TTimeout extends string = never, TTransaction
     state: options.state,
     jobs: jobs.map(({ contract }) => contract),
     keyOf: createKeyReader(routes),
-    handlers: (host) => handlersOf({ ...parts, ...host }),
+    handlers: (host) => handlersOf({ ...parts, ...host, warn: warningsOf(name, host) }),
+  }
+}
+
+function warningsOf(saga: string, { clock, logger }: SagaHost): Runtime['warn'] {
+  const throttle = createLogThrottle(clock, 60_000)
+  return (text, messageId) => {
+    const count = throttle(text)
+    if (count > 0) logger.warn(text, { saga, messageId, count })
   }
 }
 
 function handlersOf(runtime: Runtime): AnyMessageHandler[] {
   const { name: saga, transaction, clock, logger } = runtime
   const inOwnTransaction = transaction && createHandleInTransaction(`saga ${saga}`, transaction, logger)
-  const throttle = createLogThrottle(clock, 60_000)
   const refuse = (error: unknown, { [storedMessageKey]: { id, createdAt } }: Context): HandlerResult => {
     if (!(error instanceof Refusal)) throw error
     const { code, message: reason, releaseWaitMs } = error
     if (releaseWaitMs === undefined || clock.now() - createdAt.getTime() >= releaseWaitMs)
       return reject({ code, reason })
-    const count = throttle(code)
-    if (count > 0)
-      logger.warn(`a message waits for another release: ${reason}`, { saga, messageId: id, count })
+    runtime.warn(`a message waits for another release: ${reason}`, id)
     return holdBack(createdAt, clock.now(), {
       text: `It waits for another release: ${reason}.`,
       remedy: 'Deploy that release. If it is gone for good, cancel the message.',
@@ -66,22 +72,22 @@ function handlersOf(runtime: Runtime): AnyMessageHandler[] {
       const context = given as Context & HandlingContext
       const handle = (): Promise<HandlerResult> =>
         decide(message, context).catch((error: unknown) => refuse(error, context))
-      return inOwnTransaction?.(context, handle, false) ?? handle()
+      return inOwnTransaction?.(context, handle, isJob(contract)) ?? handle()
     },
   })
   return [
     ...runtime.routes.map((route) =>
       handler(route.contract, async (message: unknown, context) =>
-        onMessage(await Turn.begin(runtime, context, keyOf(route, message)), route, message),
+        Turn.take(runtime, context, keyOf(route, message), (turn) => onMessage(turn, route, message)),
       ),
     ),
     ...runtime.jobs.map((job) =>
       handler(reportsOf(saga, job.contract), async (report: Report, context) =>
-        onReport(await Turn.begin(runtime, context, context.orderingKey ?? ''), job, report),
+        Turn.take(runtime, context, context.orderingKey ?? '', (turn) => onReport(turn, job, report)),
       ),
     ),
     handler(runtime.signals, async (signal: Signal, context) =>
-      onSignal(await Turn.begin(runtime, context, signal.key), signal),
+      Turn.take(runtime, context, signal.key, (turn) => onSignal(turn, signal)),
     ),
   ]
 }

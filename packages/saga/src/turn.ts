@@ -12,11 +12,18 @@ import {
   type TransactionalBusContext,
   type Visibility,
 } from '@litebus/core'
-import { definedOptions, type NewMessage, type SagaHost, type SagaRecord } from '@litebus/core/adapter'
+import {
+  definedOptions,
+  type NewMessage,
+  type SagaHost,
+  type SagaKey,
+  type SagaRecord,
+} from '@litebus/core/adapter'
 import { isJob, isRetryOrReject, storedMessageKey, timerOfSaga } from '@litebus/core/internal'
 import type { Signal } from './contracts.ts'
 import { correlationOf, keptKeysOf } from './kept.ts'
 import type { Definition } from './options.ts'
+import { outsideRole, type InRole } from './role.ts'
 import type { StateCodec } from './state.ts'
 import type { SagaContext, StepMethods } from './types.ts'
 
@@ -31,6 +38,8 @@ export type Context = TransactionalBusContext<unknown> &
 export interface Runtime extends Definition, SagaHost {
   readonly codec: StateCodec
   readonly signals: MessageContract<Signal>
+  /** Logs each text at most once a minute. */
+  readonly warn: (text: string, messageId: string) => void
 }
 
 /** What one message does to a locked instance. Nothing about the instance is written before `save`. */
@@ -38,7 +47,7 @@ export class Turn {
   readonly runtime: Runtime
   readonly message: StoredMessage
   /** The instance as it was locked. A key without one has a blank that is `waiting`. */
-  readonly record: SagaRecord
+  record: SagaRecord
   readonly timeouts: Map<string, string>
   /** The timers to set or, without a time, to cancel. */
   readonly timers: Map<string, Visibility | undefined> = new Map<string, Visibility | undefined>()
@@ -46,24 +55,26 @@ export class Turn {
   pendingJobs: number
   catchUp: string | undefined
   readonly #context: Context
+  readonly #inRole: InRole
   readonly #jobIds = new Set<string>()
+  #isRestart = false
 
-  static async begin(runtime: Runtime, context: Context, key: string): Promise<Turn> {
-    const sagaKey = { saga: runtime.name, key, tenantId: context.tenantId }
-    const found = await runtime.inbox().sagas.lock(sagaKey, context.transaction)
-    const record = found ?? {
-      ...sagaKey,
-      id: uuidV7(),
-      status: 'waiting',
-      correlationId: correlationOf(context[storedMessageKey]),
-      version: runtime.state.version,
-      body: undefined,
-      progress: { timeouts: {}, pendingJobs: 0, steps: [] },
-    }
-    return new Turn(runtime, context, record)
+  /** Locks an instance, and lets `decide` act on it. */
+  static take(
+    runtime: Runtime,
+    context: Context,
+    key: string,
+    decide: (turn: Turn) => Promise<HandlerResult>,
+  ): Promise<HandlerResult> {
+    return outsideRole(runtime, context.transaction, async (inRole) => {
+      const sagaKey = { saga: runtime.name, key, tenantId: context.tenantId }
+      const found = await runtime.inbox().sagas.lock(sagaKey, context.transaction)
+      const record = found ?? blankOf(sagaKey, runtime, context[storedMessageKey])
+      return decide(new Turn(runtime, context, record, inRole))
+    })
   }
 
-  private constructor(runtime: Runtime, context: Context, record: SagaRecord) {
+  private constructor(runtime: Runtime, context: Context, record: SagaRecord, inRole: InRole) {
     this.runtime = runtime
     this.message = context[storedMessageKey]
     this.record = record
@@ -71,10 +82,23 @@ export class Turn {
     this.pendingJobs = record.progress.pendingJobs
     this.catchUp = record.progress.catchUp
     this.#context = context
+    this.#inRole = inRole
   }
 
-  /** Runs code of the application, and saves the state that it returns. */
-  async run(name: string, step: (saga: SagaContext<string>) => unknown): Promise<HandlerResult> {
+  /** Replaces an ended instance with a blank. Its new id keeps the reports of earlier jobs out. */
+  restart(): void {
+    this.record = blankOf(this.record, this.runtime, this.message)
+    this.timeouts.clear()
+    this.pendingJobs = 0
+    this.#isRestart = true
+  }
+
+  /** Runs code of the application, and saves the state that it returns. The bus stores what `resultOf` answers for a job. */
+  async run(
+    name: string,
+    step: (saga: SagaContext<string>) => unknown,
+    resultOf: (state: unknown) => unknown,
+  ): Promise<HandlerResult> {
     const { runtime, record } = this
     const { messageId, tenantId, correlationId, headers, attempt, signal, now, transaction } = this.#context
     const isStart = record.status === 'waiting'
@@ -126,24 +150,26 @@ export class Turn {
         if (next.status === 'running') next.status = 'completed'
       },
     }
-    let state: unknown
-    try {
-      state = await step(saga)
-    } finally {
-      next.isOpen = false
-      // A job has to be counted even if its send was not awaited.
-      await Promise.all(writes)
-    }
+    const state = await this.#inRole(async () => {
+      try {
+        return await step(saga)
+      } finally {
+        next.isOpen = false
+        // A job has to be counted even if its send was not awaited.
+        await Promise.all(writes)
+      }
+    })
     if (isRetryOrReject(state)) return state
     if (next.status !== 'running')
       for (const timeout of [...this.timeouts.keys(), ...this.timers.keys()])
         this.timers.set(timeout, undefined)
-    return this.save(name, {
+    await this.save(name, {
       status: next.status,
       version: runtime.state.version,
       body: await runtime.codec.encode(state),
       ...(isStart && { correlationId: correlationOf(this.message) }),
     })
+    return resultOf(state) as HandlerResult
   }
 
   /** Puts messages at the end of the instance's ordering key. Those that are ahead of them there have to follow them. */
@@ -183,6 +209,7 @@ export class Turn {
       ...kept,
       ...keptKeysOf({ ...record, ...change }),
     }
+    if (this.#isRestart) await this.remove()
     await runtime.inbox().sagas.save({ ...record, ...change, progress }, [...this.#jobIds], transaction)
   }
 
@@ -191,7 +218,7 @@ export class Turn {
     return this.runtime.inbox().sagas.findUnkeyed(this.message.id, this.#context.transaction)
   }
 
-  /** Deletes a waiting instance. */
+  /** Deletes an instance that is waiting or has ended. */
   async remove(): Promise<undefined> {
     await this.runtime.inbox().sagas.remove(this.record, this.#context.transaction)
   }
@@ -242,5 +269,19 @@ export class Turn {
       this.runtime.onRollback(() => this.#jobIds.delete(receipt.id))
     }
     return receipt
+  }
+}
+
+function blankOf({ saga, key, tenantId }: SagaKey, { state }: Runtime, message: StoredMessage): SagaRecord {
+  return {
+    saga,
+    key,
+    tenantId,
+    id: uuidV7(),
+    status: 'waiting',
+    correlationId: correlationOf(message),
+    version: state.version,
+    body: undefined,
+    progress: { timeouts: {}, pendingJobs: 0, steps: [] },
   }
 }

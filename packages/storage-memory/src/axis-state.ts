@@ -17,6 +17,8 @@ export class AxisState {
   queued = 0
   onDeadLetter: ((row: Row, now: number) => void) | undefined
   onSuccess: ((row: Row, now: number) => void) | undefined
+  /** Called when an unfinished row is deleted. */
+  onPurge: ((row: Row) => void) | undefined
   #sequence = 0
   #generation = 0
   #ticket = 0
@@ -104,7 +106,10 @@ export class AxisState {
 
   /** Deletes a row permanently. */
   forget(row: Row): void {
-    if (row.place === 'queue') this.dequeue(row, 'gone')
+    if (row.place === 'queue') {
+      this.dequeue(row, 'gone')
+      this.onPurge?.(row)
+    }
     if (row.place === 'dead') this.unpark(row)
     this.history.forgetTexts(row.message.id)
     row.place = 'gone'
@@ -117,6 +122,13 @@ export class AxisState {
   unpark(row: Row): void {
     this.history.keep(row)
     row.isSetAside = false
+    this.unblock(row)
+  }
+
+  /** Lets the ordering key of a dead letter continue without it. */
+  skip(row: Row): void {
+    if (row.message.orderingKey === undefined || !blocksKey(row)) return
+    row.isSetAside = true
     this.unblock(row)
   }
 

@@ -31,7 +31,7 @@ export interface SagaProgress {
 
 /** A stored instance. */
 export interface SagaRecord extends SagaKey {
-  /** A UUIDv7. It differs if the key is used again after retention. */
+  /** A UUIDv7. It differs if the key is used again. */
   readonly id: string
   /** Where it stands. */
   readonly status: SagaStatus
@@ -59,25 +59,40 @@ export interface SagaFilter {
 
 /** The instances of a service's sagas. */
 export interface SagaStore<TTransaction = unknown> {
+  /** Whether a purged job reports as cancelled, and a success without a result reports the empty one. @defaultValue false */
+  readonly reportsEveryEnd?: boolean
   /** Locks a key until the transaction ends, even if it has no instance, and returns its instance. */
   lock(key: SagaKey, transaction: TTransaction): Promise<SagaRecord | undefined>
   /**
    * Writes a locked instance. `jobIds` are inbox rows that this transaction has written. When one of them first gets a
    * result, is cancelled or becomes a dead letter, the store appends a report in the same commit: for the saga's group, with
    * the instance's key as ordering key. Those that a savepoint has undone are subtracted from `pendingJobs`.
+   * A dead letter that is reported does not block its own ordering key.
    */
   save(record: SagaRecord, jobIds: readonly string[], transaction: TTransaction): Promise<void>
-  /** Deletes a locked instance that is `waiting`. */
+  /** Deletes a locked instance that is `waiting` or has ended. The key stays locked, and `save` can give it a new one. */
   remove(key: SagaKey, transaction: TTransaction): Promise<void>
   /**
    * The id of an older, unfinished inbox row of the same group and tenant that has been due, and lacks `hasSagaKey`. Timeouts
    * and reports, whose contracts begin with `litebus.saga:`, do not count. A store may bound its search.
    */
   findUnkeyed(messageId: string, transaction: TTransaction): Promise<string | undefined>
+  /**
+   * If the transaction has taken a role that cannot write instances, returns to that of the connection, and resolves to a
+   * function that takes the role again. @defaultValue the role stays
+   */
+  suspendRole?(transaction: TTransaction): Promise<(() => Promise<unknown>) | undefined>
   /** Reads a committed instance. */
   read(key: SagaKey): Promise<SagaRecord | undefined>
   /** Committed instances, in the order of their ids. */
   list(filter: SagaFilter, range: ListRange): Promise<readonly Listed<Omit<SagaRecord, 'body'>>[]>
+  /**
+   * Like `list`, for the instances that need an operator. Either a dead letter that is not set aside has their group and
+   * key, or they have `pendingJobs`, but neither an unfinished job nor an unfinished message. @defaultValue none
+   */
+  listStuck?(filter: SagaFilter, range: ListRange): ReturnType<SagaStore['list']>
+  /** The message ids of up to `limit` jobs of an instance that have not ended. @defaultValue none */
+  jobIdsOf?(instanceId: string, limit: number): Promise<readonly string[]>
   /** Deletes up to `limit` instances that ended at least `retentionMs` ago, and returns their number. */
   prune(saga: string, request: { readonly retentionMs: number; readonly limit: number }): Promise<number>
 }
