@@ -4,7 +4,7 @@
 -- The "line" is the ready queue of a group and priority, and a row's "place" is its ready time. A "run" is the rows of
 -- one ordering key in one lease. docs/contributing/leasing.md has the rules.
 --
--- Generated: run test/integration/schema-file.test.ts with LITEBUS_UPDATE_SCHEMA=1. The comments are in test/schema-comments.ts.
+-- Generated: run test/integration/schema-file.test.ts with LITEBUS_UPDATE_SCHEMA=1. The comments are in test/schema-comments.
 
 -- ======== 1. Sequences ========
 

@@ -2,7 +2,8 @@ import { readFile, writeFile } from 'node:fs/promises'
 import { expect, it } from '@jest/globals'
 import pg from 'pg'
 import { postgres } from '../../../../integration-tests/support/services/index.ts'
-import { objectComments, releasedComments, tableComments } from '../schema-comments.ts'
+import { objectComments, releasedComments } from '../schema-comments/objects.ts'
+import { tableComments } from '../schema-comments/tables.ts'
 
 const file = new URL('../../schema.sql', import.meta.url)
 
@@ -12,7 +13,7 @@ const header = `-- The schema after all migrations, for reading and review. To i
 -- The "line" is the ready queue of a group and priority, and a row's "place" is its ready time. A "run" is the rows of
 -- one ordering key in one lease. docs/contributing/leasing.md has the rules.
 --
--- Generated: run test/integration/schema-file.test.ts with LITEBUS_UPDATE_SCHEMA=1. The comments are in test/schema-comments.ts.`
+-- Generated: run test/integration/schema-file.test.ts with LITEBUS_UPDATE_SCHEMA=1. The comments are in test/schema-comments.`
 
 const definitions = `
 with relation as (select * from pg_class where relnamespace = 'litebus'::regnamespace), object (kind, owner, name, text) as (

@@ -1,16 +1,13 @@
 import { afterAll, expect, it } from '@jest/globals'
 import { createTestBus } from '@litebus/bus/testing'
 import { defineHandler } from '@litebus/core'
-import { readSaga } from '../../src/index.ts'
+import { readSaga } from '@litebus/saga'
 import { postgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
-import { openConsole } from '../../../console/test/arrange.ts'
-import { testedLibraries } from '../../../../integration-tests/support/libraries/tested-libraries.ts'
-import {
-  openInstallation,
-  writeGrants,
-} from '../../../../integration-tests/support/operations/installation.ts'
-import { journalSaga, noted, opened, work } from '../../../../integration-tests/support/sagas/journal-saga.ts'
-import { until } from '../../../../integration-tests/support/services/eventually.ts'
+import { openConsole } from '../../../../packages/console/test/arrange.ts'
+import { testedLibraries } from '../../../support/libraries/tested-libraries.ts'
+import { openInstallation, writeGrants } from '../../../support/operations/installation.ts'
+import { journalSaga, noted, opened, work } from '../../../support/sagas/journal-saga.ts'
+import { until } from '../../../support/services/eventually.ts'
 
 const installation = await openInstallation()
 afterAll(() => installation[Symbol.asyncDispose]())
