@@ -6,7 +6,7 @@ import type { SagaContext, SagaOptions, SagaStep, StepHandlers } from './types.t
 type Options = SagaOptions<unknown, string>
 
 /** The part of a step that answers a job. */
-export interface Answering {
+interface Answering {
   readonly result?: (state: unknown, message: unknown) => unknown
 }
 
