@@ -390,6 +390,9 @@ CREATE TABLE litebus.saga_job (
 -- The jobs of an instance.
 CREATE INDEX saga_job_instance ON litebus.saga_job USING btree (instance_id);
 
+-- Sets is_awaited on the queue row of a job.
+CREATE TRIGGER saga_await_job AFTER INSERT ON litebus.saga_job FOR EACH ROW EXECUTE FUNCTION litebus.saga_await_job();
+
 -- Appends the report of a job for its saga.
 CREATE CONSTRAINT TRIGGER saga_report_plain AFTER UPDATE ON litebus.saga_job DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION litebus.saga_report();
 
@@ -2228,7 +2231,8 @@ begin
   for r in
     select s.*, m.id, m.contract_version, m.tenant, m.ordering_key, m.trace, m.body, coalesce(m.group_name,
     case when starts_with(m.metadata, '{"group":"') then split_part(m.metadata, '"', 4) else '' end) as failed_in,
-      "litebus"."inbox_json_members"(m.metadata) as members, m.correlation_id, m.source_id
+      "litebus"."inbox_json_members"(m.metadata) as members, m.correlation_id, m.source_id,
+      case when m.causation_id ~ '^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$' then m.causation_id::uuid end as cause
     from "litebus"."inbox_message" m, lateral (
       select distinct on (1) coalesce(l.lineage, s.group_name) as lineage, s.group_name, s.contract_name
       from "litebus"."subscription" s left join "litebus"."lineage" l using (contract_name, group_name)
@@ -2250,8 +2254,10 @@ begin
       r.trace, coalesce(nullif(r.group_name, 'default'), ''),
       case when r.members ->> 'correlationId' is not null then r.correlation_id
         when r.members ->> 'sourceId' is not null then r.source_id else v_id end);
-    -- The compensation of a saga must not wait behind the failure that causes it.
+    -- The compensation of a saga must not wait behind the failure of a command that one of its steps has sent.
     update "litebus"."inbox_dead" x set blocks = false where x.seq = new.seq
+      and exists (select from "litebus"."inbox_message" c where c.id = r.cause and coalesce(c.group_name,
+    case when starts_with(c.metadata, '{"group":"') then split_part(c.metadata, '"', 4) else '' end) = r.group_name collate "default")
       and exists (select from "litebus"."saga" s where s.key = r.ordering_key collate "default" and s.saga = r.group_name collate "default"
         and s.tenant = r.tenant collate "default" and s.status <> 'waiting');
   end loop;
@@ -2434,8 +2440,6 @@ begin
     select u.id, u.id, p_id, p_key, p_saga, p_tenant from unnest(p_jobs) u(id)
     where exists (select from "litebus"."inbox_message" m where m.id = u.id offset 0);
     get diagnostics v_sent = row_count;
-    update "litebus"."inbox_queue" q set is_awaited = true
-    where q.seq = any (array(select a.seq from "litebus"."inbox_message" a where a.id = any (p_jobs)));
     if v_sent < cardinality(p_jobs) then
       p_progress := jsonb_set(p_progress::jsonb, '{pendingJobs}',
         to_jsonb((p_progress ->> 'pendingJobs')::integer - cardinality(p_jobs) + v_sent));
@@ -2477,6 +2481,20 @@ begin
     where q.seq < t.seq and m.tenant = t.tenant and not starts_with(q.contract, 'litebus.saga:')
       and (q.due_at is null or q.due_at <= t.created_at or q.attempts > 0 or q.was_released)
       and strpos(coalesce(m.metadata, ''), '"hasSagaKey":true') = 0 limit 1), '');
+end $function$;
+
+-- Sets is_awaited on the queue row of a job.
+CREATE OR REPLACE FUNCTION litebus.saga_await_job()
+ RETURNS trigger
+ LANGUAGE plpgsql
+ SECURITY DEFINER
+ SET enable_seqscan TO 'off'
+ SET search_path TO 'pg_catalog', 'pg_temp'
+AS $function$
+begin
+  update "litebus"."inbox_queue" q set is_awaited = true
+    where q.seq = any (array(select a.seq from "litebus"."inbox_message" a where a.id = any (array[new.id])));
+  return null;
 end $function$;
 
 -- Makes a job that leaves the queue report at the commit, unless it has reported by then.
@@ -2530,8 +2548,6 @@ begin
   elsif new.moved_to is not null then
     insert into "litebus"."saga_job" (id, sent_id, instance_id, ordering_key, saga, tenant)
     values (new.moved_to, m.sent_id, m.instance_id, m.ordering_key, m.saga, m.tenant) on conflict do nothing;
-    update "litebus"."inbox_queue" q set is_awaited = true
-    where q.seq = any (array(select a.seq from "litebus"."inbox_message" a where a.id = any (array[new.moved_to])));
     return null;
   else
     v_outcome := jsonb_build_object('result', new.result);

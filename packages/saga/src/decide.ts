@@ -14,11 +14,7 @@ const unkeyedWaitMs = 15 * 60_000
 export async function onMessage(turn: Turn, route: Route, message: unknown): Promise<HandlerResult> {
   const { record, runtime } = turn
   const { contract, start, on } = route
-  if (record.status !== 'waiting') {
-    const handle = (): Promise<HandlerResult> => afterStart(turn, route, message)
-    // The caller of a job would not get the result of a copy.
-    return (start?.result ?? on?.result) === undefined ? inOrder(turn, handle) : handle()
-  }
+  if (record.status !== 'waiting') return inOrder(turn, () => afterStart(turn, route, message))
   const kept = decodeKept(record.body)
   if (start !== undefined) {
     turn.timers.set(startTimeout, undefined)
@@ -135,8 +131,7 @@ export async function onReport(
 /** Kept messages return to the end of the ordering key, so a message that has arrived since moves behind them. */
 async function inOrder(turn: Turn, handle: () => Promise<HandlerResult>): Promise<HandlerResult> {
   if (turn.catchUp === undefined || wasKept(turn.message)) return handle()
-  await turn.requeue([copyOf(turn.message, turn.record.key)])
-  return turn.save()
+  return turn.moveTo(copyOf(turn.message, turn.record.key))
 }
 
 function begin(

@@ -14,12 +14,13 @@ import {
 } from '@litebus/core'
 import {
   definedOptions,
+  type Lease,
   type NewMessage,
   type SagaHost,
   type SagaKey,
   type SagaRecord,
 } from '@litebus/core/adapter'
-import { isJob, isRetryOrReject, storedMessageKey, timerOfSaga } from '@litebus/core/internal'
+import { isJob, isRetryOrReject, leaseKey, storedMessageKey, timerOfSaga } from '@litebus/core/internal'
 import type { Signal } from './contracts.ts'
 import { correlationOf, keptKeysOf } from './kept.ts'
 import type { Definition } from './options.ts'
@@ -32,7 +33,7 @@ const recordedSteps = 20
 /** The context of a saga's handler. */
 export type Context = TransactionalBusContext<unknown> &
   ClockContext &
-  Partial<StepMethods> & { readonly [storedMessageKey]: StoredMessage }
+  Partial<StepMethods> & { readonly [storedMessageKey]: StoredMessage; readonly [leaseKey]?: Lease }
 
 /** A saga in one bus. */
 export interface Runtime extends Definition, SagaHost {
@@ -216,6 +217,15 @@ export class Turn {
   /** The id of an older, unfinished message that may be for this instance, but lacks its key. */
   async findUnkeyed(): Promise<string | undefined> {
     return this.runtime.inbox().sagas.findUnkeyed(this.message.id, this.#context.transaction)
+  }
+
+  /** Requeues a copy of the message in its place. The caller of a job gets the result of that copy. */
+  async moveTo(copy: NewMessage): Promise<HandlerResult> {
+    await this.requeue([copy])
+    await this.save()
+    const { [leaseKey]: lease } = this.#context
+    if (lease !== undefined) lease.movedTo = copy.id
+    return undefined
   }
 
   /** Deletes an instance that is waiting or has ended. */

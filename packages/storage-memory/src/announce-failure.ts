@@ -48,9 +48,10 @@ export function announceFailure(
       causationId: messageId,
     }),
   )
-  const { orderingKey: key } = message
+  const { orderingKey: key, causationId = '' } = message
+  const saga = state.byId.get(causationId)?.message.group ?? ''
   // The compensation of a saga must not wait behind the failure that causes it.
-  if (key !== undefined && [...groups.values()].some((saga) => sagas.hasStarted({ saga, key, tenantId })))
+  if (key !== undefined && [...groups.values()].includes(saga) && sagas.hasStarted({ saga, key, tenantId }))
     state.skip(row)
   const transaction = transactions.begin()
   append({ state, transactions, transaction, now, maxPendingRows: Infinity }, reactions)

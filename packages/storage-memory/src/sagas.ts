@@ -68,9 +68,20 @@ export function createMemorySagas(state: AxisState, transactions: Transactions, 
   }
   const jobIdsOf = (instanceId: string): string[] =>
     [...jobs.committed].flatMap(([id, job]) => (job.instanceId === instanceId ? id : []))
-  const isStuck = ({ id, saga: group, tenantId = '', key: orderingKey, progress }: SagaRecord): boolean => {
+  const isStuck = ({
+    id,
+    saga: group,
+    tenantId = '',
+    key: orderingKey,
+    status,
+    progress,
+  }: SagaRecord): boolean => {
     const lane = state.groups.get(group)?.lanes.get(laneIdOf({ group, tenantId, orderingKey }) ?? '')
-    return lane === undefined ? progress.pendingJobs > 0 && jobIdsOf(id).length === 0 : lane.letters.size > 0
+    return lane === undefined
+      ? progress.pendingJobs > 0 && jobIdsOf(id).length === 0
+      : [...lane.letters].some(
+          ({ failures }) => status !== 'running' || failures.at(-1)?.code !== 'SAGA_ENDED',
+        )
   }
   const listWhere =
     (isWanted: (record: SagaRecord) => boolean): SagaStore['list'] =>

@@ -40,7 +40,6 @@ import type { AxisNames } from './schema/names.ts'
 import type { SchemaManager } from './schema/schema-manager.ts'
 import { completeIn } from './settle/complete-in.ts'
 import { completeInTransaction } from './settle/complete-in-transaction.ts'
-import type { EndingLease } from './settle/endings.ts'
 import { release } from './settle/release.ts'
 import { renew } from './settle/renew.ts'
 import { settle } from './settle/settle.ts'
@@ -211,7 +210,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       }),
     }),
     async forward(lease, messages) {
-      const moved: EndingLease = { ...lease, movedTo: messages[0]?.id }
+      const moved = { ...lease, movedTo: messages[0]?.id }
       const result = await leaser.completeInTransaction(moved, async (transaction) => {
         await append(messages, { transaction })
       })

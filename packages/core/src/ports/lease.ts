@@ -15,6 +15,8 @@ export interface Lease {
   readonly generation: string
   /** The result of a job, set by the holder. An inbox with `jobs` stores it if this lease completes the message. */
   result?: string | undefined
+  /** Set instead of `result` if the completion appends a copy of the job: the id of that copy, which readers then follow. */
+  movedTo?: string | undefined
 }
 
 /** One failed attempt. */

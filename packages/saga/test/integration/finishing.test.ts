@@ -58,6 +58,37 @@ describe.each(storageKinds)('a saga in %s', (kind) => {
     expect([ran, await bus.codes()]).toEqual([expected, ['BAD']])
   })
 
+  it('leaves the key of a command blocked that it has not sent', async () => {
+    const saga = journalSaga({
+      steps: ({ start, on }) => [
+        start(opened, { key, handle: () => [] }),
+        on(failureOf(command), { key, handle: (_, state) => state }),
+      ],
+    })
+    await using bus = await open(saga, {
+      handlers: [defineHandler({ contract: command, handle: (code) => reject({ code }) })],
+    })
+    await bus.begin()
+    for (const code of ['FIRST', 'SECOND'])
+      await bus.deliver(command, code, { orderingKey: id, causationId: 'no uuid' })
+    expect(await bus.codes()).toEqual(['FIRST'])
+  })
+
+  it('is not stuck because a message was late for its predecessor', async () => {
+    const saga = journalSaga({
+      steps: ({ start, on }) => [
+        start(opened, { key, restart: true, handle: () => [] }),
+        on(noted, { key, handle: (_, state, { complete }) => (complete(), state) }),
+      ],
+    })
+    await using bus = await open(saga)
+    await bus.begin()
+    for (const text of ['end', 'late']) await bus.note(text)
+    await bus.begin()
+    const { items } = await createServiceOperations({ storage: bus.storage }).sagas({ stuck: true })
+    expect([items, await bus.codes()]).toEqual([[], ['SAGA_ENDED']])
+  })
+
   it('compensates behind a failed job with an ordering key', async () => {
     const jobAfter: Record<string, string> = { start: 'bad', 'bad BAD': 'undo' }
     await using bus = await open(
@@ -122,7 +153,7 @@ describe.each(storageKinds)('a saga in %s', (kind) => {
       journalSaga({ after: (text, { send }) => text !== 'bad' || send(work, 'slow', { afterMs: hour }) }),
     )
     await bus.begin({ text: 'bad', does: 'sendJob' })
-    expect(await bus.storage.inbox.purge({ contracts: [work.name] })).toBe(2)
+    expect(await bus.storage.inbox.purge({ states: ['awaiting', 'parked'] })).toBe(2)
     await bus.advance(hour)
     expect(await bus.state()).toEqual(['bad', 'bad BAD', 'slow cancelled'])
     expect((await bus.storage.inbox.query({ contracts: [work.name] })).records).toEqual([])

@@ -46,6 +46,15 @@ describe.each(storageKinds)('a job for a saga in %s', (kind) => {
     },
   )
 
+  it.each([false, true])('keeps its place behind kept messages; own transaction: %s', async (isOwn) => {
+    await using bus = await open(isOwn)
+    await bus.note('end')
+    await bus.send(create, 'a')
+    const { id: jobId } = await bus.send(append, 'b')
+    await bus.runUntilIdle()
+    expect(await bus.jobOf(append, jobId).status()).toEqual({ state: 'succeeded', result: 'a,late' })
+  })
+
   it('fails if no step runs', async () => {
     await using bus = await open()
     expect(await bus.ask(append, 'a')).toMatchObject(failed('SAGA_NOT_STARTED'))

@@ -13,7 +13,10 @@ export async function purge(
   { filter, limit }: { readonly filter: MessageFilter; readonly limit: number },
 ): Promise<number> {
   const { joins, conditions, values } = filterSql(axis, filter)
+  // Purging a job appends its report to a saga, which must stay.
+  const [last] = await database.read('purge messages', `select max(m.seq)::text from ${axis.message} m`, [])
   const free = [
+    `m.seq <= $${String(values.length + 2)}::bigint`,
     ...conditions,
     '(q.seq is null or q.lease_expires_at is null or q.lease_expires_at <= clock_timestamp())',
   ]
@@ -25,7 +28,7 @@ export async function purge(
       const chosen = await run(
         `select m.seq::text, (q.seq is not null)::text from ${joins} where ${where(free)}
         order by m.seq limit $${String(values.length + 1)}::bigint`,
-        [...values, count],
+        [...values, count, last?.[0]],
       )
       if (chosen.length === 0) return 0
       return deleteRows(run, axis, chosen)

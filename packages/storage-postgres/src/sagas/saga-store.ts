@@ -124,10 +124,10 @@ function unfinishedJobs({ sagaJob, inbox }: Names, instanceId: string): string {
     where j.instance_id = ${instanceId}`
 }
 
-/** The condition of `listStuck`, for an instance `s`. */
+/** The condition of `listStuck`, for an instance `s`. If it runs, a `SAGA_ENDED` letter was for its predecessor. */
 function isStuck(names: Names): string {
   const lane = `(${laneIdSql('s.saga')})`
-  return `(select exists (${blockingLetters(names.inbox, lane)})
+  return `(select exists (${blockingLetters(names.inbox, lane)} and (s.status <> 'running' or d.code <> 'SAGA_ENDED'))
       or (s.progress ->> 'pendingJobs')::integer > 0 and not exists (${unfinishedJobs(names, 's.id')})
         and not exists (select from ${names.inbox.queue} q where ${rowsOfLane(lane, '0')})
     from (select s.tenant, s.key as ordering_key) m)`

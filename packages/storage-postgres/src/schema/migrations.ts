@@ -125,9 +125,9 @@ export const migrations: readonly Migration[] = [
   {
     version: 5,
     marker: 'outbox_queue.turn_runs',
-    name: 'turns of ordering keys, and a bound on identity locks',
+    name: 'turns of ordering keys, a bound on identity locks, and reports of all jobs of sagas',
     isAdditive: true,
-    functions: '(inbox|outbox)_json_members|saga_defer_report',
+    functions: '(inbox|outbox)_json_members|saga_(await_job|defer_report)',
     statements: (names) => [
       ...[names.inbox, names.outbox].flatMap((axis) => [
         `alter table ${axis.queue} add column turn_runs smallint`,

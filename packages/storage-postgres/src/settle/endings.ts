@@ -1,19 +1,13 @@
 import type { Lease } from '@litebus/core/adapter'
 import type { AxisNames } from '../schema/names.ts'
 
-/** A lease with what its completion records. */
-export interface EndingLease extends Lease {
-  /** The row that replaces it. */
-  readonly movedTo?: string | undefined
-}
-
 /** Whether the completion has more to record than its time. */
-export function hasEnding({ result, movedTo }: EndingLease): boolean {
+export function hasEnding({ result, movedTo }: Lease): boolean {
   return (result ?? movedTo) !== undefined
 }
 
 /** The argument of {@link recordEndings}. */
-export function endingsOf(leases: readonly EndingLease[]): string {
+export function endingsOf(leases: readonly Lease[]): string {
   const endings = leases
     .filter(hasEnding)
     .map(({ sequence, result, movedTo }) => [sequence, { result, movedTo }])

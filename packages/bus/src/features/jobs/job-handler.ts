@@ -59,6 +59,7 @@ export function asJobHandler<TTransaction>(
         'expected an inbox that supports jobs, found an older one; update @litebus/inbox',
       )
     lease.result = undefined
+    lease.movedTo = undefined
 
     // Taken first: a missing key must not fail a handler that has had its effects.
     const key = encryption && (handlerKeyOf(context) ?? (await cipherOf(encryption).keyFor(context.tenantId)))
@@ -67,6 +68,7 @@ export function asJobHandler<TTransaction>(
     const run: { completed?: Promise<void>; result?: unknown; refusal?: unknown } = {}
     const completeIn = context.completeIn
     const keep = async (result: unknown): Promise<void> => {
+      if (lease.movedTo !== undefined) return
       const text = await encodeResult(contract, result).catch((error: unknown) => {
         run.refusal = error
         throw error

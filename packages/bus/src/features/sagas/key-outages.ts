@@ -17,7 +17,8 @@ export function createKeyOutageCheck(clock: Clock): (error: unknown) => boolean 
     const { cause } = error as Error
     const isUnknownKey = cause === undefined || isLiteBusError(cause, 'OPTIONS_INVALID')
     if (isUnknownKey) return false
-    if (!deadlines.has(keyId) && deadlines.size < maxKeys) deadlines.set(keyId, clock.monotonic() + holdMs)
+    if (!deadlines.has(keyId)) deadlines.set(keyId, clock.monotonic() + holdMs)
+    if (deadlines.size > maxKeys) deadlines.delete(deadlines.keys().next().value ?? '')
     return clock.monotonic() < (deadlines.get(keyId) ?? -Infinity)
   }
 }

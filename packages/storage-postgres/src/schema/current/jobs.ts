@@ -18,7 +18,8 @@ declare
 begin
   for r in
     select s.*, m.id, m.contract_version, m.tenant, m.ordering_key, m.trace, m.body, ${groupOf('m')} as failed_in,
-      ${membersOf(inbox, 'm.metadata')} as members, m.correlation_id, m.source_id
+      ${membersOf(inbox, 'm.metadata')} as members, m.correlation_id, m.source_id,
+      case when m.causation_id ~ '^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$' then m.causation_id::uuid end as cause
     from ${inbox.message} m, lateral (
       select distinct on (1) coalesce(l.lineage, s.group_name) as lineage, s.group_name, s.contract_name
       from ${subscription} s left join ${lineage} l using (contract_name, group_name)
@@ -40,8 +41,9 @@ begin
       r.trace, coalesce(nullif(r.group_name, '${defaultGroup}'), ''),
       case when r.members ->> 'correlationId' is not null then r.correlation_id
         when r.members ->> 'sourceId' is not null then r.source_id else v_id end);
-    -- The compensation of a saga must not wait behind the failure that causes it.
+    -- The compensation of a saga must not wait behind the failure of a command that one of its steps has sent.
     update ${inbox.dead} x set blocks = false where x.seq = new.seq
+      and exists (select from ${inbox.message} c where c.id = r.cause and ${groupOf('c')} = r.group_name collate "default")
       and exists (select from ${saga} s where s.key = r.ordering_key collate "default" and s.saga = r.group_name collate "default"
         and s.tenant = r.tenant collate "default" and s.status <> 'waiting');
   end loop;

@@ -21,6 +21,7 @@ export function sagaFunctions(names: Names): readonly string[] {
     lockFunction(names),
     saveFunction(names),
     reportFunction(names),
+    awaitJobFunction(names),
     deferReportFunction(names),
   ]
 }
@@ -97,7 +98,6 @@ begin
     select u.id, u.id, p_id, p_key, p_saga, p_tenant from unnest(p_jobs) u(id)
     where exists (select from ${names.inbox.message} m where m.id = u.id offset 0);
     get diagnostics v_sent = row_count;
-    ${markAwaited(names, 'p_jobs')};
     if v_sent < cardinality(p_jobs) then
       p_progress := jsonb_set(p_progress::jsonb, '{pendingJobs}',
         to_jsonb((p_progress ->> 'pendingJobs')::integer - cardinality(p_jobs) + v_sent));
@@ -124,11 +124,23 @@ export function plainReports(names: Names): readonly string[] {
   return [
     `alter table ${inbox.queue} add column is_awaited boolean`,
     markAwaited(names, `array(select j.id from ${sagaJob} j)`),
+    `create trigger saga_await_job after insert on ${sagaJob} for each row execute function ${names.fn('saga_await_job')}()`,
     `create trigger saga_defer_report after delete on ${inbox.queue} for each row
   when (old.is_awaited) execute function ${names.fn('saga_defer_report')}()`,
     `create constraint trigger saga_report_plain after update on ${sagaJob} initially deferred for each row
   execute function ${names.fn('saga_report')}()`,
   ]
+}
+
+/** Runs as the owner, since the role of a step need not be allowed to update the queue. */
+function awaitJobFunction(names: Names): string {
+  return `create or replace function ${names.fn('saga_await_job')}() returns trigger
+${settings} security definer set search_path = pg_catalog, pg_temp
+as $litebus$
+begin
+  ${markAwaited(names, 'array[new.id]')};
+  return null;
+end $litebus$`
 }
 
 /** Queues `saga_report_plain`. As a trigger of the queue, that would fire early if a handler has made all constraints immediate. */
@@ -174,7 +186,6 @@ begin
   elsif new.moved_to is not null then
     insert into ${sagaJob} (id, sent_id, instance_id, ordering_key, saga, tenant)
     values (new.moved_to, m.sent_id, m.instance_id, m.ordering_key, m.saga, m.tenant) on conflict do nothing;
-    ${markAwaited(names, 'array[new.moved_to]')};
     return null;
   else
     v_outcome := jsonb_build_object('result', new.result);
