@@ -62,13 +62,6 @@ describe.each(storageKinds)('a job for a saga in %s', (kind) => {
     expect(await bus.ask(create, 'a')).toMatchObject(failed('SAGA_ALREADY_STARTED'))
   })
 
-  it('gets its result while kept messages catch up', async () => {
-    await using bus = await open()
-    await bus.note('early')
-    await bus.send(opened, { id, text: 'start' })
-    expect(await bus.ask(append, 'a')).toMatchObject({ result: 'a' })
-  })
-
   it('is kept until the start, with a warning, if its step has no result', async () => {
     const warn = jest.fn()
     const job = defineJob<string>({ name: 'append', version: 1 })

@@ -37,6 +37,7 @@ export async function completeIn(
       lease.generation,
       lease.owner,
       lease.result ?? null,
+      lease.movedTo ?? null,
     ])
     if (transactionId === '') return undefined
     return {
@@ -74,6 +75,6 @@ function completion({ queue, done }: AxisNames): GuardedText {
       delete from ${queue} q
       where q.seq = $1::bigint and q.generation = $2::bigint and q.owner = $3::text and ${condition} returning q.seq
     ), d as (
-      insert into ${done} (seq, ended_at, result) select q.seq, clock_timestamp(), $4::text from q
+      insert into ${done} (seq, ended_at, result, moved_to) select q.seq, clock_timestamp(), $4::text, $5::text::uuid from q
     ) select case when ${condition} then coalesce((select pg_current_xact_id()::text from q), '') end${furtherColumns}`
 }
