@@ -125,7 +125,7 @@ export class Instance {
     const { gate, world } = this.#environment
     if ('transaction' in operation) {
       if (place.skipsTransactions) return this.perform(operation.transaction, place)
-      if (operation.retried && !operation.parallel && this.#isFirst(place))
+      if (operation.retried && !operation.parallel && !commitsInPart(operation) && this.#isFirst(place))
         await this.#transact(
           { ...operation, throws: true },
           { ...place, ...(place.run && { run: { ...place.run, set: new Set(place.run.set) } }) },
@@ -319,4 +319,9 @@ export class Instance {
   report(error: unknown): void {
     if (this.process.isAlive && !isDeadlock(error)) this.#environment.journal.errors.push(String(error))
   }
+}
+
+/** Whether a transaction has an independent one inside, whose messages each try would rightly send anew. */
+function commitsInPart({ transaction }: Extract<Operation, { transaction: unknown }>): boolean {
+  return transaction.some((one) => 'transaction' in one && (one.independent === true || commitsInPart(one)))
 }
