@@ -153,6 +153,8 @@ export class Journal {
   readonly orderedRequests: { label: string; isVictim: boolean }[] = []
   /** The size and duration of a `flood`, and the lease calls of its group while it lasted. */
   flood: { rows: number; leaseCalls: number; ms: number } | undefined
+  /** Messages whose first recorded lease was not their first: a crash has cut off the response to that one. */
+  readonly leasedUnseen = new Set<string>()
   /** The lease calls of the group `mail`. */
   leaseCalls = 0
   /** The rows that a database has read from its inbox queues. */

@@ -209,11 +209,12 @@ function* delays({ runs, dueMs, isCalm, isInstant }: Journal) {
 }
 
 /** The batches that no other overlapped, and the jobs of backlogs, each of which is ready from its commit on. */
-function lineOf({ batches, limits }: Journal, { firsts, subscribersOf, isDisplaced }: Facts) {
+function lineOf({ batches, limits, leasedUnseen }: Journal, { firsts, subscribersOf, isDisplaced }: Facts) {
   const alone = batches.filter((one) => !batches.some((other) => other !== one && overlap(one, other)))
   const jobs = firsts.filter(
     (call) =>
       call.label.includes('backlog') &&
+      !leasedUnseen.has(call.label) &&
       !isDisplaced(call) &&
       subscribersOf(call).every(({ movedAt }) => movedAt === Infinity),
   )

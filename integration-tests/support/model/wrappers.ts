@@ -23,6 +23,9 @@ export function recordLeases(
     const priorities = batch.envelopes.map(({ message }) => message.priority)
     const messageIds = batch.envelopes.map(({ message }) => message.originalId ?? message.id)
     const owner = `${request.owner}${request.except ? ' unhandled' : ''}`
+    for (const [index, { attempt }] of batch.envelopes.entries())
+      if (attempt > 1 && !journal.batches.some((one) => one.messageIds.includes(String(messageIds[index]))))
+        journal.leasedUnseen.add(String(labels[index]))
     if (labels.length > 0)
       journal.batches.push({ ...span, end: journal.step(), owner, labels, messageIds, priorities })
     return batch
