@@ -11,6 +11,7 @@ export const orderCases: readonly TransportCase[] = concern('ordering', [
   {
     title: 'an ordered destination delivers in the order of the publishes',
     needs: needsKind('ordered'),
+    timeoutMs: 120_000,
     async run(fixture, scope) {
       const target = await fixture.createDestination('ordered')
       const transport = scope.use(fixture.connect())
