@@ -95,6 +95,8 @@ CREATE TABLE litebus.inbox_queue (
   progress text,                             -- The progress of a job
   was_released boolean,                      -- Tells a postponed row from a delayed one
   turn_runs smallint,                        -- Runs that its key has had in its current turn
+  extra_runs integer,                        -- Runs that used no attempt, and continue the backoff
+  aborted_runs integer,                      -- Runs that a stop has aborted
   is_awaited boolean,                        -- A saga waits for the report of this job
   PRIMARY KEY (seq)
 ) WITH (fillfactor=34, autovacuum_vacuum_scale_factor=0.01, autovacuum_vacuum_threshold=1000, autovacuum_analyze_scale_factor=0.05, autovacuum_vacuum_cost_delay=0);

@@ -302,9 +302,23 @@ export function readBusOptions<TTransaction>(
     },
   )
   if (checks.faults.length > 0) throw new OptionsError('bus', checks.faults)
-  return options.encryption
-    ? { ...options, encryption: cipherOf(options.encryption, options.clock) }
-    : options
+  const { worker, relay, ingress, encryption, clock } = options
+  return {
+    ...options,
+    ...(worker && { worker: withoutUndefined(worker) }),
+    ...(relay && { relay: withoutUndefined(relay) }),
+    ...(ingress && { ingress: withoutUndefined(ingress) }),
+    ...(encryption && { encryption: cipherOf(encryption, clock) }),
+  }
+}
+
+/** Drops options given as `undefined`, which would hide inherited ones. Filters stay, since processors warn of those. */
+export function withoutUndefined<T extends object>(options: T): T {
+  return Object.fromEntries(
+    Object.entries(options).filter(
+      ([name, value]) => value !== undefined || name === 'tenants' || name === 'contracts',
+    ),
+  ) as T
 }
 
 /** The named options that are set, to pass on to a part. */

@@ -1,7 +1,7 @@
 import { OptionsError, type AnyMessageHandler } from '@litebus/core'
 import { createHandlerRegistry, rangeFaults } from '@litebus/core/adapter'
 import { copyHandler, defaultGroup, handlerFaults, ignoredNames, ignoreRule } from '@litebus/core/internal'
-import type { ResolvedBusOptions, WorkerOptions } from './bus-options.ts'
+import { withoutUndefined, type ResolvedBusOptions, type WorkerOptions } from './bus-options.ts'
 
 /** One handler group of a bus. */
 export interface HandlerGroup<TTransaction> {
@@ -75,7 +75,7 @@ export function readGroups<TTransaction>(
       name,
       handlers,
       movedFrom,
-      options: { ...bus.worker, ...own },
+      options: { ...bus.worker, ...withoutUndefined(own) },
       setsRetention: own.retention !== undefined,
       removed,
       ignoreLists,

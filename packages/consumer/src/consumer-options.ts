@@ -21,6 +21,8 @@ import {
   portRules,
   retryProfileFaults,
   timeoutBudgetRule,
+  backoffDelayMs,
+  resolveRetryProfile,
   resolveTimeoutBudget,
   optional,
   required,
@@ -88,7 +90,7 @@ export interface ConsumerOptions<TTransaction = unknown> {
   /**
    * Number of deliveries after which a message is dead-lettered with code `DELIVERY_LIMIT_EXCEEDED`. Applies on brokers
    * that count deliveries, and on every broker to messages for which `contractOf` throws.
-   * @defaultValue 20
+   * @defaultValue 20, at least `retry.maxAttempts`
    */
   readonly maxDeliveries?: number
   /**
@@ -184,6 +186,8 @@ export function resolveConsumerOptions(given: ConsumerOptions): ResolvedConsumer
     ...options,
     onError: isolateErrorListener(given.onError, logger),
     timeoutBudget: resolveTimeoutBudget(given.timeoutBudget),
+    // A retry that returns its message to the broker uses a delivery.
+    maxDeliveries: given.maxDeliveries ?? Math.max(options.maxDeliveries, options.retry.maxAttempts ?? 0),
     dedup: resolveDedup(checks, given.dedup, options),
   }
   checks.that(
@@ -212,6 +216,7 @@ export function resolveConsumerOptions(given: ConsumerOptions): ResolvedConsumer
     ...lossyLimitFaults(resolved),
   ]
   if (faults.length > 0) throw new OptionsError('consumer', faults)
+  if (given.holdLimitMs === undefined) warnOfShortHold(resolved, logger)
   const classifier = guardClassifier(resolved.classifier, { logger, clock: resolved.clock })
   return Object.freeze({
     ...resolved,
@@ -266,4 +271,21 @@ function receiveOnlyFaults({
         ]
       : [],
   )
+}
+
+/** A consumer holds a delivery for the part of a delay that the broker does not apply. */
+function warnOfShortHold(
+  { retry, holdLimitMs, transport, source }: ResolvedConsumerOptions,
+  logger: Logger,
+): void {
+  const { mode, maxAttempts, backoff, retryDestination = source } = resolveRetryProfile(retry)
+  if (maxAttempts < 2 || retry.backoff === undefined || mode === 'pausePartition') return
+  const delayMs = backoffDelayMs(maxAttempts - 1, { ...backoff, jitter: 'none' }, () => 0)
+  const isCopied = mode === 'brokerDelayed' || mode === 'retryDestination'
+  const onBrokerMs = isCopied ? transport.capabilitiesOf(retryDestination).maxDelayMs : 0
+  if (delayMs > holdLimitMs + onBrokerMs)
+    logger.warn(
+      'retry.backoff exceeds the time for which a delivery is held, so retries can come early: set holdLimitMs, or use an inbox',
+      { source, delayMs, holdLimitMs },
+    )
 }

@@ -62,11 +62,16 @@ export function createConsumer<TTransaction = unknown>(given: ConsumerOptions<TT
   // Store and handlers agree on the transaction type; the code in between never inspects a transaction.
   const options = resolveConsumerOptions(given as unknown as ConsumerOptions)
   const handlers = createHandlerRegistry(options.handlers)
-  for (const { contract, maxAttempts, backoff, timeoutMs } of options.handlers.map(copyHandler)) {
+  for (const { contract, maxAttempts, backoff, timeoutMs, timeoutBudget } of options.handlers.map(
+    copyHandler,
+  )) {
+    const fields = { source: options.source, contractName: contract.name }
+    if (timeoutBudget === false && options.timeoutBudget !== undefined)
+      options.logger.warn("a consumer ignores a handler's timeoutBudget: set it on the consumer", fields)
     if ((maxAttempts ?? backoff ?? timeoutMs) === undefined) continue
     options.logger.warn(
       "a consumer ignores a handler's maxAttempts, backoff and timeoutMs: set retry and executionBudgetMs on the consumer",
-      { source: options.source, contractName: contract.name },
+      fields,
     )
   }
   const pipeline = createDeliveryPipeline({

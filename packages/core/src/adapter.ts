@@ -170,6 +170,7 @@ export {
   type LeaseFeature,
   type OpenCompletion,
   type ParkedMessage,
+  type RefundedRun,
   type RenewResult,
   type SettleOutcome,
   type SettleResult,

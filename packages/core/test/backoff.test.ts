@@ -1,7 +1,14 @@
 import { describe, expect, it } from '@jest/globals'
 import { fc } from '../../../integration-tests/support/random/fast-check.ts'
 import type { BackoffOptions } from '../src/index.ts'
-import { backoffDelayMs, backoffFaults, clampTimerMs, maxTimerMs } from '../src/adapter.ts'
+import {
+  backoffDelayMs,
+  backoffFaults,
+  clampTimerMs,
+  maxTimerMs,
+  readRetention,
+  resolveReconnect,
+} from '../src/adapter.ts'
 
 const anyNumber = fc.oneof(
   fc.double(),
@@ -91,5 +98,27 @@ describe('clampTimerMs', () => {
     [2 ** 31, maxTimerMs],
   ])('clamps %p to a delay of %p', (given, expected) => {
     expect(clampTimerMs(given)).toBe(expected)
+  })
+})
+
+describe('a default yields to an explicit option', () => {
+  const hour = 3_600_000
+
+  it.each<[BackoffOptions, number[]]>([
+    [{ kind: 'fixed', initialDelayMs: hour }, [1, 1, 1]],
+    [{ kind: 'fixed', initialDelayMs: hour, jitter: 'full' }, [0.5, 0.5, 0.5]],
+    [{ initialDelayMs: hour, jitter: 'none' }, [1, 2, 300]],
+    [{ initialDelayMs: hour, maxDelayMs: 3 * hour, jitter: 'none' }, [1, 2, 3]],
+    [resolveReconnect({ initialDelayMs: hour, jitter: 'none' }), [1, 1, 1]],
+    [resolveReconnect({ kind: 'fixed', initialDelayMs: hour }), [1, 1, 1]],
+  ])('%j waits %j hours', (given, hours) => {
+    expect([1, 2, 50].map((attempt) => backoffDelayMs(attempt, given, () => 0.5) / hour)).toEqual(hours)
+  })
+
+  it('the retention of payloads does not prolong that of identities', () => {
+    expect(readRetention({ dedupRetentionMs: hour })).toMatchObject({
+      retentionMs: hour,
+      dedupRetentionMs: hour,
+    })
   })
 })

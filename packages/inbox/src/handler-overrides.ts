@@ -10,7 +10,10 @@ export function handlerOverrides<TTransaction>(
   return {
     all: handlers
       .map(({ contract }) => registry.find(contract.name, contract.version))
-      .filter(({ maxAttempts, backoff, timeoutMs }) => (maxAttempts ?? backoff ?? timeoutMs) !== undefined),
+      .filter(
+        ({ maxAttempts, backoff, timeoutBudget, timeoutMs }) =>
+          (maxAttempts ?? timeoutBudget ?? backoff ?? timeoutMs) !== undefined,
+      ),
     of: (message) => handlerOf(registry, message),
   }
 }

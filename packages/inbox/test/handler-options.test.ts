@@ -111,11 +111,13 @@ it.each([
     await using worker = processor([handler], { maxAttempts: 1 })
     worker.start()
     await clock.advance(10_000)
+    // Without a valid delay, the backoff doubles.
+    const last = Number.isNaN(afterMs) ? 3 : 2
     expect(seen).toEqual([
       ['first', 1, 0],
       ['first', 1, 1],
-      ['first', 1, 2],
-      ['second', 1, 2],
+      ['first', 1, last],
+      ['second', 1, last],
     ])
     expect(await rows()).toMatchObject([{ state: 'succeeded', failures: [] }, { state: 'succeeded' }])
   },

@@ -7,7 +7,7 @@ export interface CircuitBreakerOptions {
   readonly failureThreshold?: number
   /** Delay before the first probe, in milliseconds. @defaultValue 500 */
   readonly initialDelayMs?: number
-  /** Maximum delay between probes, in milliseconds. The delay doubles after each failed probe. @defaultValue 15 000 */
+  /** Maximum delay between probes, in milliseconds. The delay doubles after each failed probe. @defaultValue 15 000, at least `initialDelayMs` */
   readonly maxDelayMs?: number
 }
 
@@ -31,7 +31,8 @@ export const breakerDefaults = defaultsOf(breakerShape) as Required<CircuitBreak
 
 /** Fills in the defaults. */
 export function resolveBreakerOptions(given: CircuitBreakerOptions = {}): ResolvedBreakerOptions {
-  const { failureThreshold, initialDelayMs, maxDelayMs } = withDefaults(given, breakerShape)
+  const { failureThreshold, initialDelayMs } = withDefaults(given, breakerShape)
+  const { maxDelayMs = Math.max(breakerDefaults.maxDelayMs, initialDelayMs) } = given
   // Equal jitter: the random half keeps processes from probing at the same time, and the fixed half guarantees a
   // minimum delay.
   const waits = { initialDelayMs, multiplier: 2, maxDelayMs, jitter: 'equal' } as const

@@ -1,4 +1,4 @@
-import type { StoredMessage } from '@litebus/core'
+import type { BackoffOptions, StoredMessage } from '@litebus/core'
 import { definedOptions } from '@litebus/core/adapter'
 import type { Dispatcher, DispatchOverride } from './dispatcher.ts'
 import type { SettlementPolicy } from './settlement-of.ts'
@@ -6,6 +6,8 @@ import type { SettlementPolicy } from './settlement-of.ts'
 /** The attempts, backoff and timeout that apply to a message. */
 export interface DispatchPolicy extends SettlementPolicy {
   readonly executionBudgetMs: number
+  /** The options that the handler itself has set. */
+  readonly override?: DispatchOverride
 }
 
 /** The options of a processor, combined with the overrides of its dispatcher. */
@@ -30,7 +32,8 @@ export function createDispatchPolicies(base: DispatchPolicy, { overrides }: Disp
     resolved.set(override, {
       ...base,
       maxAttempts,
-      backoff: { ...base.backoff, ...definedOptions(backoff) },
+      override,
+      backoff: mergeBackoff(base.backoff, backoff),
       executionBudgetMs: timeoutMs,
     })
   }
@@ -43,4 +46,10 @@ export function createDispatchPolicies(base: DispatchPolicy, { overrides }: Disp
     forbidsPrefetch: all.some(({ maxAttempts }) => maxAttempts <= lossesOfSuspect),
     shortestBudgetMs: Math.min(...all.map(({ executionBudgetMs }) => executionBudgetMs)),
   }
+}
+
+/** A handler does not inherit a `maxDelayMs` that would shorten its own initial delay. */
+function mergeBackoff(inherited: BackoffOptions, own: BackoffOptions): BackoffOptions {
+  const { maxDelayMs = Infinity, ...uncapped } = inherited
+  return { ...((own.initialDelayMs ?? 0) > maxDelayMs ? uncapped : inherited), ...definedOptions(own) }
 }

@@ -80,6 +80,8 @@ export interface DispatchOverride {
   readonly maxAttempts?: number
   /** Each member replaces that of `backoff`. */
   readonly backoff?: BackoffOptions
+  /** Exempts the messages from `timeoutBudget`. */
+  readonly timeoutBudget?: false
   /** Replaces `executionBudgetMs`. */
   readonly timeoutMs?: number
 }

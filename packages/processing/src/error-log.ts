@@ -3,7 +3,8 @@ import { absenceOf, errorFields } from '@litebus/core/adapter'
 import { createLogThrottle, stackFrames } from '@litebus/core/internal'
 
 /** The store operations of a processor. */
-export type StoreOperation = 'lease' | 'renewal' | 'settle' | 'settle of failures' | 'release'
+export type StoreOperation =
+  'lease' | 'renewal' | 'settle' | 'settle of failures' | 'release' | 'count of runs'
 
 /**
  * Logs recurring errors, each kind at most every 10 s, and tracks failing store operations for the health check. Errors
@@ -18,6 +19,8 @@ export interface ErrorLog {
   forget(operation: StoreOperation): void
   /** Logs that a message was not dead-lettered because a dependency of its handler seems to be down. */
   keptAlive(code: string): void
+  /** Logs, once per contract, that a message gets more runs than its handler's own `maxAttempts`. */
+  exceedsAttempts(message: StoredMessage, maxAttempts: number): void
   /** Logs a retry with the kind of failure and its stack frames. The error text goes only to `onError` and the store. */
   triedAgain(message: RetriedMessage, error: unknown): void
   /** Logs that this processor drops a message without a stored outcome. */
@@ -60,6 +63,7 @@ export function createErrorLog({ logger, clock, name: processor, store }: ErrorL
   const throttle = createLogThrottle(clock)
   /** Failing operations, and whether the failure was logged; only then is the recovery logged too. */
   const failing = new Map<StoreOperation, boolean>()
+  const exceeding = new Set<string>()
 
   const log = (what: string, error: unknown): boolean => {
     const count = throttle(what)
@@ -85,9 +89,17 @@ export function createErrorLog({ logger, clock, name: processor, store }: ErrorL
     },
     keptAlive(code) {
       const text =
-        'messages on their last attempt are retried, not dead-lettered: a dependency of their handlers seems to be down'
+        'messages on their last attempt are retried, not dead-lettered: a dependency of their handlers seems to be down; timeoutBudget: false turns this off'
       const count = throttle(text)
       if (count > 0) logger.error(text, { processor, code, count })
+    },
+    exceedsAttempts({ id: messageId, contractName }, maxAttempts) {
+      if (exceeding.has(contractName)) return
+      exceeding.add(contractName)
+      logger.warn(
+        'a handler will run more often than its maxAttempts, because a dependency seems to be down: for a strict limit, set timeoutBudget: false on the handler',
+        { processor, messageId, contractName, maxAttempts },
+      )
     },
     triedAgain({ failure, ...message }, error) {
       const count = throttle(`${message.contract} ${failure.code}`)

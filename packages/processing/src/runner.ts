@@ -11,6 +11,7 @@ import {
   createTimeoutBudget,
   type SettleOutcome,
   type Hold,
+  type RefundedRun,
   type LeasedEnvelope,
 } from '@litebus/core/adapter'
 import { hasTenantRate, inFreshContext, stackFrames, onNextTick, onNextTurn } from '@litebus/core/internal'
@@ -24,7 +25,7 @@ import { createPlainContracts } from './plain-contracts.ts'
 import type { ProcessorMetrics } from './processor-metrics.ts'
 import type { RunQueue } from './run-queue.ts'
 import { formBatch, isolate, mayHaveCommitted, splitBatch, type RunningBatch } from './running-batch.ts'
-import { settlementOf } from './settlement-of.ts'
+import { delayOf, settlementOf } from './settlement-of.ts'
 import type { ReleaseCallback, Settler, SettleCallback } from './settler.ts'
 
 /** Runs queued rows, at most `concurrency` at a time, and hands their outcomes to the settler. */
@@ -135,12 +136,31 @@ export function createRunner(options: RunnerOptions): Runner {
     done(work, answer === 'failed' ? 'persistFailed' : 'released')
   }
   const giveBack = (work: HeldWork, delayMs?: number): void => {
-    work.stage = 'settling'
-    work.isReturning = true
+    markReturning(work)
     settler.release(work, delayMs, givenBack)
   }
   const giveBackRestOfKey = (work: HeldWork, delayMs?: number): void => {
     for (const behind of queue.cutKey(work)) giveBack(behind, delayMs)
+  }
+  /** Releases a row after a run that uses no attempt. The store counts such runs, so their delay grows across instances. */
+  const refund = (work: HeldWork, kind: RefundedRun, delayAfter: (runs: number) => number): void => {
+    const works = [work, ...queue.cutKey(work)]
+    for (const each of works) markReturning(each)
+    settler.countRun(work, kind, (runs) => {
+      const delayMs = delayAfter(runs)
+      for (const each of works) if (each.stage !== 'done') giveBack(each, delayMs)
+    })
+  }
+  /** Whether a message whose last attempt has failed runs again, because `timeoutBudget` allows no more dead letters. */
+  const isKeptAlive = ({ policy }: HeldWork, { category }: Failure): boolean =>
+    policy.override?.timeoutBudget !== false && timeouts?.applies(category) === true && !timeouts.take()
+  const keepAlive = (work: HeldWork, outcome: Extract<DispatchOutcome, { kind: 'failed' }>): void => {
+    const { envelope, policy } = work
+    options.onKeptAlive(envelope.message.id, outcome.failure)
+    if (policy.override?.maxAttempts !== undefined)
+      options.errorLog.exceedsAttempts(envelope.message, policy.maxAttempts)
+    tellError(work, outcome, 'retry')
+    refund(work, 'extra', (runs) => extraRunDelayMs(work, runs, outcome.retryAfterMs))
   }
   /** Drops a row whose lease was lost. If this processor has leased the row again, the newer lease is released. */
   const leave = (work: HeldWork): void => {
@@ -213,8 +233,7 @@ export function createRunner(options: RunnerOptions): Runner {
       done(work, 'persistFailed')
       return
     }
-    work.stage = 'settling'
-    work.isReturning = true
+    markReturning(work)
     const delayMs = backoffDelayMs(attempt, work.policy.backoff, work.policy.random)
     settler.settle(
       work,
@@ -258,6 +277,10 @@ export function createRunner(options: RunnerOptions): Runner {
       unconfirmed(work, outcome)
       return
     }
+    if (settlement.kind === 'extraRun') {
+      refund(work, 'extra', (runs) => announceRelease(work.envelope, outcome, extraRunDelayMs(work, runs)))
+      return
+    }
     if (settlement.kind === 'release') {
       const delayMs = announceRelease(work.envelope, outcome, settlement.delayMs)
       giveBack(work, delayMs)
@@ -267,13 +290,8 @@ export function createRunner(options: RunnerOptions): Runner {
     const { outcome: settled } = settlement
     if (settled.kind === 'succeeded') timeouts?.succeeded()
     // Rejected messages bypass the timeout budget: a retry would not help.
-    const isLastAttempt = settled.kind === 'deadLettered' && outcome.kind === 'failed'
-    if (isLastAttempt && timeouts?.applies(settled.category) === true && !timeouts.take()) {
-      options.onKeptAlive(work.envelope.message.id, settled)
-      tellError(work, outcome, 'retry')
-      const delayMs = backoffDelayMs(work.envelope.attempt, work.policy.backoff, work.policy.random)
-      giveBack(work, delayMs)
-      giveBackRestOfKey(work, delayMs)
+    if (settled.kind === 'deadLettered' && outcome.kind === 'failed' && isKeptAlive(work, settled)) {
+      keepAlive(work, outcome)
       return
     }
     if (settled.kind !== 'succeeded') {
@@ -430,6 +448,16 @@ export function createRunner(options: RunnerOptions): Runner {
       void inFreshContext(() => abandon(work, options))
     },
   }
+}
+
+function markReturning(work: HeldWork): void {
+  work.stage = 'settling'
+  work.isReturning = true
+}
+
+/** The backoff continues as if each extra run had used an attempt. */
+function extraRunDelayMs({ envelope, policy }: HeldWork, runs: number, askedMs?: number): number {
+  return delayOf(askedMs, envelope.attempt + runs - 1, policy)
 }
 
 /**

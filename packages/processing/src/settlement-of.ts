@@ -11,10 +11,11 @@ import {
 import { cipherOf } from '@litebus/core/internal'
 import type { DispatchOutcome } from './dispatcher.ts'
 
-/** The store write for an envelope: a settle, a release, or none. */
+/** The store write for an envelope: a settle, a release, a release after the backoff of an extra run, or none. */
 export type Settlement =
   | { readonly kind: 'settle'; readonly outcome: SettleOutcome }
   | { readonly kind: 'release'; readonly delayMs: number }
+  | { readonly kind: 'extraRun' }
   | { readonly kind: 'none' }
 
 /** Settings that determine how a dispatch outcome is stored. */
@@ -56,7 +57,9 @@ export function settlementOf(
       return { kind: 'settle', outcome: { kind: 'retry', lease, delayMs, ...failure } }
     }
     case 'unavailable':
-      return { kind: 'release', delayMs: delayOf(outcome.delayMs, attempt, policy) }
+      return isDelay(outcome.delayMs)
+        ? { kind: 'release', delayMs: boundedDelayMs(outcome.delayMs) }
+        : { kind: 'extraRun' }
     case 'settled':
     case 'leaseLost':
     case 'persistFailed':
@@ -78,7 +81,11 @@ function failureOf(
 }
 
 /** The requested delay, clamped to the store's range; the backoff if it is missing or `NaN` (from a bad header). */
-function delayOf(askedMs: unknown, attempt: number, { backoff, random }: SettlementPolicy): number {
-  if (typeof askedMs === 'number' && !Number.isNaN(askedMs)) return boundedDelayMs(askedMs)
+export function delayOf(askedMs: unknown, attempt: number, { backoff, random }: SettlementPolicy): number {
+  if (isDelay(askedMs)) return boundedDelayMs(askedMs)
   return backoffDelayMs(attempt, backoff, random)
+}
+
+function isDelay(askedMs: unknown): askedMs is number {
+  return typeof askedMs === 'number' && !Number.isNaN(askedMs)
 }

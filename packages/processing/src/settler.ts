@@ -4,6 +4,7 @@ import {
   shortLived,
   sleep,
   type Lease,
+  type RefundedRun,
   type SettleOutcome,
   type SettleResult,
 } from '@litebus/core/adapter'
@@ -32,6 +33,8 @@ export interface Settler {
   settle(work: HeldWork, outcome: SettleOutcome, onAnswer: SettleCallback): void
   /** Releases one row, and calls `onAnswer` with the result. Without `delayMs`, the row keeps its turn. */
   release(work: HeldWork, delayMs: number | undefined, onAnswer: ReleaseCallback): void
+  /** Counts a run that uses no attempt, and calls `onAnswer` with the message's total; 1 if the store does not tell. */
+  countRun(work: HeldWork, kind: RefundedRun, onAnswer: (runs: number) => void): void
   /** From now on each release is tried once; failed ones are not repeated. */
   giveUpReleases(): void
   /** Stops retrying failed settles and releases. */
@@ -41,7 +44,7 @@ export interface Settler {
 /** Options of {@link createSettler}. */
 export interface SettlerOptions {
   /** The store. */
-  readonly store: Pick<MessageStore, 'settle' | 'release' | 'get'>
+  readonly store: Pick<MessageStore, 'settle' | 'release' | 'get' | 'countRefundedRuns'>
   /** Time source. */
   readonly clock: Clock
   /** Logs store failures. */
@@ -60,6 +63,11 @@ interface Releasing {
   readonly work: HeldWork
   readonly delayMs: number | undefined
   readonly onAnswer: ReleaseCallback
+}
+
+interface Counting {
+  readonly work: HeldWork
+  readonly onAnswer: (runs: number) => void
 }
 
 /** Creates a settler. */
@@ -107,12 +115,29 @@ export function createSettler({ store, clock, errorLog, signal }: SettlerOptions
       onAnswer(work, answer)
     },
   })
+  const counting = (kind: RefundedRun): GroupCommit<Counting> =>
+    createGroupCommit<Counting, number>({
+      ...common,
+      ending: releasing.signal,
+      operation: 'count of runs',
+      async commit(entries) {
+        const leases = entries.map(({ work }) => work.envelope.lease)
+        return (await store.countRefundedRuns?.(leases, kind)) ?? []
+      },
+      onAnswer({ onAnswer }, runs) {
+        onAnswer(runs === 'failed' ? 1 : Math.max(1, runs))
+      },
+    })
+  const counts = { extra: counting('extra'), aborted: counting('aborted') }
   return {
     settle(work, outcome, onAnswer) {
       add(shortLived({ work, outcome, onAnswer }))
     },
     release(work, delayMs, onAnswer) {
       releases.add({ work, delayMs, onAnswer })
+    },
+    countRun(work, kind, onAnswer) {
+      counts[kind].add({ work, onAnswer })
     },
     giveUpReleases() {
       releasing.abort()

@@ -58,6 +58,7 @@ export function requeue(
   for (const row of rows) {
     state.unpark(row)
     row.attempts = 0
+    row.refundedRuns = undefined
     row.endedAt = undefined
     row.dueAt = now
     row.losses = row.failures.at(-1)?.code === leaseExpired.code ? 2 : 0

@@ -23,7 +23,7 @@ import type { AxisState } from './axis-state.ts'
 import { createDeadLetterReader } from './dead-letters.ts'
 import { batchAtLimit, leaseOrdinary, leaseSuspect } from './lease.ts'
 import type { ResolvedOptions } from './options.ts'
-import { fenced, release, renew, settle, succeed } from './settle.ts'
+import { countRefundedRun, fenced, release, renew, settle, succeed } from './settle.ts'
 import type { MemoryTransaction, Transactions } from './transaction.ts'
 import type { MemoryWorkSignal } from './work-signal.ts'
 
@@ -59,6 +59,8 @@ export function createMemoryStore(parts: StoreParts): MessageStore<MemoryTransac
     ownsTransaction: (transaction) => parts.transactions.owns(transaction),
     appendWhenReady: (messages, appendOptions) => appendIn(parts, messages, appendOptions),
     ...leaser,
+    countRefundedRuns: (leases, kind) =>
+      attempt(() => leases.map((lease) => countRefundedRun(state, lease, kind))),
     forward(lease, messages) {
       const moved = { ...lease, movedTo: messages[0]?.id }
       return leaser.completeInTransaction(moved, async (transaction) => {

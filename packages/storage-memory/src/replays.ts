@@ -41,7 +41,7 @@ export function createMemoryReplays(
     for (const row of rows) {
       row.message = { ...row.message, replayId: replay.id }
       row.attempts = row.losses = 0
-      row.endedAt = row.firstFailureAt = undefined
+      row.endedAt = row.firstFailureAt = row.refundedRuns = undefined
       row.failures = []
       row.dueAt = clock.now()
       state.enqueue(row)

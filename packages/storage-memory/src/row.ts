@@ -1,5 +1,5 @@
 import type { Priority, StoredMessage } from '@litebus/core'
-import type { FailureRecord, MessageState } from '@litebus/core/adapter'
+import type { FailureRecord, MessageState, RefundedRun } from '@litebus/core/adapter'
 
 /** Where a row is; a message is in exactly one place. */
 type Place = 'queue' | 'dead' | 'done' | 'gone'
@@ -20,6 +20,7 @@ export interface Row {
   isCancelled?: boolean
   /** Tells a postponed row, which has used no attempt, from a delayed one. */
   wasReleased?: boolean
+  refundedRuns?: Partial<Record<RefundedRun, number>> | undefined
   progress?: string | undefined
   result?: string | undefined
   movedTo?: string | undefined

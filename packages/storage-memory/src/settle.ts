@@ -2,6 +2,7 @@ import {
   boundedDelayMs,
   failureCode,
   type Lease,
+  type RefundedRun,
   type RenewResult,
   type SettleOutcome,
   type SettleResult,
@@ -72,6 +73,15 @@ export function release(state: AxisState, lease: Lease, now: number, delayMs?: n
   row.attempts = Math.max(0, row.attempts - 1)
   row.wasReleased = true
   wait(state, row, now, delayMs)
+}
+
+/** Counts a run that uses no attempt, and returns the total; 0 if the lease is lost. */
+export function countRefundedRun(state: AxisState, lease: Lease, kind: RefundedRun): number {
+  const row = fenced(state, lease)
+  if (row === undefined) return 0
+  const runs = (row.refundedRuns?.[kind] ?? 0) + 1
+  row.refundedRuns = { ...row.refundedRuns, [kind]: runs }
+  return runs
 }
 
 /** Returns a row to the line; with a delay, to its back. */

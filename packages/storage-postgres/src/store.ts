@@ -40,6 +40,7 @@ import type { AxisNames } from './schema/names.ts'
 import type { SchemaManager } from './schema/schema-manager.ts'
 import { completeIn } from './settle/complete-in.ts'
 import { completeInTransaction } from './settle/complete-in-transaction.ts'
+import { countRefundedRuns } from './settle/refunded-runs.ts'
 import { release } from './settle/release.ts'
 import { renew } from './settle/renew.ts'
 import { settle } from './settle/settle.ts'
@@ -199,6 +200,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     appendWhenReady: append,
     ownsTransaction: (transaction) => parts.database.lentAs(transaction) !== undefined,
     ...leaser,
+    countRefundedRuns: (leases, kind) => countRefundedRuns(context, leases, kind),
     ...(axis.axis === 'inbox' && {
       jobs: createJobStore({
         ...context,

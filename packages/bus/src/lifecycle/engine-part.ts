@@ -53,6 +53,21 @@ export function enginePart(
       throw error
     }
   }
+  const stop = async (
+    { engine, graceMs, abortWaitMs }: Member,
+    budget: StopBudget,
+  ): Promise<EngineReport> => {
+    if (graceMs !== undefined)
+      return engine.stop({ ...budget, graceMs, abortWaitMs: abortWaitMs ?? partDefaults.abortWaitMs })
+    const waitMs = Math.min(abortWaitMs ?? Infinity, budget.abortWaitMs)
+    const report = await engine.stop({ ...budget, abortWaitMs: waitMs })
+    if (waitMs < (abortWaitMs ?? 0) && report.unresolved.length > 0)
+      logger.warn(
+        'shutdownBudgetMs has shortened abortWaitMs: set graceMs too, so that a stop waits for both',
+        { part: name, abortWaitMs, waitMs },
+      )
+    return report
+  }
   const part = deferredPart(
     { after, logger, clock },
     {
@@ -63,11 +78,7 @@ export function enginePart(
         await Promise.all(members.map(({ engine }) => engine.probe()))
       },
       async stop(budget) {
-        const reports = await Promise.all(
-          members.map(({ engine, graceMs, abortWaitMs = partDefaults.abortWaitMs }) =>
-            engine.stop(graceMs === undefined ? budget : { ...budget, graceMs, abortWaitMs }),
-          ),
-        )
+        const reports = await Promise.all(members.map((member) => stop(member, budget)))
         return reports.length === 1 ? reports[0] : merge(reports)
       },
     },

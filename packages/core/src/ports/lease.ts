@@ -226,3 +226,6 @@ export interface OpenCompletion {
   /** The outcome of the transaction; call it after the transaction's owner reports that it has ended. */
   outcome(): Promise<'committed' | 'rolledBack' | 'unknown'>
 }
+
+/** A run that uses no attempt: `aborted` by a stop, or `extra` because it was postponed or a dependency is down. */
+export type RefundedRun = 'extra' | 'aborted'

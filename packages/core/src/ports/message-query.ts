@@ -86,7 +86,7 @@ export interface StatusCounts {
 
 /** What one retention run may delete. */
 export interface RetentionRequest {
-  /** Succeeded messages older than this lose their payload, in milliseconds. @defaultValue 7 days */
+  /** Succeeded messages older than this lose their payload, in milliseconds. @defaultValue 7 days, at most `dedupRetentionMs` */
   readonly retentionMs?: number
   /** Their identity and key are deleted after this time, in milliseconds. @defaultValue 30 days */
   readonly dedupRetentionMs?: number

@@ -10,6 +10,7 @@ import type {
   LeaseFeature,
   LeaseRequest,
   OpenCompletion,
+  RefundedRun,
   RenewResult,
   SettleOutcome,
   SettleResult,
@@ -238,6 +239,12 @@ export interface MessageStore<TTransaction = unknown>
    * @defaultValue `append`, then `settle`
    */
   forward?(lease: Lease, messages: readonly NewMessage[]): Promise<SettleResult>
+  /**
+   * Counts a run of each leased message, before its release. Returns each message's total of that kind since it was stored or
+   * requeued, or 0 if the lease is lost.
+   * @defaultValue the delay between such runs does not grow
+   */
+  countRefundedRuns?(leases: readonly Lease[], kind: RefundedRun): Promise<readonly number[]>
   /** Resolves when the store can be used, throws {@link StoreUnavailableError} otherwise. */
   probe(): Promise<void>
 }

@@ -130,7 +130,7 @@ export const migrations: readonly Migration[] = [
     functions: '(inbox|outbox)_json_members|saga_(await_job|defer_report)',
     statements: (names) => [
       ...[names.inbox, names.outbox].flatMap((axis) => [
-        `alter table ${axis.queue} add column turn_runs smallint`,
+        `alter table ${axis.queue} add column turn_runs smallint, add column extra_runs integer, add column aborted_runs integer`,
         // They gain parameters with defaults, so the calls of version 4 reach the new functions.
         `drop function ${axis.fn('lease')}, ${axis.fn('tenant_front')}`,
       ]),

@@ -69,6 +69,8 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
       was_released: 'Tells a postponed row from a delayed one',
       is_awaited: 'A saga waits for the report of this job',
       turn_runs: 'Runs that its key has had in its current turn',
+      extra_runs: 'Runs that used no attempt, and continue the backoff',
+      aborted_runs: 'Runs that a stop has aborted',
     },
   ],
   inbox_done: [

@@ -50,6 +50,7 @@ const shape: OptionShape<BatchHandlerOptions<unknown>> = {
   group: handlerShape.group,
   maxAttempts: handlerShape.maxAttempts,
   backoff: handlerShape.backoff,
+  timeoutBudget: handlerShape.timeoutBudget,
   timeoutMs: handlerShape.timeoutMs,
   maxMessages: optional.integer(defaultMaxMessages, { min: 1, max: 1000 }),
   skipMiddleware: handlerShape.transactional,

@@ -10,6 +10,11 @@ export const handlerShape: OptionShape<MessageHandler<unknown>> = {
   group: 'text?',
   maxAttempts: optional.integer(undefined, { min: 1, max: 1_000_000 }),
   backoff: backoffRule(),
+  timeoutBudget: optional.that(
+    optional.any(undefined),
+    (value: unknown) => value === false,
+    'to be false or omitted, found another value; set the size of the budget under worker or groups',
+  ),
   timeoutMs: optional.duration(undefined, { min: 1 }),
   transactional: optional.checked(optional.any(undefined), (checks, name, value: unknown) => {
     checks.that(typeof value === 'boolean', `expected ${name} to be true or false, found ${typeof value}`)
@@ -24,6 +29,7 @@ const methodNames: ReadonlySet<string> = new Set([
   'group',
   'maxAttempts',
   'backoff',
+  'timeoutBudget',
   'timeoutMs',
   'maxPerCommit',
   'batch',

@@ -25,6 +25,11 @@ export interface MessageHandler<T, TTransaction = unknown> {
   readonly maxAttempts?: number
   /** Delay between attempts; each member overrides the processor's. Inbox only. */
   readonly backoff?: BackoffOptions
+  /**
+   * `false` makes `maxAttempts` a strict limit: failures cause no extra runs while a dependency is down. Inbox only.
+   * @defaultValue the processor's
+   */
+  readonly timeoutBudget?: false
   /** Milliseconds until an attempt's signal is aborted. Inbox only. @defaultValue the processor's `executionBudgetMs` */
   readonly timeoutMs?: number
   /** True: the handler runs in the transaction that completes its message. @defaultValue false */

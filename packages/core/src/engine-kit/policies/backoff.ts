@@ -11,9 +11,12 @@ export interface BackoffOptions {
   readonly initialDelayMs?: number
   /** Factor from one attempt to the next. @defaultValue 2 */
   readonly multiplier?: number
-  /** Longest delay before jitter, in milliseconds. @defaultValue 300 000 */
+  /**
+   * Longest delay before jitter, in milliseconds.
+   * @defaultValue 300 000; if `initialDelayMs` is at least that, 300 times `initialDelayMs`
+   */
   readonly maxDelayMs?: number
-  /** `full`: uniform in [0, delay]; `equal`: uniform in [delay / 2, delay]; `none`. @defaultValue 'full' */
+  /** `full`: uniform in [0, delay]; `equal`: uniform in [delay / 2, delay]; `none`. @defaultValue 'full'; 'none' for `fixed` */
   readonly jitter?: 'full' | 'equal' | 'none'
 }
 
@@ -28,6 +31,18 @@ const backoffShape: OptionShape<BackoffOptions> = {
 /** Defaults of `BackoffOptions`. */
 export const backoffDefaults = defaultsOf(backoffShape) as Required<BackoffOptions>
 
+/** Fills in the defaults, except where they would contradict the given options. */
+function resolveBackoff(given: BackoffOptions): Required<BackoffOptions> {
+  const { kind, initialDelayMs = backoffDefaults.initialDelayMs } = given
+  const defaultGrowth = backoffDefaults.maxDelayMs / backoffDefaults.initialDelayMs
+  return {
+    ...backoffDefaults,
+    ...(initialDelayMs >= backoffDefaults.maxDelayMs && { maxDelayMs: initialDelayMs * defaultGrowth }),
+    ...(kind === 'fixed' && { jitter: 'none' }),
+    ...definedOptions(given),
+  }
+}
+
 /**
  * Delay in milliseconds after the failed `attempt` (1-based): `min(maxDelay, initialDelay × multiplier^(attempt−1))`,
  * then jitter. Always finite, at least 0, and short enough for a timer.
@@ -35,10 +50,7 @@ export const backoffDefaults = defaultsOf(backoffShape) as Required<BackoffOptio
  * @param random - uniform in [0, 1).
  */
 export function backoffDelayMs(attempt: number, options: BackoffOptions, random: () => number): number {
-  const { kind, initialDelayMs, multiplier, maxDelayMs, jitter } = {
-    ...backoffDefaults,
-    ...definedOptions(options),
-  }
+  const { kind, initialDelayMs, multiplier, maxDelayMs, jitter } = resolveBackoff(options)
   const factor = kind === 'fixed' ? 1 : multiplier ** Math.max(0, attempt - 1)
   // 0 × Infinity is NaN, and a timer of NaN fires at once: an initial delay of 0 stays 0 however large the factor.
   const grown = initialDelayMs === 0 ? 0 : initialDelayMs * factor
@@ -61,9 +73,14 @@ export const reconnectDefaults: Required<Omit<BackoffOptions, 'kind'>> = Object.
   jitter: 'full',
 })
 
-/** Completes a `reconnect` option with {@link reconnectDefaults}. */
+/** Completes a `reconnect` option with {@link reconnectDefaults}, except where they would contradict it. */
 export function resolveReconnect(given: BackoffOptions): BackoffOptions & typeof reconnectDefaults {
-  return { ...reconnectDefaults, ...definedOptions(given) }
+  return {
+    ...reconnectDefaults,
+    maxDelayMs: Math.max(reconnectDefaults.maxDelayMs, given.initialDelayMs ?? 0),
+    ...(given.kind === 'fixed' && { jitter: 'none' }),
+    ...definedOptions(given),
+  }
 }
 
 /** The rule of an option that holds `BackoffOptions`, with its default. */

@@ -1,7 +1,7 @@
 import { optional, type OptionShape } from '../../util/options/option-rules.ts'
 import { optionFaults, rangeFaults, withDefaults } from '../../util/options/read-options.ts'
 import type { TransportCapabilities } from '../../ports/transport.ts'
-import { backoffDelayMs, backoffRule, type BackoffOptions } from './backoff.ts'
+import { backoffDefaults, backoffDelayMs, backoffRule, type BackoffOptions } from './backoff.ts'
 import { categoriesRule } from './categories-rule.ts'
 import type { FailureCategory } from './failure.ts'
 
@@ -160,9 +160,15 @@ export function retryProfileFaults(
   return faults
 }
 
-/** The longest backoff delay within `maxAttempts`, before jitter. */
+/**
+ * The longest delay within `maxAttempts` that the broker must support, before jitter. Without `maxDelayMs`, that is at most
+ * five minutes: the consumer itself waits for the rest.
+ */
 function longestBackoffMs({ backoff, maxAttempts }: ResolvedRetryProfile): number {
-  return maxAttempts < 2 ? 0 : backoffDelayMs(maxAttempts - 1, { ...backoff, jitter: 'none' }, () => 0)
+  const { maxDelayMs = backoffDefaults.maxDelayMs } = backoff
+  return maxAttempts < 2
+    ? 0
+    : backoffDelayMs(maxAttempts - 1, { ...backoff, maxDelayMs, jitter: 'none' }, () => 0)
 }
 
 function blank(text: string | undefined): boolean {

@@ -153,7 +153,8 @@ export function readPurge(
 export function readRetention(request: RetentionRequest = {}): Required<RetentionRequest> {
   const { options, faults } = resolveGroup('', request, retentionShape)
   refuse('retention', faults)
-  return { ...options, dedupRetentionMs: Math.max(options.retentionMs, options.dedupRetentionMs) }
+  const { retentionMs = Math.min(options.retentionMs, options.dedupRetentionMs) } = request
+  return { ...options, retentionMs, dedupRetentionMs: Math.max(retentionMs, options.dedupRetentionMs) }
 }
 
 function storable(kind: 'list?' | 'text?'): DefaultedRule {
