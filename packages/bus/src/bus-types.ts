@@ -23,6 +23,18 @@ export interface BusStopReport extends ShutdownReport {
   readonly left?: Backlog
 }
 
+/** Options of {@link MessageBus.runOnce}. */
+export interface RunOnceOptions {
+  /** Time for the whole call in milliseconds, at least 2000. Its last quarter, from 1 to 30 seconds, is for the stop. @defaultValue 30 000 */
+  readonly timeoutMs?: number
+}
+
+/** What {@link MessageBus.runOnce} has left. */
+export interface RunOnceReport extends Backlog {
+  /** The messages that were still running when the time ended. They run again. */
+  readonly unfinished: readonly { readonly messageId: string; readonly contractName: string }[]
+}
+
 /** The part of a {@link LiteBus} that sends, starts and stops. */
 export interface Bus<TTransaction> extends Host {
   /** Stores a command or job in your transaction, or in one of its own. Its receiver gets it after the commit. */
@@ -50,8 +62,8 @@ export interface LiteBus<TTransaction> extends Bus<TTransaction>, Timers<TTransa
   transaction<T>(work: (transaction: TTransaction) => Promise<T>, options?: TransactionOptions): Promise<T>
   /**
    * Starts the bus if necessary, receives until its sources are idle, handles and publishes all messages that are due,
-   * and returns what is left. It does not wait for retries, or longer than `timeoutMs` (30 000). For scripts and
-   * serverless functions.
+   * runs retention, and returns what is left. It does not wait for retries, or longer than `timeoutMs` (30 000). The bus keeps
+   * running afterwards.
    */
   drain(timeoutMs?: number): Promise<Backlog>
   /** The objects that `service` needs on the broker, for infrastructure code. Does not connect. */
@@ -75,6 +87,13 @@ export interface LiteBus<TTransaction> extends Bus<TTransaction>, Timers<TTransa
 export interface MessageBus<TTransaction = any>
   extends LiteBus<TTransaction>, Omit<MessageSender<TTransaction>, 'send' | 'publish'> {
   /**
+   * Like `drain`, but then stops handling and receiving until the next call, and keeps its connections. For serverless
+   * functions. Overlapping calls take turns.
+   *
+   * @throws InvalidOperationError if the bus was started or stopped.
+   */
+  readonly runOnce: (options?: RunOnceOptions) => Promise<RunOnceReport>
+  /**
    * The job with the `id` that `send` or `schedule` returned, on any bus of this service.
    *
    * @throws ArgumentError unless the contract comes from `defineJob`, and the bus sends it to its own service.
@@ -96,4 +115,7 @@ export interface MessageBus<TTransaction = any>
 }
 
 /** The methods that start and stop a bus. */
-export type BusLifecycle = Pick<LiteBus<unknown>, keyof Host | 'drain' | 'prepare' | 'stopHandlers'>
+export type BusLifecycle = Pick<
+  MessageBus<unknown>,
+  keyof Host | 'runOnce' | 'drain' | 'prepare' | 'stopHandlers'
+>

@@ -1,6 +1,7 @@
 import type { BusOptions } from './bus-options.ts'
 import type { LiteBus, MessageBus } from './bus-types.ts'
 import { createLifecycle } from './lifecycle/lifecycle.ts'
+import { withRunOnce } from './lifecycle/run-once.ts'
 import { createRuntime, planBus, type Runtime } from './runtime.ts'
 
 /**
@@ -13,7 +14,9 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): Messag
 /** Never chosen for a call. It keeps `ReturnType<typeof createBus>` a type that a fake can implement. */
 export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBus<TTransaction>
 export function createBus<TTransaction>(given: BusOptions<TTransaction>): MessageBus<TTransaction> {
-  const runtime: Runtime<TTransaction> = createRuntime(planBus(given), { findPeers: () => findPeers() })
-  const { findPeers, ...lifecycle } = createLifecycle(runtime)
-  return { ...lifecycle, ...runtime.api }
+  const runtime: Runtime<TTransaction> = createRuntime(planBus(given), {
+    findPeers: () => lifecycle.findPeers(),
+  })
+  const lifecycle = createLifecycle(runtime)
+  return { ...withRunOnce(runtime.plan, lifecycle), ...runtime.api }
 }

@@ -3,6 +3,7 @@ import type { ServiceInstance } from '@litebus/core/adapter'
 import type { HostedPart } from '@litebus/host'
 import type { InboxProcessorOptions } from '@litebus/inbox'
 import type { HandlerGroup } from './groups.ts'
+import type { Chore } from './lifecycle/housekeeping.ts'
 import type { SendStep } from './send/steps.ts'
 
 /** The points at which a feature attaches to a bus. `runtime.ts` lists the features. This is not a public API. */
@@ -17,6 +18,8 @@ export interface Feature<TTransaction> {
   readonly startCheck?: HostedPart
   /** Creates its background work, which starts after the migration. A test bus has none. */
   readonly background?: () => HostedPart | undefined
+  /** The periodic work that `drain` does at once, since a short-lived process would not reach it. */
+  readonly chores?: readonly Chore[]
   /** Its last use of the storage at a stop, which must take only a fraction of `budgetMs`. */
   readonly flush?: (budgetMs: number) => Promise<void>
   /** What it adds to the registration of this instance. The `findings` of all features are concatenated. */

@@ -2,7 +2,14 @@ export { type BatchEntry, type RecurringOptions, type SendReceipt } from '@liteb
 export { type Backlog } from './lifecycle/backlog.ts'
 export { publishBatch, sendBatch, type SendBatch } from './compat/send-batch.ts'
 export { createBus } from './bus.ts'
-export { type Bus, type BusStopReport, type LiteBus, type MessageBus } from './bus-types.ts'
+export {
+  type Bus,
+  type BusStopReport,
+  type LiteBus,
+  type MessageBus,
+  type RunOnceOptions,
+  type RunOnceReport,
+} from './bus-types.ts'
 export {
   type BusOptions,
   type BusStorage,

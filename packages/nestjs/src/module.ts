@@ -69,7 +69,7 @@ const lifecycleModule: DynamicModule = {
       useFactory: (
         runtime: BusRuntime,
       ): OnApplicationBootstrap & OnModuleDestroy & OnApplicationShutdown => ({
-        onApplicationBootstrap: () => runtime.bus().start(),
+        onApplicationBootstrap: () => runtime.start(),
         onModuleDestroy: () => runtime.stopHandlers(),
         onApplicationShutdown: () => runtime.stop(),
       }),

@@ -24,6 +24,7 @@ export class BusRuntime {
   readonly #options: LiteBusModuleOptions
   readonly #modules: ModulesContainer
   readonly #factory: BusFactory
+  #autoStart = true
   #bus: MessageBus<unknown> | undefined
 
   constructor(options: LiteBusModuleOptions, modules: ModulesContainer, factory: BusFactory) {
@@ -44,7 +45,8 @@ export class BusRuntime {
     if (faults.length > 0) throw new OptionsError('LiteBusModule', faults)
     const methods = discoverMethods(this.#modules)
     checkMethods(this.#options, methods)
-    const options = this.#factory.adapt?.(this.#options) ?? this.#options
+    const { autoStart = true, ...options } = this.#factory.adapt?.(this.#options) ?? this.#options
+    this.#autoStart = autoStart
     const sagas = discoverSagas(this.#modules).concat(options.sagas ?? [])
     try {
       this.#bus = await this.#factory.create(busOptionsOf({ ...options, sagas }, methods))
@@ -60,6 +62,10 @@ export class BusRuntime {
       await this.stop()
       throw error
     }
+  }
+
+  async start(): Promise<void> {
+    if (this.#autoStart) await this.bus().start()
   }
 
   async stopHandlers(): Promise<void> {
@@ -80,7 +86,9 @@ function moduleFaults(
       'expected one call of forRoot or forRootAsync, found several; keep one, since the module is global',
     ]
   if (options?.storage === undefined) return ['expected options with a storage, found none']
-  const { transactionHost } = options
+  const { transactionHost, autoStart } = options
+  const faults = optionFaults('', { autoStart }, { shape: { autoStart: 'boolean?' } })
+  if (faults.length > 0) return faults
   if (transactionHost === false) return []
   if (transactionHost !== undefined)
     return optionFaults(

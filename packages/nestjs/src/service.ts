@@ -41,6 +41,8 @@ export class MessageBusService<TTransaction = unknown> extends LiteBusService<TT
   /** Creates or replaces a timer that repeats. */
   readonly scheduleRecurring: MessageBus<TTransaction>['scheduleRecurring'] = (...args) =>
     this.unwrap().scheduleRecurring(...args)
+  /** Does all due work once, in a module with `autoStart: false`. */
+  readonly runOnce: MessageBus<TTransaction>['runOnce'] = (...args) => this.unwrap().runOnce(...args)
   /** Reads, awaits or cancels a job. */
   readonly jobOf: MessageBus<TTransaction>['jobOf'] = (...args) => this.unwrap().jobOf(...args)
   /** Reads an instance of a saga. */

@@ -22,6 +22,8 @@ export interface LiteBusModuleOptions<TTransaction = unknown> extends Omit<
    * the application has a `TransactionHost`; pass `false` if that belongs to another database.
    */
   readonly transactionHost?: TransactionHostLike | false
+  /** Whether the bus starts with the application. Set it to `false` in a function that calls `runOnce`. @defaultValue true */
+  readonly autoStart?: boolean
 }
 
 /** Creates a value from injected providers. */

@@ -11,6 +11,7 @@ import {
   LiteBusHealthIndicator,
   LiteBusModule,
   LiteBusService,
+  MessageBusService,
   OnMessage,
   type MessageContext,
 } from '../src/index.ts'
@@ -145,4 +146,27 @@ it('is degraded without its broker, and down without its database', async () => 
   expect(await check()).toMatchObject({ status: 'up', degraded: true, parts: { transport: 'down' } })
   jest.spyOn(storage.inbox, 'probe').mockRejectedValue(new Error('refused'))
   expect(await check()).toMatchObject({ status: 'down', parts: { storage: 'down' } })
+})
+
+it('with autoStart: false, runs handlers only in runOnce', async () => {
+  const seen: string[] = []
+  class Invoicer {
+    @OnMessage(placed, { timeoutBudget: false })
+    invoice({ id }: Order) {
+      seen.push(id)
+    }
+  }
+  await using app = await start(builderOf({ providers: [Invoicer] }, { autoStart: false, sends: [] }))
+  const bus = app.get(MessageBusService)
+  for (const id of ['a', 'b']) {
+    await bus.send(placed, { id })
+    expect(await bus.runOnce()).toEqual({ unhandled: 0, unpublished: 0, unfinished: [] })
+  }
+  expect(seen).toEqual(['a', 'b'])
+})
+
+it('refuses an autoStart that is not a boolean', async () => {
+  await expect(start(builderOf({}, { autoStart: 'false' as never }))).rejects.toThrow(
+    'expected autoStart to be true or false',
+  )
 })

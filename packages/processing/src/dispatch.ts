@@ -100,10 +100,17 @@ async function ended(
   if (work.stage !== 'running') return outcome
   if (work.overdue && outcome.kind === 'failed') {
     outcome = { ...overBudget, error: outcome.error ?? overBudget.error }
-  } else if (wasInterrupted(work, outcome)) outcome = { kind: 'unavailable', delayMs: 0 }
+  } else if (wasStopped(work, outcome)) outcome = abortedByStop
+  else if (outcome.kind === 'failed' && work.guard?.revoked.aborted === true) outcome = notRun
   if (!isComplete(outcome)) await abandon(work, options)
   return outcome
 }
+
+/** The outcome of a dispatch that uses no attempt, and can be repeated at once. */
+export const notRun: DispatchOutcome = { kind: 'unavailable', delayMs: 0 }
+
+/** The outcome of a dispatch that a stop has aborted. The runner recognizes this object, and counts the run. */
+export const abortedByStop: DispatchOutcome = { ...notRun }
 
 /** The outcome of a dispatch that was not done within its execution budget. */
 export const overBudget: Extract<DispatchOutcome, { readonly kind: 'failed' }> = {
@@ -130,11 +137,9 @@ export async function afterSuccess(
   }
 }
 
-/** A dispatch that was cancelled by a stop or by its lease guard is not a failure and uses no attempt. */
-function wasInterrupted(work: HeldWork, outcome: DispatchOutcome): boolean {
-  if (outcome.kind !== 'failed') return false
-  if (work.guard?.revoked.aborted === true) return true
-  if (!work.context.stopping.aborted) return false
+/** A dispatch that was cancelled by a stop is not a failure and uses no attempt. */
+export function wasStopped(work: HeldWork, outcome: DispatchOutcome): boolean {
+  if (outcome.kind !== 'failed' || !work.context.stopping.aborted) return false
   return work.cancelled || outcome.failure.category === 'CANCELLED'
 }
 

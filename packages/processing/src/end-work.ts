@@ -14,6 +14,8 @@ export interface ProcessorStopReport {
   readonly elapsedMs: number
   /** Messages whose handler did not end, or that could not be settled or released. Their leases will expire. */
   readonly unresolved: readonly { readonly messageId: string; readonly contractName: string }[]
+  /** Messages whose handler was aborted, and that were released. Absent if there are none. */
+  readonly aborted?: ProcessorStopReport['unresolved']
 }
 
 /** How long a stop waits. */
@@ -64,13 +66,15 @@ export async function endWork(
     settler.giveUpReleases()
     graceful = await wait(graceMs - patienceMs)
   }
+  let running: readonly HeldWork[] = []
   if (!graceful) {
     // From here on, a dispatch that hangs is reported as unresolved instead of failing its attempt.
     watch.stop()
     const works = held.all()
+    running = works.filter(({ stage }) => stage === 'running')
     for (const work of works) work.abort()
     // If no handler is running, only store writes are pending: use the shorter wait.
-    const isRunning = graceMs === 0 || works.some(({ stage }) => stage === 'running')
+    const isRunning = graceMs === 0 || running.length > 0
     const limitMs = isRunning ? abortWaitMs : Math.min(abortWaitMs, giveBackMs)
     graceful = (await wait(limitMs)) && graceMs === 0
   }
@@ -88,12 +92,15 @@ export async function endWork(
     work.giveUp()
   }
   const unresolved = [...unpersisted, ...left]
+  const aborted = running.filter(({ result }) => result === 'released')
   return {
     graceful: graceful && unresolved.length === 0,
     elapsedMs: clock.monotonic() - startedAt,
-    unresolved: unresolved.map(({ envelope: { message } }) => ({
-      messageId: message.id,
-      contractName: message.contractName,
-    })),
+    unresolved: unresolved.map(identify),
+    ...(aborted.length > 0 && { aborted: aborted.map(identify) }),
   }
+}
+
+function identify({ envelope: { message } }: HeldWork): ProcessorStopReport['unresolved'][number] {
+  return { messageId: message.id, contractName: message.contractName }
 }

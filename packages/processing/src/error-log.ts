@@ -21,6 +21,8 @@ export interface ErrorLog {
   keptAlive(code: string): void
   /** Logs, once per contract, that a message gets more runs than its handler's own `maxAttempts`. */
   exceedsAttempts(message: StoredMessage, maxAttempts: number): void
+  /** Logs that stops have aborted several runs of one message. */
+  abortedAgain(message: StoredMessage, abortedRuns: number, elapsedMs: number): void
   /** Logs a retry with the kind of failure and its stack frames. The error text goes only to `onError` and the store. */
   triedAgain(message: RetriedMessage, error: unknown): void
   /** Logs that this processor drops a message without a stored outcome. */
@@ -100,6 +102,13 @@ export function createErrorLog({ logger, clock, name: processor, store }: ErrorL
         'a handler will run more often than its maxAttempts, because a dependency seems to be down: for a strict limit, set timeoutBudget: false on the handler',
         { processor, messageId, contractName, maxAttempts },
       )
+    },
+    abortedAgain({ id: messageId, contractName }, abortedRuns, elapsedMs) {
+      if (throttle(`${contractName} aborted`) > 0)
+        logger.warn(
+          "stops keep aborting this message, so it may never finish: give the worker more time, split the job, or set the handler's timeoutMs so that such runs use attempts",
+          { processor, messageId, contractName, abortedRuns, elapsedMs: Math.round(elapsedMs) },
+        )
     },
     triedAgain({ failure, ...message }, error) {
       const count = throttle(`${message.contract} ${failure.code}`)

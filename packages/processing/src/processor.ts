@@ -40,6 +40,8 @@ export interface Processor extends AsyncDisposable {
   readonly name: string
   /** Current state. */
   readonly state: ProcessorState
+  /** The number of successes, failures and dead letters that it has stored. Each can have caused further work. */
+  readonly outcomes?: number
   /**
    * Health check: resolves if the processor is healthy.
    *
@@ -213,6 +215,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     },
   })
 
+  let parkedByLeases = 0
   const lease = async (limitsNow: () => BatchLimits): Promise<LeasedPass> => {
     try {
       if (!operatorPause.isKnown) await operatorPause.read()
@@ -237,6 +240,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
         bytes.claim(limits.maxBytes, () => leasePass(parts, { ...limits, limit })),
       )
       if (limits.except === undefined) for (const watcher of [backlog, progress]) watcher.leased(leased.batch)
+      parkedByLeases += leased.batch.parked
       prefetch.leased(leased.batch.envelopes)
       const startedAt = clock.monotonic()
       void leased.pass.finished.then((summary) => {
@@ -334,6 +338,9 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     name: options.name,
     get state() {
       return visibleState()
+    },
+    get outcomes() {
+      return runner.outcomes + parkedByLeases
     },
     report() {
       if (isSuspended()) return progress.report(operatorPause.isOn ? 'pause' : 'broker')

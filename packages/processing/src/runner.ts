@@ -15,7 +15,15 @@ import {
   type LeasedEnvelope,
 } from '@litebus/core/adapter'
 import { hasTenantRate, inFreshContext, stackFrames, onNextTick, onNextTurn } from '@litebus/core/internal'
-import { abandon, createDispatch, overBudget, type DispatchOptions } from './dispatch.ts'
+import {
+  abandon,
+  abortedByStop,
+  createDispatch,
+  notRun,
+  overBudget,
+  wasStopped,
+  type DispatchOptions,
+} from './dispatch.ts'
 import type { DispatchOutcome } from './dispatcher.ts'
 import type { HeldLeases, HeldWork, WorkResult } from './held-work.ts'
 import type { LeaseCalls } from './lease-calls.ts'
@@ -36,6 +44,8 @@ export interface Runner {
   readonly freeSlots: number
   /** Dispatches started so far. */
   readonly starts: number
+  /** Successes, failures and dead letters stored so far. */
+  readonly outcomes: number
   /** Releases rows that were taken from the queue. */
   readonly release: (works: readonly HeldWork[]) => void
   /** Starts queued rows while slots are free. */
@@ -115,6 +125,7 @@ export function createRunner(options: RunnerOptions): Runner {
   const isolated = new Set<string>()
   const plainContracts = createPlainContracts()
   let starts = 0
+  let outcomes = 0
   /** Slots in use. */
   let running = 0
   /** Rows that run in the slot of another row. */
@@ -128,6 +139,7 @@ export function createRunner(options: RunnerOptions): Runner {
       options.errorLog.unsettled(work.envelope.message, result)
     // A row that was never started has no outcome that could get lost.
     if (result === 'leaseLost' && work.stage !== 'queued') work.pass.counts.outcomeLost += 1
+    if (result === 'succeeded' || result === 'failed' || result === 'deadLettered') outcomes += 1
     held.remove(work)
     work.end(result)
     onDone(queue.hasFreed(work))
@@ -161,6 +173,14 @@ export function createRunner(options: RunnerOptions): Runner {
       options.errorLog.exceedsAttempts(envelope.message, policy.maxAttempts)
     tellError(work, outcome, 'retry')
     refund(work, 'extra', (runs) => extraRunDelayMs(work, runs, outcome.retryAfterMs))
+  }
+  /** One abort is usual in a deployment, so the next instance continues at once. */
+  const refundAborted = (work: HeldWork): void => {
+    refund(work, 'aborted', (runs) => {
+      if (runs === 1) return 0
+      options.errorLog.abortedAgain(work.envelope.message, runs, clock.monotonic() - work.startedAt)
+      return backoffDelayMs(runs - 1, work.policy.backoff, work.policy.random)
+    })
   }
   /** Drops a row whose lease was lost. If this processor has leased the row again, the newer lease is released. */
   const leave = (work: HeldWork): void => {
@@ -272,6 +292,10 @@ export function createRunner(options: RunnerOptions): Runner {
       leave(work)
       return
     }
+    if (outcome === abortedByStop) {
+      refundAborted(work)
+      return
+    }
     const settlement = settlementOf(work.envelope, outcome, work.policy)
     if (settlement.kind === 'none') {
       unconfirmed(work, outcome)
@@ -344,6 +368,8 @@ export function createRunner(options: RunnerOptions): Runner {
       releaseToRunAlone(batch)
     } else if (outcome?.kind === 'unavailable' && outcome.isPostponed !== true) {
       for (const head of splitBatch(batch, queue)) conclude(head, outcome)
+    } else if (outcome !== undefined && wasStopped(first, outcome)) {
+      for (const head of splitBatch(batch, queue)) conclude(head, abortedByStop)
     } else {
       if (first.overdue) isolate(batch, isolated)
       // An error that needs several messages would otherwise never show.
@@ -426,6 +452,9 @@ export function createRunner(options: RunnerOptions): Runner {
     get starts() {
       return starts
     },
+    get outcomes() {
+      return outcomes
+    },
     pump,
     release,
     releaseQueued,
@@ -465,8 +494,6 @@ function extraRunDelayMs({ envelope, policy }: HeldWork, runs: number, askedMs?:
  * together, which costs more than parsing them.
  */
 const startsAtOnce = 16
-
-const notRun: DispatchOutcome = { kind: 'unavailable', delayMs: 0 }
 
 const exhausted: DispatchOutcome = {
   kind: 'rejected',

@@ -1,49 +1,35 @@
-import type { Clock, MessageStore } from '@litebus/core'
+import type { MessageStore } from '@litebus/core'
 import type { BusStorage } from '../bus-options.ts'
-import type { Processor } from '../engines.ts'
 
 /** The stored messages of a service that are not done, including delayed ones. Dead letters do not count. */
 export interface Backlog {
   /** Messages in the outbox. */
   readonly unpublished: number
-  /** Messages in the inbox. */
+  /** Messages in the inbox, and up to 1000 timers that are due. */
   readonly unhandled: number
   /** Only after a `drain` that ended before its sources were idle: the messages on the broker, or 1 if it does not tell. */
   readonly unreceived?: number
 }
 
-/** Counts the backlog. */
-export async function countBacklog<TTransaction>({
-  inbox,
-  outbox,
-}: Pick<BusStorage<TTransaction>, 'inbox' | 'outbox'>): Promise<Backlog> {
+const maxCountedTimers = 1000
+
+/** Counts the backlog, in the direction in which work moves, so that none is missed. */
+export async function countBacklog<TTransaction>(storage: BusStorage<TTransaction>): Promise<Backlog> {
   const pending = async (store: MessageStore<TTransaction>): Promise<number> => {
     const { awaiting, leased, retryScheduled } = await store.statusCounts()
     return awaiting + leased + retryScheduled
   }
-  return { unpublished: await pending(outbox), unhandled: await pending(inbox) }
+  const unhandled = (await countDueTimers(storage)) + (await pending(storage.inbox))
+  return { unpublished: await pending(storage.outbox), unhandled }
 }
 
-interface Draining {
-  readonly clock: Clock
-  /** Monotonic time at which to give up. */
-  readonly deadline: number
-  /** Number of messages that the bus has written so far. */
-  readonly writes: () => number
-}
-
-/** Runs the processors until none has a due message and their handlers have sent no more. */
-export async function drainAll(
-  processors: readonly Processor[],
-  { clock, deadline, writes }: Draining,
-): Promise<void> {
-  for (let before = -1; before !== writes() && clock.monotonic() < deadline;) {
-    before = writes()
-    for (const processor of processors) {
-      const isActive = (): boolean => processor.state !== 'idle' && processor.state !== 'stopped'
-      if (isActive()) await processor.drain(Math.max(0, deadline - clock.monotonic()))
-      // A drain ends with a pause.
-      if (isActive()) processor.resume()
-    }
-  }
+/** Counts up to `limit` due timers. A storage that cannot list them has at most one. */
+export async function countDueTimers<TTransaction>(
+  { timers, operations }: BusStorage<TTransaction>,
+  limit: number = maxCountedTimers,
+): Promise<number> {
+  const { now = 0, nextTimerAt = Infinity } = (await timers?.state()) ?? {}
+  if (nextTimerAt > now) return 0
+  const earliest = (await operations?.timers(undefined, { limit })) ?? []
+  return Math.max(1, earliest.filter(({ item }) => item.dueAt.getTime() <= now).length)
 }

@@ -5,10 +5,10 @@ import { pick } from '../bus-options.ts'
 import type { BusLifecycle, BusStopReport } from '../bus-types.ts'
 import type { Runtime } from '../runtime.ts'
 import type { CompleteStorage } from '../storage.ts'
-import { countBacklog, drainAll, type Backlog } from './backlog.ts'
+import { countBacklog, type Backlog } from './backlog.ts'
 import { describeInstance, withStartLine } from './describe-instance.ts'
+import { drainRuntime } from './drain.ts'
 import { enginePart, stopShares } from './engine-part.ts'
-import { untilSourcesIdle } from './idle-sources.ts'
 import { createMonitor } from './monitor.ts'
 import { createServicePart, type ServicePart } from './service-part.ts'
 import { createStartStep, deferredPart, type StartStep } from './start-step.ts'
@@ -17,16 +17,30 @@ import { createStartStep, deferredPart, type StartStep } from './start-step.ts'
 const recentMs = 5000
 const flushMs = 1000
 
-/** Registers a real bus, and starts, drains and stops its components in order. */
+/** The lifecycle of one runtime. */
+export interface Lifecycle extends Pick<ServicePart, 'findPeers'> {
+  readonly methods: Omit<BusLifecycle, 'runOnce'>
+  readonly isStarted: () => boolean
+  /** Like `drain`, until a monotonic time. Returns the number of messages left on the broker. */
+  readonly drainUntil: (deadline: number) => Promise<number>
+  /** Records that another runtime uses the storage and the transport, so that a stop closes them even without a start. */
+  readonly lend: () => Promise<void>
+}
+
+/**
+ * Registers a real bus, and starts, drains and stops its components in order. With `isBorrower`, a stop leaves the storage and
+ * the transport open.
+ */
 export function createLifecycle<TTransaction>(
   runtime: Runtime<TTransaction>,
-): BusLifecycle & Pick<ServicePart, 'findPeers'> {
+  { isBorrower = false }: { readonly isBorrower?: boolean } = {},
+): Lifecycle {
   const { plan, logger, subscriptions, features, senders } = runtime
   const { relays, ingresses, workers, scheduler, watch } = runtime
   const { options, storage } = plan
   const { clock, transport, shutdownBudgetMs } = options
   const { instances } = storage.given
-  const state: { isRun?: boolean; left?: Backlog | undefined } = {}
+  const state: { isRun?: boolean; isStarted?: boolean; isStopped?: boolean; left?: Backlog | undefined } = {}
 
   const monitor = createMonitor(plan, () => host.health(), logger)
   if (workers.length > 0 && !canClearContext())
@@ -40,9 +54,10 @@ export function createLifecycle<TTransaction>(
 
   const closeStorage = async ({ budgetMs }: StopBudget): Promise<void> => {
     for (const { flush } of features) await flush?.(budgetMs)
+    if (isBorrower) return
     if (senders.writes.count > 0)
       state.left = await withTimeoutOr(
-        countBacklog(storage),
+        countBacklog(storage.given),
         { clock, limitMs: Math.min(1000, budgetMs / 3) },
         undefined,
       )
@@ -87,7 +102,7 @@ export function createLifecycle<TTransaction>(
     transport && {
       name: 'transport',
       start: () => transport.loadClient?.(),
-      stop: () => transport.close(),
+      stop: () => (isBorrower ? undefined : transport.close()),
       async probe() {
         await transport.probe()
         return watch?.findings().some(({ severity }) => severity === 'error') === true
@@ -113,48 +128,43 @@ export function createLifecycle<TTransaction>(
     shutdownBudgetMs: parts.reduce((sum, { stopBudgetMs = 0 }) => sum + stopBudgetMs, shutdownBudgetMs),
   })
   let draining: Promise<unknown> = Promise.resolve()
-  const preparation = createHost({
-    parts: [
-      ...parts.filter((part) => storageParts.includes(part) || part.name === 'transport'),
-      { name: 'service', stop: (budget) => service?.part.stop?.(budget) },
-    ],
-    clock,
-    shutdownBudgetMs,
-    logger: silentLogger,
-  })
+  const resources: HostedPart[] = [
+    ...parts.filter((part) => storageParts.includes(part) || part.name === 'transport'),
+    { name: 'service', stop: (budget) => service?.part.stop?.(budget) },
+  ]
+  const silentHost = (own: HostedPart[]): Host =>
+    createHost({ parts: own, clock, shutdownBudgetMs, logger: silentLogger })
+  const preparation = silentHost(resources)
+  const loan = silentHost(resources.map((part) => ({ ...part, start: () => undefined })))
   const stop = async (): Promise<BusStopReport> => {
+    state.isStopped = true
     const report = await host.stop()
     // A host that was never started stops no parts.
-    if (report.parts.length === 0) await preparation.stop()
+    if (report.parts.length === 0 && (await preparation.stop()).parts.length === 0) await loan.stop()
     return state.left === undefined ? report : Object.assign(report, { left: state.left })
   }
+  const start = (): Promise<void> => {
+    state.isStarted = true
+    return host.start()
+  }
+  const drainUntil = async (deadline: number): Promise<number> => {
+    await start()
+    // After an outage at start, the processors start only when these steps are done.
+    const ready = Promise.all([(topology ?? schema)?.done, service?.checked()])
+    await withTimeoutOr(ready, { clock, limitMs: Math.max(0, deadline - clock.monotonic()) }, undefined)
+    const isOver = (): boolean => state.isStopped === true || clock.monotonic() >= deadline
+    // One at a time: the end of a drain would interrupt another.
+    const drained = draining.then(() => drainRuntime(runtime, monitor.chores, { deadline, isOver }))
+    draining = drained.catch(() => undefined)
+    return drained
+  }
 
-  return {
+  const methods: Lifecycle['methods'] = {
     ...host,
-    findPeers: async () => (await service?.findPeers()) ?? [],
+    start,
     async drain(timeoutMs = 30_000) {
-      const deadline = clock.monotonic() + timeoutMs
-      await host.start()
-      // After an outage at start, the processors start only when these steps are done.
-      const ready = (topology ?? schema)?.done
-      if (ready !== undefined)
-        await withTimeoutOr(ready, { clock, limitMs: Math.max(0, deadline - clock.monotonic()) }, undefined)
-      await scheduler?.drain(deadline)
-      const processors = [...workers, ...relays].map(({ engine }) => engine)
-      // One at a time: the end of a drain would interrupt another.
-      const drained = draining.then(() =>
-        untilSourcesIdle(
-          () => drainAll(processors, { clock, deadline, writes: () => senders.writes.count }),
-          {
-            transport,
-            ingresses,
-            leftMs: deadline - clock.monotonic(),
-          },
-        ),
-      )
-      draining = drained.catch(() => undefined)
-      const unreceived = await drained
-      return { ...(await countBacklog(storage)), ...(unreceived > 0 && { unreceived }) }
+      const unreceived = await drainUntil(clock.monotonic() + timeoutMs)
+      return { ...(await countBacklog(storage.given)), ...(unreceived > 0 && { unreceived }) }
     },
     run(...given) {
       state.isRun = true
@@ -171,6 +181,13 @@ export function createLifecycle<TTransaction>(
     async [Symbol.asyncDispose]() {
       await stop()
     },
+  }
+  return {
+    methods,
+    drainUntil,
+    findPeers: async () => (await service?.findPeers()) ?? [],
+    isStarted: () => state.isStarted === true || state.isRun === true,
+    lend: () => loan.start(),
   }
 }
 

@@ -16,6 +16,7 @@ import {
 } from '@litebus/core/internal'
 import type { HealthReport, HostedPart } from '@litebus/host'
 import type { BusPlan } from '../plan.ts'
+import type { Chore } from './housekeeping.ts'
 
 const healthMs = 15_000
 const surveyMs = 30_000
@@ -24,6 +25,8 @@ const surveyMs = 30_000
 export interface Monitor {
   /** Runs the monitor with a part, which is then degraded while work is stalled. A restart would not help, so it stays up. */
   attachTo(part: HostedPart): HostedPart
+  /** Store the history of inbox and outbox. */
+  readonly chores: readonly Chore[]
   /** The parts that failed the last health check. */
   downParts(): NonNullable<ServiceInstance['downParts']>
 }
@@ -62,12 +65,15 @@ export function createMonitor<TTransaction>(
     const stalls = await findStalls(store.work, await readSituation({ store, control, timers, clock }))
     causes = new Set(stalls.map(({ cause }) => cause))
   }
+  const chores = (['inbox', 'outbox'] as const).map(
+    (axis) => async () => (await store?.work?.record(axis)) === true,
+  )
   const record = async (): Promise<void> => {
-    for (const axis of ['inbox', 'outbox'] as const)
-      while (!isStopped() && (await store?.work?.record(axis)) === true)
-        await sleep(clock, 100, stopping.signal)
+    for (const chore of chores)
+      while (!isStopped() && (await chore())) await sleep(clock, 100, stopping.signal)
   }
   return {
+    chores,
     downParts: () => down,
     attachTo: (part) => ({
       ...part,

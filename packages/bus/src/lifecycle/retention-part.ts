@@ -8,17 +8,30 @@ import {
 } from '@litebus/core/adapter'
 import type { HostedPart } from '@litebus/host'
 import type { BusPlan } from '../plan.ts'
+import type { Chore } from './housekeeping.ts'
 
-interface Loop extends Pick<RetentionLoopOptions, 'retention' | 'run'> {
+/** One kind of data that expires. */
+export interface RetentionLoop extends Pick<RetentionLoopOptions, 'retention' | 'run'> {
   /** Identifies the loop in warnings. */
   readonly fields?: LogFields
+}
+
+const batchSize = 1000
+
+/** The work of retention loops, for `drain`. */
+export function retentionChores(loops: readonly RetentionLoop[]): Chore[] {
+  return loops.flatMap(({ retention = false, run }) => {
+    if (retention === false) return []
+    const request = { ...(retention === true ? {} : retention), limit: batchSize }
+    return async () => (await run(request)) >= batchSize
+  })
 }
 
 /** A part that runs retention loops on the inbox until it stops. */
 export function retentionPart<TTransaction>(
   name: string,
   { options: { clock, logger, telemetry = noTelemetry }, storage }: BusPlan<TTransaction>,
-  loops: readonly Loop[],
+  loops: readonly RetentionLoop[],
 ): HostedPart {
   const stopping = new AbortController()
   return {

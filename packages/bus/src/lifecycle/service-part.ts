@@ -20,6 +20,8 @@ const limitMs = 1000
 /** The registration of a bus. */
 export interface ServicePart {
   readonly part: HostedPart
+  /** Resolves when the latest check has ended. A check can move stranded messages to the groups of this instance. */
+  checked(): Promise<unknown>
   /** Whether another instance was running at the last check. */
   hasPeers(): boolean
   /** Registers this instance now, and returns the other ones. */
@@ -48,6 +50,7 @@ export function createServicePart<TTransaction>(
   let others: readonly ServiceInstance[] = []
   const stopping = new AbortController()
   let isShared = false
+  let checking = Promise.resolve(0)
   let running: Promise<void> | undefined
 
   const findPeers: ServicePart['findPeers'] = () =>
@@ -108,9 +111,11 @@ export function createServicePart<TTransaction>(
     do await sleep(clock, watchMs, stopping.signal)
     while (!stopping.signal.aborted && clock.monotonic() < until && isUnchanged())
   }
-  const run = async (first: Promise<number>): Promise<void> => {
-    await sleepUnlessChanged(await first)
-    while (!stopping.signal.aborted) await sleepUnlessChanged(await check())
+  const run = async (): Promise<void> => {
+    do {
+      checking = check()
+      await sleepUnlessChanged(await checking)
+    } while (!stopping.signal.aborted)
     // The next release may no longer say that a subscription has ended.
     if ([...subscriptions.views.values()].some(({ obsolete }) => obsolete.length > 0))
       await subscriptions.reconcile(findPeers).catch(() => undefined)
@@ -120,9 +125,8 @@ export function createServicePart<TTransaction>(
     name: 'service',
     probe: () => (isShared ? 'degraded' : undefined),
     async start() {
-      const first = check()
-      running = run(first)
-      await withTimeoutOr(first, { clock, limitMs }, undefined)
+      running = run()
+      await withTimeoutOr(checking, { clock, limitMs }, undefined)
     },
     async stop({ graceMs }) {
       stopping.abort()
@@ -133,6 +137,7 @@ export function createServicePart<TTransaction>(
   }
   return {
     part,
+    checked: () => checking,
     hasPeers: () => others.length > 0,
     findPeers,
   }

@@ -22,6 +22,9 @@ import type { LiteBus, MessageBus } from '../bus-types.ts'
 import { errorsKey, jobKey } from '../compat/symbols.ts'
 import { isReaction } from '../features/jobs/job-plan.ts'
 import { countBacklog } from '../lifecycle/backlog.ts'
+import { choresOf } from '../lifecycle/drain.ts'
+import { runChores } from '../lifecycle/housekeeping.ts'
+import { readRunOnceOptions } from '../lifecycle/run-once.ts'
 import { createRuntime, planBus, type Runtime } from '../runtime.ts'
 import { normalizeDelay } from '../send/delay.ts'
 import { createRoute } from '../send/route.ts'
@@ -216,6 +219,11 @@ export async function createTestBus<TTransaction>(
   if (plan.handled.some(isReaction)) await subscriptions.reconcile(findPeers)
   await host.start()
 
+  const drain: MessageBus['drain'] = async () => {
+    await runChores(choresOf(runtime), plan, () => false)
+    await runUntilIdle()
+    return { ...(await countBacklog(storage)), unpublished: 0 }
+  }
   const jobOf: MessageBus['jobOf'] = (contract, id) => {
     production.expectLocal('jobOf', contract)
     return jobs.jobOf(contract, id)
@@ -230,9 +238,10 @@ export async function createTestBus<TTransaction>(
     stopHandlers,
     runUntilIdle,
     now: () => new Date(clock.now()),
-    async drain() {
-      await runUntilIdle()
-      return { ...(await countBacklog(storage)), unpublished: 0 }
+    drain,
+    async runOnce(more) {
+      readRunOnceOptions(more)
+      return { ...(await drain()), unfinished: [] }
     },
     async deliver(contract, message, more) {
       if (!plan.handled.some(({ name }) => name === contract.name))

@@ -1,18 +1,17 @@
 import { isDeepStrictEqual } from 'node:util'
-import type { Logger, RetentionRequest } from '@litebus/core'
+import type { Logger, MessageStore, RetentionRequest } from '@litebus/core'
 import { readRetention } from '@litebus/core/adapter'
-import type { HostedPart } from '@litebus/host'
 import { partDefaults } from '../../bus-options.ts'
 import type { Feature } from '../../feature.ts'
 import type { HandlerGroup } from '../../groups.ts'
-import { retentionPart } from '../../lifecycle/retention-part.ts'
+import { retentionChores, retentionPart, type RetentionLoop } from '../../lifecycle/retention-part.ts'
 import type { BusPlan } from '../../plan.ts'
 
 function retentionOf<TTransaction>(group: HandlerGroup<TTransaction> | undefined) {
   return group?.options.retention ?? partDefaults.retention
 }
 
-/** If groups differ in their retention, runs it per group in place of the default group's processor. */
+/** Runs retention in a drain. If groups differ in their retention, runs it per group in place of the default group's processor. */
 export function createRetention<TTransaction>(
   plan: BusPlan<TTransaction>,
   logger: Logger,
@@ -22,11 +21,37 @@ export function createRetention<TTransaction>(
     (group) => group.setsRetention && !isDeepStrictEqual(retentionOf(group), retentionOf(groups[0])),
   )
   const describe = () => longestRetention(plan, own)
-  if (own.length === 0 || options.sendOnly) return { describe }
+  const hasWorkers = !options.sendOnly && options.handlers.length > 0
+  const hasRelays = options.transport !== undefined && (plan.routed.length > 0 || plan.topology !== undefined)
+  const ofInbox = storeLoop(storage.inbox, hasWorkers && retentionOf(groups[0]))
+  const ofOutbox = storeLoop(
+    storage.outbox,
+    hasRelays && (options.relay?.retention ?? partDefaults.retention),
+  )
+  if (own.length === 0 || options.sendOnly) return { describe, chores: retentionChores([ofInbox, ofOutbox]) }
+  const ofGroups = groupLoops(plan, own)
   return {
     describe,
-    workerOptions: () => (storage.runGroupRetention ? { retention: false } : {}),
-    background: () => groupRetentionPart(plan, own, logger),
+    chores: retentionChores([...(ofGroups ?? [ofInbox]), ofOutbox]),
+    workerOptions: () => (ofGroups ? { retention: false } : {}),
+    background() {
+      if (ofGroups === undefined)
+        logger.warn('the retention of the default group applies to all groups: update the storage package')
+      return ofGroups && retentionPart('retention', plan, ofGroups)
+    },
+  }
+}
+
+function storeLoop(
+  store: Pick<MessageStore, 'runRetention'>,
+  retention: RetentionLoop['retention'],
+): RetentionLoop {
+  return {
+    retention,
+    async run(request) {
+      const { payloads, identities } = await store.runRetention(request)
+      return Math.max(payloads, identities)
+    },
   }
 }
 
@@ -43,22 +68,18 @@ function longestRetention<TTransaction>(
   return retentions.length === 0 ? {} : { retentionMs: Math.max(...retentions) }
 }
 
-function groupRetentionPart<TTransaction>(
+function groupLoops<TTransaction>(
   plan: BusPlan<TTransaction>,
   own: readonly HandlerGroup<TTransaction>[],
-  logger: Logger,
-): HostedPart | undefined {
+): RetentionLoop[] | undefined {
   const { runGroupRetention } = plan.storage
-  if (runGroupRetention === undefined) {
-    logger.warn('the retention of the default group applies to all groups: update the storage package')
-    return undefined
-  }
+  if (runGroupRetention === undefined) return undefined
   const policies = [
     { retention: retentionOf(plan.groups[0]), groups: own.map(({ name }) => name), isExcluded: true },
     ...own.map((group) => ({ retention: retentionOf(group), groups: [group.name], isExcluded: false })),
   ]
   for (const { retention } of policies) if (typeof retention === 'object') readRetention(retention)
-  const loops = policies.map(({ retention, ...selection }) => {
+  return policies.map(({ retention, ...selection }) => {
     let after: string | undefined
     const run = async (request: RetentionRequest): Promise<number> => {
       const { examined, next } = await runGroupRetention(request, { ...selection, after })
@@ -67,5 +88,4 @@ function groupRetentionPart<TTransaction>(
     }
     return { retention, run }
   })
-  return retentionPart('retention', plan, loops)
 }

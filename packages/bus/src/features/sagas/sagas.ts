@@ -3,7 +3,7 @@ import { optionFaults, readSagaInstance, type WriterOptions } from '@litebus/cor
 import { cipherOf, encryptedSagas } from '@litebus/core/internal'
 import type { MessageBus } from '../../bus-types.ts'
 import type { Feature } from '../../feature.ts'
-import { retentionPart } from '../../lifecycle/retention-part.ts'
+import { retentionChores, retentionPart, type RetentionLoop } from '../../lifecycle/retention-part.ts'
 import type { BusPlan } from '../../plan.ts'
 import { inboxWithSagaKeys } from './saga-keys.ts'
 
@@ -20,6 +20,14 @@ export function createSagas<TTransaction>(plan: BusPlan<TTransaction>): Sagas<TT
   const { inbox } = plan.storage
   const { sagas: store } = inbox
   const decrypting = store && encryptedSagas(store, cipherOf(encryption))
+  const loops =
+    sendOnly || store === undefined
+      ? []
+      : sagas.map(({ name, retentionMs }): RetentionLoop => ({
+          retention: true,
+          run: ({ limit }) => store.prune(name, { retentionMs, limit }),
+          fields: { saga: name },
+        }))
   return {
     async readSaga({ state }, key, options = {}) {
       const faults = optionFaults('', options, { shape: { tenantId: 'any?' } })
@@ -27,17 +35,7 @@ export function createSagas<TTransaction>(plan: BusPlan<TTransaction>): Sagas<TT
       return readSagaInstance(decrypting, state, { key, tenantId: options.tenantId })
     },
     inbox: sagas.length === 0 ? inbox : inboxWithSagaKeys(plan),
-    background() {
-      if (sagas.length === 0 || sendOnly || store === undefined) return undefined
-      return retentionPart(
-        'saga-retention',
-        plan,
-        sagas.map(({ name, retentionMs }) => ({
-          retention: true,
-          run: ({ limit }) => store.prune(name, { retentionMs, limit }),
-          fields: { saga: name },
-        })),
-      )
-    },
+    background: () => (loops.length === 0 ? undefined : retentionPart('saga-retention', plan, loops)),
+    chores: retentionChores(loops),
   }
 }

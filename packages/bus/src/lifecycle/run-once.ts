@@ -1,0 +1,136 @@
+/* Each run has a runtime of its own on the bus's storage and transport, so none of its loops outlives it. */
+import { ArgumentError, InvalidOperationError, StoreUnavailableError } from '@litebus/core'
+import { optional, resolveGroup } from '@litebus/core/adapter'
+import { inFreshContext, withTimeout, withTimeoutOr } from '@litebus/core/internal'
+import type { BusLifecycle, RunOnceOptions, RunOnceReport } from '../bus-types.ts'
+import type { ConfiguredProcessor } from '../engines.ts'
+import type { BusPlan } from '../plan.ts'
+import { createRuntime } from '../runtime.ts'
+import { countBacklog } from './backlog.ts'
+import { createLifecycle, type Lifecycle } from './lifecycle.ts'
+
+/** The end of a run is reserved for its stop: a quarter of its time, within this range. */
+const reserveRangeMs = { min: 1000, max: 30_000 }
+/** Fractions of that reserve: to count what is left on the broker, and to stop. The rest is for the count of the backlog. */
+const reserveShares = { broker: 0.15, stop: 0.75 }
+
+/** @throws ArgumentError naming every fault. */
+export function readRunOnceOptions(given: RunOnceOptions = {}): Required<RunOnceOptions> {
+  const { options, faults } = resolveGroup('', given, {
+    timeoutMs: optional.duration(30_000, { min: 2 * reserveRangeMs.min }),
+  })
+  if (faults.length > 0) throw new ArgumentError(`runOnce: ${faults.join('; ')}`)
+  return options
+}
+
+/** Adds `runOnce` to the methods of a lifecycle. Its stops first end the runs in progress. */
+export function withRunOnce<TTransaction>(
+  plan: BusPlan<TTransaction>,
+  { methods, isStarted, lend }: Lifecycle,
+): BusLifecycle {
+  const { clock } = plan.options
+  let current: Run | undefined
+  /** Resolves when all calls so far have ended. */
+  let calls: Promise<unknown> = Promise.resolve()
+  let pending = 0
+  let isStopped = false
+
+  const runAfter = async (earlier: Promise<unknown>, timeoutMs: number): Promise<RunOnceReport> => {
+    const endsAt = clock.monotonic() + timeoutMs
+    const reserveMs = Math.min(Math.max(timeoutMs / 4, reserveRangeMs.min), reserveRangeMs.max)
+    await lend()
+    const hasTurn = await withTimeoutOr(
+      earlier.then(() => true),
+      { clock, limitMs: timeoutMs - reserveMs },
+      false,
+    )
+    let left: Awaited<Run['ended']> = { unfinished: [] }
+    if (hasTurn && !isStopped) {
+      current = inFreshContext(() => startRun(plan, endsAt - reserveMs, reserveMs))
+      left = await current.ended
+    }
+    const backlog = await withTimeout(countBacklog(plan.storage.given), {
+      clock,
+      limitMs: Math.max(
+        endsAt - clock.monotonic(),
+        reserveMs * (1 - reserveShares.broker - reserveShares.stop),
+      ),
+      onLate: () =>
+        new StoreUnavailableError(
+          'expected the store to count the backlog within the timeoutMs of runOnce, found no answer',
+        ),
+    })
+    return { ...backlog, ...left }
+  }
+  const afterRuns =
+    <T>(end: () => Promise<T>) =>
+    async (): Promise<T> => {
+      isStopped = true
+      if (pending > 0) await Promise.all([current?.stop(), calls])
+      return end()
+    }
+  return {
+    ...methods,
+    stop: afterRuns(methods.stop),
+    stopHandlers: afterRuns(methods.stopHandlers),
+    [Symbol.asyncDispose]: afterRuns(async () => void (await methods.stop())),
+    async runOnce(given) {
+      const { timeoutMs } = readRunOnceOptions(given)
+      if (isStopped)
+        throw new InvalidOperationError(
+          'expected an open bus for runOnce, found it stopped; create a new one',
+        )
+      if (isStarted())
+        throw new InvalidOperationError(
+          'expected a bus that is not started for runOnce, found one that keeps running; remove the call of start, run or drain, or set autoStart: false in NestJS',
+        )
+      pending += 1
+      const report = runAfter(calls, timeoutMs).finally(() => (pending -= 1))
+      calls = Promise.allSettled([calls, report]).then(() => undefined)
+      return report
+    },
+  }
+}
+
+interface Run {
+  readonly ended: Promise<Pick<RunOnceReport, 'unfinished' | 'unreceived'>>
+  readonly stop: () => Promise<unknown>
+}
+
+/** Drains until a monotonic time, and then stops within `reserveMs`. */
+function startRun<TTransaction>(plan: BusPlan<TTransaction>, deadline: number, reserveMs: number): Run {
+  const { clock } = plan.options
+  const options = { ...plan.options, shutdownBudgetMs: reserveMs * reserveShares.stop }
+  const runtime = createRuntime({ ...plan, options }, { findPeers: () => lifecycle.findPeers() })
+  // A `graceMs` would extend the stop beyond the end of the run.
+  const inBudget = <T extends ConfiguredProcessor>(processor: T): T => ({
+    ...processor,
+    graceMs: undefined,
+    abortWaitMs: undefined,
+  })
+  const lifecycle: Lifecycle = createLifecycle(
+    { ...runtime, workers: runtime.workers.map(inBudget), relays: runtime.relays.map(inBudget) },
+    { isBorrower: true },
+  )
+  const { stop } = lifecycle.methods
+  const run = async (): Run['ended'] => {
+    const limitMs = deadline - clock.monotonic() + reserveMs * reserveShares.broker
+    const [drained] = await withTimeoutOr(
+      Promise.allSettled([lifecycle.drainUntil(deadline)]),
+      { clock, limitMs },
+      [] as const,
+    )
+    await stop()
+    // A processor keeps the report of its stop.
+    const reports = await Promise.all(
+      [...runtime.workers, ...runtime.relays].map(({ engine }) => engine.stop()),
+    )
+    if (drained?.status === 'rejected') throw drained.reason
+    const unreceived = drained?.value ?? runtime.ingresses.size
+    return {
+      unfinished: reports.flatMap(({ aborted = [], unresolved }) => [...aborted, ...unresolved]),
+      ...(unreceived > 0 && { unreceived }),
+    }
+  }
+  return { ended: run(), stop }
+}
