@@ -456,6 +456,20 @@ CREATE TABLE litebus.control (
 -- The last state of a group.
 CREATE INDEX control_group ON litebus.control USING btree (group_name, id);
 
+-- Limits that operators have set at run time. The last row of a group is in effect.
+CREATE TABLE litebus.limit_change (
+  id bigint NOT NULL,                        -- Order of the changes
+  at timestamp with time zone NOT NULL DEFAULT clock_timestamp(), -- Time of the change
+  group_name text COLLATE "C" NOT NULL,      -- Handler group
+  override jsonb,                            -- The limits that replace those in the code; null after a reset
+  actor text NOT NULL,                       -- Who asked for it
+  reason text NOT NULL,                      -- The reason that was given
+  PRIMARY KEY (id)
+);
+
+-- The last limits of a group.
+CREATE INDEX limit_change_group ON litebus.limit_change USING btree (group_name, id);
+
 -- Audit of operators' changes.
 CREATE TABLE litebus.action (
   at timestamp with time zone NOT NULL DEFAULT clock_timestamp(), -- Time of the change

@@ -6,6 +6,7 @@ import { blockedKeysPage } from './pages/blocked-keys.ts'
 import { causePage, deadLettersPage } from './pages/dead-letters.ts'
 import { groupsPage } from './pages/groups.ts'
 import { historyPage } from './pages/history.ts'
+import { changeLimits, limitsPage, resetLimits, resetLimitsPage } from './pages/limits.ts'
 import { messagePage } from './pages/message.ts'
 import { messagesPage } from './pages/messages.ts'
 import { overviewPage } from './pages/overview.ts'
@@ -59,6 +60,8 @@ export const pages: ReadonlyMap<string, PageRoute> = new Map<string, PageRoute>(
   ['redrive', { needs: ['act'], render: planPage }],
   ['pause', { needs: ['act'], render: (visit) => pausePage('pause', visit) }],
   ['resume', { needs: ['act'], render: (visit) => pausePage('resume', visit) }],
+  ['limits', { needs: ['act'], render: limitsPage }],
+  ['reset-limits', { needs: ['act'], render: resetLimitsPage }],
   ['correct', { needs: permissionsFor('correct'), render: correctionPage }],
   ...previewed.map((name): [string, PageRoute] => [
     name,
@@ -72,6 +75,8 @@ export const actions: ReadonlyMap<string, ActionRoute> = new Map<string, ActionR
   ['stop', { needs: ['act'], perform: stopRedrive }],
   ['pause', { needs: ['act'], perform: (visit, form) => changePause('pause', visit, form) }],
   ['resume', { needs: ['act'], perform: (visit, form) => changePause('resume', visit, form) }],
+  ['limits', { needs: ['act'], perform: changeLimits }],
+  ['reset-limits', { needs: ['act'], perform: resetLimits }],
   [
     'correct',
     { needs: permissionsFor('correct'), maxBodyBytes: maxCorrectionBytes, perform: confirmCorrection },

@@ -4,6 +4,7 @@ import {
   createServiceOperations,
   type Operations,
   type ServiceOperations,
+  type LimitOperations,
 } from '@litebus/operations'
 import { accessTo, type ServiceAccess } from './http/access.ts'
 import { HttpError } from './http/errors.ts'
@@ -16,7 +17,7 @@ export interface Service {
   readonly name: string | undefined
   readonly operations: Operations
   /** The same operations, if the storage supports browsing, actions and history. */
-  readonly work: ServiceOperations | undefined
+  readonly work: (ServiceOperations & LimitOperations) | undefined
   readonly runs: Runs
 }
 

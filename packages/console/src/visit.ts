@@ -1,4 +1,4 @@
-import type { Page, ServiceOperations } from '@litebus/operations'
+import type { Page } from '@litebus/operations'
 import type { ServiceAccess } from './http/access.ts'
 import { HttpError } from './http/errors.ts'
 import type { Service } from './services.ts'
@@ -56,7 +56,7 @@ export function slicePage<T>(visit: Visit, all: readonly T[], cursor?: string): 
 }
 
 /** @throws HttpError if the storage does not support browsing, actions and history. */
-export function workOf({ work }: Visit): ServiceOperations {
+export function workOf({ work }: Visit): NonNullable<Service['work']> {
   if (work !== undefined) return work
   throw new HttpError(
     501,

@@ -35,8 +35,8 @@ describe('permissions', () => {
     [
       'a user without act',
       without('act'),
-      ['redrive', 'pause', 'resume', ...acting],
-      ['redrive', 'stop', 'pause', 'resume', ...acting],
+      ['redrive', 'pause', 'resume', 'limits', 'reset-limits', ...acting],
+      ['redrive', 'stop', 'pause', 'resume', 'limits', 'reset-limits', ...acting],
     ],
     [
       'a user without dataPermissions',
@@ -62,7 +62,7 @@ describe('permissions', () => {
     const { html } = openConsole({ storage, authorize: () => ({ actor: 'viewer', permissions: ['view'] }) })
     for (const page of pages.keys()) {
       expect(await html(`?page=${page}&axis=inbox&id=${id}&q=k`)).not.toMatch(
-        /secret|page=(?:redrive|pause|payload|skip|purge|correct|cancel|run)/u,
+        /secret|page=(?:redrive|pause|limits|payload|skip|purge|correct|cancel|run)/u,
       )
     }
     expect(

@@ -156,6 +156,10 @@ export {
   type ControlLog,
   type ControlStore,
   type DesiredProcessorState,
+  type LimitChange,
+  type LimitLog,
+  type LimitOverride,
+  type LimitPatch,
 } from './ports/control-store.ts'
 export { type DedupClaim, type DedupHold, type DedupStore } from './ports/dedup-store.ts'
 export { type SettlementResult, type ReturnOptions, type Delivery } from './ports/delivery.ts'

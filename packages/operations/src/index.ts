@@ -5,6 +5,9 @@ export type {
   ErasureCounts,
   ErasureSelection,
   Finding,
+  LimitChange,
+  LimitOverride,
+  LimitPatch,
   LiveInstance,
   MessageSummary,
   PendingTimer,
@@ -23,6 +26,7 @@ export type {
   WorkCount,
 } from '@litebus/core/adapter'
 export type { ErasureOperations, ErasureResult } from './erasure.ts'
+export type { LimitEntry, LimitOperations, LimitRequest, LimitStatus } from './limits.ts'
 export { createOperations } from './operations.ts'
 export type { OperationsOptions } from './options.ts'
 export type { OperationsStorage } from './storage.ts'

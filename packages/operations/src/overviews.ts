@@ -12,6 +12,7 @@ import {
   type Situation,
 } from '@litebus/core/internal'
 import { axes, readArguments } from './arguments.ts'
+import { limitStatusOf } from './limits.ts'
 import type { ServiceContext } from './options.ts'
 import { readPage, type List } from './pages.ts'
 import type { ExplainedMessage, GroupOverview, HeldKey, ScheduleOverview } from './service-types.ts'
@@ -52,9 +53,10 @@ export async function listGroups(
     store.instances(),
   ])
   const pauses = axis === 'inbox' ? await control.pauses() : []
+  const changes = axis === 'inbox' ? ((await control.limits?.current()) ?? []) : []
   const subscriptions = axis === 'inbox' ? ((await storage.subscriptions?.list()) ?? []) : []
   const names = new Set([
-    ...[...loads, ...pauses, ...subscriptions].flatMap(({ group }) => group ?? []),
+    ...[...loads, ...pauses, ...changes, ...subscriptions].flatMap(({ group }) => group ?? []),
     ...instances.flatMap(({ groups = [], processors = [] }) =>
       axis === 'inbox' ? groups : processors.filter((one) => one.axis === axis).map(({ group }) => group),
     ),
@@ -77,7 +79,9 @@ export async function listGroups(
         ({ pausedGroups = [] }) => axis === 'inbox' && pausedGroups.includes(group),
       ).length,
       perMinute: rates.find(({ name }) => name === group)?.count ?? 0,
-      limits: processors.at(-1)?.limits,
+      ...(axis === 'inbox'
+        ? limitStatusOf(group, instances, changes)
+        : { limits: processors.at(-1)?.limits }),
       waitsFor: processors.find(({ waitsFor }) => waitsFor !== undefined)?.waitsFor,
       subscriptions: subscriptions
         .filter((one) => one.group === group)

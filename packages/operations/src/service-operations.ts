@@ -6,17 +6,20 @@ import { intervals } from './activity.ts'
 import { readArguments } from './arguments.ts'
 import { auditLists, replayList } from './audit.ts'
 import { createErasure } from './erasure.ts'
+import { createLimitOperations, limitList, type LimitEntry, type LimitOperations } from './limits.ts'
 import { operationsOf } from './operations.ts'
 import { readOptions } from './options.ts'
 import { explain, listGroups, listHeldKeys, listSchedules } from './overviews.ts'
-import { readPage } from './pages.ts'
+import { readPage, type List } from './pages.ts'
 import { createReplayOperations } from './replay/replay.ts'
 import type { ReplayEntry } from './replay/types.ts'
 import { createSagaOperations } from './sagas.ts'
 import { readRequest } from './service-arguments.ts'
 import type { ServiceOperations, ServiceOperationsOptions } from './service-types.ts'
-import type { AuditEntry } from './types.ts'
+import type { AuditEntry, Page, PageRequest } from './types.ts'
 import { keysInUse } from './encryption/keys-in-use.ts'
+
+type Audited = AuditEntry | ReplayEntry | ActionRecord
 
 const minuteMs = 60_000
 
@@ -25,10 +28,15 @@ const minuteMs = 60_000
  *
  * @throws OptionsError naming every fault.
  */
+export function createServiceOperations(
+  options: ServiceOperationsOptions,
+): ServiceOperations & LimitOperations
+/** Never chosen for a call. It keeps `ReturnType<typeof createServiceOperations>` a type that a fake can implement. */
+export function createServiceOperations(options: ServiceOperationsOptions): ServiceOperations
 export function createServiceOperations({
   contracts = [],
   ...options
-}: ServiceOperationsOptions): ServiceOperations {
+}: ServiceOperationsOptions): ServiceOperations & LimitOperations {
   const base = readOptions(options)
   const { work } = base.store
   if (work === undefined)
@@ -40,11 +48,17 @@ export function createServiceOperations({
   const context = { ...base, work, contracts }
   const operations = operationsOf(context)
   const axisOf = (axis: Axis): Axis => readArguments('activity', { axis }).axis
+  const audited: readonly List<Audited>[] = [
+    ...auditLists(context),
+    replayList(context),
+    (range) => work.actions(undefined, range),
+  ]
   return {
     ...operations,
     ...createActions(context, operations),
     ...createErasure(work, operations),
     ...createReplayOperations(context),
+    ...createLimitOperations(context),
     ...createSagaOperations(context),
     stalls: async () => findStalls(work, await readSituation(context)),
     async messages(request = {}) {
@@ -61,12 +75,8 @@ export function createServiceOperations({
     heldKeys: (page = {}) => listHeldKeys(context, page),
     groups: async (axis = 'inbox') => listGroups(context, axisOf(axis)),
     scheduleStates: (page = {}) => listSchedules(context, page),
-    auditLog: async (page = {}) =>
-      readPage<AuditEntry | ReplayEntry | ActionRecord>(
-        [...auditLists(context), replayList(context), (range) => work.actions(undefined, range)],
-        readArguments('page', page),
-        ({ at }) => -at.getTime(),
-      ),
+    auditLog: (page) => readAudit(audited, page),
+    auditTrail: (page) => readAudit<Audited | LimitEntry>([...audited, limitList(context)], page),
     async history(request = {}) {
       const { axis, windowMs, group } = readRequest('history', request)
       const stepMs = Math.ceil(windowMs / intervals / minuteMs) * minuteMs
@@ -92,4 +102,11 @@ export function createServiceOperations({
         () => 0,
       ),
   }
+}
+
+async function readAudit<T extends { readonly at: Date }>(
+  lists: readonly List<T>[],
+  page: PageRequest = {},
+): Promise<Page<T>> {
+  return readPage(lists, readArguments('page', page), ({ at }) => -at.getTime())
 }

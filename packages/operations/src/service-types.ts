@@ -6,7 +6,6 @@ import type {
   HistoryPoint,
   MessageSummary,
   PastFailure,
-  ProcessorLimits,
   ProcessorReport,
   ScheduleState,
   Stall,
@@ -15,6 +14,7 @@ import type {
   WorkFilter,
 } from '@litebus/core/adapter'
 import type { ErasureOperations } from './erasure.ts'
+import type { LimitStatus } from './limits.ts'
 import type { OperationsOptions } from './options.ts'
 import type { ReplayEntry, ReplayOperations } from './replay/types.ts'
 import type { SagaOperations, SagaSelection } from './sagas.ts'
@@ -48,11 +48,9 @@ export interface HeldKey extends ExplainedMessage {
 }
 
 /** A group of the inbox or outbox. */
-export interface GroupOverview extends GroupStatus, GroupLoad {
+export interface GroupOverview extends GroupStatus, GroupLoad, LimitStatus {
   /** Successes per minute, over five recent minutes. */
   readonly perMinute: number
-  /** Its limits, as its newest instance reports them. */
-  readonly limits?: ProcessorLimits | undefined
   /** What keeps an instance from taking more messages. */
   readonly waitsFor?: ProcessorReport['waitsFor']
   /** The contracts that it gets, and whether a running instance has a handler for each. */

@@ -16,6 +16,7 @@ export async function listWorkers({ store, control, storage }: Context): Promise
   const pauses = await control.pauses()
   const traces = [
     ...pauses,
+    ...((await control.limits?.current()) ?? []),
     ...((await storage.subscriptions?.list()) ?? []),
     ...(await store.backlogs('inbox')),
   ]
@@ -45,12 +46,15 @@ export async function setState(
   request: PauseRequest,
 ): Promise<void> {
   const { group, actor, reason } = readArguments('pause', request)
-  if (group !== undefined) {
-    const known = (await listWorkers(context)).groups.map((status) => status.group)
-    if (!known.includes(group))
-      throw new ArgumentError(
-        `expected a handler group of this service (${known.join(', ') || 'it has none'}), found ${group}`,
-      )
-  }
+  if (group !== undefined) await requireGroup(context, group)
   await context.control.record({ ...(group === undefined ? {} : { group }), state, actor, reason })
+}
+
+/** @throws ArgumentError unless the storage has a trace of the handler group. */
+export async function requireGroup(context: Context, group: string): Promise<void> {
+  const known = (await listWorkers(context)).groups.map((status) => status.group)
+  if (!known.includes(group))
+    throw new ArgumentError(
+      `expected a handler group of this service (${known.join(', ') || 'it has none'}), found ${group}`,
+    )
 }

@@ -1,5 +1,5 @@
 import type { Clock } from '@litebus/core'
-import type { Timer } from '@litebus/core/adapter'
+import type { Timer, ProcessorLimits } from '@litebus/core/adapter'
 import type { HeldLeases, HeldWork } from './held-work.ts'
 
 /** Aborts dispatches that exceed their execution budget, and abandons those that ignore an abort. */
@@ -22,8 +22,8 @@ export interface ExecutionWatchOptions {
   readonly heartbeatMs: number
   /** Time source. */
   readonly clock: Clock
-  /** Maximum number of concurrent dispatches. */
-  readonly concurrency: number
+  /** The limits in effect. */
+  readonly limits: () => ProcessorLimits
   /** Called when every slot has run the same dispatch for over five minutes; at most every ten minutes. */
   readonly onStandstill: () => void
   /** Called for a dispatch that is still running `abortWaitMs` after it was aborted. */
@@ -50,7 +50,7 @@ export function createExecutionWatch(options: ExecutionWatchOptions): ExecutionW
         ({ stage, startedAt, endsAt }) =>
           stage === 'running' && endsAt !== Infinity && now - startedAt > standstillMs,
       )
-    if (old.length < options.concurrency) return
+    if (old.length < options.limits().concurrency) return
     standstillToldAt = now
     options.onStandstill()
   }

@@ -1,5 +1,5 @@
 import type { MessageStore } from '@litebus/core'
-import type { LeaseFeature, LeaseRequest } from '@litebus/core/adapter'
+import type { LeaseFeature, LeaseRequest, ProcessorLimits } from '@litebus/core/adapter'
 import { defaultGroup } from '@litebus/core/internal'
 import type { Dispatcher } from './dispatcher.ts'
 
@@ -23,7 +23,7 @@ export function leaseFeaturesOf({
   rateLimit,
   tenantLimits,
   fairTenants,
-}: Features): Features {
+}: Pick<Features, 'group' | 'fairTenants'> & Omit<ProcessorLimits, 'concurrency'>): Features {
   return {
     ...(group === defaultGroup ? {} : { group }),
     ...(globalConcurrency === undefined ? {} : { globalConcurrency }),

@@ -5,6 +5,7 @@ import {
   type GivenUpMessage,
   type LeaseBatch,
   type LeaseGuard,
+  type ProcessorLimits,
 } from '@litebus/core/adapter'
 import { hasGroupLimit } from '@litebus/core/internal'
 import type { ByteShare } from './byte-limits.ts'
@@ -30,6 +31,8 @@ export interface LeasedPass {
 export interface LeasePassOptions<TTransaction> {
   /** Options of the processor. */
   readonly options: ResolvedProcessorOptions<TTransaction>
+  /** The limits in effect, which replace those of `options`. */
+  readonly limits: ProcessorLimits
   /** Owner written into the leases. */
   readonly owner: string
   /** Settings and signals shared by all leased messages. */
@@ -72,6 +75,7 @@ const shortRunsPerTurn = 8
 export async function leasePass<TTransaction>(
   {
     options,
+    limits,
     owner,
     terms,
     held,
@@ -85,11 +89,11 @@ export async function leasePass<TTransaction>(
   }: LeasePassOptions<TTransaction>,
   { limit, maxBytes, onePerKey = false, except }: BatchLimits,
 ): Promise<LeasedPass> {
-  const { store, clock, leaseMs, onKeyDeadLetter, tenants, contracts } = options
+  const { store, clock, leaseMs, onKeyDeadLetter, tenants, contracts, group, fairTenants } = options
   const handles = handledFilterOf(options)
   await heartbeat.renewExpired()
   const deadline = localDeadline(clock, leaseMs)
-  const isLimited = hasGroupLimit(options) || options.tenantLimits !== undefined
+  const isLimited = hasGroupLimit(limits) || limits.tenantLimits !== undefined
   const hasShortRuns = onePerKey || isLimited || bytes.hasLargeQueue()
   const batch = await store.lease({
     owner,
@@ -102,8 +106,8 @@ export async function leasePass<TTransaction>(
     onKeyDeadLetter,
     // No handler runs for unhandled rows, so the limits of the group do not apply to them.
     ...(except === undefined
-      ? { ...leaseFeaturesOf(options), ...(handles && { handles }) }
-      : { ...leaseFeaturesOf({ group: options.group }), except }),
+      ? { ...leaseFeaturesOf({ group, fairTenants, ...limits }), ...(handles && { handles }) }
+      : { ...leaseFeaturesOf({ group }), except }),
     ...(tenants === undefined ? {} : { tenants }),
     ...(contracts === undefined ? {} : { contracts }),
   })

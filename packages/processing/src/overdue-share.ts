@@ -12,15 +12,15 @@ export interface OverdueShare {
 const maxRemembered = 10_000
 
 /** Limits such messages to a quarter of the slots, but at least one. */
-export function createOverdueShare(concurrency: number): OverdueShare {
-  const share = Math.max(1, Math.floor(concurrency / 4))
+export function createOverdueShare(concurrency: () => number): OverdueShare {
+  const share = (): number => Math.max(1, Math.floor(concurrency() / 4))
   const overdueOnes = new Set<string>()
   /** Kept separately, since `overdueOnes` may be cleared while these messages run. */
   const running = new Set<string>()
   return {
     enter(messageId) {
       if (overdueOnes.size === 0 || !overdueOnes.has(messageId)) return true
-      if (running.size >= share) return false
+      if (running.size >= share()) return false
       running.add(messageId)
       return true
     },

@@ -1,5 +1,5 @@
 import type { Clock } from '@litebus/core'
-import type { LeasedEnvelope, Timer } from '@litebus/core/adapter'
+import type { LeasedEnvelope, Timer, ProcessorLimits } from '@litebus/core/adapter'
 import type { DispatchPolicies } from './dispatch-policies.ts'
 import type { Dispatcher } from './dispatcher.ts'
 import type { HeldWork } from './held-work.ts'
@@ -20,7 +20,7 @@ export interface Prefetch {
 
 interface PrefetchOptions {
   readonly clock: Clock
-  readonly concurrency: number
+  readonly limits: () => ProcessorLimits
   readonly dispatcher: Dispatcher
   readonly policies: DispatchPolicies
   readonly queue: RunQueue
@@ -41,7 +41,7 @@ const resumeTurns = 8
  * call, so the store could not put other keys or higher priorities first.
  */
 export function createPrefetch(options: PrefetchOptions): Prefetch {
-  const { clock, concurrency, policies, queue, runner } = options
+  const { clock, limits, policies, queue, runner } = options
   const { batches } = options.dispatcher
   /** While prefetching is suspended: since when starts are counted, and their number at that time. */
   let suspended: { readonly at: number; readonly starts: number } | undefined
@@ -85,7 +85,7 @@ export function createPrefetch(options: PrefetchOptions): Prefetch {
       mayHoldOnlyAttempt ||= mayNeverHaveRun(last)
       if (suspended === undefined) return
       if (clock.monotonic() - suspended.at > checkMs) suspend()
-      else if (runner.starts - suspended.starts >= resumeTurns * concurrency) suspended = undefined
+      else if (runner.starts - suspended.starts >= resumeTurns * limits().concurrency) suspended = undefined
     },
     watchQueue() {
       // The lease has counted the attempt, so a crash would dead-letter such a row.

@@ -87,7 +87,7 @@ export interface ProcessorTuning {
   readonly onKeyDeadLetter?: NonNullable<LeaseRequest['onKeyDeadLetter']>
   /** The handler group whose messages it leases. @defaultValue 'default' */
   readonly group?: string
-  /** Pauses the processor while an operator has paused its group. @defaultValue none; `storage.control` for the workers of a bus */
+  /** Applies the pause and the limits that an operator has set for its group. @defaultValue none; `storage.control` for the workers of a bus */
   readonly control?: ControlStore
   /** Maximum number of concurrent dispatches of the group, across all instances. @defaultValue no limit */
   readonly globalConcurrency?: number

@@ -4,7 +4,7 @@ import { hasGroupLimit, hasTenantRate, withTimeoutOr, onNextTurn } from '@litebu
 import { createBacklogGauge } from './backlog-gauge.ts'
 import { createBlockedKeysLog } from './blocked-keys.ts'
 import { createByteShare } from './byte-limits.ts'
-import { createDemand } from './demand.ts'
+import { createDemand, type Demand } from './demand.ts'
 import { createDispatchPolicies } from './dispatch-policies.ts'
 import { endWork, type ProcessorStopReport, type StopPatience } from './end-work.ts'
 import { createExecutionWatch } from './execution-watch.ts'
@@ -19,7 +19,7 @@ import {
 import { createLeaseCalls } from './lease-calls.ts'
 import { handledFilterOf } from './lease-features.ts'
 import { emptyPass, leasePass, type BatchLimits, type DeadLetters, type LeasedPass } from './lease-pass.ts'
-import { createPauseSwitch } from './pause-switch.ts'
+import { createOperatorControl } from './operator-control.ts'
 import { createPrefetch } from './prefetch.ts'
 import { createDrains, createIdleWaiters, runLoop, createWakeUp } from './processor-loop.ts'
 import { createProcessorMetrics, gaugeOf, type ProcessorState } from './processor-metrics.ts'
@@ -108,23 +108,28 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   const unhandled = handledFilterOf(options) && createUnhandledPass(options)
   const idle = createIdleWaiters()
   const drains = createDrains()
-  const demand = createDemand({
-    ...options,
-    concurrency: options.concurrency * (options.dispatcher.batches?.largest ?? 1),
+  const operator = createOperatorControl(options, (what) => {
+    if (what === 'limits') demand = demandOfLimits()
+    // Rows that were leased under other limits must not start.
+    if (what === 'limits' || operator.isPaused) runner.releaseQueued()
+    wakeUp.wake()
   })
+  const { limits } = operator
+  const demandOfLimits = (): Demand =>
+    createDemand({
+      ...options,
+      concurrency: limits().concurrency * (options.dispatcher.batches?.largest ?? 1),
+    })
+  let demand = demandOfLimits()
   let state: ProcessorState = 'idle'
   const leaseCalls = createLeaseCalls()
   let loop: Promise<void> | undefined
   let stopped: Promise<ProcessorStopReport> | undefined
   /** True once the stop has finished; a hung lease call is no longer awaited. */
   let hasEnded = false
-  const operatorPause = createPauseSwitch(options, () => {
-    if (operatorPause.isOn) runner.releaseQueued()
-    wakeUp.wake()
-  })
   let isDispatcherAvailable = true
-  const isSuspended = (): boolean => operatorPause.isOn || !isDispatcherAvailable
-  const visibleState = (): ProcessorState => (state === 'running' && operatorPause.isOn ? 'paused' : state)
+  const isSuspended = (): boolean => operator.isPaused || !isDispatcherAvailable
+  const visibleState = (): ProcessorState => (state === 'running' && operator.isPaused ? 'paused' : state)
   const metrics = createProcessorMetrics(store.axis, telemetry, () => gaugeOf[visibleState()])
   const gauges = createQueueGauges(options)
   const settler = createSettler({
@@ -142,10 +147,12 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   const isIdle = (): boolean => (held.size === 0 && leaseCalls.size === 0) || hasEnded
   /** True while the loop waits for capacity. While it waits for work, a freed slot need not trigger a poll. */
   let awaitsRoom = false
-  const isLimited = hasGroupLimit(options) || hasTenantRate(options.tenantLimits)
+  const limitsTenantRate = hasTenantRate(options.tenantLimits)
   /** A limited group does not prefetch: waiting messages would hold global slots, and later start together. */
   const leasable = (): number =>
-    isLimited ? options.concurrency - runner.running - queue.startable : Infinity
+    limitsTenantRate || hasGroupLimit(limits())
+      ? limits().concurrency - runner.running - queue.startable
+      : Infinity
   const hasRoom = (): boolean => {
     if (!bytes.hasRoom() || leasable() <= 0 || prefetch.limit() <= 0) return false
     const { startable, behind } = queue
@@ -158,9 +165,10 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       visibleState() !== 'running' && state !== 'draining' ? 'inactive' : awaitsRoom ? 'full' : 'polling',
   })
   const unpersisted: HeldWork[] = []
-  const releasesQueued = (): boolean => stopping.signal.aborted || operatorPause.isOn
+  const releasesQueued = (): boolean => stopping.signal.aborted || operator.isPaused
   const runner = createRunner({
     ...options,
+    limits,
     classifier: options.classifier,
     onError: isolateErrorListener(options.onError, options.logger),
     errorLog,
@@ -197,10 +205,11 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       if (awaitsRoom && hasRoom()) wakeUp.wake()
     },
   })
-  const prefetch = createPrefetch({ ...options, policies: terms.policies, queue, runner })
+  const prefetch = createPrefetch({ ...options, limits, policies: terms.policies, queue, runner })
   const heartbeat = createHeartbeat({ ...options, held, leaseCalls, errorLog, onLost: runner.leaseLost })
   const watch = createExecutionWatch({
     ...options,
+    limits,
     held,
     executionBudgetMs: terms.policies.shortestBudgetMs,
     onGivenUp: runner.giveUp,
@@ -209,7 +218,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
         'every dispatch has been running for more than five minutes: nothing else is started',
         {
           processor: options.name,
-          concurrency: options.concurrency,
+          concurrency: limits().concurrency,
         },
       )
     },
@@ -218,10 +227,11 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   let parkedByLeases = 0
   const lease = async (limitsNow: () => BatchLimits): Promise<LeasedPass> => {
     try {
-      if (!operatorPause.isKnown) await operatorPause.read()
+      if (!operator.isKnown) await operator.read()
       if (isSuspended() || !mayLeaseAgain()) return emptyPass()
       const parts = {
         options,
+        limits: limits(),
         owner,
         terms,
         held,
@@ -234,12 +244,12 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
         onDeadLetters,
       }
       // No await may separate this from the claim, or several processors would count on the same bytes.
-      const limits = limitsNow()
-      const limit = Math.max(1, Math.min(limits.limit, leasable()))
+      const size = limitsNow()
+      const limit = Math.max(1, Math.min(size.limit, leasable()))
       const leased = await leaseCalls.run(() =>
-        bytes.claim(limits.maxBytes, () => leasePass(parts, { ...limits, limit })),
+        bytes.claim(size.maxBytes, () => leasePass(parts, { ...size, limit })),
       )
-      if (limits.except === undefined) for (const watcher of [backlog, progress]) watcher.leased(leased.batch)
+      if (size.except === undefined) for (const watcher of [backlog, progress]) watcher.leased(leased.batch)
       parkedByLeases += leased.batch.parked
       prefetch.leased(leased.batch.envelopes)
       const startedAt = clock.monotonic()
@@ -247,8 +257,8 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
         demand.observe(summary.leased, clock.monotonic() - startedAt)
         if (summary.leased > 0 || summary.deadLettered > 0) metrics.passed(summary)
       })
-      // A stop or pause during the lease call released only the rows queued at that time: release this batch too.
-      if (releasesQueued()) runner.releaseQueued()
+      // A stop, pause or change of limits during the lease call released only the rows queued at that time: release this batch too.
+      if (releasesQueued() || parts.limits !== limits()) runner.releaseQueued()
       // Let the loop start the next lease call first, so that it overlaps with handling this batch.
       else if (leased.batch.more) onNextTurn(runner.pump)
       else runner.pump()
@@ -343,8 +353,9 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       return runner.outcomes + parkedByLeases
     },
     report() {
-      if (isSuspended()) return progress.report(operatorPause.isOn ? 'pause' : 'broker')
-      return progress.report(awaitsRoom ? 'concurrency' : undefined)
+      const suspendedBy = operator.isPaused ? 'pause' : 'broker'
+      const blockedBy = isSuspended() ? suspendedBy : awaitsRoom ? 'concurrency' : undefined
+      return { ...progress.report(blockedBy), ...operator.report() }
     },
     async probe() {
       refuseAfterStop()
@@ -364,7 +375,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       if (state === 'idle') state = 'running'
       gauges.start()
       void retain(options, { errorLog, signal: stopping.signal })
-      void operatorPause.follow(stopping.signal)
+      void operator.follow(stopping.signal)
       loop = runLoop({
         lease: () => unhandled?.interleave(leaseAhead, leaseUnhandled, state === 'draining') ?? leaseAhead(),
         hasRoom: () => {
@@ -405,7 +416,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
         )
       }
       if (state === 'paused') return emptyPass().pass.finished
-      if (options.control !== undefined) await operatorPause.read()
+      if (options.control !== undefined) await operator.read()
       const isFirst = !hasPassed
       hasPassed = true
       const { pass, batch } = await leaseWhatIsDue(options.batchSize)

@@ -1,12 +1,5 @@
 import type { Clock, Logger, StoredMessage } from '@litebus/core'
-import type {
-  Axis,
-  Hold,
-  LeaseBatch,
-  LeasedEnvelope,
-  ProcessorLimits,
-  ProcessorReport,
-} from '@litebus/core/adapter'
+import type { Axis, Hold, LeaseBatch, LeasedEnvelope, ProcessorReport } from '@litebus/core/adapter'
 import { overdueMs } from '@litebus/core/internal'
 import type { HeldLeases } from './held-work.ts'
 import { createMissingKeys, type MissingKeys } from './missing-keys.ts'
@@ -22,10 +15,10 @@ export interface Progress {
   /** Records a message that waits for an encryption key, and returns its delay. */
   readonly lacksKey: MissingKeys['defer']
   /** Describes the processor. `blockedBy` is what keeps it from calling the store. */
-  report(blockedBy: ProcessorReport['waitsFor'] | 'pause'): ProcessorReport
+  report(blockedBy: ProcessorReport['waitsFor'] | 'pause'): Omit<ProcessorReport, 'limits'>
 }
 
-interface ProgressOptions extends ProcessorLimits {
+interface ProgressOptions {
   readonly store: { readonly axis: Axis }
   readonly group: string
   readonly onKeyDeadLetter: string
@@ -35,7 +28,7 @@ interface ProgressOptions extends ProcessorLimits {
 
 /** Creates the record. It does no work for each message. */
 export function createProgress(options: ProgressOptions, owner: string, held: HeldLeases): Progress {
-  const { clock, store, group, concurrency, globalConcurrency, rateLimit, tenantLimits } = options
+  const { clock, store, group } = options
   let leasedAt = clock.monotonic()
   let caughtUpAt: number | undefined
   let limit: ProcessorReport['waitsFor']
@@ -75,7 +68,6 @@ export function createProgress(options: ProgressOptions, owner: string, held: He
         axis: store.axis,
         group,
         owner,
-        limits: { concurrency, globalConcurrency, rateLimit, tenantLimits },
         skipsDeadLetters: options.onKeyDeadLetter === 'skip',
         waitsFor: blockedBy === 'pause' ? undefined : (blockedBy ?? limit),
         ...(hasSuspects && blockedBy === undefined && { waitsForSuspects: true }),

@@ -1,11 +1,4 @@
-import type {
-  Clock,
-  ErrorContext,
-  Failure,
-  StoredMessage,
-  TimeoutBudgetOptions,
-  TenantLimits,
-} from '@litebus/core'
+import type { Clock, ErrorContext, Failure, StoredMessage, TimeoutBudgetOptions } from '@litebus/core'
 import {
   backoffDelayMs,
   createTimeoutBudget,
@@ -13,6 +6,7 @@ import {
   type Hold,
   type RefundedRun,
   type LeasedEnvelope,
+  type ProcessorLimits,
 } from '@litebus/core/adapter'
 import { hasTenantRate, inFreshContext, stackFrames, onNextTick, onNextTurn } from '@litebus/core/internal'
 import {
@@ -60,11 +54,8 @@ export interface Runner {
 
 /** Options of {@link createRunner}. */
 export interface RunnerOptions extends DispatchOptions {
-  /** Maximum number of concurrent dispatches. */
-  readonly concurrency: number
-  /** The rate limit of the group. */
-  readonly rateLimit?: object
-  readonly tenantLimits?: TenantLimits
+  /** The limits in effect. */
+  readonly limits: () => ProcessorLimits
   /** How long a dispatch may take to end after its signal was aborted, in milliseconds. */
   readonly abortWaitMs: number
   /** How many messages may be dead-lettered during a dependency outage; undefined: no limit. */
@@ -116,10 +107,10 @@ const overdueRestMs = 5000
  * releases a row without an outcome, and `leave` drops one whose lease was lost.
  */
 export function createRunner(options: RunnerOptions): Runner {
-  const { concurrency, queue, held, settler, clock, metrics, onDone, onRoom } = options
+  const { limits, queue, held, settler, clock, metrics, onDone, onRoom } = options
   const timeouts =
     options.timeoutBudget === undefined ? undefined : createTimeoutBudget(options.timeoutBudget, clock)
-  const overdueShare = createOverdueShare(concurrency)
+  const overdueShare = createOverdueShare(() => limits().concurrency)
   const { batches } = options.dispatcher
   const runningBatches = new Set<RunningBatch>()
   const isolated = new Set<string>()
@@ -376,7 +367,7 @@ export function createRunner(options: RunnerOptions): Runner {
       if (outcome?.kind === 'failed' && outcome.error instanceof Error)
         options.errorLog.report('a batch, now retried in smaller ones,', outcome.error)
       // Only a lease takes a token of the rate limit.
-      if (options.rateLimit === undefined && !hasTenantRate(options.tenantLimits))
+      if (limits().rateLimit === undefined && !hasTenantRate(limits().tenantLimits))
         queue.putFirst(splitBatch(batch, queue))
       else releaseToRunAlone(batch)
       if (options.releasesQueued()) releaseQueued()
@@ -427,7 +418,7 @@ export function createRunner(options: RunnerOptions): Runner {
   }
   const startSome = (): void => {
     let started = 0
-    while (running < concurrency && started < startsAtOnce) {
+    while (running < limits().concurrency && started < startsAtOnce) {
       const work = queue.next()
       if (work === undefined) break
       start(work)
@@ -447,7 +438,7 @@ export function createRunner(options: RunnerOptions): Runner {
       return running + joined
     },
     get freeSlots() {
-      return concurrency - running
+      return Math.max(0, limits().concurrency - running)
     },
     get starts() {
       return starts

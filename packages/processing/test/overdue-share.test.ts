@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals'
 import { createOverdueShare } from '../src/overdue-share.ts'
 
 it('frees the slot of a timed-out message even if its record was evicted during the retry', () => {
-  const share = createOverdueShare(4)
+  const share = createOverdueShare(() => 4)
   const timeOut = (id: string): void => {
     share.enter(id)
     share.leave(id, true)

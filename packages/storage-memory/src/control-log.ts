@@ -1,25 +1,61 @@
 import type { Clock } from '@litebus/core'
-import type { ControlChange, ControlLog, Listed } from '@litebus/core/adapter'
+import {
+  definedOptions,
+  type ControlChange,
+  type ControlLog,
+  type LimitChange,
+  type Listed,
+  type ListRange,
+} from '@litebus/core/adapter'
 import { completeControlLog, controlRetentionMs } from '@litebus/core/internal'
 import { inRange } from './list-range.ts'
 
-/** Creates an empty log of pauses and resumes. */
+/** Creates an empty log of pauses, resumes and changes of limits. */
 export function createMemoryControl(clock: Clock): ControlLog {
-  const current = new Map<string | undefined, ControlChange>()
-  let history: Listed<ControlChange>[] = []
+  const states = createLog<ControlChange>()
+  const limits = createLog<LimitChange>()
+  const overrideOf = (group: string): LimitChange['override'] => limits.latest.get(group)?.override
+  return {
+    ...completeControlLog({
+      record: (change) => states.add({ ...change, at: new Date(clock.now()) }),
+      pauses: () => Promise.resolve([...states.latest.values()].filter(({ state }) => state !== 'running')),
+      history: states.history,
+    }),
+    desiredLimits: (group) => Promise.resolve(overrideOf(group)),
+    limits: {
+      record(change, patch) {
+        const patched = { ...overrideOf(change.group), ...definedOptions(structuredClone(patch)) }
+        const members = Object.entries(patched).filter(([, value]) => value !== null)
+        return limits.add({
+          ...change,
+          ...(members.length > 0 && { override: Object.fromEntries(members) }),
+          at: new Date(clock.now()),
+        })
+      },
+      current: () =>
+        Promise.resolve([...limits.latest.values()].filter(({ override }) => override !== undefined)),
+      history: limits.history,
+    },
+  }
+}
+
+function createLog<T extends ControlChange | LimitChange>() {
+  /** By group, oldest first. */
+  const latest = new Map<string | undefined, T>()
+  let history: Listed<T>[] = []
   let count = 0
-  return completeControlLog({
-    record(change) {
-      const item = { ...change, at: new Date(clock.now()) }
+  return {
+    latest,
+    add(item: T): Promise<void> {
       history = history.filter(
-        ({ item: { group, at } }) => group !== item.group || clock.now() - at.getTime() < controlRetentionMs,
+        ({ item: { group, at } }) =>
+          group !== item.group || item.at.getTime() - at.getTime() < controlRetentionMs,
       )
       history.push({ item, position: [String(-++count)] })
-      current.delete(item.group)
-      if (item.state !== 'running') current.set(item.group, item)
+      latest.delete(item.group)
+      latest.set(item.group, item)
       return Promise.resolve()
     },
-    pauses: () => Promise.resolve([...current.values()]),
-    history: (range) => inRange(history, range),
-  })
+    history: (range: ListRange) => inRange(history, range),
+  }
 }

@@ -104,8 +104,7 @@ export function createServicePart<TTransaction>(
       return retryMs
     }
   }
-  /** The reports of processors change all the time, and wait for the next renewal. */
-  const isUnchanged = (): boolean => isDeepStrictEqual(own, { ...current(), processors: own.processors })
+  const isUnchanged = (): boolean => isDeepStrictEqual(stateOf(own), stateOf(current()))
   const sleepUnlessChanged = async (ms: number): Promise<void> => {
     const until = clock.monotonic() + ms
     do await sleep(clock, watchMs, stopping.signal)
@@ -141,6 +140,11 @@ export function createServicePart<TTransaction>(
     hasPeers: () => others.length > 0,
     findPeers,
   }
+}
+
+/** Apart from their overrides, the reports of processors change all the time, and wait for the next renewal. */
+function stateOf({ processors = [], ...instance }: ServiceInstance): object {
+  return { ...instance, overrides: processors.map(({ override }) => override) }
 }
 
 /**

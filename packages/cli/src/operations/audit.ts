@@ -2,6 +2,7 @@ import { isUuid } from '@litebus/core/adapter'
 import type { ActionRecord, AuditEntry, PageRequest } from '@litebus/operations'
 import { plain } from '../terminal.ts'
 import { printPage, timeOf, type Invocation, type Service } from './invocation.ts'
+import { describeLimits } from './limits.ts'
 
 type Entry = Omit<AuditEntry, 'action'> &
   Partial<Pick<ActionRecord, 'subject' | 'messageIds'>> & { readonly action: string }
@@ -17,11 +18,13 @@ export function commandOf(action: string): string {
 /** Prints the actions of operators. */
 export async function audit(invocation: Invocation<PageRequest & { readonly ids?: boolean }>): Promise<void> {
   const { ids = false, ...request } = invocation.options
-  const page = await invocation.operations.auditLog(request)
+  const page = await invocation.operations.auditTrail(request)
   const items: Entry[] = []
   for (const entry of page.items) {
     if ('messageIds' in entry) items.push({ ...entry, count: entry.messageIds.length })
-    else if (ids && entry.redriveId !== undefined)
+    else if ('override' in entry)
+      items.push({ ...entry, subject: `${entry.group}: ${describeLimits(entry.override)}` })
+    else if (ids && 'redriveId' in entry)
       items.push({ ...entry, messageIds: await settledBy(invocation, entry.redriveId) })
     else items.push(entry)
   }

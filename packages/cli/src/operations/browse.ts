@@ -1,8 +1,8 @@
-import type { GroupOverview, PageRequest, ServiceOperations } from '@litebus/operations'
-import { describeTenantLimits } from '@litebus/core/internal'
+import type { PageRequest, ServiceOperations } from '@litebus/operations'
 import { commandLine } from '../command-line.ts'
 import { ageOf } from '../terminal.ts'
 import { printPage, timeOf, type Invocation } from './invocation.ts'
+import { limitColumns } from './limits.ts'
 import { explainedColumns, stateNames } from './message-columns.ts'
 import { adviceOn } from './remedies.ts'
 import { axisOf, selectionOf, type SelectionOptions } from './selection.ts'
@@ -87,7 +87,7 @@ export async function groups(invocation: Invocation<SelectionOptions>): Promise<
         { title: 'retrying', value: ({ retryScheduled }) => retryScheduled },
         { title: 'oldest', value: ({ oldestAgeMs }) => (oldestAgeMs === 0 ? '-' : ageOf(oldestAgeMs)) },
         { title: 'per minute', value: ({ perMinute }) => Math.round(perMinute * 10) / 10 },
-        { title: 'limits', value: limitsOf },
+        ...limitColumns,
         {
           title: 'waits for',
           value: ({ pause, waitsFor = '-' }) => (pause === undefined ? waitsFor : 'resume'),
@@ -107,15 +107,4 @@ export async function groups(invocation: Invocation<SelectionOptions>): Promise<
       hint: largest === undefined ? '' : `The largest backlog: ${commandLine('messages', undefined, flags)}`,
     },
   )
-}
-
-function limitsOf({ limits }: GroupOverview): string {
-  if (limits === undefined) return '-'
-  const { concurrency, globalConcurrency, rateLimit } = limits
-  return [
-    `${String(concurrency)} per instance`,
-    ...(globalConcurrency === undefined ? [] : [`${String(globalConcurrency)} in all`]),
-    ...(rateLimit === undefined ? [] : [`${String(rateLimit.max)} per ${String(rateLimit.perMs / 1000)} s`]),
-    ...describeTenantLimits(limits.tenantLimits),
-  ].join(', ')
 }

@@ -14,6 +14,7 @@ import { doctor } from './doctor.ts'
 import { erase } from './erase.ts'
 import { failures, history } from './history.ts'
 import type { Invocation } from './invocation.ts'
+import { resetLimits, setLimits } from './limits.ts'
 import { schedules, timers } from './lists.ts'
 import { blockedKeys, find, show } from './messages.ts'
 import { correct, payload } from './payloads.ts'
@@ -183,6 +184,14 @@ function addActions(add: Add): void {
   )
   audited(add('pause [group]', 'pause the handlers of the service, or of one group, on all instances', pause))
   audited(add('resume [group]', 'end the pause of the service, or of one group', resume))
+  audited(
+    add('set-limits <group>', 'override the concurrency or rate of a group on all instances', setLimits)
+      .option('--concurrency <n>', 'handlers at a time in each instance, or "code" for the value in the code')
+      .option('--global-concurrency <n>', 'handlers at a time in all instances, "none" or "code"')
+      .option('--rate <n/duration>', 'starts in all instances, such as 100/1m, "none" or "code"')
+      .addOption(atLeast(1, '--burst <n>', 'with --rate: starts at once after an idle time')),
+  )
+  audited(add('reset-limits <group>', 'return a group to the limits in its code', resetLimits))
 }
 
 function paged(command: Command, rows = '100'): Command {

@@ -4,9 +4,16 @@ import { ageOf, json as toJson, plain, table, type Column } from '../terminal.ts
 import { UsageError } from '../usage-error.ts'
 import { timeOf, type Invocation } from './invocation.ts'
 
-type Pausing = Invocation<{ readonly reason?: string; readonly approver?: string; readonly wait?: boolean }>
+/** The options of a change that all instances follow. */
+export interface ControlOptions {
+  readonly reason?: string
+  readonly approver?: string
+  readonly wait?: boolean
+}
 
-/** Instances read a pause every two seconds, and report it within another one. */
+type Pausing = Invocation<ControlOptions>
+
+/** Instances read a change every two seconds, and report it within another one. */
 const confirmMs = 10_000
 const pollMs = 500
 
@@ -110,17 +117,29 @@ async function confirm({
   argument,
   options,
 }: Pausing): Promise<{ readonly groups: readonly GroupStatus[]; readonly isConfirmed: boolean }> {
+  const { status: groups, isConfirmed } = await untilConfirmed(
+    { terminal, options },
+    async () => (await operations.workers()).groups.filter(({ group }) => group === (argument ?? group)),
+    (all) =>
+      all.every((status) => status.pausedInstances === (status.pause === undefined ? 0 : status.instances)),
+  )
+  terminal.out(json ? toJson({ groups }) : table(groups, groupColumns, terminal))
+  return { groups, isConfirmed }
+}
+
+/** Reads a status until it shows that all instances apply a change, and says so if they do not in time. */
+export async function untilConfirmed<T>(
+  { terminal, options }: Pick<Pausing, 'terminal' | 'options'>,
+  read: () => Promise<T>,
+  isApplied: (status: T) => boolean,
+): Promise<{ readonly status: T; readonly isConfirmed: boolean }> {
   const deadline = performance.now() + confirmMs
   for (;;) {
-    const groups = (await operations.workers()).groups.filter(({ group }) => group === (argument ?? group))
-    const isConfirmed =
-      options.wait === false ||
-      groups.every((status) => status.pausedInstances === (status.pause === undefined ? 0 : status.instances))
-    if (isConfirmed || performance.now() > deadline) {
-      terminal.out(json ? toJson({ groups }) : table(groups, groupColumns, terminal))
-      if (!isConfirmed)
-        terminal.err('The change is stored, but not every instance has confirmed it: see litebus workers')
-      return { groups, isConfirmed }
+    const status = await read()
+    if (options.wait === false || isApplied(status)) return { status, isConfirmed: true }
+    if (performance.now() > deadline) {
+      terminal.err('The change is stored, but not every instance has confirmed it: see litebus workers')
+      return { status, isConfirmed: false }
     }
     await setTimeout(pollMs)
   }

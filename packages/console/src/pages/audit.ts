@@ -1,10 +1,17 @@
-import { actionPermissions, type ActionRecord, type AuditEntry, type ReplayEntry } from '@litebus/operations'
+import {
+  actionPermissions,
+  type ActionRecord,
+  type AuditEntry,
+  type LimitEntry,
+  type ReplayEntry,
+} from '@litebus/operations'
 import { labelOf } from '../actions/catalog.ts'
 import { resultNotice } from '../actions/links.ts'
 import { badge, card, detail, link, pager, relativeTime, table, urlOf } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
 import { counted, formatTime } from '../ui/format.ts'
 import { refreshMs, requestedPage, type View, type Visit } from '../visit.ts'
+import { limitsText } from './limits.ts'
 import { scopeOf } from './pause.ts'
 
 const tones = {
@@ -13,6 +20,8 @@ const tones = {
   purge: 'bad',
   pause: 'warning',
   resume: 'good',
+  setLimits: 'warning',
+  resetLimits: 'good',
   act: 'info',
   edit: 'warning',
 } as const
@@ -24,7 +33,7 @@ const withoutMessage = new Set(['purge', 'moveTimer', 'cancelTimer'])
 
 export async function auditPage(visit: Visit): Promise<View> {
   const page = requestedPage(visit)
-  const { items, next } = await visit.read(visit.work?.auditLog(page) ?? visit.operations.audit(page))
+  const { items, next } = await visit.read(visit.work?.auditTrail(page) ?? visit.operations.audit(page))
   return {
     heading: 'Audit',
     refreshMs: 3 * refreshMs,
@@ -39,7 +48,7 @@ export async function auditPage(visit: Visit): Promise<View> {
                   tones[entry.action === 'erase' ? 'purge' : actionPermissions[entry.action]],
                   labelOf(entry.action).toLowerCase(),
                 )
-              : badge(tones[entry.action], entry.action),
+              : badge(tones[entry.action], entry.action.replace('Limits', ' limits')),
           Scope: (entry) => ('messageIds' in entry ? actionScope(entry) : entryScope(entry, visit)),
           Actor: ({ actor }) => actor,
           Reason: ({ reason }) => reason,
@@ -51,11 +60,10 @@ export async function auditPage(visit: Visit): Promise<View> {
   }
 }
 
-function entryScope(
-  { action, redriveId, count = 0, group }: AuditEntry | ReplayEntry,
-  { runs }: Visit,
-): Content {
-  if (redriveId === undefined) return scopeOf(group)
+function entryScope(entry: AuditEntry | ReplayEntry | LimitEntry, { runs }: Visit): Content {
+  if ('override' in entry) return [scopeOf(entry.group), detail(limitsText(entry.override))]
+  if (!('redriveId' in entry)) return scopeOf(entry.group)
+  const { action, redriveId, count = 0 } = entry
   const url = runs.get(redriveId)?.url
   const label = counted(count, action === 'replay' ? 'message' : 'dead letter')
   return [url === undefined ? label : link(url, label), detail(tag('code', redriveId))]

@@ -1,4 +1,3 @@
-import { describeTenantLimits } from '@litebus/core/internal'
 import type { GroupOverview, MessageSelection } from '@litebus/operations'
 import { offer } from '../actions/links.ts'
 import { selectionUrl } from '../actions/selection.ts'
@@ -18,6 +17,7 @@ import {
 import { tag, type Content } from '../ui/elements.ts'
 import { formatCount, formatDuration } from '../ui/format.ts'
 import { refreshMs, slicePage, workOf, type View, type Visit } from '../visit.ts'
+import { limitFacts, limitLinks } from './limits.ts'
 import { groupState, pauseLink } from './workers.ts'
 
 export async function groupsPage(visit: Visit): Promise<View> {
@@ -55,9 +55,9 @@ function groupCard(overview: GroupOverview, axis: 'inbox' | 'outbox', visit: Vis
       State: buttons(
         groupState(overview),
         waitsFor && badge('warning', `Waits for its ${waitsFor}`),
-        axis === 'inbox' && pauseLink(visit, overview),
+        axis === 'inbox' && [pauseLink(visit, overview), limitLinks(visit, group, overview)],
       ),
-      Limits: overview.limits && limitsText(overview.limits),
+      ...limitFacts(overview, visit),
       'Largest tenants': buttons(
         ...tenants.map(({ name, count }) =>
           link(
@@ -78,20 +78,4 @@ function groupCard(overview: GroupOverview, axis: 'inbox' | 'outbox', visit: Vis
             ),
     }),
   )
-}
-
-function limitsText({
-  concurrency,
-  globalConcurrency,
-  rateLimit,
-  tenantLimits,
-}: NonNullable<GroupOverview['limits']>): string {
-  return [
-    `${formatCount(concurrency)} at once per instance`,
-    globalConcurrency && `${formatCount(globalConcurrency)} at once in all`,
-    rateLimit && `${formatCount(rateLimit.max)} per ${formatCount(rateLimit.perMs / 1000)} s`,
-    ...describeTenantLimits(tenantLimits),
-  ]
-    .filter(Boolean)
-    .join(' · ')
 }

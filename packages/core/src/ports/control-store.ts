@@ -1,3 +1,4 @@
+import type { RateLimit } from './lease.ts'
 import type { Listed, ListRange } from './list-range.ts'
 
 /** The state that an operator has requested for a processor. Processors treat `draining` as `paused`. */
@@ -9,6 +10,39 @@ export interface ControlStore {
   desiredState(processor: string): Promise<DesiredProcessorState>
   /** Sets the desired state of a processor for all instances. */
   setDesiredState(processor: string, state: DesiredProcessorState): Promise<void>
+  /** The limits that an operator has set for a processor, if any. @defaultValue its options always apply */
+  desiredLimits?(processor: string): Promise<LimitOverride | undefined>
+}
+
+/** Limits that replace the options of a handler group. For an omitted member, the option applies. */
+export interface LimitOverride {
+  /** Concurrent handlers in one instance. */
+  readonly concurrency?: number
+  /** Concurrent handlers in all instances; `false` for no limit. */
+  readonly globalConcurrency?: number | false
+  /** Starts per period in all instances; `false` for no limit. */
+  readonly rateLimit?: RateLimit | false
+}
+
+/** Changes a {@link LimitOverride}. An omitted member stays as it is, and `null` returns to the option. */
+export type LimitPatch = { readonly [Name in keyof LimitOverride]?: LimitOverride[Name] | null | undefined }
+
+/** A change of a group's limits. */
+export interface LimitChange extends Pick<ControlChange, 'actor' | 'reason' | 'at'> {
+  /** The handler group. */
+  readonly group: string
+  /** The whole override after the change; absent if the options apply again. */
+  readonly override?: LimitOverride
+}
+
+/** The changes of limits. The last one of each group is in effect. */
+export interface LimitLog {
+  /** Atomically patches a group's override, records the result, and deletes replaced changes that are more than a year old. */
+  record(change: Pick<LimitChange, 'group' | 'actor' | 'reason'>, patch: LimitPatch): Promise<void>
+  /** The last change of each group, if it has an override. */
+  current(): Promise<readonly LimitChange[]>
+  /** All changes, newest first. */
+  history(range: ListRange): Promise<readonly Listed<LimitChange>[]>
 }
 
 /** A pause or a resume. */
@@ -27,6 +61,8 @@ export interface ControlChange {
 
 /** A {@link ControlStore} that records who changed what. A pause of the whole service applies to every group. */
 export interface ControlLog extends ControlStore {
+  /** The source of `desiredLimits`. @defaultValue limits cannot be changed at run time */
+  readonly limits?: LimitLog
   /** Records a change, and deletes replaced ones that are more than a year old. */
   record(change: Omit<ControlChange, 'at'>): Promise<void>
   /** The last change of each group and of the service, unless its state is `running`. */

@@ -1,5 +1,6 @@
 import type { Hold } from '../api/handlers/handler-result.ts'
 import type { Axis } from '../api/messages/message-state.ts'
+import type { LimitOverride } from './control-store.ts'
 import type { RateLimit, TenantLimits } from './lease.ts'
 
 /** The options that limit a group. */
@@ -22,8 +23,12 @@ export interface ProcessorReport {
   readonly group: string
   /** The owner of its leases. */
   readonly owner: string
-  /** Its limits. */
+  /** The limits in effect. */
   readonly limits: ProcessorLimits
+  /** The limits of an operator that it applies. */
+  readonly override?: LimitOverride | undefined
+  /** With `override`: the limits that its options set. */
+  readonly configuredLimits?: ProcessorLimits | undefined
   /** Whether a key continues after a dead letter. */
   readonly skipsDeadLetters: boolean
   /** What keeps it from leasing more. */

@@ -1,59 +1,119 @@
-import type { ControlChange, ControlLog, DesiredProcessorState } from '@litebus/core/adapter'
-import { completeControlLog, controlRetentionMs } from '@litebus/core/internal'
+import type {
+  ControlChange,
+  ControlLog,
+  DesiredProcessorState,
+  LimitChange,
+  LimitOverride,
+  Listed,
+  ListRange,
+} from '@litebus/core/adapter'
+import { coalesce, completeControlLog, controlRetentionMs, pauseOf } from '@litebus/core/internal'
 import { milliseconds } from '../admin/query.ts'
 import type { Database, Row } from '../database/database.ts'
 import { olderThan } from '../database/older-than.ts'
 import type { Names } from '../schema/names.ts'
 
-const columns = `c.id::text, ${milliseconds('c.at')}, c.group_name, c.state, c.actor, c.reason`
-
-/** Creates the log of pauses and resumes. `migrated` rejects while the schema is not up to date. */
-export function createControlLog(
-  database: Database,
-  { control }: Names,
-  migrated: () => Promise<void>,
-): ControlLog {
-  return completeControlLog({
-    async record({ group = '', state, actor, reason }) {
-      await migrated()
-      // The last id decides the state, so ids must follow commit order, also after a move to another server.
-      await database.transaction('record a pause or resume', async (run) => {
-        await run('select pg_advisory_xact_lock(hashtextextended($1::text, 0))::text', [control])
-        await run(
-          `with replaced as (delete from ${control} c where c.group_name = $1::text and ${olderThan('c.at', '$5')})
-          insert into ${control} (id, group_name, state, actor, reason)
-          select coalesce(max(id), 0) + 1, $1::text, $2::text, $3::text, $4::text from ${control}`,
-          [group, state, actor, reason, controlRetentionMs],
-        )
-      })
-    },
-    async pauses() {
-      await migrated()
-      // Every processor polls this, so it steps through the index from group to group instead of reading the history.
-      const last = (condition: string): string =>
-        `(select * from ${control} l where ${condition} order by l.group_name desc, l.id desc limit 1)`
-      const rows = await database.read(
-        'read the pauses',
-        `with recursive c as (${last('true')} union all select n.* from c, lateral ${last('l.group_name < c.group_name')} n)
-        select ${columns} from c where c.state <> 'running' order by c.id`,
-        [],
-      )
-      return rows.map(changeOf)
-    },
-    async history({ limit, after }) {
-      await migrated()
-      const rows = await database.read(
-        'read the pauses',
-        `select ${columns} from ${control} c where $1::bigint is null or c.id < $1::bigint
-        order by c.id desc limit $2::integer`,
-        [after?.[0] ?? null, limit],
-      )
-      return rows.map((row) => ({ item: changeOf(row), position: [String(row[0])] }))
-    },
-  })
+/** A table of changes, of which the last of each group is in effect. */
+interface Log<T> {
+  readonly table: string
+  /** The column with what was set. */
+  readonly value: string
+  readonly decode: (row: Row) => T
 }
 
-function changeOf([, at, group, state, actor, reason]: Row): ControlChange {
+/** Creates the log of pauses, resumes and changes of limits. `migrated` rejects while the schema is not up to date. */
+export function createControlLog(
+  database: Database,
+  names: Names,
+  migrated: () => Promise<void>,
+): ControlLog {
+  const states: Log<ControlChange> = { table: names.control, value: 'state', decode: stateChangeOf }
+  const limits: Log<LimitChange> = { table: names.limitChange, value: 'override', decode: limitChangeOf }
+
+  /** `expression` computes the value from the group `$1` and the `argument` `$2`. */
+  const append = async (
+    { table, value }: Log<unknown>,
+    { group = '', actor, reason }: Pick<ControlChange, 'group' | 'actor' | 'reason'>,
+    expression: string,
+    argument: string,
+  ): Promise<void> => {
+    await migrated()
+    // The last id decides, so ids must follow commit order, also after a move to another server.
+    await database.transaction('record a pause, resume or limit', async (run) => {
+      await run('select pg_advisory_xact_lock(hashtextextended($1::text, 0))::text', [table])
+      await run(
+        `with replaced as (delete from ${table} c where c.group_name = $1::text and ${olderThan('c.at', '$5')})
+        insert into ${table} (id, group_name, ${value}, actor, reason)
+        select coalesce(max(id), 0) + 1, $1::text, ${expression}, $3::text, $4::text from ${table}`,
+        [group, argument, actor, reason, controlRetentionMs],
+      )
+    })
+  }
+  const read = async (text: string, values: readonly unknown[]): Promise<readonly Row[]> => {
+    await migrated()
+    return database.read('read the pauses and limits', text, values)
+  }
+  const history = async <T>(log: Log<T>, { limit, after }: ListRange): Promise<Listed<T>[]> => {
+    const rows = await read(
+      `select ${columnsOf(log)} from ${log.table} c where $1::bigint is null or c.id < $1::bigint
+      order by c.id desc limit $2::integer`,
+      [after?.[0] ?? null, limit],
+    )
+    return rows.map((row) => ({ item: log.decode(row), position: [String(row[0])] }))
+  }
+  const readCurrent = async (): Promise<{ pauses: ControlChange[]; limits: LimitChange[] }> => {
+    const rows = await read(
+      `${latestOf(states, "c.state <> 'running'")} union all ${latestOf(limits, 'c.override is not null')}`,
+      [],
+    )
+    const changesOf = <T>({ value, decode }: Log<T>): T[] =>
+      rows.filter((row) => row.at(-1) === value).map(decode)
+    return { pauses: changesOf(states), limits: changesOf(limits) }
+  }
+  // One statement answers both questions of all processors.
+  const poll = coalesce(readCurrent)
+  const patched = `nullif(jsonb_strip_nulls(coalesce(
+    (select l.override from ${limits.table} l where l.group_name = $1::text order by l.id desc limit 1), '{}'
+  ) || $2::text::jsonb), '{}')`
+  return {
+    ...completeControlLog({
+      record: (change) => append(states, change, '$2::text', change.state),
+      pauses: async () => (await readCurrent()).pauses,
+      history: (range) => history(states, range),
+    }),
+    desiredState: async (group) => pauseOf((await poll()).pauses, group)?.state ?? 'running',
+    desiredLimits: async (group) => (await poll()).limits.find((change) => change.group === group)?.override,
+    limits: {
+      record: (change, patch) => append(limits, change, patched, JSON.stringify(patch)),
+      current: async () => (await readCurrent()).limits,
+      history: (range) => history(limits, range),
+    },
+  }
+}
+
+function columnsOf({ value }: Log<unknown>): string {
+  return `c.id::text, ${milliseconds('c.at')}, c.group_name, c.${value}::text, c.actor, c.reason`
+}
+
+/** Every processor polls this, so it steps through the index from group to group instead of reading the history. */
+function latestOf(log: Log<unknown>, isInEffect: string): string {
+  const last = (condition: string): string =>
+    `(select * from ${log.table} l where ${condition} order by l.group_name desc, l.id desc limit 1)`
+  return `(with recursive c as (${last('true')} union all select n.* from c, lateral ${last('l.group_name < c.group_name')} n)
+    select ${columnsOf(log)}, '${log.value}'::text as kind from c where ${isInEffect} order by c.id)`
+}
+
+function limitChangeOf([, at, group, override, actor, reason]: Row): LimitChange {
+  return {
+    group: String(group),
+    ...(override == null ? {} : { override: JSON.parse(override) as LimitOverride }),
+    actor: String(actor),
+    reason: String(reason),
+    at: new Date(Number(at)),
+  }
+}
+
+function stateChangeOf([, at, group, state, actor, reason]: Row): ControlChange {
   return {
     ...(group === '' ? {} : { group: String(group) }),
     state: state as DesiredProcessorState,

@@ -1,4 +1,5 @@
 import { currentFunctions } from './current/functions.ts'
+import { limitChangeTable } from './current/group-limits.ts'
 import { plainReports } from './current/sagas.ts'
 import { grantFunctionLike, grantLike } from './grants.ts'
 import type { Names } from './names.ts'
@@ -127,6 +128,7 @@ export const migrations: readonly Migration[] = [
     marker: 'outbox_queue.turn_runs',
     name: 'turns of ordering keys, a bound on identity locks, and reports of all jobs of sagas',
     isAdditive: true,
+    relations: 'limit_change',
     functions: '(inbox|outbox)_json_members|saga_(await_job|defer_report)',
     statements: (names) => [
       ...[names.inbox, names.outbox].flatMap((axis) => [
@@ -136,6 +138,7 @@ export const migrations: readonly Migration[] = [
       ]),
       ...currentFunctions(names),
       ...plainReports(names),
+      ...limitChangeTable(names),
       ...[names.inbox, names.outbox].map((axis) =>
         grantFunctionLike(
           `${axis.fn('renew')}(bigint[], bigint[], text, double precision)`,

@@ -74,6 +74,8 @@ export interface Names {
   readonly instance: string
   /** Pauses and resumes. */
   readonly control: string
+  /** Limits that operators have set at run time. */
+  readonly limitChange: string
   /** The audit of changes to messages, timers, schedules and subscriptions. */
   readonly action: string
   /** Counts by minute and group. */
@@ -169,6 +171,7 @@ export function namesOf(schemaName: string, prefix: string): Names {
     streamNote: qualify('stream_note'),
     instance: qualify('instance'),
     control: qualify('control'),
+    limitChange: qualify('limit_change'),
     action: qualify('action'),
     history: qualify('history'),
     historyMark: qualify('history_mark'),

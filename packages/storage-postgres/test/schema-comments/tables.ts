@@ -287,6 +287,17 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
       reason,
     },
   ],
+  limit_change: [
+    'Limits that operators have set at run time. The last row of a group is in effect',
+    {
+      id: 'Order of the changes',
+      at: 'Time of the change',
+      group_name: 'Handler group',
+      override: 'The limits that replace those in the code; null after a reset',
+      actor,
+      reason,
+    },
+  ],
   action: [
     "Audit of operators' changes",
     {

@@ -1,4 +1,5 @@
 import type { LeaseBatch, LeaseRequest, RateLimit } from '../../ports/lease.ts'
+import type { ProcessorLimits } from '../../ports/processor-report.ts'
 
 /** What the limits of a group allow now. A limit that is not set allows `Infinity`. */
 export interface Allowance {
@@ -12,7 +13,7 @@ export interface Allowance {
 const defaultBurstMs = 100
 
 /** Whether a request or a processor has a limit across instances. */
-export function hasGroupLimit(options: Pick<LeaseRequest, 'globalConcurrency' | 'rateLimit'>): boolean {
+export function hasGroupLimit(options: Pick<ProcessorLimits, 'globalConcurrency' | 'rateLimit'>): boolean {
   return options.globalConcurrency !== undefined || options.rateLimit !== undefined
 }
 

@@ -1,0 +1,169 @@
+import { describeTenantLimits } from '@litebus/core/internal'
+import type { LimitOverride, LimitPatch, LimitRequest, LimitStatus } from '@litebus/operations'
+import { HttpError } from '../http/errors.ts'
+import { reasonOf } from '../http/form.ts'
+import {
+  actionForm,
+  actionLink,
+  badge,
+  buttons,
+  card,
+  detail,
+  facts,
+  reasonField,
+  relativeTime,
+  urlOf,
+} from '../ui/components.ts'
+import { element, tag, type Content } from '../ui/elements.ts'
+import { counted, formatCount } from '../ui/format.ts'
+import { workOf, type View, type Visit } from '../visit.ts'
+import { scopeOf } from './pause.ts'
+
+const labels = {
+  concurrency: 'Concurrency per instance',
+  globalConcurrency: 'Concurrency in all instances',
+  max: 'Starts per period',
+  seconds: 'Period in seconds',
+  burst: 'Burst',
+}
+
+type Field = keyof typeof labels
+
+/** Limits or an override as text. */
+export function limitsText(limits: NonNullable<LimitStatus['limits']> | LimitOverride): string {
+  const { concurrency, globalConcurrency, rateLimit } = limits
+  return [
+    concurrency && `${formatCount(concurrency)} at once per instance`,
+    globalConcurrency === false
+      ? 'no global limit'
+      : globalConcurrency && `${formatCount(globalConcurrency)} at once in all`,
+    rateLimit === false
+      ? 'no rate limit'
+      : rateLimit && `${formatCount(rateLimit.max)} per ${formatCount(rateLimit.perMs / 1000)} s`,
+    rateLimit && rateLimit.burst && `bursts of ${formatCount(rateLimit.burst)}`,
+    ...('tenantLimits' in limits ? describeTenantLimits(limits.tenantLimits) : []),
+  ]
+    .filter(Boolean)
+    .join(' · ')
+}
+
+/** The limits of a group, and who has overridden them. */
+export function limitFacts(
+  { limits, configuredLimits, limitChange: change, pendingInstances = 0 }: LimitStatus,
+  visit: Visit,
+): Record<string, Content> {
+  return {
+    Limits: limits && [
+      limitsText(limits),
+      pendingInstances > 0 &&
+        buttons(badge('warning', `Pending on ${counted(pendingInstances, 'instance')}`)),
+    ],
+    Override: change?.override && [
+      limitsText(change.override),
+      detail(tag('bdi', change.actor), ', ', relativeTime(change.at, visit), ': ', change.reason),
+    ],
+    'In the code': change && configuredLimits && limitsText(configuredLimits),
+  }
+}
+
+export function limitLinks(visit: Visit, group: string, { limitChange }: LimitStatus): Content {
+  return [
+    actionLink(visit, urlOf('limits', { group }), 'Change limits…'),
+    limitChange && actionLink(visit, urlOf('reset-limits', { group }), 'Reset limits…'),
+  ]
+}
+
+export function limitsPage(visit: Visit): Promise<View> {
+  return formPage(visit, 'Change limits', (group, { concurrency, globalConcurrency, rateLimit }) => {
+    const rate = rateLimit === false ? undefined : rateLimit
+    return [
+      tag(
+        'p',
+        'All instances apply these limits within a few seconds, and keep them after a restart. Running handlers finish. An empty field keeps the value in the code.',
+      ),
+      actionForm(
+        urlOf('limits', { group }),
+        'Change limits',
+        field('concurrency', concurrency),
+        field('globalConcurrency', globalConcurrency, 'A number, or “none” for no limit.'),
+        field('max', rateLimit && rateLimit.max, 'In all instances. A number, or “none” for no limit.'),
+        field('seconds', (rate?.perMs ?? 1000) / 1000),
+        field('burst', rate?.burst, 'Starts at once after an idle time. If empty, those of 100 ms.'),
+        reasonField(visit),
+      ),
+    ]
+  })
+}
+
+export function resetLimitsPage(visit: Visit): Promise<View> {
+  return formPage(visit, 'Reset limits', (group) => [
+    tag('p', 'All instances return to the limits in their code within a few seconds.'),
+    actionForm(urlOf('reset-limits', { group }), 'Reset limits', reasonField(visit)),
+  ])
+}
+
+async function formPage(
+  visit: Visit,
+  heading: string,
+  form: (group: string, override: LimitOverride) => Content,
+): Promise<View> {
+  const group = visit.query.get('group') ?? ''
+  const status = await visit.read(workOf(visit).limits(group))
+  return {
+    heading,
+    section: 'groups',
+    content: card(
+      scopeOf(group),
+      facts(limitFacts(status, visit)),
+      form(group, status.limitChange?.override ?? {}),
+    ),
+  }
+}
+
+function field(name: Field, value: number | false | undefined, hint?: string): Content {
+  return tag(
+    'label',
+    labels[name],
+    element('input', { name, value: value === false ? 'none' : value, autocomplete: 'off' }),
+    hint && detail(hint),
+  )
+}
+
+export async function changeLimits(visit: Visit, form: URLSearchParams): Promise<string> {
+  await workOf(visit).setLimits({ ...requestOf(visit, form), ...patchOf(form) })
+  return urlOf('groups')
+}
+
+export async function resetLimits(visit: Visit, form: URLSearchParams): Promise<string> {
+  await workOf(visit).resetLimits(requestOf(visit, form))
+  return urlOf('groups')
+}
+
+function requestOf({ query, access }: Visit, form: URLSearchParams): LimitRequest {
+  return { group: query.get('group') ?? '', actor: access.actor, reason: reasonOf(form) }
+}
+
+/** An empty field returns to the value in the code, and a missing one changes nothing. */
+function patchOf(form: URLSearchParams): LimitPatch {
+  const textOf = (name: Field): string | undefined => form.get(name)?.trim().toLowerCase()
+  const required = (name: Field): number => {
+    const text = textOf(name) ?? ''
+    if (/^\d+(?:\.\d+)?$/u.test(text) && Number(text) > 0) return Number(text)
+    throw new HttpError(400, `Give a number above 0 for “${labels[name]}”. Nothing was changed.`)
+  }
+  const optional = (name: Field): number | null | undefined => {
+    if (!form.has(name)) return undefined
+    return textOf(name) === '' ? null : required(name)
+  }
+  const liftable = (name: Field) => (textOf(name) === 'none' ? false : optional(name))
+  const burst = optional('burst')
+  const max = burst ? required('max') : liftable('max')
+  return {
+    concurrency: optional('concurrency'),
+    globalConcurrency: liftable('globalConcurrency'),
+    rateLimit:
+      typeof max === 'number'
+        ? { max, perMs: Math.round(required('seconds') * 1000), ...(burst && { burst }) }
+        : max,
+  }
+}

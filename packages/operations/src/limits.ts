@@ -1,0 +1,127 @@
+import { isDeepStrictEqual } from 'node:util'
+import { ArgumentError, InvalidOperationError } from '@litebus/core'
+import {
+  definedOptions,
+  optional,
+  required,
+  type ActionRecord,
+  type LimitChange,
+  type LimitPatch,
+  type LiveInstance,
+  type ProcessorLimits,
+} from '@litebus/core/adapter'
+import { isServedBy, leaseFeatureShape, processorsOf } from '@litebus/core/internal'
+import { readShape, textRule } from './arguments.ts'
+import type { Context } from './options.ts'
+import type { List } from './pages.ts'
+import type { ReplayEntry } from './replay/types.ts'
+import type { AuditEntry, Page, PageRequest } from './types.ts'
+import { requireGroup } from './workers.ts'
+
+/** Names a handler group, and who changes its limits for what reason. */
+export type LimitRequest = Pick<LimitChange, 'group' | 'actor' | 'reason'>
+
+/** The limits of a group. */
+export interface LimitStatus {
+  /** Those in effect, as its newest instance reports them. */
+  readonly limits?: ProcessorLimits | undefined
+  /** Those in the code of that instance. */
+  readonly configuredLimits?: ProcessorLimits | undefined
+  /** The change with which an operator has overridden them. */
+  readonly limitChange?: LimitChange | undefined
+  /** The number of running instances that do not apply the last change yet. Those of earlier releases never do. */
+  readonly pendingInstances?: number
+}
+
+/** A change of limits in the audit. */
+export interface LimitEntry extends LimitChange {
+  /** What was done. */
+  readonly action: 'setLimits' | 'resetLimits'
+}
+
+/** Changes the limits of handler groups at run time. An unknown group is rejected with an `ArgumentError`. */
+export interface LimitOperations {
+  /** Reads the limits of a handler group. */
+  limits(group: string): Promise<LimitStatus>
+  /** Overrides limits on all instances within a few seconds, and after restarts. */
+  setLimits(request: LimitRequest & LimitPatch): Promise<void>
+  /** Returns to the limits in the code. */
+  resetLimits(request: LimitRequest): Promise<void>
+  /** The entries of `auditLog` together with the changes of limits, newest first. Minor releases add kinds of entries. */
+  auditTrail(page?: PageRequest): Promise<Page<AuditEntry | ReplayEntry | ActionRecord | LimitEntry>>
+}
+
+const text = textRule(required.kind('text'))
+const requestShape = { group: text, actor: text, reason: text }
+
+/** Creates the operations on limits. */
+export function createLimitOperations(context: Context): Omit<LimitOperations, 'auditTrail'> {
+  const { limits: log } = context.control
+  const record = async ({ group, actor, reason }: LimitRequest, patch: LimitPatch): Promise<void> => {
+    if (log === undefined)
+      throw new InvalidOperationError(
+        'expected a storage with control.limits, found one without: update the storage package',
+      )
+    await requireGroup(context, group)
+    await log.record({ group, actor, reason }, patch)
+  }
+  return {
+    async limits(group) {
+      await requireGroup(context, readShape({ group: text }, { group }).group)
+      return limitStatusOf(group, await context.store.instances(), (await log?.current()) ?? [])
+    },
+    async setLimits(request) {
+      readShape<LimitRequest & LimitPatch>(
+        { ...requestShape, concurrency: 'any?', globalConcurrency: 'any?', rateLimit: 'any?' },
+        request,
+      )
+      await record(request, readPatch(request))
+    },
+    resetLimits: async (request) =>
+      record(readShape(requestShape, request), {
+        concurrency: null,
+        globalConcurrency: null,
+        rateLimit: null,
+      }),
+  }
+}
+
+/** Checks the values by the rules of the options that they replace. */
+function readPatch({ concurrency, globalConcurrency, rateLimit }: LimitPatch): LimitPatch {
+  const patch = definedOptions<LimitPatch>({ concurrency, globalConcurrency, rateLimit })
+  if (Object.keys(patch).length === 0)
+    throw new ArgumentError('expected concurrency, globalConcurrency or rateLimit, found none')
+  const values = Object.entries(patch).filter(
+    ([name, value]) => value !== null && (value !== false || name === 'concurrency'),
+  )
+  readShape<object>(
+    { ...leaseFeatureShape, concurrency: optional.integer(undefined, { min: 1, max: 10_000 }) },
+    Object.fromEntries(values),
+  )
+  return patch
+}
+
+/** Compares what the instances of a handler group report with the changes in effect. */
+export function limitStatusOf(
+  group: string,
+  instances: readonly LiveInstance[],
+  changes: readonly LimitChange[],
+): LimitStatus {
+  const reportOf = (some: readonly LiveInstance[]) => processorsOf(some, { axis: 'inbox', group }).at(-1)
+  const { limits, configuredLimits = limits } = reportOf(instances) ?? {}
+  const limitChange = changes.find((change) => change.group === group)
+  const pending = instances.filter(
+    (one) =>
+      isServedBy(one, 'inbox', group) && !isDeepStrictEqual(reportOf([one])?.override, limitChange?.override),
+  )
+  return { limits, configuredLimits, limitChange, pendingInstances: pending.length }
+}
+
+/** The changes of limits, newest first. */
+export function limitList({ control }: Context): List<LimitEntry> {
+  return async (range) =>
+    ((await control.limits?.history(range)) ?? []).map(({ item, position }) => ({
+      item: { action: item.override === undefined ? 'resetLimits' : 'setLimits', ...item },
+      position,
+    }))
+}

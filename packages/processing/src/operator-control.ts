@@ -1,0 +1,99 @@
+import { isDeepStrictEqual } from 'node:util'
+import type { Clock } from '@litebus/core'
+import { sleep, type LimitOverride, type ProcessorLimits, type ProcessorReport } from '@litebus/core/adapter'
+import { alignedClock } from '@litebus/core/internal'
+import type { ResolvedProcessorOptions } from './processor-options.ts'
+
+const intervalMs = 2000
+
+/** Processors read at the same moment, so that their store can answer them with one query. */
+const alignedClocks = new WeakMap<Clock, Clock>()
+
+/** Follows the pause and the limits that an operator has set for a group on all instances. */
+export interface OperatorControl {
+  /** Whether the group was paused at the last read. */
+  readonly isPaused: boolean
+  /** False until the first read has succeeded. Nothing may be leased before, or a restart would bypass a pause or a limit. */
+  readonly isKnown: boolean
+  /** The limits in effect. Each change makes a new object. */
+  readonly limits: () => ProcessorLimits
+  /** The limits and their origin, for operators. */
+  report(): Pick<ProcessorReport, 'limits' | 'override' | 'configuredLimits'>
+  /** Reads the desired state and limits. */
+  read(): Promise<void>
+  /** Reads them regularly until the signal aborts. */
+  follow(signal: AbortSignal): Promise<void>
+}
+
+/** Creates the control of a processor. Without `control`, nothing ever changes. */
+export function createOperatorControl(
+  options: Pick<ResolvedProcessorOptions<never>, 'control' | 'group' | 'name' | 'clock' | 'logger'> &
+    ProcessorLimits,
+  onChange: (what: 'pause' | 'limits') => void,
+): OperatorControl {
+  const { control, group, clock, logger } = options
+  const aligned = alignedClocks.get(clock) ?? alignedClock(clock)
+  alignedClocks.set(clock, aligned)
+  const fields = { processor: options.name, group }
+  const configuredLimits = withOverride(options)
+  let limits = configuredLimits
+  let override: LimitOverride | undefined
+
+  const setPaused = (isPaused: boolean): void => {
+    if (isPaused === operator.isPaused) return
+    operator.isPaused = isPaused
+    if (isPaused)
+      logger.warn(
+        'an operator has paused the handlers: litebus status shows the pause, and litebus resume [group] ends it',
+        fields,
+      )
+    else logger.info('an operator has resumed the handlers', fields)
+    onChange('pause')
+  }
+  const setOverride = (desired: LimitOverride | undefined): void => {
+    if (isDeepStrictEqual(desired, override)) return
+    override = desired
+    limits = withOverride(configuredLimits, override)
+    if (override === undefined) logger.info('an operator has reset the limits', fields)
+    else
+      logger.warn(
+        "an operator's limits replace those in the code: litebus groups shows them, and litebus reset-limits <group> ends that",
+        { ...fields, override: JSON.stringify(override) },
+      )
+    onChange('limits')
+  }
+  const operator = {
+    isPaused: false,
+    isKnown: control === undefined,
+    limits: () => limits,
+    report: () => ({ limits, ...(override && { override, configuredLimits }) }),
+    async read() {
+      const [state = 'running', desired] = await Promise.all([
+        control?.desiredState(group),
+        control?.desiredLimits?.(group),
+      ])
+      operator.isKnown = true
+      setPaused(state !== 'running')
+      setOverride(desired)
+    },
+    async follow(signal: AbortSignal) {
+      while (control !== undefined) {
+        await sleep(aligned, intervalMs, signal)
+        if (signal.aborted) return
+        // The last known state stays in effect during an outage, which the lease calls and health checks report.
+        if (operator.isKnown) await operator.read().catch(() => undefined)
+      }
+    },
+  }
+  return operator
+}
+
+function withOverride(configured: ProcessorLimits, override: LimitOverride = {}): ProcessorLimits {
+  const { concurrency, globalConcurrency, rateLimit, tenantLimits } = { ...configured, ...override }
+  return {
+    concurrency,
+    globalConcurrency: globalConcurrency === false ? undefined : globalConcurrency,
+    rateLimit: rateLimit === false ? undefined : rateLimit,
+    tenantLimits,
+  }
+}
