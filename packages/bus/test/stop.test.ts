@@ -26,6 +26,26 @@ describe('the stop of a bus', () => {
     expect(f.handled).toEqual(['finished'])
   })
 
+  it.each([
+    [undefined, 'forced'],
+    [100, 'incomplete'],
+  ])(
+    'with abortWaitMs %p and no graceMs is %s, if a handler needs a second to abort',
+    async (abortWaitMs, outcome) => {
+      await using f = fixture()
+      const handler = defineHandler({
+        contract: contractNamed('placed'),
+        handle: (_, { signal }) => sleep(f.clock, 600_000, signal).then(() => sleep(f.clock, 1000)),
+      })
+      const bus = await f.start(['placed'], {
+        handlers: [handler],
+        worker: { ...(abortWaitMs && { abortWaitMs }) },
+      })
+      await f.deliver('{"n":1}', { headers: headersOf('placed') })
+      expect((await f.stop(bus)).outcome).toBe(outcome)
+    },
+  )
+
   it('can end the handlers first, while messages are still published', async () => {
     await using f = fixture()
     const bus = await busy(f)

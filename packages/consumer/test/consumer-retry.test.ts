@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals'
-import { retry } from '@litebus/core'
+import { retry, silentLogger } from '@litebus/core'
 import { bench, contractHeaders } from './arrange.ts'
 
 const park = { deadLetterDestination: 'orders.dead' } as const
@@ -255,5 +255,29 @@ describe('the execution budget', () => {
     expect(waiting('orders.dead')).toHaveLength(1)
     expect(subject.counts()).toMatchObject({ deliveries: 1, acked_dead_letter: 1 })
     await subject.stop()
+  })
+})
+
+describe('explicit retry options', () => {
+  it('get more attempts than the default of maxDeliveries', async () => {
+    const { clock, consumer, order, seen } = bench()
+    const subject = consumer(later, {
+      retry: { ...park, mode: 'inline', maxAttempts: 25, backoff: { kind: 'fixed', initialDelayMs: 61_000 } },
+      holdLimitMs: 60_000,
+    })
+    order('a')
+    await subject.start()
+    await clock.advance(7_200_000)
+    expect(seen).toHaveLength(25)
+    await subject.stop()
+  })
+
+  it('cause a warning if the backoff exceeds the default of holdLimitMs', () => {
+    const warnings: string[] = []
+    bench().consumer(later, {
+      retry: { ...park, mode: 'inline', backoff: { kind: 'fixed', initialDelayMs: 3_600_000 } },
+      logger: { ...silentLogger, warn: (text) => void warnings.push(text) },
+    })
+    expect(warnings).toEqual([expect.stringContaining('set holdLimitMs')])
   })
 })
