@@ -1,13 +1,14 @@
 /* The application under test: one bus, whose requests and handlers follow a history and write to the journal. */
 import { randomUUID } from 'node:crypto'
 import { createBus, publishBatch, scheduleRecurring, sendBatch, type LiteBus } from '@litebus/bus'
-import { silentLogger, type BusContext, type Transport } from '@litebus/core'
+import type { BusContext, Transport } from '@litebus/core'
 import type { Gate } from './gate.ts'
 import { groupsOf, handlerOf } from './handlers.ts'
 import { contractOf, isEvent } from './contracts.ts'
 import type { Operation, Script, Send } from './history.ts'
 import { hasJobs, reactionsOf } from './jobs.ts'
 import type { Call, Journal, Scope, Subscriber } from './journal.ts'
+import { loanPartsOf } from './loans/saga.ts'
 import { SimulatedProcess } from './process.ts'
 import type { Release } from './releases.ts'
 import { sagaPartsOf } from './sagas.ts'
@@ -15,7 +16,7 @@ import { everyMs, maxWaitMs } from './timer-rules.ts'
 import type { World } from './worlds.ts'
 import { encryptionOf } from './encryption.ts'
 import { isDeadlock } from './errors.ts'
-import { middlewareOf, recordLeases } from './wrappers.ts'
+import { middlewareOf, recordLeases, recordWarnings } from './wrappers.ts'
 
 /** What all instances share. */
 export interface Environment {
@@ -33,6 +34,8 @@ export interface Environment {
   readonly random: () => number
   /** The generation of keys with which an instance starts. */
   keys: number | undefined
+  /** The encryption keys that cannot be fetched. */
+  readonly lostKeys: Set<string>
   readonly connect: (service: string) => Transport | undefined
 }
 
@@ -89,8 +92,9 @@ export class Instance {
       message: (at: Date) => `tick ${String(at.getTime() / 1000)}`,
     }
     const { sagas, handlers: sagaJobs } = sagaPartsOf(release, environment)
+    const loans = loanPartsOf(release, environment)
     this.bus = createBus({
-      sagas,
+      sagas: [...sagas, ...loans.sagas],
       service,
       storage: this.process.connect(
         recordLeases(world.open(service, this.process), environment.journal, world.clock),
@@ -102,16 +106,19 @@ export class Instance {
         ...release.handlers.map(({ subscriber, group }) => handlerOf(this, environment, subscriber, group)),
         ...reactionsOf(release, environment),
         ...sagaJobs,
+        ...loans.handlers,
       ],
-      groups: groupsOf(release),
+      groups: { ...groupsOf(release), ...loans.groups },
       schedules: cronSeconds ? [schedule] : [],
       ...(release.ignoreAll && { ignore: () => true }),
       ...middlewareOf(release),
-      ...(environment.keys !== undefined && { encryption: encryptionOf(service, environment.keys) }),
+      ...(environment.keys !== undefined && {
+        encryption: encryptionOf(service, environment.keys, environment.lostKeys),
+      }),
       worker: { random },
       relay: { random },
       clock: this.process.clock,
-      logger: silentLogger,
+      logger: recordWarnings(environment.journal),
     })
   }
 

@@ -5,8 +5,9 @@ import { backlogOf, bulk, steady } from './backlogs.ts'
 import { recordPublishes } from './brokers.ts'
 import { createClients } from './clients.ts'
 import { contractOf } from './contracts.ts'
-import type { Command, History } from './history.ts'
+import { canRun, type Command, type History } from './history.ts'
 import { useJob } from './jobs.ts'
+import { endLoanJob, loseKey, useLoan } from './loans/commands.ts'
 import { removeAgain } from './releases.ts'
 import { useSaga } from './sagas.ts'
 import type { Service, System } from './system.ts'
@@ -19,6 +20,7 @@ const concurrent = [
   'duplicates',
   'waitMs',
   'saga',
+  'loan',
   'backlog',
   'lag',
   'crashAfterCalls',
@@ -100,9 +102,7 @@ export function createCommands(history: History, system: System) {
   }
 
   const dispatch = async (command: Command, label: string): Promise<void> => {
-    const able = [...instances].filter(({ release }) =>
-      'saga' in command ? release.saga : !('job' in command) || release.jobs,
-    )
+    const able = [...instances].filter(({ release }) => canRun(release, command))
     const instance = able[command.on % able.length] as Instance
     const service = services.find(({ name }) => name === instance.release.service) as Service
     const request = (work: Promise<void>): Promise<void> => complete(label, clients.serve(instance, work))
@@ -149,6 +149,10 @@ export function createCommands(history: History, system: System) {
       await replace(instance)
     } else if ('job' in command) await request(useJob(instance, command.job, command.on, journal))
     else if ('saga' in command) await request(useSaga(instance, command.saga, command.on, journal))
+    else if ('loan' in command) await request(useLoan(instance, command.loan, command.on, system))
+    else if ('endLoanJob' in command) await request(endLoanJob(instance, service, command.endLoanJob, system))
+    else if ('formerRelease' in command) await start({ ...instance.release, loans: 'former' })
+    else if ('keyOutageMs' in command) await loseKey(service.name, command.keyOutageMs, label, system)
     else if ('redrive' in command) await complete(label, service.operator.redrive())
     else if ('act' in command)
       await complete(

@@ -3,6 +3,8 @@ import { inspect } from 'node:util'
 import { fc } from '../random/fast-check.ts'
 import {
   actions,
+  canRun,
+  loanActions,
   sagaActions,
   type Change,
   type Command,
@@ -100,6 +102,7 @@ const change = weighted<Change>(
   [2, record({ remove: index })],
   [1, record({ cronSeconds })],
   [1, record({ dropMovedFrom: yes })],
+  [2, record({ hasMovedDesk: yes })],
 )
 
 const command = (mix: Mix) =>
@@ -158,6 +161,10 @@ const command = (mix: Mix) =>
       8,
       record({ on: index, saga: fc.array(fc.constantFrom(...sagaActions), { minLength: 1, maxLength: 6 }) }),
     ],
+    [10, record({ on: index, loan: list(fc.constantFrom(...loanActions), 8, 1) })],
+    [2, record({ on: index, endLoanJob: fc.constantFrom('cancel', 'purge', 'operator') })],
+    [mix.releases, record({ on: index, formerRelease: yes })],
+    [2, record({ on: index, keyOutageMs: fc.constantFrom(5000, 90_000) })],
     [5, record({ on: index, job: fc.constantFrom('wait', 'cancel') })],
     [6, record({ on: index, act: fc.constantFrom(...actions) })],
     [4 * mix.releases, record({ on: index, deploy: change })],
@@ -173,15 +180,17 @@ const service = record<ServiceSpec>({
   ignoreAll: maybe(yes, 4),
   jobs: maybe(yes),
   saga: maybe(yes),
+  loans: maybe(fc.constantFrom('restart', 'once'), 3),
 })
 
 /** Whether a command can have an effect in its system, after the earlier commands. */
 function applies(one: Command, earlier: readonly Command[], { services, broker, keys }: History): boolean {
-  if ('saga' in one) return services.some(({ saga }) => saga)
+  if (!services.some((spec) => canRun(spec, one))) return false
+  // A former release would store the deliveries without their business key.
+  if ('keyOutageMs' in one) return keys !== undefined && !earlier.some((other) => 'formerRelease' in other)
   if ('broker' in one) return broker !== 'none'
   if ('rotateKeys' in one) return keys !== undefined
   if ('rollout' in one) return earlier.some((other) => 'deploy' in other)
-  if ('job' in one && !services.some(({ jobs }) => jobs)) return false
   const needsMessages = ['job', 'act', 'redrive', 'repeatRequests'].some((name) => name in one)
   return !needsMessages || earlier.some((other) => 'request' in other || 'backlog' in other)
 }

@@ -61,6 +61,8 @@ export type Change =
   | { readonly remove: number }
   | { readonly cronSeconds: number }
   | { readonly dropMovedFrom: true }
+  /** Moves the handlers of what the saga `loan` sends. */
+  | { readonly hasMovedDesk: true }
 
 export const actions = [
   'runNow',
@@ -123,6 +125,13 @@ export type Command = { readonly on: number } & (
   | { readonly redrive: true }
   | { readonly job: 'wait' | 'cancel' }
   | { readonly saga: readonly SagaAction[] }
+  | { readonly loan: readonly LoanAction[] }
+  /** The application cancels a job of the saga `loan`, or an operator purges or cancels it. */
+  | { readonly endLoanJob: 'cancel' | 'purge' | 'operator' }
+  /** Starts an instance from before that saga, for which its job is a plain message. */
+  | { readonly formerRelease: true }
+  /** That saga gets deliveries whose encryption key cannot be fetched for this long. */
+  | { readonly keyOutageMs: number }
   /** `on` also selects the message or timer. */
   | { readonly act: OperatorAction }
   /** Starts one instance of a new release beside the old ones. */
@@ -148,6 +157,22 @@ export const sagaActions = [
  */
 export type SagaAction = (typeof sagaActions)[number]
 
+export const loanActions = [
+  'start',
+  'start',
+  'use',
+  'ask',
+  'job',
+  'slowJob',
+  'badJob',
+  'badCommand',
+  'linger',
+  'reject',
+  'end',
+] as const
+/** A message for the saga `loan`. `ask` is a job with a result. What `badJob` and `badCommand` send fails, and is compensated. */
+export type LoanAction = (typeof loanActions)[number]
+
 export interface ServiceSpec {
   readonly instances: number
   readonly handlers: readonly HandlerSpec[]
@@ -159,6 +184,8 @@ export interface ServiceSpec {
   /** The contract `job` has a result, and a reaction to its failure. */
   readonly jobs?: true
   readonly saga?: true
+  /** It has the saga `loan`, with or without `restart`. A `former` release has only the handlers of what that sends. */
+  readonly loans?: 'restart' | 'once' | 'former'
 }
 
 export interface History {
@@ -168,4 +195,11 @@ export interface History {
   readonly commands: readonly Command[]
   /** The first generation of encryption keys; with 0, the first rotation adopts encryption. */
   readonly keys?: number
+}
+
+/** Whether a service has the feature that a command uses. */
+export function canRun({ saga, jobs, loans }: Omit<ServiceSpec, 'handlers'>, command: Command): boolean {
+  if (['loan', 'endLoanJob', 'formerRelease', 'keyOutageMs'].some((name) => name in command))
+    return loans === 'restart' || loans === 'once'
+  return 'saga' in command ? saga === true : !('job' in command) || jobs === true
 }

@@ -1,5 +1,6 @@
 /* What the application saw during a history. The model judges nothing else. */
 import type { HandlerSpec, ServiceSpec } from './history.ts'
+import { LoanJournal } from './loans/journal.ts'
 
 /** The codes of a script that fails for good. */
 export const permanentCodes = ['REJECTED_FOR_GOOD', 'RETRIED_FOR_GOOD']
@@ -121,6 +122,8 @@ export class Journal {
   readonly sagaMessages: (SagaMessage & { readonly step: number })[] = []
   readonly sagaRuns: SagaRun[] = []
   readonly sagaStates = new Map<string, readonly number[]>()
+  readonly loans = new LoanJournal()
+  readonly warnings: { text: string; fields: Readonly<Record<string, unknown>>; step: number }[] = []
   /** Runs of the reaction to a failed job. Each writes its step as an application row. */
   readonly reactions: { step: number; label: string }[] = []
   /** What the workers leased. */

@@ -20,6 +20,7 @@ import {
   type Journal,
   type Run,
 } from './journal.ts'
+import * as loanRules from './loans/rules.ts'
 import { sagas } from './saga-rules.ts'
 import { maxWait, series, unique } from './timer-rules.ts'
 
@@ -49,6 +50,7 @@ const rules = {
   cancellations,
   reactions,
   sagas,
+  ...loanRules,
   isolation,
   renewals,
   urgency,

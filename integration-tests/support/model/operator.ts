@@ -9,6 +9,7 @@ import type { Release } from './releases.ts'
 import type { World } from './worlds.ts'
 import { failedJob } from './jobs.ts'
 import { decryption } from './encryption.ts'
+import { loanGroups } from './loans/saga.ts'
 import { sagaGroups } from './sagas.ts'
 
 const by = { actor: 'on-call', reason: 'history' }
@@ -30,7 +31,7 @@ export function createOperator(
   })
   const unfinished = async () =>
     (await storage.inbox.query({ states, limit: 1000 })).records.filter(
-      ({ message }) => !sagaGroups.includes(message.group),
+      ({ message }) => ![...sagaGroups, ...loanGroups].includes(message.group),
     )
   /** Returns the count, or undefined if the object has gone meanwhile or a frozen transaction holds it. */
   const attempt = (action: Action): Promise<number | undefined> =>
@@ -88,6 +89,9 @@ export function createOperator(
   }
 
   return {
+    operations,
+    attempt,
+
     /** `orphan` is a handler that was rolled back. */
     async act(
       action: OperatorAction,
@@ -118,7 +122,9 @@ export function createOperator(
     /** Requeues the dead letters that can succeed, and purges the others. */
     async redrive(): Promise<void> {
       for (const store of [storage.inbox, storage.outbox])
-        for (const { message, failures } of (await store.query({ states: ['parked'] })).records) {
+        for (const { message, failures } of (await store.query({ states: ['parked'], limit: 1000 }))
+          .records) {
+          if (loanGroups.includes(message.group)) continue
           const code = failures.at(-1)?.code ?? ''
           const isCancelled = code === 'CANCELLED_BY_OPERATOR'
           if (!isCancelled)
@@ -200,7 +206,9 @@ export function createOperator(
         // The history does not delete the queue of a service that has removed its last event handler.
         findings: (await operations.doctor())
           .map(({ problem }) => problem)
-          .filter((text) => !text.startsWith('No instance reads') && !isTrueOfSaga(text)),
+          .filter((text) => !text.startsWith('No instance reads') && !isTrueOfSaga(text))
+          // The rule `stuckSagas` judges the saga `loan`, whose messages rightly stall in a key outage.
+          .filter((text) => !/saga loan|group loan.*(?:encryption key lost|same ordering key)/u.test(text)),
         rows: items.map(
           ({ message: { id, group, contractName, state, dueAt, tenantId, orderingKey = id }, reason }) => ({
             id,

@@ -12,6 +12,7 @@ export interface Release extends Omit<ServiceSpec, 'handlers'> {
   readonly handlers: readonly Placement[]
   readonly removed: readonly Placement[]
   readonly movedFrom: Readonly<Record<string, string>>
+  readonly hasMovedDesk?: true
 }
 
 /** A start of, or a rollback to, a release that removes a group also removes the handlers that a later one adds there. */
@@ -49,6 +50,7 @@ export function createReleases(service: string, journal: Journal) {
       const { handlers, removed, movedFrom } = release
       if ('add' in change) return add(release, change.add)
       if ('cronSeconds' in change) return release.cronSeconds ? { ...release, ...change } : release
+      if ('hasMovedDesk' in change) return { ...release, ...change }
       if ('dropMovedFrom' in change) return { ...release, movedFrom: {} }
       if ('remove' in change) {
         const events = handlers.filter(({ subscriber }) => ['placed', 'paid'].includes(subscriber.contract))

@@ -3,6 +3,7 @@ import { memoryBroker } from '@litebus/transport-memory'
 import { createCommands } from './commands.ts'
 import type { History } from './history.ts'
 import { readFinalStates } from './jobs.ts'
+import { readLoans } from './loans/commands.ts'
 import { judge, type Verdict } from './model.ts'
 import { readSagaStates } from './sagas.ts'
 import { createSystem } from './system.ts'
@@ -22,6 +23,7 @@ export async function runHistory(history: History, world: World): Promise<Verdic
       if ((await storage.timers?.countPending?.())?.has('tick')) journal.remainingSeries.add(name)
     await readFinalStates([...instances], journal)
     await readSagaStates(instances, journal)
+    await system.complete('a query', readLoans(system))
   } catch (error) {
     for (const { process } of instances) process.crash()
     throw error

@@ -7,6 +7,7 @@ import { connect } from './brokers.ts'
 import { Gate } from './gate.ts'
 import type { History, Operation } from './history.ts'
 import { Journal } from './journal.ts'
+import { loanGroups } from './loans/saga.ts'
 import { createOperator } from './operator.ts'
 import { createReleases, removeAgain, type Release } from './releases.ts'
 import type { World } from './worlds.ts'
@@ -47,6 +48,7 @@ export function createSystem(history: History, world: World, broker: MemoryBroke
     gate: new Gate(),
     spent: new Set(),
     random: seededRandom(1),
+    lostKeys: new Set(),
     keys: history.keys,
     connect: (service) => connect(history.broker, broker, service),
   }
@@ -195,7 +197,8 @@ async function workOf(
   const rows = [
     ...outgoing,
     ...incoming.filter(
-      ({ message }) =>
+      ({ message, state }) =>
+        (state !== 'parked' || !loanGroups.includes(message.group)) &&
         (message.contractName !== 'tick' || Number(message.createdAt) < endMs) &&
         isWanted(message.contractName, message.group),
     ),

@@ -1,6 +1,6 @@
 /* What an instance puts around its storage and its calls. */
 import type { BusOptions, BusStorage } from '@litebus/bus'
-import type { Clock } from '@litebus/core'
+import { silentLogger, type Clock, type Logger } from '@litebus/core'
 import { failedJob } from './jobs.ts'
 import type { Journal } from './journal.ts'
 import type { Release } from './releases.ts'
@@ -34,6 +34,13 @@ export function recordLeases(
     ...storage,
     inbox: { ...inbox, lease },
     ...(forService && { forService: (profile) => recordLeases(forService(profile), journal, clock) }),
+  }
+}
+
+export function recordWarnings(journal: Journal): Logger {
+  return {
+    ...silentLogger,
+    warn: (text, fields = {}) => void journal.warnings.push({ text, fields, step: journal.step() }),
   }
 }
 

@@ -3,6 +3,7 @@ import { backlogs } from './backlogs.ts'
 import { contention } from './contention.ts'
 import { failures } from './failures.ts'
 import { features } from './features.ts'
+import { loans } from './loans.ts'
 import { sagas } from './sagas.ts'
 
-export const scenarios = { contention, failures, backlogs, features, sagas }
+export const scenarios = { contention, failures, backlogs, features, sagas, loans }

@@ -16,11 +16,12 @@ export function scenario(
   judges: readonly RuleName[],
   service: Partial<ServiceSpec>,
   commands: readonly Command[],
+  system?: Pick<History, 'broker' | 'keys'>,
 ): Scenario {
   return {
     name,
     judges,
-    history: { broker: 'none', services: [{ instances: 1, handlers: [], ...service }], commands },
+    history: { broker: 'none', services: [{ instances: 1, handlers: [], ...service }], commands, ...system },
   }
 }
 

@@ -1,0 +1,99 @@
+/* The saga of a service with `loans`. Its keys recur, and no operator redrives or purges its dead letters. */
+import type { GroupOptions } from '@litebus/bus'
+import { defineContract, defineHandler, defineJob, failureOf, postpone, reject } from '@litebus/core'
+import { defineSaga, type JobEnd, type LateContext } from '@litebus/saga'
+import type { Environment } from '../application.ts'
+import type { SagaMessage } from '../journal.ts'
+import type { Release } from '../releases.ts'
+
+export const lentTo = (receiver: string) =>
+  defineContract<SagaMessage>({ name: 'lent', version: 1, receiver })
+export const usedIn = (receiver: string) =>
+  defineContract<SagaMessage>({ name: 'used', version: 1, receiver })
+/** Its result is the state: the labels of the messages that the instance has handled. */
+export const asked = defineJob<SagaMessage, string[]>({ name: 'asked', version: 1 })
+export const chore = defineJob<SagaMessage>({ name: 'chore', version: 1 })
+const formerChore = defineContract<SagaMessage>({ name: 'chore', version: 1 })
+const payment = defineContract<SagaMessage>({ name: 'payment', version: 1 })
+
+export const loanGroups: readonly (string | undefined)[] = ['loan', 'desk', 'counter']
+
+export function loanPartsOf(release: Release, environment: Environment) {
+  const { loans, hasMovedDesk } = release
+  if (loans === undefined) return { sagas: [], handlers: [], groups: {} }
+  const handle = ({ action, label }: SagaMessage) => {
+    environment.journal.loans.work.push(label)
+    return ['badJob', 'badCommand'].includes(action) ? reject({ code: 'DECLINED' }) : undefined
+  }
+  const groups: Record<string, GroupOptions<unknown>> = hasMovedDesk ? { counter: { movedFrom: 'desk' } } : {}
+  return {
+    sagas: loans === 'former' ? [] : [sagaOf(release, environment)],
+    handlers: [loans === 'former' ? formerChore : chore, payment].map((contract) =>
+      defineHandler({ contract, group: hasMovedDesk ? 'counter' : 'desk', handle }),
+    ),
+    groups,
+  }
+}
+
+function sagaOf({ service, loans }: Release, { journal, world, spent }: Environment) {
+  const record = async (message: SagaMessage, { transaction }: LateContext): Promise<number> => {
+    const step = journal.step()
+    journal.loans.steps.push({ ...message, step })
+    await world.writeRow(service, transaction, step)
+    return step
+  }
+  const undo = (message: SagaMessage) => ({ ...message, action: 'undo', label: `${message.label} undo` })
+  const onFailure = async ({ message }: { message: SagaMessage }, state: string[], saga: LateContext) => {
+    await record({ ...message, action: 'failed' }, saga)
+    await saga.send(payment, undo(message))
+    return state
+  }
+  const onEnd = async (end: JobEnd<SagaMessage, unknown>, state: string[], saga: LateContext) => {
+    const message = end.message as SagaMessage
+    await record({ ...message, action: end.state }, saga)
+    if (end.state === 'failed') await saga.send(payment, undo(message), { orderingKey: 'account' })
+    return state
+  }
+  const note = async (message: SagaMessage, state: string[], saga: LateContext) => {
+    const step = await record(message, saga)
+    const { action } = message
+    const label = `${message.label} work`
+    if (action === 'badCommand') await saga.send(payment, { ...message, label })
+    if (['job', 'slowJob', 'badJob'].includes(action)) {
+      const options = {
+        headers: { label },
+        ...(action === 'slowJob' && { afterMs: 20_000 }),
+        ...(action === 'badJob' && { orderingKey: 'account' }),
+      }
+      const { id } = await saga.send(chore, { ...message, label }, options)
+      journal.loans.jobs.push({ ...message, label, service, id, step })
+    }
+    return [...state, message.label]
+  }
+  const key = (message: SagaMessage) => message.key
+  return defineSaga({
+    state: defineContract<string[]>({ name: 'loan', version: 1 }),
+    steps: ({ start, on, onJob }) => [
+      start(lentTo(service), {
+        key,
+        restart: loans === 'restart',
+        handle: (message, saga) => note(message, [], saga),
+      }),
+      on(usedIn(service), {
+        key,
+        ignoreMissing: true,
+        handle(message, state, saga) {
+          const { action, label } = message
+          if (action === 'reject') return reject({ code: 'DECLINED' })
+          if (action === 'end') saga.complete()
+          if (action !== 'linger' || spent.has(label)) return note(message, state, saga)
+          spent.add(label)
+          return postpone({ afterMs: 20_000 })
+        },
+      }),
+      on(asked, { key, handle: note, result: (state) => state }),
+      on(failureOf(payment), { key: ({ message }) => message.key, handle: onFailure, late: onFailure }),
+      onJob(chore, { handle: onEnd, late: onEnd }),
+    ],
+  })
+}
