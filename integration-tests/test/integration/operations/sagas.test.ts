@@ -45,6 +45,7 @@ it.each(testedLibraries)(
 it('runs only the steps under a role that middleware sets', async () => {
   const { name } = await installation.createRole([])
   const roles = new Set<unknown>()
+  const signals = new Set<string>()
   const noteRole = async (transaction: unknown) =>
     roles.add(
       JSON.stringify((await (transaction as PostgresTransaction).query('select current_user as name')).rows),
@@ -56,6 +57,14 @@ it('runs only the steps under a role that middleware sets', async () => {
     storage: postgresStorage({ connection: url, schema: 'roles' }),
     sagas: [saga],
     handlers,
+    sendMiddleware: [
+      async ({ contract, options: { transaction } }, next) => {
+        if (transaction === undefined) return next()
+        signals.add(contract.name)
+        await noteRole(transaction)
+        return next().finally(() => noteRole(transaction))
+      },
+    ],
     middleware: [
       async ({ transaction }, next) => {
         await transaction?.query(`set local role ${name}`)
@@ -69,6 +78,7 @@ it('runs only the steps under a role that middleware sets', async () => {
   await bus.deliver(opened, { id: '7', text: 'start', timeoutMs: hour })
   await bus.advance(hour)
   expect((await bus.readSaga(saga, '7'))?.state).toEqual(['start', 'early', 'due'])
+  expect([...signals]).toEqual(['litebus.saga:journal'])
   expect([...roles]).toEqual([JSON.stringify([{ name }])])
 })
 

@@ -1,9 +1,10 @@
 import { OptionsError } from '@litebus/core'
 import { isolateLogger, type SagaHost } from '@litebus/core/adapter'
-import { cipherOf, encryptedSagas, sagaPrefix } from '@litebus/core/internal'
-import type { ResolvedBusOptions, SendMiddleware } from '../../bus-options.ts'
+import { cipherOf, encryptedSagas } from '@litebus/core/internal'
+import type { ResolvedBusOptions } from '../../bus-options.ts'
 import type { BusPlan, PlanRule } from '../../plan.ts'
 import { capabilitiesOf, unsupported } from '../../storage.ts'
+import { createSignalMiddleware } from './signal-middleware.ts'
 
 /** Adds the handlers and the group of each saga. A dead letter must not hold back the timeouts of its instance. */
 export function withSagas<TTransaction>(
@@ -13,6 +14,9 @@ export function withSagas<TTransaction>(
   const { sagas = [], storage, clock, sendOnly } = options
   if (sagas.length === 0) return options
   const cipher = cipherOf(options.encryption)
+  const { suspendRole, adapt } = createSignalMiddleware(async (transaction) =>
+    plan().storage.inbox.sagas?.suspendRole?.(transaction as TTransaction),
+  )
   const host: SagaHost = {
     inbox() {
       const store = plan().storage.inbox as ReturnType<SagaHost['inbox']>
@@ -21,10 +25,7 @@ export function withSagas<TTransaction>(
     onRollback(undo) {
       plan().transactions.onRollback(undo)
     },
-    ...(options.middleware.length > 0 && {
-      suspendRole: async (transaction) =>
-        plan().storage.inbox.sagas?.suspendRole?.(transaction as TTransaction),
-    }),
+    ...(options.middleware.length > 0 && { suspendRole }),
     clock,
     logger: isolateLogger(options.logger),
   }
@@ -47,21 +48,7 @@ export function withSagas<TTransaction>(
     groups[name] = { onKeyDeadLetter: 'skip', ...groups[name] }
   }
   if (faults.length > 0) throw new OptionsError('bus', faults)
-  return { ...options, handlers, groups, sendMiddleware: options.sendMiddleware.map(sparingSignals) }
-}
-
-/** Middleware can only add headers to a saga's signals: under another tenant, key or id, they would miss their instance. */
-function sparingSignals<TTransaction>(
-  middleware: SendMiddleware<TTransaction>,
-): SendMiddleware<TTransaction> {
-  return (outgoing, next) => {
-    // The writer reports a value that is not a contract.
-    const { name } = Object(outgoing.contract) as { readonly name?: unknown }
-    return middleware(
-      outgoing,
-      String(name).startsWith(sagaPrefix) ? ({ headers } = {}) => next(headers && { headers }) : next,
-    )
-  }
+  return { ...options, handlers, groups, sendMiddleware: options.sendMiddleware.map(adapt) }
 }
 
 /** Only a job in the service's own inbox can report back. */
