@@ -14,6 +14,12 @@ const unkeyedWaitMs = 15 * 60_000
 export async function onMessage(turn: Turn, route: Route, message: unknown): Promise<HandlerResult> {
   const { record, runtime } = turn
   const { contract, start, on } = route
+  const predecessorId = await turn.findPredecessor()
+  if (predecessorId !== undefined)
+    return holdBack(turn.message.createdAt, runtime.clock.now(), {
+      text: `It waits for the older message ${predecessorId}, which was sent with the same ordering key.`,
+      remedy: `Find out why the message ${predecessorId} waits. If its encryption key is gone for good, cancel it.`,
+    })
   if (record.status !== 'waiting') return inOrder(turn, () => afterStart(turn, route, message))
   const kept = decodeKept(record.body)
   if (start !== undefined) {
@@ -32,15 +38,11 @@ export async function onMessage(turn: Turn, route: Route, message: unknown): Pro
       'SAGA_NOT_STARTED',
       `expected an instance of saga ${runtime.name} within startWaitMs, found none; redrive this message after its start`,
     )
-  if (isJob(contract))
-    runtime.warn(
-      `a job counts as succeeded, but is only kept until its instance starts: to fail it instead, add result to the step of ${contract.name}`,
-      turn.message.id,
-    )
   if (!turn.timeouts.has(startTimeout)) turn.timers.set(startTimeout, { afterMs: runtime.startWaitMs })
-  return turn.save(`${contract.name} (kept)`, {
-    body: encodeKept([...kept, copyOf(turn.message, record.key)]),
-  })
+  const copy = copyOf(turn.message, record.key)
+  await turn.save(`${contract.name} (kept)`, { body: encodeKept([...kept, copy]) })
+  if (isJob(contract)) turn.referToKept(copy)
+  return undefined
 }
 
 /** Handles a message for an instance that runs or has ended. */

@@ -219,6 +219,22 @@ export class Turn {
     return this.runtime.inbox().sagas.findUnkeyed(this.message.id, this.#context.transaction)
   }
 
+  /** The id of an older, unfinished message with the same `sourceKey`, if only one of the two is stored under the business key. */
+  async findPredecessor(): Promise<string | undefined> {
+    const { message, record, runtime } = this
+    if (message.sourceKey === undefined || message.sourceKey === record.key) return undefined
+    const otherKey = message.hasSagaKey === true ? message.sourceKey : record.key
+    return runtime.inbox().sagas.findPredecessor?.(message, otherKey, this.#context.transaction)
+  }
+
+  /** Lets the caller of a job wait for the copy that the instance keeps. */
+  referToKept(copy: NewMessage): void {
+    const { [leaseKey]: lease } = this.#context
+    if (lease === undefined) return
+    lease.movedTo = copy.id
+    lease.result = ''
+  }
+
   /** Requeues a copy of the message in its place. The caller of a job gets the result of that copy. */
   async moveTo(copy: NewMessage): Promise<HandlerResult> {
     await this.requeue([copy])

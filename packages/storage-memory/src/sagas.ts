@@ -83,6 +83,17 @@ export function createMemorySagas(state: AxisState, transactions: Transactions, 
           ({ failures }) => status !== 'running' || failures.at(-1)?.code !== 'SAGA_ENDED',
         )
   }
+  const isKept = (row: Row | undefined): boolean => {
+    if (row?.movedTo === undefined || state.byId.has(row.movedTo)) return false
+    const { group, orderingKey, hasSagaKey = false } = row.message
+    return [...instances.committed.values()].some(
+      ({ record: { status, saga, key, tenantId = '' } }) =>
+        status === 'waiting' &&
+        saga === group &&
+        tenantId === tenantOf(row) &&
+        (!hasSagaKey || key === orderingKey),
+    )
+  }
   const listWhere =
     (isWanted: (record: SagaRecord) => boolean): SagaStore['list'] =>
     (filter, range) => {
@@ -136,6 +147,17 @@ export function createMemorySagas(state: AxisState, transactions: Transactions, 
       }
       return Promise.resolve([...state.byId.values()].find(isAhead)?.message.id)
     },
+    findPredecessor(message, orderingKey) {
+      const own = state.byId.get(message.id)?.sequence ?? 0
+      const lane = state.groups
+        .get(message.group ?? '')
+        ?.lanes.get(laneIdOf({ ...message, orderingKey }) ?? '')
+      const found = lane?.rows.find(
+        (row) => row.sequence < own && row.message.sourceKey === message.sourceKey,
+      )
+      return Promise.resolve(found?.message.id)
+    },
+    findKept: (ids) => Promise.resolve(ids.filter((id) => isKept(state.byId.get(id)))),
     read: (key) => Promise.resolve(instances.committed.get(nameOf(key))?.record),
     list: listWhere(() => true),
     listStuck: listWhere(isStuck),

@@ -252,7 +252,7 @@ it('a saga with the transaction of an ORM waits for the keys of a delivery and o
 
 /** A saga that lists its messages, under a business key that differs from their ordering key. */
 function listingSaga() {
-  const key = () => '7'
+  const key = (text: string) => (text === 'x' ? '8' : '7')
   return defineSaga({
     state: defineContract<string>({ name: 'listing', version: 1 }),
     steps: ({ start, on }) => [
@@ -262,40 +262,32 @@ function listingSaga() {
   })
 }
 
-it('a saga keeps the order of deliveries whose key cannot be fetched at first', async () => {
-  await using services = open(faults['cannot be fetched'])
-  const saga = listingSaga()
-  const sender = await services.sender()
-  const bus = await services.receiver({
-    encryption: { ...byTenant, keys: services.provider },
-    handlers: [],
-    sagas: [saga],
-  })
-  const letters = 'abcdefghijklmnopqrstuvwxyz'
-  for (const text of letters) {
-    await sender.send(job, text, { tenantId: 'k2', orderingKey: 'order-7' })
-    await services.world.pass(700)
-    if (text === 'k') services.state.fault = undefined
-  }
-  await services.world.pass(60_000)
-  expect((await bus.readSaga(saga, '7'))?.state).toBe(letters)
-})
-
-it.each([
-  ['is unknown', 1],
-  ['cannot be fetched', 0],
-  ['never arrives', 0],
-] as const)('a delivery for a saga is stored in the end if its key %s', async (fault, storedAtOnce) => {
-  await using services = open(faults[fault])
-  const sender = await services.sender()
-  await services.receiver({
-    encryption: { ...byTenant, keys: services.provider },
-    handlers: [],
-    sagas: [listingSaga()],
-  })
-  await sender.send(job, 'a', { tenantId: 'k2' })
-  await services.world.pass(30_000)
-  expect((await services.operations.messages()).items).toHaveLength(storedAtOnce)
-  await services.world.pass(90_000)
-  expect((await services.operations.messages()).items).toHaveLength(1)
-})
+it.each(['is unknown', 'has other bytes', 'cannot be fetched', 'never arrives'] as const)(
+  'a saga keeps the order of deliveries whose key %s for an hour, and other instances continue',
+  async (fault) => {
+    await using services = open(faults[fault])
+    const saga = listingSaga()
+    const sender = await services.sender()
+    const bus = await services.receiver({
+      encryption: { ...byTenant, keys: services.provider },
+      handlers: [],
+      sagas: [saga],
+    })
+    const options = { tenantId: 'k2', orderingKey: 'order-7' }
+    await sender.sendBatch(
+      job,
+      Array.from({ length: 600 }, () => ({ message: 'a' })),
+      options,
+    )
+    await sender.send(job, 'x', { tenantId: 'k1', orderingKey: 'order-8' })
+    await services.world.pass(30_000)
+    expect((await bus.readSaga(saga, '8'))?.state).toBe('x')
+    await services.world.jump(3_600_000)
+    await services.world.pass(15_000)
+    services.state.fault = undefined
+    await services.world.pass(15_000)
+    await sender.send(job, 'b', options)
+    await services.world.pass(420_000)
+    expect((await bus.readSaga(saga, '7'))?.state).toBe(`${'a'.repeat(600)}b`)
+  },
+)

@@ -14,7 +14,10 @@ export async function jobSection(
   if (job.movedTo !== undefined)
     return notice(
       'info',
-      link(urlOf('message', { axis, id: job.movedTo }), 'It has moved to another handler group.'),
+      link(
+        urlOf('message', { axis, id: job.movedTo }),
+        'It has moved to another handler group, or its saga has deferred it.',
+      ),
     )
   if (!visit.access.permissions.includes('payloads'))
     return notice('info', 'Its progress and result need the permission for payloads.')

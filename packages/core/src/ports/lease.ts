@@ -15,7 +15,7 @@ export interface Lease {
   readonly generation: string
   /** The result of a job, set by the holder. An inbox with `jobs` stores it if this lease completes the message. */
   result?: string | undefined
-  /** Set instead of `result` if the completion appends a copy of the job: the id of that copy, which readers then follow. */
+  /** The id of a copy of the job, which readers then follow. With a `result`, a saga keeps that copy and appends it later. */
   movedTo?: string | undefined
 }
 

@@ -1,3 +1,4 @@
+import type { StoredMessage } from '../api/messages/new-message.ts'
 import type { Listed, ListRange } from './list-range.ts'
 
 /** Identifies an instance of a saga. */
@@ -77,6 +78,20 @@ export interface SagaStore<TTransaction = unknown> {
    * and reports, whose contracts begin with `litebus.saga:`, do not count. A store may bound its search.
    */
   findUnkeyed(messageId: string, transaction: TTransaction): Promise<string | undefined>
+  /**
+   * The id of an older, unfinished inbox row under `orderingKey` that has the group, tenant and `sourceKey` of a stored
+   * message. @defaultValue none
+   */
+  findPredecessor?(
+    message: Pick<StoredMessage, 'id' | 'group' | 'tenantId' | 'sourceKey'>,
+    orderingKey: string,
+    transaction: TTransaction,
+  ): Promise<string | undefined>
+  /**
+   * Those of these inbox rows that have moved to a copy which does not exist, while their instance is `waiting`. For a row
+   * without `hasSagaKey`, any instance of its group and tenant counts. @defaultValue none
+   */
+  findKept?(messageIds: readonly string[]): Promise<readonly string[]>
   /**
    * If the transaction has taken a role that cannot write instances, returns to that of the connection, and resolves to a
    * function that takes the role again. @defaultValue the role stays

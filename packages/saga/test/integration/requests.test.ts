@@ -1,13 +1,14 @@
-import { describe, expect, it, jest } from '@jest/globals'
-import { defineJob, reject, silentLogger } from '@litebus/core'
+import { describe, expect, it } from '@jest/globals'
+import { defineJob, reject } from '@litebus/core'
 import { z } from 'zod'
 import { journalSaga, noted, opened } from '../../../../integration-tests/support/sagas/journal-saga.ts'
 import { storageKinds } from '../../../../integration-tests/support/storages/tested-storages.ts'
-import { id, openSaga } from './open-saga.ts'
+import { hour, id, openSaga } from './open-saga.ts'
 
 const result = z.string().max(30)
 const create = defineJob<string, string>({ name: 'create', version: 1, result })
 const append = defineJob<string, string>({ name: 'append', version: 1, result })
+const plain = defineJob<string>({ name: 'plain', version: 1 })
 const key = () => id
 const failed = (code: string) => ({ state: 'failed', failure: { code } })
 
@@ -19,6 +20,7 @@ describe.each(storageKinds)('a job for a saga in %s', (kind) => {
         start(opened, { key, handle: () => [] }),
         start(create, { key, handle: (text) => [text], result: (_, text) => `created ${text}` }),
         on(noted, { key, handle: (_, state, { complete }) => (complete(), state) }),
+        on(plain, { key, handle: (text) => [text] }),
         on(append, {
           key,
           handle: (text, state) => (text === 'bad' ? reject({ code: 'BAD' }) : [...state, text]),
@@ -62,19 +64,27 @@ describe.each(storageKinds)('a job for a saga in %s', (kind) => {
     expect(await bus.ask(create, 'a')).toMatchObject(failed('SAGA_ALREADY_STARTED'))
   })
 
-  it('is kept until the start, with a warning, if its step has no result', async () => {
-    const warn = jest.fn()
-    const job = defineJob<string>({ name: 'append', version: 1 })
-    const saga = journalSaga({
-      steps: ({ start, on }) => [
-        start(opened, { key, handle: () => [] }),
-        on(job, { key, handle: (text) => [text] }),
-      ],
-    })
-    await using bus = await openSaga(kind, saga, { logger: { ...silentLogger, warn } })
-    await bus.deliver(job, 'early')
-    await bus.begin()
-    expect(await bus.state()).toEqual(['early'])
-    expect(warn).toHaveBeenCalledWith(expect.stringContaining('add result'), expect.anything())
+  it.each([
+    [false, {}],
+    [true, { afterMs: 0 }],
+  ])(
+    'waits for the start if its step has no result; own transaction: %s, options: %j',
+    async (isOwn, options) => {
+      await using bus = await open(isOwn)
+      const job = bus.jobOf(plain, (await bus.send(plain, 'early', options)).id)
+      await bus.runUntilIdle()
+      expect(await job.status()).toEqual({ state: 'waiting' })
+      await bus.begin()
+      expect([await job.status(), await bus.state()]).toEqual([{ state: 'succeeded' }, ['early']])
+    },
+  )
+
+  it('fails if it has waited for the start in vain', async () => {
+    await using bus = await open()
+    const job = bus.jobOf(plain, (await bus.deliver(plain, 'early')).id)
+    await bus.advance(25 * hour)
+    expect(await job.status()).toMatchObject(failed('SAGA_NOT_STARTED'))
+    await bus.storage.inbox.purge({ states: ['parked'] })
+    expect(await job.status()).toEqual({ state: 'unknown' })
   })
 })

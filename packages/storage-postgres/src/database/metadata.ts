@@ -16,6 +16,7 @@ type Metadata = Pick<
   | 'originalId'
   | 'timerId'
   | 'hasSagaKey'
+  | 'sourceKey'
   | 'priority'
 >
 
@@ -41,6 +42,7 @@ export function encodeMetadata(message: Metadata): string | null {
     headers,
     sourceId,
     contentType,
+    sourceKey: message.sourceKey,
   })
   return text === '{}' ? null : text
 }

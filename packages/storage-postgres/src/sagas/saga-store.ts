@@ -11,11 +11,12 @@ import { sagaPrefix } from '@litebus/core/internal'
 import { plainArray } from '../database/array-literal.ts'
 import { evaluate, HeldTransactionEnded, holdTransaction } from '../database/callers-transaction.ts'
 import type { Database } from '../database/database.ts'
-import { laneIdSql } from '../database/lane-id.ts'
+import { laneIdOf, laneIdSql } from '../database/lane-id.ts'
 import { olderThan } from '../database/older-than.ts'
 import type { PostgresTransaction } from '../database/postgres-client.ts'
 import { blockingLetters, rowsOfLane } from '../schema/current/function-parts.ts'
-import { sagaJson } from '../schema/current/sagas.ts'
+import { groupOf } from '../schema/current/message-columns.ts'
+import { lacksSagaKey, sagaJson } from '../schema/current/sagas.ts'
 import type { Names } from '../schema/names.ts'
 
 const keyArguments = '$1::text, $2::text, $3::text'
@@ -78,6 +79,16 @@ export function createSagaStore(
       const expression = `${names.fn('saga_unkeyed')}($1::text::uuid)`
       return (await call(transaction, expression, [messageId])) || undefined
     },
+    async findPredecessor({ id, group, tenantId, sourceKey }, orderingKey, transaction) {
+      const values = [id, laneIdOf(tenantId, orderingKey, group), `"sourceKey":${JSON.stringify(sourceKey)}`]
+      return (await call(transaction, predecessor(names), values)) || undefined
+    },
+    async findKept(messageIds) {
+      await migrated()
+      return (await database.read('read sagas', keptMessages(names), [plainArray(messageIds)])).map(([id]) =>
+        String(id),
+      )
+    },
     async suspendRole(transaction) {
       const role = await call(transaction, restrictedRole, [names.schemaName, names.saga])
       if (role === '') return undefined
@@ -117,6 +128,25 @@ export function createSagaStore(
       return Number(count)
     },
   }
+}
+
+/** The first row of the lane `$2` that is older than the message `$1`, and has `$3` in its metadata. */
+function predecessor({ inbox }: Names): string {
+  return `coalesce((select m.id::text from ${inbox.queue} q
+    cross join lateral (select m.id, m.metadata from ${inbox.message} m where m.seq = q.seq offset 0) m
+    where ${rowsOfLane('$2::text', '0')}
+      and (q.lane, q.seq) < ($2::text, (select o.seq from ${inbox.message} o where o.id = $1::text::uuid))
+      and strpos(m.metadata, $3::text) > 0 order by q.lane, q.seq limit 1), '')`
+}
+
+function keptMessages({ inbox, saga }: Names): string {
+  const waiting = `select from ${saga} s
+    where s.status = 'waiting' and s.saga = ${groupOf('m')} collate "default" and s.tenant = m.tenant collate "default"`
+  return `select m.id::text from ${inbox.message} m join ${inbox.done} d on d.seq = m.seq
+    where m.id = any ($1::uuid[]) and d.moved_to is not null
+      and case when exists (select from ${inbox.message} c where c.id = d.moved_to offset 0) then false
+        when ${lacksSagaKey} then exists (${waiting})
+        else exists (${waiting} and s.key = m.ordering_key collate "default" offset 0) end`
 }
 
 function unfinishedJobs({ sagaJob, inbox }: Names, instanceId: string): string {

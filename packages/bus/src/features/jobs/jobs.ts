@@ -8,6 +8,7 @@ import type { Subscriptions } from '../../subscriptions/subscriptions.ts'
 import { createForeignSends } from './foreign-sends.ts'
 import type { Job, JobOutcome, JobStatus } from './job.ts'
 import { asJobHandler, jobTuning } from './job-handler.ts'
+import { withKeptJobs } from './kept-jobs.ts'
 import { isUnfinished, readJobs, statusOf } from './records.ts'
 import { withTimerCopies } from './timer-copies.ts'
 import { createWaiters } from './waiters.ts'
@@ -29,7 +30,8 @@ export function createJobs<TTransaction>(
   subscriptions: Subscriptions,
   runHandlers?: () => Promise<void>,
 ): Jobs<TTransaction> {
-  const store = storage.inbox.jobs && withTimerCopies(storage.inbox.jobs, local, subscriptions)
+  const { jobs, sagas } = storage.inbox
+  const store = jobs && withTimerCopies(withKeptJobs(jobs, sagas), local, subscriptions)
   const waiters = store && createWaiters(store, options.clock)
   const cipher = cipherOf(options.encryption)
   const foreignSends = createForeignSends(options.clock, transactions.current)

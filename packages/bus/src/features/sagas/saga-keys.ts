@@ -1,54 +1,49 @@
 import type { AnySaga } from '@litebus/core'
 import type { NewMessage } from '@litebus/core/adapter'
-import { andThen, cipherOf, isEncrypted } from '@litebus/core/internal'
+import { andThen, cipherOf, isEncrypted, missingKeyOf } from '@litebus/core/internal'
 import type { BusPlan } from '../../plan.ts'
 import type { InboxAppender } from '../../storage.ts'
-import { createKeyOutageCheck } from './key-outages.ts'
 
 /**
  * The inbox for writers. A saga's copy of a message gets the business key as its ordering key, so that a timeout cannot pass
  * it, and a busy instance occupies one slot. A delayed message is left alone: it would block the instance.
+ *
+ * A message whose encryption key is unavailable stays under the ordering key of its sender. The messages of that key are then
+ * stored under two, and the saga restores their order by `sourceKey`.
  */
 export function inboxWithSagaKeys<TTransaction>({
-  options: { sagas = [], encryption, clock },
+  options: { sagas = [], encryption },
   storage: { appender },
 }: BusPlan<TTransaction>): InboxAppender<TTransaction> {
   const cipher = cipherOf(encryption)
-  const isKeyOutage = createKeyOutageCheck(clock)
-  /**
-   * During an outage, the error makes the ingress hold the delivery and its successors, which would otherwise overtake it.
-   * Any other delivery that cannot be decrypted is stored as it is: a timeout can only wait for what is in the inbox.
-   */
-  const withoutKey = (error: unknown): undefined => {
-    if (isKeyOutage(error)) throw error
-  }
-  const keyOf = (saga: AnySaga<TTransaction> | undefined, row: NewMessage): ReturnType<AnySaga['keyOf']> => {
-    if (saga === undefined || !isEncrypted(row.body)) return saga?.keyOf(row)
+  const withSourceKey = (row: NewMessage): NewMessage =>
+    encryption === undefined || row.orderingKey === undefined ? row : { ...row, sourceKey: row.orderingKey }
+  const withKey = (row: NewMessage, key: string | undefined): NewMessage =>
+    key === undefined
+      ? row
+      : { ...(key === row.orderingKey ? row : withSourceKey(row)), orderingKey: key, hasSagaKey: true }
+  const rowFor = (saga: AnySaga<TTransaction>, row: NewMessage): NewMessage | Promise<NewMessage> => {
+    const unread = (error: unknown): NewMessage =>
+      missingKeyOf(error) === undefined ? row : withSourceKey(row)
     try {
-      const key = andThen(cipher.decryptMessage(row, 'brief'), (clear) =>
-        saga.keyOf({ ...row, body: (clear ?? row).body }),
-      )
-      return key instanceof Promise ? key.catch(withoutKey) : key
-    } catch {
-      return undefined
+      const key = isEncrypted(row.body)
+        ? andThen(cipher.decryptMessage(row, 'brief'), (clear) =>
+            saga.keyOf({ ...row, body: (clear ?? row).body }),
+          )
+        : saga.keyOf(row)
+      return key instanceof Promise ? key.then((found) => withKey(row, found), unread) : withKey(row, key)
+    } catch (error) {
+      return unread(error)
     }
   }
-  const keyed = (rows: readonly NewMessage[]): NewMessage[] | Promise<NewMessage[]> => {
-    const keys = rows.map((row) =>
-      row.visibility === undefined
-        ? keyOf(
-            sagas.find(({ name }) => name === row.group),
-            row,
-          )
-        : undefined,
-    )
-    const apply = (found: readonly unknown[]): NewMessage[] =>
-      rows.map((row, index) =>
-        typeof found[index] === 'string' ? { ...row, orderingKey: found[index], hasSagaKey: true } : row,
-      )
-    return keys.some((key) => key instanceof Promise)
-      ? Promise.all(keys.map(async (key) => key)).then(apply)
-      : apply(keys)
+  const keyed = (given: readonly NewMessage[]): NewMessage[] | Promise<NewMessage[]> => {
+    const rows = given.map((row) => {
+      const saga = sagas.find(({ name }) => name === row.group)
+      return saga === undefined || row.visibility !== undefined ? row : rowFor(saga, row)
+    })
+    return rows.every((row): row is NewMessage => !(row instanceof Promise))
+      ? rows
+      : Promise.all(rows.map(async (row) => row))
   }
   return {
     ...appender,

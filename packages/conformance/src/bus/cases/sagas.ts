@@ -137,6 +137,37 @@ export const sagaCases: readonly BusCase[] = [
   },
   {
     concern,
+    needs,
+    title:
+      'with findPredecessor, a message finds the older ones of its source key under another ordering key',
+    async run(fixture) {
+      const { storage, sagas } = open(fixture)
+      if (sagas.findPredecessor === undefined) return
+      const sourceKey = anInstance().key
+      const common = { group: 'checkout', tenantId: 't😀', orderingKey: sourceKey, sourceKey }
+      const others = [
+        { sourceKey: 'other' },
+        { orderingKey: 'other' },
+        { tenantId: 'other' },
+        { group: 'other' },
+      ]
+      const older = aMessage(common)
+      const own = aMessage({ ...common, orderingKey: '7', hasSagaKey: true })
+      await storage.inbox.append([
+        ...others.map((change) => aMessage({ ...common, ...change })),
+        older,
+        own,
+        aMessage(common),
+      ])
+      const find = (): Promise<string | undefined> =>
+        storage.transaction(async (transaction) => sagas.findPredecessor?.(own, sourceKey, transaction))
+      deepStrictEqual(await find(), older.id)
+      await storage.inbox.purge({ ids: [older.id] })
+      deepStrictEqual(await find(), undefined)
+    },
+  },
+  {
+    concern,
     needs: allOf('sagas', 'transaction', 'jobs', 'forward', 'completeIn'),
     title: 'each end of a job appends one report to the ordering key of its instance',
     async run(fixture) {

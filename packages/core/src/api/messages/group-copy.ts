@@ -52,6 +52,7 @@ export function forwardedCopy(
   delete message.lineage
   delete message.originalId
   delete message.hasSagaKey
+  delete message.sourceKey
   delete message.idempotencyKey
   // The stored row keeps its id and key, and so continues to absorb duplicates.
   if (lineage === from)

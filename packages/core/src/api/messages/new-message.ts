@@ -39,6 +39,8 @@ export interface MessageMetadata {
   readonly timerId?: string
   /** Its ordering key is the business key in the saga of its group. */
   readonly hasSagaKey?: true
+  /** For a saga with encryption: the ordering key of its sender, if its business key differs or could not be decrypted. */
+  readonly sourceKey?: string
   /** In the outbox: MIME type of the body, where its contract has a serializer of its own. */
   readonly contentType?: string
   /** In the inbox: the `lineage` of the row's subscription, unless that is the name of its group. */

@@ -26,6 +26,7 @@ export function encryptedSagas<TTransaction>(
     },
     remove: (...given) => store.remove(...given),
     findUnkeyed: (...given) => store.findUnkeyed(...given),
+    findPredecessor: async (...given) => store.findPredecessor?.(...given),
     list: (...given) => store.list(...given),
     prune: (...given) => store.prune(...given),
   }

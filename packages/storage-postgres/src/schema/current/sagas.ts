@@ -9,6 +9,9 @@ import { lineOrder, lineSettings } from './line.ts'
 /** Plans are cached, and may have been made while the tables were empty. */
 const settings = 'language plpgsql volatile set enable_seqscan = off'
 
+/** True for a message `m` without `hasSagaKey`. No header in the metadata can pass for it, since their values are strings. */
+export const lacksSagaKey = `strpos(coalesce(m.metadata, ''), '"hasSagaKey":true') = 0`
+
 /** An instance `s` as JSON text. */
 export function sagaJson({ withBody }: { readonly withBody: boolean }): string {
   return `json_build_array(s.saga, s.key, s.tenant, s.id, s.status, s.correlation_id, s.version, s.progress${withBody ? ", encode(s.body, 'base64')" : ''})::text`
@@ -26,10 +29,7 @@ export function sagaFunctions(names: Names): readonly string[] {
   ]
 }
 
-/**
- * Reads the front of each index of the group, so that a backlog in one hides nothing in the others. No header in the metadata
- * can pass for `hasSagaKey`, since their values are strings.
- */
+/** Reads the front of each index of the group, so that a backlog in one hides nothing in the others. */
 function unkeyedFunction(names: Names): string {
   const { queue, message } = names.inbox
   const fronts = [
@@ -52,7 +52,7 @@ begin
     cross join lateral (select m.id, m.tenant, m.metadata from ${message} m where m.seq = q.seq offset 0) m
     where q.seq < t.seq and m.tenant = t.tenant and not starts_with(q.contract, ${literal(sagaPrefix)})
       and (q.due_at is null or q.due_at <= t.created_at or q.attempts > 0 or q.was_released)
-      and strpos(coalesce(m.metadata, ''), '"hasSagaKey":true') = 0 limit 1), '');
+      and ${lacksSagaKey} limit 1), '');
 end $litebus$`
 }
 
