@@ -189,6 +189,9 @@ CREATE TRIGGER wake_key AFTER DELETE ON litebus.inbox_dead FOR EACH ROW WHEN ((o
 -- Appends the report of a job for its saga.
 CREATE TRIGGER saga_report AFTER INSERT ON litebus.inbox_dead FOR EACH ROW EXECUTE FUNCTION litebus.saga_report();
 
+-- Keeps a dead letter from blocking the implicit ordering key of its timer.
+CREATE TRIGGER timer_unblock BEFORE INSERT ON litebus.inbox_dead FOR EACH ROW WHEN ((new.blocks AND (strpos(new.lane, 'unique:'::text) > 0))) EXECUTE FUNCTION litebus.timer_unblock();
+
 -- The history of former dead letters.
 CREATE TABLE litebus.inbox_failure (
   removed_at timestamp with time zone NOT NULL DEFAULT clock_timestamp(), -- When it was redriven or purged
@@ -277,13 +280,13 @@ CREATE INDEX dedup_ended ON litebus.dedup USING btree (COALESCE(ended_at, expire
 CREATE TRIGGER citus_mark BEFORE UPDATE ON litebus.dedup FOR EACH STATEMENT EXECUTE FUNCTION litebus.citus_mark();
 ALTER TABLE litebus.dedup DISABLE TRIGGER citus_mark;
 
--- Pending and recently fired timers.
+-- Pending and recently fired timers, and the triggers that are yet to be merged into them.
 CREATE TABLE litebus.timer (
   due_at timestamp with time zone NOT NULL,  -- When it fires
   fired_at timestamp with time zone,         -- Null while pending; infinity if it recurs
   tenant text COLLATE "C" NOT NULL,          -- Tenant id; empty without a tenant
   contract_name text COLLATE "C" NOT NULL,   -- Contract name
-  key text COLLATE "C" NOT NULL,             -- The key that the application chose
+  key text COLLATE "C" NOT NULL,             -- The key that the application chose; random for a trigger
   message text,                              -- The message without its payload, as JSON
   body bytea,                                -- Its payload
   set_at timestamp with time zone,           -- Orders timers with the same due time
@@ -293,6 +296,11 @@ CREATE TABLE litebus.timer (
   recurrence text,                           -- The rule of a recurring timer
   tick_ms bigint,                            -- Its next tick, in milliseconds since the epoch
   message_id uuid,                           -- Id of the message
+  trigger_key text COLLATE "C",              -- For a trigger, the key of its timer
+  joins_id uuid,                             -- For a trigger, the id in its receipt, if that is not its own
+  is_job boolean,                            -- For a trigger, whether its id has to lead to the job that it joins
+  skips_overlap boolean,                     -- A tick is omitted while the previous one is unfinished
+  tick_ids uuid[],                           -- Ids of the inbox messages of its previous tick
   PRIMARY KEY (key, contract_name, tenant)
 ) WITH (autovacuum_vacuum_scale_factor=0.02);
 
@@ -304,6 +312,9 @@ CREATE INDEX timer_fired ON litebus.timer USING btree (fired_at) WHERE (fired_at
 
 -- Finds the timer of a job.
 CREATE INDEX timer_message ON litebus.timer USING btree (message_id) WHERE (fired_at IS NULL);
+
+-- The triggers of a timer, in the order of their calls.
+CREATE INDEX timer_triggers ON litebus.timer USING btree (trigger_key, contract_name, tenant, set_at) WHERE ((trigger_key IS NOT NULL) AND (message IS NOT NULL));
 
 -- Makes Citus use two-phase commit. Its triggers are disabled on other servers.
 CREATE TRIGGER citus_mark BEFORE INSERT OR DELETE OR UPDATE ON litebus.timer FOR EACH STATEMENT EXECUTE FUNCTION litebus.citus_mark();
@@ -325,7 +336,7 @@ CREATE INDEX timer_firing_age ON litebus.timer_firing USING btree (fired_at);
 -- Finds all firings of a timer, to cancel them.
 CREATE INDEX timer_firing_owner ON litebus.timer_firing USING btree (owner) WHERE (owner IS NOT NULL);
 
--- The outcomes of handlers' timer calls, so that a retry does not repeat them.
+-- The outcomes of handlers' timer calls, so that a retry does not repeat them. With the outcome joined, a row leads from the id of a trigger to its job.
 CREATE TABLE litebus.timer_call (
   id uuid NOT NULL,                          -- Derived from the handled message and the timer
   called_at timestamp with time zone NOT NULL, -- Time of the first call
@@ -2281,7 +2292,7 @@ begin
 end $function$;
 
 -- Sets, joins or cancels a timer.
-CREATE OR REPLACE FUNCTION litebus.timer_change(p_key text, p_contract text, p_tenant text, p_call uuid, p_is_serialized boolean, p_undoes uuid[], p_due timestamp with time zone DEFAULT NULL::timestamp with time zone, p_id uuid DEFAULT NULL::uuid, p_message text DEFAULT NULL::text, p_body bytea DEFAULT NULL::bytea, p_deadline timestamp with time zone DEFAULT NULL::timestamp with time zone, p_is_unique boolean DEFAULT false, p_recurrence text DEFAULT NULL::text, p_tick_ms bigint DEFAULT NULL::bigint)
+CREATE OR REPLACE FUNCTION litebus.timer_change(p_key text, p_contract text, p_tenant text, p_call uuid, p_is_serialized boolean, p_undoes uuid[], p_due timestamp with time zone DEFAULT NULL::timestamp with time zone, p_id uuid DEFAULT NULL::uuid, p_message text DEFAULT NULL::text, p_body bytea DEFAULT NULL::bytea, p_deadline timestamp with time zone DEFAULT NULL::timestamp with time zone, p_is_unique boolean DEFAULT false, p_recurrence text DEFAULT NULL::text, p_tick_ms bigint DEFAULT NULL::bigint, p_skips_overlap boolean DEFAULT NULL::boolean, p_triggered_at timestamp with time zone DEFAULT NULL::timestamp with time zone)
  RETURNS text
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
@@ -2293,6 +2304,7 @@ declare
   v_is_waiting boolean;
   v_outcome text;
   v_joins boolean;
+  v_had_triggers boolean := false;
   v_fired_at timestamptz := case when p_recurrence is not null then 'infinity'::timestamptz end;
 begin
   if p_is_serialized then perform "litebus"."timer_serialize"(); end if;
@@ -2303,6 +2315,12 @@ begin
       if found then return v_outcome; end if;
     end if;
   end if;
+  -- The call supersedes earlier triggers. Like a merge, it locks their timer first.
+  if p_triggered_at is null and not p_is_unique and exists (select from "litebus"."timer" t where t.trigger_key = p_key and t.contract_name = p_contract and t.tenant = p_tenant and t.message is not null) then
+    perform from "litebus"."timer" t where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant for update;
+    delete from "litebus"."timer" t where t.trigger_key = p_key and t.contract_name = p_contract and t.tenant = p_tenant and t.message is not null;
+    v_had_triggers := found;
+  end if;
   -- A statement that waits for another transaction does not see the row that this inserts; the next one does.
   loop
     select t.fired_at, t.firing_id, t.due_at, t.deadline_at, t.is_unique, t.recurrence, t.tick_ms, t.message_id
@@ -2312,9 +2330,9 @@ begin
     if p_message is null then
       exit when not exists (select from "litebus"."timer" t where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant);
     else
-      insert into "litebus"."timer" (key, contract_name, tenant, due_at, set_at, message, body, message_id, fired_at, deadline_at, is_unique, recurrence, tick_ms)
-      values (p_key, p_contract, p_tenant, least(p_due, p_deadline), clock_timestamp(), p_message, p_body, p_id,
-        v_fired_at, p_deadline, p_is_unique, p_recurrence, p_tick_ms) on conflict do nothing;
+      insert into "litebus"."timer" (key, contract_name, tenant, due_at, set_at, message, body, message_id, fired_at, deadline_at, is_unique, recurrence, tick_ms, skips_overlap)
+      values (p_key, p_contract, p_tenant, least(p_due, p_deadline), coalesce(p_triggered_at, clock_timestamp()), p_message, p_body, p_id,
+        v_fired_at, p_deadline, p_is_unique, p_recurrence, p_tick_ms, p_skips_overlap) on conflict do nothing;
       exit when found;
     end if;
   end loop;
@@ -2324,13 +2342,16 @@ begin
     if v_joins then
       -- The lock keeps the job from starting before the commit. A job that has left the queue would never serve the call.
       perform from "litebus"."timer_firing" f where f.id = v_old.firing_id and (f.fired_at = v_old.fired_at) is true and not exists (select from "litebus"."instance" i where i.expires_at > clock_timestamp()
-      and json_array_length(i.profile -> 'groups') > 0 and (i.profile ->> 'startsTimers') is distinct from 'true') and cardinality(f.row_ids) = (select count(*) from "litebus"."inbox_queue" q
-        where q.seq = any (array(select m.seq from "litebus"."inbox_message" m where m.id = any (f.row_ids)))) for update of f;
+      and json_array_length(i.profile -> 'groups') > 0 and (i.profile ->> 'startsTimers') is distinct from 'true') and cardinality(f.row_ids) = (select count(*) from "litebus"."inbox_queue" q where q.seq = any (array(select m.seq from "litebus"."inbox_message" m where m.id = any (f.row_ids)))) for update of f;
       v_joins := found;
     end if;
-    -- After its deadline, a message keeps its place in the inbox.
-    if not v_joins and (p_deadline is not null and not p_is_unique and v_old.deadline_at <= clock_timestamp()) is not true then
-      update "litebus"."timer_firing" f set is_cancelled = true where f.id = v_old.firing_id and (f.fired_at = v_old.fired_at) is true and not exists (select from "litebus"."instance" i where i.expires_at > clock_timestamp()
+    if p_deadline is not null and not p_is_unique and v_old.deadline_at <= clock_timestamp() then
+      -- After its deadline, a message keeps its place in the inbox, unless an earlier one still waits there.
+      update "litebus"."timer_firing" f set is_cancelled = true, owner = null where f.id = v_old.firing_id and (f.fired_at = v_old.fired_at) is true and not exists (select from "litebus"."instance" i where i.expires_at > clock_timestamp()
+      and json_array_length(i.profile -> 'groups') > 0 and (i.profile ->> 'startsTimers') is distinct from 'true') and exists (select from "litebus"."timer_firing" e
+        where e.owner = sha256(convert_to(json_build_array(p_key, p_contract, p_tenant)::text, 'UTF8')) and e.id <> v_old.firing_id and not e.is_cancelled and cardinality(e.row_ids) = (select count(*) from "litebus"."inbox_queue" q where q.seq = any (array(select m.seq from "litebus"."inbox_message" m where m.id = any (e.row_ids)))));
+    elsif not v_joins then
+      update "litebus"."timer_firing" f set is_cancelled = true, owner = null where f.id = v_old.firing_id and (f.fired_at = v_old.fired_at) is true and not exists (select from "litebus"."instance" i where i.expires_at > clock_timestamp()
       and json_array_length(i.profile -> 'groups') > 0 and (i.profile ->> 'startsTimers') is distinct from 'true');
       v_is_waiting := found;
     end if;
@@ -2341,6 +2362,7 @@ begin
     p_due := v_old.due_at;
     p_tick_ms := v_old.tick_ms;
   end if;
+  v_is_waiting := v_is_waiting or v_had_triggers;
   if v_joins then
     update "litebus"."timer" t set due_at = least(p_due, coalesce(p_deadline, t.due_at)), deadline_at = p_deadline where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant and v_is_waiting;
     p_id := v_old.message_id;
@@ -2353,8 +2375,8 @@ begin
     v_outcome := case when v_is_waiting then 'cancelled' when v_exists then 'alreadyStarted' else 'notFound' end;
   else
     if v_exists then
-      update "litebus"."timer" t set due_at = least(p_due, p_deadline), set_at = clock_timestamp(), fired_at = v_fired_at, firing_id = null,
-        deadline_at = p_deadline, is_unique = p_is_unique, recurrence = p_recurrence, tick_ms = p_tick_ms,
+      update "litebus"."timer" t set due_at = least(p_due, p_deadline), set_at = coalesce(p_triggered_at, clock_timestamp()), fired_at = v_fired_at, firing_id = null,
+        deadline_at = p_deadline, is_unique = p_is_unique, recurrence = p_recurrence, tick_ms = p_tick_ms, skips_overlap = p_skips_overlap,
         message = p_message, body = p_body, message_id = p_id where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant;
     end if;
     v_outcome := case when v_is_waiting then 'rescheduled' else 'scheduled' end;
@@ -2362,6 +2384,179 @@ begin
   if p_undoes <> '{}' then delete from "litebus"."timer_call" c where c.id = any (p_undoes); end if;
   if p_call is not null then update "litebus"."timer_call" c set outcome = v_outcome, message_id = p_id where c.id = p_call; end if;
   return case when v_joins then concat_ws(' ', v_outcome, p_id, 'joined') else v_outcome end;
+end $function$;
+
+-- Stores a call for a unique or debounced timer, without locking that timer.
+CREATE OR REPLACE FUNCTION litebus.timer_trigger(p_key text, p_contract text, p_tenant text, p_call uuid, p_is_serialized boolean, p_due timestamp with time zone, p_id uuid, p_message text, p_body bytea, p_deadline timestamp with time zone, p_is_unique boolean, p_is_job boolean, p_is_alone boolean)
+ RETURNS text
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_sort TO 'off'
+ SET enable_hashagg TO 'off'
+ SET jit TO 'off'
+ SET plan_cache_mode TO 'force_generic_plan'
+AS $function$
+declare
+  v_waiting record;
+  v_outcome text;
+  v_joins_id uuid;
+begin
+  if not (not exists (select from "litebus"."instance" i where i.expires_at > clock_timestamp()
+      and json_array_length(i.profile -> 'groups') > 0 and (i.profile ->> 'mergesTriggers') is distinct from 'true')) then
+    return "litebus"."timer_change"(p_key, p_contract, p_tenant, p_call, p_is_serialized, '{}', p_due, p_id, p_message, p_body, p_deadline, p_is_unique);
+  end if;
+  select * into v_waiting from "litebus"."timer_forecast"(p_key, p_contract, p_tenant, p_is_unique);
+  v_outcome := case when found then 'rescheduled' else 'scheduled' end;
+  -- Any other job could start before the caller's writes are committed.
+  if p_is_unique and v_waiting.is_unique and (p_is_alone or v_waiting.is_own) then v_joins_id := v_waiting.message_id; end if;
+  if p_call is not null then
+    insert into "litebus"."timer_call" (id, called_at, message_id, outcome)
+    values (p_call, clock_timestamp(), coalesce(v_joins_id, p_id), v_outcome) on conflict do nothing;
+    if not found then
+      return (select concat_ws(' ', c.outcome, c.message_id) from "litebus"."timer_call" c where c.id = p_call);
+    end if;
+  end if;
+  -- A call that joins a job and changes none of its times needs no row.
+  if v_joins_id is null or coalesce(p_deadline, v_waiting.deadline_at) is not null or v_waiting.due_at > greatest(p_due, clock_timestamp()) then
+    insert into "litebus"."timer" (key, trigger_key, contract_name, tenant, due_at, set_at, message, body, message_id, deadline_at, is_unique, is_job, joins_id)
+    values ('trigger:' || gen_random_uuid(), p_key, p_contract, p_tenant, least(p_due, p_deadline), clock_timestamp(), p_message, p_body, p_id,
+      p_deadline, p_is_unique, p_is_job, v_joins_id);
+  end if;
+  return concat_ws(' ', v_outcome, v_joins_id || ' joined');
+end $function$;
+
+-- Finds the waiting job that a trigger would join or replace.
+CREATE OR REPLACE FUNCTION litebus.timer_forecast(p_key text, p_contract text, p_tenant text, p_is_unique boolean)
+ RETURNS TABLE(message_id uuid, is_unique boolean, due_at timestamp with time zone, deadline_at timestamp with time zone, is_own boolean)
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_sort TO 'off'
+ SET enable_hashagg TO 'off'
+ SET jit TO 'off'
+ SET plan_cache_mode TO 'force_generic_plan'
+AS $function$
+begin
+  -- Reading would make concurrent triggers fail each other.
+  if current_setting('transaction_isolation') = 'serializable' then return; end if;
+  return query with o as materialized (select t.* from "litebus"."timer" t where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant limit 1)
+  (select coalesce(t.joins_id, t.message_id), t.is_unique, t.due_at, t.deadline_at, t.xmin = pg_current_xact_id()::xid
+    from "litebus"."timer" t where t.trigger_key = p_key and t.contract_name = p_contract and t.tenant = p_tenant and t.message is not null and t.set_at > coalesce((select o.set_at from o), '-infinity')
+    order by t.set_at desc limit 1)
+  union all
+  select o.message_id, o.is_unique, o.due_at, o.deadline_at, false from o
+  where o.fired_at is null or o.fired_at = 'infinity'::timestamptz or exists (select from "litebus"."timer_firing" f
+    where f.id = o.firing_id and (f.fired_at = o.fired_at) is true and case when p_is_unique
+      then not o.is_unique or cardinality(f.row_ids) = (select count(*) from "litebus"."inbox_queue" q where q.seq = any (array(select m.seq from "litebus"."inbox_message" m where m.id = any (f.row_ids)))) else (o.deadline_at <= clock_timestamp()) is not true end)
+  limit 1;
+end $function$;
+
+-- Merges one batch of triggers into their timers.
+CREATE OR REPLACE FUNCTION litebus.timer_merge()
+ RETURNS integer
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_sort TO 'off'
+ SET enable_hashagg TO 'off'
+ SET jit TO 'off'
+ SET plan_cache_mode TO 'force_generic_plan'
+AS $function$
+declare
+  r record;
+  v_count integer;
+begin
+  if current_setting('transaction_isolation') <> 'read committed' then
+    raise exception using errcode = 'LB001',
+      message = 'expected isolation level read committed, found ' || current_setting('transaction_isolation');
+  end if;
+  if (select min(trigger_key) from "litebus"."timer" where (trigger_key is not null and message is not null)) is null then return 0; end if;
+  if not pg_try_advisory_xact_lock(hashtextextended('"litebus"."timer"', 0)) then return null; end if;
+  begin
+  v_count := 0;
+  for r in select distinct t.trigger_key, t.contract_name, t.tenant from "litebus"."timer" t where (trigger_key is not null and message is not null) loop
+    v_count := v_count + "litebus"."timer_merge_key"(r.trigger_key, r.contract_name, r.tenant, 1000 - v_count);
+    exit when v_count = 1000;
+  end loop;
+  return v_count;
+  exception when lock_not_available then
+  v_count := 0;
+  for r in select distinct t.trigger_key, t.contract_name, t.tenant from "litebus"."timer" t where (trigger_key is not null and message is not null) loop
+    begin v_count := v_count + "litebus"."timer_merge_key"(r.trigger_key, r.contract_name, r.tenant, 1000 - v_count); exception when lock_not_available then null; end;
+    exit when v_count = 1000;
+  end loop;
+  return v_count;
+  end;
+end $function$;
+
+-- Merges the triggers of one timer.
+CREATE OR REPLACE FUNCTION litebus.timer_merge_key(p_key text, p_contract text, p_tenant text, p_limit integer DEFAULT 1000)
+ RETURNS integer
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_sort TO 'off'
+ SET enable_hashagg TO 'off'
+ SET jit TO 'off'
+ SET plan_cache_mode TO 'force_generic_plan'
+ SET lock_timeout TO '2'
+AS $function$
+declare
+  r record;
+  v_kept record;
+  v_due timestamptz;
+  v_deadline timestamptz;
+  v_job_ids uuid[];
+  v_answer text;
+  v_id uuid;
+  v_count integer := 0;
+begin
+  perform from "litebus"."timer" t where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant for update skip locked;
+  if not found and exists (select from "litebus"."timer" t where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant) then return 0; end if;
+  for r in
+    with d as (delete from "litebus"."timer" where ctid = any (array(
+      select t.ctid from "litebus"."timer" t where t.trigger_key = p_key and t.contract_name = p_contract and t.tenant = p_tenant and t.message is not null order by t.set_at limit p_limit for update)) returning *)
+    select d.*, lead((d.is_unique, d.deadline_at is null)) over (order by d.set_at) is distinct from (d.is_unique, d.deadline_at is null) as is_last from d order by d.set_at
+  loop
+    v_count := v_count + 1;
+    if v_due is null or not r.is_unique then v_kept := r; end if;
+    v_due := case when r.deadline_at is null then least(v_due, r.due_at) else r.due_at end;
+    v_deadline := least(v_deadline, r.deadline_at);
+    if r.is_unique and r.is_job and r.joins_id is null then v_job_ids := v_job_ids || r.message_id; end if;
+    continue when not r.is_last;
+    v_answer := "litebus"."timer_change"(p_key, p_contract, p_tenant, null, false, '{}', v_due, v_kept.message_id,
+      v_kept.message, v_kept.body, v_deadline, r.is_unique, p_triggered_at => v_kept.set_at);
+    v_id := coalesce(nullif(split_part(v_answer, ' ', 2), '')::uuid, v_kept.message_id);
+    if v_id <> any (v_job_ids) then
+      insert into "litebus"."timer_call" (id, called_at, message_id, outcome)
+      select u.id, clock_timestamp(), v_id, 'joined' from unnest(v_job_ids) u(id) where u.id <> v_id on conflict do nothing;
+    end if;
+    v_due := null;
+    v_deadline := null;
+    v_job_ids := null;
+  end loop;
+  return v_count;
+end $function$;
+
+-- Keeps a dead letter from blocking the implicit ordering key of its timer.
+CREATE OR REPLACE FUNCTION litebus.timer_unblock()
+ RETURNS trigger
+ LANGUAGE plpgsql
+ SECURITY DEFINER
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET search_path TO 'pg_catalog', 'pg_temp'
+AS $function$
+begin
+  new.blocks := not exists (select from "litebus"."inbox_message" m, "litebus"."inbox_json_members"(m.metadata) members,
+      concat('"unique:', m.contract_name, ':', substr(members ->> 'topic', 2)) readable
+    where m.seq = new.seq and starts_with(m.ordering_key, 'unique:')
+      and (to_json(m.ordering_key)::text = readable collate "C" or (octet_length(readable) > 514 and length(m.ordering_key) = 43)));
+  return new;
 end $function$;
 
 -- Makes transactions that change many timers take turns, to prevent deadlocks.
@@ -2409,7 +2604,7 @@ CREATE OR REPLACE FUNCTION litebus.timer_await()
  SET lock_timeout TO '250'
 AS $function$
 begin
-  perform from "litebus"."timer" t where t.fired_at is null and t.due_at <= now() and (t.is_unique or t.deadline_at is not null)
+  perform from "litebus"."timer" t where t.fired_at is null and t.due_at <= now() and (t.is_unique or t.deadline_at is not null) and t.trigger_key is null
   order by random() limit 1 for update;
   return found;
 exception when lock_not_available or deadlock_detected then

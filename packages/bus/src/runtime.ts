@@ -24,7 +24,9 @@ import { createSagas } from './features/sagas/sagas.ts'
 import { createStreams } from './features/streams/streams.ts'
 import type { TopologyWatch } from './features/streams/topology-watch.ts'
 import { createScheduler, type Scheduler } from './features/timers/scheduler.ts'
+import { createTimerWriter } from './features/timers/timer-writer.ts'
 import { createTimers } from './features/timers/timers.ts'
+import { withUniqueSends } from './features/timers/unique-sends.ts'
 import { createHandlePipeline } from './handle/pipeline.ts'
 import { createPlan, type BusPlan } from './plan.ts'
 import { createSendPipeline } from './send/pipeline.ts'
@@ -84,7 +86,8 @@ export function createRuntime<TTransaction>(
   const jobs = createJobs(plan, subscriptions, runHandlers)
   const { inbox, readSaga, ...sagas } = createSagas(plan)
   const { watch, ...streams } = createStreams(plan, findPeers, logger)
-  const route = createRoute(plan, subscriptions, inbox)
+  const timerWriter = createTimerWriter(plan)
+  const route = withUniqueSends(createRoute(plan, subscriptions, inbox), plan, timerWriter)
   const relays = createRelays(plan, watch?.publisher)
   const ingresses = createIngresses(plan, subscriptions, inbox)
   const scheduler = createScheduler(plan, subscriptions, logger, ingresses)
@@ -100,7 +103,7 @@ export function createRuntime<TTransaction>(
 
   const sendPipeline = createSendPipeline(plan, features)
   const senders = createSenders(sendPipeline, route, options.clock)
-  const timersOf = createTimers(plan, sendPipeline)
+  const timersOf = createTimers(plan, sendPipeline, timerWriter)
   const methodsOf = (from?: HandlerContext<TTransaction>): MessageSender<TTransaction> => ({
     ...senders.methodsOf(from),
     ...timersOf(from),

@@ -25,12 +25,17 @@ export type InboxAppender<TTransaction> = Required<
 
 /** A timer store whose `set` also takes a timer that is still being encoded. */
 export interface CompleteTimers<TTransaction> extends Required<
-  Pick<TimerStore<TTransaction>, 'cancel' | 'state' | 'fire' | 'advance' | 'countPending' | 'prune'>
+  Pick<TimerStore<TTransaction>, 'cancel' | 'state' | 'fire' | 'advance' | 'countPending' | 'prune' | 'merge'>
 > {
   set(
     timer: NewTimer | Promise<NewTimer>,
     transaction: TTransaction | undefined,
   ): ReturnType<TimerStore<TTransaction>['set']>
+  /** Without `timerTriggers`, each timer is set on its own, and locked. */
+  trigger(
+    timers: readonly (NewTimer | Promise<NewTimer>)[],
+    transaction: TTransaction | undefined,
+  ): ReturnType<Required<TimerStore>['trigger']>
 }
 
 /** What a storage can do, where a fallback cannot hide the difference. */
@@ -71,6 +76,7 @@ const refusals = {
   subscriptions: 'with subscriptions for service, groups or publishes, found one without',
   timers: 'with timers, found one without',
   timerRules: 'that supports maxWaitMs, unique and recurring timers, found one that does not',
+  timerTriggers: 'that supports uniqueKey and overlap, found one that does not',
   jobs: 'with inbox.jobs for defineJob and failureOf, found one without',
   sagas: 'with timers and inbox.sagas, found one without',
 }
@@ -91,6 +97,7 @@ export function capabilitiesOf<TTransaction>(storage: BusStorage<TTransaction>):
     forwarding: inbox.forward !== undefined,
     timers: timers !== undefined,
     timerRules: timers?.appliesRules === true,
+    timerTriggers: timers?.trigger !== undefined,
     timerStarts: inbox.startTimers !== undefined,
     timerCalls: inbox.forgetTimerCalls !== undefined,
     jobs: inbox.jobs !== undefined,
@@ -173,6 +180,15 @@ function completeTimers<TTransaction>(store: TimerStore<TTransaction>): Complete
         ? store.set(await timer, transaction)
         : store.setWhenReady(timer, transaction)
     },
+    async trigger(timers, transaction) {
+      if (store.trigger === undefined) return Promise.all(timers.map((timer) => this.set(timer, transaction)))
+      if (timers.every((timer): timer is NewTimer => !(timer instanceof Promise)))
+        return store.trigger(timers, transaction)
+      const ready = Promise.all(timers.map((timer) => Promise.resolve(timer)))
+      ready.catch(() => undefined)
+      return store.trigger(ready, transaction)
+    },
+    merge: async () => store.merge?.(),
     cancel: (...given) => store.cancel(...given),
     state: () => store.state(),
     fire: (...given) => store.fire(...given),

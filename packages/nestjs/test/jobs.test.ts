@@ -94,6 +94,13 @@ describe.each(['real', 'test'])('on a %s bus', (kind) => {
     expect(await shop.after(3)).toEqual([expected])
   })
 
+  it('sends with one uniqueKey run once', async () => {
+    await using shop = await open()
+    await shop.bus.send(placed, { id: 'a' }, { uniqueKey: 'k', afterMs: minute })
+    await shop.bus.sendBatch(placed, [{ message: { id: 'b' } }], { uniqueKey: 'k', afterMs: 2 * minute })
+    expect(await shop.after(3)).toEqual(['a at 1'])
+  })
+
   it('a recurring timer ticks until it is cancelled', async () => {
     await using shop = await open()
     await shop.after(1)

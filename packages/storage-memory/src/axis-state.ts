@@ -1,6 +1,6 @@
 import type { Failure, StoredMessage } from '@litebus/core'
 import type { Axis } from '@litebus/core/adapter'
-import { failureHistoryLength } from '@litebus/core/adapter'
+import { failureHistoryLength, timerOrderingKey } from '@litebus/core/adapter'
 import { defaultGroup } from '@litebus/core/internal'
 import { GroupQueue } from './group-queue.ts'
 import { blocksKey, insertInOrder, laneIdOf, type Lane } from './lane.ts'
@@ -101,6 +101,8 @@ export class AxisState {
     row.endedAt = now
     if (row.isSetAside !== true) this.history.countsAt(now, row.message.group).deadLettered += 1
     if (blocksKey(row)) this.laneOf(row)?.letters.add(row)
+    const { contractName, topic, orderingKey } = row.message
+    if (topic !== undefined && orderingKey === timerOrderingKey(contractName, topic)) this.skip(row)
     this.onDeadLetter?.(row, now)
   }
 

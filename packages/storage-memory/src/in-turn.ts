@@ -25,6 +25,7 @@ export function timersInTurn(timers: MemoryTimers): TimerStore<MemoryTransaction
     ...timers,
     set: (...values) => inTurn(values[1], () => timers.set(...values)),
     setWhenReady: (...values) => inTurn(values[1], () => timers.setWhenReady(...values)),
+    trigger: (...values) => inTurn(values[1], () => timers.trigger(...values)),
     cancel: (...values) => inTurn(values[1], () => timers.cancel(...values)),
   }
 }

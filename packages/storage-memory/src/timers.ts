@@ -2,6 +2,7 @@ import { TransactionEndedError, uuidV7, type CancelOutcome, type Clock } from '@
 import {
   assertStorable,
   type FireOptions,
+  type JobRecord,
   type JobStore,
   type MessageAppender,
   type NewMessage,
@@ -13,39 +14,18 @@ import {
   type TimerInbox,
   type TimerKey,
   type TimerRules,
-  type TimerSeries,
   type TimerStore,
 } from '@litebus/core/adapter'
 import { andThen, appendTimers, createKeyedQueue, timerLimits } from '@litebus/core/internal'
 import type { AxisState } from './axis-state.ts'
-import { TransactionalMap } from './transactional-map.ts'
+import { createTimerTable, type Answer, type Timer } from './timer-table.ts'
+import { createTriggers } from './timer-triggers.ts'
 import type { MemoryTransaction, OpenTransaction, Transactions } from './transaction.ts'
-
-/** A pending timer with its due time or, without a message, a fired one with the time at which it fired. */
-interface Timer {
-  readonly at: number
-  readonly key?: string
-  readonly firingId?: string
-  readonly firedMessageId?: string
-  readonly message?: NewMessage | undefined
-  readonly deadline?: number | undefined
-  readonly isUnique?: boolean | undefined
-  readonly series?: TimerSeries | undefined
-}
-
-/** A fired timer for which no handler has started. */
-interface Firing {
-  readonly at: number
-  readonly isCancelled: boolean
-  /** The name of its timer, if that can have several firings. */
-  readonly owner?: string
-  /** The inbox rows of a unique timer. */
-  readonly rowIds?: readonly string[]
-}
 
 /** Timers that can also be listed. */
 export interface MemoryTimers extends TimerStore<MemoryTransaction> {
   readonly setWhenReady: NonNullable<TimerStore<MemoryTransaction>['setWhenReady']>
+  readonly trigger: NonNullable<TimerStore<MemoryTransaction>['trigger']>
   /** The members that timers add to the inbox. */
   readonly inbox: TimerInbox
   /** The pending timers as jobs. */
@@ -66,14 +46,8 @@ export interface MemoryTimers extends TimerStore<MemoryTransaction> {
 const nameOf = ({ key, contractName, tenantId = '' }: TimerKey): string =>
   JSON.stringify(['timer', key, contractName, tenantId])
 
-/** Applies the deadline of a timer, and the times that it inherits from the waiting one that it replaces. */
-function withTimes(next: Timer, old: Timer | undefined): Timer {
-  if (old?.series !== undefined && old.series.recurrence === next.series?.recurrence)
-    return { ...next, at: old.at, series: old.series }
-  if (next.deadline === undefined) return next
-  const deadline = Math.min(next.deadline, old?.deadline ?? Infinity)
-  return { ...next, deadline, at: Math.min(next.at, deadline) }
-}
+const outcomeOf = (found: CancelOutcome): 'scheduled' | 'rescheduled' =>
+  found === 'cancelled' ? 'rescheduled' : 'scheduled'
 
 /** Creates the timers and schedules of a storage. */
 export function createMemoryTimers(
@@ -82,15 +56,10 @@ export function createMemoryTimers(
   transactions: Transactions,
   clock: Clock,
 ): MemoryTimers {
-  const timers = new TransactionalMap<Timer>()
-  const firings = new TransactionalMap<Firing>()
-  const calls = new TransactionalMap<{
-    readonly at: number
-    readonly found: CancelOutcome
-    readonly messageId: string | undefined
-  }>()
-  /** Later calls of a serialized transaction wait behind its first, as statements on one connection do. */
-  const turns = new WeakMap<OpenTransaction, Promise<void>>()
+  const table = createTimerTable(state, clock)
+  const { timers, firings, calls } = table
+  const triggers = createTriggers(table, transactions, clock)
+  /** The calls of a transaction run one after another, as statements on one connection do. */
   const inOrder = createKeyedQueue()
   const schedules = new Map<string, ScheduleRow>()
 
@@ -104,6 +73,10 @@ export function createMemoryTimers(
       transaction.rollback()
     }
   }
+  const lockMerged = async (name: string, transaction: OpenTransaction): Promise<void> => {
+    await transactions.takeTurn(name, transaction)
+    triggers.mergeInto(name)
+  }
   /** Locks a timer until the transaction ends, and cancels it. Sets `next` in its place, if given. */
   const change = async (
     call: TimerKey & TimerCall & TimerRules,
@@ -112,63 +85,37 @@ export function createMemoryTimers(
   ): Promise<CancelOutcome> => {
     if (transaction === undefined) return inOwnTransaction((own) => change(call, next, own))
     const name = nameOf(call)
-    if (call.isSerialized === true) turns.set(transaction, transactions.takeTurn('many timers', transaction))
-    if (turns.has(transaction)) await turns.get(transaction)
+    if (call.isSerialized === true) await transactions.takeTurn('many timers', transaction)
     await transactions.takeTurn(name, transaction)
-    if (transaction.end === 'committed') return inOrder(transaction, () => change(call, next))
+    if (transaction.end === 'committed') return change(call, next)
     if (!transaction.isOpen) throw new TransactionEndedError()
-    const { callId } = call
+    return once(call, transaction, () => {
+      const hadTriggers = call.isUnique !== true && triggers.log.drop(name, transaction)
+      const { found, messageId, isJoined } = table.apply(name, next, transaction)
+      if (isJoined) call.onJoin?.(String(messageId))
+      if (hadTriggers && next === undefined) timers.write(name, undefined, transaction)
+      return { found: hadTriggers ? 'cancelled' : found, messageId }
+    })
+  }
+  /** Makes a call, unless it is a repeat. */
+  const once = (
+    { callId, undoes = [], onRepeat }: TimerCall,
+    transaction: OpenTransaction,
+    make: () => Answer,
+  ): CancelOutcome => {
     const first = callId === undefined ? undefined : calls.latest(callId)
-    if (first?.messageId !== undefined) call.onRepeat?.(first.messageId)
+    if (first?.messageId !== undefined) onRepeat?.(first.messageId)
     if (first !== undefined) return first.found
-    for (const id of call.undoes ?? []) calls.write(id, undefined, transaction)
-    const joinedId = next && join(name, next, transaction)
-    let found: CancelOutcome = 'cancelled'
-    if (joinedId !== undefined) call.onJoin?.(joinedId)
-    else found = next === undefined ? remove(name, transaction) : replace(name, next, transaction)
-    if (callId !== undefined)
-      calls.write(callId, { at: clock.now(), found, messageId: joinedId ?? next?.message?.id }, transaction)
-    return found
-  }
-  /** Returns the message id of the waiting unique timer that stands in for `next`, if there is one. */
-  const join = (name: string, next: Timer, transaction: OpenTransaction): string | undefined => {
-    const old = timers.latest(name)
-    if (next.isUnique !== true || old?.isUnique !== true) return undefined
-    const { message, firingId = '' } = old
-    if (message !== undefined) {
-      const at = next.deadline === undefined ? Math.min(old.at, next.at) : next.at
-      timers.write(name, withTimes({ ...next, at, message }, old), transaction)
-      return message.id
-    }
-    const firing = firings.latest(firingId)
-    if (firing?.rowIds?.every((id) => state.byId.get(id)?.place === 'queue') !== true) return undefined
-    // The write keeps the job from starting before the commit.
-    firings.write(firingId, firing, transaction)
-    return old.firedMessageId
-  }
-  const replace = (name: string, next: Timer, transaction: OpenTransaction): CancelOutcome => {
-    const old = timers.latest(name)
-    const keepsPlace =
-      next.deadline !== undefined &&
-      next.isUnique !== true &&
-      old?.message === undefined &&
-      (old?.deadline ?? Infinity) <= clock.now()
-    const found = keepsPlace ? 'notFound' : withdraw(old, transaction)
-    timers.write(name, withTimes(next, found === 'cancelled' ? old : undefined), transaction)
-    return found
-  }
-  const remove = (name: string, transaction: OpenTransaction): CancelOutcome => {
-    const found = withdraw(timers.latest(name), transaction)
-    if (found === 'cancelled') timers.write(name, undefined, transaction)
-    for (const [id, { at, owner }] of firings.committed)
-      if (owner === name) firings.write(id, { at, isCancelled: true }, transaction)
-    return found
+    for (const id of undoes) calls.write(id, undefined, transaction)
+    const answer = make()
+    if (callId !== undefined) calls.write(callId, { at: clock.now(), ...answer }, transaction)
+    return answer.found
   }
   /** Marks a timer as fired, or advances its series. Returns the message to append. */
   const take = (
     { name, message, ...timer }: Timer & { readonly name: string; readonly message: NewMessage },
     fired: { readonly at: number; readonly firingId: string },
-    { tickOf }: FireOptions,
+    { tickOf, idsOf }: FireOptions & { readonly idsOf: (message: NewMessage) => string[] },
     transaction: OpenTransaction,
   ): NewMessage | undefined => {
     const { series, key = '' } = timer
@@ -176,57 +123,77 @@ export function createMemoryTimers(
       timers.write(name, { ...timer, ...fired, firedMessageId: message.id }, transaction)
       return message
     }
-    const { tickAt, dueAt, message: tick } = tickOf({ ...series, key, message })
-    timers.write(name, { key, message, at: dueAt, series: { ...series, tickAt } }, transaction)
+    const { tickAt, dueAt, message: due } = tickOf({ ...series, key, message })
+    const tick =
+      series.skipsOverlap === true && timer.tickIds?.some(table.isQueued) === true ? undefined : due
+    const tickIds = tick === undefined ? timer.tickIds : idsOf(tick)
+    timers.write(name, { key, message, at: dueAt, series: { ...series, tickAt }, tickIds }, transaction)
     return tick
   }
-  const withdraw = (timer: Timer | undefined, transaction: OpenTransaction): CancelOutcome => {
-    if (timer === undefined) return 'notFound'
-    const { at, message, firingId = '' } = timer
-    if (message !== undefined) return 'cancelled'
-    if (firings.latest(firingId) === undefined) return 'alreadyStarted'
-    firings.write(firingId, { at, isCancelled: true }, transaction)
-    return 'cancelled'
+  /** The committed timers, followed by the triggers that cannot be merged yet. */
+  const stored = (): (readonly [string, Timer])[] => {
+    triggers.merge()
+    return [...timers.committed, ...triggers.log.committed()]
   }
   const pendingAmong = (ids: ReadonlySet<string>): (NewMessage & { readonly name: string })[] =>
-    [...timers.committed].flatMap(([name, { message, series }]) =>
+    stored().flatMap(([name, { message, series }]) =>
       message !== undefined && series === undefined && ids.has(message.id) ? { ...message, name } : [],
     )
-  const set = async (
-    { message, due, ...call }: NewTimer,
-    transaction?: OpenTransaction,
-  ): ReturnType<TimerStore['set']> => {
+  const timerOf = ({ key, message, due, maxWaitMs, isUnique, series }: NewTimer): Timer => {
     assertStorable([{ ...message, visibility: due }])
     const at = 'at' in due ? due.at.getTime() : clock.now() + due.afterMs
-    const { key, maxWaitMs, isUnique, series } = call
     const deadline = maxWaitMs === undefined ? undefined : clock.now() + maxWaitMs
-    const found = await change(
-      { ...message, ...call },
-      { at, key, message, deadline, isUnique, series },
-      transaction,
-    )
-    return found === 'cancelled' ? 'rescheduled' : 'scheduled'
+    return { at, key, message, deadline, isUnique, series }
   }
-  /** Binds a call to its transaction at once, and makes it when it and the earlier ones are prepared. */
+  const set = async (call: NewTimer, transaction?: OpenTransaction): ReturnType<TimerStore['set']> =>
+    outcomeOf(await change({ ...call.message, ...call }, timerOf(call), transaction))
+  const trigger = async (
+    given: readonly NewTimer[],
+    transaction?: OpenTransaction,
+    isAlone = false,
+  ): ReturnType<Required<TimerStore>['trigger']> => {
+    if (transaction === undefined) return inOwnTransaction((own) => trigger(given, own, true))
+    const all = given.map((call) => ({ ...call, next: timerOf(call), isAlone }))
+    // Only a repeat of an uncommitted call waits here.
+    for (const { callId } of all) if (callId !== undefined) await transactions.takeTurn(callId, transaction)
+    if (transaction.end === 'committed') return trigger(given)
+    if (!transaction.isOpen) throw new TransactionEndedError()
+    return all.map((call) =>
+      outcomeOf(
+        once(call, transaction, () => triggers.add(nameOf({ ...call.message, ...call }), call, transaction)),
+      ),
+    )
+  }
+  /** Binds a call to its transaction at once, and makes it when it is prepared. */
   const whenReady =
     <TCall, T>(make: (call: TCall, transaction?: OpenTransaction) => Promise<T>) =>
     async (call: TCall | Promise<TCall>, handle?: MemoryTransaction): Promise<T> => {
-      const transaction = handle === undefined ? undefined : transactions.use(handle)
-      const prepared = inOrder(transaction, () => call)
-      return andThen(prepared, (ready) => make(ready, transaction))
+      if (handle === undefined) return andThen(call, (ready) => make(ready))
+      const transaction = transactions.use(handle)
+      return inOrder(transaction, () => andThen(call, (ready) => make(ready, transaction)))
     }
   return {
     appliesRules: true,
     jobs: {
       read: (ids) =>
-        Promise.resolve(
-          pendingAmong(new Set(ids)).map(({ id, contractName }) => ({ id, contractName, state: 'awaiting' })),
-        ),
+        Promise.resolve([
+          ...pendingAmong(new Set(ids)).map(({ id, contractName }): JobRecord => ({
+            id,
+            contractName,
+            state: 'awaiting',
+          })),
+          ...ids.flatMap((id): JobRecord[] => {
+            const job = triggers.joined.get(id)
+            return job
+              ? [{ id, contractName: job.contractName, state: 'succeeded', movedTo: job.movedTo }]
+              : []
+          }),
+        ]),
       cancel: (id) =>
         inOwnTransaction(async (transaction) => {
           const [timer] = pendingAmong(new Set([id]))
           if (timer === undefined) return false
-          await transactions.takeTurn(timer.name, transaction)
+          await lockMerged(timer.name, transaction)
           if (timers.latest(timer.name)?.message?.id !== id) return false
           timers.write(timer.name, undefined, transaction)
           return true
@@ -234,9 +201,11 @@ export function createMemoryTimers(
     },
     set: whenReady(set),
     setWhenReady: whenReady(set),
+    trigger: whenReady(trigger),
     cancel: whenReady((call, transaction) => change(call, undefined, transaction)),
     inbox: {
       startTimers(ids) {
+        triggers.merge()
         if (ids.some((id) => firings.isWritten(id))) return Promise.resolve(undefined)
         for (const id of ids) if (firings.latest(id)?.isCancelled === false) firings.committed.delete(id)
         return Promise.resolve(ids.filter((id) => firings.committed.has(id)))
@@ -248,8 +217,8 @@ export function createMemoryTimers(
     },
     prune() {
       const now = clock.now()
-      for (const [id, { at }] of calls.committed)
-        if (at < now - timerLimits.callMs) calls.committed.delete(id)
+      for (const records of [calls.committed, triggers.joined])
+        for (const [id, { at }] of records) if (at < now - timerLimits.callMs) records.delete(id)
       const expired = new Set(
         [...firings.committed].flatMap(([id, { at }]) => (at < now - timerLimits.firedMs ? id : [])),
       )
@@ -261,7 +230,7 @@ export function createMemoryTimers(
       return Promise.resolve(false)
     },
     pending: () =>
-      [...timers.committed.values()].flatMap(({ at, key, message, series }) => {
+      [...new Map(stored()).values()].flatMap(({ at, key, message, series }) => {
         if (key === undefined || message === undefined) return []
         const { contractName, tenantId = '' } = message
         return {
@@ -272,17 +241,15 @@ export function createMemoryTimers(
           ...(series && { recurrence: series.recurrence }),
         }
       }),
-    bodies: () => [...timers.committed.values()].flatMap(({ message }) => (message ? [message.body] : [])),
+    bodies: () => stored().flatMap(([, { message }]) => (message ? [message.body] : [])),
     async remove(matches, isPreview) {
-      const isMatch = (name: string): boolean => {
-        const message = timers.committed.get(name)?.message
-        return message !== undefined && matches(message)
-      }
-      const names = [...timers.committed.keys()].filter(isMatch)
+      const isMatch = (timer: Timer | undefined): boolean =>
+        timer?.message !== undefined && matches(timer.message)
+      const names = stored().flatMap(([name, timer]) => (isMatch(timer) ? name : []))
       for (const name of isPreview ? [] : names)
         await inOwnTransaction(async (transaction) => {
-          await transactions.takeTurn(name, transaction)
-          if (isMatch(name)) timers.write(name, undefined, transaction)
+          await lockMerged(name, transaction)
+          if (isMatch(timers.latest(name))) timers.write(name, undefined, transaction)
         })
       return names
     },
@@ -301,7 +268,8 @@ export function createMemoryTimers(
           return row && []
         }
         const name = nameOf(request.timer)
-        if (!isPreview) await transactions.takeTurn(name, transaction)
+        triggers.merge()
+        if (!isPreview) await lockMerged(name, transaction)
         const timer = timers.committed.get(name)
         if (timer?.message === undefined) return undefined
         if (!isPreview)
@@ -314,20 +282,22 @@ export function createMemoryTimers(
       }),
     countPending() {
       const counts = new Map<string, number>()
-      for (const { message } of timers.committed.values())
+      for (const { message } of new Map(stored()).values())
         if (message !== undefined)
           counts.set(message.contractName, (counts.get(message.contractName) ?? 0) + 1)
       return Promise.resolve(counts)
     },
     state() {
       let nextTimerAt: number | undefined
-      for (const { at, message } of timers.committed.values())
+      for (const [, { at, message }] of stored())
         if (message !== undefined) nextTimerAt = Math.min(at, nextTimerAt ?? at)
       return Promise.resolve({ now: clock.now(), nextTimerAt, schedules: [...schedules.values()] })
     },
     fire: (rowsOf, { isCancellable = false, ...options } = {}) =>
       inOwnTransaction(async (transaction) => {
         await transactions.takeTurn('timers', transaction)
+        triggers.merge()
+        const idsOf = (message: NewMessage): string[] => rowsOf(message).map(({ id }) => id)
         const now = clock.now()
         for (const [name, { at, message, firingId = '' }] of timers.committed)
           if (message === undefined && at < now - timerLimits.firedMs && !firings.committed.has(firingId))
@@ -345,13 +315,13 @@ export function createMemoryTimers(
         await Promise.all(due.map(({ name }) => transactions.takeTurn(name, transaction)))
         const messages = due.flatMap((timer) => {
           const firingId = uuidV7()
-          const message = take(timer, { at: now, firingId }, options, transaction)
+          const message = take(timer, { at: now, firingId }, { ...options, idsOf }, transaction)
           if (message === undefined || !isCancellable) return message ?? []
           const firing = {
             at: now,
             isCancelled: false,
             ...((timer.series ?? timer.deadline) !== undefined && { owner: timer.name }),
-            ...(timer.isUnique === true && { rowIds: rowsOf(message).map(({ id }) => id) }),
+            ...((timer.isUnique === true || timer.deadline !== undefined) && { rowIds: idsOf(message) }),
           }
           firings.write(firingId, firing, transaction)
           return { ...message, timerId: firingId }

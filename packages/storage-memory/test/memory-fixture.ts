@@ -120,6 +120,7 @@ export const memoryBusBinding: BusStorageBinding = {
     countTimers: true,
     pruneTimers: true,
     timerRules: true,
+    timerTriggers: true,
   },
   open() {
     const clock = manualClock()

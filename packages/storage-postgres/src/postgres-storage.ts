@@ -254,7 +254,7 @@ function openStorage(resolved: ResolvedOptions, isPlaced: boolean): Required<Pos
       advancedMs: () => advancedMs,
       axis: names[axis],
       sleeper: names.sleeper,
-      timer: names.timer,
+      installation: names,
       gate,
       signals: signals[axis],
       ownerSession,

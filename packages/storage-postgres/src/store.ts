@@ -36,11 +36,12 @@ import { leaseOrdinary, leaseSuspect } from './lease/lease.ts'
 import { ParkedMessages } from './lease/parked-messages.ts'
 import { LostResponses } from './lease/lost-responses.ts'
 import type { ResolvedOptions } from './options.ts'
-import type { AxisNames } from './schema/names.ts'
+import type { AxisNames, Names } from './schema/names.ts'
 import type { SchemaManager } from './schema/schema-manager.ts'
 import { completeIn } from './settle/complete-in.ts'
 import { completeInTransaction } from './settle/complete-in-transaction.ts'
 import { countRefundedRuns } from './settle/refunded-runs.ts'
+import { createTimerInbox, startLeasedTimers } from './timers/timer-inbox.ts'
 import { release } from './settle/release.ts'
 import { renew } from './settle/renew.ts'
 import { settle } from './settle/settle.ts'
@@ -58,7 +59,7 @@ export interface StoreParts {
   readonly axis: AxisNames
   /** Table for short-lived state that instances share. */
   readonly sleeper: string
-  readonly timer: string
+  readonly installation: Names
   readonly gate: SuspectGate
   readonly signals: AxisSignals
   /** Shows other processes that the lease owners of this one are alive. */
@@ -204,7 +205,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     ...(axis.axis === 'inbox' && {
       jobs: createJobStore({
         ...context,
-        timer: parts.timer,
+        installation: parts.installation,
         ready: parts.migrated,
         wake: () => {
           signals.raiseAll()
@@ -234,6 +235,8 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       idleGroups.leased(group, batch)
       if (batch.envelopes.length === 0) return batch
       parts.ownerSession.leases(request.owner)
+      if (batch.envelopes.some(({ message }) => message.startsWithLease))
+        await startLeasedTimers(batch, createTimerInbox(parts.database, parts.installation))
       signal.found()
       return { ...batch, guard }
     },

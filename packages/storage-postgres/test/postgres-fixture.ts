@@ -222,6 +222,7 @@ export const postgresBusBinding: BusStorageBinding = {
     countTimers: true,
     pruneTimers: true,
     timerRules: true,
+    timerTriggers: true,
     advanceTime: true,
     redriveAudit: true,
     redriveOutcomes: true,

@@ -125,10 +125,10 @@ describe.each(storageKinds)('in %s', (kind) => {
     expect(await bus.storage.timers?.countPending?.()).toEqual(new Map([['job', 2]]))
   })
 
-  it('a deadlock of two debouncing transactions is reported as one', async () => {
+  it('a deadlock of two transactions that move timers is reported as one', async () => {
     await using scope = new AsyncDisposableStack()
     const bus = await testBus(scope, recorder([]))
-    const move = (name: string) => bus.schedule(job, '', { key: name, afterMs: hour, maxWaitMs: hour })
+    const move = (name: string) => bus.schedule(job, '', { key: name, afterMs: hour })
     const locked = { a: Promise.withResolvers<unknown>(), b: Promise.withResolvers<unknown>() }
     const cross = (own: 'a' | 'b', other: 'a' | 'b') =>
       bus
@@ -144,7 +144,7 @@ describe.each(storageKinds)('in %s', (kind) => {
   })
 })
 
-it('a unique job runs although overlapping transactions keep its timer locked', async () => {
+it('a unique job runs although overlapping transactions keep triggering it', async () => {
   await using scope = new AsyncDisposableStack()
   const seen: string[] = []
   const storage = postgresStorage({ connection: scope.use(await server.migratedDatabase()).url, logger })
@@ -175,6 +175,7 @@ it.each([
   ['scheduleRecurring', {}, 'either cron'],
   ['scheduleRecurring', { everyMs: hour, timeZone: 'UTC' }, 'either cron'],
   ['scheduleRecurring', { everyMs: 999 }, 'from 1000'],
+  ['scheduleRecurring', { everyMs: hour, overlap: true }, "'allow' or 'skip'"],
   ['scheduleRecurring', { cron: 5 }, 'found number'],
   ['scheduleRecurring', { cron: '61 * * * *' }, 'expected a cron expression'],
   ['scheduleRecurring', { cron: '0 0 30 2 *' }, 'a next tick'],

@@ -1,10 +1,10 @@
-import type { SendOptions } from '@litebus/core'
+import type { MessageContract, SendOptions } from '@litebus/core'
 import { createMessageWriter, isolateTelemetry, type WriterOptions } from '@litebus/core/adapter'
 import { refuseMisspelt } from '@litebus/core/internal'
 import { pick, type ResolvedBusOptions } from '../bus-options.ts'
 import { distinct } from '../plan.ts'
 import type { Write } from './steps.ts'
-import { batchSlot } from './write-rounds.ts'
+import { batchSlot, type RoundWriter, type Written } from './write-rounds.ts'
 
 const ingressNames = { body: true, bodyIsValidated: true, sourceId: true } as const
 
@@ -22,6 +22,7 @@ const optionNames: Record<keyof SendOptions<unknown>, true> = Object.assign(
     messageId: true,
     idempotency: true,
     sendKey: true,
+    uniqueKey: true,
     from: true,
     correlationId: true,
     causationId: true,
@@ -50,6 +51,23 @@ export function createAppend<TTransaction>(
     ...target,
     contracts: distinct(target.contracts),
   })
+  return writeThrough(writer, bus)
+}
+
+/** Stores a message alone, or in a round of its batch. */
+export interface SendWriter<TTransaction> extends RoundWriter {
+  writeOne(
+    contract: MessageContract<unknown>,
+    message: unknown,
+    options: SendOptions<TTransaction>,
+  ): Promise<Written>
+}
+
+/** Makes a writer the end of the send pipeline. */
+export function writeThrough<TTransaction>(
+  writer: SendWriter<TTransaction>,
+  bus: ResolvedBusOptions<TTransaction>,
+): Write<TTransaction> {
   const telemetry = bus.telemetry && isolateTelemetry(bus.telemetry)
   return async function append(outgoing) {
     const { contract, message, options, [batchSlot]: slot } = outgoing

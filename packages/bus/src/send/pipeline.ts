@@ -3,6 +3,7 @@ import type { BusPlan } from '../plan.ts'
 import type { BusTransactions } from '../transactions.ts'
 import { normalizeDelay } from './delay.ts'
 import { middlewareStep, pipelineOf, type SendPipeline, type SendStep } from './steps.ts'
+import { checkUniqueKey } from './unique-key.ts'
 
 /** The steps of each `send`, `publish`, `schedule` and `cancel`, in order. `route.ts` and `append.ts` follow. */
 export function createSendPipeline<TTransaction>(
@@ -12,6 +13,7 @@ export function createSendPipeline<TTransaction>(
   const guard = middlewareStep(transactions.guard)
   return pipelineOf<TTransaction>([
     normalizeDelay,
+    checkUniqueKey,
     inSurroundingTransaction(transactions, options.sendMiddleware.map(middlewareStep)),
     (outgoing, next) => (outgoing.options.transaction === undefined ? guard(outgoing, next) : outgoing),
     ...features.flatMap(({ onSend = [] }) => onSend),

@@ -1,23 +1,27 @@
-import { ArgumentError, InvalidOperationError, type Clock } from '@litebus/core'
+import { ArgumentError, InvalidOperationError, type Clock, type SendOptions } from '@litebus/core'
 import type { AppendResult, MessageWriter, Timer } from '@litebus/core/adapter'
 import type { OutgoingMessage } from '../bus-options.ts'
 
 /** The option under which a call of `send` carries its {@link BatchSlot}. A symbol passes through wrappers of `send`. */
 export const batchSlot: unique symbol = Symbol.for('litebus.batchSlot')
 
+/** The part of an `AppendResult` that makes a receipt. */
+export type Written = Pick<AppendResult, 'status'> & { readonly receipt: { readonly id: string } }
+
+/** Stores the messages of a round, all or none. */
+export interface RoundWriter {
+  write(...given: Parameters<MessageWriter<unknown>['write']>): Promise<readonly Written[]>
+}
+
 /** Writes one message together with the others of its batch. */
-export type BatchSlot = (
-  writer: MessageWriter<unknown>,
-  outgoing: OutgoingMessage,
-  clock: Clock,
-) => Promise<AppendResult>
+export type BatchSlot = (writer: RoundWriter, outgoing: OutgoingMessage, clock: Clock) => Promise<Written>
 
 /** Options or a message that may belong to a batch. */
 export type Slotted<T> = T & { readonly [batchSlot]?: BatchSlot | undefined }
 
-interface Waiting extends PromiseWithResolvers<AppendResult> {
+interface Waiting extends PromiseWithResolvers<Written> {
   readonly index: number
-  readonly writer: MessageWriter<unknown>
+  readonly writer: RoundWriter
   readonly outgoing: OutgoingMessage
 }
 
@@ -53,14 +57,10 @@ export async function writeInRounds<T>(calls: readonly ((slot: BatchSlot) => Pro
   const slotOf =
     (index: number): BatchSlot =>
     async (writer, outgoing, clock) => {
-      if (outgoing.options.transaction !== (waiting[0]?.outgoing ?? outgoing).options.transaction)
-        fail(
-          new ArgumentError(
-            'expected one transaction for all messages of a batch, found several; pass it in the options of the batch. Nothing was written',
-          ),
-        )
+      const fault = mismatchOf(outgoing.options, (waiting[0]?.outgoing ?? outgoing).options)
+      if (fault !== undefined) fail(new ArgumentError(`${fault}. Nothing was written`))
       if (failure !== undefined) throw failure.error
-      const own = { ...Promise.withResolvers<AppendResult>(), index, writer, outgoing }
+      const own = { ...Promise.withResolvers<Written>(), index, writer, outgoing }
       waiting.push(own)
       timer?.cancel()
       timer = clock.schedule(patienceMs, () => {
@@ -87,7 +87,16 @@ export async function writeInRounds<T>(calls: readonly ((slot: BatchSlot) => Pro
   return Promise.all(results)
 }
 
-async function write(writer: MessageWriter<unknown>, round: readonly Waiting[]): Promise<void> {
+/** Why two messages cannot be written in one statement. */
+function mismatchOf(one: SendOptions<unknown>, other: SendOptions<unknown>): string | undefined {
+  if (one.transaction !== other.transaction)
+    return 'expected one transaction for all messages of a batch, found several; pass it in the options of the batch'
+  if ((one.uniqueKey === undefined) !== (other.uniqueKey === undefined))
+    return 'expected uniqueKey for all messages of a batch or for none, found both kinds; send two batches in one transaction'
+  return undefined
+}
+
+async function write(writer: RoundWriter, round: readonly Waiting[]): Promise<void> {
   const batch: { transaction?: unknown } = {}
   const items = round.map(({ outgoing: { contract, message, options: all } }) => {
     const { transaction, ...options } = all

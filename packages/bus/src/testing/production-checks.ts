@@ -63,6 +63,7 @@ export function checkAsInProduction<TTransaction>(
     step(outgoing) {
       const { kind, contract } = outgoing
       if (kind === 'schedule' || kind === 'cancel') expectLocal(kind, contract)
+      else if ('uniqueKey' in outgoing.options) expectLocal('uniqueKey', contract)
       else if (plan && (kind === 'publish' || commands.some(({ name }) => name === contract.name)))
         check(() => {
           refuseTopic(outgoing)

@@ -7,6 +7,7 @@ import type { BusPlan } from '../plan.ts'
 import { createAppend } from '../send/append.ts'
 import { notSendable } from '../send/route.ts'
 import type { SendStep } from '../send/steps.ts'
+import { withoutUniqueKey } from '../send/unique-key.ts'
 
 /** A database does not share the clock, so points in time become delays. The writer reports an invalid one. */
 export function relativeDelay<TTransaction>(clock: Clock): SendStep<TTransaction> {
@@ -44,10 +45,11 @@ export function recordSends<TTransaction>(
       !options.sends.some(({ name }) => name === contract.name)
     // `jobOf` needs the id in the inbox.
     const local = isLocal || isJob(contract) ? await next(outgoing) : undefined
+    const recorded = withoutUniqueKey(outgoing.options)
     if (local === undefined || (kind === 'publish' && groupsOf(contract.name).length === 0))
-      return record(outgoing)
+      return record({ ...outgoing, options: recorded })
     const { messageId = local.id } = outgoing.options
-    if (local.outcome === 'sent') await record({ ...outgoing, options: { ...outgoing.options, messageId } })
+    if (local.outcome === 'sent') await record({ ...outgoing, options: { ...recorded, messageId } })
     return isJob(contract) ? local : { ...local, id: messageId }
   }
 }

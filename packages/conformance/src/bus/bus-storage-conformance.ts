@@ -9,6 +9,7 @@ import { scheduleCases } from './cases/schedules.ts'
 import { busServiceCases } from './cases/services.ts'
 import { subscriptionCases } from './cases/subscriptions.ts'
 import { timerRuleCases } from './cases/timer-rules.ts'
+import { timerTriggerCases } from './cases/timer-triggers.ts'
 import { timerCases } from './cases/timers.ts'
 import { transactionCases } from './cases/transactions.ts'
 
@@ -27,6 +28,7 @@ export function busStorageConformance(binding: BusStorageBinding): BoundSuite {
     ...groupRetentionCases,
     ...timerCases,
     ...timerRuleCases,
+    ...timerTriggerCases,
     ...scheduleCases,
     ...redriveAuditCases,
   ]

@@ -86,6 +86,8 @@ export interface BusStorageCapabilities {
   readonly pruneTimers?: boolean
   /** Its timers have `appliesRules`. @defaultValue false */
   readonly timerRules?: boolean
+  /** Its timers have `trigger`. @defaultValue false */
+  readonly timerTriggers?: boolean
   /** It has `advanceTime`. @defaultValue false */
   readonly advanceTime?: boolean
   /** It has `redriveAudit`. @defaultValue false */

@@ -50,6 +50,8 @@ export interface ServiceInstance {
   readonly leases?: readonly (ContractSelector & { readonly group: string })[]
   /** Whether it skips the messages of timers that were cancelled after they fired. @defaultValue false */
   readonly startsTimers?: boolean
+  /** Whether it merges the triggers of unique and debounced timers before they fire. */
+  readonly mergesTriggers?: boolean
   /** Whether its relay gives replayed messages a new deduplication id. @defaultValue false */
   readonly marksReplays?: boolean
   /** The sources that it consumes, as `Transport.readerOf` names them. */

@@ -52,6 +52,8 @@ export interface TimerState {
   readonly nextTimerAt: number | undefined
   /** All schedules. */
   readonly schedules: readonly ScheduleRow[]
+  /** Whether {@link TimerStore.merge} has work. Until then, each trigger counts as a pending timer. */
+  readonly hasTriggers?: boolean
 }
 
 /** How a timer is set or cancelled. */
@@ -70,7 +72,7 @@ export interface TimerCall {
 export interface TimerRules {
   /**
    * Sets a deadline for the due time, which later calls with this option cannot extend. After the deadline, such a call
-   * leaves a fired message in the inbox and starts a new timer. A cancel withdraws both.
+   * leaves a fired message in the inbox, unless an earlier one waits there, and starts a new timer. A cancel withdraws both.
    */
   readonly maxWaitMs?: number | undefined
   /**
@@ -92,6 +94,8 @@ export interface NewTimer extends TimerCall, TimerRules {
   readonly message: NewMessage
   /** When it fires. */
   readonly due: Visibility
+  /** For a trigger: if it joins another message, `JobStore.read` reports its id as moved there. */
+  readonly isJob?: boolean
 }
 
 /** The state of a recurring timer. */
@@ -100,6 +104,8 @@ export interface TimerSeries {
   readonly recurrence: string
   /** The nominal time of its next tick, in milliseconds since the epoch. Moving the timer does not change it. */
   readonly tickAt: number
+  /** Omits a tick while a row of the previous one is waiting or leased. */
+  readonly skipsOverlap?: boolean
 }
 
 /** The result of firing a recurring timer. Times are milliseconds since the epoch. */
@@ -145,6 +151,19 @@ export interface TimerStore<TTransaction = unknown> {
    * @defaultValue `set`, as soon as it is ready
    */
   setWhenReady?(timer: Promise<NewTimer>, transaction: TTransaction): Promise<'scheduled' | 'rescheduled'>
+  /**
+   * Like `setWhenReady` for each of some unique or debounced timers, all or none, but neither waits nor makes others wait.
+   * The calls take effect when they are merged, after their commit, so the outcomes are forecasts. `onJoin` names only a job
+   * that starts after that commit. A `cancel`, or a `set` that is not unique, supersedes the triggers that it sees.
+   *
+   * A store with this method also applies `skipsOverlap`, and lets no dead letter block a `timerOrderingKey`.
+   */
+  trigger?(
+    timers: readonly NewTimer[] | Promise<readonly NewTimer[]>,
+    transaction?: TTransaction,
+  ): Promise<readonly ('scheduled' | 'rescheduled')[]>
+  /** Applies committed triggers to their timers, except to locked ones. `fire` does so too. */
+  merge?(): Promise<void>
   /** Removes a timer that has not started. It does not start while the transaction is open. */
   cancel(timer: TimerKey & TimerCall, transaction?: TTransaction): Promise<CancelOutcome>
   /** Reads the state, in one statement. */

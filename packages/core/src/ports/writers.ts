@@ -11,7 +11,14 @@ import type { TraceContext } from '../api/messages/trace-context.ts'
 /** Options of one write, common to inbox and outbox. */
 export interface WriteOptions extends Omit<
   MessageMetadata,
-  'sourceId' | 'contentType' | 'lineage' | 'originalId' | 'timerId' | 'hasSagaKey' | 'sourceKey'
+  | 'sourceId'
+  | 'contentType'
+  | 'lineage'
+  | 'originalId'
+  | 'timerId'
+  | 'startsWithLease'
+  | 'hasSagaKey'
+  | 'sourceKey'
 > {
   /** Identity of the message, a UUID. @defaultValue a new UUIDv7, or derived from `from` */
   readonly messageId?: string

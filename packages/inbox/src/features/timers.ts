@@ -1,6 +1,6 @@
 import type { HandlerContext } from '@litebus/core'
 import type { Lease, TimerInbox } from '@litebus/core/adapter'
-import { timerCallsOf } from '@litebus/core/internal'
+import { coalesce, timerCallsOf } from '@litebus/core/internal'
 import type { DispatchOutcome } from '@litebus/processing'
 import type { Admit, Outcome } from '../dispatch-steps.ts'
 
@@ -9,12 +9,18 @@ import type { Admit, Outcome } from '../dispatch-steps.ts'
  * not make a timer cancellable again.
  */
 export function createStartTimers(store: TimerInbox, onError: (lease: Lease, error: unknown) => void): Admit {
+  const startTogether = coalesce(async (calls: readonly (readonly string[])[]) => ({
+    cancelled: await store.startTimers?.(calls.flat()),
+    isShared: calls.length > 1,
+  }))
   const start: Admit = async (envelopes, context, run) => {
     const ids = envelopes.flatMap(({ message }) => message.timerId ?? [])
     if (store.startTimers === undefined) return run(() => false)
     let cancelled: readonly (string | undefined)[] | undefined
     try {
-      cancelled = await store.startTimers(ids)
+      const result = await startTogether(ids)
+      // A locked timer must not hold back the others.
+      cancelled = result.cancelled ?? (result.isShared ? await store.startTimers(ids) : undefined)
     } catch (error) {
       onError(envelopes[0].lease, error)
       return { kind: 'unavailable', delayMs: 1000 }

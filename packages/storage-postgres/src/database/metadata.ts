@@ -15,6 +15,7 @@ type Metadata = Pick<
   | 'lineage'
   | 'originalId'
   | 'timerId'
+  | 'startsWithLease'
   | 'hasSagaKey'
   | 'sourceKey'
   | 'priority'
@@ -36,6 +37,7 @@ export function encodeMetadata(message: Metadata): string | null {
     timerId,
     hasSagaKey: message.hasSagaKey,
     priority: message.priority,
+    startsWithLease: message.startsWithLease,
     topic,
     correlationId,
     causationId,

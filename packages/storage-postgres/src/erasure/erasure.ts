@@ -5,7 +5,7 @@ import type { Names } from '../schema/names.ts'
 import { failureSource, messageSource } from './messages.ts'
 import { sagaSource } from './sagas.ts'
 import { candidatesOf, type Found, type Source } from './source.ts'
-import { timerSource } from './timers.ts'
+import { timerSources } from './timers.ts'
 
 interface Parts {
   readonly names: Names
@@ -30,7 +30,7 @@ export function createErasure({
       messageSource(axis, erasure),
     ])
     let counts: ErasureCounts = {}
-    for (const source of [sagaSource(names, erasure), timerSource(names, erasure), ...ofAxes])
+    for (const source of [sagaSource(names, erasure), ...timerSources(names, erasure), ...ofAxes])
       for await (const keys of candidatesOf(read, source)) {
         const kinds = (await visit(source, keys)).map(({ kind }) => kind)
         counts = countKinds(kinds, counts)

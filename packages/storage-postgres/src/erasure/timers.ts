@@ -1,13 +1,14 @@
 import type { Erasure, NewMessage } from '@litebus/core/adapter'
 import { erases, isSelectedTimer } from '@litebus/core/internal'
 import type { Row, Run } from '../database/database.ts'
+import { timerStages } from '../schema/current/timer-tables.ts'
 import type { Names } from '../schema/names.ts'
 import { equals, hasKey, type Found, type Source } from './source.ts'
 
 const key = { key: 'text', contract_name: 'text', tenant: 'text' }
 
-/** The timers that have a message. It is parsed here, since the JSON types of PostgreSQL reject some header values. */
-export function timerSource({ timer }: Names, erasure: Erasure): Source {
+/** The triggers and timers that have a message. It is parsed here, since the JSON types of PostgreSQL reject some header values. */
+export function timerSources({ timer }: Names, erasure: Erasure): Source[] {
   const { tenant, orderingKey = '', correlationId: wanted = orderingKey } = erasure
   const find = async (
     run: Run,
@@ -22,13 +23,13 @@ export function timerSource({ timer }: Names, erasure: Erasure): Source {
       .filter(([text]) => isSelectedTimer(erasure, JSON.parse(String(text)) as NewMessage))
       .map(([, ...place]) => ({ kind: 'timers', place }))
   }
-  return {
+  return timerStages.map((stage) => ({
     table: timer,
     axis: 'inbox',
     key,
     batchSize: 500,
     isCandidate: (bind) =>
-      `${equals('m.tenant', tenant, bind)} and strpos(m.message, ${bind(JSON.stringify(wanted).slice(1))}) > 0`,
+      `${stage} and ${equals('m.tenant', tenant, bind)} and strpos(m.message, ${bind(JSON.stringify(wanted).slice(1))}) > 0`,
     find,
     async erase(run, keys) {
       if (!erases(erasure, 'timers')) return []
@@ -38,5 +39,5 @@ export function timerSource({ timer }: Names, erasure: Erasure): Source {
       ])
       return rows
     },
-  }
+  }))
 }

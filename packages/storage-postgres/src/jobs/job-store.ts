@@ -4,13 +4,12 @@ import type { Database } from '../database/database.ts'
 import { isLockTimeout } from '../database/translate-error.ts'
 import { lockChangedRows } from '../operations/change-messages.ts'
 import { workSql } from '../operations/work-filter.ts'
-import type { AxisNames } from '../schema/names.ts'
+import type { AxisNames, Names } from '../schema/names.ts'
 
 interface JobParts {
   readonly database: Database
   readonly axis: AxisNames
-  /** The table of timers. */
-  readonly timer: string
+  readonly installation: Names
   /** Rejects while the schema is not migrated. */
   readonly ready: () => Promise<void>
   /** Wakes the processors of this process. */
@@ -18,18 +17,22 @@ interface JobParts {
 }
 
 /** Builds the jobs of an inbox. */
-export function createJobStore({ database, axis, timer, ready, wake }: JobParts): JobStore {
+export function createJobStore({ database, axis, installation, ready, wake }: JobParts): JobStore {
+  const { timer, timerCall } = installation
   return {
     async read(ids) {
       await ready()
       const { rows, columns, values } = workSql(axis, { ids })
+      const wanted = `any ($${String(values.length + 1)}::uuid[])`
       const found = await database.read(
         'read jobs',
         // The retention of schema version 3 leaves the result until it deletes the row.
         `select m.id::text, m.contract_name, case when d.is_cancelled then 'cancelled' else ${columns.state} end,
           q.progress, case when not d.payload_deleted then d.result end, x.failures::text, d.moved_to::text ${rows}
         union all select t.message_id::text, t.contract_name, 'awaiting', null, null, null, null from ${timer} t
-        where t.message_id = any ($${String(values.length + 1)}::uuid[]) and t.fired_at is null`,
+        where t.message_id = ${wanted} and t.fired_at is null
+        union all select c.id::text, '', 'succeeded', null, null, null, c.message_id::text from ${timerCall} c
+        where c.id = ${wanted} and c.outcome = 'joined'`,
         [...values, ids],
       )
       return found.map(([id, contractName, state, progress, result, failures, movedTo]) => ({
@@ -59,6 +62,12 @@ export function createJobStore({ database, axis, timer, ready, wake }: JobParts)
     async cancel(id) {
       await ready()
       const ended = await database.contended({ doing: 'cancel a job', lock: id }, async (run) => {
+        // The triggers that belong to the job end with it.
+        await run(
+          `select ${installation.fn('timer_merge_key')}(coalesce(trigger_key, key), contract_name, tenant)::text
+          from ${timer} where message_id = $1::uuid and fired_at is null and (is_unique or deadline_at is not null)`,
+          [id],
+        )
         const timers = await run(
           `delete from ${timer} where message_id = $1::uuid and fired_at is null returning null`,
           [id],

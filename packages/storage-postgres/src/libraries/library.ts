@@ -165,6 +165,7 @@ export function storageFor<TTransaction extends object>(
   const { dedup, instances, subscriptions, timers, control, operations, redriveAudit } = storage
   const readSubscriptions = subscriptions?.read?.bind(subscriptions)
   const setWhenReady = timers?.setWhenReady?.bind(timers)
+  const trigger = timers?.trigger?.bind(timers)
   const wrapped: LibraryStorage<TTransaction> = {
     schema: storage.schema,
     lendsTransactions: library.lend !== undefined,
@@ -183,7 +184,11 @@ export function storageFor<TTransaction extends object>(
     }),
     ...(timers && {
       timers: {
-        ...(timers as Omit<typeof timers, 'setWhenReady'>),
+        ...(timers as Omit<typeof timers, 'setWhenReady' | 'trigger'>),
+        ...(trigger && {
+          trigger: async (calls, transaction) =>
+            trigger(calls, transaction === undefined ? undefined : clientOf(transaction)),
+        }),
         ...(setWhenReady && {
           setWhenReady: async (timer, transaction) => setWhenReady(timer, clientOf(transaction)),
         }),

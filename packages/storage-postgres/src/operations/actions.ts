@@ -12,7 +12,7 @@ import { createErasure } from '../erasure/erasure.ts'
 import { endSagaSql } from '../sagas/saga-store.ts'
 import { fromMicros, micros } from '../schema/current/function-parts.ts'
 import type { Names } from '../schema/names.ts'
-import { isPending } from '../schema/current/timer-tables.ts'
+import { isPending, isTrigger, standsForTimer } from '../schema/current/timer-tables.ts'
 import { changedRows, changeMessages } from './change-messages.ts'
 
 /** Runs work in a transaction. */
@@ -54,6 +54,8 @@ export function createActions(
     changeService: (change, note) =>
       write(async (run) => {
         const { statement, values } = serviceSql(names, change)
+        if ('timer' in change)
+          await run(`select ${names.fn('timer_merge_key')}($1::text, $2::text, $3::text)::text`, values)
         const rows = await run(statement, 'to' in change ? [...values, change.to.toISOString()] : values)
         if (rows.length > 0)
           await audit(run, {
@@ -115,13 +117,14 @@ function serviceSql(
     }
   }
   const { key, contractName, tenantId = '' } = change.timer
-  const where = `where key = $1::text and contract_name = $2::text and tenant = $3::text and ${isPending}`
+  const where = `where (key = $1::text or (trigger_key = $1::text and ${isTrigger}))
+    and contract_name = $2::text and tenant = $3::text and ${isPending}`
   const verb =
     change.action === 'moveTimer'
       ? `update ${timer} set due_at = $4::timestamptz, set_at = clock_timestamp()`
       : `delete from ${timer}`
   return {
-    rows: `from ${timer} ${where}`,
+    rows: `from ${timer} t ${where} and ${standsForTimer(names)}`,
     statement: `${verb} ${where} returning message_id::text`,
     values: [key, contractName, tenantId],
   }

@@ -1,6 +1,7 @@
 import type { KeyUse } from '@litebus/core/adapter'
 import { keyOfBytes, keyOfMessage, keyOfOutcome, keyOfText } from '../admin/encrypted-sql.ts'
 import type { Run } from '../database/database.ts'
+import { timerStages } from '../schema/current/timer-tables.ts'
 import type { AxisNames, Names } from '../schema/names.ts'
 
 /** Rows per statement, so that a large table exceeds no timeout. */
@@ -44,11 +45,11 @@ function sourcesOf(names: AxisNames): Source[] {
 /** Reads the tables in the order in which content moves through them, so that a key in use is not missed. */
 export async function* readKeyUses(read: Run, names: Names): AsyncIterable<KeyUse> {
   const sources: Source[] = [
-    {
+    ...timerStages.map((stage) => ({
       table: names.timer,
       key: { key: 'text', contract_name: 'text', tenant: 'text' },
-      uses: `select ${keyOfBytes('m.body')}, 'timers' where m.body is not null`,
-    },
+      uses: `select ${keyOfBytes('m.body')}, 'timers' where m.body is not null and ${stage}`,
+    })),
     {
       table: names.saga,
       key: { key: 'text', saga: 'text', tenant: 'text' },

@@ -10,7 +10,7 @@ import type { Database, Run } from '../database/database.ts'
 import { withPlannerSettings } from '../database/planner-settings.ts'
 import { createReplayStore } from '../replay/replay-store.ts'
 import type { Names } from '../schema/names.ts'
-import { isPending } from '../schema/current/timer-tables.ts'
+import { isPending, isTrigger, standsForTimer } from '../schema/current/timer-tables.ts'
 import { readActivity } from './activity.ts'
 import { diagnose } from './diagnose.ts'
 import { blockedKeys, findMessages, waitsFor } from './messages.ts'
@@ -100,8 +100,8 @@ export function createOperationsStore(
       const [dueMicros = null, lastKey = '', contract = '', tenant = ''] = after ?? []
       const rows = await read(
         `select (extract(epoch from t.due_at) * 1000000)::bigint::text, t.key, t.contract_name, t.tenant,
-          case when t.fired_at is not null then t.recurrence end from ${names.timer} t
-        where ${isPending} and ($1::text is null or t.key = $1::text) and ($2::text is null
+          case when t.fired_at is not null then t.recurrence end, t.trigger_key from ${names.timer} t
+        where ${standsForTimer(names)} and ($1::text is null or t.key = $1::text or (t.trigger_key = $1::text and ${isTrigger})) and ($2::text is null
           or (t.due_at, t.key, t.contract_name, t.tenant)
             > (timestamptz 'epoch' + ($2::text || ' microseconds')::interval, $3::text, $4::text, $5::text))
         order by t.due_at, t.key, t.contract_name, t.tenant limit $6::integer`,
@@ -111,7 +111,7 @@ export function createOperationsStore(
         const position = row.slice(0, 4) as [dueMicros: string, key: string, contract: string, tenant: string]
         const item = definedOptions<PendingTimer>({
           contractName: position[2],
-          key: position[1],
+          key: row[5] ?? position[1],
           tenantId: position[3] === '' ? undefined : position[3],
           dueAt: new Date(Number(position[0]) / 1000),
           recurrence: row[4] ?? undefined,

@@ -1,6 +1,9 @@
 import { currentFunctions } from './current/functions.ts'
 import { limitChangeTable } from './current/group-limits.ts'
 import { plainReports } from './current/sagas.ts'
+import { unblockTimers } from './current/timer-dead-letters.ts'
+import { triggerColumns } from './current/timer-tables.ts'
+import { replaceTimerChange } from './current/timer-triggers.ts'
 import { grantFunctionLike, grantLike } from './grants.ts'
 import type { Names } from './names.ts'
 import { functionsOfVersion1 } from './released/v1-functions.ts'
@@ -129,14 +132,18 @@ export const migrations: readonly Migration[] = [
     name: 'turns of ordering keys, a bound on identity locks, and reports of all jobs of sagas',
     isAdditive: true,
     relations: 'limit_change',
-    functions: '(inbox|outbox)_json_members|saga_(await_job|defer_report)',
+    functions:
+      '(inbox|outbox)_json_members|saga_(await_job|defer_report)|timer_(forecast|trigger|merge|merge_key|unblock)',
     statements: (names) => [
       ...[names.inbox, names.outbox].flatMap((axis) => [
         `alter table ${axis.queue} add column turn_runs smallint, add column extra_runs integer, add column aborted_runs integer`,
         // They gain parameters with defaults, so the calls of version 4 reach the new functions.
         `drop function ${axis.fn('lease')}, ${axis.fn('tenant_front')}`,
       ]),
+      ...triggerColumns(names),
       ...currentFunctions(names),
+      ...replaceTimerChange(names),
+      ...unblockTimers(names),
       ...plainReports(names),
       ...limitChangeTable(names),
       ...[names.inbox, names.outbox].map((axis) =>

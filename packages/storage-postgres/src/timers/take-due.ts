@@ -2,8 +2,7 @@ import type { FireOptions, NewMessage } from '@litebus/core/adapter'
 import { timerLimits } from '@litebus/core/internal'
 import type { Run } from '../database/database.ts'
 import { rowByRow } from '../schema/current/function-parts.ts'
-import { allInstancesStartTimers } from '../schema/current/timer-functions.ts'
-import { isPending, ownerOf } from '../schema/current/timer-tables.ts'
+import { allWorkers, countQueued, isPending, ownerOf } from '../schema/current/timer-tables.ts'
 import type { Names } from '../schema/names.ts'
 import { ms, timeOf } from './time-sql.ts'
 
@@ -14,9 +13,9 @@ type TakeDue = (
   run: Run,
   rowsOf: (message: NewMessage) => readonly NewMessage[],
   options: FireOptions,
-) => Promise<NewMessage[]>
+) => Promise<{ readonly count: number; readonly messages: readonly NewMessage[] }>
 
-/** Builds the step that marks a batch of due timers as fired, advances the recurring ones, and returns their messages. */
+/** Builds the step that marks a batch of due timers as fired, advances the recurring ones, and returns their number and messages. */
 export function createTakeDue(names: Names): TakeDue {
   const { timer, timerFiring } = names
   const order = 'order by due_at, set_at nulls first'
@@ -25,10 +24,11 @@ export function createTakeDue(names: Names): TakeDue {
       where ${isPending} and due_at <= now() ${order} limit ${String(timerLimits.batchSize)}) d)`
   const fireSql = `with due as (
       select key, contract_name, tenant, due_at, set_at, message, body, deadline_at, is_unique, tick_ms,
+        case when skips_overlap and fired_at is not null then ${countQueued(names, 'tick_ids')} > 0 else false end as is_skipped,
         case when fired_at is not null then recurrence end as recurrence from ${timer}
-      where ${isPending} and ($2::boolean or fired_at is null) and due_at <= now() ${order} limit ${String(timerLimits.batchSize)} for update skip locked
+      where ${isPending} and trigger_key is null and ($2::boolean or fired_at is null) and due_at <= now() ${order} limit ${String(timerLimits.batchSize)} for update skip locked
     ), batch as (
-      select *, case when $1::boolean and ${allInstancesStartTimers(names)} then gen_random_uuid() end as firing_id
+      select *, case when $1::boolean and ${allWorkers(names, 'startsTimers')} and not is_skipped then gen_random_uuid() end as firing_id
       from (select *, sum(octet_length(body)) over (${order} rows unbounded preceding) as bytes from due) d
       where bytes - octet_length(body) < ${String(batchBytes)}
     ), fired as (
@@ -42,9 +42,10 @@ export function createTakeDue(names: Names): TakeDue {
       delete from ${timer} where ctid = any (array(select ctid from ${timer} t
         where fired_at < now() - ${ms(timerLimits.firedMs)} and not exists (select from ${timerFiring} f where f.id = t.firing_id ${rowByRow})
         limit ${String(2 * timerLimits.batchSize)} for update skip locked)))
-    select message, encode(body, 'base64'), firing_id::text, is_unique::text, key, recurrence, tick_ms::text from batch ${order}`
-  const advanceSql = `update ${timer} t set due_at = ${timeOf('n."dueAt"')}, tick_ms = n."tickAt"
-    from json_to_recordset($1::text::json) n (key text, "contractName" text, "tenantId" text, "dueAt" float8, "tickAt" bigint)
+    select message, encode(body, 'base64'), firing_id::text, (is_unique or deadline_at is not null)::text,
+      key, recurrence, tick_ms::text, is_skipped::text from batch ${order}`
+  const advanceSql = `update ${timer} t set due_at = ${timeOf('n."dueAt"')}, tick_ms = n."tickAt", tick_ids = coalesce(n.ids, t.tick_ids)
+    from json_to_recordset($1::text::json) n (key text, "contractName" text, "tenantId" text, "dueAt" float8, "tickAt" bigint, ids uuid[])
     where (t.key, t.contract_name, t.tenant) = (n.key, n."contractName", n."tenantId")`
   const rowIdsSql = `update ${timerFiring} f set row_ids = n.ids
     from json_to_recordset($1::text::json) n (id uuid, ids uuid[]) where f.id = n.id`
@@ -53,33 +54,36 @@ export function createTakeDue(names: Names): TakeDue {
     const take = (): ReturnType<Run> => run(fireSql, [isCancellable, tickOf !== undefined])
     // One instance at a time, so that the timers of one ordering key enter it in the order of their due times.
     const [[hasTurn, mayBeContended] = []] = await run(turnSql, [timer])
-    if (hasTurn !== 'true') return []
+    if (hasTurn !== 'true') return { count: 0, messages: [] }
     let rows = await take()
     if (rows.length === 0 && mayBeContended === 'true') {
       const [locked] = await run(`select ${names.fn('timer_await')}()::text`, [])
       if (locked?.[0] === 'true') rows = await take()
     }
     const advanced: object[] = []
-    const unique: object[] = []
-    const messages = rows.flatMap(([text, body, timerId, isUnique, key, recurrence, tickMs]) => {
+    const firings: object[] = []
+    const idsOf = (message: NewMessage): string[] => rowsOf(message).map(({ id }) => id)
+    const messages = rows.flatMap(([text, body, timerId, hasRules, key, recurrence, tickMs, isSkipped]) => {
       const message = {
         ...(JSON.parse(String(text)) as NewMessage),
         body: Buffer.from(String(body), 'base64'),
       }
       const firing = timerId == null ? {} : { timerId }
-      if (isUnique === 'true') unique.push({ id: timerId, ids: rowsOf(message).map(({ id }) => id) })
+      if (hasRules === 'true') firings.push({ id: timerId, ids: idsOf(message) })
       if (recurrence == null || tickOf === undefined) return { ...message, ...firing }
-      const { message: tick, ...next } = tickOf({
+      const { message: due, ...next } = tickOf({
         key: String(key),
         message,
         recurrence,
         tickAt: Number(tickMs),
       })
-      advanced.push({ ...next, key, contractName: message.contractName, tenantId: message.tenantId ?? '' })
+      const tick = isSkipped === 'true' ? undefined : due
+      const { contractName, tenantId = '' } = message
+      advanced.push({ ...next, key, contractName, tenantId, ids: tick && idsOf(tick) })
       return tick === undefined ? [] : { ...tick, ...firing }
     })
     if (advanced.length > 0) await run(advanceSql, [JSON.stringify(advanced)])
-    if (unique.length > 0) await run(rowIdsSql, [JSON.stringify(unique)])
-    return messages
+    if (firings.length > 0) await run(rowIdsSql, [JSON.stringify(firings)])
+    return { count: rows.length, messages }
   }
 }

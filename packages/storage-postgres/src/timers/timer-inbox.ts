@@ -1,9 +1,10 @@
-import type { TimerInbox } from '@litebus/core/adapter'
+import type { LeaseBatch, TimerInbox } from '@litebus/core/adapter'
 import type { Database } from '../database/database.ts'
+import { laneIdOf } from '../database/lane-id.ts'
 import type { Names } from '../schema/names.ts'
 
 /** Builds the members that timers add to the inbox. */
-export function createTimerInbox(database: Database, names: Names): TimerInbox {
+export function createTimerInbox(database: Database, names: Names): Required<TimerInbox> {
   return {
     async startTimers(ids) {
       const [row] = await database.run('start timers', `select ${names.fn('timer_start')}($1::uuid[])`, [ids])
@@ -17,4 +18,23 @@ export function createTimerInbox(database: Database, names: Names): TimerInbox {
       )
     },
   }
+}
+
+/**
+ * Starts the timers of a batch that allow it, in one statement instead of one before each handler. A successor is left
+ * out, so that triggers still join it. Any message that keeps its `timerId` is started by its processor.
+ */
+export async function startLeasedTimers(
+  { envelopes }: LeaseBatch,
+  inbox: Required<TimerInbox>,
+): Promise<void> {
+  const marked = envelopes.flatMap(({ message }) => (message.startsWithLease === true ? message : []))
+  const lanes = Map.groupBy(marked, ({ tenantId, orderingKey = '' }) => laneIdOf(tenantId, orderingKey))
+  const firsts = [...lanes.values()].flatMap(([first]) => (first?.timerId === undefined ? [] : first))
+  if (firsts.length === 0) return
+  const cancelled = await inbox
+    .startTimers(firsts.map(({ timerId }) => String(timerId)))
+    .catch(() => undefined)
+  for (const message of firsts)
+    if (cancelled?.includes(String(message.timerId)) === false) Reflect.deleteProperty(message, 'timerId')
 }

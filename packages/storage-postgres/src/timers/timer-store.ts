@@ -1,29 +1,27 @@
 import type { CancelOutcome } from '@litebus/core'
-import {
-  assertStorable,
-  type NewMessage,
-  type NewTimer,
-  type ScheduleRow,
-  type TimerCall,
-  type TimerKey,
-  type TimerStore,
-} from '@litebus/core/adapter'
+import type { NewMessage, NewTimer, ScheduleRow, TimerStore } from '@litebus/core/adapter'
 import { andThen, appendTimers, createKeyedQueue, timerLimits } from '@litebus/core/internal'
-import { textArray } from '../database/array-literal.ts'
-import {
-  evaluate,
-  HeldTransactionEnded,
-  holdTransaction,
-  type GuardedText,
-} from '../database/callers-transaction.ts'
+import { HeldTransactionEnded, holdTransaction, type GuardedText } from '../database/callers-transaction.ts'
 import type { Database, Run } from '../database/database.ts'
 import type { LateCalls } from '../database/late-calls.ts'
 import type { PostgresTransaction } from '../database/postgres-client.ts'
 import { failureRecord } from '../schema/current/function-parts.ts'
-import { isPending } from '../schema/current/timer-tables.ts'
+import { firstTrigger, isPending, standsForTimer } from '../schema/current/timer-tables.ts'
 import type { Names } from '../schema/names.ts'
+import { mergeTriggers } from './merge-triggers.ts'
 import { createTakeDue } from './take-due.ts'
 import { ms, timeOf } from './time-sql.ts'
+import {
+  callValues,
+  cancelSql,
+  readAnswer,
+  setSql,
+  setValues,
+  triggerSql,
+  triggerValues,
+} from './timer-calls.ts'
+
+type Values = unknown[] | Promise<unknown[]>
 
 interface TimerParts {
   readonly database: Database
@@ -40,37 +38,6 @@ interface TimerParts {
 
 const epochOf = (time: string): string => `floor(extract(epoch from ${time}) * 1000)`
 const pruneBatch = 2000
-/** The first arguments of `timer_change`. All are sent as text, which every library passes on unchanged. */
-const callArguments = '$1::text, $2::text, $3::text, $4::text::uuid, $5::text::boolean, $6::text::uuid[]'
-const callValues = ({
-  key,
-  contractName,
-  tenantId = '',
-  callId,
-  isSerialized = false,
-  undoes = [],
-}: TimerKey & TimerCall): unknown[] => [
-  key,
-  contractName,
-  tenantId,
-  callId ?? null,
-  String(isSerialized),
-  textArray(undoes),
-]
-
-function setValues({ message, due, maxWaitMs, isUnique = false, series, ...call }: NewTimer): unknown[] {
-  assertStorable([{ ...message, visibility: due }])
-  const { body, ...rest } = message
-  const times = 'at' in due ? [String(due.at.getTime()), null] : [null, String(due.afterMs)]
-  return [
-    ...callValues({ ...rest, ...call }),
-    ...times,
-    rest.id,
-    JSON.stringify(rest),
-    Buffer.from(body).toString('base64'),
-    ...[maxWaitMs, isUnique, series?.recurrence, series?.tickAt].map((value) => value?.toString() ?? null),
-  ]
-}
 
 /** Builds the timers and schedules of an installation. */
 export function createTimerStore({
@@ -88,20 +55,19 @@ export function createTimerStore({
   /** By transaction id, since a handle can stand for many transactions, and a transaction can have many handles. */
   const inOrder = createKeyedQueue()
 
-  const change = async (
+  /** Makes a call in the caller's transaction, or else through `runAlone`. */
+  const call = async (
     textOf: GuardedText,
-    prepared: unknown[] | Promise<unknown[]>,
+    prepared: Values,
     transaction: PostgresTransaction | undefined,
+    runAlone: (values: unknown[]) => ReturnType<Run>,
   ): Promise<string> => {
+    // Avoids an unhandled rejection before the call has its turn.
+    Promise.resolve(prepared).catch(() => undefined)
     const alone = async (): Promise<string> => {
       const values = await prepared
       await ready(read)
-      const [key, contractName, tenantId] = values
-      const call = {
-        doing: `${doing} of ${String(contractName)}`,
-        lock: JSON.stringify([key, contractName, tenantId]),
-      }
-      return String((await database.contended(call, (run) => run(textOf('true', ''), values)))[0]?.[0])
+      return String((await runAlone(values))[0]?.[0])
     }
     if (transaction === undefined) return alone()
     const held = holdTransaction(transaction, { doing, atOnce: false })
@@ -119,10 +85,24 @@ export function createTimerStore({
       held.release()
     }
   }
-  const setSql = evaluate(`${names.fn('timer_change')}(${callArguments},
-    coalesce(${timeOf('$7::text')}, clock_timestamp() + ${ms('$8::text')}), $9::text::uuid, $10::text, decode($11::text, 'base64'),
-    clock_timestamp() + ${ms('$12::text')}, $13::text::boolean, $14::text, $15::text::bigint)`)
-  const cancelSql = evaluate(`${names.fn('timer_change')}(${callArguments})`)
+  const change = (
+    textOf: GuardedText,
+    prepared: Values,
+    transaction?: PostgresTransaction,
+  ): Promise<string> =>
+    call(textOf, prepared, transaction, (values) => {
+      const [key, contractName, tenantId] = values
+      return database.contended(
+        { doing: `${doing} of ${String(contractName)}`, lock: JSON.stringify([key, contractName, tenantId]) },
+        (run) => run(textOf('true', ''), values),
+      )
+    })
+  const sql = {
+    set: setSql(names),
+    cancel: cancelSql(names),
+    trigger: triggerSql(names, { isAlone: false }),
+    triggerAlone: triggerSql(names, { isAlone: true })('true', ''),
+  }
   const takeDue = createTakeDue(names)
   const failure = failureRecord({ attempt: '0', category: '$2::text', code: '$3::text', at: 'now()' })
   const parkSql = `with q as (
@@ -142,55 +122,62 @@ export function createTimerStore({
   const set = async (
     given: NewTimer | Promise<NewTimer>,
     transaction?: PostgresTransaction,
-  ): ReturnType<TimerStore['set']> => {
-    const values = andThen(given, setValues)
-    // Avoids an unhandled rejection before the call has its turn.
-    Promise.resolve(values).catch(() => undefined)
-    const [outcome, firstId, joined] = (await change(setSql, values, transaction)).split(' ')
-    if (firstId !== undefined) (await given)[joined === undefined ? 'onRepeat' : 'onJoin']?.(firstId)
-    return outcome as 'scheduled' | 'rescheduled'
-  }
+  ): ReturnType<TimerStore['set']> =>
+    readAnswer(await change(sql.set, andThen(given, setValues), transaction), await given)
 
   return {
     appliesRules: true,
     set,
     setWhenReady: set,
-    cancel: async (call, transaction) =>
-      (await change(cancelSql, callValues(call), transaction)) as CancelOutcome,
+    async trigger(given, transaction) {
+      // Beside an older worker, a trigger locks its timer.
+      const answers = await call(sql.trigger, andThen(given, triggerValues), transaction, (values) =>
+        database.contended({ doing }, (run) => run(sql.triggerAlone, values)),
+      )
+      const list = answers.split(',')
+      return (await given).map((one, index) => readAnswer(String(list[index]), one))
+    },
+    async merge() {
+      await mergeTriggers(database, names)
+    },
+    cancel: async (given, transaction) =>
+      (await change(sql.cancel, callValues(given), transaction)) as CancelOutcome,
     prune: async () => Number((await database.run('prune timers', pruneSql, []))[0]?.[0]) === pruneBatch,
     async countPending() {
       await migrated()
       const rows = await read(
-        `select contract_name, count(*)::text from ${timer} where ${isPending} group by 1`,
+        `select contract_name, count(*)::text from ${timer} t where ${standsForTimer(names)} group by 1`,
         [],
       )
       return new Map(rows.map(([contract, count]) => [String(contract), Number(count)]))
     },
     async state() {
       await migrated()
-      const [[now, next, schedules] = []] = await read(
+      const [[now, next, schedules, trigger] = []] = await read(
         `select ${epochOf('now()')}::text, (select ${epochOf('min(due_at)')}::text from ${timer} where ${isPending}),
           (select json_strip_nulls(json_agg(json_build_object('name', name, 'expression', expression,
             'nextAt', ${epochOf('next_at')}, 'lastAt', ${epochOf('last_at')}, 'checkedAt', ${epochOf('checked_at')},
-            'requestedAt', ${epochOf('requested_at')}, 'outcome', outcome)))::text from ${schedule})`,
+            'requestedAt', ${epochOf('requested_at')}, 'outcome', outcome)))::text from ${schedule}), ${firstTrigger(names)}`,
         [],
       )
       return {
         now: Number(now),
         nextTimerAt: next == null ? undefined : Number(next),
         schedules: JSON.parse(schedules ?? '[]') as ScheduleRow[],
+        ...(trigger != null && { hasTriggers: true }),
       }
     },
     async fire(rowsOf, options = {}) {
+      if (!(await mergeTriggers(database, names))) return 0
       const fired = await database.transaction('fire timers', async (run) => {
-        const messages = await takeDue(run, rowsOf, options)
+        const { count, messages } = await takeDue(run, rowsOf, options)
         await appendTimers(messages, {
           ...options,
           rowsOf,
           append: (batch) => append(run, batch),
           park: (ids, { category, code, text }) => run(parkSql, [ids, category, code, text]),
         })
-        return messages.length
+        return count
       })
       if (fired > 0) wake()
       return fired

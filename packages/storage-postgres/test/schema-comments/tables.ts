@@ -161,13 +161,13 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
     },
   ],
   timer: [
-    'Pending and recently fired timers',
+    'Pending and recently fired timers, and the triggers that are yet to be merged into them',
     {
       due_at: 'When it fires',
       fired_at: 'Null while pending; infinity if it recurs',
       tenant,
       contract_name: contract,
-      key: 'The key that the application chose',
+      key: 'The key that the application chose; random for a trigger',
       message: 'The message without its payload, as JSON',
       body: 'Its payload',
       set_at: 'Orders timers with the same due time',
@@ -177,6 +177,11 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
       recurrence: 'The rule of a recurring timer',
       tick_ms: 'Its next tick, in milliseconds since the epoch',
       message_id: 'Id of the message',
+      trigger_key: 'For a trigger, the key of its timer',
+      joins_id: 'For a trigger, the id in its receipt, if that is not its own',
+      is_job: 'For a trigger, whether its id has to lead to the job that it joins',
+      skips_overlap: 'A tick is omitted while the previous one is unfinished',
+      tick_ids: 'Ids of the inbox messages of its previous tick',
     },
   ],
   timer_firing: [
@@ -190,7 +195,7 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
     },
   ],
   timer_call: [
-    "The outcomes of handlers' timer calls, so that a retry does not repeat them",
+    "The outcomes of handlers' timer calls, so that a retry does not repeat them. With the outcome joined, a row leads from the id of a trigger to its job",
     {
       id: 'Derived from the handled message and the timer',
       called_at: 'Time of the first call',

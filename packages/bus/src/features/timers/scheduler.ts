@@ -1,7 +1,14 @@
 import { isLiteBusError, OptionsError, type LogFields, type Logger } from '@litebus/core'
-import { errorFields, sleep, type NewMessage, type ServiceInstance } from '@litebus/core/adapter'
+import {
+  errorFields,
+  sleep,
+  type NewMessage,
+  type ServiceInstance,
+  type TimerState,
+} from '@litebus/core/adapter'
 import {
   copyForGroup,
+  createKeyedQueue,
   createLogThrottle,
   inFreshContext,
   scheduleDigest,
@@ -119,9 +126,15 @@ export function createScheduler<TTransaction>(
     if (isLiteBusError(error, 'STORE_UNAVAILABLE')) catchUp?.storeFailed()
     return report(error)
   }
-  const passOnce = ({ offsetMs = 0, mayHold = true }): Promise<{ waitMs: number; isHeld: boolean }> =>
+  const mergedState = async (): Promise<TimerState> => {
+    const state = await timers.state()
+    if (state.hasTriggers !== true) return state
+    await timers.merge().catch(timersFailed)
+    return timers.state()
+  }
+  const runPass = ({ offsetMs = 0, mayHold = true }): Promise<{ waitMs: number; isHeld: boolean }> =>
     inFreshContext(async () => {
-      const { now, nextTimerAt = Number.POSITIVE_INFINITY, schedules: rows } = await timers.state()
+      const { now, nextTimerAt = Number.POSITIVE_INFINITY, schedules: rows } = await mergedState()
       const isHeld = mayHold && (await catchUp?.holds(now, nextTimerAt)) === true
       holdsTimers = isHeld
       let waitMs = isHeld ? catchUpCheckMs : nextTimerAt - now
@@ -136,6 +149,9 @@ export function createScheduler<TTransaction>(
       }
       return { waitMs, isHeld }
     })
+  const inOrder = createKeyedQueue()
+  /** Beside a background pass, that of a drain would find the timers locked. */
+  const passOnce: typeof runPass = async (how) => inOrder('pass', () => runPass(how))
   const pass = async (offsetMs = 0): Promise<number> => (await passOnce({ offsetMs })).waitMs
   const pruneIfDue = async (): Promise<void> => {
     if (clock.monotonic() < pruneAt || stopping.signal.aborted) return

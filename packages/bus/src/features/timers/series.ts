@@ -9,6 +9,7 @@ export interface SeriesOptions {
   readonly cron?: string | undefined
   readonly timeZone?: string | undefined
   readonly everyMs?: number | undefined
+  readonly overlap?: unknown
 }
 
 const maxLength = 512
@@ -18,7 +19,13 @@ const retryMs = 60_000
 export function readSeries(name: string, options: SeriesOptions, now: number): Timing {
   const recurrence = recurrenceOf(name, options, now)
   const tickAt = nextTick(recurrence, Math.floor(now), now)
-  return { visibility: { at: new Date(tickAt) }, rules: { series: { recurrence, tickAt } } }
+  const { overlap = 'allow' } = options
+  if (overlap !== 'allow' && overlap !== 'skip')
+    throw new ArgumentError(
+      `expected overlap of schedule ${name} to be 'allow' or 'skip', found ${typeof overlap === 'string' ? overlap.slice(0, 20) : typeof overlap}`,
+    )
+  const series = { recurrence, tickAt, ...(overlap === 'skip' && { skipsOverlap: true }) }
+  return { visibility: { at: new Date(tickAt) }, rules: { series } }
 }
 
 /** The receipt of a recurring timer has no id, since each tick gets its own. */

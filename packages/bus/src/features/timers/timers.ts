@@ -1,8 +1,6 @@
 import {
   ArgumentError,
   InvalidOperationError,
-  uuidV7,
-  type CancelOptions,
   type CancelOutcome,
   type HandlerContext,
   type MessageContract,
@@ -13,26 +11,20 @@ import {
 } from '@litebus/core'
 import {
   createContractRegistry,
-  createMessageWriter,
   isStorableText,
   isolateLogger,
-  liteBusNamespace,
   storeLimits,
+  timerOrderingKey,
   toCaller,
-  uuidV5,
-  type NewMessage,
-  type NewTimer,
-  type TimerCall,
-  type TimerKey,
 } from '@litebus/core/adapter'
-import { andThen, createLogThrottle, nextTimerCall, refuseMisspelt } from '@litebus/core/internal'
-import { pick } from '../../bus-options.ts'
+import { createLogThrottle, refuseMisspelt } from '@litebus/core/internal'
 import type { BusPlan } from '../../plan.ts'
 import type { SendPipeline, Write } from '../../send/steps.ts'
-import { unsupported, type CompleteTimers } from '../../storage.ts'
+import { unsupported } from '../../storage.ts'
 import { ambiguitiesOf } from './cron-dialects.ts'
 import { recurs } from '../../compat/symbols.ts'
 import { readSeries, seriesReceipt, type SeriesOptions } from './series.ts'
+import type { TimerWriter } from './timer-writer.ts'
 import { readTiming, type Timing, type TimingOptions } from './timing.ts'
 
 const cancelNames = { key: true, transaction: true, tenantId: true, from: true } as const
@@ -52,7 +44,7 @@ const scheduleNames = {
   unique: true,
   trace: true,
 } as const
-const recurringNames = { ...messageNames, cron: true, timeZone: true, everyMs: true } as const
+const recurringNames = { ...messageNames, cron: true, timeZone: true, everyMs: true, overlap: true } as const
 
 type MessageOptions<TTransaction> = Omit<ScheduleOptions<TTransaction>, keyof TimingOptions>
 
@@ -60,63 +52,20 @@ type MessageOptions<TTransaction> = Omit<ScheduleOptions<TTransaction>, keyof Ti
 export function createTimers<TTransaction>(
   { options, storage, local }: BusPlan<TTransaction>,
   pipeline: SendPipeline<TTransaction>,
+  writer: TimerWriter<TTransaction>,
 ): (
   from?: HandlerContext<TTransaction>,
 ) => Pick<MessageSender<TTransaction>, keyof Timers | 'scheduleRecurring'> {
   const contracts = createContractRegistry(local)
-  const writer = createMessageWriter('inbox', {
-    ...pick(options, 'strictPayloads', 'maxMessageBytes', 'encryption', 'logger', 'telemetry'),
-    store: storage.inbox,
-    contracts: local,
-  })
   const throttle = createLogThrottle(options.clock, 60_000)
-  const sharingCommits = new Set(
-    options.handlers.filter(({ maxPerCommit = 1 }) => maxPerCommit > 1).map(({ contract }) => contract.name),
-  )
-  const hasBatches = sharingCommits.size > 0 || options.handlers.some(({ batch }) => batch !== undefined)
-  /** The ordering key of each message that a transaction handles, until that transaction is serialized. */
-  const orderingKeys = new WeakMap<object, (string | undefined)[]>()
 
-  /** Batches lock timers in any order. Those named after their own ordering keys are safe: no other batch has these. */
-  const mustSerialize = (transaction: object, key: string): boolean => {
-    const keys = orderingKeys.get(transaction) ?? []
-    return keys.length > 1 && !keys.includes(key) && orderingKeys.delete(transaction)
-  }
-  const callOf = (
-    kind: 'schedule' | 'cancel',
-    timer: TimerKey,
-    from: CancelOptions<TTransaction>['from'],
-    transaction: TTransaction | undefined,
-  ): TimerCall => {
-    // A call in the transaction that completes the message commits only once.
-    const mayRepeat =
-      from !== undefined &&
-      (transaction === undefined || transaction !== (from as HandlerContext).transaction)
-    return {
-      ...(mayRepeat && nextTimerCall(from, kind, timer, transaction)),
-      isSerialized: transaction != null && mustSerialize(transaction, timer.key),
-    }
-  }
-  const storeFor = (
-    { name, version }: MessageContract<unknown>,
-    key: unknown,
-  ): CompleteTimers<TTransaction> => {
+  const checkTimer = ({ name, version }: MessageContract<unknown>, key: unknown): void => {
     contracts.resolve(name, version)
     if (typeof key !== 'string' || key === '' || key.length > storeLimits.keyLength || !isStorableText(key))
       throw new ArgumentError(
         `expected the key of a timer of ${name} to be 1 to ${String(storeLimits.keyLength)} characters without NUL, found ${typeof key === 'string' ? `${String(key.length)} characters` : typeof key}`,
       )
-    if (storage.timers !== undefined) return storage.timers
-    throw new InvalidOperationError(unsupported('timers'))
-  }
-  const transactionOf = (given: Omit<CancelOptions<TTransaction>, 'key'>): TTransaction | undefined => {
-    const transaction = storage.transactionOf(given)
-    if (transaction !== undefined) return transaction
-    const inherited = (given.from as Partial<HandlerContext> | undefined)?.transaction
-    if (inherited === undefined && !options.requireTransaction) return undefined
-    throw new InvalidOperationError(
-      'expected a transaction of this storage for the timer, found none; pass { transaction }. Nothing was written',
-    )
+    if (!storage.supports.timers) throw new InvalidOperationError(unsupported('timers'))
   }
   const setTimer = async (
     contract: MessageContract<unknown>,
@@ -124,42 +73,27 @@ export function createTimers<TTransaction>(
     { key, ...rest }: MessageOptions<TTransaction>,
     { visibility, rules }: Timing,
   ): Promise<TimerReceipt> => {
-    const store = storeFor(contract, key)
+    checkTimer(contract, key)
     if (rules !== undefined && !storage.supports.timerRules)
       throw new InvalidOperationError(unsupported('timerRules'))
-    // The ordering key makes a successor wait for the running job.
+    if (rules?.series?.skipsOverlap === true && !storage.supports.timerTriggers)
+      throw new InvalidOperationError(unsupported('timerTriggers'))
+    // Middleware sees the ordering key of a unique timer, and an older storage needs it too.
     const order = rules?.isUnique === true && {
-      orderingKey: rest.orderingKey ?? orderingKeyOf(contract, key),
+      orderingKey: rest.orderingKey ?? timerOrderingKey(contract.name, key),
     }
-    let outcome: TimerReceipt['outcome'] = 'scheduled'
-    let earlier: Pick<TimerReceipt, 'id' | 'isRepeat'> | undefined
-    const onRepeat = (id: string): void => {
-      earlier = { id, isRepeat: true }
-    }
-    const onJoin = (id: string): void => {
-      earlier = { id }
-    }
+    let stored: Omit<TimerReceipt, 'id'> = { outcome: 'scheduled' }
     const write: Write<TTransaction> = async (outgoing) => {
-      const transaction = transactionOf(outgoing.options)
-      // The key is stored as the topic, which is part of the id that a handler derives.
-      // Await nothing needlessly: the store has to see the transaction before the caller can end it.
-      const prepared = writer.prepare({ contract, message, options: { ...outgoing.options, topic: key } })
-      const { from, tenantId = from?.tenantId, messageId } = outgoing.options
-      const call = callOf('schedule', { key, contractName: contract.name, tenantId }, from, transaction)
-      const timer = andThen(prepared, ({ visibility: due = { afterMs: 0 }, ...row }): NewTimer => {
-        const stored = storage.supports.timerCalls ? asUnique(row, messageId !== undefined) : row
-        return { key, message: stored, due, ...call, ...rules, onRepeat, onJoin }
-      })
-      outcome = await store.set(timer, transaction)
-      return earlier === undefined
-        ? { id: (await timer).message.id, outcome: 'sent' }
-        : { id: earlier.id, outcome: 'alreadySent' }
+      const receipt = await writer.set({ ...outgoing, key, rules })
+      stored = receipt
+      const isKnown = receipt.isRepeat ?? (rules?.isUnique === true && receipt.outcome === 'rescheduled')
+      return { id: receipt.id, outcome: isKnown ? 'alreadySent' : 'sent' }
     }
     const { id } = await pipeline(
       { kind: 'schedule', contract, message, options: { ...rest, ...order, visibility } },
       () => write,
     )
-    return { id, outcome, ...earlier }
+    return { ...stored, id }
   }
   const schedule = async (
     contract: MessageContract<unknown>,
@@ -177,8 +111,8 @@ export function createTimers<TTransaction>(
     given: MessageOptions<TTransaction> & SeriesOptions,
   ): Promise<TimerReceipt> => {
     refuseMisspelt('timer', given, recurringNames)
-    const { cron, timeZone, everyMs, ...rest } = given
-    const timing = readSeries(contract.name, { cron, timeZone, everyMs }, options.clock.now())
+    const { cron, timeZone, everyMs, overlap, ...rest } = given
+    const timing = readSeries(contract.name, { cron, timeZone, everyMs, overlap }, options.clock.now())
     for (const warning of ambiguitiesOf(cron ?? '', timeZone ?? 'UTC'))
       if (throttle(contract.name) > 0)
         isolateLogger(options.logger).warn(warning, { contractName: contract.name })
@@ -187,30 +121,18 @@ export function createTimers<TTransaction>(
   const cancel: Timers<TTransaction>['cancel'] = async (contract, given) => {
     refuseMisspelt('timer', given, cancelNames)
     const { key, ...rest } = given
-    const store = storeFor(contract, key)
+    checkTimer(contract, key)
     let outcome: CancelOutcome = 'notFound'
     // The middleware that supplied the tenant or transaction of a timer has to supply those of its cancel too.
     const write: Write<TTransaction> = async ({ options: final }) => {
-      const { tenantId = final.from?.tenantId } = final
-      const timer = { key, contractName: contract.name, tenantId }
-      const transaction = transactionOf(final)
-      outcome = await store.cancel(
-        { ...timer, ...callOf('cancel', timer, final.from, transaction) },
-        transaction,
-      )
+      outcome = await writer.cancel(contract.name, { ...final, key })
       return { id: key, outcome: 'sent' }
     }
     await pipeline({ kind: 'cancel', contract, message: undefined, options: rest }, () => write)
     return outcome
   }
   return (from) => {
-    if (hasBatches && from?.transaction != null) {
-      // The first message of a shared commit has to expect others, whose keys are not known yet.
-      const keys =
-        orderingKeys.get(from.transaction) ?? (sharingCommits.has(from.contract.name) ? [undefined] : [])
-      keys.push(from.orderingKey)
-      orderingKeys.set(from.transaction, keys)
-    }
+    if (from !== undefined) writer.expect(from)
     return {
       schedule: (contract, message, given) =>
         toCaller(schedule(contract, message, from === undefined ? given : { from, ...given })),
@@ -220,20 +142,4 @@ export function createTimers<TTransaction>(
         toCaller(cancel(contract, from === undefined ? given : { from, ...given })),
     }
   }
-}
-
-function orderingKeyOf({ name }: MessageContract<unknown>, key: string): string {
-  const readable = `unique:${name}:${key}`
-  return readable.length <= storeLimits.keyLength ? readable : `unique:${uuidV5(liteBusNamespace, readable)}`
-}
-
-/**
- * A timer that was confirmed must not be dropped as a duplicate when it fires. An id from send middleware is kept; the
- * unique idempotency key then turns a duplicate into a conflict, and so into a dead letter.
- */
-function asUnique(message: NewMessage, keepsId: boolean): NewMessage {
-  if (keepsId) return { ...message, idempotency: { key: `timer:${uuidV7()}` } }
-  const unique = { ...message, id: uuidV7() }
-  delete unique.idempotency
-  return unique
 }

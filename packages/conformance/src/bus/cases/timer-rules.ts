@@ -1,20 +1,9 @@
 import { deepStrictEqual, ok, rejects } from 'node:assert/strict'
-import { uuidV7 } from '@litebus/core'
-import type { FireOptions } from '@litebus/core/adapter'
 import { leaseAll } from '../../store/support.ts'
 import { allOf, having, hourMs, type BusCase } from '../support.ts'
-import { aTimer, fired, later, timerKey, unchanged } from './timer-support.ts'
+import { aTimer, fired, later, series, ticking, timerKey, unchanged } from './timer-support.ts'
 
 const concern = 'timer rules'
-const series = { recurrence: 'each second', tickAt: 2000 }
-const ticking: FireOptions = {
-  isCancellable: true,
-  tickOf: ({ message, tickAt }) => ({
-    message: { ...message, id: uuidV7() },
-    tickAt: tickAt + 1000,
-    dueAt: tickAt + 1000,
-  }),
-}
 
 /** Maximum waits, unique timers and recurring timers. */
 export const timerRuleCases: readonly BusCase[] = [

@@ -1,5 +1,6 @@
 import { ok } from 'node:assert/strict'
-import type { NewMessage, TimerStore } from '@litebus/core/adapter'
+import { uuidV7 } from '@litebus/core'
+import type { FireOptions, NewMessage, TimerStore } from '@litebus/core/adapter'
 import { aMessage, leaseAll, only } from '../../store/support.ts'
 import type { StorageUnderTest } from '../bus-storage-fixture.ts'
 import { having, hourMs } from '../support.ts'
@@ -12,6 +13,17 @@ export const timerKey = { contractName: 'orders.placed', key: 'order-1' }
 export const later: { readonly afterMs: number } = { afterMs: hourMs }
 /** Gives each message one row. */
 export const unchanged = (message: NewMessage): NewMessage[] => [message]
+/** A series that is due. */
+export const series = { recurrence: 'each second', tickAt: 2000 }
+/** Advances it by a second. */
+export const ticking: FireOptions = {
+  isCancellable: true,
+  tickOf: ({ message, tickAt }) => ({
+    message: { ...message, id: uuidV7() },
+    tickAt: tickAt + 1000,
+    dueAt: tickAt + 1000,
+  }),
+}
 
 /** Builds a timer that is due. */
 export function aTimer(over: Partial<NewTimer> = {}): NewTimer {

@@ -7,7 +7,7 @@ import type { Timers } from './timers.ts'
 export interface SendReceipt {
   /** Id of the message. */
   readonly id: string
-  /** `alreadySent`: a message of the same id or idempotency key was there before. */
+  /** `alreadySent`: a message of the same id or idempotency key was there before, or one of the same `uniqueKey` waits. */
   readonly outcome: 'sent' | 'alreadySent'
 }
 
@@ -17,6 +17,12 @@ export interface SendOptions<TTransaction> extends TransactionalWriteOptions<TTr
   readonly afterMs?: number
   /** When the message is due. Short for `visibility: { at }`. @defaultValue at once */
   readonly at?: Date
+  /**
+   * For `send` to the service's own handlers: messages of this key, contract and tenant run one at a time, and at most one
+   * waits. A waiting message keeps its payload. 1 to 500 characters.
+   * @defaultValue none
+   */
+  readonly uniqueKey?: string
 }
 
 /** Stores a message in the given transaction, or in one of its own. It is delivered after the commit. */

@@ -15,7 +15,7 @@ export interface CancelOptions<TTransaction> extends Pick<
 /** Options of {@link Timers.schedule}: the key, either `at` or `afterMs`, and the metadata of the message. */
 export type ScheduleOptions<TTransaction> = CancelOptions<TTransaction> &
   Visibility & {
-    /** Calls with this option move the timer to at most this many milliseconds after the first of them. */
+    /** Debounces: calls with this option move the timer to at most this many milliseconds after the first of them. */
     readonly maxWaitMs?: number
     /**
      * Jobs of the key run one at a time, and at most one waits. A waiting job keeps its payload.

@@ -37,6 +37,8 @@ export interface MessageMetadata {
   readonly sourceId?: string
   /** In the inbox: identifies the firing of a timer that can still be cancelled. All copies of its message share it. */
   readonly timerId?: string
+  /** The store may start that timer when it leases the message as the first of its key, and then omit `timerId`. */
+  readonly startsWithLease?: true
   /** Its ordering key is the business key in the saga of its group. */
   readonly hasSagaKey?: true
   /** For a saga with encryption: the ordering key of its sender, if its business key differs or could not be decrypted. */

@@ -47,7 +47,7 @@ export async function reasonOf(item: WorkItem, situation: Situation): Promise<Wa
       ? {
           code: 'deadLettered',
           detail: 'setAside',
-          text: 'An operator has set it aside, or it was reported to a saga. It blocks nothing, and can be redriven or purged.',
+          text: 'An operator has set it aside, it was reported to a saga, or its key only keeps runs from overlapping. It blocks nothing, and can be redriven or purged.',
         }
       : { code: 'deadLettered', text: 'It is a dead letter. Fix the cause, then redrive it.' }
   const behind: WaitReason | undefined = predecessor && {

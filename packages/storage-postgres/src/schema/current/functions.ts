@@ -24,13 +24,17 @@ import {
 } from './settle.ts'
 import { sweepFunction } from './sweep.ts'
 import { findTenantsFunction, tenantFrontFunction } from './tenant-front.ts'
+import { unblockTimerFunction } from './timer-dead-letters.ts'
 import { timerFunctions } from './timer-functions.ts'
+import { triggerFunctions } from './timer-triggers.ts'
 
 /** Creates or replaces every function that this package uses. A replaced function keeps its privileges and triggers. */
 export function currentFunctions(names: Names): readonly string[] {
   return [
     ...[names.inbox, names.outbox].flatMap((axis) => axisFunctions(names, axis)),
     ...timerFunctions(names),
+    ...triggerFunctions(names),
+    unblockTimerFunction(names),
     announceFailureFunction(names),
     ...sagaFunctions(names),
     ...citusFunctions(names),

@@ -1,6 +1,6 @@
 import { literal, type Names } from '../names.ts'
 import { isolationGuard } from './function-parts.ts'
-import { ownerOf, recurring } from './timer-tables.ts'
+import { allWorkers, areAllQueued, isTimer, isTriggerOfTimer, ownerOf, recurring } from './timer-tables.ts'
 
 /** Plans are cached, and may have been made while the tables were empty. */
 const settings = 'language plpgsql volatile set enable_seqscan = off set jit = off'
@@ -8,12 +8,6 @@ const settings = 'language plpgsql volatile set enable_seqscan = off set jit = o
 /** The functions of timers. */
 export function timerFunctions(names: Names): readonly string[] {
   return [serializeFunction(names), changeFunction(names), startFunction(names), awaitFunction(names)]
-}
-
-/** True unless a running instance would handle the message of a timer without calling `timer_start`. */
-export function allInstancesStartTimers({ instance }: Names): string {
-  return `not exists (select from ${instance} i where i.expires_at > clock_timestamp()
-      and json_array_length(i.profile -> 'groups') > 0 and (i.profile ->> 'startsTimers') is distinct from 'true')`
 }
 
 /**
@@ -38,17 +32,18 @@ end $litebus$`
 
 /**
  * Sets a timer or, without a message, cancels it. Returns the outcome; for a repeated set, also the first message id; for a
- * set that has joined a unique timer, also its message id and `joined`.
+ * set that has joined a unique timer, also its message id and `joined`. A merge of triggers passes `p_triggered_at`.
  */
 function changeFunction(names: Names): string {
-  const { timer, timerFiring, timerCall, inbox } = names
-  const isTimer = 't.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant'
+  const { timer, timerFiring, timerCall } = names
+  const owner = ownerOf('p_key', 'p_contract', 'p_tenant')
   // The times differ if a package of version 3 has fired the timer again, since it leaves firing_id unchanged.
-  const isFiring = `f.id = v_old.firing_id and (f.fired_at = v_old.fired_at) is true and ${allInstancesStartTimers(names)}`
+  const isFiring = `f.id = v_old.firing_id and (f.fired_at = v_old.fired_at) is true and ${allWorkers(names, 'startsTimers')}`
   return `create or replace function ${names.fn('timer_change')}(
   p_key text, p_contract text, p_tenant text, p_call uuid, p_is_serialized boolean, p_undoes uuid[],
   p_due timestamptz default null, p_id uuid default null, p_message text default null, p_body bytea default null,
-  p_deadline timestamptz default null, p_is_unique boolean default false, p_recurrence text default null, p_tick_ms bigint default null
+  p_deadline timestamptz default null, p_is_unique boolean default false, p_recurrence text default null, p_tick_ms bigint default null,
+  p_skips_overlap boolean default null, p_triggered_at timestamptz default null
 ) returns text
 ${settings}
 as $litebus$
@@ -58,6 +53,7 @@ declare
   v_is_waiting boolean;
   v_outcome text;
   v_joins boolean;
+  v_had_triggers boolean := false;
   v_fired_at timestamptz := case when p_recurrence is not null then ${recurring} end;
 begin
   if p_is_serialized then perform ${names.fn('timer_serialize')}(); end if;
@@ -68,6 +64,12 @@ begin
       if found then return v_outcome; end if;
     end if;
   end if;
+  -- The call supersedes earlier triggers. Like a merge, it locks their timer first.
+  if p_triggered_at is null and not p_is_unique and exists (select from ${timer} t where ${isTriggerOfTimer}) then
+    perform from ${timer} t where ${isTimer} for update;
+    delete from ${timer} t where ${isTriggerOfTimer};
+    v_had_triggers := found;
+  end if;
   -- A statement that waits for another transaction does not see the row that this inserts; the next one does.
   loop
     select t.fired_at, t.firing_id, t.due_at, t.deadline_at, t.is_unique, t.recurrence, t.tick_ms, t.message_id
@@ -77,9 +79,9 @@ begin
     if p_message is null then
       exit when not exists (select from ${timer} t where ${isTimer});
     else
-      insert into ${timer} (key, contract_name, tenant, due_at, set_at, message, body, message_id, fired_at, deadline_at, is_unique, recurrence, tick_ms)
-      values (p_key, p_contract, p_tenant, least(p_due, p_deadline), clock_timestamp(), p_message, p_body, p_id,
-        v_fired_at, p_deadline, p_is_unique, p_recurrence, p_tick_ms) on conflict do nothing;
+      insert into ${timer} (key, contract_name, tenant, due_at, set_at, message, body, message_id, fired_at, deadline_at, is_unique, recurrence, tick_ms, skips_overlap)
+      values (p_key, p_contract, p_tenant, least(p_due, p_deadline), coalesce(p_triggered_at, clock_timestamp()), p_message, p_body, p_id,
+        v_fired_at, p_deadline, p_is_unique, p_recurrence, p_tick_ms, p_skips_overlap) on conflict do nothing;
       exit when found;
     end if;
   end loop;
@@ -88,13 +90,15 @@ begin
   if v_exists and not v_is_waiting then
     if v_joins then
       -- The lock keeps the job from starting before the commit. A job that has left the queue would never serve the call.
-      perform from ${timerFiring} f where ${isFiring} and cardinality(f.row_ids) = (select count(*) from ${inbox.queue} q
-        where q.seq = any (array(select m.seq from ${inbox.message} m where m.id = any (f.row_ids)))) for update of f;
+      perform from ${timerFiring} f where ${isFiring} and ${areAllQueued(names, 'f.row_ids')} for update of f;
       v_joins := found;
     end if;
-    -- After its deadline, a message keeps its place in the inbox.
-    if not v_joins and (p_deadline is not null and not p_is_unique and v_old.deadline_at <= clock_timestamp()) is not true then
-      update ${timerFiring} f set is_cancelled = true where ${isFiring};
+    if p_deadline is not null and not p_is_unique and v_old.deadline_at <= clock_timestamp() then
+      -- After its deadline, a message keeps its place in the inbox, unless an earlier one still waits there.
+      update ${timerFiring} f set is_cancelled = true, owner = null where ${isFiring} and exists (select from ${timerFiring} e
+        where e.owner = ${owner} and e.id <> v_old.firing_id and not e.is_cancelled and ${areAllQueued(names, 'e.row_ids')});
+    elsif not v_joins then
+      update ${timerFiring} f set is_cancelled = true, owner = null where ${isFiring};
       v_is_waiting := found;
     end if;
   end if;
@@ -104,19 +108,20 @@ begin
     p_due := v_old.due_at;
     p_tick_ms := v_old.tick_ms;
   end if;
+  v_is_waiting := v_is_waiting or v_had_triggers;
   if v_joins then
     update ${timer} t set due_at = least(p_due, coalesce(p_deadline, t.due_at)), deadline_at = p_deadline where ${isTimer} and v_is_waiting;
     p_id := v_old.message_id;
     v_outcome := 'rescheduled';
   elsif p_message is null then
     update ${timerFiring} f set is_cancelled = true, owner = null
-    where f.owner = ${ownerOf('p_key', 'p_contract', 'p_tenant')} and ${allInstancesStartTimers(names)};
+    where f.owner = ${owner} and ${allWorkers(names, 'startsTimers')};
     if v_is_waiting then delete from ${timer} t where ${isTimer}; end if;
     v_outcome := case when v_is_waiting then 'cancelled' when v_exists then 'alreadyStarted' else 'notFound' end;
   else
     if v_exists then
-      update ${timer} t set due_at = least(p_due, p_deadline), set_at = clock_timestamp(), fired_at = v_fired_at, firing_id = null,
-        deadline_at = p_deadline, is_unique = p_is_unique, recurrence = p_recurrence, tick_ms = p_tick_ms,
+      update ${timer} t set due_at = least(p_due, p_deadline), set_at = coalesce(p_triggered_at, clock_timestamp()), fired_at = v_fired_at, firing_id = null,
+        deadline_at = p_deadline, is_unique = p_is_unique, recurrence = p_recurrence, tick_ms = p_tick_ms, skips_overlap = p_skips_overlap,
         message = p_message, body = p_body, message_id = p_id where ${isTimer};
     end if;
     v_outcome := case when v_is_waiting then 'rescheduled' else 'scheduled' end;
@@ -146,14 +151,14 @@ end $litebus$`
 
 /**
  * Waits briefly for the lock of one due timer that is unique or has a deadline, and returns whether it got one. Overlapping
- * triggers pass that lock from one to the next, so a statement that skips locked rows would never fire the timer.
+ * calls of `timer_change` pass that lock on, so a statement that skips locked rows would never fire the timer.
  */
 function awaitFunction(names: Names): string {
   return `create or replace function ${names.fn('timer_await')}() returns boolean
 ${settings} set lock_timeout = 250
 as $litebus$
 begin
-  perform from ${names.timer} t where t.fired_at is null and t.due_at <= now() and (t.is_unique or t.deadline_at is not null)
+  perform from ${names.timer} t where t.fired_at is null and t.due_at <= now() and (t.is_unique or t.deadline_at is not null) and t.trigger_key is null
   order by random() limit 1 for update;
   return found;
 exception when lock_not_available or deadlock_detected then

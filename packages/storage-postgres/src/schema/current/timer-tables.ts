@@ -1,3 +1,5 @@
+import type { Names } from '../names.ts'
+
 /** The `fired_at` of a recurring timer. Packages of version 3 neither fire nor delete such a row, so they cannot end its series. */
 export const recurring = "'infinity'::timestamptz"
 /** The condition for timers that will fire. */
@@ -6,4 +8,51 @@ export const isPending: string = `(fired_at is null or fired_at = ${recurring})`
 /** Names a timer in its firings, if it can have several at once. */
 export function ownerOf(key: string, contract: string, tenant: string): string {
   return `sha256(convert_to(json_build_array(${key}, ${contract}, ${tenant})::text, 'UTF8'))`
+}
+
+/** The condition for triggers that are neither merged nor fired. Unlike one on `fired_at`, it matches no other index. */
+export const isTrigger = '(trigger_key is not null and message is not null)'
+/** In a function, true for the row `t` of the timer that its parameters name. */
+export const isTimer = 't.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant'
+/** The same for the triggers of that timer. */
+export const isTriggerOfTimer =
+  't.trigger_key = p_key and t.contract_name = p_contract and t.tenant = p_tenant and t.message is not null'
+/** The conditions for rows `m`, in the order in which a message passes them. A scan in this order misses none. */
+export const timerStages: readonly string[] = ['m.trigger_key is not null', 'm.trigger_key is null']
+
+/** Null if there are no triggers. Unlike `exists`, it reads their index whatever the statistics say. */
+export function firstTrigger({ timer }: Names): string {
+  return `(select min(trigger_key) from ${timer} where ${isTrigger})`
+}
+
+/** True for one row `t` of each pending timer: its own, or else its first trigger. */
+export function standsForTimer({ timer }: Names): string {
+  const others = `select from ${timer} o where o.contract_name = t.contract_name and o.tenant = t.tenant`
+  return `${isPending} and (t.trigger_key is null or not (exists (${others} and o.key = t.trigger_key and ${isPending} offset 0)
+    or exists (${others} and o.trigger_key = t.trigger_key and ${isTrigger} and o.set_at < t.set_at offset 0)))`
+}
+
+/** True unless a running instance with handlers lacks an ability. */
+export function allWorkers({ instance }: Names, ability: 'startsTimers' | 'mergesTriggers'): string {
+  return `not exists (select from ${instance} i where i.expires_at > clock_timestamp()
+      and json_array_length(i.profile -> 'groups') > 0 and (i.profile ->> '${ability}') is distinct from 'true')`
+}
+
+/** The number of waiting and leased inbox rows among an array of ids. */
+export function countQueued({ inbox }: Names, ids: string): string {
+  return `(select count(*) from ${inbox.queue} q where q.seq = any (array(select m.seq from ${inbox.message} m where m.id = any (${ids}))))`
+}
+
+/** True if none of them has left the queue. */
+export function areAllQueued(names: Names, ids: string): string {
+  return `cardinality(${ids}) = ${countQueued(names, ids)}`
+}
+
+/** Adds the columns of triggers, and of series that skip overlaps. */
+export function triggerColumns(names: Names): readonly string[] {
+  return [
+    `alter table ${names.timer} add column trigger_key text collate "C", add column joins_id uuid, add column is_job boolean,
+      add column skips_overlap boolean, add column tick_ids uuid[]`,
+    `create index ${names.index('timer_triggers')} on ${names.timer} (trigger_key, contract_name, tenant, set_at) where ${isTrigger}`,
+  ]
 }

@@ -1,0 +1,195 @@
+import {
+  InvalidOperationError,
+  uuidV7,
+  type CancelOptions,
+  type CancelOutcome,
+  type HandlerContext,
+  type MessageContract,
+  type TimerReceipt,
+  type TransactionalWriteOptions,
+} from '@litebus/core'
+import {
+  createMessageWriter,
+  timerOrderingKey,
+  type NewMessage,
+  type NewTimer,
+  type TimerCall,
+  type TimerKey,
+  type TimerRules,
+} from '@litebus/core/adapter'
+import { andThen, isJob, nextTimerCall } from '@litebus/core/internal'
+import { pick } from '../../bus-options.ts'
+import type { BusPlan } from '../../plan.ts'
+import { unsupported, type CompleteTimers } from '../../storage.ts'
+
+/** A timer that has passed the send pipeline. */
+export interface TimerWrite<TTransaction> {
+  readonly contract: MessageContract<unknown>
+  readonly message: unknown
+  readonly options: TransactionalWriteOptions<TTransaction>
+  readonly key: string
+  /** The key that the application gave. @defaultValue `key` */
+  readonly topic?: string
+  /** Added to the stored message. */
+  readonly marks?: Pick<NewMessage, 'startsWithLease'>
+  readonly rules: TimerRules | undefined
+}
+
+/** Encodes timers, and calls their store before it awaits anything: the caller could end its transaction meanwhile. */
+export interface TimerWriter<TTransaction> {
+  set(timer: TimerWrite<TTransaction>): Promise<TimerReceipt>
+  /** Stores unique or debounced timers, in the transaction of the first. */
+  trigger(timers: readonly TimerWrite<TTransaction>[]): Promise<TimerReceipt[]>
+  cancel(contractName: string, options: CancelOptions<TTransaction>): Promise<CancelOutcome>
+  /** Records a message that a transaction handles. */
+  expect(from: HandlerContext<TTransaction>): void
+}
+
+interface Encoded {
+  readonly timer: NewTimer | Promise<NewTimer>
+  readonly receiptOf: (outcome?: TimerReceipt['outcome']) => Promise<TimerReceipt>
+}
+
+/** Creates the timer writer of a bus. */
+export function createTimerWriter<TTransaction>({
+  options,
+  storage,
+  local,
+}: BusPlan<TTransaction>): TimerWriter<TTransaction> {
+  const writer = createMessageWriter('inbox', {
+    ...pick(options, 'strictPayloads', 'maxMessageBytes', 'encryption', 'logger', 'telemetry'),
+    store: storage.inbox,
+    contracts: local,
+  })
+  const sharingCommits = new Set(
+    options.handlers.filter(({ maxPerCommit = 1 }) => maxPerCommit > 1).map(({ contract }) => contract.name),
+  )
+  const hasBatches = sharingCommits.size > 0 || options.handlers.some(({ batch }) => batch !== undefined)
+  /** The ordering key of each message that a transaction handles, until that transaction is serialized. */
+  const orderingKeys = new WeakMap<object, (string | undefined)[]>()
+
+  /** Batches lock timers in any order. Those named after their own ordering keys are safe: no other batch has these. */
+  const mustSerialize = (transaction: object, key: string, isTrigger: boolean): boolean => {
+    const keys = orderingKeys.get(transaction) ?? []
+    // A trigger rarely needs the lock, so a later call has to ask again.
+    return keys.length > 1 && !keys.includes(key) && (isTrigger || orderingKeys.delete(transaction))
+  }
+  const callOf = (
+    kind: 'schedule' | 'trigger' | 'cancel',
+    timer: TimerKey,
+    from: CancelOptions<TTransaction>['from'],
+    transaction: TTransaction | undefined,
+  ): TimerCall => {
+    // A call in the transaction that completes the message commits only once.
+    const mayRepeat =
+      from !== undefined &&
+      (transaction === undefined || transaction !== (from as HandlerContext).transaction)
+    return {
+      ...(mayRepeat && nextTimerCall(from, kind === 'cancel' ? kind : 'schedule', timer, transaction)),
+      isSerialized: transaction != null && mustSerialize(transaction, timer.key, kind === 'trigger'),
+    }
+  }
+  const store = (): CompleteTimers<TTransaction> => {
+    if (storage.timers !== undefined) return storage.timers
+    throw new InvalidOperationError(unsupported('timers'))
+  }
+  const transactionOf = (given: Omit<CancelOptions<TTransaction>, 'key'>): TTransaction | undefined => {
+    const transaction = storage.transactionOf(given)
+    if (transaction !== undefined) return transaction
+    const inherited = (given.from as Partial<HandlerContext> | undefined)?.transaction
+    if (inherited === undefined && !options.requireTransaction) return undefined
+    throw new InvalidOperationError(
+      'expected a transaction of this storage for the timer, found none; pass { transaction }. Nothing was written',
+    )
+  }
+  const encode = (
+    { contract, message, options: given, key, topic = key, marks, rules }: TimerWrite<TTransaction>,
+    transaction: TTransaction | undefined,
+  ): Encoded => {
+    const { from, tenantId = from?.tenantId, messageId } = given
+    // In an older storage, a dead letter would block the key.
+    const runsAlone =
+      storage.supports.timerTriggers && (isTrigger(rules) || rules?.series?.skipsOverlap === true)
+    const order = runsAlone && { orderingKey: given.orderingKey ?? timerOrderingKey(contract.name, topic) }
+    // The topic is part of the id that a handler derives.
+    const prepared = writer.prepare({ contract, message, options: { ...given, ...order, topic } })
+    const call = callOf(
+      isTrigger(rules) ? 'trigger' : 'schedule',
+      { key, contractName: contract.name, tenantId },
+      from,
+      transaction,
+    )
+    let earlier: Pick<TimerReceipt, 'id' | 'isRepeat'> | undefined
+    const onRepeat = (id: string): void => {
+      earlier = { id, isRepeat: true }
+    }
+    const onJoin = (id: string): void => {
+      earlier = { id }
+    }
+    const timer = andThen(prepared, ({ visibility: due = { afterMs: 0 }, ...row }): NewTimer => {
+      const stored = storage.supports.timerCalls ? asUnique(row, messageId !== undefined) : row
+      return {
+        key,
+        message: { ...stored, ...marks },
+        due,
+        isJob: isJob(contract),
+        ...call,
+        ...rules,
+        onRepeat,
+        onJoin,
+      }
+    })
+    // It is never awaited if another timer of its batch is refused.
+    if (timer instanceof Promise) timer.catch(() => undefined)
+    return {
+      timer,
+      receiptOf: async (outcome = 'scheduled') => ({ id: (await timer).message.id, outcome, ...earlier }),
+    }
+  }
+  return {
+    async set(given) {
+      const transaction = transactionOf(given.options)
+      const { timer, receiptOf } = encode(given, transaction)
+      if (!isTrigger(given.rules)) return receiptOf(await store().set(timer, transaction))
+      return receiptOf((await store().trigger([timer], transaction))[0])
+    },
+    async trigger(given) {
+      const transaction = transactionOf(given[0]?.options ?? {})
+      const encoded = given.map((one) => encode(one, transaction))
+      const outcomes = await store().trigger(
+        encoded.map(({ timer }) => timer),
+        transaction,
+      )
+      return Promise.all(encoded.map(({ receiptOf }, index) => receiptOf(outcomes[index])))
+    },
+    cancel(contractName, given) {
+      const { key, from, tenantId = from?.tenantId } = given
+      const timer = { key, contractName, tenantId }
+      const transaction = transactionOf(given)
+      return store().cancel({ ...timer, ...callOf('cancel', timer, from, transaction) }, transaction)
+    },
+    expect(from) {
+      if (!hasBatches || from.transaction == null) return
+      // The first message of a shared commit has to expect others, whose keys are not known yet.
+      const keys =
+        orderingKeys.get(from.transaction) ?? (sharingCommits.has(from.contract.name) ? [undefined] : [])
+      keys.push(from.orderingKey)
+      orderingKeys.set(from.transaction, keys)
+    },
+  }
+}
+
+function isTrigger(rules: TimerRules | undefined): boolean {
+  return rules?.isUnique === true || rules?.maxWaitMs !== undefined
+}
+
+/**
+ * A timer that was confirmed must not be dropped as a duplicate when it fires. An id from send middleware is kept; the
+ * unique idempotency key then turns a duplicate into a conflict, and so into a dead letter.
+ */
+function asUnique(message: NewMessage, keepsId: boolean): NewMessage {
+  if (keepsId) return { ...message, idempotency: { key: `timer:${uuidV7()}` } }
+  const unique = { ...message, id: uuidV7() }
+  delete unique.idempotency
+  return unique
+}

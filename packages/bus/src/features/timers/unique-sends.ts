@@ -1,0 +1,65 @@
+import {
+  InvalidOperationError,
+  MessageContractNotRegisteredError,
+  type SendOptions,
+  type TimerReceipt,
+  type WriteItem,
+} from '@litebus/core'
+import type { BusPlan } from '../../plan.ts'
+import { writeThrough, type SendWriter } from '../../send/append.ts'
+import type { Route } from '../../send/steps.ts'
+import { uniqueKeyOf } from '../../send/unique-key.ts'
+import type { Written } from '../../send/write-rounds.ts'
+import { unsupported } from '../../storage.ts'
+import type { TimerWrite, TimerWriter } from './timer-writer.ts'
+
+/** Routes the messages with a `uniqueKey` to unique timers. */
+export function withUniqueSends<TTransaction>(
+  route: Route<TTransaction>,
+  { options, storage, commands, routed }: BusPlan<TTransaction>,
+  timers: TimerWriter<TTransaction>,
+): Route<TTransaction> {
+  const remote = new Set([...commands, ...routed].map(({ name }) => name))
+  const writer: SendWriter<TTransaction> = {
+    writeOne: async (contract, message, own) =>
+      resultOf(await timers.set(timerOf({ contract, message }, own))),
+    write: async (items, batch) =>
+      (
+        await timers.trigger(
+          items.map((item) => timerOf(item, { ...item.options, ...batch } as SendOptions<TTransaction>)),
+        )
+      ).map(resultOf),
+  }
+  const toTimer = writeThrough(writer, options)
+  return (outgoing) => {
+    // This also refuses a contract that the bus does not send.
+    const write = route(outgoing)
+    if (uniqueKeyOf(outgoing) === undefined) return write
+    if (remote.has(outgoing.contract.name))
+      throw new MessageContractNotRegisteredError(
+        `expected a contract of this service for uniqueKey, found ${outgoing.contract.name}, which goes to the broker; use a local job whose handler sends it`,
+      )
+    if (!storage.supports.timerTriggers) throw new InvalidOperationError(unsupported('timerTriggers'))
+    return toTimer
+  }
+}
+
+/** The prefix keeps a send from replacing a timer or series of the same key. They still share their ordering key. */
+function timerOf<TTransaction>(
+  { contract, message }: WriteItem,
+  { uniqueKey = '', ...options }: SendOptions<TTransaction>,
+): TimerWrite<TTransaction> {
+  return {
+    contract,
+    message,
+    options,
+    key: `send:${uniqueKey}`,
+    topic: uniqueKey,
+    marks: { startsWithLease: true },
+    rules: { isUnique: true },
+  }
+}
+
+function resultOf({ id, outcome, isRepeat }: TimerReceipt): Written {
+  return { receipt: { id }, status: outcome === 'scheduled' && isRepeat !== true ? 'inserted' : 'existing' }
+}

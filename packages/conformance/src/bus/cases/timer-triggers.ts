@@ -1,0 +1,161 @@
+import { deepStrictEqual, rejects } from 'node:assert/strict'
+import { timerOrderingKey, type NewTimer } from '@litebus/core/adapter'
+import { aMessage, leaseAll, only } from '../../store/support.ts'
+import type { BusStorageFixture } from '../bus-storage-fixture.ts'
+import { allOf, having, hourMs, type BusCase } from '../support.ts'
+import { aTimer, fired, later, series, ticking, timerKey, unchanged } from './timer-support.ts'
+
+const concern = 'timer triggers'
+const needs = allOf('timerTriggers', 'startTimers', 'callersTransactions')
+const unique = (over: Partial<NewTimer> = {}): NewTimer => aTimer({ isUnique: true, ...over })
+const debounced = (over: Partial<NewTimer> = {}): NewTimer => aTimer({ maxWaitMs: hourMs, ...over })
+const timersOf = ({ storage }: BusStorageFixture) => having(having(storage, 'timers').timers, 'trigger')
+
+/** Fires the due timers, and expects the messages of these. */
+async function expectFired(fixture: BusStorageFixture, ...expected: readonly NewTimer[]): Promise<void> {
+  await timersOf(fixture).fire(unchanged)
+  deepStrictEqual(
+    (await leaseAll(fixture.storage.inbox)).map(({ message }) => message.id),
+    expected.map(({ message }) => message.id),
+  )
+}
+
+/** Calls that lock no timer, and the rules that a store with them applies. */
+export const timerTriggerCases: readonly BusCase[] = [
+  {
+    concern,
+    needs,
+    title: 'an open trigger holds back neither other triggers nor the firing, and counts only if it commits',
+    async run(fixture) {
+      const timers = timersOf(fixture)
+      const [late, undone] = [await fixture.begin(), await fixture.begin()]
+      const [first, second] = [unique(), unique()]
+      await timers.trigger([unique()], undone.transaction)
+      await timers.trigger([second], late.transaction)
+      await timers.trigger([first])
+      await expectFired(fixture, first)
+      await undone.rollback()
+      await late.commit()
+      await expectFired(fixture, second)
+      await expectFired(fixture)
+    },
+  },
+  {
+    concern,
+    needs,
+    title: 'unique triggers keep the first message and the earliest time, debounced ones the last of both',
+    async run(fixture) {
+      const first = unique({ due: later })
+      const last = debounced({ key: 'b' })
+      const moved = [debounced({ key: 'c' }), debounced({ key: 'c', due: later })]
+      deepStrictEqual(await timersOf(fixture).trigger(moved), ['scheduled', 'rescheduled'])
+      await timersOf(fixture).trigger([
+        first,
+        unique(),
+        unique({ due: later }),
+        debounced({ key: 'b', due: later }),
+        last,
+      ])
+      await expectFired(fixture, first, last)
+    },
+  },
+  {
+    concern,
+    needs,
+    title: 'a batch of triggers is stored whole or not at all',
+    async run(fixture) {
+      await rejects(
+        timersOf(fixture).trigger([unique(), unique({ key: 'b', message: aMessage({ id: 'none' }) })]),
+      )
+      await expectFired(fixture)
+    },
+  },
+  {
+    concern,
+    needs,
+    title: 'a cancel or a set supersedes the triggers that it sees',
+    async run(fixture) {
+      const timers = timersOf(fixture)
+      const [unseen, plain] = [unique(), aTimer({ key: 'b' })]
+      const open = await fixture.begin()
+      await timers.trigger([unique(), debounced({ key: 'b' })])
+      await timers.trigger([unseen, unique({ key: 'c' })], open.transaction)
+      deepStrictEqual(await timers.cancel({ ...timerKey, key: 'c' }, open.transaction), 'cancelled')
+      deepStrictEqual([await timers.cancel(timerKey), await timers.set(plain)], ['cancelled', 'rescheduled'])
+      await expectFired(fixture, plain)
+      await open.commit()
+      await expectFired(fixture, unseen)
+    },
+  },
+  {
+    concern,
+    needs,
+    title: 'a locked timer delays only its own triggers, and not their callers',
+    async run(fixture) {
+      const timers = timersOf(fixture)
+      const [a, b, free] = [unique({ key: 'a' }), unique({ key: 'b' }), unique({ key: 'c' })]
+      await timers.set(aTimer({ key: 'a', due: later }))
+      const open = await fixture.begin()
+      for (const key of 'ab') await timers.set(aTimer({ key, due: later }), open.transaction)
+      await timers.trigger([a, b, free])
+      await expectFired(fixture, free)
+      await open.commit()
+      await expectFired(fixture, a, b)
+    },
+  },
+  {
+    concern,
+    needs,
+    title: 'a debounced message loses its place in the inbox if an earlier one still waits',
+    async run(fixture) {
+      const ids: string[] = []
+      while (ids.length < 4) ids.push(await fired(fixture.storage, debounced({ maxWaitMs: 0 })))
+      const withdrawn = await having(fixture.storage.inbox, 'startTimers').startTimers(ids)
+      deepStrictEqual(new Set(withdrawn), new Set(ids.slice(1, 3)))
+    },
+  },
+  {
+    concern,
+    needs,
+    title: 'a dead letter does not block the implicit ordering key of its timer',
+    async run({ storage: { inbox } }) {
+      const topics = ['a', 'é"\\\n\u0001', 'k'.repeat(512)]
+      const messages = () => [
+        ...topics.map((topic) =>
+          aMessage({ topic, orderingKey: timerOrderingKey(timerKey.contractName, topic) }),
+        ),
+        aMessage({ topic: 'other', orderingKey: timerOrderingKey(timerKey.contractName, 'explicit') }),
+      ]
+      await inbox.append(messages())
+      const leased = await leaseAll(inbox)
+      await inbox.append(messages())
+      deepStrictEqual(await leaseAll(inbox), [])
+      await inbox.settle(
+        leased.map(({ lease }) => ({
+          lease,
+          kind: 'deadLettered',
+          category: 'UNKNOWN',
+          code: 'BROKEN',
+        })),
+      )
+      deepStrictEqual(new Set((await leaseAll(inbox)).map(({ message }) => message.topic)), new Set(topics))
+    },
+  },
+  {
+    concern,
+    needs,
+    title: 'a series that skips overlaps advances without a tick until the previous one has ended',
+    async run(fixture) {
+      const timers = timersOf(fixture)
+      const { inbox } = fixture.storage
+      for (let tick = 0; tick < 3; tick += 1) {
+        await timers.set(aTimer({ series: { ...series, skipsOverlap: true } }))
+        await timers.fire(unchanged, ticking)
+      }
+      deepStrictEqual((await timers.state()).nextTimerAt, 5000)
+      await inbox.settle([{ lease: only(await leaseAll(inbox)).lease, kind: 'succeeded' }])
+      await timers.fire(unchanged, ticking)
+      only(await leaseAll(inbox))
+    },
+  },
+]

@@ -1,0 +1,12 @@
+import { storeLimits } from '../../api/messages/storable.ts'
+import { liteBusNamespace } from '../../util/ids/deterministic-ids.ts'
+import { uuidV5 } from '../../util/ids/uuid.ts'
+
+/**
+ * The ordering key that keeps the runs of a timer from overlapping; `key` is the `topic` of their messages. The
+ * application has asked for no order, so a dead letter does not block this key.
+ */
+export function timerOrderingKey(contractName: string, key: string): string {
+  const readable = `unique:${contractName}:${key}`
+  return readable.length <= storeLimits.keyLength ? readable : `unique:${uuidV5(liteBusNamespace, readable)}`
+}

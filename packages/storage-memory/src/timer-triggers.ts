@@ -1,0 +1,72 @@
+import type { Clock } from '@litebus/core'
+import type { NewMessage, NewTimer } from '@litebus/core/adapter'
+import type { Answer, Timer, TimerTable } from './timer-table.ts'
+import type { OpenTransaction, Transactions } from './transaction.ts'
+import { TriggerLog } from './trigger-log.ts'
+
+/** A call for a unique or debounced timer. */
+interface Trigger extends Timer {
+  readonly message: NewMessage
+  /** The id in its receipt. */
+  readonly id: string
+  readonly isJob: boolean
+}
+
+/** The calls that lock no timer, and take effect after their commit. */
+export interface Triggers {
+  readonly log: TriggerLog<Trigger>
+  /** The jobs that triggers have joined, by the ids of those triggers. */
+  readonly joined: Map<
+    string,
+    { readonly at: number; readonly contractName: string; readonly movedTo: string | undefined }
+  >
+  /** Stores a trigger, and forecasts its effect. `isAlone`: the transaction has no writes of the application. */
+  add(
+    name: string,
+    call: NewTimer & { readonly next: Timer; readonly isAlone: boolean },
+    transaction: OpenTransaction,
+  ): Answer
+  /** Applies the committed triggers of a timer, whose lock no other transaction holds. */
+  mergeInto(name: string): void
+  /** Does so for all timers that are not locked. */
+  merge(): void
+}
+
+/** Creates the triggers of a table. */
+export function createTriggers(table: TimerTable, transactions: Transactions, clock: Clock): Triggers {
+  const log = new TriggerLog<Trigger>()
+  const joined: Triggers['joined'] = new Map()
+  const mergeInto = (name: string): void => {
+    for (const { id, isJob, ...next } of log.take(name)) {
+      const transaction = transactions.begin()
+      const { messageId: movedTo, isJoined } = table.apply(name, next, transaction)
+      transaction.commit()
+      if (isJoined && isJob && id === next.message.id && id !== movedTo)
+        joined.set(id, { at: clock.now(), contractName: next.message.contractName, movedTo })
+    }
+  }
+  return {
+    log,
+    joined,
+    mergeInto,
+    merge() {
+      for (const [name] of log.committed()) if (!transactions.isLocked(name)) mergeInto(name)
+    },
+    add(name, { next, message, isAlone, isJob = false, onJoin }, transaction) {
+      if (!transactions.isLocked(name)) mergeInto(name)
+      const last = log.latest(name, transaction)
+      const waiting = last?.trigger ?? table.waiting(name, next, transaction)
+      // Any other job could start before the caller's writes are committed.
+      const joins = next.isUnique === true && waiting?.isUnique === true && (isAlone || last?.isOwn === true)
+      const id = (joins ? waiting.id : undefined) ?? message.id
+      if (joins) onJoin?.(id)
+      if (
+        !joins ||
+        (next.deadline ?? waiting.deadline) !== undefined ||
+        waiting.at > Math.max(next.at, clock.now())
+      )
+        log.add(name, { ...next, message, id, isJob }, transaction)
+      return { found: waiting === undefined ? 'notFound' : 'cancelled', messageId: id }
+    },
+  }
+}
