@@ -41,13 +41,13 @@ import type { SchemaManager } from './schema/schema-manager.ts'
 import { completeIn } from './settle/complete-in.ts'
 import { completeInTransaction } from './settle/complete-in-transaction.ts'
 import { countRefundedRuns } from './settle/refunded-runs.ts'
-import { createTimerInbox, startLeasedTimers } from './timers/timer-inbox.ts'
 import { release } from './settle/release.ts'
 import { renew } from './settle/renew.ts'
 import { settle } from './settle/settle.ts'
 import { createIdleGroups } from './signal/idle-groups.ts'
 import type { OwnerSession } from './signal/owner-session.ts'
 import type { AxisSignals } from './signal/axis-signals.ts'
+import { createTimerInbox, startLeasedTimers } from './timers/timer-inbox.ts'
 
 /** Dependencies of a store. */
 export interface StoreParts {

@@ -3,6 +3,7 @@ import type { TimerReceipt } from '@litebus/core'
 import { assertStorable, type NewTimer, type TimerCall, type TimerKey } from '@litebus/core/adapter'
 import { textArray } from '../database/array-literal.ts'
 import { evaluate, type GuardedText } from '../database/callers-transaction.ts'
+import { allWorkers } from '../schema/current/timer-tables.ts'
 import type { Names } from '../schema/names.ts'
 import { ms, timeOf } from './time-sql.ts'
 
@@ -51,7 +52,7 @@ export function setValues(timer: NewTimer): unknown[] {
 export function triggerSql(names: Names, { isAlone }: { readonly isAlone: boolean }): GuardedText {
   return evaluate(`array_to_string(array(select ${names.fn('timer_trigger')}(c.key, c.contract, c.tenant, c."callId", c."isSerialized",
       ${dueOf('c.at', 'c.after')}, c.id, c.json, decode(c.body, 'base64'),
-      clock_timestamp() + ${ms('c."maxWaitMs"')}, c."isUnique", c."isJob", ${String(isAlone)})
+      clock_timestamp() + ${ms('c."maxWaitMs"')}, c."isUnique", c."isJob", ${String(isAlone)}, ${allWorkers(names, 'mergesTriggers')})
     from json_to_recordset($1::text::json) c (key text, contract text, tenant text, "callId" uuid, "isSerialized" boolean, "at" float8,
       "after" float8, id uuid, "json" text, body text, "maxWaitMs" float8, "isUnique" boolean, "isJob" boolean)), ',', 'scheduled')`)
 }

@@ -6,7 +6,6 @@ import { grantFunctionLike, grantOverloadsAlike } from '../grants.ts'
 import { literal, type Names } from '../names.ts'
 import { isolationGuard, onePlan } from './function-parts.ts'
 import {
-  allWorkers,
   areAllQueued,
   firstTrigger,
   isTimer,
@@ -29,13 +28,13 @@ export function triggerFunctions(names: Names): readonly string[] {
 
 /**
  * Finds what a trigger would replace or join: the latest trigger of its timer, or else that timer if it has not started.
- * The bound on `set_at` skips merged triggers, which a long snapshot keeps in the index.
+ * The bound on `set_at` skips merged triggers, which a long snapshot keeps in the index. It has the settings of its caller.
  */
 function forecastFunction(names: Names): string {
   const { timer, timerFiring } = names
   return `create or replace function ${names.fn('timer_forecast')}(p_key text, p_contract text, p_tenant text, p_is_unique boolean)
 returns table (message_id uuid, is_unique boolean, due_at timestamptz, deadline_at timestamptz, is_own boolean)
-${settings}
+language plpgsql volatile
 as $litebus$
 begin
   -- Reading would make concurrent triggers fail each other.
@@ -53,12 +52,15 @@ begin
 end $litebus$`
 }
 
-/** Stores a trigger, and answers like `timer_change`. `p_is_alone`: the transaction has no writes of the application. */
+/**
+ * Stores a trigger, and answers like `timer_change`. `p_is_alone`: the transaction has no writes of the application.
+ * Without `p_all_merge`, an older worker would run each trigger, so the call locks and changes the timer itself.
+ */
 function triggerFunction(names: Names): string {
   const { timer, timerCall } = names
   return `create or replace function ${names.fn('timer_trigger')}(
   p_key text, p_contract text, p_tenant text, p_call uuid, p_is_serialized boolean, p_due timestamptz, p_id uuid,
-  p_message text, p_body bytea, p_deadline timestamptz, p_is_unique boolean, p_is_job boolean, p_is_alone boolean
+  p_message text, p_body bytea, p_deadline timestamptz, p_is_unique boolean, p_is_job boolean, p_is_alone boolean, p_all_merge boolean
 ) returns text
 ${settings}
 as $litebus$
@@ -67,7 +69,7 @@ declare
   v_outcome text;
   v_joins_id uuid;
 begin
-  if not (${allWorkers(names, 'mergesTriggers')}) then
+  if not p_all_merge then
     return ${names.fn('timer_change')}(p_key, p_contract, p_tenant, p_call, p_is_serialized, '{}', p_due, p_id, p_message, p_body, p_deadline, p_is_unique);
   end if;
   select * into v_waiting from ${names.fn('timer_forecast')}(p_key, p_contract, p_tenant, p_is_unique);
