@@ -2387,7 +2387,7 @@ begin
 end $function$;
 
 -- Stores a call for a unique or debounced timer, without locking that timer.
-CREATE OR REPLACE FUNCTION litebus.timer_trigger(p_key text, p_contract text, p_tenant text, p_call uuid, p_is_serialized boolean, p_due timestamp with time zone, p_id uuid, p_message text, p_body bytea, p_deadline timestamp with time zone, p_is_unique boolean, p_is_job boolean, p_is_alone boolean)
+CREATE OR REPLACE FUNCTION litebus.timer_trigger(p_key text, p_contract text, p_tenant text, p_call uuid, p_is_serialized boolean, p_due timestamp with time zone, p_id uuid, p_message text, p_body bytea, p_deadline timestamp with time zone, p_is_unique boolean, p_is_job boolean, p_is_alone boolean, p_all_merge boolean)
  RETURNS text
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
@@ -2402,8 +2402,7 @@ declare
   v_outcome text;
   v_joins_id uuid;
 begin
-  if not (not exists (select from "litebus"."instance" i where i.expires_at > clock_timestamp()
-      and json_array_length(i.profile -> 'groups') > 0 and (i.profile ->> 'mergesTriggers') is distinct from 'true')) then
+  if not p_all_merge then
     return "litebus"."timer_change"(p_key, p_contract, p_tenant, p_call, p_is_serialized, '{}', p_due, p_id, p_message, p_body, p_deadline, p_is_unique);
   end if;
   select * into v_waiting from "litebus"."timer_forecast"(p_key, p_contract, p_tenant, p_is_unique);
@@ -2430,12 +2429,6 @@ end $function$;
 CREATE OR REPLACE FUNCTION litebus.timer_forecast(p_key text, p_contract text, p_tenant text, p_is_unique boolean)
  RETURNS TABLE(message_id uuid, is_unique boolean, due_at timestamp with time zone, deadline_at timestamp with time zone, is_own boolean)
  LANGUAGE plpgsql
- SET enable_seqscan TO 'off'
- SET enable_bitmapscan TO 'off'
- SET enable_sort TO 'off'
- SET enable_hashagg TO 'off'
- SET jit TO 'off'
- SET plan_cache_mode TO 'force_generic_plan'
 AS $function$
 begin
   -- Reading would make concurrent triggers fail each other.

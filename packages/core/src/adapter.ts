@@ -136,12 +136,7 @@ export {
 } from './engine-kit/policies/timeout-budget.ts'
 export { unwrapException } from './engine-kit/policies/unwrap-exception.ts'
 export { runRetentionLoop, type RetentionLoopOptions } from './store-kit/stores/retention-loop.ts'
-export {
-  type RedriveAudit,
-  type RedriveAuditFilter,
-  type RedriveRecord,
-  type RedriveStep,
-} from './ports/redrive-audit.ts'
+export type { RedriveAudit, RedriveAuditFilter, RedriveRecord, RedriveStep } from './ports/redrive-audit.ts'
 export type {
   Replay,
   ReplayFilter,
