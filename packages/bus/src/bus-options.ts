@@ -312,12 +312,13 @@ export function readBusOptions<TTransaction>(
   }
 }
 
-/** Drops options given as `undefined`, which would hide inherited ones. Filters stay, since processors warn of those. */
+/** For these, `undefined` lifts a filter or keeps all data, and a processor warns of it. */
+const keptIfUndefined = ['tenants', 'contracts', 'retention']
+
+/** Drops options given as `undefined`, which would hide inherited ones. */
 export function withoutUndefined<T extends object>(options: T): T {
   return Object.fromEntries(
-    Object.entries(options).filter(
-      ([name, value]) => value !== undefined || name === 'tenants' || name === 'contracts',
-    ),
+    Object.entries(options).filter(([name, value]) => value !== undefined || keptIfUndefined.includes(name)),
   ) as T
 }
 

@@ -35,7 +35,10 @@ describe('the stop of a bus', () => {
       await using f = fixture()
       const handler = defineHandler({
         contract: contractNamed('placed'),
-        handle: (_, { signal }) => sleep(f.clock, 600_000, signal).then(() => sleep(f.clock, 1000)),
+        async handle(_, { signal }) {
+          await sleep(f.clock, 600_000, signal)
+          await sleep(f.clock, 1000)
+        },
       })
       const bus = await f.start(['placed'], {
         handlers: [handler],

@@ -241,6 +241,7 @@ export {
   readRequeue,
   readRetention,
   retentionShape,
+  warnOfProlongedRetention,
   type ResolvedMessageQuery,
 } from './store-kit/stores/administration-arguments.ts'
 export type {

@@ -1,14 +1,7 @@
 import { describe, expect, it } from '@jest/globals'
 import { fc } from '../../../integration-tests/support/random/fast-check.ts'
 import type { BackoffOptions } from '../src/index.ts'
-import {
-  backoffDelayMs,
-  backoffFaults,
-  clampTimerMs,
-  maxTimerMs,
-  readRetention,
-  resolveReconnect,
-} from '../src/adapter.ts'
+import { backoffDelayMs, backoffFaults, clampTimerMs, maxTimerMs, resolveReconnect } from '../src/adapter.ts'
 
 const anyNumber = fc.oneof(
   fc.double(),
@@ -113,12 +106,5 @@ describe('a default yields to an explicit option', () => {
     [resolveReconnect({ kind: 'fixed', initialDelayMs: hour }), [1, 1, 1]],
   ])('%j waits %j hours', (given, hours) => {
     expect([1, 2, 50].map((attempt) => backoffDelayMs(attempt, given, () => 0.5) / hour)).toEqual(hours)
-  })
-
-  it('the retention of payloads does not prolong that of identities', () => {
-    expect(readRetention({ dedupRetentionMs: hour })).toMatchObject({
-      retentionMs: hour,
-      dedupRetentionMs: hour,
-    })
   })
 })

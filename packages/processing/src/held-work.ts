@@ -139,6 +139,12 @@ export class HeldWork {
     return this.result === undefined ? (this.#ended ??= Promise.withResolvers()).promise : Promise.resolve()
   }
 
+  /** Records that the row is on its way back to the line. */
+  markReturning(): void {
+    this.stage = 'settling'
+    this.isReturning = true
+  }
+
   /** Counts the row as done. */
   end(result: WorkResult): void {
     this.stage = 'done'

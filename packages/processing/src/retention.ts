@@ -1,4 +1,4 @@
-import { runRetentionLoop } from '@litebus/core/adapter'
+import { runRetentionLoop, warnOfProlongedRetention } from '@litebus/core/adapter'
 import type { ResolvedProcessorOptions } from './processor-options.ts'
 import type { ErrorLog } from './error-log.ts'
 
@@ -8,6 +8,7 @@ export function retain<TTransaction>(
   { errorLog, signal }: { readonly errorLog: ErrorLog; readonly signal: AbortSignal },
 ): Promise<void> {
   const { store, retention, name, logger } = options
+  warnOfProlongedRetention(retention, logger)
   return runRetentionLoop({
     ...options,
     retention,

@@ -4,7 +4,6 @@ import {
   createTimeoutBudget,
   type SettleOutcome,
   type Hold,
-  type RefundedRun,
   type LeasedEnvelope,
   type ProcessorLimits,
 } from '@litebus/core/adapter'
@@ -25,9 +24,10 @@ import type { DeadLetters } from './lease-pass.ts'
 import { createOverdueShare } from './overdue-share.ts'
 import { createPlainContracts } from './plain-contracts.ts'
 import type { ProcessorMetrics } from './processor-metrics.ts'
+import { createRefunds } from './refunds.ts'
 import type { RunQueue } from './run-queue.ts'
 import { formBatch, isolate, mayHaveCommitted, splitBatch, type RunningBatch } from './running-batch.ts'
-import { delayOf, settlementOf } from './settlement-of.ts'
+import { settlementOf } from './settlement-of.ts'
 import type { ReleaseCallback, Settler, SettleCallback } from './settler.ts'
 
 /** Runs queued rows, at most `concurrency` at a time, and hands their outcomes to the settler. */
@@ -139,40 +139,16 @@ export function createRunner(options: RunnerOptions): Runner {
     done(work, answer === 'failed' ? 'persistFailed' : 'released')
   }
   const giveBack = (work: HeldWork, delayMs?: number): void => {
-    markReturning(work)
+    work.markReturning()
     settler.release(work, delayMs, givenBack)
   }
   const giveBackRestOfKey = (work: HeldWork, delayMs?: number): void => {
     for (const behind of queue.cutKey(work)) giveBack(behind, delayMs)
   }
-  /** Releases a row after a run that uses no attempt. The store counts such runs, so their delay grows across instances. */
-  const refund = (work: HeldWork, kind: RefundedRun, delayAfter: (runs: number) => number): void => {
-    const works = [work, ...queue.cutKey(work)]
-    for (const each of works) markReturning(each)
-    settler.countRun(work, kind, (runs) => {
-      const delayMs = delayAfter(runs)
-      for (const each of works) if (each.stage !== 'done') giveBack(each, delayMs)
-    })
-  }
+  const refunds = createRefunds(options, giveBack)
   /** Whether a message whose last attempt has failed runs again, because `timeoutBudget` allows no more dead letters. */
   const isKeptAlive = ({ policy }: HeldWork, { category }: Failure): boolean =>
     policy.override?.timeoutBudget !== false && timeouts?.applies(category) === true && !timeouts.take()
-  const keepAlive = (work: HeldWork, outcome: Extract<DispatchOutcome, { kind: 'failed' }>): void => {
-    const { envelope, policy } = work
-    options.onKeptAlive(envelope.message.id, outcome.failure)
-    if (policy.override?.maxAttempts !== undefined)
-      options.errorLog.exceedsAttempts(envelope.message, policy.maxAttempts)
-    tellError(work, outcome, 'retry')
-    refund(work, 'extra', (runs) => extraRunDelayMs(work, runs, outcome.retryAfterMs))
-  }
-  /** One abort is usual in a deployment, so the next instance continues at once. */
-  const refundAborted = (work: HeldWork): void => {
-    refund(work, 'aborted', (runs) => {
-      if (runs === 1) return 0
-      options.errorLog.abortedAgain(work.envelope.message, runs, clock.monotonic() - work.startedAt)
-      return backoffDelayMs(runs - 1, work.policy.backoff, work.policy.random)
-    })
-  }
   /** Drops a row whose lease was lost. If this processor has leased the row again, the newer lease is released. */
   const leave = (work: HeldWork): void => {
     giveBackRestOfKey(work)
@@ -244,7 +220,7 @@ export function createRunner(options: RunnerOptions): Runner {
       done(work, 'persistFailed')
       return
     }
-    markReturning(work)
+    work.markReturning()
     const delayMs = backoffDelayMs(attempt, work.policy.backoff, work.policy.random)
     settler.settle(
       work,
@@ -284,7 +260,7 @@ export function createRunner(options: RunnerOptions): Runner {
       return
     }
     if (outcome === abortedByStop) {
-      refundAborted(work)
+      refunds.aborted(work)
       return
     }
     const settlement = settlementOf(work.envelope, outcome, work.policy)
@@ -293,7 +269,7 @@ export function createRunner(options: RunnerOptions): Runner {
       return
     }
     if (settlement.kind === 'extraRun') {
-      refund(work, 'extra', (runs) => announceRelease(work.envelope, outcome, extraRunDelayMs(work, runs)))
+      refunds.extra(work, (delayMs) => announceRelease(work.envelope, outcome, delayMs))
       return
     }
     if (settlement.kind === 'release') {
@@ -306,7 +282,9 @@ export function createRunner(options: RunnerOptions): Runner {
     if (settled.kind === 'succeeded') timeouts?.succeeded()
     // Rejected messages bypass the timeout budget: a retry would not help.
     if (settled.kind === 'deadLettered' && outcome.kind === 'failed' && isKeptAlive(work, settled)) {
-      keepAlive(work, outcome)
+      options.onKeptAlive(work.envelope.message.id, settled)
+      tellError(work, outcome, 'retry')
+      refunds.keptAlive(work, outcome.retryAfterMs)
       return
     }
     if (settled.kind !== 'succeeded') {
@@ -468,16 +446,6 @@ export function createRunner(options: RunnerOptions): Runner {
       void inFreshContext(() => abandon(work, options))
     },
   }
-}
-
-function markReturning(work: HeldWork): void {
-  work.stage = 'settling'
-  work.isReturning = true
-}
-
-/** The backoff continues as if each extra run had used an attempt. */
-function extraRunDelayMs({ envelope, policy }: HeldWork, runs: number, askedMs?: number): number {
-  return delayOf(askedMs, envelope.attempt + runs - 1, policy)
 }
 
 /**

@@ -37,6 +37,30 @@ describe('during an outage of a handler dependency', () => {
     expect(skipped).toBeGreaterThan(1)
   })
 
+  it.each([
+    [1, 6],
+    [25_000, 3],
+  ])(
+    'extra runs wait for the backoff, or for a longer retryAfterMs: %i ms gives %i runs',
+    async (retryAfterMs, runs) => {
+      const { add, clock, processor } = bench()
+      await add(undefined, undefined)
+      let dispatches = 0
+      const subject = processor(
+        () => {
+          dispatches += 1
+          return { ...away, retryAfterMs }
+        },
+        { maxAttempts: 1, timeoutBudget: { max: 1 }, backoff: { jitter: 'none' } },
+      )
+      subject.start()
+      await clock.advance(60_000)
+      await subject.stop()
+      // The first message uses up the budget.
+      expect(dispatches - 1).toBe(runs)
+    },
+  )
+
   it('every message is dead-lettered after its last attempt if the timeout budget is off', async () => {
     const { add, clock, processor, storage } = bench()
     await add(...Array.from({ length: 20 }, () => undefined))

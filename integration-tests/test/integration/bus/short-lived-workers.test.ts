@@ -3,6 +3,7 @@ import { describe, expect, it, jest } from '@jest/globals'
 import { createBus, type BusOptions } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import { defineContract, defineHandler, failureOf, reject, silentLogger, type LogFields } from '@litebus/core'
+import { defineSaga } from '@litebus/saga'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import { until } from '../../../support/services/eventually.ts'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
@@ -81,6 +82,29 @@ describe.each(storageKinds)('in %s', (kind) => {
     },
   )
 
+  it.each([
+    [undefined, 'retention is not configured'],
+    [{ dedupRetentionMs: 0 }, 'lower retentionMs too'],
+  ])('the retention %j deletes no payload unasked, and causes a warning', async (given, text) => {
+    await using service = await openService()
+    const warnings: string[] = []
+    const bus = service.bus({
+      handlers: [recorder([])],
+      worker: { retention: given as never },
+      logger: { ...silentLogger, warn: (line) => void warnings.push(line) },
+    })
+    const runRetention = jest.spyOn(bus.storage.inbox, 'runRetention')
+    const { id } = await bus.send(job, 1)
+    await bus.drain()
+    await bus.drain()
+    expect([(await bus.storage.inbox.get(id))?.payload, runRetention.mock.calls.length > 0]).toEqual([
+      'stored',
+      given !== undefined,
+    ])
+    // Data in memory needs no retention.
+    expect(warnings).toEqual(kind === 'memory' && !given ? [] : [expect.stringContaining(text)])
+  })
+
   it('runOnce can be repeated, and leaves no instance or subscription in between', async () => {
     await using service = await openService()
     const seen: number[] = []
@@ -97,6 +121,35 @@ describe.each(storageKinds)('in %s', (kind) => {
     await sender.send(job, 3)
     await sender.runOnce()
     expect([seen, await transport.estimateDepth?.('job')]).toEqual([[1, 2], 1])
+  })
+
+  it('runOnce continues a saga from run to run, and deletes it after its end', async () => {
+    await using service = await openService()
+    const saga = defineSaga({
+      state: defineContract<number>({ name: 'sum', version: 1 }),
+      retentionMs: 1,
+      steps: ({ start, on }) => [
+        start(job, { key: () => 'k', handle: (n) => n }),
+        on(next, {
+          key: () => 'k',
+          handle(n, sum, instance) {
+            if (n === 0) instance.complete()
+            return sum + n
+          },
+        }),
+      ],
+    })
+    const bus = service.bus({ sagas: [saga] })
+    for (const contract of [job, next]) {
+      await bus.send(contract, 2)
+      await bus.runOnce()
+    }
+    expect((await bus.readSaga(saga, 'k'))?.state).toBe(4)
+    await bus.send(next, 0)
+    await until(async () => {
+      await bus.runOnce()
+      return (await bus.readSaga(saga, 'k')) === undefined
+    })
   })
 
   it('runOnce releases and reports a job that does not fit, whatever the graceMs', async () => {

@@ -86,9 +86,9 @@ export interface StatusCounts {
 
 /** What one retention run may delete. */
 export interface RetentionRequest {
-  /** Succeeded messages older than this lose their payload, in milliseconds. @defaultValue 7 days, at most `dedupRetentionMs` */
+  /** Succeeded messages older than this lose their payload, in milliseconds. @defaultValue 7 days */
   readonly retentionMs?: number
-  /** Their identity and key are deleted after this time, in milliseconds. @defaultValue 30 days */
+  /** Their identity and key are deleted after this time, in milliseconds, but not before the payload. @defaultValue 30 days */
   readonly dedupRetentionMs?: number
   /** Limit per run on payloads, and separately on identities. @defaultValue 10 000 */
   readonly limit?: number

@@ -78,6 +78,9 @@ export interface ServiceTopology {
   rebind?(): Promise<void>
   /** A value that changes with each new connection for publishing. Streams are then inspected before the next event. */
   connection?(): unknown
-  /** The number of readers of one of its sources, if the broker tells. Each calls it before it subscribes, and then periodically. */
-  countReaders?(source: string): Promise<number | undefined>
+  /**
+   * The number of readers of one of its sources, if the broker tells. Each calls it before it subscribes, and then periodically.
+   * After `stopping` has aborted, the caller is no longer counted, even if its transport stays open.
+   */
+  countReaders?(source: string, stopping?: AbortSignal): Promise<number | undefined>
 }

@@ -17,6 +17,9 @@ interface Registration {
   readonly awaitsTakeovers: boolean
 }
 
+/** Beyond this, a session loses the rows of the owners that its process has forgotten. Each `runOnce` adds some. */
+const maxRowsPerSession = '300'
+
 /**
  * Builds one process's statements on the owner table. Its sessions are numbered consecutively and a registration deletes
  * only earlier ones, so a statement that arrives late cannot undo a newer one. One that holds its lock proves the
@@ -48,6 +51,8 @@ export class OwnerTable {
         delete from ${owner} where ctid = any (array(
           select ctid from ${owner}
           where (session >= $1::bigint and session < $7::bigint and session is distinct from $3::bigint)
+            or (session = $2::bigint and owner <> all ($5::text[])
+              and (select count(*) from ${owner} where session = $2::bigint) > ${maxRowsPerSession})
             or missed_at + coalesce(timeout, '0') < clock_timestamp() - interval '1 day'
           for update skip locked))
       ) insert into ${owner} (owner, session, timeout, server_started_at)

@@ -110,7 +110,8 @@ export function amqpServiceTopology(
     ...streamMarks(description.service, onBroker),
     rebind: () => run('assert', { bindings: declarations.bindings }),
     connection: () => connection.current ?? Symbol('disconnected'),
-    countReaders: (source) => onBroker((driver) => countReaders(driver, source, wasApplied)),
+    countReaders: (source, stopping) =>
+      onBroker((driver) => countReaders(driver, source, wasApplied, stopping)),
   }
 }
 

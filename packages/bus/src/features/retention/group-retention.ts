@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Logger, MessageStore, RetentionRequest } from '@litebus/core'
-import { readRetention } from '@litebus/core/adapter'
+import { readRetention, warnOfProlongedRetention } from '@litebus/core/adapter'
 import { partDefaults } from '../../bus-options.ts'
 import type { Feature } from '../../feature.ts'
 import type { HandlerGroup } from '../../groups.ts'
@@ -23,11 +23,8 @@ export function createRetention<TTransaction>(
   const describe = () => longestRetention(plan, own)
   const hasWorkers = !options.sendOnly && options.handlers.length > 0
   const hasRelays = options.transport !== undefined && (plan.routed.length > 0 || plan.topology !== undefined)
-  const ofInbox = storeLoop(storage.inbox, hasWorkers && retentionOf(groups[0]))
-  const ofOutbox = storeLoop(
-    storage.outbox,
-    hasRelays && (options.relay?.retention ?? partDefaults.retention),
-  )
+  const ofInbox = storeLoop(storage.inbox, hasWorkers && { ...partDefaults, ...groups[0]?.options }.retention)
+  const ofOutbox = storeLoop(storage.outbox, hasRelays && { ...partDefaults, ...options.relay }.retention)
   if (own.length === 0 || options.sendOnly) return { describe, chores: retentionChores([ofInbox, ofOutbox]) }
   const ofGroups = groupLoops(plan, own)
   return {
@@ -37,6 +34,7 @@ export function createRetention<TTransaction>(
     background() {
       if (ofGroups === undefined)
         logger.warn('the retention of the default group applies to all groups: update the storage package')
+      for (const { retention } of ofGroups ?? []) warnOfProlongedRetention(retention, logger)
       return ofGroups && retentionPart('retention', plan, ofGroups)
     },
   }

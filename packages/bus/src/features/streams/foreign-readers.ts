@@ -10,15 +10,15 @@ const checksToConfirm = 4
 export function createReaderCheck(
   topology: ServiceTopology,
   findPeers: () => Promise<readonly ServiceInstance[]>,
-): () => Promise<Finding[]> {
+): (stopping: AbortSignal) => Promise<Finding[]> {
   const streaks = new Map<string, number>()
   let checks = 0
-  return async () => {
+  return async (stopping) => {
     checks += 1
     const isFirst = checks === 1
     const findings: Finding[] = []
     for (const source of topology.eventSources.concat(topology.commandSource ?? [])) {
-      const readers = (await topology.countReaders?.(source)) ?? 0
+      const readers = (await topology.countReaders?.(source, stopping)) ?? 0
       const others = isFirst ? readers : readers - 1
       const peers = others > 0 ? (await findPeers()).filter(({ groups }) => groups?.length !== 0).length : 0
       const streak = others > peers ? (streaks.get(source) ?? 0) + 1 : 0

@@ -169,10 +169,10 @@ export function createTopologyWatch<TTransaction>(
     mismatches = 0
     found.objects = []
   }
-  const checkSubscriptions = async (): Promise<void> => {
+  const checkSubscriptions = async (signal: AbortSignal): Promise<void> => {
     if (notes !== undefined && plan.handled.length > 0)
       found.abandoned = await findAbandonedStreams(plan, notes, logger)
-    found.readers = (await checkReaders?.()) ?? []
+    found.readers = (await checkReaders?.(signal)) ?? []
   }
   const run = async (signal: AbortSignal): Promise<void> => {
     for (let dueAt = clock.monotonic() + checkMs; ;) {
@@ -182,7 +182,7 @@ export function createTopologyWatch<TTransaction>(
       if (isDue) dueAt = clock.monotonic() + checkMs
       if (isDue || hasReconnected() || streams.some(({ waitMs }) => waitMs > 0)) await inspect().catch(skip)
       if (mayLook && (isDue || lacksStream())) await checkObjects().catch(skip)
-      if (isDue) await checkSubscriptions().catch(skip)
+      if (isDue) await checkSubscriptions(signal).catch(skip)
       logFindings()
     }
   }
@@ -192,7 +192,7 @@ export function createTopologyWatch<TTransaction>(
       await inspect()
       if (mayLook) await (mode === 'create' ? create() : topology.verify())
       if (lacksStream()) await inspect()
-      await checkSubscriptions().catch(skip)
+      await checkSubscriptions(signal).catch(skip)
       logFindings()
       void unrecorded(telemetry, () => run(signal))
     },

@@ -153,8 +153,22 @@ export function readPurge(
 export function readRetention(request: RetentionRequest = {}): Required<RetentionRequest> {
   const { options, faults } = resolveGroup('', request, retentionShape)
   refuse('retention', faults)
-  const { retentionMs = Math.min(options.retentionMs, options.dedupRetentionMs) } = request
-  return { ...options, retentionMs, dedupRetentionMs: Math.max(retentionMs, options.dedupRetentionMs) }
+  return { ...options, dedupRetentionMs: Math.max(options.retentionMs, options.dedupRetentionMs) }
+}
+
+/** Warns if the default `retentionMs` prolongs a given `dedupRetentionMs`. Shortening it unasked would delete payloads. */
+export function warnOfProlongedRetention(
+  retention: RetentionRequest | boolean | undefined,
+  logger: Logger,
+): void {
+  if (typeof retention !== 'object' || retention.retentionMs !== undefined) return
+  const { dedupRetentionMs = Infinity } = retention
+  const { retentionMs } = readRetention()
+  if (dedupRetentionMs < retentionMs)
+    logger.warn(
+      'dedupRetentionMs has no effect, because identities are kept as long as payloads: lower retentionMs too',
+      { dedupRetentionMs, retentionMs },
+    )
 }
 
 function storable(kind: 'list?' | 'text?'): DefaultedRule {
