@@ -24,7 +24,7 @@ export interface BusTransactions<TTransaction> {
   readonly current: () => TTransaction | undefined
   /** The transaction that started the calling code, even if it has ended. */
   readonly origin: () => TTransaction | undefined
-  /** Calls `undo` if a surrounding savepoint of `run` rolls back, before its caller continues. */
+  /** Calls `undo` if a surrounding transaction or savepoint rolls back, before the caller of `run` continues. */
   onRollback(undo: () => void): void
   /** Runs a handler in the scope of its transaction, if it has one. */
   runHandler(transaction: TTransaction | undefined, handle: () => HandlerReturn): HandlerReturn
@@ -39,7 +39,6 @@ interface Surrounding<TTransaction> {
   readonly isOfHandler: boolean
   /** The outcomes of its nested transactions. */
   readonly nested: Promise<boolean>[]
-  readonly onRollback?: (undo: () => void) => void
 }
 
 /** The commit waits for nested transactions, so the scope stays open as long: they may be waiting for one of its writes. */
@@ -64,13 +63,8 @@ export function createTransactions<TTransaction>(
   ): Promise<T> => {
     const opener = storage.transactions()
     const { promise: committed, resolve } = Promise.withResolvers<boolean>()
-    const undos: (() => void)[] = []
     const enter = (transaction: TTransaction, isNested: boolean): Promise<T> => {
-      const onRollback = (undo: () => void): void => {
-        undos.push(undo)
-        outer?.onRollback?.(undo)
-      }
-      const value = { transaction, isOfHandler: false, nested: [], ...(isNested && { onRollback }) }
+      const value = { transaction, isOfHandler: false, nested: [] }
       return scope.run({ value, committed, isNested, handle: transaction }, () =>
         withNested(value.nested, work(transaction)),
       )
@@ -82,15 +76,7 @@ export function createTransactions<TTransaction>(
       )
     if (nested !== undefined) outer?.nested.push(committed)
     const running = nested ?? opener.transaction((transaction) => enter(transaction, false))
-    resolve(
-      running.then(
-        () => true,
-        () => {
-          for (const undo of undos) undo()
-          return false
-        },
-      ),
-    )
+    running.then(resolve.bind(undefined, true), resolve.bind(undefined, false))
     return running
   }
   const run: BusTransactions<TTransaction>['run'] = async (work, options) => {
@@ -104,7 +90,7 @@ export function createTransactions<TTransaction>(
     run: (work, options) => toCaller(run(work, options)),
     current: () => scope.current()?.transaction,
     origin: () => scope.origin()?.transaction,
-    onRollback: (undo) => scope.current()?.onRollback?.(undo),
+    onRollback: scope.onRollback,
     runHandler(transaction, handle) {
       const committed = commitOf(transaction)
       if (transaction === undefined || committed === undefined) return handle()

@@ -28,6 +28,8 @@ export interface TransactionScope<TValue> {
   origin(): TValue | undefined
   /** Whether that transaction, or one around it, has rolled back. */
   hasRolledBack(): boolean
+  /** Calls `undo` if that transaction, or one around it, rolls back. */
+  readonly onRollback: (undo: () => void) => void
   /**
    * Calls `write` at once with the value of the surrounding transaction. If that is ending, its outcome is awaited first.
    * After a commit there is no value.
@@ -92,12 +94,14 @@ export function createTransactionScope<TValue>(clock: Clock, logger: Logger): Tr
       )
     return write(undefined)
   }
-  /** Registers with the savepoint of the calling code, if that is in the transaction. */
-  const onRollback = (transaction: Frame<TValue>, undo: () => void): void => {
-    const calling = uncommitted()
-    const around = calling.includes(transaction) ? calling : uncommitted(transaction)
+  const onRollback = (undo: () => void, around = uncommitted()): void => {
     if (around.some(isRolledBack)) undo()
     else around[0]?.undos.push(undo)
+  }
+  /** Registers with the savepoint of the calling code, if that is in the transaction. */
+  const onRollbackOf = (transaction: Frame<TValue>, undo: () => void): void => {
+    const calling = uncommitted()
+    onRollback(undo, calling.includes(transaction) ? calling : uncommitted(transaction))
   }
   /** The writes of a released savepoint roll back with the transaction around it. */
   const passOnUndos = (frame: Frame<TValue>): void => {
@@ -124,7 +128,7 @@ export function createTransactionScope<TValue>(clock: Clock, logger: Logger): Tr
         }),
       }
       if (isNested !== true && Object(handle) === handle)
-        announceRollbacks(handle as object, onRollback.bind(undefined, frame))
+        announceRollbacks(handle as object, onRollbackOf.bind(undefined, frame))
       try {
         return await frames.run(frame, work)
       } finally {
@@ -138,6 +142,7 @@ export function createTransactionScope<TValue>(clock: Clock, logger: Logger): Tr
     },
     origin: () => frames.getStore()?.value,
     hasRolledBack: () => uncommitted().some(isRolledBack),
+    onRollback,
     join,
   }
 }
