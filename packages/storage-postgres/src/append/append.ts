@@ -63,7 +63,7 @@ export async function appendNew(
 ): Promise<readonly AppendResult[] | undefined> {
   assertStorable(messages)
   const { values } = appendCall(messages, { inCommitOrder })
-  const answer = await call(write, axis, { name: 'append_new', values })
+  const answer = await write(...sqlOf(axis, { name: 'append_new', values }))
   if (answer === answers.needsTransaction || answer === answers.mustWait) return undefined
   const slots = messages.map((_, slot) => slot)
   if (answer.startsWith(answers.lockedByOthers)) throw inFlight(answer.slice(1), { slots, messages })
@@ -186,9 +186,9 @@ async function insert({ context, messages, results }: Progress, slots: readonly 
   const [only] = batch
   const first =
     only !== undefined && batch.length === 1 ? appendOneCall(only, context) : appendCall(batch, context)
-  let answer = await call(write, axis, first)
+  let answer = await write(...sqlOf(axis, first))
   if (answer === answers.mustWait)
-    answer = await call(write, axis, appendCall(batch, { ...context, waits: true }))
+    answer = await write(...sqlOf(axis, appendCall(batch, { ...context, waits: true })))
   if (answer.startsWith(answers.lockedByOthers)) throw inFlight(answer.slice(1), { slots, messages })
   const [created, list] = answer.split(':')
   const createdAt = new Date(Number(created))
@@ -203,10 +203,10 @@ async function insert({ context, messages, results }: Progress, slots: readonly 
   return written
 }
 
-function call(write: Write, axis: AxisNames, { name, values }: AppendCall): Promise<string> {
+function sqlOf(axis: AxisNames, { name, values }: AppendCall): Parameters<Write> {
   // What a batch has written may have to be undone.
   const marks = !name.startsWith('append_one')
-  return write(`${axis.fn(name)}(${placeholders[values.length] ?? ''})`, values, { marks })
+  return [`${axis.fn(name)}(${placeholders[values.length] ?? ''})`, values, { marks }]
 }
 
 /** Placeholder lists (`$1, $2, …`) indexed by argument count; no function takes more. */

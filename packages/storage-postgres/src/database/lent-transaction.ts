@@ -92,7 +92,6 @@ export function lendTransaction(
     }
   }
   const sendInTurn = (values: readonly unknown[]): unknown => {
-    if (nested === undefined && queue.running === undefined) return queue.query(values)
     const send = async (): Promise<unknown> => await queue.query(values)
     const answer = nested?.admit(send) ?? send()
     const [first] = values
@@ -105,7 +104,8 @@ export function lendTransaction(
       onLate()
       return refuse(values, new LentTransactionOver(readAfterwards))
     }
-    const answer = sendInTurn(values)
+    const mustWait = nested !== undefined || queue.running !== undefined
+    const answer = mustWait ? sendInTurn(values) : queue.query(values)
     if (!isPromise(answer)) return answer
     underWay.add(answer)
     answer.then(
