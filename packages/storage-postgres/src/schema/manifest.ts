@@ -18,11 +18,16 @@ export async function readManifest(
 
 /** The statement that stores the manifest of the last of these migrations. It has no parameters, so it can be printed. */
 export function storeManifestSql(names: Names, migrations: readonly Migration[]): string {
-  const values = manifestArguments(names, migrations)
-  const query = manifestSql.replace(/\$(\d)/gu, (_, position) => literal(values[Number(position) - 1] ?? ''))
+  const query = withManifestArguments(manifestSql, names, migrations)
   return `update ${names.migration} set manifest = (
 select pg_catalog.json_object_agg(m.name, m.definition)::text from (${query}) m(name, definition)
 ) where version = ${String(migrations.at(-1)?.version)}`
+}
+
+/** Replaces the parameters of a query by the {@link manifestArguments}. */
+export function withManifestArguments(query: string, names: Names, migrations: readonly Migration[]): string {
+  const values = manifestArguments(names, migrations)
+  return query.replace(/\$(\d)/gu, (_, position) => literal(values[Number(position) - 1] ?? ''))
 }
 
 /** Schema, table prefix, and the patterns of the unprefixed names of relations and functions. */
@@ -54,6 +59,9 @@ export function compareManifests(
 
 /** Whether a relation `c` has one of the names in {@link manifestArguments}. */
 export const ownNames = 'left(c.relname, length($2)) = $2 and substr(c.relname, length($2) + 1) ~ $3'
+
+/** The same for a function `p`. */
+export const ownFunctionNames = 'left(p.proname, length($2)) = $2 and substr(p.proname, length($2) + 1) ~ $4'
 
 const manifestSql = `
 with own as (
@@ -88,5 +96,5 @@ union all
 select 'function ' || p.proname || '(' || pg_catalog.pg_get_function_identity_arguments(p.oid) || ')',
   md5(p.prosrc || coalesce(array_to_string(p.proconfig, ','), ''))
 from pg_catalog.pg_proc p join pg_catalog.pg_namespace n on n.oid = p.pronamespace
-where n.nspname = $1 and left(p.proname, length($2)) = $2 and substr(p.proname, length($2) + 1) ~ $4
+where n.nspname = $1 and ${ownFunctionNames}
 order by 1`

@@ -11,6 +11,7 @@ import { refuseCitusWorker } from './citus.ts'
 import { keepTablesLocal } from './current/citus-marker.ts'
 import { compareManifests, readManifest, storeManifestSql } from './manifest.ts'
 import { readInstalled, versionFault } from './installed.ts'
+import { keepOwnerSql } from './keep-owner.ts'
 import { migrations as released, type Migration } from './migrations.ts'
 import { literal, type Names } from './names.ts'
 import { repairSequences, sequenceFaults } from './sequences.ts'
@@ -183,6 +184,7 @@ end $litebus$`,
       ...(migration.version > restored ? migration.statements(names) : []),
       recordSql(migrations, migration, names),
     ]),
+    ...(recorded + restored > 0 ? [keepOwnerSql(names, migrations)] : []),
     // One manifest per version, since each package validates only the objects that it knows.
     ...migrations.map((_, index) => storeManifestSql(names, migrations.slice(0, index + 1))),
   ]

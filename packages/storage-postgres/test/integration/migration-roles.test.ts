@@ -1,0 +1,60 @@
+import { expect, it } from '@jest/globals'
+import { silentLogger, systemClock, uuidV7 } from '@litebus/core'
+import pg from 'pg'
+import { createDatabase } from '../../src/database/database.ts'
+import { postgresStorage } from '../../src/index.ts'
+import { migrations } from '../../src/schema/migrations.ts'
+import { namesOf } from '../../src/schema/names.ts'
+import { createSchemaManager } from '../../src/schema/schema-manager.ts'
+import { databaseUrl, freshSchema } from '../postgres-fixture.ts'
+
+it.each([
+  { by: 'a superuser', rights: 'superuser', mayCreate: false, isScript: false, ownsAll: true },
+  { by: 'a member of its role, with a script', rights: '', mayCreate: true, isScript: true, ownsAll: true },
+  { by: 'the only role that may create', rights: '', mayCreate: false, isScript: false, ownsAll: false },
+])(
+  'an application keeps its rights in an upgrade by $by',
+  async ({ rights, mayCreate, isScript, ownsAll }) => {
+    await using scope = new AsyncDisposableStack()
+    const schema = freshSchema()
+    const [app, admin] = [`${schema}_App`, `${schema}_admin`]
+    const poolOf = (role: string) =>
+      scope.adopt(new pg.Pool({ connectionString: databaseUrl(), options: `-c role=${role}` }), (pool) =>
+        pool.end(),
+      )
+    const root = poolOf('none')
+    await root.query(`create role "${app}"; create role ${admin} ${rights} in role "${app}";
+    create schema ${schema} authorization ${admin}; grant all on schema ${schema} to "${app}";
+    alter default privileges for role ${admin} revoke execute on functions from public`)
+    scope.defer(
+      async () =>
+        void (await root.query(`drop owned by ${admin}, "${app}" cascade; drop role ${admin}, "${app}"`)),
+    )
+    const [pool, adminPool] = [poolOf(app), poolOf(admin)]
+    const limits = { connectTimeoutMs: 60_000, statementTimeoutMs: 60_000 }
+    const database = createDatabase({ pool, clock: systemClock, logger: silentLogger, ...limits })
+    await createSchemaManager(database, namesOf(schema, ''), migrations.slice(0, 3)).migrate()
+    if (!mayCreate) await root.query(`revoke create on schema ${schema} from "${app}"`)
+    await adminPool.query(`create table ${schema}.salaries ()`)
+
+    const { schema: manager } = scope.use(postgresStorage({ pool: adminPool, schema, listen: false }))
+    await (isScript ? adminPool.query(await manager.sql()) : manager.migrate())
+
+    const storage = scope.use(postgresStorage({ pool, schema, listen: false }))
+    expect(await storage.schema.validate()).toEqual({ valid: true, faults: [] })
+    await storage.inbox.append([
+      { id: uuidV7(), contractName: 'a', contractVersion: 1, body: Buffer.from('{}') },
+    ])
+    expect(
+      (await storage.inbox.lease({ owner: 'w', limit: 1, leaseMs: 1000, maxAttempts: 1 })).envelopes,
+    ).toHaveLength(1)
+    const { rows } = await pool.query<{ name: string; usable: boolean }>(
+      `select relname as name, has_table_privilege(oid, 'delete') as usable from pg_class where relowner = $1::regrole and relkind = 'r'
+      union all select proname, has_function_privilege(oid, 'execute') from pg_proc where proowner = $1::regrole`,
+      [admin],
+    )
+    expect(ownsAll ? rows : rows.filter(({ usable }) => !usable)).toEqual([
+      { name: 'salaries', usable: false },
+    ])
+  },
+)
