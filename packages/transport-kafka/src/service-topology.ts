@@ -68,8 +68,8 @@ export function kafkaServiceTopology(
   const describe = (topic: string): Promise<readonly DescribedPartition[] | undefined> =>
     driver.describeTopic(topic).catch(explain('Describe', topic))
   const createReplicated = async (topic: string): Promise<void> => {
-    const brokers = (await driver.ping().catch(() => undefined)) ?? Number.POSITIVE_INFINITY
-    for (const replication of replications.filter(({ replicationFactor }) => replicationFactor <= brokers)) {
+    // Clients see only the brokers that are up, but the controller also assigns replicas to one that is restarting.
+    for (const replication of replications) {
       try {
         await driver.createTopic(topic, { numPartitions: partitions, ...replication })
         return

@@ -2,7 +2,7 @@ import type { Finding } from '@litebus/core/adapter'
 import { unsafeResource } from '@litebus/core/internal'
 import type { DescribedPartition, KafkaDriver } from './driver.ts'
 
-/** The settings of a topic that can lose records, as far as the client can read them. */
+/** The settings of a topic that can lose or stop records, as far as the client can read them. */
 export async function topicFindings(
   driver: Pick<KafkaDriver, 'topicSetting' | 'ping'>,
   name: string,
@@ -14,11 +14,20 @@ export async function topicFindings(
   const leaders = new Set(partitions.map(({ leader }) => leader).filter((leader) => leader >= 0))
   const brokers = (await driver.ping().catch(() => undefined)) ?? leaders.size
   const findings: Finding[] = []
-  if (brokers > 1 && partitions.some(({ replicas }) => replicas === 1))
+  const fewestReplicas = Math.min(...partitions.map(({ replicas = Infinity }) => replicas))
+  if (brokers > 1 && fewestReplicas === 1)
     findings.push(
       unsafeResource(
         topic,
         'has one replica, so its messages stop or are lost with one broker',
+        'Add replicas with kafka-reassign-partitions.',
+      ),
+    )
+  if (fewestReplicas > 1 && fewestReplicas <= Number(await setting('min.insync.replicas')))
+    findings.push(
+      unsafeResource(
+        topic,
+        `needs all of its ${String(fewestReplicas)} replicas for min.insync.replicas, so publishing stops with one broker`,
         'Add replicas with kafka-reassign-partitions.',
       ),
     )

@@ -36,9 +36,10 @@ describe('the topology of a service on Kafka', () => {
     })
   })
 
-  test('asks for three replicas, and for fewer if the cluster refuses', async () => {
+  test('asks for three replicas even while a broker is down, and for fewer if the cluster refuses', async () => {
     const asked: unknown[] = []
     await using transport = answering(0, {
+      describeCluster: () => Promise.resolve({ brokers: [1, 2] }),
       createTopics({ topics }: { topics: { replicationFactor?: number }[] }) {
         asked.push(topics[0]?.replicationFactor)
         return createTopicsResponse.parse({ topicErrors: [{ topic: 'orders.events', errorCode: 38 }] })
@@ -70,6 +71,12 @@ describe('the topology of a service on Kafka', () => {
     settings['cleanup.policy'] = 'delete'
     await topology.verify()
     expect(topology.findings?.()).toHaveLength(2)
+    partitions[0]?.replicas.push(2)
+    await topology.verify()
+    expect(JSON.stringify(topology.findings?.())).toContain('needs all of its 2 replicas')
+    partitions[0]?.replicas.push(3)
+    await topology.verify()
+    expect(topology.findings?.()).toHaveLength(1)
   })
 
   test('refuses two subscribers of a stream on one transport', async () => {
