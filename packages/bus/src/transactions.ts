@@ -1,6 +1,6 @@
 import { ArgumentError, type HandlerContext, type HandlerReturn } from '@litebus/core'
 import { isolateLogger, optionFaults, toCaller } from '@litebus/core/adapter'
-import { commitOf, createLogThrottle, createTransactionScope } from '@litebus/core/internal'
+import { commitOf, createLogThrottle, createTransactionScope, stackFrames } from '@litebus/core/internal'
 import type { OutgoingMessage, ResolvedBusOptions, SendMiddleware } from './bus-options.ts'
 import type { CompleteStorage } from './storage.ts'
 
@@ -8,7 +8,8 @@ import type { CompleteStorage } from './storage.ts'
 export interface TransactionOptions {
   /**
    * Commits on its own, even inside another transaction or a transactional handler. It then takes a second connection.
-   * @defaultValue false
+   * With `false`, it is a savepoint there.
+   * @defaultValue false, with a warning at the first savepoint
    */
   readonly independent?: boolean
 }
@@ -60,6 +61,7 @@ export function createTransactions<TTransaction>(
   const begin = <T>(
     work: (transaction: TTransaction) => Promise<T>,
     outer?: Surrounding<TTransaction>,
+    isNestingExpected = false,
   ): Promise<T> => {
     const opener = storage.transactions()
     const { promise: committed, resolve } = Promise.withResolvers<boolean>()
@@ -74,6 +76,11 @@ export function createTransactions<TTransaction>(
       logger.warn(
         'a nested bus.transaction commits on its own, because the storage has no savepoints: update the storage package',
       )
+    if (nested !== undefined && !isNestingExpected && once('nested') > 0)
+      logger.warn(
+        'a nested bus.transaction is a savepoint: it rolls back with the outer transaction, in which its SET LOCAL and SET ROLE stay in effect; pass { independent: false } to confirm this, or { independent: true } to commit on its own',
+        stackFrames(new Error('nested')),
+      )
     if (nested !== undefined) outer?.nested.push(committed)
     const running = nested ?? opener.transaction((transaction) => enter(transaction, false))
     running.then(resolve.bind(undefined, true), resolve.bind(undefined, false))
@@ -84,7 +91,10 @@ export function createTransactions<TTransaction>(
     const faults =
       typeof options === 'object' ? optionFaults('', options, { shape: { independent: 'boolean?' } }) : []
     if (faults.length > 0) throw new ArgumentError(faults.join('; '))
-    return options?.independent === true ? begin(work) : scope.join((outer) => begin(work, outer))
+    const independent = options?.independent
+    return independent === true
+      ? begin(work)
+      : scope.join((outer) => begin(work, outer, independent === false))
   }
   return {
     run: (work, options) => toCaller(run(work, options)),

@@ -57,6 +57,18 @@ async function open(kind: string, { requireTransaction = false, without = {} } =
   }
 }
 
+it('warns once of a nested transaction that does not say whether it is independent', async () => {
+  await using bus = await open('memory')
+  const nest = (options?: object) => bus.transaction(() => bus.transaction(() => bus.emit('a'), options))
+  for (const independent of [true, false]) await nest({ independent })
+  expect(bus.warn).not.toHaveBeenCalled()
+  await nest()
+  await nest({})
+  expect(bus.warn.mock.calls).toEqual([
+    [expect.stringContaining('SET LOCAL'), { stack: expect.stringContaining('transaction-scope.test.ts') }],
+  ])
+})
+
 describe.each(['memory', 'PostgreSQL'])('in %s', (kind) => {
   it('code that outlives a rollback cannot write for a minute, unless it asks for independence', async () => {
     await using bus = await open(kind)
