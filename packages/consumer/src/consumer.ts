@@ -104,7 +104,7 @@ export function createConsumer<TTransaction = unknown>(given: ConsumerOptions<TT
   }
   const context: Omit<ConsumeContext, 'takenAtMs'> = {
     options,
-    cipher: cipherOf(options.encryption, options.clock),
+    cipher: cipherOf(options.encryption, options.clock).logTo(options.logger),
     retry: resolveRetryProfile(options.retry),
     handlers,
     dedup: stored && createDeduplication({ ...stored, options, handlers, stopping }),

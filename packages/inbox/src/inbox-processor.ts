@@ -151,7 +151,7 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
     givenUp,
     telemetry: isolateTelemetry(telemetry),
   })
-  const cipher = cipherOf(options.encryption, clock)
+  const cipher = cipherOf(options.encryption, clock).logTo(logger)
   const dispatcher = createHandlerDispatcher({
     steps: createDispatchSteps(store, registry.contracts, cipher, givenUp),
     registry,

@@ -313,7 +313,9 @@ export function resolveIngressOptions(given: IngressOptions): ResolvedIngressOpt
     given.maxInFlightMessages === undefined && options.batch === undefined && hasDeliveriesToSpare(options)
   const resolved: ResolvedIngressOptions = {
     ...options,
-    cipher: cipherOf(checks.faults.length === 0 ? options.encryption : undefined, options.clock),
+    cipher: cipherOf(checks.faults.length === 0 ? options.encryption : undefined, options.clock).logTo(
+      options.logger,
+    ),
     trustTenant: options.trustTenant || options.trustApplicationHeaders,
     maxInFlightIfSmall: followsBodies ? largestPrefetch : undefined,
     batchesByItself: options.batch === undefined,

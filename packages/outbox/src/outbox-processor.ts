@@ -116,7 +116,7 @@ export function createOutboxProcessor<TTransaction>(given: OutboxProcessorOption
   warnOfUndefinedProcessorFilters('outbox processor', given)
   if (transport === undefined) return createProcessor({ ...tuning, dispatcher: dispatcher as Dispatcher })
 
-  const cipher = cipherOf(tuning.encryption, tuning.clock)
+  const cipher = cipherOf(tuning.encryption, tuning.clock).logTo(tuning.logger)
   return createProcessor({
     ...tuning,
     ...(tuning.encryption && { encryption: cipher }),

@@ -3,11 +3,18 @@ import { cipherOf } from '@litebus/core/internal'
 import type { Feature } from '../../feature.ts'
 import type { BusPlan } from '../../plan.ts'
 
-/** Checks the keys at start. Writers and processors encrypt by themselves, since they also run without a bus. */
+/** Checks the keys at start and for health. Writers and processors encrypt by themselves, since they also run without a bus. */
 export function createEncryption<TTransaction>(
   { options: { encryption } }: BusPlan<TTransaction>,
   logger: Logger,
 ): Feature<TTransaction> {
   if (encryption === undefined) return {}
-  return { startCheck: { name: 'encryption', start: () => cipherOf(encryption).verify(logger) } }
+  const cipher = cipherOf(encryption).logTo(logger)
+  return {
+    startCheck: {
+      name: 'encryption',
+      start: () => cipher.verify(logger),
+      probe: () => (cipher.hasStaleKeys ? 'degraded' : undefined),
+    },
+  }
 }

@@ -7,6 +7,7 @@ import type { NewMessage } from '../../api/messages/new-message.ts'
 import { errorText } from '../policies/error-text.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { Logger } from '../../ports/logger.ts'
+import { isolateLogger } from '../../util/logging/isolate.ts'
 import { systemClock } from '../../util/time/system-clock.ts'
 import { clearBodies } from './body-digest.ts'
 import { altered, type DataKey } from './data-key.ts'
@@ -34,7 +35,7 @@ export function cipherOf(
   clock: Clock = systemClock,
   briefMs = 1000,
 ): Cipher {
-  return isCipher(options) ? options : new Cipher(options, createKeyCache(options.keys, clock, briefMs))
+  return isCipher(options) ? options : new Cipher(options, createKeyCache(options, clock, briefMs))
 }
 
 function isCipher(options: EncryptionOptions): options is Cipher {
@@ -52,17 +53,28 @@ export class Cipher implements EncryptionOptions {
   /** Empty, so that printed options show no keys. */
   readonly keys: EncryptionOptions['keys'] = {}
   readonly #options: EncryptionOptions
-  readonly #key: KeyCache
+  readonly #cache: KeyCache
 
   constructor(options: EncryptionOptions, cache: KeyCache) {
     this.#options = options
-    this.#key = cache
+    this.#cache = cache
     Object.defineProperty(this, cipherBrand, { value: true })
   }
 
   /** Whether it encrypts new messages. */
   get encrypts(): boolean {
     return this.#options.currentKey !== undefined
+  }
+
+  /** Whether keys are in use that their provider fails to refresh. */
+  get hasStaleKeys(): boolean {
+    return this.#cache.hasStaleKeys()
+  }
+
+  /** Logs failed refreshes. If components share the cipher, the first logger stays. */
+  logTo(logger: Logger): this {
+    this.#cache.logger ??= isolateLogger(logger)
+    return this
   }
 
   /**
@@ -72,7 +84,7 @@ export class Cipher implements EncryptionOptions {
    */
   async verify(logger: Logger): Promise<void> {
     const ids = [this.#options.currentKey, this.#options.identityKey].filter((id) => typeof id === 'string')
-    for (const result of await Promise.allSettled(ids.map(async (id) => this.#key(id, 'full')))) {
+    for (const result of await Promise.allSettled(ids.map(async (id) => this.#cache.get(id, 'full')))) {
       if (result.status === 'fulfilled') continue
       const { cause } = result.reason as Error
       if (isLiteBusError(cause, 'OPTIONS_INVALID')) throw cause
@@ -84,16 +96,18 @@ export class Cipher implements EncryptionOptions {
   keyFor(tenantId: string | undefined, patience: Patience = 'full'): DataKey | undefined | Promise<DataKey> {
     const { currentKey } = this.#options
     if (typeof currentKey !== 'function')
-      return currentKey === undefined ? undefined : this.#key(currentKey, patience)
+      return currentKey === undefined ? undefined : this.#cache.get(currentKey, patience)
     const id = currentKey(tenantId === '' ? undefined : tenantId)
     const fault = keyIdFault('currentKey', id)
     if (fault !== undefined) throw new OptionsError('encryption', [fault])
-    return this.#key(id, patience)
+    return this.#cache.get(id, patience)
   }
 
   /** A digest under the identity key. Requires {@link Cipher.encrypts}. */
   digest(scope: string, content: Content): string | Promise<string> {
-    return andThen(this.#key(this.#options.identityKey ?? '', 'full'), (key) => key.digest(scope, content))
+    return andThen(this.#cache.get(this.#options.identityKey ?? '', 'full'), (key) =>
+      key.digest(scope, content),
+    )
   }
 
   /** Encrypts the body of a message that has its id. */
@@ -167,7 +181,7 @@ export class Cipher implements EncryptionOptions {
   #keyOf(envelope: Content, patience: Patience): DataKey | Promise<DataKey> {
     const id = keyIdOf(envelope)
     if (id === undefined) throw altered()
-    return this.#key(id, patience)
+    return this.#cache.get(id, patience)
   }
 
   async #decryptReport(body: Uint8Array, reported: MessageContent, patience: Patience): Promise<Decrypted> {

@@ -1,5 +1,5 @@
 import { optional, type DefaultedRule, type OptionShape } from '../../util/options/option-rules.ts'
-import { optionFaults } from '../../util/options/read-options.ts'
+import { optionFaults, rangeFaults } from '../../util/options/read-options.ts'
 import { keyIdPattern } from './envelope.ts'
 
 /** 32 random bytes, or their Base64 text. */
@@ -20,6 +20,11 @@ export interface EncryptionOptions {
   readonly identityKey?: string
   /** Dead-letters deliveries in clear text, unless their contract has `clearOnBroker`. @defaultValue false */
   readonly requireEncrypted?: boolean
+  /**
+   * How long a fetched key stays in use if it cannot be refreshed, in milliseconds; at least 1000.
+   * @defaultValue no limit
+   */
+  readonly maxKeyAgeMs?: number
 }
 
 const shape: OptionShape<EncryptionOptions> = {
@@ -27,6 +32,7 @@ const shape: OptionShape<EncryptionOptions> = {
   currentKey: 'any?',
   identityKey: 'text?',
   requireEncrypted: 'boolean?',
+  maxKeyAgeMs: optional.duration(undefined, { min: 1000 }),
 }
 
 /** Marks options that have become a `Cipher`, so that the parts of a bus share its keys. */
@@ -50,6 +56,7 @@ function faultsOf(given: EncryptionOptions): readonly string[] {
     typeof keys === 'function'
       ? []
       : Object.entries(keys).map(([id, key]) => keyIdFault('keys', id) ?? keyFault(id, key))
+  faults.push(...rangeFaults('encryption.', given, shape))
   // An unset environment variable must not switch encryption off.
   if (!('currentKey' in given)) return faults.filter((fault) => fault !== undefined)
   const named = { identityKey, ...(typeof currentKey !== 'function' && { currentKey }) }

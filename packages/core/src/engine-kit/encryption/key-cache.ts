@@ -1,13 +1,17 @@
-import { errorType } from '../../api/errors/error-type.ts'
+import { errorFields, errorType } from '../../api/errors/error-type.ts'
 import { OptionsError } from '../../api/errors/errors.ts'
 import { inFreshContext } from '../../api/handlers/fresh-context.ts'
 import type { Clock } from '../../ports/clock.ts'
+import type { Logger } from '../../ports/logger.ts'
+import { createLogThrottle } from '../../util/logging/log-throttle.ts'
 import { withTimeout } from '../../util/time/with-timeout.ts'
 import { DataKey, keyUnavailable } from './data-key.ts'
 import { keyFault, type EncryptionOptions } from './encryption-options.ts'
 
 const refreshMs = 5 * 60_000
 const retryMs = 1000
+/** Fetches back off only while the cached key is usable, so that no work waits longer. */
+const longestRetryMs = 60_000
 const timeoutMs = 10_000
 const maxKeys = 10_000
 /** While the provider is slow, processors start no more fetches than this. */
@@ -16,16 +20,39 @@ const maxFetches = 100
 /** `brief` is for processors, which can release a message and run others meanwhile. */
 export type Patience = 'brief' | 'full'
 
-/** Returns a known key synchronously. Otherwise the promise rejects with `keyUnavailable`, unless the key arrives. */
-export type KeyCache = (id: string, patience: Patience) => DataKey | Promise<DataKey>
+/** The keys of a cipher. */
+export interface KeyCache {
+  /** Returns a known key synchronously. Otherwise the promise rejects with `keyUnavailable`, unless the key arrives. */
+  readonly get: (id: string, patience: Patience) => DataKey | Promise<DataKey>
+  /** Whether the latest refresh of some key has failed, within the last five minutes. */
+  readonly hasStaleKeys: () => boolean
+  /** Receives the failures of refreshes, which no caller sees. */
+  logger?: Logger
+}
+
+interface CachedKey {
+  readonly key: DataKey
+  readonly fetchedAt: number
+  failedRefreshes: number
+  lastFailureAt: number
+}
 
 /** Asks the provider once for all callers, and refreshes keys in the background. A fetch is slow after `briefMs`. */
-export function createKeyCache(keys: EncryptionOptions['keys'], clock: Clock, briefMs: number): KeyCache {
+export function createKeyCache(
+  { keys, maxKeyAgeMs = Infinity }: EncryptionOptions,
+  clock: Clock,
+  briefMs: number,
+): KeyCache {
   if (typeof keys !== 'function') {
     const fixed = new Map(Object.entries(keys).map(([id, key = '']) => [id, new DataKey(id, key)]))
-    return (id) => fixed.get(id) ?? Promise.reject(keyUnavailable(id, 'none'))
+    return {
+      get: (id) => fixed.get(id) ?? Promise.reject(keyUnavailable(id, 'none')),
+      hasStaleKeys: () => false,
+    }
   }
-  const known = new Map<string, { readonly key: DataKey; readonly until: number }>()
+  const freshMs = Math.min(refreshMs, maxKeyAgeMs / 2)
+  const throttle = createLogThrottle(clock, longestRetryMs)
+  const known = new Map<string, CachedKey>()
   /** Apart from the keys, so that unknown ids from a broker evict none. */
   const failed = new Map<string, { readonly error: Error; readonly until: number }>()
   const fetches = new Map<string, Record<Patience, Promise<DataKey>>>()
@@ -54,13 +81,36 @@ export function createKeyCache(keys: EncryptionOptions['keys'], clock: Clock, br
         new OptionsError('encryption', [fault]),
       )
     const key = new DataKey(id, answer ?? '')
-    keep(known, id, { key, until: clock.monotonic() + refreshMs })
+    keep(known, id, { key, fetchedAt: clock.monotonic(), failedRefreshes: 0, lastFailureAt: -Infinity })
     return key
+  }
+  /** Records and logs the failure if it is that of a refresh. Returns the delay before the next fetch. */
+  const onFailure = (id: string, error: unknown): number => {
+    const cached = known.get(id)
+    if (cached === undefined) return retryMs
+    cached.lastFailureAt = clock.monotonic()
+    const ageMs = cached.lastFailureAt - cached.fetchedAt
+    const count = throttle()
+    if (count > 0)
+      cache.logger?.warn(
+        'an encryption key cannot be refreshed: it stays in use until encryption.maxKeyAgeMs or a restart; repair the provider, or let it return undefined for a revoked key',
+        {
+          keyId: id,
+          ageMs: Math.round(ageMs),
+          count,
+          ...errorFields(error),
+        },
+      )
+    return Math.min(
+      retryMs * 2 ** cached.failedRefreshes++,
+      longestRetryMs,
+      Math.max(retryMs, maxKeyAgeMs - ageMs),
+    )
   }
   const fetch = (id: string): Record<Patience, Promise<DataKey>> => {
     const full = ask(id)
       .catch((error: unknown) => {
-        keep(failed, id, { error: error as Error, until: clock.monotonic() + retryMs })
+        keep(failed, id, { error: error as Error, until: clock.monotonic() + onFailure(id, error) })
         throw error
       })
       .finally(() => {
@@ -76,19 +126,29 @@ export function createKeyCache(keys: EncryptionOptions['keys'], clock: Clock, br
     fetches.set(id, started)
     return started
   }
-  return (id, patience) => {
+  const get: KeyCache['get'] = (id, patience) => {
     const now = clock.monotonic()
     const cached = known.get(id)
-    if (cached !== undefined && now < cached.until) return cached.key
+    const ageMs = now - (cached?.fetchedAt ?? -Infinity)
+    const usable = ageMs < maxKeyAgeMs ? cached?.key : undefined
+    if (usable !== undefined && ageMs < freshMs) return usable
     const failure = failed.get(id)
-    if (failure !== undefined && now < failure.until) return cached?.key ?? Promise.reject(failure.error)
+    if (failure !== undefined && now < failure.until) return usable ?? Promise.reject(failure.error)
     if (patience === 'brief' && slow.size > 0) {
       if (!fetches.has(id) && fetches.size < maxFetches) fetch(id)
-      return cached?.key ?? Promise.reject(tooSlow(id))
+      return usable ?? Promise.reject(tooSlow(id))
     }
     const fetching = fetches.get(id) ?? fetch(id)
-    return cached?.key ?? fetching[patience]
+    return usable ?? fetching[patience]
   }
+  const cache: KeyCache = {
+    get,
+    hasStaleKeys() {
+      const since = clock.monotonic() - refreshMs
+      return [...known.values()].some(({ lastFailureAt }) => lastFailureAt > since)
+    },
+  }
+  return cache
 }
 
 function tooSlow(id: string): Error {

@@ -138,7 +138,7 @@ export function createMessageWriter<TTransaction>(
     registry: createContractRegistry(contracts),
     maxMessageBytes,
     allowUnknownContracts: options.allowUnknownContracts,
-    encryption: options.encryption && cipherOf(options.encryption),
+    encryption: options.encryption && cipherOf(options.encryption).logTo(logger),
     storesContentType: axis === 'outbox',
     lacksPriorities: options.store.leaseFeatures?.priority !== true,
     currentTrace: () => isolated.currentTrace?.(),
