@@ -2,10 +2,11 @@ import Sequencer from '@jest/test-sequencer'
 import { groupByPackage } from './test-groups.js'
 
 const isSuite = ({ path }) =>
-  /(?:conformance|broken-\w+|\w+-release|examples|tarballs|installs)\.test\.ts$/u.test(path)
+  /(?:conformance|broken-\w+|\w+-release|examples|tarballs|installs|model\/\w+)\.test\.ts$/u.test(path)
 
 /**
- * Starts the conformance suites and the documented programs first. In a fresh clone Jest goes by the size of a file, so these
+ * Starts the conformance suites, the model test and the documented programs first.
+ * In a fresh clone Jest goes by the size of a file, so these
  * short files with many cases would run last, while the other workers have nothing left to do. For the same reason they stay
  * out of the groups of the unit tier.
  */
