@@ -1,6 +1,6 @@
 /* The application under test: one bus, whose requests and handlers follow a history and write to the journal. */
 import { randomUUID } from 'node:crypto'
-import { createBus, publishBatch, scheduleRecurring, sendBatch, type LiteBus } from '@litebus/bus'
+import { createBus, publishBatch, scheduleRecurring, sendBatch, type MessageBus } from '@litebus/bus'
 import type { BusContext, Transport } from '@litebus/core'
 import type { Gate } from './gate.ts'
 import { groupsOf, handlerOf } from './handlers.ts'
@@ -13,6 +13,7 @@ import { SimulatedProcess } from './process.ts'
 import type { Release } from './releases.ts'
 import { sagaPartsOf } from './sagas.ts'
 import { everyMs, maxWaitMs } from './timer-rules.ts'
+import { errandPartsOf } from './workers/errands.ts'
 import type { World } from './worlds.ts'
 import { encryptionOf } from './encryption.ts'
 import { isDeadlock } from './errors.ts'
@@ -64,7 +65,7 @@ const timerScripts: Partial<Record<string, Script>> = {
 }
 
 export class Instance {
-  readonly bus: LiteBus<unknown>
+  readonly bus: MessageBus<unknown>
   readonly process: SimulatedProcess
   readonly release: Release
   isStopping = false
@@ -93,6 +94,7 @@ export class Instance {
     }
     const { sagas, handlers: sagaJobs } = sagaPartsOf(release, environment)
     const loans = loanPartsOf(release, environment)
+    const errands = errandPartsOf(release, environment)
     this.bus = createBus({
       sagas: [...sagas, ...loans.sagas],
       service,
@@ -107,8 +109,9 @@ export class Instance {
         ...reactionsOf(release, environment),
         ...sagaJobs,
         ...loans.handlers,
+        ...errands.handlers,
       ],
-      groups: { ...groupsOf(release), ...loans.groups },
+      groups: { ...groupsOf(release), ...loans.groups, ...errands.groups },
       schedules: cronSeconds ? [schedule] : [],
       ...(release.ignoreAll && { ignore: () => true }),
       ...middlewareOf(release),

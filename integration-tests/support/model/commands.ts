@@ -11,6 +11,8 @@ import { endLoanJob, loseKey, useLoan } from './loans/commands.ts'
 import { removeAgain } from './releases.ts'
 import { useSaga } from './sagas.ts'
 import type { Service, System } from './system.ts'
+import { sendErrands } from './workers/errands.ts'
+import { invoke, whileShortLived } from './workers/invocations.ts'
 
 /** How long a release runs at least. In this time, the registration of a crashed instance expires. */
 const releaseMs = 65_000
@@ -103,7 +105,8 @@ export function createCommands(history: History, system: System) {
 
   const dispatch = async (command: Command, label: string): Promise<void> => {
     const able = [...instances].filter(({ release }) => canRun(release, command))
-    const instance = able[command.on % able.length] as Instance
+    const instance = able[command.on % able.length]
+    if (instance === undefined) return
     const service = services.find(({ name }) => name === instance.release.service) as Service
     const request = (work: Promise<void>): Promise<void> => complete(label, clients.serve(instance, work))
     if ('request' in command) {
@@ -153,6 +156,11 @@ export function createCommands(history: History, system: System) {
     else if ('endLoanJob' in command) await request(endLoanJob(instance, service, command.endLoanJob, system))
     else if ('formerRelease' in command) await start({ ...instance.release, loans: 'former' })
     else if ('keyOutageMs' in command) await loseKey(service.name, command.keyOutageMs, label, system)
+    else if ('errand' in command) await request(sendErrands(instance, command.errand))
+    else if ('shortLived' in command)
+      await whileShortLived(service, system, () => executeAll(command.shortLived, label))
+    else if ('invoke' in command) await invoke(instance, service, command, label, system)
+    else if ('idleMs' in command) await world.jump(command.idleMs)
     else if ('redrive' in command) await complete(label, service.operator.redrive())
     else if ('act' in command)
       await complete(

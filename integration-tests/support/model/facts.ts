@@ -10,6 +10,9 @@ export const isBefore = (a: Call, b: Call): boolean =>
   (a.scope && b.scope && rootOf(a.scope) === rootOf(b.scope) ? a.end : visibleAt(a)) < b.start
 export const overlap = (a: Span, b: Span): boolean => a.start < b.end && b.start < a.end
 
+/** A `Date` drops fractions of a millisecond, and the clock of a database can differ a little. */
+export const toleranceMs = (isInstant: boolean): number => (isInstant ? 1 : 250)
+
 export function factsOf({ calls, runs, committed, subscribers, actions }: Journal) {
   const commits = (scope: Scope | undefined): boolean =>
     scope === undefined ||

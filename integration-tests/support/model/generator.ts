@@ -4,6 +4,7 @@ import { fc } from '../random/fast-check.ts'
 import {
   actions,
   canRun,
+  errands,
   loanActions,
   sagaActions,
   type Change,
@@ -105,6 +106,28 @@ const change = weighted<Change>(
   [2, record({ hasMovedDesk: yes })],
 )
 
+const saga = record({ on: index, saga: list(fc.constantFrom(...sagaActions), 6, 1) })
+const loan = record({ on: index, loan: list(fc.constantFrom(...loanActions), 8, 1) })
+const errand = record({ on: index, errand: fc.constantFrom(...errands) })
+
+const commandOfFunction = (mix: Mix) =>
+  weighted<Command>(
+    [
+      6,
+      record({
+        on: index,
+        invoke: fc.constantFrom('runOnce', 'runOnce', 'drain'),
+        timeoutMs: fc.constantFrom(60_000, 8000),
+      }),
+    ],
+    [4, record({ on: index, request: list(operation(mix, 2), 3, 1) })],
+    [2, record({ on: index, idleMs: fc.constantFrom(5000, 90_000) })],
+    [1, record({ on: index, waitMs: fc.constant(5000) })],
+    [3, errand],
+    [1, saga],
+    [1, loan],
+  )
+
 const command = (mix: Mix) =>
   weighted<Command>(
     [5, record({ on: index, waitMs: fc.constantFrom(10, 1000, 5000) })],
@@ -157,14 +180,13 @@ const command = (mix: Mix) =>
     [mix.faults, record({ on: index, broker: fc.constant('forgetBindings') })],
     [2, record({ on: index, togglePause: group })],
     [1, record({ on: index, redrive: yes })],
-    [
-      8,
-      record({ on: index, saga: fc.array(fc.constantFrom(...sagaActions), { minLength: 1, maxLength: 6 }) }),
-    ],
-    [10, record({ on: index, loan: list(fc.constantFrom(...loanActions), 8, 1) })],
+    [8, saga],
+    [10, loan],
     [2, record({ on: index, endLoanJob: fc.constantFrom('cancel', 'purge', 'operator') })],
     [mix.releases, record({ on: index, formerRelease: yes })],
     [2, record({ on: index, keyOutageMs: fc.constantFrom(5000, 90_000) })],
+    [3, errand],
+    [2, record({ on: index, shortLived: list(commandOfFunction(mix), 8, 3) })],
     [5, record({ on: index, job: fc.constantFrom('wait', 'cancel') })],
     [6, record({ on: index, act: fc.constantFrom(...actions) })],
     [4 * mix.releases, record({ on: index, deploy: change })],
@@ -179,6 +201,7 @@ const service = record<ServiceSpec>({
   middleware: maybe(yes, 3),
   ignoreAll: maybe(yes, 4),
   jobs: maybe(yes),
+  errands: maybe(yes, 3),
   saga: maybe(yes),
   loans: maybe(fc.constantFrom('restart', 'once'), 3),
 })

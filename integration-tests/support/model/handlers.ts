@@ -93,6 +93,7 @@ export function handlerOf(
         throw error
       } finally {
         run.end = journal.step()
+        journal.workers.lastRunEndMs = world.clock.now()
         run.isAborted = context.signal.aborted
       }
       instance.process.assertAlive()

@@ -132,6 +132,13 @@ export type Command = { readonly on: number } & (
   | { readonly formerRelease: true }
   /** That saga gets deliveries whose encryption key cannot be fetched for this long. */
   | { readonly keyOutageMs: number }
+  | { readonly errand: Errand }
+  /** Stops all instances. During these commands, the service is a serverless function. */
+  | { readonly shortLived: readonly Command[] }
+  /** In `shortLived`: one invocation. */
+  | { readonly invoke: 'runOnce' | 'drain'; readonly timeoutMs: number }
+  /** In `shortLived`: this time passes at once. */
+  | { readonly idleMs: number }
   /** `on` also selects the message or timer. */
   | { readonly act: OperatorAction }
   /** Starts one instance of a new release beside the old ones. */
@@ -173,6 +180,13 @@ export const loanActions = [
 /** A message for the saga `loan`. `ask` is a job with a result. What `badJob` and `badCommand` send fails, and is compensated. */
 export type LoanAction = (typeof loanActions)[number]
 
+export const errands = ['quick', 'lenient', 'strict', 'endless', 'patient'] as const
+/**
+ * Messages whose handlers have options of their own. Three time out: `patient` has a long fixed backoff, `lenient` one attempt, and
+ * `strict` also turns extra runs off. In a serverless function, `endless` runs until it is aborted.
+ */
+export type Errand = (typeof errands)[number]
+
 export interface ServiceSpec {
   readonly instances: number
   readonly handlers: readonly HandlerSpec[]
@@ -183,6 +197,7 @@ export interface ServiceSpec {
   readonly ignoreAll?: true
   /** The contract `job` has a result, and a reaction to its failure. */
   readonly jobs?: true
+  readonly errands?: true
   readonly saga?: true
   /** It has the saga `loan`, with or without `restart`. A `former` release has only the handlers of what that sends. */
   readonly loans?: 'restart' | 'once' | 'former'
@@ -198,8 +213,12 @@ export interface History {
 }
 
 /** Whether a service has the feature that a command uses. */
-export function canRun({ saga, jobs, loans }: Omit<ServiceSpec, 'handlers'>, command: Command): boolean {
+export function canRun(
+  { saga, jobs, loans, errands }: Omit<ServiceSpec, 'handlers'>,
+  command: Command,
+): boolean {
   if (['loan', 'endLoanJob', 'formerRelease', 'keyOutageMs'].some((name) => name in command))
     return loans === 'restart' || loans === 'once'
+  if ('errand' in command) return errands === true
   return 'saga' in command ? saga === true : !('job' in command) || jobs === true
 }

@@ -1,6 +1,7 @@
 /* What the application saw during a history. The model judges nothing else. */
 import type { HandlerSpec, ServiceSpec } from './history.ts'
 import { LoanJournal } from './loans/journal.ts'
+import { WorkerJournal } from './workers/journal.ts'
 
 /** The codes of a script that fails for good. */
 export const permanentCodes = ['REJECTED_FOR_GOOD', 'RETRIED_FOR_GOOD']
@@ -123,6 +124,7 @@ export class Journal {
   readonly sagaRuns: SagaRun[] = []
   readonly sagaStates = new Map<string, readonly number[]>()
   readonly loans = new LoanJournal()
+  readonly workers = new WorkerJournal()
   readonly warnings: { text: string; fields: Readonly<Record<string, unknown>>; step: number }[] = []
   /** Runs of the reaction to a failed job. Each writes its step as an application row. */
   readonly reactions: { step: number; label: string }[] = []
@@ -174,7 +176,7 @@ export class Journal {
   committed: ReadonlySet<number> = new Set()
   /** Whether no lease can have been lost. */
   isCalm = true
-  /** Whether storage calls take no time. */
+  /** Whether storage calls take no time, and instances were always running. */
   isInstant = true
   #steps = 0
 

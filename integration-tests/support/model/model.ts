@@ -9,7 +9,7 @@ import {
   urgency,
   wakeUps,
 } from './contention-rules.ts'
-import { factsOf, isBefore, overlap, visibleAt, type Facts } from './facts.ts'
+import { factsOf, isBefore, overlap, toleranceMs, visibleAt, type Facts } from './facts.ts'
 import { cancellations, reactions, results } from './job-rules.ts'
 import {
   maxAttempts,
@@ -23,6 +23,7 @@ import {
 import * as loanRules from './loans/rules.ts'
 import { sagas } from './saga-rules.ts'
 import { maxWait, series, unique } from './timer-rules.ts'
+import * as workerRules from './workers/rules.ts'
 
 /** A rule yields a text for each violation, and `false` for each case that it has judged and found correct. */
 const rules = {
@@ -51,6 +52,7 @@ const rules = {
   reactions,
   sagas,
   ...loanRules,
+  ...workerRules,
   isolation,
   renewals,
   urgency,
@@ -189,9 +191,6 @@ function* attempts({ runs, deadLetters }: Journal) {
   for (const { label, attempt } of deadLetters.filter(({ code }) => code === 'RETRIED_FOR_GOOD'))
     yield attempt !== maxAttempts && `${label} was given up after ${String(attempt)} attempts`
 }
-
-/** A `Date` drops fractions of a millisecond, and the clock of a database can differ a little. */
-const toleranceMs = (isInstant: boolean): number => (isInstant ? 1 : 250)
 
 /** A retried or postponed message waits as long as its handler has asked. The messages of a failed batch run again at once. */
 function* backoffs({ runs, actions, isCalm, isInstant }: Journal) {

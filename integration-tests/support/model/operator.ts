@@ -11,7 +11,10 @@ import { failedJob } from './jobs.ts'
 import { decryption } from './encryption.ts'
 import { loanGroups } from './loans/saga.ts'
 import { sagaGroups } from './sagas.ts'
+import { errandGroup } from './workers/errands.ts'
 
+/** Their dead letters stay. */
+export const unattendedGroups: readonly (string | undefined)[] = [...loanGroups, errandGroup]
 const by = { actor: 'on-call', reason: 'history' }
 const states = ['awaiting', 'leased', 'retryScheduled', 'parked'] as const
 
@@ -31,7 +34,7 @@ export function createOperator(
   })
   const unfinished = async () =>
     (await storage.inbox.query({ states, limit: 1000 })).records.filter(
-      ({ message }) => ![...sagaGroups, ...loanGroups].includes(message.group),
+      ({ message }) => ![...sagaGroups, ...unattendedGroups].includes(message.group),
     )
   /** Returns the count, or undefined if the object has gone meanwhile or a frozen transaction holds it. */
   const attempt = (action: Action): Promise<number | undefined> =>
@@ -103,6 +106,7 @@ export function createOperator(
         await attempt({ action, state: index % 2 ? 'awaiting' : 'retryScheduled' })
         journal.dueMs.forEach((_, delayed) => journal.dueMs.set(delayed, 0))
         for (const run of journal.runs) delete run.againMs
+        for (const run of journal.workers.errands) run.isHurried = true
       } else if (action === 'moveTimer' || action === 'cancelTimer')
         await changeTimer(action, index % 2 ? 'k2' : 'k1', label)
       else if (action === 'erase') await erase(operations, storage, journal, index)
@@ -124,7 +128,7 @@ export function createOperator(
       for (const store of [storage.inbox, storage.outbox])
         for (const { message, failures } of (await store.query({ states: ['parked'], limit: 1000 }))
           .records) {
-          if (loanGroups.includes(message.group)) continue
+          if (unattendedGroups.includes(message.group)) continue
           const code = failures.at(-1)?.code ?? ''
           const isCancelled = code === 'CANCELLED_BY_OPERATOR'
           if (!isCancelled)

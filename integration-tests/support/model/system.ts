@@ -7,8 +7,7 @@ import { connect } from './brokers.ts'
 import { Gate } from './gate.ts'
 import type { History, Operation } from './history.ts'
 import { Journal } from './journal.ts'
-import { loanGroups } from './loans/saga.ts'
-import { createOperator } from './operator.ts'
+import { createOperator, unattendedGroups } from './operator.ts'
 import { createReleases, removeAgain, type Release } from './releases.ts'
 import type { World } from './worlds.ts'
 
@@ -163,6 +162,7 @@ export function createSystem(history: History, world: World, broker: MemoryBroke
     until,
     complete,
     start,
+    stop,
     replace,
     replaceCrashed,
     subscribe,
@@ -198,7 +198,7 @@ async function workOf(
     ...outgoing,
     ...incoming.filter(
       ({ message, state }) =>
-        (state !== 'parked' || !loanGroups.includes(message.group)) &&
+        (state !== 'parked' || !unattendedGroups.includes(message.group)) &&
         (message.contractName !== 'tick' || Number(message.createdAt) < endMs) &&
         isWanted(message.contractName, message.group),
     ),

@@ -16,7 +16,7 @@ export const chore = defineJob<SagaMessage>({ name: 'chore', version: 1 })
 const formerChore = defineContract<SagaMessage>({ name: 'chore', version: 1 })
 const payment = defineContract<SagaMessage>({ name: 'payment', version: 1 })
 
-export const loanGroups: readonly (string | undefined)[] = ['loan', 'desk', 'counter']
+export const loanGroups = ['loan', 'desk', 'counter']
 
 export function loanPartsOf(release: Release, environment: Environment) {
   const { loans, hasMovedDesk } = release

@@ -5,5 +5,6 @@ import { failures } from './failures.ts'
 import { features } from './features.ts'
 import { loans } from './loans.ts'
 import { sagas } from './sagas.ts'
+import { workers } from './workers.ts'
 
-export const scenarios = { contention, failures, backlogs, features, sagas, loans }
+export const scenarios = { contention, failures, backlogs, features, sagas, loans, workers }

@@ -1,0 +1,44 @@
+import type { Command, Errand } from '../history.ts'
+import { job, jobThat, keyed, mail, on, request, scenario, trigger, wait } from './scenario.ts'
+
+const errand = (errand: Errand): Command => ({ on, errand })
+const idle = (idleMs: number): Command => ({ on, idleMs })
+const runOnce = { on, invoke: 'runOnce', timeoutMs: 30_000 } as const
+const briefly = { ...runOnce, timeoutMs: 8000 }
+
+export const workers = [
+  scenario(
+    'runs beyond maxAttempts back off through a restart, unless the handler turns them off',
+    ['extraRuns', 'strictAttempts'],
+    { errands: true },
+    [errand('lenient'), errand('strict'), wait(6000), { on, restart: true }],
+  ),
+  ...(['runOnce', 'drain'] as const).map((invoke) =>
+    scenario(
+      `${invoke} does the due work and the housekeeping, and leaves a long backoff alone`,
+      ['dueWork', 'housekeeping', 'explicitDelays'],
+      { ...mail('transactional'), errands: true, jobs: true },
+      [
+        {
+          on,
+          shortLived: [
+            request(jobThat({ schedule: 'k1', afterMs: 0 }, trigger), { ...keyed, fails: ['reject'] }, keyed),
+            request({ schedule: 'k2', afterMs: 60_000 }),
+            errand('quick'),
+            errand('patient'),
+            { ...runOnce, invoke },
+            idle(310_000),
+            { ...runOnce, invoke },
+            idle(90_000),
+          ],
+        },
+      ],
+    ),
+  ),
+  scenario(
+    'a warm function reports a job that never fits, and rests between its runs',
+    ['overruns', 'leftovers', 'idleFunctions'],
+    { errands: true },
+    [{ on, shortLived: [errand('endless'), briefly, request(job), wait(5000), briefly] }],
+  ),
+]

@@ -1,0 +1,70 @@
+/* The handlers of a service with `errands`, which have retry options and a retention of their own. */
+import { once } from 'node:events'
+import { sendBatch, type GroupOptions } from '@litebus/bus'
+import { defineContract, defineHandler, type MessageHandler } from '@litebus/core'
+import type { Environment, Instance } from '../application.ts'
+import { errands, type Errand } from '../history.ts'
+import type { Release } from '../releases.ts'
+import { errandLimits, type ErrandRun } from './journal.ts'
+
+export const errandGroup = 'errands'
+const { patientDelayMs, lenientDelayMs, retentionMs } = errandLimits
+/** More messages than the timeout budgets of two workers let become dead letters. */
+const crowd = 22
+
+/** How many are sent at once, and how often each times out. */
+const kinds: Record<Errand, { count: number; timeouts: number; options?: Partial<MessageHandler<string>> }> =
+  {
+    patient: {
+      count: 1,
+      timeouts: 1,
+      options: { backoff: { kind: 'fixed', initialDelayMs: patientDelayMs } },
+    },
+    lenient: {
+      count: crowd,
+      timeouts: 3,
+      options: { maxAttempts: 1, backoff: { initialDelayMs: lenientDelayMs, jitter: 'none' } },
+    },
+    strict: { count: crowd, timeouts: 1, options: { maxAttempts: 1, timeoutBudget: false } },
+    quick: { count: 3, timeouts: 0 },
+    endless: { count: 1, timeouts: 0 },
+  }
+const contractOf = (name: Errand) => defineContract<string>({ name, version: 1 })
+
+export function errandPartsOf(release: Release, { journal, world }: Environment) {
+  if (!release.errands) return { handlers: [], groups: {} }
+  const { workers } = journal
+  const groups: Record<string, GroupOptions<unknown>> = { [errandGroup]: { retention: { retentionMs } } }
+  const handlers = errands.map((kind) =>
+    defineHandler({
+      ...kinds[kind].options,
+      contract: contractOf(kind),
+      group: errandGroup,
+      async handle(_, { messageId, attempt, signal }) {
+        const run: ErrandRun = {
+          kind,
+          messageId,
+          attempt,
+          step: journal.step(),
+          timeMs: world.clock.monotonic(),
+        }
+        workers.errands.push(run)
+        if (workers.errands.filter((one) => one.messageId === messageId).length <= kinds[kind].timeouts)
+          throw new DOMException('scripted', 'TimeoutError')
+        if (kind !== 'endless' || !workers.isShortLived) return
+        await once(signal, 'abort')
+        run.isAborted = true
+        signal.throwIfAborted()
+      },
+    }),
+  )
+  return { handlers, groups }
+}
+
+export async function sendErrands({ bus }: Instance, kind: Errand): Promise<void> {
+  await sendBatch(
+    bus,
+    contractOf(kind),
+    Array.from({ length: kinds[kind].count }, () => ({ message: '' })),
+  )
+}

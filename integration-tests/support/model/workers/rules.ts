@@ -1,0 +1,103 @@
+/* The rules of retry options and short-lived workers. This file must import nothing from the packages. */
+import { toleranceMs } from '../facts.ts'
+import type { Errand } from '../history.ts'
+import type { Journal, Span } from '../journal.ts'
+import { errandLimits } from './journal.ts'
+
+const contains = ({ start, end }: Span, step: number): boolean => start < step && step < end
+
+/** The runs of each message of a kind, unless a lost lease can have added some. */
+function runsOf({ workers, isCalm }: Journal, kind: Errand) {
+  const runs = workers.errands.filter((run) => isCalm && run.kind === kind)
+  return [...Map.groupBy(runs, ({ messageId }) => messageId).values()]
+}
+
+function* judgeDelays(journal: Journal, kind: Errand, delayMs: (index: number) => number) {
+  for (const runs of runsOf(journal, kind))
+    for (const [index, { timeMs, isHurried }] of runs.slice(0, -1).entries()) {
+      const gapMs = Math.round(Number(runs[index + 1]?.timeMs) - timeMs)
+      if (!isHurried)
+        yield (
+          gapMs + toleranceMs(journal.isInstant) < delayMs(index) &&
+          `a ${kind} errand ran again after ${String(gapMs)} ms instead of ${String(delayMs(index))}`
+        )
+    }
+}
+
+/** The invocations that did not run out of time. `runOnce` reserves a quarter of it for its stop. */
+const unhurried = ({ workers }: Journal) =>
+  workers.invocations.filter(({ startMs, endMs, timeoutMs }) => endMs - startMs < timeoutMs * 0.7)
+
+/** Neither the default limit nor the default jitter shortens a fixed delay. */
+export function explicitDelays(journal: Journal) {
+  return judgeDelays(journal, 'patient', () => errandLimits.patientDelayMs)
+}
+
+/** Runs beyond `maxAttempts` back off, across instances. Before the first, the log says how to turn them off. */
+export function* extraRuns(journal: Journal) {
+  yield* judgeDelays(journal, 'lenient', (index) => errandLimits.lenientDelayMs * 2 ** index)
+  const hint = journal.warnings.find(({ text }) => text.includes('timeoutBudget: false'))
+  if (runsOf(journal, 'lenient').some(([, extra]) => extra && extra.step < (hint?.step ?? Infinity)))
+    yield 'a handler exceeded its maxAttempts without a hint'
+}
+
+/** With `timeoutBudget: false`, there are no such runs. */
+export function* strictAttempts(journal: Journal) {
+  for (const runs of runsOf(journal, 'strict'))
+    yield runs.length > 1 && 'a strict errand exceeded its maxAttempts'
+}
+
+/** An invocation that has time left has done the work that was due, including what its handlers have caused. */
+export function* dueWork(journal: Journal) {
+  for (const { label, rows, timers, busyUntilMs } of journal.isCalm ? unhurried(journal) : []) {
+    const left = [...rows.filter(({ isFree }) => isFree), ...timers].find(({ dueMs }) => dueMs <= busyUntilMs)
+    yield left !== undefined && `${label} left ${left.name}`
+  }
+}
+
+/** It has also deleted the payloads that had expired. */
+export function* housekeeping(journal: Journal) {
+  for (const { label, expired } of unhurried(journal))
+    for (const { hasPayload } of expired) yield hasPayload && `${label} left an expired payload`
+}
+
+/** `runOnce` counts the messages and due timers that it leaves. After `drain`, they keep changing. */
+export function* leftovers({ workers, isCalm, isInstant }: Journal) {
+  for (const { label, method, report, rows, timers, outboxRows, busyUntilMs, endMs } of workers.invocations) {
+    if (method === 'drain' || !isCalm) continue
+    const leftAt = (ms: number): number => rows.length + timers.filter(({ dueMs }) => dueMs <= ms).length
+    const { unhandled, unpublished } = report
+    yield (
+      (unhandled < leftAt(busyUntilMs) ||
+        unhandled > leftAt(endMs + toleranceMs(isInstant)) ||
+        unpublished !== outboxRows) &&
+      `${label} answered ${JSON.stringify(report)}, but left ${String(leftAt(endMs))} and ${String(outboxRows)}`
+    )
+  }
+}
+
+/** Between invocations, a function holds no lease and takes none. */
+export function* idleFunctions({ workers: { invocations, phases }, batches, isCalm }: Journal) {
+  for (const { label, method, rows } of isCalm ? invocations : [])
+    if (method === 'runOnce') yield rows.some(({ isLeased }) => isLeased) && `${label} kept a lease`
+  for (const { start, labels } of batches)
+    if (phases.some((phase) => contains(phase, start)) && !invocations.some((one) => contains(one, start)))
+      yield `${labels.join()} was leased between invocations`
+}
+
+/** A job that does not fit uses no attempt. `runOnce` names it, and its second abort is logged. */
+export function* overruns(journal: Journal) {
+  for (const runs of runsOf(journal, 'endless')) {
+    const aborted = runs.filter(({ isAborted }) => isAborted)
+    if (runs.some(({ attempt }) => attempt > 1)) yield 'an aborted run used an attempt'
+    for (const { step, messageId } of aborted) {
+      const call = journal.workers.invocations.find((one) => contains(one, step))
+      if (call?.method === 'runOnce' && !call.report.unfinished?.some((one) => one.messageId === messageId))
+        yield `${call.label} did not name the job that it aborted`
+    }
+    if (aborted.length > 1)
+      yield (
+        !journal.warnings.some(({ fields }) => 'abortedRuns' in fields) && 'repeated aborts were not logged'
+      )
+  }
+}
