@@ -256,6 +256,7 @@ export class Turn {
     options: Parameters<Context['send']>[2] = {},
   ): ReturnType<Context['send']> {
     const { transaction, [kind]: write } = this.#context
+    this.#checkCanReport(contract, options)
     const receipt = await write<unknown>(contract, message, {
       ...this.#defaultKey(contract, options),
       ...options,
@@ -275,6 +276,7 @@ export class Turn {
       throw new InvalidOperationError(`expected a bus with ${kind}, found an older one; update @litebus/bus`)
     const withKey = (entry: BatchEntry<unknown>): BatchEntry<unknown> => {
       const { options: own } = { ...entry }
+      this.#checkCanReport(contract, { ...options, ...own })
       return { ...entry, options: { ...this.#defaultKey(contract, { ...options, ...own }), ...own } }
     }
     // The bus reports a value that is not a list of entries.
@@ -283,14 +285,27 @@ export class Turn {
     return receipts.map((receipt) => this.#countJob(contract, receipt))
   }
 
-  /** The business key orders what a step sends, except jobs and delayed messages. */
+  /** The business key orders what a step sends, except jobs, and delayed or unique messages. */
   #defaultKey(contract: MessageContract<unknown>, options: SendOptions<unknown>): { orderingKey?: string } {
     const isDelayed = (options.visibility ?? options.afterMs ?? options.at) !== undefined
-    return isJob(contract) || isDelayed || 'orderingKey' in options ? {} : { orderingKey: this.record.key }
+    return isJob(contract) || isDelayed || options.uniqueKey !== undefined || 'orderingKey' in options
+      ? {}
+      : { orderingKey: this.record.key }
+  }
+
+  #reports(contract: MessageContract<unknown>): boolean {
+    return this.runtime.jobs.some((job) => job.contract.name === contract.name)
+  }
+
+  #checkCanReport(contract: MessageContract<unknown>, { uniqueKey }: SendOptions<unknown>): void {
+    if (uniqueKey !== undefined && this.#reports(contract))
+      throw new ArgumentError(
+        `expected no uniqueKey for ${contract.name}, which reports to saga ${this.runtime.name}, found one; a unique job belongs to no single instance, so remove uniqueKey or onJob`,
+      )
   }
 
   #countJob(contract: MessageContract<unknown>, receipt: SendReceipt): SendReceipt {
-    if (receipt.outcome === 'sent' && this.runtime.jobs.some((job) => job.contract.name === contract.name)) {
+    if (receipt.outcome === 'sent' && this.#reports(contract)) {
       this.#jobIds.add(receipt.id)
       this.runtime.onRollback(() => this.#jobIds.delete(receipt.id))
     }

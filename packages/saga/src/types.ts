@@ -18,7 +18,7 @@ export interface LateContext<TTransaction = unknown>
     ClockContext,
     Pick<BusContext<TTransaction>, 'send' | 'publish'>,
     Pick<HandlerContext, 'messageId' | 'tenantId' | 'correlationId' | 'headers' | 'attempt' | 'signal'> {
-  /** The business key. It is the default ordering key of what the step sends, except for jobs and delayed messages. */
+  /** The business key. It is the default ordering key of what the step sends, except for jobs, and delayed or unique messages. */
   readonly key: string
   /** The transaction of the step, for business rows. */
   readonly transaction: TTransaction

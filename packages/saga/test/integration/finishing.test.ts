@@ -12,7 +12,8 @@ import { createServiceOperations } from '@litebus/operations'
 import { z } from 'zod'
 import { journalSaga, noted, opened, work } from '../../../../integration-tests/support/sagas/journal-saga.ts'
 import { storageKinds } from '../../../../integration-tests/support/storages/tested-storages.ts'
-import { hour, id, openSaga } from './open-saga.ts'
+import { defineSaga } from '../../src/index.ts'
+import { hour, id, openSaga, working } from './open-saga.ts'
 
 const command = defineContract<string>({ name: 'command', version: 1 })
 const key = () => id
@@ -169,4 +170,31 @@ it('reports the result of a job whose handler makes all constraints immediate', 
   await using bus = await openSaga('PostgreSQL', journalSaga(), { handlers: [handler] })
   await bus.begin({ does: 'sendJob' })
   expect(await bus.state()).toEqual(['start', 'start 3'])
+})
+
+it('refuses uniqueKey for a job that reports, and gives no unique command the business key', async () => {
+  const unique = { uniqueKey: 'k' }
+  const saga = defineSaga({
+    state: defineContract<string[]>({ name: 'journal', version: 1 }),
+    steps: ({ start, onJob }) => [
+      start(opened, {
+        key,
+        async handle(_, { send, sendBatch }) {
+          await send(command, 'a', unique)
+          const sends = [send(work, 'a', unique), sendBatch(work, [{ message: 'a', options: unique }])]
+          return Promise.all(sends.map((sent) => sent.then(() => 'sent', String)))
+        },
+      }),
+      onJob(work, { handle: (_, state) => state }),
+    ],
+  })
+  const keys: unknown[] = []
+  const handler = defineHandler({
+    contract: command,
+    handle: (_, { orderingKey }) => void keys.push(orderingKey),
+  })
+  await using bus = await openSaga('memory', saga, { handlers: [working, handler] })
+  await bus.begin()
+  expect(await bus.state()).toEqual(Array(2).fill(expect.stringContaining('remove uniqueKey or onJob')))
+  expect(keys).toEqual(['unique:command:k'])
 })
