@@ -1,6 +1,6 @@
 /* The application under test: one bus, whose requests and handlers follow a history and write to the journal. */
 import { randomUUID } from 'node:crypto'
-import { createBus, publishBatch, scheduleRecurring, sendBatch, type MessageBus } from '@litebus/bus'
+import { createBus, publishBatch, sendBatch, type MessageBus } from '@litebus/bus'
 import type { BusContext, Transport } from '@litebus/core'
 import type { Gate } from './gate.ts'
 import { groupsOf, handlerOf } from './handlers.ts'
@@ -12,7 +12,7 @@ import { loanPartsOf } from './loans/saga.ts'
 import { SimulatedProcess } from './process.ts'
 import type { Release } from './releases.ts'
 import { sagaPartsOf } from './sagas.ts'
-import { everyMs, maxWaitMs } from './timer-rules.ts'
+import { scriptOf, setTimer } from './timers.ts'
 import { errandPartsOf } from './workers/errands.ts'
 import type { World } from './worlds.ts'
 import { encryptionOf } from './encryption.ts'
@@ -59,10 +59,6 @@ interface Place {
 
 const delayMs = 1500
 const scripted = new Error('scripted')
-const timerScripts: Partial<Record<string, Script>> = {
-  unique: { busyMs: 3000 },
-  series: { fails: ['reject'] },
-}
 
 export class Instance {
   readonly bus: MessageBus<unknown>
@@ -178,28 +174,16 @@ export class Instance {
       )
     run?.set.add(key)
     const { scripts } = this.#environment
-    const script = timerScripts[key]
-    if (script && !scripts.has(label)) scripts.set(label, { ...script, messageId: '', failed: new Map() })
-    const { priority } = operation
-    const options = {
-      key,
-      afterMs: operation.afterMs,
-      ...(priority && { priority }),
-      headers: { label },
-      ...(key === 'unique' ? { unique: true } : { orderingKey: key }),
-      ...(key === 'debounce' && { maxWaitMs }),
-    }
-    return this.#call({ ...common, method: 'schedule', priority }, { ...place, label }, async () => {
-      const { outcome, isRepeat } = await (key === 'series'
-        ? scheduleRecurring(caller, timer, '', {
-            key,
-            everyMs,
-            headers: { label },
-            ...(priority && { priority }),
-          })
-        : caller.schedule(timer, '', options))
-      return isPerRun && isRepeat ? 'refused' : outcome
-    })
+    if (!scripts.has(label)) scripts.set(label, { ...scriptOf(operation), messageId: '', failed: new Map() })
+    const { priority, skipsOverlap } = operation
+    return this.#call(
+      { ...common, method: 'schedule', priority, skipsOverlap },
+      { ...place, label },
+      async () => {
+        const { outcome, isRepeat } = await setTimer(caller, timer, operation, label)
+        return isPerRun && isRepeat ? 'refused' : outcome
+      },
+    )
   }
 
   async #send(operation: Send, place: Place): Promise<void> {
@@ -274,7 +258,7 @@ export class Instance {
   }
 
   async #call(
-    what: Pick<Call, 'method' | 'contract' | 'key' | 'receivers' | 'priority' | 'tenantId'>,
+    what: Pick<Call, 'method' | 'contract' | 'key' | 'receivers' | 'priority' | 'tenantId' | 'skipsOverlap'>,
     { label, scope }: Place,
     act: () => Promise<string>,
   ): Promise<void> {
@@ -312,6 +296,7 @@ export class Instance {
           await this.operate(one, { ...place, label: `${place.label}.${String(index)}` })
         })
       await Promise.all([...branches, ...(throws ? [Promise.reject(scripted)] : [])])
+      scope.workEnd = journal.step()
     }
     try {
       await this.bus.transaction(work, { independent })

@@ -19,6 +19,7 @@ export function connect(
       return { ...topology, eventSources: topology.eventSources.map(() => topic) }
     },
     capabilitiesOf: (source) => transport.capabilitiesOf(queueOf(source)),
+    estimateDepth: (source) => transport.estimateDepth(queueOf(source)),
     consumer: {
       subscribe: (options, onDelivery) =>
         transport.consumer.subscribe({ ...options, source: queueOf(options.source) }, onDelivery),

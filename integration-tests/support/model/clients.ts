@@ -24,6 +24,22 @@ export function createClients({ environment: { world, journal, gate }, complete 
       if (gate.isClosed && isLiteBusError(error, 'STORE_UNAVAILABLE')) return
       if (!duplicated.has(label) || !isLiteBusError(error, 'DUPLICATE_IN_FLIGHT')) throw error
     }
+  /** Makes concurrent requests, and waits a limited time for their answers and for `isDone`. */
+  const requestAll = async (
+    instance: Instance,
+    operations: readonly Operation[],
+    label: string,
+    isDone: () => boolean,
+  ): Promise<void> => {
+    let pending = operations.length
+    for (const [index, operation] of operations.entries())
+      background.push(
+        serve(instance, instance.operate(operation, { label: `${label}.${String(index)}` })).then(
+          () => (pending -= 1),
+        ),
+      )
+    await world.pass(patienceMs, () => pending === 0 && isDone())
+  }
 
   return {
     serve,
@@ -60,22 +76,26 @@ export function createClients({ environment: { world, journal, gate }, complete 
         )
     },
 
+    async burst(
+      instance: Instance,
+      { burst, copies }: Extract<Command, { burst: unknown }>,
+      label: string,
+    ): Promise<void> {
+      const trigger = { schedule: burst, afterMs: 0 }
+      const operations = Array.from({ length: copies }, (_, n) =>
+        n % 2 ? { transaction: [trigger] } : trigger,
+      )
+      const hasRun = (): boolean => journal.runs.some((run) => run.label.startsWith(`${label}.`))
+      await requestAll(instance, operations, label, hasRun)
+      journal.bursts.push({ label, end: journal.step() })
+    },
+
     async runUnrelated(instance: Instance, operations: readonly Operation[], label: string): Promise<void> {
       gate.open('brief')
-      let pending = operations.length
-      for (const [index, operation] of operations.entries())
-        background.push(
-          serve(instance, instance.operate(operation, { label: `${label}.${String(index)}` })).then(
-            () => (pending -= 1),
-          ),
-        )
       const isHandled = (call: { label: string }): boolean =>
         journal.runs.some((run) => run.label === call.label && run.succeeded)
-      await world.pass(
-        patienceMs,
-        () =>
-          pending === 0 &&
-          journal.calls.filter((call) => call.label.startsWith(`${label}.`)).every(isHandled),
+      await requestAll(instance, operations, label, () =>
+        journal.calls.filter((call) => call.label.startsWith(`${label}.`)).every(isHandled),
       )
       journal.unrelated.push({ label, end: journal.step() })
     },

@@ -118,6 +118,7 @@ export function createCommands(history: History, system: System) {
     } else if ('block' in command) await block(command, label)
     else if ('flood' in command) await flood(instance, command, label)
     else if ('unrelated' in command) await clients.runUnrelated(instance, command.unrelated, label)
+    else if ('burst' in command) await clients.burst(instance, command, label)
     else if ('drain' in command) await system.drain()
     else if ('overload' in command) {
       await request(

@@ -2,7 +2,7 @@
 import type { Call, Journal, Run, Scope, Span, Subscriber } from './journal.ts'
 
 export type Facts = ReturnType<typeof factsOf>
-const rootOf = (scope: Scope): Scope => (scope.parent === undefined ? scope : rootOf(scope.parent))
+export const rootOf = (scope: Scope): Scope => (scope.parent === undefined ? scope : rootOf(scope.parent))
 /** The step by which the effect of a call was visible to others. */
 export const visibleAt = (call: Call): number =>
   call.scope === undefined ? call.end : rootOf(call.scope).end
@@ -10,6 +10,9 @@ export const isBefore = (a: Call, b: Call): boolean =>
   (a.scope && b.scope && rootOf(a.scope) === rootOf(b.scope) ? a.end : visibleAt(a)) < b.start
 export const overlap = (a: Span, b: Span): boolean => a.start < b.end && b.start < a.end
 
+/** If a postponement is lost in a crash, the calls of the next run count as repeats. */
+export const isCertain = ({ answer, label }: Call, isCalm: boolean): boolean =>
+  answer !== undefined && (isCalm || !label.includes('round'))
 /** A `Date` drops fractions of a millisecond, and the clock of a database can differ a little. */
 export const toleranceMs = (isInstant: boolean): number => (isInstant ? 1 : 250)
 

@@ -7,12 +7,14 @@ import {
   errands,
   loanActions,
   sagaActions,
+  triggerKeys,
   type Change,
   type Command,
   type ContractName,
   type HandlerSpec,
   type History,
   type Operation,
+  type Schedule,
   type Send,
   type ServiceSpec,
 } from './history.ts'
@@ -80,10 +82,16 @@ function operation(mix: Mix, depth: number): fc.Arbitrary<Operation> {
     [2 * mix.timers, record({ cancel: key })],
     [
       4 * mix.timers,
-      record({
-        schedule: fc.constantFrom('debounce', 'unique', 'series'),
+      record<Omit<Schedule, 'skipsOverlap'>>({
+        schedule: fc.constantFrom(...triggerKeys),
         afterMs: fc.constantFrom(0, 8000),
+        priority,
+        fails: maybe(list(fc.constantFrom('throw', 'retry', 'reject'), 2, 1), 3),
       }),
+    ],
+    [
+      mix.timers,
+      record({ schedule: fc.constant('series'), afterMs: fc.constant(0), skipsOverlap: maybe(yes) }),
     ],
     [mix.timers, record({ cancel: fc.constant('series') })],
     [depth === 0 ? 0 : 3 * mix.transactions, transaction],

@@ -93,7 +93,8 @@ export function handlerOf(
         throw error
       } finally {
         run.end = journal.step()
-        journal.workers.lastRunEndMs = world.clock.now()
+        run.endedMs = world.clock.now()
+        if (scope) scope.workEnd = run.end
         run.isAborted = context.signal.aborted
       }
       instance.process.assertAlive()

@@ -29,10 +29,20 @@ export interface Send extends Script {
   readonly batchOf?: number
 }
 
+/** `uniqueSend` and `uniqueBatch` are sent with `uniqueKey`. */
+export const triggerKeys: readonly string[] = ['debounce', 'unique', 'uniqueSend', 'uniqueBatch']
+
+export interface Schedule extends Pick<Send, 'priority' | 'fails'> {
+  /** The key. `series` and the `triggerKeys` select that kind of timer. */
+  readonly schedule: string
+  readonly afterMs: number
+  /** For a series, whose handler then takes longer than its interval. */
+  readonly skipsOverlap?: true
+}
+
 export type Operation =
   | Send
-  /** The keys `debounce`, `unique` and `series` select that kind of timer. */
-  | { readonly schedule: string; readonly afterMs: number; readonly priority?: Send['priority'] }
+  | Schedule
   | { readonly cancel: string }
   | { readonly sleepMs: number }
   | { readonly hold: Hold }
@@ -96,6 +106,8 @@ export type Command = { readonly on: number } & (
   | { readonly unrelated: readonly Operation[] }
   /** In a `block`: this tenant, which is at its limit, has a long backlog during the other commands. */
   | { readonly flood: string; readonly meanwhile: readonly Command[] }
+  /** Concurrent triggers of this key, every second one in a transaction. It waits for them, and for a run. */
+  | { readonly burst: string; readonly copies: number }
   /** An urgent job after slow jobs with long keys, or a long key before a backlog that renews itself. */
   | { readonly overload: 'bulk' | 'steady' }
   /** Ends all faults, and waits until all work has finished. */

@@ -19,6 +19,8 @@ export interface Span {
 export interface Scope extends Span {
   /** The transaction that it should join. */
   readonly parent: Scope | undefined
+  /** The last step of its work, before the commit. */
+  workEnd?: number
   /** What the application was told; absent after a crash, and for a handler that returned. */
   result?: 'resolved' | 'rejected'
 }
@@ -35,6 +37,7 @@ export interface Call extends Span {
   readonly scope: Scope | undefined
   readonly priority?: string | undefined
   readonly tenantId?: string | undefined
+  readonly skipsOverlap?: true | undefined
   endMs: number
   /** The outcome; `refused` if it reported no effect; absent after a crash. */
   answer?: string
@@ -61,6 +64,8 @@ export interface Run extends Span {
   readonly timeMs: number
   /** When its message was stored, since the epoch. */
   readonly storedMs: number
+  /** When it ended, since the epoch. */
+  endedMs?: number
   readonly scope: Scope | undefined
   readonly attempt: number
   succeeded: boolean
@@ -153,6 +158,8 @@ export class Journal {
   readonly deadLetters: { label: string; code: string; attempt: number }[] = []
   /** The requests of each `unrelated` command, and the step at which the wait for them ended. */
   readonly unrelated: { label: string; end: number }[] = []
+  /** Likewise for each `burst`. */
+  readonly bursts: { label: string; end: number }[] = []
   /** The locks of a transaction after a large batch. */
   readonly lockCounts: { label: string; locks: number }[] = []
   readonly orderedRequests: { label: string; isVictim: boolean }[] = []

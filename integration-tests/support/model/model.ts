@@ -10,6 +10,7 @@ import {
   wakeUps,
 } from './contention-rules.ts'
 import { factsOf, isBefore, overlap, toleranceMs, visibleAt, type Facts } from './facts.ts'
+import { triggerKeys } from './history.ts'
 import { cancellations, reactions, results } from './job-rules.ts'
 import {
   maxAttempts,
@@ -22,7 +23,8 @@ import {
 } from './journal.ts'
 import * as loanRules from './loans/rules.ts'
 import { sagas } from './saga-rules.ts'
-import { maxWait, series, unique } from './timer-rules.ts'
+import { maxWait, overlaps, series } from './timer-rules.ts'
+import * as triggerRules from './trigger-rules.ts'
 import * as workerRules from './workers/rules.ts'
 
 /** A rule yields a text for each violation, and `false` for each case that it has judged and found correct. */
@@ -40,8 +42,9 @@ const rules = {
   backoffs,
   timers,
   maxWait,
-  unique,
+  ...triggerRules,
   series,
+  overlaps,
   ticks,
   concurrency,
   rates,
@@ -145,7 +148,10 @@ function* receipts(_: Journal, { firsts, byLabel, dueTo }: Facts) {
 /** The pairs of messages that have an order: within a key, path and group, unless their handler has moved. */
 function* orderedPairs({ runs }: Journal, { firsts, dueTo, effectsOf, isDisplaced }: Facts) {
   const deliveries = firsts
-    .filter((call) => call.key !== undefined && call.answer === 'sent' && !isDisplaced(call))
+    .filter(
+      (call) =>
+        call.method === 'send' && call.key !== undefined && call.answer === 'sent' && !isDisplaced(call),
+    )
     .flatMap((call) =>
       dueTo(call).flatMap((subscriber) => {
         const [effect] = effectsOf(call.label, subscriber)
@@ -284,7 +290,9 @@ function* timers(
     for (const subscriber of dueTo(call))
       if (effectsOf(call.label, subscriber).length === 0)
         yield `${call.label} started, but ${subscriber.name} never handled it`
-  for (const [name, calls] of Map.groupBy(timerCalls, ({ service, key }) => `${String(key)} of ${service}`)) {
+  // The answer to a trigger is only a forecast.
+  const exact = timerCalls.filter(({ key = '' }) => !triggerKeys.includes(key))
+  for (const [name, calls] of Map.groupBy(exact, ({ service, key }) => `${String(key)} of ${service}`)) {
     const isUncertain = (call: Call): boolean =>
       call.answer === undefined ||
       // If the postponement was lost in a crash, the next run is a retry.
@@ -306,7 +314,7 @@ function* timers(
       if (!others.every((other) => isBefore(other, set) || isBefore(call, other))) continue
       const isWrong = {
         cancelled: hasRun(set),
-        rescheduled: hasRun(set) && set.key !== 'unique',
+        rescheduled: hasRun(set),
         notFound: true,
         // A handler that is starting during the call can be observed just after it.
         alreadyStarted: isExact && runs.every((run) => run.label !== set.label || run.timeMs > call.endMs),
@@ -407,8 +415,9 @@ function* changes({ actions }: Journal, { effective }: Facts) {
 function* reasons({ inspections, actions }: Journal) {
   for (const { step, rows, paused, handled, findings } of inspections) {
     type Row = Inspection['rows'][number]
-    const blocks = ({ id, state }: Row): boolean =>
+    const blocks = ({ id, state, lane }: Row): boolean =>
       state === 'parked' &&
+      !lane.includes('unique:') &&
       !actions.some(
         (one) =>
           one.id === id && ['cancel', 'skip'].includes(one.action) && one.start < step && step < one.end,

@@ -1,5 +1,5 @@
-/* The rules of debounced, unique and recurring timers. Each kind has one key, named after it. */
-import { isBefore, type Facts } from './facts.ts'
+/* The rules of the timing of debounced and recurring timers. */
+import { isBefore, isCertain, toleranceMs, type Facts } from './facts.ts'
 import type { Call, Journal, Run } from './journal.ts'
 
 export const maxWaitMs = 8000
@@ -10,9 +10,6 @@ const byService = (calls: readonly Call[], key: string) =>
     calls.filter((call) => call.key === key),
     ({ service }) => service,
   )
-/** If a postponement is lost in a crash, the calls of the next run count as repeats. */
-const isCertain = ({ answer, label }: Call, isCalm: boolean): boolean =>
-  answer !== undefined && (isCalm || !label.includes('round'))
 
 /** A debounced timer is never due later than the maximum wait after the call that created it. */
 export function* maxWait({ pendingTimers }: Journal, { firsts }: Facts) {
@@ -28,23 +25,15 @@ export function* maxWait({ pendingTimers }: Journal, { firsts }: Facts) {
     }
 }
 
-/** A run follows each trigger, at most one job waits, and the jobs of a handler do not overlap. */
-export function* unique({ runs, isCalm, isExact }: Journal, { firsts }: Facts) {
-  for (const calls of byService(firsts, 'unique').values()) {
-    const own = runs.filter((run) => calls.some(({ label }) => label === run.label))
-    for (const call of calls)
-      if (isCertain(call, isCalm))
-        yield !own.some(({ start }) => start > call.start) && `the trigger ${call.label} was lost`
-    if (!isCalm) continue
-    const jobs = calls.filter(({ answer }) => isExact && answer === 'scheduled')
-    for (const { label, end, endMs } of jobs) {
-      const hasStarted = (job: Call): boolean =>
-        own.some((run) => run.label === job.label && run.timeMs <= endMs)
-      if (jobs.some((job) => job.end < end && !hasStarted(job))) yield `${label} became a second waiting job`
-    }
-    for (const { label, subscriber, start } of own.filter((run) => run.start < run.subscriber.movedAt))
-      if (own.some((run) => run.subscriber === subscriber && run.start < start && start < run.end))
-        yield `${label} started during another run`
+/** With `overlap: 'skip'`, no tick is stored before the first run of the previous one has ended. */
+export function* overlaps({ runs, isCalm, isInstant }: Journal, { firsts }: Facts) {
+  for (const call of firsts.filter(({ skipsOverlap }) => isCalm && skipsOverlap)) {
+    const own = runs.filter(
+      ({ label, start, subscriber }) => label.startsWith(`${call.label}@`) && start < subscriber.movedAt,
+    )
+    const ticks = own.filter((run) => own.find(({ label }) => label === run.label) === run)
+    for (const [index, { label, storedMs }] of ticks.slice(1).entries())
+      yield storedMs + toleranceMs(isInstant) < Number(ticks[index]?.endedMs) && `${label} was not skipped`
   }
 }
 
@@ -59,7 +48,13 @@ export function* series({ runs, isCalm, isExact, remainingSeries }: Journal, { f
     if (!firsts.some((call) => call.label === label)) yield `${String(label)} ticked, but was never committed`
     const times = [...new Set(own.map(timeOf))].sort((a, b) => a - b)
     const isCancelled = firsts.some(({ key, method }) => key === 'series' && method === 'cancel')
-    if (isExact && !isCancelled && times.some((time, index) => time !== Number(times[0]) + index * everyMs))
+    const skips = firsts.some((call) => call.label === label && call.skipsOverlap)
+    if (
+      isExact &&
+      !skips &&
+      !isCancelled &&
+      times.some((time, index) => time !== Number(times[0]) + index * everyMs)
+    )
       yield `${String(label)} lost a tick`
   }
   for (const [service, calls] of byService(firsts, 'series')) {

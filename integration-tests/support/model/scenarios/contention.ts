@@ -11,7 +11,6 @@ import {
   scenario,
   times,
   transaction,
-  trigger,
   wait,
 } from './scenario.ts'
 
@@ -27,6 +26,7 @@ const unrelated: Command = {
   ],
 }
 
+const timer = { schedule: 'k1', afterMs: 0 }
 const timers = Array.from({ length: crowd }, (_, index) => ({ schedule: `t${String(index)}`, afterMs: 0 }))
 
 export const contention = [
@@ -35,7 +35,7 @@ export const contention = [
       on,
       block: [transaction(...timers, hold)],
       meanwhile: [
-        ...timers.map((timer): Command => ({ ...request(timer), background: true })),
+        ...timers.map((one): Command => ({ ...request(one), background: true })),
         wait(1000),
         unrelated,
       ],
@@ -43,14 +43,14 @@ export const contention = [
   ]),
   scenario(
     'the callers of a timer that a long handler has locked stop no other work',
-    ['isolation', 'renewals', 'unique'],
+    ['isolation', 'renewals'],
     mail('transactional'),
     [
       {
         on,
-        block: [jobThat(trigger, hold)],
+        block: [jobThat(timer, hold)],
         meanwhile: [
-          { ...request(trigger), copies: crowd, background: true },
+          { ...request(timer), copies: crowd, background: true },
           wait(1000),
           unrelated,
           wait(80_000),

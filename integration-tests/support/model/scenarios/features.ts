@@ -38,7 +38,7 @@ export const features = [
   ),
   scenario(
     'timers keep their rules through a pause',
-    ['timers', 'maxWait', 'unique', 'series', 'ticks', 'pauses'],
+    ['timers', 'maxWait', 'triggers', 'series', 'ticks', 'pauses'],
     { cronSeconds: 15 },
     [
       request(

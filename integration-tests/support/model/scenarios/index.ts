@@ -5,6 +5,7 @@ import { failures } from './failures.ts'
 import { features } from './features.ts'
 import { loans } from './loans.ts'
 import { sagas } from './sagas.ts'
+import { triggers } from './triggers.ts'
 import { workers } from './workers.ts'
 
-export const scenarios = { contention, failures, backlogs, features, sagas, loans, workers }
+export const scenarios = { contention, failures, backlogs, features, sagas, loans, triggers, workers }

@@ -1,7 +1,9 @@
 /* A service as a serverless function. */
+import { setTimeout } from 'node:timers/promises'
 import { Instance } from '../application.ts'
 import type { Command } from '../history.ts'
 import type { Service, System } from '../system.ts'
+import type { World } from '../worlds.ts'
 import { errandGroup } from './errands.ts'
 import { errandLimits, type Invocation } from './journal.ts'
 
@@ -57,7 +59,7 @@ export async function invoke(
     const times = {
       startMs,
       endMs: clock.now(),
-      busyUntilMs: Math.max(startMs, journal.workers.lastRunEndMs),
+      busyUntilMs: Math.max(startMs, ...journal.runs.map(({ endedMs = 0 }) => endedMs)),
     }
     const left = await readLeft(service, system)
     const expired = ids.length === 0 ? [] : (await inbox.query({ ids, limit })).records
@@ -67,9 +69,18 @@ export async function invoke(
     }
   }
   const calling = call()
+  await passSlowly(environment.world, calling, timeoutMs + 30_000)
   await system.complete(label, calling)
   if (instance !== warm) await system.stop(instance)
   journal.workers.invocations.push({ ...(await calling), end: journal.step() })
+}
+
+/** A drain polls its broker in real time, so the clock must not run far ahead. */
+async function passSlowly(world: World, work: Promise<unknown>, limitMs: number): Promise<void> {
+  const state = { isDone: false }
+  void Promise.allSettled([work]).then(() => (state.isDone = true))
+  for (let ms = 0; !state.isDone && ms < limitMs; ms += 500)
+    await Promise.all([world.pass(500, () => state.isDone), setTimeout(10)])
 }
 
 async function readLeft(

@@ -43,8 +43,6 @@ export class WorkerJournal {
   readonly invocations: Invocation[] = []
   /** When no instance was running, except for invocations. */
   readonly phases: Span[] = []
-  /** When a scripted handler last ended, since the epoch. */
-  lastRunEndMs = 0
 
   get isShortLived(): boolean {
     return this.phases.at(-1)?.end === Infinity

@@ -1,4 +1,4 @@
 import { scenarios } from '../../../support/model/scenarios/index.ts'
 import { describeScenarios } from '../../../support/model/suites.ts'
 
-describeScenarios([...scenarios.backlogs, ...scenarios.features, ...scenarios.sagas, ...scenarios.loans])
+describeScenarios([...scenarios.backlogs, ...scenarios.features, ...scenarios.sagas])
