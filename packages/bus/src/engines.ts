@@ -19,7 +19,7 @@ import type { BusPlan } from './plan.ts'
 import { serviceGroup, serviceRouteOf } from './send/route.ts'
 import type { Subscriptions } from './subscriptions/subscriptions.ts'
 
-export type Processor = ReturnType<typeof createInboxProcessor>
+type Processor = ReturnType<typeof createInboxProcessor>
 
 /** A processor, with the stop times that its options set. */
 export interface ConfiguredProcessor {

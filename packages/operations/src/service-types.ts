@@ -21,7 +21,7 @@ import type { SagaOperations, SagaSelection } from './sagas.ts'
 import type { AuditEntry, GroupStatus, Operations, Page, PageRequest, Schedule } from './types.ts'
 import type { KeyInUse } from './encryption/keys-in-use.ts'
 
-/** Options of {@link createServiceOperations}. */
+/** Options of `createServiceOperations`. */
 export interface ServiceOperationsOptions extends OperationsOptions {
   /** Validate corrected payloads. @defaultValue none: only JSON payloads can be corrected, and only their syntax is checked */
   readonly contracts?: readonly MessageContract<unknown>[]

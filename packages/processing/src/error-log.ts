@@ -23,6 +23,8 @@ export interface ErrorLog {
   exceedsAttempts(message: StoredMessage, maxAttempts: number): void
   /** Logs that stops have aborted several runs of one message. */
   abortedAgain(message: StoredMessage, abortedRuns: number, elapsedMs: number): void
+  /** Logs that long dispatches use all slots. */
+  standstill(concurrency: number): void
   /** Logs a retry with the kind of failure and its stack frames. The error text goes only to `onError` and the store. */
   triedAgain(message: RetriedMessage, error: unknown): void
   /** Logs that this processor drops a message without a stored outcome. */
@@ -109,6 +111,12 @@ export function createErrorLog({ logger, clock, name: processor, store }: ErrorL
           "stops keep aborting this message, so it may never finish: give the worker more time, split the job, or set the handler's timeoutMs so that such runs use attempts",
           { processor, messageId, contractName, abortedRuns, elapsedMs: Math.round(elapsedMs) },
         )
+    },
+    standstill(concurrency) {
+      logger.warn('every dispatch has been running for more than five minutes: nothing else is started', {
+        processor,
+        concurrency,
+      })
     },
     triedAgain({ failure, ...message }, error) {
       const count = throttle(`${message.contract} ${failure.code}`)

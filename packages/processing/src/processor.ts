@@ -214,13 +214,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     executionBudgetMs: terms.policies.shortestBudgetMs,
     onGivenUp: runner.giveUp,
     onStandstill: () => {
-      options.logger.warn(
-        'every dispatch has been running for more than five minutes: nothing else is started',
-        {
-          processor: options.name,
-          concurrency: limits().concurrency,
-        },
-      )
+      errorLog.standstill(limits().concurrency)
     },
   })
 

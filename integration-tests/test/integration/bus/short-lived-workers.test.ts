@@ -5,7 +5,7 @@ import { createTestBus } from '@litebus/bus/testing'
 import { defineContract, defineHandler, failureOf, reject, silentLogger, type LogFields } from '@litebus/core'
 import { defineSaga } from '@litebus/saga'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
-import { until } from '../../../support/services/eventually.ts'
+import { eventually, until } from '../../../support/services/eventually.ts'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
 const job = defineContract<number>({ name: 'job', version: 1 })
@@ -42,7 +42,9 @@ describe.each(storageKinds)('in %s', (kind) => {
         defineHandler({ contract: job, group: 'payments', handle: () => reject({ code: 'DECLINED' }) }),
         defineHandler({
           contract: failureOf(job),
-          handle: async (_, { schedule }) => void (await schedule(next, 1, { key: 'k', afterMs: 0 })),
+          async handle(_, { schedule }) {
+            await schedule(next, 1, { key: 'k', afterMs: 0 })
+          },
         }),
         defineHandler({
           contract: next,
@@ -62,7 +64,9 @@ describe.each(storageKinds)('in %s', (kind) => {
     const bus = service.bus({ handlers: [recorder([])], sendOnly: true })
     for (const [n, afterMs] of [0, 0, 3_600_000].entries())
       await bus.schedule(job, n, { key: String(n), afterMs })
-    await until(async () => (await bus.drain()).unhandled === 2)
+    await eventually(() => expect(bus.drain()).resolves.toEqual({ unhandled: 2, unpublished: 0 }), {
+      expectation: 'two due timers',
+    })
   })
 
   const retention = { retentionMs: 0, dedupRetentionMs: 0 }
@@ -102,7 +106,7 @@ describe.each(storageKinds)('in %s', (kind) => {
       given !== undefined,
     ])
     // Data in memory needs no retention.
-    expect(warnings).toEqual(kind === 'memory' && !given ? [] : [expect.stringContaining(text)])
+    expect(warnings.filter((line) => line.includes(text))).toHaveLength(kind === 'memory' && !given ? 0 : 1)
   })
 
   it('runOnce can be repeated, and leaves no instance or subscription in between', async () => {

@@ -73,7 +73,7 @@ export function withRunOnce<TTransaction>(
     ...methods,
     stop: afterRuns(methods.stop),
     stopHandlers: afterRuns(methods.stopHandlers),
-    [Symbol.asyncDispose]: afterRuns(async () => void (await methods.stop())),
+    [Symbol.asyncDispose]: afterRuns(async () => methods[Symbol.asyncDispose]()),
     async runOnce(given) {
       const { timeoutMs } = readRunOnceOptions(given)
       if (isStopped)
