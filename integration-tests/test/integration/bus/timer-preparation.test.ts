@@ -20,7 +20,7 @@ afterAll(async () => {
 const remind = defineContract<string>({ name: 'remind', version: 1 })
 let schemas = 0
 
-async function open(kind: string) {
+async function open(kind: string, unique = false) {
   const key = Promise.withResolvers<Uint8Array | undefined>()
   const options = { connection: database.url, schema: `s${String((schemas += 1))}`, logger }
   const storage: BusStorage<unknown> =
@@ -48,28 +48,31 @@ async function open(kind: string) {
     transaction: <T>(work: (transaction: unknown) => Promise<T>) =>
       kind === 'Knex' ? orm.transaction(work) : bus.transaction(work),
     schedule: (transaction: unknown) =>
-      bus.schedule(remind, '', { ...timer, afterMs: 3_600_000, transaction }),
+      bus.schedule(remind, '', { ...timer, afterMs: 3_600_000, unique, transaction }),
     cancel: (transaction?: unknown) => bus.cancel(remind, transaction ? { ...timer, transaction } : timer),
   }
 }
 
 describe.each(['memory', 'PostgreSQL', 'Knex'])('a timer that waits for its key, with %s', (kind) => {
-  it('is written in its turn if its transaction has committed', async () => {
-    await using bus = await open(kind)
-    const calls = await bus.transaction((open) =>
-      Promise.resolve([bus.schedule(open), bus.cancel(open), bus.schedule(open)]),
-    )
-    bus.provide(keys.k2)
-    expect(await Promise.all(calls)).toMatchObject([
-      { outcome: 'scheduled' },
-      'cancelled',
-      { outcome: 'scheduled' },
-    ])
-    expect(await bus.cancel()).toBe('cancelled')
-  })
+  it.each([false, true])(
+    'is written in its turn if its transaction has committed (unique: %s)',
+    async (unique) => {
+      await using bus = await open(kind, unique)
+      const calls = await bus.transaction((open) =>
+        Promise.resolve([bus.schedule(open), bus.cancel(open), bus.schedule(open)]),
+      )
+      bus.provide(keys.k2)
+      expect(await Promise.all(calls)).toMatchObject([
+        { outcome: 'scheduled' },
+        'cancelled',
+        { outcome: 'scheduled' },
+      ])
+      expect(await bus.cancel()).toBe('cancelled')
+    },
+  )
 
-  it('is dropped if its transaction has rolled back', async () => {
-    await using bus = await open(kind)
+  it.each([false, true])('is dropped if its transaction has rolled back (unique: %s)', async (unique) => {
+    await using bus = await open(kind, unique)
     let call: unknown
     const failing = bus.transaction((open) => {
       call = bus.schedule(open)
