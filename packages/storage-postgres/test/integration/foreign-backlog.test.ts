@@ -2,10 +2,11 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
 import { uuidV7 } from '@litebus/core'
 import type { LeaseRequest, NewMessage } from '@litebus/core/adapter'
 import pg from 'pg'
+import { eventually } from '../../../../integration-tests/support/services/index.ts'
 import { postgresStorage } from '../../src/index.ts'
 import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
 
-const backlog = 100_000
+const backlog = process.env['LITEBUS_LONG'] === '1' ? 100_000 : 20_000
 const body = Buffer.from('{}')
 
 type Case = readonly [string, Partial<NewMessage>, Partial<LeaseRequest>]
@@ -24,7 +25,7 @@ const cases: readonly Case[] = [
 describe.each([
   ['without ordering keys', false],
   ['with an ordering key each', true],
-])('behind 100 000 messages %s', (_, isKeyed) => {
+])('behind a backlog of messages %s', (_, isKeyed) => {
   const schema = freshSchema()
   /** One session, so that its statistics can be flushed. */
   const pool = new pg.Pool({ connectionString: databaseUrl(), max: 1 })
@@ -80,10 +81,12 @@ describe.each([
         return (await rowsRead()) - before
       }
       // Within a group, rows are skipped by a scan position, which advances only when older transactions have ended.
-      const deadline = performance.now() + ('group' in filter ? 0 : 60_000)
-      let read = await leaseNewMessage()
-      while (read >= 1000 && performance.now() < deadline) read = await leaseNewMessage()
-      expect(read).toBeLessThan(1000)
+      await eventually(
+        async () => {
+          expect(await leaseNewMessage()).toBeLessThan(1000)
+        },
+        { expectation: 'few rows to be read', timeoutMs: 'group' in filter ? 0 : 60_000, intervalMs: 200 },
+      )
     },
     120_000,
   )

@@ -69,8 +69,10 @@ async function buffersBeside(keys: number): Promise<number> {
   return Number(samples.toSorted((a, b) => a - b)[2])
 }
 
-it('a lease beside 200 000 waiting keys reads at most twice the buffers that it reads beside 2 000', async () => {
-  const few = await buffersBeside(2000)
-  const many = await buffersBeside(200_000)
+const manyKeys = process.env['LITEBUS_LONG'] === '1' ? 200_000 : 40_000
+
+it('a lease beside many waiting keys reads at most twice the buffers that it reads beside a hundredth of them', async () => {
+  const few = await buffersBeside(manyKeys / 100)
+  const many = await buffersBeside(manyKeys)
   expect(many).toBeLessThanOrEqual(2 * few)
 }, 240_000)
