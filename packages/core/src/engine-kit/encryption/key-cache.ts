@@ -93,7 +93,7 @@ export function createKeyCache(
     const count = throttle()
     if (count > 0)
       cache.logger?.warn(
-        'an encryption key cannot be refreshed: it stays in use until encryption.maxKeyAgeMs or a restart; repair the provider, or let it return undefined for a revoked key',
+        'an encryption key cannot be refreshed: its cached copy ends with encryption.maxKeyAgeMs or a restart; repair the provider, or let it return undefined for a revoked key',
         {
           keyId: id,
           ageMs: Math.round(ageMs),
