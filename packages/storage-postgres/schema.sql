@@ -926,7 +926,7 @@ begin
 end $function$;
 
 -- Leases a batch from the front of the line.
-CREATE OR REPLACE FUNCTION litebus.inbox_lease(p_group text, p_tenants text[], p_contracts text[], p_handles jsonb, p_except jsonb, p_policy text, p_owner text, p_lease_ms double precision, p_max_attempts integer, p_limit integer, p_per_key integer, p_max_bytes bigint, p_from bigint, p_needs_xid boolean, p_suspects bigint[], p_last_tenant text, p_unscoped_from bigint, p_priority integer DEFAULT 0, p_limits jsonb DEFAULT NULL::jsonb, p_turns text[] DEFAULT NULL::text[], p_starts bigint[] DEFAULT NULL::bigint[], p_runs_per_turn integer DEFAULT 1, p_passes_suspects boolean DEFAULT false)
+CREATE OR REPLACE FUNCTION litebus.inbox_lease(p_group text, p_tenants text[], p_contracts text[], p_handles jsonb, p_except jsonb, p_policy text, p_owner text, p_lease_ms double precision, p_max_attempts integer, p_limit integer, p_per_key integer, p_max_bytes bigint, p_from bigint, p_needs_xid boolean, p_suspects bigint[], p_last_tenant text, p_unscoped_from bigint, p_priority integer DEFAULT 0, p_limits jsonb DEFAULT NULL::jsonb, p_turns text[] DEFAULT NULL::text[], p_starts bigint[] DEFAULT NULL::bigint[], p_runs_per_turn integer DEFAULT 1, p_passes_suspects boolean DEFAULT false, p_tells_aborts boolean DEFAULT false)
  RETURNS TABLE(o_seq text, o_attempts text, o_first_failure text, o_id text, o_created text, o_tenant text, o_contract text, o_version text, o_ordering_key text, o_key text, o_metadata text, o_trace text, o_body bytea)
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
@@ -1334,9 +1334,10 @@ begin
           is_asleep = q.is_asleep and not (q.is_asleep and q.seq in (select unnest(v_woken))),
           queued_at = case when q.is_asleep and q.seq in (select unnest(v_woken)) then clock_timestamp() else q.queued_at end
         where q.ctid = any (v_tids)
-        returning q.seq, q.attempts, q.first_failure_at
+        returning q.seq, q.attempts, q.first_failure_at, q.aborted_runs
       )
-      select l.seq::text, l.attempts::text, (date_part('epoch', l.first_failure_at) * 1000)::bigint::text, m.id::text,
+      select l.seq::text, concat_ws(' ', l.attempts, case when p_tells_aborts then l.aborted_runs end),
+        (date_part('epoch', l.first_failure_at) * 1000)::bigint::text, m.id::text,
         (date_part('epoch', m.created_at) * 1000)::bigint::text, nullif(m.tenant, ''), m.contract_name,
         m.contract_version::text, m.ordering_key, m.idempotency_key, m.metadata, m.trace, m.body
       from (select l.* from l order by v_ranks[row_number() over (order by l.seq)]) l

@@ -1,6 +1,13 @@
 import { expect, it } from '@jest/globals'
-import { StoreUnavailableError, TransportUnavailableError, type Transport } from '@litebus/core'
+import {
+  defineHandler,
+  silentLogger,
+  StoreUnavailableError,
+  TransportUnavailableError,
+  type Transport,
+} from '@litebus/core'
 import { memoryTransport } from '@litebus/transport-memory'
+import { createBus } from '../src/index.ts'
 import { contractNamed, fixture, headersOf } from './fixture.ts'
 
 const names = ['reply', 'timeout']
@@ -65,4 +72,25 @@ it('a timer that becomes due after a start does not wait', async () => {
   await (await f.start(names)).schedule(...timer(2000))
   await f.clock.advance(2100)
   expect(f.handled).toEqual(['timeout 1'])
+})
+
+it('while the broker is down, runOnce holds a timer until it is a minute late', async () => {
+  await using f = fixture()
+  const down = () => Promise.reject(new TransportUnavailableError('down'))
+  const bus = createBus({
+    storage: f.storage.another(),
+    transport: { ...memoryTransport({ broker: f.broker }), consumer: { subscribe: down } },
+    source: 'billing',
+    handlers: [
+      defineHandler({ contract: contractNamed('timeout'), handle: () => void f.handled.push('timeout') }),
+    ],
+    clock: f.clock,
+    logger: silentLogger,
+  })
+  await bus.schedule(...timer(0))
+  for (const handled of [[], [], ['timeout']]) {
+    await Promise.all([bus.runOnce({ timeoutMs: 4000 }), f.clock.advance(35_000)])
+    expect(f.handled).toEqual(handled)
+  }
+  await f.stop(bus)
 })

@@ -77,3 +77,13 @@ describe('the stop of a bus', () => {
     expect([(await running).outcome, f.broker.count('mail').ready]).toEqual(['graceful', 1])
   })
 })
+
+it('warns of a backoff that contradicts itself, and of an invalid timeout of drain', async () => {
+  await using f = fixture()
+  const bus = await f.start(['placed'], { worker: { backoff: { initialDelayMs: 5000, maxDelayMs: 1000 } } })
+  await bus.drain(-1)
+  expect(f.logged).toEqual([
+    expect.stringContaining('below initialDelayMs'),
+    expect.stringContaining('drain expects milliseconds'),
+  ])
+})

@@ -16,16 +16,16 @@ it('changes, shows, audits and resets the limits of a group', async () => {
     burst: '5',
   }
   expect((await post(form, fields)).status).toBe(303)
-  const override = '3 at once per instance · no global limit · 100 per 60 s · bursts of 5'
+  const override = '3 per instance, no global limit, 100 per 60 s, bursts of 5'
   expect(await text('?page=groups')).toMatch(
-    new RegExp(`Override ${override} on-call.*quota In the code 8 at once per instance`, 'u'),
+    new RegExp(`Override ${override} on-call.*quota In the code 8 per instance`, 'u'),
   )
   expect(
     [...(await html(form)).matchAll(/<input name="\w+" value="(\w+)"/gu)].map(([, value]) => value),
   ).toEqual(['3', 'none', '100', '60', '5'])
 
   await post(form, { ...empty, concurrency: '4' })
-  expect(await text('?page=groups')).toContain('Override 4 at once per instance on-call')
+  expect(await text('?page=groups')).toContain('Override 4 per instance on-call')
   await post('?page=reset-limits&group=default', { reason: 'over' })
   expect(await text('?page=groups')).not.toMatch(/Override|Reset limits/u)
   expect(await text('?page=audit')).toMatch(

@@ -100,7 +100,8 @@ describe('a default yields to an explicit option', () => {
   it.each<[BackoffOptions, number[]]>([
     [{ kind: 'fixed', initialDelayMs: hour }, [1, 1, 1]],
     [{ kind: 'fixed', initialDelayMs: hour, jitter: 'full' }, [0.5, 0.5, 0.5]],
-    [{ initialDelayMs: hour, jitter: 'none' }, [1, 2, 300]],
+    [{ initialDelayMs: hour, jitter: 'none' }, [1, 2, 16]],
+    [{ initialDelayMs: hour }, [1, 1.5, 8.5]],
     [{ initialDelayMs: hour, maxDelayMs: 3 * hour, jitter: 'none' }, [1, 2, 3]],
     [resolveReconnect({ initialDelayMs: hour, jitter: 'none' }), [1, 1, 1]],
     [resolveReconnect({ kind: 'fixed', initialDelayMs: hour }), [1, 1, 1]],

@@ -26,6 +26,7 @@ export type {
   WorkCount,
 } from '@litebus/core/adapter'
 export type { ErasureOperations, ErasureResult } from './erasure.ts'
+export { describeLimits } from './limits.ts'
 export type { LimitEntry, LimitOperations, LimitRequest, LimitStatus } from './limits.ts'
 export { createOperations } from './operations.ts'
 export type { OperationsOptions } from './options.ts'

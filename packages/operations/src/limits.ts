@@ -2,15 +2,15 @@ import { isDeepStrictEqual } from 'node:util'
 import { ArgumentError, InvalidOperationError } from '@litebus/core'
 import {
   definedOptions,
-  optional,
   required,
   type ActionRecord,
   type LimitChange,
+  type LimitOverride,
   type LimitPatch,
   type LiveInstance,
   type ProcessorLimits,
 } from '@litebus/core/adapter'
-import { isServedBy, leaseFeatureShape, processorsOf } from '@litebus/core/internal'
+import { describeTenantLimits, isServedBy, leaseFeatureShape, processorsOf } from '@litebus/core/internal'
 import { readShape, textRule } from './arguments.ts'
 import type { Context } from './options.ts'
 import type { List } from './pages.ts'
@@ -95,7 +95,7 @@ function readPatch({ concurrency, globalConcurrency, rateLimit }: LimitPatch): L
     ([name, value]) => value !== null && (value !== false || name === 'concurrency'),
   )
   readShape<object>(
-    { ...leaseFeatureShape, concurrency: optional.integer(undefined, { min: 1, max: 10_000 }) },
+    { ...leaseFeatureShape, concurrency: leaseFeatureShape.globalConcurrency },
     Object.fromEntries(values),
   )
   return patch
@@ -124,4 +124,22 @@ export function limitList({ control }: Context): List<LimitEntry> {
       item: { action: item.override === undefined ? 'resetLimits' : 'setLimits', ...item },
       position,
     }))
+}
+
+/** Limits or an override as text. */
+export function describeLimits(limits: ProcessorLimits | LimitOverride): string {
+  const { concurrency, globalConcurrency, rateLimit } = limits
+  return [
+    concurrency && `${String(concurrency)} per instance`,
+    globalConcurrency === false
+      ? 'no global limit'
+      : globalConcurrency && `${String(globalConcurrency)} in all`,
+    rateLimit === false
+      ? 'no rate limit'
+      : rateLimit && `${String(rateLimit.max)} per ${String(rateLimit.perMs / 1000)} s`,
+    rateLimit && rateLimit.burst && `bursts of ${String(rateLimit.burst)}`,
+    ...('tenantLimits' in limits ? describeTenantLimits(limits.tenantLimits) : []),
+  ]
+    .filter(Boolean)
+    .join(', ')
 }

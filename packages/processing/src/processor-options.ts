@@ -81,6 +81,8 @@ export interface ProcessorTuning {
    * @defaultValue 10, one more with each success and every 5 minutes
    */
   readonly timeoutBudget?: TimeoutBudgetOptions | false
+  /** A processor that is given the same object as an earlier one, such as one `{}`, continues its `timeoutBudget`. @defaultValue a full budget */
+  readonly timeoutBudgetKey?: object
   /** Maximum number of messages per ordering key in one lease. @defaultValue 100, or a batch handler's larger `maxMessages` */
   readonly maxPerKey?: number
   /** How a dead letter affects later messages of its ordering key. @defaultValue 'block' */
@@ -215,6 +217,7 @@ export const processorTuningShape: OptionShape<ProcessorTuning> = {
   maxAttempts: optional.integer(processorDefaults.maxAttempts, { min: 1, max: 1_000_000 }),
   backoff: backoffRule(),
   timeoutBudget: timeoutBudgetRule,
+  timeoutBudgetKey: 'object?',
   maxPerKey: optional.integer(processorDefaults.maxPerKey, maxPerKeyRange),
   onKeyDeadLetter: optional.oneOf(leaseRequestDefaults.onKeyDeadLetter, ['block', 'park', 'skip']),
   ...leaseFeatureShape,
@@ -271,6 +274,7 @@ type WithoutDefault =
   | 'encryption'
   | 'control'
   | 'sharedBudget'
+  | 'timeoutBudgetKey'
   | 'tenants'
   | 'contracts'
   | 'classifier'
@@ -324,6 +328,15 @@ export function resolveProcessorOptions<TTransaction>(
   if (checks.faults.length > 0) throw new OptionsError('processor', checks.faults)
   warnOfUndefinedProcessorFilters('processor', given)
   const logger = isolateLogger(resolved.logger)
+  for (const { backoff = {} } of [resolved, ...(resolved.dispatcher.overrides?.all ?? [])]) {
+    const { initialDelayMs = 0, maxDelayMs = Infinity } = backoff
+    if (maxDelayMs < initialDelayMs)
+      logger.warn('backoff.maxDelayMs is below initialDelayMs, and shortens every delay: raise or omit it', {
+        processor: resolved.name,
+        initialDelayMs,
+        maxDelayMs,
+      })
+  }
   const classifier = guardClassifier(resolved.classifier, { logger, clock: resolved.clock })
   return Object.freeze({
     ...resolved,

@@ -18,6 +18,11 @@ export interface Refunds {
   aborted(work: HeldWork): void
 }
 
+/** An abort is no failure, so the handler's backoff does not apply. Without jitter, a stop releases its rows together. */
+const abortBackoff = { initialDelayMs: 1000, maxDelayMs: 60_000, jitter: 'none' } as const
+/** Each distinct delay takes a statement. */
+const jitterSteps = 8
+
 interface RefundOptions {
   readonly queue: RunQueue
   readonly settler: Settler
@@ -52,12 +57,12 @@ export function createRefunds(
       refund(work, 'aborted', (runs) => {
         if (runs === 1) return 0
         errorLog.abortedAgain(work.envelope.message, runs, clock.monotonic() - work.startedAt)
-        return backoffOf(work, runs - 1)
+        return backoffDelayMs(runs - 1, abortBackoff, work.policy.random)
       })
     },
   }
 }
 
 function backoffOf({ policy }: HeldWork, attempt: number): number {
-  return backoffDelayMs(attempt, policy.backoff, policy.random)
+  return backoffDelayMs(attempt, policy.backoff, () => Math.ceil(policy.random() * jitterSteps) / jitterSteps)
 }

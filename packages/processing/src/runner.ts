@@ -60,6 +60,8 @@ export interface RunnerOptions extends DispatchOptions {
   readonly abortWaitMs: number
   /** How many messages may be dead-lettered during a dependency outage; undefined: no limit. */
   readonly timeoutBudget: Required<TimeoutBudgetOptions> | undefined
+  /** Identifies a budget that outlives this runner. */
+  readonly timeoutBudgetKey?: object
   /** Rows to run. */
   readonly queue: RunQueue
   /** Rows that this processor holds. */
@@ -108,8 +110,7 @@ const overdueRestMs = 5000
  */
 export function createRunner(options: RunnerOptions): Runner {
   const { limits, queue, held, settler, clock, metrics, onDone, onRoom } = options
-  const timeouts =
-    options.timeoutBudget === undefined ? undefined : createTimeoutBudget(options.timeoutBudget, clock)
+  const timeouts = timeoutBudgetOf(options)
   const overdueShare = createOverdueShare(() => limits().concurrency)
   const { batches } = options.dispatcher
   const runningBatches = new Set<RunningBatch>()
@@ -446,6 +447,21 @@ export function createRunner(options: RunnerOptions): Runner {
       void inFreshContext(() => abandon(work, options))
     },
   }
+}
+
+type TimeoutBudget = ReturnType<typeof createTimeoutBudget>
+
+const timeoutBudgets = new WeakMap<object, TimeoutBudget>()
+
+function timeoutBudgetOf({
+  timeoutBudget,
+  timeoutBudgetKey = {},
+  clock,
+}: RunnerOptions): TimeoutBudget | undefined {
+  if (timeoutBudget === undefined) return undefined
+  const budget = timeoutBudgets.get(timeoutBudgetKey) ?? createTimeoutBudget(timeoutBudget, clock)
+  timeoutBudgets.set(timeoutBudgetKey, budget)
+  return budget
 }
 
 /**

@@ -25,6 +25,9 @@ function mayShare(
   return envelope.attempt === 1 && !envelope.suspect && !expiredHere && !lostInStore
 }
 
+/** A batch that a stop has aborted may be too long for its worker. Each try costs a whole run, so it shrinks fast. */
+const shrinkPerAbort = 10
+
 /** Adds queued rows to a row that is starting. Returns undefined if it runs alone. */
 export function formBatch(
   first: HeldWork,
@@ -35,11 +38,13 @@ export function formBatch(
   const kind = batches.of(first.envelope.message)
   if (kind === undefined || !mayShare(first, isolated)) return undefined
   const { batchLimit, startedAt } = first
+  const { abortedRuns = 0 } = first.envelope
   const runs = queue.takeBatch(
     first,
-    Math.min(kind.maxMessages, batchLimit),
+    Math.min(Math.ceil(kind.maxMessages / shrinkPerAbort ** abortedRuns) || 1, batchLimit),
     (work) =>
       work.batchLimit === batchLimit &&
+      (work.envelope.abortedRuns ?? 0) <= abortedRuns &&
       mayShare(work, isolated) &&
       batches.of(work.envelope.message) === kind &&
       work.mayBegin(startedAt),

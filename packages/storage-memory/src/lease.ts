@@ -92,6 +92,7 @@ function take({ state, queue, request, now }: Pass, row: Row): LeasedEnvelope {
     lease: { id: row.message.id, sequence: String(row.sequence), owner: request.owner, generation },
     message: { ...row.message, body: Uint8Array.from(row.message.body) },
     attempt: row.attempts,
+    ...(row.refundedRuns?.aborted !== undefined && { abortedRuns: row.refundedRuns.aborted }),
     suspect,
     ...(row.firstFailureAt === undefined ? {} : { firstFailureAt: new Date(row.firstFailureAt) }),
   }

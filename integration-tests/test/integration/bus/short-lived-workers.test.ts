@@ -2,7 +2,15 @@ import { once } from 'node:events'
 import { describe, expect, it, jest } from '@jest/globals'
 import { createBus, type BusOptions } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
-import { defineContract, defineHandler, failureOf, reject, silentLogger, type LogFields } from '@litebus/core'
+import {
+  defineBatchHandler,
+  defineContract,
+  defineHandler,
+  failureOf,
+  reject,
+  silentLogger,
+  type LogFields,
+} from '@litebus/core'
 import { defineSaga } from '@litebus/saga'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import { eventually, until } from '../../../support/services/eventually.ts'
@@ -168,7 +176,7 @@ describe.each(storageKinds)('in %s', (kind) => {
     await until(async () => (await bus.storage.inbox.statusCounts()).awaiting === 1)
   })
 
-  it('a job that stops keep aborting is logged and backs off, and uses no attempt', async () => {
+  it('a job that stops keep aborting is logged, and uses neither an attempt nor its own backoff', async () => {
     await using service = await openService()
     const attempts: number[] = []
     const warnings: (LogFields | undefined)[] = []
@@ -185,7 +193,54 @@ describe.each(storageKinds)('in %s', (kind) => {
       await until(() => attempts.length === runs)
     }
     expect(warnings).toMatchObject([{ messageId, contractName: 'job', abortedRuns: 2 }])
-    expect([(await last.runOnce()).unhandled, attempts]).toEqual([1, [1, 1]])
+    await last.start()
+    await until(() => attempts.length === 3)
+    expect(attempts).toEqual([1, 1, 1])
+  })
+
+  it('an aborted batch shrinks, and its rows are released together', async () => {
+    await using service = await openService()
+    const sizes: number[] = []
+    const handler = defineBatchHandler({
+      contract: job,
+      async handle(items, { signal }) {
+        sizes.push(items.length)
+        if (items.length > 1) await once(signal, 'abort')
+        signal.throwIfAborted()
+      },
+    })
+    const options = { handlers: [handler], worker: { graceMs: 0, concurrency: 1 } }
+    await service.bus(options).sendBatch(
+      job,
+      Array.from({ length: 20 }, (_, message) => ({ message })),
+    )
+    for (const runs of [1, 2]) {
+      const bus = service.bus(options)
+      const release = jest.spyOn(bus.storage.inbox, 'release')
+      await bus.start()
+      await until(() => sizes.length === runs)
+      await bus.stop()
+      expect(release.mock.calls.length).toBeLessThan(5)
+    }
+    expect(sizes).toEqual([20, 10])
+  })
+
+  it('the runs of a bus share the timeout budget, and it is healthy between them', async () => {
+    await using service = await openService()
+    const bus = service.bus({
+      handlers: [
+        defineHandler({
+          contract: job,
+          handle: () => Promise.reject<undefined>(new DOMException('', 'TimeoutError')),
+        }),
+      ],
+      worker: { maxAttempts: 1, timeoutBudget: { max: 1 }, backoff: { initialDelayMs: 3_600_000 } },
+    })
+    for (const n of [0, 1]) {
+      await bus.send(job, n)
+      expect((await bus.runOnce()).unhandled).toBe(n)
+    }
+    expect((await bus.health()).status).toBe('up')
   })
 
   it('a stop ends a run, and closes the storage', async () => {
@@ -203,7 +258,8 @@ describe.each(storageKinds)('in %s', (kind) => {
     const close = jest.spyOn(bus.storage as AsyncDisposable, Symbol.asyncDispose)
     const run = bus.runOnce({ timeoutMs: 600_000 })
     await until(() => isRunning)
-    await bus.stop()
+    await expect(bus.drain()).rejects.toThrow('expected no runOnce in progress')
+    expect((await bus.stop()).parts.map(({ name }) => name)).toContain('worker')
     expect(await run).toEqual({ ...nothingLeft, unfinished: [] })
     await expect(bus.runOnce()).rejects.toThrow('found it stopped')
     expect(close).toHaveBeenCalledTimes(1)

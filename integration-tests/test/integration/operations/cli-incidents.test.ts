@@ -234,6 +234,8 @@ it.each([['purge'], ['dead-letters', 'purge', '--message']])(
     await bus.drain()
     for (const table of ['inbox_done', 'inbox_failure'])
       await billing.sql(`update ${table} set ended_at = date_trunc('minute', now()) - interval '3 minutes'`)
+    // A drain has already recorded that time.
+    await billing.sql('delete from history_mark')
     await bus.storage.operations?.work?.record('inbox')
     expect((await cli('history', '--last', '12h')).out).toMatch(/Z +1 +1 /)
     expect((await cli('failures')).out).toMatch(new RegExp(`${id} .*NO_ADDRESS`))

@@ -13,6 +13,8 @@ interface Limit {
   readonly deadline: number
   /** Whether that time has passed, or the bus is stopping. */
   readonly isOver: () => boolean
+  /** Whether further drains will follow, as with `runOnce`. */
+  readonly isRepeated: boolean
 }
 
 /**
@@ -46,7 +48,7 @@ export function choresOf<TTransaction>({ features, scheduler, plan }: Runtime<TT
 /** Any outcome can cause a timer or a message for another processor, so the rounds repeat until one has changed nothing. */
 async function runDueWork<TTransaction>(
   { plan, workers, relays, scheduler, senders }: Runtime<TTransaction>,
-  { deadline, isOver }: Limit,
+  { deadline, isOver, isRepeated }: Limit,
 ): Promise<void> {
   const { clock } = plan.options
   const processors = [...workers, ...relays].map(({ engine }) => engine)
@@ -54,7 +56,7 @@ async function runDueWork<TTransaction>(
     processors.reduce((sum, { outcomes = 0 }) => sum + outcomes, senders.writes.count)
   for (let waits = 0; !isOver();) {
     const before = changes()
-    await scheduler?.drain(deadline)
+    await scheduler?.drain(deadline, isRepeated)
     const hasLockedTimers = scheduler !== undefined && (await countDueTimers(plan.storage.given, 1)) > 0
     for (const processor of processors) {
       const isActive = (): boolean => processor.state !== 'idle' && processor.state !== 'stopped'

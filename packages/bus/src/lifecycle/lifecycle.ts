@@ -40,7 +40,7 @@ export function createLifecycle<TTransaction>(
   const { options, storage } = plan
   const { clock, transport, shutdownBudgetMs } = options
   const { instances } = storage.given
-  const state: { isRun?: boolean; isStarted?: boolean; isStopped?: boolean; left?: Backlog | undefined } = {}
+  const state: { isRun?: boolean; isStarted?: boolean; left?: Backlog | undefined } = {}
 
   const monitor = createMonitor(plan, () => host.health(), logger)
   if (workers.length > 0 && !canClearContext())
@@ -127,6 +127,7 @@ export function createLifecycle<TTransaction>(
     ),
     shutdownBudgetMs: parts.reduce((sum, { stopBudgetMs = 0 }) => sum + stopBudgetMs, shutdownBudgetMs),
   })
+  const stopping = new AbortController()
   let draining: Promise<unknown> = Promise.resolve()
   const resources: HostedPart[] = [
     ...parts.filter((part) => storageParts.includes(part) || part.name === 'transport'),
@@ -137,7 +138,7 @@ export function createLifecycle<TTransaction>(
   const preparation = silentHost(resources)
   const loan = silentHost(resources.map((part) => ({ ...part, start: () => undefined })))
   const stop = async (): Promise<BusStopReport> => {
-    state.isStopped = true
+    stopping.abort()
     const report = await host.stop()
     // A host that was never started stops no parts.
     if (report.parts.length === 0 && (await preparation.stop()).parts.length === 0) await loan.stop()
@@ -149,12 +150,24 @@ export function createLifecycle<TTransaction>(
   }
   const drainUntil = async (deadline: number): Promise<number> => {
     await start()
-    // After an outage at start, the processors start only when these steps are done.
-    const ready = Promise.all([(topology ?? schema)?.done, service?.checked()])
-    await withTimeoutOr(ready, { clock, limitMs: Math.max(0, deadline - clock.monotonic()) }, undefined)
-    const isOver = (): boolean => state.isStopped === true || clock.monotonic() >= deadline
+    const untilDone = (work: Promise<unknown>): Promise<unknown> =>
+      withTimeoutOr(
+        work,
+        { clock, limitMs: Math.max(0, deadline - clock.monotonic()), signal: stopping.signal },
+        undefined,
+      )
+    // After an outage at start, the workers start only when the schema is ready.
+    await untilDone(Promise.all([schema?.done, service?.checked()]))
+    const isOver = (): boolean => stopping.signal.aborted || clock.monotonic() >= deadline
+    const drain = (): Promise<number> =>
+      drainRuntime(runtime, monitor.chores, { deadline, isOver, isRepeated: isBorrower })
     // One at a time: the end of a drain would interrupt another.
-    const drained = draining.then(() => drainRuntime(runtime, monitor.chores, { deadline, isOver }))
+    const drained = draining.then(async () => {
+      if (topology?.isDone !== false) return drain()
+      // Local work does not wait for the broker.
+      const [unreceived] = await Promise.all([drain(), untilDone(topology.done)])
+      return isOver() ? unreceived : drain()
+    })
     draining = drained.catch(() => undefined)
     return drained
   }
@@ -163,6 +176,10 @@ export function createLifecycle<TTransaction>(
     ...host,
     start,
     async drain(timeoutMs = 30_000) {
+      if (typeof timeoutMs !== 'number' || !(timeoutMs >= 0))
+        logger.warn('drain expects milliseconds, as in drain(30_000), and may end early or late', {
+          found: typeof timeoutMs === 'number' ? String(timeoutMs) : typeof timeoutMs,
+        })
       const unreceived = await drainUntil(clock.monotonic() + timeoutMs)
       return { ...(await countBacklog(storage.given)), ...(unreceived > 0 && { unreceived }) }
     },

@@ -2,7 +2,7 @@
 import { ArgumentError, InvalidOperationError, StoreUnavailableError } from '@litebus/core'
 import { optional, resolveGroup } from '@litebus/core/adapter'
 import { inFreshContext, withTimeout, withTimeoutOr } from '@litebus/core/internal'
-import type { BusLifecycle, RunOnceOptions, RunOnceReport } from '../bus-types.ts'
+import type { BusLifecycle, BusStopReport, RunOnceOptions, RunOnceReport } from '../bus-types.ts'
 import type { ConfiguredProcessor } from '../engines.ts'
 import type { BusPlan } from '../plan.ts'
 import { createRuntime } from '../runtime.ts'
@@ -62,18 +62,48 @@ export function withRunOnce<TTransaction>(
     })
     return { ...backlog, ...left }
   }
-  const afterRuns =
-    <T>(end: () => Promise<T>) =>
-    async (): Promise<T> => {
-      isStopped = true
-      if (pending > 0) await Promise.all([current?.stop(), calls])
-      return end()
+  let interrupted: Promise<BusStopReport | undefined> | undefined
+  const endRuns = (): NonNullable<typeof interrupted> => {
+    isStopped = true
+    return (interrupted ??= Promise.all([pending > 0 ? current?.stop() : undefined, calls]).then(
+      ([report]) => report,
+    ))
+  }
+  let stopped: Promise<BusStopReport> | undefined
+  const stop = (): Promise<BusStopReport> => {
+    isStopped = true
+    if (current === undefined && pending === 0) return methods.stop()
+    return (stopped ??= endRuns().then(async (ofRun) => ({ ...(await methods.stop()), ...ofRun })))
+  }
+  /** A second set of workers would exceed `concurrency`. */
+  const outsideRuns =
+    <A extends unknown[], T>(start: (...given: A) => Promise<T>) =>
+    async (...given: A): Promise<T> => {
+      if (pending > 0)
+        throw new InvalidOperationError(
+          'expected no runOnce in progress for start, run or drain, found one; await it first',
+        )
+      return start(...given)
     }
   return {
     ...methods,
-    stop: afterRuns(methods.stop),
-    stopHandlers: afterRuns(methods.stopHandlers),
-    [Symbol.asyncDispose]: afterRuns(async () => methods[Symbol.asyncDispose]()),
+    start: outsideRuns(methods.start),
+    run: outsideRuns(methods.run),
+    drain: outsideRuns(methods.drain),
+    stop,
+    async stopHandlers() {
+      await Promise.all([endRuns(), methods.stopHandlers()])
+    },
+    async [Symbol.asyncDispose]() {
+      await stop()
+    },
+    async health() {
+      const report = await methods.health()
+      const isResting = current !== undefined && !isStopped && !isStarted()
+      return isResting && report.parts.every(({ status }) => status === 'up')
+        ? { ...report, status: 'up' }
+        : report
+    },
     async runOnce(given) {
       const { timeoutMs } = readRunOnceOptions(given)
       if (isStopped)
@@ -94,14 +124,24 @@ export function withRunOnce<TTransaction>(
 
 interface Run {
   readonly ended: Promise<Pick<RunOnceReport, 'unfinished' | 'unreceived'>>
-  readonly stop: () => Promise<unknown>
+  readonly stop: () => Promise<BusStopReport>
 }
 
 /** Drains until a monotonic time, and then stops within `reserveMs`. */
 function startRun<TTransaction>(plan: BusPlan<TTransaction>, deadline: number, reserveMs: number): Run {
   const { clock } = plan.options
-  const options = { ...plan.options, shutdownBudgetMs: reserveMs * reserveShares.stop }
-  const runtime = createRuntime({ ...plan, options }, { findPeers: () => lifecycle.findPeers() })
+  const options = {
+    ...plan.options,
+    shutdownBudgetMs: Math.min(plan.options.shutdownBudgetMs, reserveMs * reserveShares.stop),
+  }
+  const runtime = createRuntime(
+    { ...plan, options },
+    {
+      findPeers: () => lifecycle.findPeers(),
+      // The groups of the plan outlive a run.
+      extraFeatures: [{ workerOptions: (group) => ({ timeoutBudgetKey: group }) }],
+    },
+  )
   // A `graceMs` would extend the stop beyond the end of the run.
   const inBudget = <T extends ConfiguredProcessor>(processor: T): T => ({
     ...processor,

@@ -1,8 +1,7 @@
 import { isUuid } from '@litebus/core/adapter'
-import type { ActionRecord, AuditEntry, PageRequest } from '@litebus/operations'
+import { describeLimits, type ActionRecord, type AuditEntry, type PageRequest } from '@litebus/operations'
 import { plain } from '../terminal.ts'
 import { printPage, timeOf, type Invocation, type Service } from './invocation.ts'
-import { describeLimits } from './limits.ts'
 
 type Entry = Omit<AuditEntry, 'action'> &
   Partial<Pick<ActionRecord, 'subject' | 'messageIds'>> & { readonly action: string }

@@ -1,6 +1,5 @@
 import type { RateLimit } from '@litebus/core'
-import { describeTenantLimits } from '@litebus/core/internal'
-import type { LimitOverride, LimitPatch, LimitStatus } from '@litebus/operations'
+import { describeLimits, type LimitPatch, type LimitStatus } from '@litebus/operations'
 import { json as toJson, table, type Column } from '../terminal.ts'
 import { durationOf } from '../times.ts'
 import { UsageError } from '../usage-error.ts'
@@ -24,24 +23,6 @@ function overrideOf({ limitChange, pendingInstances = 0 }: LimitStatus): string 
   if (limitChange?.override === undefined) return ''
   const { override, actor, at } = limitChange
   return `${describeLimits(override)} by ${actor} at ${timeOf(at)}${pendingInstances > 0 ? `, pending on ${String(pendingInstances)}` : ''}`
-}
-
-/** Limits or an override as text. */
-export function describeLimits(limits: NonNullable<LimitStatus['limits']> | LimitOverride): string {
-  const { concurrency, globalConcurrency, rateLimit } = limits
-  return [
-    concurrency && `${String(concurrency)} per instance`,
-    globalConcurrency === false
-      ? 'no global limit'
-      : globalConcurrency && `${String(globalConcurrency)} in all`,
-    rateLimit === false
-      ? 'no rate limit'
-      : rateLimit && `${String(rateLimit.max)} per ${String(rateLimit.perMs / 1000)} s`,
-    rateLimit && rateLimit.burst && `bursts of ${String(rateLimit.burst)}`,
-    ...('tenantLimits' in limits ? describeTenantLimits(limits.tenantLimits) : []),
-  ]
-    .filter(Boolean)
-    .join(', ')
 }
 
 /** Overrides limits of a group, and returns whether all instances have confirmed it. */

@@ -1,5 +1,6 @@
 import {
   actionPermissions,
+  describeLimits,
   type ActionRecord,
   type AuditEntry,
   type LimitEntry,
@@ -11,7 +12,6 @@ import { badge, card, detail, link, pager, relativeTime, table, urlOf } from '..
 import { tag, type Content } from '../ui/elements.ts'
 import { counted, formatTime } from '../ui/format.ts'
 import { refreshMs, requestedPage, type View, type Visit } from '../visit.ts'
-import { limitsText } from './limits.ts'
 import { scopeOf } from './pause.ts'
 
 const tones = {
@@ -61,7 +61,7 @@ export async function auditPage(visit: Visit): Promise<View> {
 }
 
 function entryScope(entry: AuditEntry | ReplayEntry | LimitEntry, { runs }: Visit): Content {
-  if ('override' in entry) return [scopeOf(entry.group), detail(limitsText(entry.override))]
+  if ('override' in entry) return [scopeOf(entry.group), detail(describeLimits(entry.override))]
   if (!('redriveId' in entry)) return scopeOf(entry.group)
   const { action, redriveId, count = 0 } = entry
   const url = runs.get(redriveId)?.url

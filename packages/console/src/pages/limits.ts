@@ -1,5 +1,10 @@
-import { describeTenantLimits } from '@litebus/core/internal'
-import type { LimitOverride, LimitPatch, LimitRequest, LimitStatus } from '@litebus/operations'
+import {
+  describeLimits,
+  type LimitOverride,
+  type LimitPatch,
+  type LimitRequest,
+  type LimitStatus,
+} from '@litebus/operations'
 import { HttpError } from '../http/errors.ts'
 import { reasonOf } from '../http/form.ts'
 import {
@@ -15,7 +20,7 @@ import {
   urlOf,
 } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
-import { counted, formatCount } from '../ui/format.ts'
+import { counted } from '../ui/format.ts'
 import { workOf, type View, type Visit } from '../visit.ts'
 import { scopeOf } from './pause.ts'
 
@@ -29,24 +34,6 @@ const labels = {
 
 type Field = keyof typeof labels
 
-/** Limits or an override as text. */
-export function limitsText(limits: NonNullable<LimitStatus['limits']> | LimitOverride): string {
-  const { concurrency, globalConcurrency, rateLimit } = limits
-  return [
-    concurrency && `${formatCount(concurrency)} at once per instance`,
-    globalConcurrency === false
-      ? 'no global limit'
-      : globalConcurrency && `${formatCount(globalConcurrency)} at once in all`,
-    rateLimit === false
-      ? 'no rate limit'
-      : rateLimit && `${formatCount(rateLimit.max)} per ${formatCount(rateLimit.perMs / 1000)} s`,
-    rateLimit && rateLimit.burst && `bursts of ${formatCount(rateLimit.burst)}`,
-    ...('tenantLimits' in limits ? describeTenantLimits(limits.tenantLimits) : []),
-  ]
-    .filter(Boolean)
-    .join(' · ')
-}
-
 /** The limits of a group, and who has overridden them. */
 export function limitFacts(
   { limits, configuredLimits, limitChange: change, pendingInstances = 0 }: LimitStatus,
@@ -54,15 +41,15 @@ export function limitFacts(
 ): Record<string, Content> {
   return {
     Limits: limits && [
-      limitsText(limits),
+      describeLimits(limits),
       pendingInstances > 0 &&
         buttons(badge('warning', `Pending on ${counted(pendingInstances, 'instance')}`)),
     ],
     Override: change?.override && [
-      limitsText(change.override),
+      describeLimits(change.override),
       detail(tag('bdi', change.actor), ', ', relativeTime(change.at, visit), ': ', change.reason),
     ],
-    'In the code': change && configuredLimits && limitsText(configuredLimits),
+    'In the code': change && configuredLimits && describeLimits(configuredLimits),
   }
 }
 

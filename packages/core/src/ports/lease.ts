@@ -43,6 +43,8 @@ export interface LeasedEnvelope {
   readonly attempt: number
   /** When the message failed for the first time. */
   readonly firstFailureAt?: Date
+  /** The number of its runs that a stop has aborted, if any. */
+  readonly abortedRuns?: number
   /** True if the message lost its last leases. It runs alone, since it may be crashing its process. */
   readonly suspect: boolean
 }

@@ -251,7 +251,7 @@ it('refuses misspelt and out-of-range options of an adapter', () => {
   )
 })
 
-it('completes a partial reconnect option with the defaults for reconnecting', async () => {
+it('completes a partial reconnect option with defaults that do not shorten it', async () => {
   let attempts = 0
   const { subscription, clock } = open(
     { attach: () => ((attempts += 1) === 2 ? Promise.reject(new Error('refused')) : undefined) },
@@ -261,7 +261,7 @@ it('completes a partial reconnect option with the defaults for reconnecting', as
   subscription.lost()
   await idle()
   expect(attempts).toBe(2)
-  clock.fire(30_000)
+  clock.fire(200_000)
   await idle()
   expect(attempts).toBe(3)
 })

@@ -80,7 +80,8 @@ export async function decodeLeased(
   for (let index = 0; index < rows.length - 1; index += 1) {
     const row = rows[index]
     if (row === undefined) continue
-    const [sequence, attempt, firstFailure] = row
+    const [sequence, runs, firstFailure] = row
+    const [attempt, abortedRuns] = String(runs).split(' ')
     const lease = shortLived({ id: String(row[3]), sequence: String(sequence), owner, generation })
     let message: StoredMessage
     try {
@@ -90,6 +91,7 @@ export async function decodeLeased(
       continue
     }
     const envelope = shortLived({ lease, message, attempt: Number(attempt), suspect })
+    if (abortedRuns !== undefined) Object.assign(envelope, { abortedRuns: Number(abortedRuns) })
     envelopes.push(
       firstFailure == null ? envelope : { ...envelope, firstFailureAt: new Date(Number(firstFailure)) },
     )

@@ -3,7 +3,7 @@ import { withTimeoutOr } from '@litebus/core/internal'
 import type { Ingress } from '@litebus/ingress'
 
 /** The longest wait of due timers. After a crash, Kafka takes 30 seconds to reassign the partitions. */
-const limitMs = 60_000
+export const catchUpLimitMs = 60_000
 /** How often the sources are checked while timers wait. */
 export const catchUpCheckMs = 500
 /** After a database outage, other instances take up to five seconds to retry the deliveries that they hold. */
@@ -57,7 +57,7 @@ export function createCatchUp({ ingresses, transport, pollMs, clock, logger }: C
   let hasWarned = false
 
   const isOverLimit = (since: number | undefined): boolean =>
-    since !== undefined && clock.monotonic() - since >= limitMs
+    since !== undefined && clock.monotonic() - since >= catchUpLimitMs
   const isAnyDown = (): boolean => [...ingresses.values()].some(isDown)
   const end = (): false => {
     outage = last = heldSince = undefined
@@ -116,7 +116,7 @@ export function createCatchUp({ ingresses, transport, pollMs, clock, logger }: C
       if (!hasWarned)
         logger.warn(
           'timers no longer wait for the messages on the broker: a timeout may overtake its reply',
-          { limitMs },
+          { limitMs: catchUpLimitMs },
         )
       hasWarned = true
       return isAnyDown() ? false : end()

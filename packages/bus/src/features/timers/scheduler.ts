@@ -19,7 +19,7 @@ import type { StopBudget } from '@litebus/host'
 import type { Ingress } from '@litebus/ingress'
 import type { BusPlan } from '../../plan.ts'
 import type { Subscriptions } from '../../subscriptions/subscriptions.ts'
-import { catchUpCheckMs, createCatchUp } from './catch-up.ts'
+import { catchUpCheckMs, catchUpLimitMs, createCatchUp } from './catch-up.ts'
 import { readSchedules } from './schedules.ts'
 import { createTickOf } from './series.ts'
 import { createTicker } from './ticker.ts'
@@ -34,8 +34,8 @@ export interface Scheduler {
   readonly describe: () => Pick<ServiceInstance, 'schedules' | 'holdsTimers' | 'findings'>
   /** Runs one pass, and returns the milliseconds until the next is needed. `offsetMs` is added to the time of schedules. */
   pass(offsetMs?: number): Promise<number>
-  /** Runs passes until nothing is due, or until a monotonic time. */
-  drain(deadline: number): Promise<void>
+  /** Runs passes until nothing is due, or until a monotonic time. With `isRepeated`, held timers can wait for the next drain. */
+  drain(deadline: number, isRepeated: boolean): Promise<void>
   start(): Promise<void>
   stop(budget: StopBudget): Promise<void>
 }
@@ -132,10 +132,13 @@ export function createScheduler<TTransaction>(
     await timers.merge().catch(timersFailed)
     return timers.state()
   }
-  const runPass = ({ offsetMs = 0, mayHold = true }): Promise<{ waitMs: number; isHeld: boolean }> =>
+  const runPass = ({
+    offsetMs = 0,
+    maxLateMs = Number.POSITIVE_INFINITY,
+  }): Promise<{ waitMs: number; isHeld: boolean }> =>
     inFreshContext(async () => {
       const { now, nextTimerAt = Number.POSITIVE_INFINITY, schedules: rows } = await mergedState()
-      const isHeld = mayHold && (await catchUp?.holds(now, nextTimerAt)) === true
+      const isHeld = now - nextTimerAt < maxLateMs && (await catchUp?.holds(now, nextTimerAt)) === true
       holdsTimers = isHeld
       let waitMs = isHeld ? catchUpCheckMs : nextTimerAt - now
       if (waitMs <= 0) waitMs = await fire(now, offsetMs).catch(timersFailed)
@@ -184,12 +187,19 @@ export function createScheduler<TTransaction>(
       holdsTimers,
       findings: tickers.flatMap((ticker) => ticker.finding() ?? []).slice(0, 10),
     }),
-    async drain(deadline) {
+    async drain(deadline, isRepeated) {
       // The other half of the time is left for the handlers.
       const holdUntil = (clock.monotonic() + deadline) / 2
       while (clock.monotonic() < deadline && !stopping.signal.aborted) {
-        const { waitMs, isHeld } = await passOnce({ mayHold: clock.monotonic() < holdUntil })
-        if (isHeld) await sleep(clock, Math.min(waitMs, holdUntil - clock.monotonic()), stopping.signal)
+        const isEarly = clock.monotonic() < holdUntil
+        const maxLateMs = isRepeated ? catchUpLimitMs : 0
+        const { waitMs, isHeld } = await passOnce(isEarly ? {} : { maxLateMs })
+        if (isHeld)
+          await sleep(
+            clock,
+            Math.min(waitMs, (isEarly ? holdUntil : deadline) - clock.monotonic()),
+            stopping.signal,
+          )
         else if (waitMs > 0) return
       }
     },

@@ -13,10 +13,10 @@ export interface BackoffOptions {
   readonly multiplier?: number
   /**
    * Longest delay before jitter, in milliseconds.
-   * @defaultValue 300 000; if `initialDelayMs` is at least that, 300 times `initialDelayMs`
+   * @defaultValue 300 000, at least 16 times `initialDelayMs`
    */
   readonly maxDelayMs?: number
-  /** `full`: uniform in [0, delay]; `equal`: uniform in [delay / 2, delay]; `none`. @defaultValue 'full'; 'none' for `fixed` */
+  /** `full`: uniform in [0, delay]; `equal`: uniform in [delay / 2, delay]; `none`. @defaultValue 'full', but never below a given or `fixed` initial delay */
   readonly jitter?: 'full' | 'equal' | 'none'
 }
 
@@ -31,17 +31,8 @@ const backoffShape: OptionShape<BackoffOptions> = {
 /** Defaults of `BackoffOptions`. */
 export const backoffDefaults = defaultsOf(backoffShape) as Required<BackoffOptions>
 
-/** Fills in the defaults, except where they would contradict the given options. */
-function resolveBackoff(given: BackoffOptions): Required<BackoffOptions> {
-  const { kind, initialDelayMs = backoffDefaults.initialDelayMs } = given
-  const defaultGrowth = backoffDefaults.maxDelayMs / backoffDefaults.initialDelayMs
-  return {
-    ...backoffDefaults,
-    ...(initialDelayMs >= backoffDefaults.maxDelayMs && { maxDelayMs: initialDelayMs * defaultGrowth }),
-    ...(kind === 'fixed' && { jitter: 'none' }),
-    ...definedOptions(given),
-  }
-}
+/** The default of `maxDelayMs` leaves any initial delay room to double four times. */
+const leastGrowth = 16
 
 /**
  * Delay in milliseconds after the failed `attempt` (1-based): `min(maxDelay, initialDelay × multiplier^(attempt−1))`,
@@ -50,13 +41,17 @@ function resolveBackoff(given: BackoffOptions): Required<BackoffOptions> {
  * @param random - uniform in [0, 1).
  */
 export function backoffDelayMs(attempt: number, options: BackoffOptions, random: () => number): number {
-  const { kind, initialDelayMs, multiplier, maxDelayMs, jitter } = resolveBackoff(options)
+  const { kind, initialDelayMs, multiplier } = { ...backoffDefaults, ...definedOptions(options) }
+  const { jitter, maxDelayMs = Math.max(backoffDefaults.maxDelayMs, leastGrowth * initialDelayMs) } = options
   const factor = kind === 'fixed' ? 1 : multiplier ** Math.max(0, attempt - 1)
   // 0 × Infinity is NaN, and a timer of NaN fires at once: an initial delay of 0 stays 0 however large the factor.
   const grown = initialDelayMs === 0 ? 0 : initialDelayMs * factor
   const delay = clampTimerMs(Math.min(maxDelayMs, grown))
   if (jitter === 'none') return delay
-  return jitter === 'equal' ? delay / 2 + (random() * delay) / 2 : random() * delay
+  const keepsInitial = jitter === undefined && (kind === 'fixed' || options.initialDelayMs !== undefined)
+  const least =
+    jitter === 'equal' ? delay / 2 : keepsInitial ? Math.min(clampTimerMs(initialDelayMs), delay) : 0
+  return least + random() * (delay - least)
 }
 
 /** Lists every fault of backoff options; `name` is their path in the options. */

@@ -41,6 +41,7 @@ const maxSteps = '1000'
  * - `p_priority`: null means `normal`, from a caller that reads no other line. If another has rows, it leases nothing.
  * - `p_turns`, `p_starts`, `p_passes_suspects`: for tenant limits, see `tenant_front`.
  * - `p_runs_per_turn`: the runs that a key gets before it goes to the back.
+ * - `p_tells_aborts`: append the aborted runs, if any, to `o_attempts`. Released callers rely on the number of columns.
  */
 export function leaseFunction(shared: Names, names: AxisNames): string {
   return sql`
@@ -49,7 +50,7 @@ create or replace function ${names.fn('lease')}(
   p_policy text, p_owner text, p_lease_ms double precision, p_max_attempts integer, p_limit integer, p_per_key integer,
   p_max_bytes bigint, p_from bigint, p_needs_xid boolean, p_suspects bigint[], p_last_tenant text, p_unscoped_from bigint,
   ${lineParameters}, p_turns text[] default null, p_starts bigint[] default null,
-  p_runs_per_turn integer default 1, p_passes_suspects boolean default false
+  p_runs_per_turn integer default 1, p_passes_suspects boolean default false, p_tells_aborts boolean default false
 ) returns table (o_seq text, o_attempts text, o_first_failure text, o_id text, o_created text, o_tenant text,
   o_contract text, o_version text, o_ordering_key text, o_key text, o_metadata text, o_trace text, o_body bytea)
 ${lineSettings}
@@ -236,9 +237,10 @@ function writeLeases(names: AxisNames): string {
           is_asleep = q.is_asleep and not (${wakes}),
           queued_at = case when ${wakes} then clock_timestamp() else q.queued_at end
         where q.ctid = any (v_tids)
-        returning q.seq, q.attempts, q.first_failure_at
+        returning q.seq, q.attempts, q.first_failure_at, q.aborted_runs
       )
-      select l.seq::text, l.attempts::text, (date_part('epoch', l.first_failure_at) * 1000)::bigint::text, m.id::text,
+      select l.seq::text, concat_ws(' ', l.attempts, case when p_tells_aborts then l.aborted_runs end),
+        (date_part('epoch', l.first_failure_at) * 1000)::bigint::text, m.id::text,
         (date_part('epoch', m.created_at) * 1000)::bigint::text, nullif(m.tenant, ''), m.contract_name,
         m.contract_version::text, m.ordering_key, m.idempotency_key, m.metadata, m.trace, m.body
       from (select l.* from l order by v_ranks[row_number() over (order by l.seq)]) l
