@@ -188,7 +188,7 @@ function completeTimers<TTransaction>(store: TimerStore<TTransaction>): Complete
       ready.catch(() => undefined)
       return store.trigger(ready, transaction)
     },
-    merge: async () => store.merge?.(),
+    merge: async () => store.merge?.() ?? false,
     cancel: (...given) => store.cancel(...given),
     state: () => store.state(),
     fire: (...given) => store.fire(...given),

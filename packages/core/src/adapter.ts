@@ -357,7 +357,7 @@ export {
   type TimerStore,
   type TimerTick,
 } from './ports/timer-store.ts'
-export { timerOrderingKey } from './store-kit/stores/timer-ordering-key.ts'
+export { timerOrderingKey, uniqueSendPrefix } from './store-kit/stores/timer-ordering-key.ts'
 export { type Listed, type ListPosition, type ListRange } from './ports/list-range.ts'
 export {
   type ActivityWindow,

@@ -59,7 +59,7 @@ export interface TimerTable {
 /** Applies the deadline of a timer, and the times that it inherits from the waiting one that it replaces. */
 function withTimes(next: Timer, old: Timer | undefined): Timer {
   if (old?.series !== undefined && old.series.recurrence === next.series?.recurrence)
-    return { ...next, at: old.at, series: old.series }
+    return { ...next, at: old.at, series: { ...next.series, tickAt: old.series.tickAt } }
   if (next.deadline === undefined) return next
   const deadline = Math.min(next.deadline, old?.deadline ?? Infinity)
   return { ...next, deadline, at: Math.min(next.at, deadline) }

@@ -1,5 +1,5 @@
 import type { Clock } from '@litebus/core'
-import type { NewMessage, NewTimer } from '@litebus/core/adapter'
+import type { JobRecord, NewMessage, NewTimer } from '@litebus/core/adapter'
 import type { Answer, Timer, TimerTable } from './timer-table.ts'
 import type { OpenTransaction, Transactions } from './transaction.ts'
 import { TriggerLog } from './trigger-log.ts'
@@ -15,11 +15,8 @@ interface Trigger extends Timer {
 /** The calls that lock no timer, and take effect after their commit. */
 export interface Triggers {
   readonly log: TriggerLog<Trigger>
-  /** The jobs that triggers have joined, by the ids of those triggers. */
-  readonly joined: Map<
-    string,
-    { readonly at: number; readonly contractName: string; readonly movedTo: string | undefined }
-  >
+  /** By id, the jobs that have joined another, and the unique sends that were cancelled before they fired. */
+  readonly ended: Map<string, { readonly at: number; readonly record: JobRecord }>
   /** Stores a trigger, and forecasts its effect. `isAlone`: the transaction has no writes of the application. */
   add(
     name: string,
@@ -35,19 +32,22 @@ export interface Triggers {
 /** Creates the triggers of a table. */
 export function createTriggers(table: TimerTable, transactions: Transactions, clock: Clock): Triggers {
   const log = new TriggerLog<Trigger>()
-  const joined: Triggers['joined'] = new Map()
+  const ended: Triggers['ended'] = new Map()
   const mergeInto = (name: string): void => {
     for (const { id, isJob, ...next } of log.take(name)) {
       const transaction = transactions.begin()
       const { messageId: movedTo, isJoined } = table.apply(name, next, transaction)
       transaction.commit()
       if (isJoined && isJob && id === next.message.id && id !== movedTo)
-        joined.set(id, { at: clock.now(), contractName: next.message.contractName, movedTo })
+        ended.set(id, {
+          at: clock.now(),
+          record: { id, contractName: next.message.contractName, state: 'succeeded', movedTo },
+        })
     }
   }
   return {
     log,
-    joined,
+    ended,
     mergeInto,
     merge() {
       for (const [name] of log.committed()) if (!transactions.isLocked(name)) mergeInto(name)

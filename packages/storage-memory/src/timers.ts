@@ -1,8 +1,9 @@
 import { TransactionEndedError, uuidV7, type CancelOutcome, type Clock } from '@litebus/core'
 import {
   assertStorable,
-  type FireOptions,
+  uniqueSendPrefix,
   type JobRecord,
+  type FireOptions,
   type JobStore,
   type MessageAppender,
   type NewMessage,
@@ -49,6 +50,19 @@ const nameOf = ({ key, contractName, tenantId = '' }: TimerKey): string =>
 const outcomeOf = (found: CancelOutcome): 'scheduled' | 'rescheduled' =>
   found === 'cancelled' ? 'rescheduled' : 'scheduled'
 
+const isSent = ({ key = '' }: Timer): boolean => key.startsWith(uniqueSendPrefix)
+
+/** Passes one batch of unique sends per contract and priority, and one of all other timers. */
+function createBatchFilter(): (timer: Timer) => boolean {
+  const counts = new Map<string, number>()
+  return (timer) => {
+    const share = isSent(timer) ? JSON.stringify([timer.message?.contractName, timer.message?.priority]) : ''
+    const count = (counts.get(share) ?? 0) + 1
+    counts.set(share, count)
+    return count <= timerLimits.batchSize
+  }
+}
+
 /** Creates the timers and schedules of a storage. */
 export function createMemoryTimers(
   inbox: MessageAppender<MemoryTransaction>,
@@ -86,15 +100,39 @@ export function createMemoryTimers(
     if (transaction === undefined) return inOwnTransaction((own) => change(call, next, own))
     const name = nameOf(call)
     if (call.isSerialized === true) await transactions.takeTurn('many timers', transaction)
-    await transactions.takeTurn(name, transaction)
+    const sent = nameOf({ ...call, key: uniqueSendPrefix + call.key })
+    const endsSend =
+      next === undefined && (timers.latest(sent) ?? triggers.log.latest(sent, transaction)) !== undefined
+    const names = endsSend ? [name, sent] : [name]
+    for (const one of names) await transactions.takeTurn(one, transaction)
     if (transaction.end === 'committed') return change(call, next)
     if (!transaction.isOpen) throw new TransactionEndedError()
     return once(call, transaction, () => {
-      const hadTriggers = call.isUnique !== true && triggers.log.drop(name, transaction)
+      if (next === undefined) {
+        const all = names.map((one) => cancelOne(one, transaction))
+        const found = (['cancelled', 'alreadyStarted'] as const).find((one) => all.includes(one))
+        return { found: found ?? 'notFound', messageId: undefined }
+      }
+      const hadTriggers = call.isUnique !== true && triggers.log.drop(name, transaction).length > 0
       const { found, messageId, isJoined } = table.apply(name, next, transaction)
       if (isJoined) call.onJoin?.(String(messageId))
-      if (hadTriggers && next === undefined) timers.write(name, undefined, transaction)
       return { found: hadTriggers ? 'cancelled' : found, messageId }
+    })
+  }
+  const cancelOne = (name: string, transaction: OpenTransaction): CancelOutcome => {
+    const dropped = triggers.log.drop(name, transaction)
+    for (const timer of [timers.latest(name), ...dropped]) recordCancel(timer, transaction)
+    const { found } = table.apply(name, undefined, transaction)
+    if (dropped.length === 0) return found
+    timers.write(name, undefined, transaction)
+    return 'cancelled'
+  }
+  const recordCancel = (timer: Timer | undefined, transaction: OpenTransaction): void => {
+    if (timer?.message === undefined || !isSent(timer)) return
+    const { id, contractName } = timer.message
+    transaction.ends.push((isCommitted) => {
+      if (isCommitted)
+        triggers.ended.set(id, { at: clock.now(), record: { id, contractName, state: 'cancelled' } })
     })
   }
   /** Makes a call, unless it is a repeat. */
@@ -182,12 +220,7 @@ export function createMemoryTimers(
             contractName,
             state: 'awaiting',
           })),
-          ...ids.flatMap((id): JobRecord[] => {
-            const job = triggers.joined.get(id)
-            return job
-              ? [{ id, contractName: job.contractName, state: 'succeeded', movedTo: job.movedTo }]
-              : []
-          }),
+          ...ids.flatMap((id) => triggers.ended.get(id)?.record ?? []),
         ]),
       cancel: (id) =>
         inOwnTransaction(async (transaction) => {
@@ -195,6 +228,7 @@ export function createMemoryTimers(
           if (timer === undefined) return false
           await lockMerged(timer.name, transaction)
           if (timers.latest(timer.name)?.message?.id !== id) return false
+          recordCancel(timers.latest(timer.name), transaction)
           timers.write(timer.name, undefined, transaction)
           return true
         }),
@@ -217,7 +251,7 @@ export function createMemoryTimers(
     },
     prune() {
       const now = clock.now()
-      for (const records of [calls.committed, triggers.joined])
+      for (const records of [calls.committed, triggers.ended])
         for (const [id, { at }] of records) if (at < now - timerLimits.callMs) records.delete(id)
       const expired = new Set(
         [...firings.committed].flatMap(([id, { at }]) => (at < now - timerLimits.firedMs ? id : [])),
@@ -311,7 +345,7 @@ export function createMemoryTimers(
           })
           .filter(({ series }) => series === undefined || options.tickOf !== undefined)
           .sort((a, b) => a.at - b.at)
-          .slice(0, timerLimits.batchSize)
+          .filter(createBatchFilter())
         await Promise.all(due.map(({ name }) => transactions.takeTurn(name, transaction)))
         const messages = due.flatMap((timer) => {
           const firingId = uuidV7()

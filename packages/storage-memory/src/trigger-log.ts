@@ -30,8 +30,8 @@ export class TriggerLog<T> {
     return entry && { trigger: entry.trigger, isOwn: entry.writer === transaction }
   }
 
-  /** Deletes, at its commit, the triggers that the holder of a timer's lock sees. Returns whether there are any. */
-  drop(name: string, transaction: OpenTransaction): boolean {
+  /** Deletes, at its commit, the triggers that the holder of a timer's lock sees. Returns them. */
+  drop(name: string, transaction: OpenTransaction): T[] {
     const entries = this.#seenBy(name, transaction)
     for (const entry of entries) {
       entry.droppedBy = transaction
@@ -40,7 +40,7 @@ export class TriggerLog<T> {
         else entry.droppedBy = undefined
       })
     }
-    return entries.length > 0
+    return entries.map(({ trigger }) => trigger)
   }
 
   /** The committed triggers, with the names of their timers. */

@@ -100,11 +100,12 @@ describe.each(storageKinds)('in %s', (kind) => {
     expect(await bus.send(job, 'again', { uniqueKey: 'a' })).toMatchObject({ outcome: 'sent' })
   })
 
-  it('any receipt of a job cancels it', async () => {
+  it.each(['receipt', 'key'])('a job is cancelled by any %s', async (by) => {
     await using bus = await arrange()
     const send = () => bus.transaction(() => bus.send(job, '', { uniqueKey: key }))
     const [, { id }] = [await send(), await send(), await send()]
-    expect(await bus.jobOf(job, id).cancel()).toBe('cancelled')
+    expect(await (by === 'key' ? bus.cancel(job, { key }) : bus.jobOf(job, id).cancel())).toBe('cancelled')
+    expect(await bus.jobOf(job, id).status()).toEqual({ state: 'cancelled' })
     await bus.advance(hour)
     expect(bus.seen).toEqual([])
   })
@@ -115,7 +116,7 @@ describe.each(storageKinds)('in %s', (kind) => {
       await bus.transaction(() => bus.send(job, text, { uniqueKey: key }))
       await bus.advance(10)
     }
-    expect(await bus.cancel(job, { key: `send:${key}` })).toBe('cancelled')
+    expect(await bus.cancel(job, { key })).toBe('cancelled')
     await bus.advance(4 * hour)
     expect(bus.seen).toEqual(['slow', 'slow'])
   })
@@ -148,6 +149,7 @@ describe.each(storageKinds)('in %s', (kind) => {
   it('a series skips overlaps, and a unique send of its key runs between its ticks', async () => {
     await using bus = await arrange()
     const set = (text: string) => bus.scheduleRecurring(job, text, { key, everyMs: hour, overlap: 'skip' })
+    await bus.scheduleRecurring(job, '', { key, everyMs: hour })
     await set('slow')
     await bus.advance(1.5 * hour)
     await set('broken')
@@ -218,6 +220,21 @@ it('a thousand unique jobs share their statements', async () => {
   expect(query.mock.calls.length).toBeLessThan(300)
 })
 
+it('warns once that the retries of a handler do not move its timer', async () => {
+  const warn = jest.fn<(text: string) => void>()
+  const polling = defineHandler({
+    contract: task,
+    async handle(_, { schedule, attempt }) {
+      await schedule(job, '', { key, afterMs: hour })
+      return attempt < 3 ? retry({ code: 'AGAIN', afterMs: 1 }) : undefined
+    },
+  })
+  await using bus = await createTestBus({ handlers: [recorder(), polling], logger: { ...logger, warn } })
+  await bus.deliver(task, '')
+  await bus.advance(hour)
+  expect(warn.mock.calls.filter(([text]) => text.includes('repeated a call of schedule'))).toHaveLength(1)
+})
+
 describe('uniqueKey is refused', () => {
   it.each([
     [{ uniqueKey: '' }, 'found 0 characters'],
@@ -225,6 +242,8 @@ describe('uniqueKey is refused', () => {
     [{ uniqueKey: true }, 'found boolean'],
     [{ uniqueKey: undefined }, 'uniqueKey'],
     [{ uniqueKey: key, idempotency: { key } }, 'either uniqueKey or idempotency'],
+    [{ uniqueKey: key, orderingKey: key }, 'either uniqueKey or orderingKey'],
+    [{ uniqueKey: key, messageId: undefined }, 'undefined'],
     [{ uniqueKey: key, transaction: undefined }, 'transaction'],
     [{ uniqueKey: key, maxWaitMs: 1 }, 'maxWaitMs'],
   ])('in case %#', async (options, text) => {

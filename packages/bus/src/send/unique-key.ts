@@ -4,6 +4,7 @@ import type { OutgoingMessage } from '../bus-options.ts'
 import type { Outgoing } from './steps.ts'
 
 const maxLength = 500
+const excluded = ['messageId', 'idempotency', 'topic', 'orderingKey'] as const
 
 /** Returns the valid `uniqueKey` of a message, if it has one. */
 export function uniqueKeyOf({
@@ -25,7 +26,7 @@ export function uniqueKeyOf({
 /** Refuses the caller's options that contradict `uniqueKey`. Those of middleware are treated as for a timer. */
 export function checkUniqueKey<TTransaction>(outgoing: Outgoing<TTransaction>): Outgoing<TTransaction> {
   if (uniqueKeyOf(outgoing) === undefined) return outgoing
-  const other = ['messageId', 'idempotency', 'topic'].find((name) => name in outgoing.options)
+  const other = excluded.find((name) => outgoing.options[name] !== undefined)
   if (other === undefined) return outgoing
   throw new ArgumentError(`expected either uniqueKey or ${other}, found both; keep one`)
 }

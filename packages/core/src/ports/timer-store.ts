@@ -124,6 +124,8 @@ export interface FireOptions {
   readonly tickOf?: (timer: TimerSeries & { readonly key: string; readonly message: NewMessage }) => TimerTick
   /** Gives the messages a `timerId`, so that they can be cancelled until `startTimers`. @defaultValue false */
   readonly isCancellable?: boolean
+  /** The caller merges the triggers itself. @defaultValue false */
+  readonly isMerged?: boolean
   /** Called for a timer that the inbox has refused, with the message that became a dead letter in its place. */
   readonly onDeadLetter?: (message: NewMessage, error: unknown) => void
 }
@@ -162,8 +164,11 @@ export interface TimerStore<TTransaction = unknown> {
     timers: readonly NewTimer[] | Promise<readonly NewTimer[]>,
     transaction?: TTransaction,
   ): Promise<readonly ('scheduled' | 'rescheduled')[]>
-  /** Applies committed triggers to their timers, except to locked ones. `fire` does so too. */
-  merge?(): Promise<void>
+  /**
+   * Applies one batch of committed triggers to the timers that are not locked, and returns whether more may be left. `fire`
+   * does so too, and `startTimers` for its own timers.
+   */
+  merge?(): Promise<boolean>
   /** Removes a timer that has not started. It does not start while the transaction is open. */
   cancel(timer: TimerKey & TimerCall, transaction?: TTransaction): Promise<CancelOutcome>
   /** Reads the state, in one statement. */

@@ -4,6 +4,7 @@ import type { Database } from '../database/database.ts'
 import { isLockTimeout } from '../database/translate-error.ts'
 import { lockChangedRows } from '../operations/change-messages.ts'
 import { workSql } from '../operations/work-filter.ts'
+import { cancelledSend, withDeleted } from '../schema/current/timer-tables.ts'
 import type { AxisNames, Names } from '../schema/names.ts'
 
 interface JobParts {
@@ -31,8 +32,9 @@ export function createJobStore({ database, axis, installation, ready, wake }: Jo
           q.progress, case when not d.payload_deleted then d.result end, x.failures::text, d.moved_to::text ${rows}
         union all select t.message_id::text, t.contract_name, 'awaiting', null, null, null, null from ${timer} t
         where t.message_id = ${wanted} and t.fired_at is null
-        union all select c.id::text, '', 'succeeded', null, null, null, c.message_id::text from ${timerCall} c
-        where c.id = ${wanted} and c.outcome = 'joined'`,
+        union all select c.id::text, substr(c.outcome, ${String(cancelledSend.length + 1)}) collate "C",
+          case when c.outcome = 'joined' then 'succeeded' else 'cancelled' end, null, null, null, c.message_id::text from ${timerCall} c
+        where c.id = ${wanted} and (c.outcome = 'joined' or starts_with(c.outcome, '${cancelledSend}'))`,
         [...values, ids],
       )
       return found.map(([id, contractName, state, progress, result, failures, movedTo]) => ({
@@ -69,7 +71,7 @@ export function createJobStore({ database, axis, installation, ready, wake }: Jo
           [id],
         )
         const timers = await run(
-          `delete from ${timer} where message_id = $1::uuid and fired_at is null returning null`,
+          `${withDeleted(installation, 'message_id = $1::uuid and fired_at is null')} select null from deleted`,
           [id],
         )
         if (timers.length > 0) return timers

@@ -2,12 +2,22 @@ import type { FireOptions, NewMessage } from '@litebus/core/adapter'
 import { timerLimits } from '@litebus/core/internal'
 import type { Run } from '../database/database.ts'
 import { rowByRow } from '../schema/current/function-parts.ts'
-import { allWorkers, countQueued, isPending, ownerOf } from '../schema/current/timer-tables.ts'
+import {
+  allWorkers,
+  countQueued,
+  isFirable,
+  isPending,
+  ownerOf,
+  share,
+  sharesOf,
+} from '../schema/current/timer-tables.ts'
 import type { Names } from '../schema/names.ts'
 import { ms, timeOf } from './time-sql.ts'
 
-/** Bytes of bodies per batch, after the first. */
+/** Bytes of bodies per share of a batch, after the first. */
 const batchBytes = 8 * 1024 * 1024
+/** The planner cannot estimate a batch, and must not read all timers for one. */
+const disabled = ['jit', 'enable_seqscan', 'enable_bitmapscan', 'enable_hashjoin', 'enable_mergejoin']
 
 type TakeDue = (
   run: Run,
@@ -21,22 +31,25 @@ export function createTakeDue(names: Names): TakeDue {
   const order = 'order by due_at, set_at nulls first'
   const turnSql = `select pg_try_advisory_xact_lock(hashtextextended($1, 0))::text,
     (select bool_or(is_unique or deadline_at is not null)::text from (select is_unique, deadline_at from ${timer}
-      where ${isPending} and due_at <= now() ${order} limit ${String(timerLimits.batchSize)}) d)`
+      where ${isPending} and due_at <= now() ${order} limit ${String(timerLimits.batchSize)}) d),
+    ${disabled.map((name) => `set_config('${name}', 'off', true)`).join(', ')}`
   const fireSql = `with due as (
-      select key, contract_name, tenant, due_at, set_at, message, body, deadline_at, is_unique, tick_ms,
+      select s.name, key, contract_name, tenant, due_at, set_at, message, body, deadline_at, is_unique, tick_ms,
         case when skips_overlap and fired_at is not null then ${countQueued(names, 'tick_ids')} > 0 else false end as is_skipped,
-        case when fired_at is not null then recurrence end as recurrence from ${timer}
-      where ${isPending} and trigger_key is null and ($2::boolean or fired_at is null) and due_at <= now() ${order} limit ${String(timerLimits.batchSize)} for update skip locked
+        case when fired_at is not null then recurrence end as recurrence
+      from (${sharesOf(names, isFirable)}) s, lateral (select * from ${timer}
+        where ${isFirable} and ($2::boolean or fired_at is null) and ${share} >= s.name and (${share}, due_at) <= (s.name, now())
+        order by ${share}, due_at, set_at nulls first limit ${String(timerLimits.batchSize)} for update skip locked) t
     ), batch as (
       select *, case when $1::boolean and ${allWorkers(names, 'startsTimers')} and not is_skipped then gen_random_uuid() end as firing_id
-      from (select *, sum(octet_length(body)) over (${order} rows unbounded preceding) as bytes from due) d
+      from (select *, sum(octet_length(body)) over (partition by name ${order} rows unbounded preceding) as bytes from due) d
       where bytes - octet_length(body) < ${String(batchBytes)}
     ), fired as (
       update ${timer} t set fired_at = now(), firing_id = b.firing_id, message = null, body = null from batch b
       where (t.key, t.contract_name, t.tenant) = (b.key, b.contract_name, b.tenant) and b.recurrence is null
     ), firings as (
-      insert into ${timerFiring} (id, fired_at, owner)
-      select firing_id, now(), case when recurrence is not null or deadline_at is not null then ${ownerOf('key', 'contract_name', 'tenant')} end
+      insert into ${timerFiring} (id, fired_at, timer_name, owner)
+      select firing_id, now(), array[key, contract_name, tenant], case when recurrence is not null or deadline_at is not null then ${ownerOf('key', 'contract_name', 'tenant')} end
       from batch where firing_id is not null
     ), forgotten as (
       delete from ${timer} where ctid = any (array(select ctid from ${timer} t

@@ -8,7 +8,6 @@ import type { PostgresTransaction } from '../database/postgres-client.ts'
 import { failureRecord } from '../schema/current/function-parts.ts'
 import { firstTrigger, isPending, standsForTimer } from '../schema/current/timer-tables.ts'
 import type { Names } from '../schema/names.ts'
-import { mergeTriggers } from './merge-triggers.ts'
 import { createTakeDue } from './take-due.ts'
 import { ms, timeOf } from './time-sql.ts'
 import {
@@ -103,6 +102,8 @@ export function createTimerStore({
     trigger: triggerSql(names, { isAlone: false }),
     triggerAlone: triggerSql(names, { isAlone: true })('true', ''),
   }
+  const merge = async (): Promise<boolean> =>
+    (await database.run('merge triggers', `select ${names.fn('timer_merge')}()::text`, []))[0]?.[0] === 'true'
   const takeDue = createTakeDue(names)
   const failure = failureRecord({ attempt: '0', category: '$2::text', code: '$3::text', at: 'now()' })
   const parkSql = `with q as (
@@ -137,9 +138,7 @@ export function createTimerStore({
       const list = answers.split(',')
       return (await given).map((one, index) => readAnswer(String(list[index]), one))
     },
-    async merge() {
-      await mergeTriggers(database, names)
-    },
+    merge,
     cancel: async (given, transaction) =>
       (await change(sql.cancel, callValues(given), transaction)) as CancelOutcome,
     prune: async () => Number((await database.run('prune timers', pruneSql, []))[0]?.[0]) === pruneBatch,
@@ -168,7 +167,7 @@ export function createTimerStore({
       }
     },
     async fire(rowsOf, options = {}) {
-      if (!(await mergeTriggers(database, names))) return 0
+      if (options.isMerged !== true) await merge()
       const fired = await database.transaction('fire timers', async (run) => {
         const { count, messages } = await takeDue(run, rowsOf, options)
         await appendTimers(messages, {

@@ -28,6 +28,8 @@ export const objectComments: Record<string, string> = {
   timer_fired: 'For the retention of fired timers',
   timer_message: 'Finds the timer of a job',
   timer_triggers: 'The triggers of a timer, in the order of their calls',
+  timer_merging: 'Triggers by share: unique sends have one per contract and priority',
+  timer_shares: 'Pending timers by share, in the order of firing',
   timer_firing_age: 'For retention',
   timer_firing_owner: 'Finds all firings of a timer, to cancel them',
   timer_call_age: 'For retention',

@@ -192,10 +192,11 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
       is_cancelled: 'The handler must not run',
       owner: 'Hash of the timer, if it can have several firings at once',
       row_ids: 'Ids of its inbox messages',
+      timer_name: 'Key, contract and tenant of its timer, whose triggers are merged before it starts',
     },
   ],
   timer_call: [
-    "The outcomes of handlers' timer calls, so that a retry does not repeat them. With the outcome joined, a row leads from the id of a trigger to its job",
+    "The outcomes of handlers' timer calls, so that a retry does not repeat them. Other rows record that the job of an id has joined another, or was cancelled before it fired",
     {
       id: 'Derived from the handled message and the timer',
       called_at: 'Time of the first call',

@@ -92,6 +92,7 @@ export function createScheduler<TTransaction>(
     const tickOf = createTickOf({ service: options.service, now, offsetMs, onError })
     const fired = await timers.fire(rowsOf, {
       isCancellable: storage.supports.timerStarts,
+      isMerged: true,
       onDeadLetter,
       tickOf,
     })
@@ -126,22 +127,23 @@ export function createScheduler<TTransaction>(
     if (isLiteBusError(error, 'STORE_UNAVAILABLE')) catchUp?.storeFailed()
     return report(error)
   }
-  const mergedState = async (): Promise<TimerState> => {
+  const mergedState = async (): Promise<TimerState & { readonly hasMore?: boolean }> => {
     const state = await timers.state()
     if (state.hasTriggers !== true) return state
-    await timers.merge().catch(timersFailed)
-    return timers.state()
+    const hasMore = (await timers.merge().catch(timersFailed)) === true
+    return { ...(await timers.state()), hasMore }
   }
   const runPass = ({
     offsetMs = 0,
     maxLateMs = Number.POSITIVE_INFINITY,
   }): Promise<{ waitMs: number; isHeld: boolean }> =>
     inFreshContext(async () => {
-      const { now, nextTimerAt = Number.POSITIVE_INFINITY, schedules: rows } = await mergedState()
+      const { now, nextTimerAt = Number.POSITIVE_INFINITY, schedules: rows, hasMore } = await mergedState()
       const isHeld = now - nextTimerAt < maxLateMs && (await catchUp?.holds(now, nextTimerAt)) === true
       holdsTimers = isHeld
       let waitMs = isHeld ? catchUpCheckMs : nextTimerAt - now
       if (waitMs <= 0) waitMs = await fire(now, offsetMs).catch(timersFailed)
+      if (hasMore === true) waitMs = 0
       const time = now + offsetMs
       for (const ticker of tickers) {
         const tickInMs = await ticker.tick(rows, time).then(

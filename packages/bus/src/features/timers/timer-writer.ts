@@ -115,7 +115,7 @@ export function createTimerWriter<TTransaction>({
     const prepared = writer.prepare({ contract, message, options: { ...given, ...order, topic } })
     const call = callOf(
       isTrigger(rules) ? 'trigger' : 'schedule',
-      { key, contractName: contract.name, tenantId },
+      { key: topic, contractName: contract.name, tenantId },
       from,
       transaction,
     )

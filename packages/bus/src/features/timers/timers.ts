@@ -58,6 +58,7 @@ export function createTimers<TTransaction>(
 ) => Pick<MessageSender<TTransaction>, keyof Timers | 'scheduleRecurring'> {
   const contracts = createContractRegistry(local)
   const throttle = createLogThrottle(options.clock, 60_000)
+  const once = createLogThrottle(options.clock, Number.POSITIVE_INFINITY)
 
   const checkTimer = ({ name, version }: MessageContract<unknown>, key: unknown): void => {
     contracts.resolve(name, version)
@@ -93,6 +94,11 @@ export function createTimers<TTransaction>(
       { kind: 'schedule', contract, message, options: { ...rest, ...order, visibility } },
       () => write,
     )
+    if (stored.isRepeat === true && rules?.series === undefined && once(contract.name) > 0)
+      isolateLogger(options.logger).warn(
+        'a retried handler repeated a call of schedule, which left the timer unchanged: to move it on each run, return postpone instead of retry',
+        { contractName: contract.name },
+      )
     return { ...stored, id }
   }
   const schedule = async (

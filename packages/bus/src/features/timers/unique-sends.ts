@@ -5,6 +5,7 @@ import {
   type TimerReceipt,
   type WriteItem,
 } from '@litebus/core'
+import { uniqueSendPrefix } from '@litebus/core/adapter'
 import type { BusPlan } from '../../plan.ts'
 import { writeThrough, type SendWriter } from '../../send/append.ts'
 import type { Route } from '../../send/steps.ts'
@@ -44,7 +45,7 @@ export function withUniqueSends<TTransaction>(
   }
 }
 
-/** The prefix keeps a send from replacing a timer or series of the same key. They still share their ordering key. */
+/** Through its topic, it shares its ordering key with the timer or series of the same key. */
 function timerOf<TTransaction>(
   { contract, message }: WriteItem,
   { uniqueKey = '', ...options }: SendOptions<TTransaction>,
@@ -53,7 +54,7 @@ function timerOf<TTransaction>(
     contract,
     message,
     options,
-    key: `send:${uniqueKey}`,
+    key: uniqueSendPrefix + uniqueKey,
     topic: uniqueKey,
     marks: { startsWithLease: true },
     rules: { isUnique: true },

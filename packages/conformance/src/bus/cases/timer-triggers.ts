@@ -1,5 +1,5 @@
-import { deepStrictEqual, rejects } from 'node:assert/strict'
-import { timerOrderingKey, type NewTimer } from '@litebus/core/adapter'
+import { deepStrictEqual, ok, rejects } from 'node:assert/strict'
+import { timerOrderingKey, uniqueSendPrefix, type NewTimer } from '@litebus/core/adapter'
 import { aMessage, leaseAll, only } from '../../store/support.ts'
 import type { BusStorageFixture } from '../bus-storage-fixture.ts'
 import { allOf, having, hourMs, type BusCase } from '../support.ts'
@@ -57,6 +57,55 @@ export const timerTriggerCases: readonly BusCase[] = [
         last,
       ])
       await expectFired(fixture, first, last)
+    },
+  },
+  {
+    concern,
+    needs,
+    title: 'a committed trigger reaches its timer before that starts',
+    async run(fixture) {
+      const id = await fired(fixture.storage, debounced())
+      await timersOf(fixture).trigger([debounced({ due: later })])
+      deepStrictEqual(await having(fixture.storage.inbox, 'startTimers').startTimers([id]), [id])
+    },
+  },
+  {
+    concern,
+    needs,
+    title: 'a trigger is not given the id of a job that has ended',
+    async run(fixture) {
+      const first = unique()
+      const joined: string[] = []
+      const trigger = () =>
+        timersOf(fixture).trigger([unique({ maxWaitMs: hourMs, onJoin: (id) => joined.push(id) })])
+      await timersOf(fixture).set(first)
+      await timersOf(fixture).fire(unchanged, { isCancellable: true })
+      await trigger()
+      await trigger()
+      await fixture.storage.inbox.purge({ ids: [first.message.id], states: ['awaiting'] })
+      await trigger()
+      deepStrictEqual(
+        joined.map((id) => id === first.message.id),
+        [true, true, false],
+      )
+    },
+  },
+  {
+    concern,
+    needs,
+    title: 'a backlog of unique sends delays no other timer, contract or priority',
+    async run(fixture) {
+      const sent = (key: string, over = {}): NewTimer =>
+        unique({ key: uniqueSendPrefix + key, message: aMessage(over) })
+      const others = [
+        sent('x', { priority: 'high' }),
+        sent('y', { contractName: 'z' }),
+        debounced({ key: 'z' }),
+      ]
+      await timersOf(fixture).trigger([...Array.from({ length: 1100 }, (_, n) => sent(String(n))), ...others])
+      await timersOf(fixture).fire(unchanged)
+      for (const { key, message } of others)
+        ok(await fixture.storage.inbox.get(message.id), `expected ${key} to fire`)
     },
   },
   {

@@ -18,8 +18,8 @@ export interface SendOptions<TTransaction> extends TransactionalWriteOptions<TTr
   /** When the message is due. Short for `visibility: { at }`. @defaultValue at once */
   readonly at?: Date
   /**
-   * For `send` to the service's own handlers: messages of this key, contract and tenant run one at a time, and at most one
-   * waits. A waiting message keeps its payload. 1 to 500 characters.
+   * For `send` to the service's own handlers: messages of this key, contract and tenant run one at a time, and a send joins
+   * one that no handler has started. That message keeps its payload. 1 to 500 characters.
    * @defaultValue none
    */
   readonly uniqueKey?: string

@@ -10,3 +10,9 @@ export function timerOrderingKey(contractName: string, key: string): string {
   const readable = `unique:${contractName}:${key}`
   return readable.length <= storeLimits.keyLength ? readable : `unique:${uuidV5(liteBusNamespace, readable)}`
 }
+
+/**
+ * Precedes the `uniqueKey` of a send in the key of its timer, so that it replaces no other timer. A cancel of the bare key
+ * also ends this one. Such timers have no order: each contract and priority gets its own share of a firing.
+ */
+export const uniqueSendPrefix = 'uniqueKey:'

@@ -1,6 +1,16 @@
+import { uniqueSendPrefix } from '@litebus/core/adapter'
 import { literal, type Names } from '../names.ts'
 import { isolationGuard } from './function-parts.ts'
-import { allWorkers, areAllQueued, isTimer, isTriggerOfTimer, ownerOf, recurring } from './timer-tables.ts'
+import {
+  allWorkers,
+  areAllQueued,
+  isTimer,
+  isTriggerOfTimer,
+  isTrigger,
+  ownerOf,
+  recurring,
+  withDeleted,
+} from './timer-tables.ts'
 
 /** Plans are cached, and may have been made while the tables were empty. */
 const settings = 'language plpgsql volatile set enable_seqscan = off set jit = off'
@@ -54,6 +64,7 @@ declare
   v_outcome text;
   v_joins boolean;
   v_had_triggers boolean := false;
+  v_send_key text := ${literal(uniqueSendPrefix)} || p_key;
   v_fired_at timestamptz := case when p_recurrence is not null then ${recurring} end;
 begin
   if p_is_serialized then perform ${names.fn('timer_serialize')}(); end if;
@@ -67,8 +78,7 @@ begin
   -- The call supersedes earlier triggers. Like a merge, it locks their timer first.
   if p_triggered_at is null and not p_is_unique and exists (select from ${timer} t where ${isTriggerOfTimer}) then
     perform from ${timer} t where ${isTimer} for update;
-    delete from ${timer} t where ${isTriggerOfTimer};
-    v_had_triggers := found;
+    ${withDeleted(names, isTriggerOfTimer)} select count(*) > 0 into v_had_triggers from deleted;
   end if;
   -- A statement that waits for another transaction does not see the row that this inserts; the next one does.
   loop
@@ -116,8 +126,15 @@ begin
   elsif p_message is null then
     update ${timerFiring} f set is_cancelled = true, owner = null
     where f.owner = ${owner} and ${allWorkers(names, 'startsTimers')};
-    if v_is_waiting then delete from ${timer} t where ${isTimer}; end if;
+    if v_is_waiting then ${withDeleted(names, isTimer)} select count(*) > 0 into v_exists from deleted; end if;
     v_outcome := case when v_is_waiting then 'cancelled' when v_exists then 'alreadyStarted' else 'notFound' end;
+    if exists (select from ${timer} t where t.key = v_send_key) or exists (select from ${timer} t where t.trigger_key = v_send_key and ${isTrigger}) then
+      case ${names.fn('timer_change')}(v_send_key, p_contract, p_tenant, null, false, '{}')
+        when 'cancelled' then v_outcome := 'cancelled';
+        when 'alreadyStarted' then v_outcome := coalesce(nullif(v_outcome, 'notFound'), 'alreadyStarted');
+        else null;
+      end case;
+    end if;
   else
     if v_exists then
       update ${timer} t set due_at = least(p_due, p_deadline), set_at = coalesce(p_triggered_at, clock_timestamp()), fired_at = v_fired_at, firing_id = null,
@@ -140,8 +157,20 @@ function startFunction(names: Names): string {
   return `create or replace function ${names.fn('timer_start')}(p_ids uuid[]) returns text
 ${settings} set lock_timeout = 250
 as $litebus$
+declare
+  p_key text;
+  p_contract text;
+  p_tenant text;
 begin
   ${isolationGuard}
+  -- A committed trigger may withdraw or join the message.
+  for p_key, p_contract, p_tenant in select f.timer_name[1], f.timer_name[2], f.timer_name[3]
+    from ${names.timerFiring} f where f.id = any (p_ids) and not f.is_cancelled order by f.timer_name
+  loop
+    continue when not exists (select from ${names.timer} t where ${isTriggerOfTimer});
+    perform from ${names.timer} t where ${isTimer} for update;
+    perform ${names.fn('timer_merge_key')}(p_key, p_contract, p_tenant);
+  end loop;
   delete from ${names.timerFiring} f where f.id = any (p_ids) and not f.is_cancelled;
   return to_json(array(select f.id from ${names.timerFiring} f where f.id = any (p_ids)))::text;
 exception when lock_not_available or deadlock_detected then

@@ -1,4 +1,5 @@
-import type { Names } from '../names.ts'
+import { uniqueSendPrefix } from '@litebus/core/adapter'
+import { literal, type Names } from '../names.ts'
 
 /** The `fired_at` of a recurring timer. Packages of version 3 neither fire nor delete such a row, so they cannot end its series. */
 export const recurring = "'infinity'::timestamptz"
@@ -12,6 +13,8 @@ export function ownerOf(key: string, contract: string, tenant: string): string {
 
 /** The condition for triggers that are neither merged nor fired. Unlike one on `fired_at`, it matches no other index. */
 export const isTrigger = '(trigger_key is not null and message is not null)'
+/** The same rows, for their index by share, which no lookup by key must choose. */
+export const isMergeable = '(trigger_key is not null and body is not null)'
 /** In a function, true for the row `t` of the timer that its parameters name. */
 export const isTimer = 't.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant'
 /** The same for the triggers of that timer. */
@@ -19,6 +22,34 @@ export const isTriggerOfTimer =
   't.trigger_key = p_key and t.contract_name = p_contract and t.tenant = p_tenant and t.message is not null'
 /** The conditions for rows `m`, in the order in which a message passes them. A scan in this order misses none. */
 export const timerStages: readonly string[] = ['m.trigger_key is not null', 'm.trigger_key is null']
+
+/** The condition for the timers and triggers of unique sends. */
+const isSent = `starts_with(coalesce(trigger_key, key), ${literal(uniqueSendPrefix)})`
+/**
+ * Each share gets a batch of its own in a merge and in a firing. Unique sends have one per contract and priority, and all
+ * other timers have one together. A header named priority can at worst put a send into another share.
+ */
+export const share: string = `(case when ${isSent} then contract_name || case when strpos(message, '"priority":"high"') > 0 then ' high'
+    when strpos(message, '"priority":"low"') > 0 then ' low' else '' end else '' end)`
+/** The condition for the rows that this package fires. */
+export const isFirable: string = `(${isPending} and trigger_key is null)`
+
+/** Selects the `name` of each share among the triggers or the firable rows, with one index probe for each. */
+export function sharesOf({ timer }: Names, rows: string): string {
+  const first = `select min(${share}) from ${timer} where ${rows}`
+  return `with recursive s(name) as (${first}
+    union all select (${first} and ${share} > s.name) from s where s.name is not null) select name from s where name is not null`
+}
+
+/** Precedes the contract in the outcome that records the id of a cancelled send. */
+export const cancelledSend = 'cancelled send '
+
+/** A `with` clause that deletes rows `t` as `deleted`. Unique sends that had not fired then read as cancelled. */
+export function withDeleted({ timer, timerCall }: Names, condition: string): string {
+  return `with deleted as (delete from ${timer} t where ${condition} returning t.*), recorded as (
+      insert into ${timerCall} (id, called_at, outcome) select message_id, clock_timestamp(), '${cancelledSend}' || contract_name
+      from deleted where ${isSent} and fired_at is null on conflict do nothing)`
+}
 
 /** Null if there are no triggers. Unlike `exists`, it reads their index whatever the statistics say. */
 export function firstTrigger({ timer }: Names): string {
@@ -54,5 +85,8 @@ export function triggerColumns(names: Names): readonly string[] {
     `alter table ${names.timer} add column trigger_key text collate "C", add column joins_id uuid, add column is_job boolean,
       add column skips_overlap boolean, add column tick_ids uuid[]`,
     `create index ${names.index('timer_triggers')} on ${names.timer} (trigger_key, contract_name, tenant, set_at) where ${isTrigger}`,
+    `create index ${names.index('timer_merging')} on ${names.timer} (${share}, trigger_key, contract_name, tenant) where ${isMergeable}`,
+    `create index ${names.index('timer_shares')} on ${names.timer} (${share}, due_at, set_at nulls first) where ${isFirable}`,
+    `alter table ${names.timerFiring} add column timer_name text[] collate "C"`,
   ]
 }

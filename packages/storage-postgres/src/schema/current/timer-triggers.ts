@@ -10,7 +10,9 @@ import {
   firstTrigger,
   isTimer,
   isTriggerOfTimer,
-  isTrigger,
+  isMergeable,
+  share,
+  sharesOf,
   recurring,
 } from './timer-tables.ts'
 
@@ -18,8 +20,8 @@ import {
 const settings = `language plpgsql volatile
 set enable_seqscan = off set enable_bitmapscan = off set enable_sort = off set enable_hashagg = off set jit = off ${onePlan}`
 
-/** Triggers that one statement merges. */
-export const mergeLimit = 1000
+/** Triggers that one statement merges in each share. */
+const mergeLimit = 1000
 
 /** The functions of triggers. */
 export function triggerFunctions(names: Names): readonly string[] {
@@ -32,6 +34,7 @@ export function triggerFunctions(names: Names): readonly string[] {
  */
 function forecastFunction(names: Names): string {
   const { timer, timerFiring } = names
+  const triggers = `from ${timer} t where ${isTriggerOfTimer} and t.set_at > coalesce((select o.set_at from o), '-infinity') order by t.set_at`
   return `create or replace function ${names.fn('timer_forecast')}(p_key text, p_contract text, p_tenant text, p_is_unique boolean)
 returns table (message_id uuid, is_unique boolean, due_at timestamptz, deadline_at timestamptz, is_own boolean)
 language plpgsql volatile
@@ -39,15 +42,16 @@ as $litebus$
 begin
   -- Reading would make concurrent triggers fail each other.
   if current_setting('transaction_isolation') = 'serializable' then return; end if;
-  return query with o as materialized (select t.* from ${timer} t where ${isTimer} limit 1)
-  (select coalesce(t.joins_id, t.message_id), t.is_unique, t.due_at, t.deadline_at, t.xmin = pg_current_xact_id()::xid
-    from ${timer} t where ${isTriggerOfTimer} and t.set_at > coalesce((select o.set_at from o), '-infinity')
-    order by t.set_at desc limit 1)
-  union all
-  select o.message_id, o.is_unique, o.due_at, o.deadline_at, false from o
-  where o.fired_at is null or o.fired_at = ${recurring} or exists (select from ${timerFiring} f
-    where f.id = o.firing_id and (f.fired_at = o.fired_at) is true and case when p_is_unique
-      then not o.is_unique or ${areAllQueued(names, 'f.row_ids')} else (o.deadline_at <= clock_timestamp()) is not true end)
+  return query with o as materialized (select t.* from ${timer} t where ${isTimer} limit 1), waiting as (
+    select o.message_id, o.is_unique, o.due_at, o.deadline_at from o
+    where o.fired_at is null or o.fired_at = ${recurring} or exists (select from ${timerFiring} f
+      where f.id = o.firing_id and (f.fired_at = o.fired_at) is true and case when p_is_unique
+        then not o.is_unique or ${areAllQueued(names, 'f.row_ids')} else (o.deadline_at <= clock_timestamp()) is not true end))
+  -- The job that a trigger was to join may have started since.
+  (select case when t.joins_id is not null and (t.joins_id = (select w.message_id from waiting w) or t.joins_id = (select t.message_id ${triggers} limit 1))
+      then t.joins_id else t.message_id end, t.is_unique, t.due_at, t.deadline_at, t.xmin = pg_current_xact_id()::xid
+    ${triggers} desc limit 1)
+  union all select w.*, false from waiting w
   limit 1;
 end $litebus$`
 }
@@ -125,7 +129,7 @@ begin
     if v_due is null or not r.is_unique then v_kept := r; end if;
     v_due := case when r.deadline_at is null then least(v_due, r.due_at) else r.due_at end;
     v_deadline := least(v_deadline, r.deadline_at);
-    if r.is_unique and r.is_job and r.joins_id is null then v_job_ids := v_job_ids || r.message_id; end if;
+    if r.is_unique and r.is_job then v_job_ids := v_job_ids || r.message_id; end if;
     continue when not r.is_last;
     v_answer := ${names.fn('timer_change')}(p_key, p_contract, p_tenant, null, false, '{}', v_due, v_kept.message_id,
       v_kept.message, v_kept.body, v_deadline, r.is_unique, p_triggered_at => v_kept.set_at);
@@ -143,28 +147,34 @@ end $litebus$`
 }
 
 /**
- * Merges one batch of triggers, and returns their number; null while another instance merges or fires. Only after a lock
+ * Merges one batch of triggers, unless another instance merges or fires, and returns whether it was full. Only after a lock
  * timeout does each timer get a subtransaction, since many of those slow down other sessions.
  */
 function mergeFunction(names: Names): string {
   const { timer } = names
   const merge = `v_count := v_count + ${names.fn('timer_merge_key')}(r.trigger_key, r.contract_name, r.tenant, ${String(mergeLimit)} - v_count);`
-  const forEachTimer = (step: string): string => `v_count := 0;
-  for r in select distinct t.trigger_key, t.contract_name, t.tenant from ${timer} t where ${isTrigger} loop
-    ${step}
-    exit when v_count = ${String(mergeLimit)};
+  const forEachTimer = (step: string): string => `v_has_more := false;
+  for v_share in ${sharesOf(names, isMergeable)} loop
+    v_count := 0;
+    for r in select distinct t.trigger_key, t.contract_name, t.tenant from ${timer} t where ${isMergeable} and ${share} = v_share loop
+      ${step}
+      exit when v_count = ${String(mergeLimit)};
+    end loop;
+    v_has_more := v_has_more or v_count = ${String(mergeLimit)};
   end loop;
-  return v_count;`
-  return `create or replace function ${names.fn('timer_merge')}() returns integer
+  return v_has_more;`
+  return `create or replace function ${names.fn('timer_merge')}() returns boolean
 ${settings}
 as $litebus$
 declare
   r record;
+  v_share text;
   v_count integer;
+  v_has_more boolean;
 begin
   ${isolationGuard}
-  if ${firstTrigger(names)} is null then return 0; end if;
-  if not pg_try_advisory_xact_lock(hashtextextended(${literal(timer)}, 0)) then return null; end if;
+  if ${firstTrigger(names)} is null then return false; end if;
+  if not pg_try_advisory_xact_lock(hashtextextended(${literal(timer)}, 0)) then return false; end if;
   begin
   ${forEachTimer(merge)}
   exception when lock_not_available then
