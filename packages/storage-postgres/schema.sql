@@ -310,8 +310,32 @@ CREATE INDEX timer_due ON litebus.timer USING btree (due_at, set_at NULLS FIRST)
 -- For the retention of fired timers.
 CREATE INDEX timer_fired ON litebus.timer USING btree (fired_at) WHERE (fired_at IS NOT NULL);
 
+-- Triggers by share: unique sends have one per contract and priority.
+CREATE INDEX timer_merging ON litebus.timer USING btree ((
+CASE
+    WHEN starts_with(COALESCE(trigger_key, key), 'uniqueKey:'::text) THEN (contract_name ||
+    CASE
+        WHEN (strpos(message, '"priority":"high"'::text) > 0) THEN ' high'::text
+        WHEN (strpos(message, '"priority":"low"'::text) > 0) THEN ' low'::text
+        ELSE ''::text
+    END)
+    ELSE ''::text
+END), trigger_key, contract_name, tenant) WHERE ((trigger_key IS NOT NULL) AND (body IS NOT NULL));
+
 -- Finds the timer of a job.
 CREATE INDEX timer_message ON litebus.timer USING btree (message_id) WHERE (fired_at IS NULL);
+
+-- Pending timers by share, in the order of firing.
+CREATE INDEX timer_shares ON litebus.timer USING btree ((
+CASE
+    WHEN starts_with(COALESCE(trigger_key, key), 'uniqueKey:'::text) THEN (contract_name ||
+    CASE
+        WHEN (strpos(message, '"priority":"high"'::text) > 0) THEN ' high'::text
+        WHEN (strpos(message, '"priority":"low"'::text) > 0) THEN ' low'::text
+        ELSE ''::text
+    END)
+    ELSE ''::text
+END), due_at, set_at NULLS FIRST) WHERE (((fired_at IS NULL) OR (fired_at = 'infinity'::timestamp with time zone)) AND (trigger_key IS NULL));
 
 -- The triggers of a timer, in the order of their calls.
 CREATE INDEX timer_triggers ON litebus.timer USING btree (trigger_key, contract_name, tenant, set_at) WHERE ((trigger_key IS NOT NULL) AND (message IS NOT NULL));
@@ -327,6 +351,7 @@ CREATE TABLE litebus.timer_firing (
   is_cancelled boolean NOT NULL DEFAULT false, -- The handler must not run
   owner bytea,                               -- Hash of the timer, if it can have several firings at once
   row_ids uuid[],                            -- Ids of its inbox messages
+  timer_name text[] COLLATE "C",             -- Key, contract and tenant of its timer, whose triggers are merged before it starts
   PRIMARY KEY (id)
 ) WITH (autovacuum_vacuum_scale_factor=0.02);
 
@@ -336,7 +361,7 @@ CREATE INDEX timer_firing_age ON litebus.timer_firing USING btree (fired_at);
 -- Finds all firings of a timer, to cancel them.
 CREATE INDEX timer_firing_owner ON litebus.timer_firing USING btree (owner) WHERE (owner IS NOT NULL);
 
--- The outcomes of handlers' timer calls, so that a retry does not repeat them. With the outcome joined, a row leads from the id of a trigger to its job.
+-- The outcomes of handlers' timer calls, so that a retry does not repeat them. Other rows record that the job of an id has joined another, or was cancelled before it fired.
 CREATE TABLE litebus.timer_call (
   id uuid NOT NULL,                          -- Derived from the handled message and the timer
   called_at timestamp with time zone NOT NULL, -- Time of the first call
@@ -2306,6 +2331,7 @@ declare
   v_outcome text;
   v_joins boolean;
   v_had_triggers boolean := false;
+  v_send_key text := 'uniqueKey:' || p_key;
   v_fired_at timestamptz := case when p_recurrence is not null then 'infinity'::timestamptz end;
 begin
   if p_is_serialized then perform "litebus"."timer_serialize"(); end if;
@@ -2319,8 +2345,9 @@ begin
   -- The call supersedes earlier triggers. Like a merge, it locks their timer first.
   if p_triggered_at is null and not p_is_unique and exists (select from "litebus"."timer" t where t.trigger_key = p_key and t.contract_name = p_contract and t.tenant = p_tenant and t.message is not null) then
     perform from "litebus"."timer" t where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant for update;
-    delete from "litebus"."timer" t where t.trigger_key = p_key and t.contract_name = p_contract and t.tenant = p_tenant and t.message is not null;
-    v_had_triggers := found;
+    with deleted as (delete from "litebus"."timer" t where t.trigger_key = p_key and t.contract_name = p_contract and t.tenant = p_tenant and t.message is not null returning t.*), recorded as (
+      insert into "litebus"."timer_call" (id, called_at, outcome) select message_id, clock_timestamp(), 'cancelled send ' || contract_name
+      from deleted where starts_with(coalesce(trigger_key, key), 'uniqueKey:') and fired_at is null on conflict do nothing) select count(*) > 0 into v_had_triggers from deleted;
   end if;
   -- A statement that waits for another transaction does not see the row that this inserts; the next one does.
   loop
@@ -2372,8 +2399,17 @@ begin
     update "litebus"."timer_firing" f set is_cancelled = true, owner = null
     where f.owner = sha256(convert_to(json_build_array(p_key, p_contract, p_tenant)::text, 'UTF8')) and not exists (select from "litebus"."instance" i where i.expires_at > clock_timestamp()
       and json_array_length(i.profile -> 'groups') > 0 and (i.profile ->> 'startsTimers') is distinct from 'true');
-    if v_is_waiting then delete from "litebus"."timer" t where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant; end if;
+    if v_is_waiting then with deleted as (delete from "litebus"."timer" t where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant returning t.*), recorded as (
+      insert into "litebus"."timer_call" (id, called_at, outcome) select message_id, clock_timestamp(), 'cancelled send ' || contract_name
+      from deleted where starts_with(coalesce(trigger_key, key), 'uniqueKey:') and fired_at is null on conflict do nothing) select count(*) > 0 into v_exists from deleted; end if;
     v_outcome := case when v_is_waiting then 'cancelled' when v_exists then 'alreadyStarted' else 'notFound' end;
+    if exists (select from "litebus"."timer" t where t.key = v_send_key) or exists (select from "litebus"."timer" t where t.trigger_key = v_send_key and (trigger_key is not null and message is not null)) then
+      case "litebus"."timer_change"(v_send_key, p_contract, p_tenant, null, false, '{}')
+        when 'cancelled' then v_outcome := 'cancelled';
+        when 'alreadyStarted' then v_outcome := coalesce(nullif(v_outcome, 'notFound'), 'alreadyStarted');
+        else null;
+      end case;
+    end if;
   else
     if v_exists then
       update "litebus"."timer" t set due_at = least(p_due, p_deadline), set_at = coalesce(p_triggered_at, clock_timestamp()), fired_at = v_fired_at, firing_id = null,
@@ -2434,21 +2470,22 @@ AS $function$
 begin
   -- Reading would make concurrent triggers fail each other.
   if current_setting('transaction_isolation') = 'serializable' then return; end if;
-  return query with o as materialized (select t.* from "litebus"."timer" t where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant limit 1)
-  (select coalesce(t.joins_id, t.message_id), t.is_unique, t.due_at, t.deadline_at, t.xmin = pg_current_xact_id()::xid
-    from "litebus"."timer" t where t.trigger_key = p_key and t.contract_name = p_contract and t.tenant = p_tenant and t.message is not null and t.set_at > coalesce((select o.set_at from o), '-infinity')
-    order by t.set_at desc limit 1)
-  union all
-  select o.message_id, o.is_unique, o.due_at, o.deadline_at, false from o
-  where o.fired_at is null or o.fired_at = 'infinity'::timestamptz or exists (select from "litebus"."timer_firing" f
-    where f.id = o.firing_id and (f.fired_at = o.fired_at) is true and case when p_is_unique
-      then not o.is_unique or cardinality(f.row_ids) = (select count(*) from "litebus"."inbox_queue" q where q.seq = any (array(select m.seq from "litebus"."inbox_message" m where m.id = any (f.row_ids)))) else (o.deadline_at <= clock_timestamp()) is not true end)
+  return query with o as materialized (select t.* from "litebus"."timer" t where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant limit 1), waiting as (
+    select o.message_id, o.is_unique, o.due_at, o.deadline_at from o
+    where o.fired_at is null or o.fired_at = 'infinity'::timestamptz or exists (select from "litebus"."timer_firing" f
+      where f.id = o.firing_id and (f.fired_at = o.fired_at) is true and case when p_is_unique
+        then not o.is_unique or cardinality(f.row_ids) = (select count(*) from "litebus"."inbox_queue" q where q.seq = any (array(select m.seq from "litebus"."inbox_message" m where m.id = any (f.row_ids)))) else (o.deadline_at <= clock_timestamp()) is not true end))
+  -- The job that a trigger was to join may have started since.
+  (select case when t.joins_id is not null and (t.joins_id = (select w.message_id from waiting w) or t.joins_id = (select t.message_id from "litebus"."timer" t where t.trigger_key = p_key and t.contract_name = p_contract and t.tenant = p_tenant and t.message is not null and t.set_at > coalesce((select o.set_at from o), '-infinity') order by t.set_at limit 1))
+      then t.joins_id else t.message_id end, t.is_unique, t.due_at, t.deadline_at, t.xmin = pg_current_xact_id()::xid
+    from "litebus"."timer" t where t.trigger_key = p_key and t.contract_name = p_contract and t.tenant = p_tenant and t.message is not null and t.set_at > coalesce((select o.set_at from o), '-infinity') order by t.set_at desc limit 1)
+  union all select w.*, false from waiting w
   limit 1;
 end $function$;
 
 -- Merges one batch of triggers into their timers.
 CREATE OR REPLACE FUNCTION litebus.timer_merge()
- RETURNS integer
+ RETURNS boolean
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
  SET enable_bitmapscan TO 'off'
@@ -2459,28 +2496,48 @@ CREATE OR REPLACE FUNCTION litebus.timer_merge()
 AS $function$
 declare
   r record;
+  v_share text;
   v_count integer;
+  v_has_more boolean;
 begin
   if current_setting('transaction_isolation') <> 'read committed' then
     raise exception using errcode = 'LB001',
       message = 'expected isolation level read committed, found ' || current_setting('transaction_isolation');
   end if;
-  if (select min(trigger_key) from "litebus"."timer" where (trigger_key is not null and message is not null)) is null then return 0; end if;
-  if not pg_try_advisory_xact_lock(hashtextextended('"litebus"."timer"', 0)) then return null; end if;
+  if (select min(trigger_key) from "litebus"."timer" where (trigger_key is not null and message is not null)) is null then return false; end if;
+  if not pg_try_advisory_xact_lock(hashtextextended('"litebus"."timer"', 0)) then return false; end if;
   begin
-  v_count := 0;
-  for r in select distinct t.trigger_key, t.contract_name, t.tenant from "litebus"."timer" t where (trigger_key is not null and message is not null) loop
-    v_count := v_count + "litebus"."timer_merge_key"(r.trigger_key, r.contract_name, r.tenant, 1000 - v_count);
-    exit when v_count = 1000;
+  v_has_more := false;
+  for v_share in with recursive s(name) as (select min((case when starts_with(coalesce(trigger_key, key), 'uniqueKey:') then contract_name || case when strpos(message, '"priority":"high"') > 0 then ' high'
+    when strpos(message, '"priority":"low"') > 0 then ' low' else '' end else '' end)) from "litebus"."timer" where (trigger_key is not null and body is not null)
+    union all select (select min((case when starts_with(coalesce(trigger_key, key), 'uniqueKey:') then contract_name || case when strpos(message, '"priority":"high"') > 0 then ' high'
+    when strpos(message, '"priority":"low"') > 0 then ' low' else '' end else '' end)) from "litebus"."timer" where (trigger_key is not null and body is not null) and (case when starts_with(coalesce(trigger_key, key), 'uniqueKey:') then contract_name || case when strpos(message, '"priority":"high"') > 0 then ' high'
+    when strpos(message, '"priority":"low"') > 0 then ' low' else '' end else '' end) > s.name) from s where s.name is not null) select name from s where name is not null loop
+    v_count := 0;
+    for r in select distinct t.trigger_key, t.contract_name, t.tenant from "litebus"."timer" t where (trigger_key is not null and body is not null) and (case when starts_with(coalesce(trigger_key, key), 'uniqueKey:') then contract_name || case when strpos(message, '"priority":"high"') > 0 then ' high'
+    when strpos(message, '"priority":"low"') > 0 then ' low' else '' end else '' end) = v_share loop
+      v_count := v_count + "litebus"."timer_merge_key"(r.trigger_key, r.contract_name, r.tenant, 1000 - v_count);
+      exit when v_count = 1000;
+    end loop;
+    v_has_more := v_has_more or v_count = 1000;
   end loop;
-  return v_count;
+  return v_has_more;
   exception when lock_not_available then
-  v_count := 0;
-  for r in select distinct t.trigger_key, t.contract_name, t.tenant from "litebus"."timer" t where (trigger_key is not null and message is not null) loop
-    begin v_count := v_count + "litebus"."timer_merge_key"(r.trigger_key, r.contract_name, r.tenant, 1000 - v_count); exception when lock_not_available then null; end;
-    exit when v_count = 1000;
+  v_has_more := false;
+  for v_share in with recursive s(name) as (select min((case when starts_with(coalesce(trigger_key, key), 'uniqueKey:') then contract_name || case when strpos(message, '"priority":"high"') > 0 then ' high'
+    when strpos(message, '"priority":"low"') > 0 then ' low' else '' end else '' end)) from "litebus"."timer" where (trigger_key is not null and body is not null)
+    union all select (select min((case when starts_with(coalesce(trigger_key, key), 'uniqueKey:') then contract_name || case when strpos(message, '"priority":"high"') > 0 then ' high'
+    when strpos(message, '"priority":"low"') > 0 then ' low' else '' end else '' end)) from "litebus"."timer" where (trigger_key is not null and body is not null) and (case when starts_with(coalesce(trigger_key, key), 'uniqueKey:') then contract_name || case when strpos(message, '"priority":"high"') > 0 then ' high'
+    when strpos(message, '"priority":"low"') > 0 then ' low' else '' end else '' end) > s.name) from s where s.name is not null) select name from s where name is not null loop
+    v_count := 0;
+    for r in select distinct t.trigger_key, t.contract_name, t.tenant from "litebus"."timer" t where (trigger_key is not null and body is not null) and (case when starts_with(coalesce(trigger_key, key), 'uniqueKey:') then contract_name || case when strpos(message, '"priority":"high"') > 0 then ' high'
+    when strpos(message, '"priority":"low"') > 0 then ' low' else '' end else '' end) = v_share loop
+      begin v_count := v_count + "litebus"."timer_merge_key"(r.trigger_key, r.contract_name, r.tenant, 1000 - v_count); exception when lock_not_available then null; end;
+      exit when v_count = 1000;
+    end loop;
+    v_has_more := v_has_more or v_count = 1000;
   end loop;
-  return v_count;
+  return v_has_more;
   end;
 end $function$;
 
@@ -2517,7 +2574,7 @@ begin
     if v_due is null or not r.is_unique then v_kept := r; end if;
     v_due := case when r.deadline_at is null then least(v_due, r.due_at) else r.due_at end;
     v_deadline := least(v_deadline, r.deadline_at);
-    if r.is_unique and r.is_job and r.joins_id is null then v_job_ids := v_job_ids || r.message_id; end if;
+    if r.is_unique and r.is_job then v_job_ids := v_job_ids || r.message_id; end if;
     continue when not r.is_last;
     v_answer := "litebus"."timer_change"(p_key, p_contract, p_tenant, null, false, '{}', v_due, v_kept.message_id,
       v_kept.message, v_kept.body, v_deadline, r.is_unique, p_triggered_at => v_kept.set_at);
@@ -2578,11 +2635,23 @@ CREATE OR REPLACE FUNCTION litebus.timer_start(p_ids uuid[])
  SET jit TO 'off'
  SET lock_timeout TO '250'
 AS $function$
+declare
+  p_key text;
+  p_contract text;
+  p_tenant text;
 begin
   if current_setting('transaction_isolation') <> 'read committed' then
     raise exception using errcode = 'LB001',
       message = 'expected isolation level read committed, found ' || current_setting('transaction_isolation');
   end if;
+  -- A committed trigger may withdraw or join the message.
+  for p_key, p_contract, p_tenant in select f.timer_name[1], f.timer_name[2], f.timer_name[3]
+    from "litebus"."timer_firing" f where f.id = any (p_ids) and not f.is_cancelled order by f.timer_name
+  loop
+    continue when not exists (select from "litebus"."timer" t where t.trigger_key = p_key and t.contract_name = p_contract and t.tenant = p_tenant and t.message is not null);
+    perform from "litebus"."timer" t where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant for update;
+    perform "litebus"."timer_merge_key"(p_key, p_contract, p_tenant);
+  end loop;
   delete from "litebus"."timer_firing" f where f.id = any (p_ids) and not f.is_cancelled;
   return to_json(array(select f.id from "litebus"."timer_firing" f where f.id = any (p_ids)))::text;
 exception when lock_not_available or deadlock_detected then
