@@ -10,7 +10,6 @@ import {
   wakeUps,
 } from './contention-rules.ts'
 import { factsOf, isBefore, overlap, toleranceMs, visibleAt, type Facts } from './facts.ts'
-import { triggerKeys } from './history.ts'
 import { cancellations, reactions, results } from './job-rules.ts'
 import {
   maxAttempts,
@@ -21,11 +20,11 @@ import {
   type Journal,
   type Run,
 } from './journal.ts'
-import * as loanRules from './loans/rules.ts'
+import { loanRules } from './loans/rules.ts'
 import { sagas } from './saga-rules.ts'
-import { maxWait, overlaps, series } from './timer-rules.ts'
-import * as triggerRules from './trigger-rules.ts'
-import * as workerRules from './workers/rules.ts'
+import { maxWait, overlaps, series, ticks, timers } from './timer-rules.ts'
+import { triggerRules } from './trigger-rules.ts'
+import { workerRules } from './workers/rules.ts'
 
 /** A rule yields a text for each violation, and `false` for each case that it has judged and found correct. */
 const rules = {
@@ -276,79 +275,6 @@ function* turns(journal: Journal, facts: Facts) {
     )
     yield passing.length > 0 && `${String(passing.length)} lease batches overtook ${job.label}`
   }
-}
-
-/** `scheduled` adds a run, `rescheduled` replaces one and `cancelled` takes one away. Repeated calls change nothing. */
-function* timers(
-  { runs, deadLetters, isCalm, isExact }: Journal,
-  { firsts, byLabel, dueTo, effectsOf }: Facts,
-) {
-  const startOf = (call: Call): number => runs.find(({ label }) => label === call.label)?.start ?? Infinity
-  const hasRun = (call: Call): boolean => startOf(call) < Infinity
-  const timerCalls = firsts.filter(({ contract }) => contract === 'timer')
-  for (const call of timerCalls.filter(hasRun))
-    for (const subscriber of dueTo(call))
-      if (effectsOf(call.label, subscriber).length === 0)
-        yield `${call.label} started, but ${subscriber.name} never handled it`
-  // The answer to a trigger is only a forecast.
-  const exact = timerCalls.filter(({ key = '' }) => !triggerKeys.includes(key))
-  for (const [name, calls] of Map.groupBy(exact, ({ service, key }) => `${String(key)} of ${service}`)) {
-    const isUncertain = (call: Call): boolean =>
-      call.answer === undefined ||
-      // If the postponement was lost in a crash, the next run is a retry.
-      (!isCalm && call.label.includes('round')) ||
-      (byLabel.get(call.label)?.[1]?.start ?? Infinity) < call.end
-    if (calls.some(isUncertain)) continue
-    const count = (answer: string): number => calls.filter((call) => call.answer === answer).length
-    const ended = calls.filter(
-      (call) => hasRun(call) || deadLetters.some(({ label }) => label === call.label),
-    )
-    yield (
-      ended.length !== count('scheduled') - count('cancelled') &&
-      `timer ${name} ran ${String(ended.length)} times after ${calls.map(({ answer }) => answer).join(', ')}`
-    )
-    for (const [index, call] of calls.entries()) {
-      const set = calls[index - 1]
-      if (set?.method !== 'schedule' || !isBefore(set, call)) continue
-      const others = calls.filter((other) => other !== set && other !== call)
-      if (!others.every((other) => isBefore(other, set) || isBefore(call, other))) continue
-      const isWrong = {
-        cancelled: hasRun(set),
-        rescheduled: hasRun(set),
-        notFound: true,
-        // A handler that is starting during the call can be observed just after it.
-        alreadyStarted: isExact && runs.every((run) => run.label !== set.label || run.timeMs > call.endMs),
-      }[call.answer ?? '']
-      if (isWrong) yield `${call.label} answered ${String(call.answer)} for ${set.label}, which was untrue`
-    }
-  }
-}
-
-/** Ticks are written on time. A gap exceeds the longest period only if the expression changed, and no instance ran at its tick. */
-function* ticks({ runs, isExact, schedules }: Journal) {
-  const lacksTick = (service: string, after: number, before: number): boolean => {
-    if (before - after <= 30_000) return false
-    const running = [...schedules.values()].filter(
-      (one) => one.service === service && one.fromMs < before && one.untilMs >= after,
-    )
-    return (
-      new Set(running.map(({ periodMs }) => periodMs)).size < 2 ||
-      running.some(
-        ({ periodMs, fromMs, untilMs }) =>
-          (Math.floor(Math.max(after, fromMs) / periodMs) + 1) * periodMs < Math.min(before, untilMs),
-      )
-    )
-  }
-  const all = runs.filter(({ label }) => isExact && label.startsWith('tick '))
-  const timeOf = ({ label }: Run): number => Number(label.split(' ')[1]) * 1000
-  for (const [{ name, service, movedAt }, own] of Map.groupBy(all, ({ subscriber }) => subscriber))
-    for (const [index, run] of own.sort((a, b) => timeOf(a) - timeOf(b)).entries()) {
-      yield (
-        lacksTick(service, timeOf(own[index - 1] ?? run), timeOf(run)) &&
-        `${name} lost the tick before ${run.label}`
-      )
-      if (run.start < movedAt && run.storedMs - timeOf(run) > 20_000) yield `${name} got ${run.label} late`
-    }
 }
 
 /** The runs that share a limit, in the order of their starts: those of the group `mail`, or of a tenant in a group. */

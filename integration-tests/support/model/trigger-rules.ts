@@ -17,7 +17,7 @@ function keysOf({ runs }: Journal, { firsts }: Facts) {
 }
 
 /** A run starts after the commit of each trigger, and the runs of a handler do not overlap. */
-export function* triggers(journal: Journal, facts: Facts) {
+function* triggers(journal: Journal, facts: Facts) {
   const { isCalm } = journal
   for (const { calls, runs } of keysOf(journal, facts)) {
     for (const { label, scope, start } of calls.filter((call) => isCertain(call, isCalm))) {
@@ -31,7 +31,7 @@ export function* triggers(journal: Journal, facts: Facts) {
 }
 
 /** A trigger joins the unique job that is waiting. */
-export function* unique(journal: Journal, facts: Facts) {
+function* unique(journal: Journal, facts: Facts) {
   const { batches, isCalm, workers } = journal
   if (!isCalm || workers.phases.length > 0) return
   const leasedMs = ({ label }: Call): number =>
@@ -43,7 +43,7 @@ export function* unique(journal: Journal, facts: Facts) {
 }
 
 /** The last trigger of a debounce runs. Only a redrive lets a job take effect after its successor. */
-export function* successors(journal: Journal, facts: Facts) {
+function* successors(journal: Journal, facts: Facts) {
   const { deadLetters, isCalm } = journal
   for (const { calls, runs, isUnique } of keysOf(journal, facts)) {
     const last = calls.find((call) => calls.every((other) => other === call || isBefore(other, call)))
@@ -58,7 +58,7 @@ export function* successors(journal: Journal, facts: Facts) {
 }
 
 /** The callers of a `burst` finish and its job runs, beside an open transaction with a trigger, and after a dead letter. */
-export function* bursts({ bursts, calls, runs }: Journal) {
+function* bursts({ bursts, calls, runs }: Journal) {
   for (const { label, end } of bursts) {
     const isOwn = (one: { label: string }): boolean => one.label.startsWith(`${label}.`)
     if (calls.some((call) => isOwn(call) && (call.end > end || call.answer === 'refused')))
@@ -66,3 +66,5 @@ export function* bursts({ bursts, calls, runs }: Journal) {
     yield !runs.some((run) => isOwn(run) && run.start < end) && `the job of ${label} was held up`
   }
 }
+
+export const triggerRules = { triggers, unique, successors, bursts }

@@ -40,13 +40,13 @@ function isReplacedAfter(journal: Journal, key: string, label: string): boolean 
 }
 
 /** With `restart`, a start after the end runs its step. */
-export function* restarts(journal: Journal) {
+function* restarts(journal: Journal) {
   for (const { label, status, begins } of replay(journal))
     if (begins && status === 'ended') yield judgeFate(journal, label, 'start')
 }
 
 /** Any other start runs, becomes a dead letter, or is logged and listed as skipped. */
-export function* starts(journal: Journal) {
+function* starts(journal: Journal) {
   const all = replay(journal).filter(({ action }) => action === 'start')
   for (const { label, status, restarts } of all)
     if (status !== 'ended' || !restarts)
@@ -62,7 +62,7 @@ export function* starts(journal: Journal) {
 }
 
 /** With `ignoreMissing`, a message has its step if the instance runs, and otherwise leaves no trace. */
-export function* ignoredMessages(journal: Journal) {
+function* ignoredMessages(journal: Journal) {
   for (const { label, action, status } of replay(journal)) {
     if (action === 'start' || action === 'ask') continue
     const fate = action === 'reject' ? 'DECLINED' : action
@@ -71,7 +71,7 @@ export function* ignoredMessages(journal: Journal) {
 }
 
 /** A job gets the state after its step, which has nothing from a former instance. Without a running instance, it fails. */
-export function* sagaResults(journal: Journal) {
+function* sagaResults(journal: Journal) {
   for (const { label, action, status, state, answer } of replay(journal)) {
     if (action !== 'ask') continue
     yield judgeFate(
@@ -86,7 +86,7 @@ export function* sagaResults(journal: Journal) {
 }
 
 /** The saga hears of each failed command, and what it sends after a failure runs without an operator. */
-export function* compensations(journal: Journal) {
+function* compensations(journal: Journal) {
   for (const { action, label } of stepsOf(journal))
     if (action === 'badCommand') yield judgeFate(journal, `${label} work`, 'failed')
     else if (action === 'failed')
@@ -94,7 +94,7 @@ export function* compensations(journal: Journal) {
 }
 
 /** Each job reports its true end once, and only to the instance that has sent it. */
-export function* reports(journal: Journal) {
+function* reports(journal: Journal) {
   const { jobs, work, instances } = journal.loans
   for (const { key, label, action, isTargeted } of jobs.filter(({ step }) => journal.committed.has(step)))
     yield judgeFate(
@@ -109,7 +109,7 @@ export function* reports(journal: Journal) {
 }
 
 /** However long an encryption key cannot be fetched, an instance keeps its order, and other tenants continue. */
-export function* keyOutages(journal: Journal) {
+function* keyOutages(journal: Journal) {
   const steps = stepsOf(journal)
   for (const { labels, bystander, ms, end } of journal.loans.outages) {
     const found = steps.map(({ label }) => label).filter((label) => labels.includes(label))
@@ -120,7 +120,7 @@ export function* keyOutages(journal: Journal) {
 }
 
 /** An instance shows its dead letters. The list and `doctor` name it exactly if it runs, and one of them did not follow an end. */
-export function* stuckSagas({ loans }: Journal) {
+function* stuckSagas({ loans }: Journal) {
   for (const [key, { status, deadLetterIds, isListed, isInDoctor }] of loans.instances) {
     const letters = loans.deadLetters.filter((one) => one.key === key)
     const isStuck = status === 'running' && letters.some(({ code }) => code !== 'SAGA_ENDED')
@@ -130,4 +130,15 @@ export function* stuckSagas({ loans }: Journal) {
     if (deadLetterIds.length < shown && letters.some(({ id }) => !deadLetterIds.includes(id)))
       yield `${key} hides a dead letter`
   }
+}
+
+export const loanRules = {
+  restarts,
+  starts,
+  ignoredMessages,
+  sagaResults,
+  compensations,
+  reports,
+  keyOutages,
+  stuckSagas,
 }

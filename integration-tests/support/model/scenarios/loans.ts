@@ -45,7 +45,7 @@ export const loans = [
     wait(30_000),
   ]),
   ...variantsOfFirst(
-    [150_000, 5000, 45_000].map((keyOutageMs) =>
+    [90_000, 5000, 45_000].map((keyOutageMs) =>
       scenario(
         `a key outage of ${String(keyOutageMs)} ms does not reorder a saga`,
         ['keyOutages'],

@@ -1,5 +1,16 @@
 import type { Command, Errand } from '../history.ts'
-import { job, jobThat, keyed, mail, on, request, scenario, trigger, wait } from './scenario.ts'
+import {
+  job,
+  jobThat,
+  keyed,
+  mail,
+  on,
+  request,
+  scenario,
+  trigger,
+  variantsOfFirst,
+  wait,
+} from './scenario.ts'
 
 const errand = (errand: Errand): Command => ({ on, errand })
 const idle = (idleMs: number): Command => ({ on, idleMs })
@@ -13,26 +24,32 @@ export const workers = [
     { errands: true },
     [errand('lenient'), errand('strict'), wait(6000), { on, restart: true }],
   ),
-  ...(['runOnce', 'drain'] as const).map((invoke) =>
-    scenario(
-      `${invoke} does the due work and the housekeeping, and leaves a long backoff alone`,
-      ['dueWork', 'housekeeping', 'explicitDelays'],
-      { ...mail('transactional'), errands: true, jobs: true },
-      [
-        {
-          on,
-          shortLived: [
-            request(jobThat({ schedule: 'k1', afterMs: 0 }, trigger), { ...keyed, fails: ['reject'] }, keyed),
-            request({ schedule: 'k2', afterMs: 60_000 }),
-            errand('quick'),
-            errand('patient'),
-            { ...runOnce, invoke },
-            idle(310_000),
-            { ...runOnce, invoke },
-            idle(90_000),
-          ],
-        },
-      ],
+  ...variantsOfFirst(
+    (['runOnce', 'drain'] as const).map((invoke) =>
+      scenario(
+        `${invoke} does the due work and the housekeeping, and leaves a long backoff alone`,
+        ['dueWork', 'housekeeping', 'explicitDelays'],
+        { ...mail('transactional'), errands: true, jobs: true },
+        [
+          {
+            on,
+            shortLived: [
+              request(
+                jobThat({ schedule: 'k1', afterMs: 0 }, trigger),
+                { ...keyed, fails: ['reject'] },
+                keyed,
+              ),
+              request({ schedule: 'k2', afterMs: 60_000 }),
+              errand('quick'),
+              errand('patient'),
+              { ...runOnce, invoke },
+              idle(310_000),
+              { ...runOnce, invoke },
+              idle(90_000),
+            ],
+          },
+        ],
+      ),
     ),
   ),
   scenario(

@@ -29,12 +29,12 @@ const unhurried = ({ workers }: Journal) =>
   workers.invocations.filter(({ startMs, endMs, timeoutMs }) => endMs - startMs < timeoutMs * 0.7)
 
 /** Neither the default limit nor the default jitter shortens a fixed delay. */
-export function explicitDelays(journal: Journal) {
+function explicitDelays(journal: Journal) {
   return judgeDelays(journal, 'patient', () => errandLimits.patientDelayMs)
 }
 
 /** Runs beyond `maxAttempts` back off, across instances. Before the first, the log says how to turn them off. */
-export function* extraRuns(journal: Journal) {
+function* extraRuns(journal: Journal) {
   yield* judgeDelays(journal, 'lenient', (index) => errandLimits.lenientDelayMs * 2 ** index)
   const hint = journal.warnings.find(({ text }) => text.includes('timeoutBudget: false'))
   if (runsOf(journal, 'lenient').some(([, extra]) => extra && extra.step < (hint?.step ?? Infinity)))
@@ -42,13 +42,13 @@ export function* extraRuns(journal: Journal) {
 }
 
 /** With `timeoutBudget: false`, there are no such runs. */
-export function* strictAttempts(journal: Journal) {
+function* strictAttempts(journal: Journal) {
   for (const runs of runsOf(journal, 'strict'))
     yield runs.length > 1 && 'a strict errand exceeded its maxAttempts'
 }
 
 /** An invocation that has time left has done the work that was due, including what its handlers have caused. */
-export function* dueWork(journal: Journal) {
+function* dueWork(journal: Journal) {
   for (const { label, rows, timers, busyUntilMs } of journal.isCalm ? unhurried(journal) : []) {
     const left = [...rows.filter(({ isFree }) => isFree), ...timers].find(({ dueMs }) => dueMs <= busyUntilMs)
     yield left !== undefined && `${label} left ${left.name}`
@@ -56,13 +56,13 @@ export function* dueWork(journal: Journal) {
 }
 
 /** It has also deleted the payloads that had expired. */
-export function* housekeeping(journal: Journal) {
+function* housekeeping(journal: Journal) {
   for (const { label, expired } of unhurried(journal))
     for (const { hasPayload } of expired) yield hasPayload && `${label} left an expired payload`
 }
 
 /** `runOnce` counts the messages and due timers that it leaves. After `drain`, they keep changing. */
-export function* leftovers({ workers, isCalm, isInstant }: Journal) {
+function* leftovers({ workers, isCalm, isInstant }: Journal) {
   for (const { label, method, report, rows, timers, outboxRows, busyUntilMs, endMs } of workers.invocations) {
     if (method === 'drain' || !isCalm) continue
     const leftAt = (ms: number): number => rows.length + timers.filter(({ dueMs }) => dueMs <= ms).length
@@ -77,7 +77,7 @@ export function* leftovers({ workers, isCalm, isInstant }: Journal) {
 }
 
 /** Between invocations, a function holds no lease and takes none. */
-export function* idleFunctions({ workers: { invocations, phases }, batches, isCalm }: Journal) {
+function* idleFunctions({ workers: { invocations, phases }, batches, isCalm }: Journal) {
   for (const { label, method, rows } of isCalm ? invocations : [])
     if (method === 'runOnce') yield rows.some(({ isLeased }) => isLeased) && `${label} kept a lease`
   for (const { start, labels } of batches)
@@ -86,7 +86,7 @@ export function* idleFunctions({ workers: { invocations, phases }, batches, isCa
 }
 
 /** A job that does not fit uses no attempt. `runOnce` names it, and its second abort is logged. */
-export function* overruns(journal: Journal) {
+function* overruns(journal: Journal) {
   for (const runs of runsOf(journal, 'endless')) {
     const aborted = runs.filter(({ isAborted }) => isAborted)
     if (runs.some(({ attempt }) => attempt > 1)) yield 'an aborted run used an attempt'
@@ -100,4 +100,15 @@ export function* overruns(journal: Journal) {
         !journal.warnings.some(({ fields }) => 'abortedRuns' in fields) && 'repeated aborts were not logged'
       )
   }
+}
+
+export const workerRules = {
+  explicitDelays,
+  extraRuns,
+  strictAttempts,
+  dueWork,
+  housekeeping,
+  leftovers,
+  idleFunctions,
+  overruns,
 }

@@ -15,7 +15,7 @@ const {
 /** Without a duration, a fixed number of histories runs, and the time only limits the shrinking of a failure. */
 const durationMs = Number(minutes) * 60_000
 const limitMs = durationMs || 2 * timeoutMs
-const shortRuns = { memory: { histories: 25, commands: 30 }, postgres: { histories: 4, commands: 12 } }
+const shortRuns = { memory: { histories: 25, commands: 30 }, postgres: { histories: 6, commands: 12 } }
 /** The rules that even a short run must reach. The scenarios reach all. */
 const basicRules: readonly RuleName[] = [
   'transactions',
