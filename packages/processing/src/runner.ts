@@ -1,7 +1,6 @@
 import type { Clock, ErrorContext, Failure, StoredMessage, TimeoutBudgetOptions } from '@litebus/core'
 import {
   backoffDelayMs,
-  createTimeoutBudget,
   type SettleOutcome,
   type Hold,
   type LeasedEnvelope,
@@ -29,6 +28,7 @@ import type { RunQueue } from './run-queue.ts'
 import { formBatch, isolate, mayHaveCommitted, splitBatch, type RunningBatch } from './running-batch.ts'
 import { settlementOf } from './settlement-of.ts'
 import type { ReleaseCallback, Settler, SettleCallback } from './settler.ts'
+import { timeoutBudgetOf } from './timeout-budgets.ts'
 
 /** Runs queued rows, at most `concurrency` at a time, and hands their outcomes to the settler. */
 export interface Runner {
@@ -447,21 +447,6 @@ export function createRunner(options: RunnerOptions): Runner {
       void inFreshContext(() => abandon(work, options))
     },
   }
-}
-
-type TimeoutBudget = ReturnType<typeof createTimeoutBudget>
-
-const timeoutBudgets = new WeakMap<object, TimeoutBudget>()
-
-function timeoutBudgetOf({
-  timeoutBudget,
-  timeoutBudgetKey = {},
-  clock,
-}: RunnerOptions): TimeoutBudget | undefined {
-  if (timeoutBudget === undefined) return undefined
-  const budget = timeoutBudgets.get(timeoutBudgetKey) ?? createTimeoutBudget(timeoutBudget, clock)
-  timeoutBudgets.set(timeoutBudgetKey, budget)
-  return budget
 }
 
 /**
