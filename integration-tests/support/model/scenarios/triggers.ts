@@ -38,7 +38,7 @@ export const triggers = [
     ],
   ),
   scenario('a slow series skips its overlaps, and continues after a failure', ['overlaps'], plain('tick'), [
-    request({ schedule: 'series', afterMs: 0, skipsOverlap: true }),
+    request({ schedule: 'series', afterMs: 0 }, { schedule: 'series', afterMs: 0, skipsOverlap: true }),
     wait(55_000),
     request({ cancel: 'series' }),
   ]),
