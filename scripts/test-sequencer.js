@@ -1,14 +1,18 @@
 import Sequencer from '@jest/test-sequencer'
 import { groupByPackage } from './test-groups.js'
 
-const isSuite = ({ path }) =>
-  /(?:conformance|broken-\w+|\w+-release|examples|tarballs|installs|model\/\w+)\.test\.ts$/u.test(path)
+const longFiles = [
+  /(?:conformance|broken-\w+|examples|tarballs|installs)\.test\.ts$/u,
+  /\/model\/\w+\.test\.ts$/u,
+  /\/compatibility\/(?:\w+-releases?|services)\.test\.ts$/u,
+  /\/faults\/\w+\/(?:dying-\w+|three-services|large-backlog)\.test\.ts$/u,
+]
+const isSuite = ({ path }) => longFiles.some((pattern) => pattern.test(path))
 
 /**
- * Starts the conformance suites, the model test and the documented programs first.
- * In a fresh clone Jest goes by the size of a file, so these
- * short files with many cases would run last, while the other workers have nothing left to do. For the same reason they stay
- * out of the groups of the unit tier.
+ * Starts the files that take longest first. In a fresh clone Jest goes by the size of a file, so these short files with many
+ * cases would run last, while the other workers have nothing left to do. For the same reason they stay out of the groups of
+ * the unit tier.
  */
 export default class SuitesFirst extends Sequencer {
   #isGrouping
