@@ -26,10 +26,9 @@ it.each([
     await root.query(`create role "${app}"; create role ${admin} ${rights} in role "${app}";
     create schema ${schema} authorization ${admin}; grant all on schema ${schema} to "${app}";
     alter default privileges for role ${admin} revoke execute on functions from public`)
-    scope.defer(
-      async () =>
-        void (await root.query(`drop owned by ${admin}, "${app}" cascade; drop role ${admin}, "${app}"`)),
-    )
+    scope.defer(async () => {
+      await root.query(`drop owned by ${admin}, "${app}" cascade; drop role ${admin}, "${app}"`)
+    })
     const [pool, adminPool] = [poolOf(app), poolOf(admin)]
     const limits = { connectTimeoutMs: 60_000, statementTimeoutMs: 60_000 }
     const database = createDatabase({ pool, clock: systemClock, logger: silentLogger, ...limits })
