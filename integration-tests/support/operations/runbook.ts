@@ -1,0 +1,24 @@
+import { execFileSync } from 'node:child_process'
+import { litebus, type Ran } from '../../../packages/cli/test/run-litebus.ts'
+import { readPage } from '../readmes/pages.ts'
+import { runCommand } from '../services/run-command.ts'
+
+/** The commands in the `sh` blocks of a page, without comments. */
+export function commandsOf(page: string): string[] {
+  return [...readPage(page).matchAll(/^ *```sh\n([\s\S]*?)^ *```/gm)]
+    .flatMap(([, block = '']) => block.replaceAll('\\\n', '').split('\n'))
+    .map((line) => line.trim())
+    .filter((line) => line !== '' && !line.startsWith('#'))
+}
+
+/** Runs a command line. A shell splits its words, but `litebus` runs in this process. Another program throws if it fails. */
+export async function runLine(
+  line: string,
+  options: { readonly env: Readonly<Record<string, string>>; readonly typed?: string; readonly cwd?: string },
+): Promise<Ran> {
+  const shell = { env: { PATH: process.env.PATH, ...options.env }, cwd: options.cwd }
+  const rest = /^(?:npx )?litebus (.*)/s.exec(line)?.[1]
+  if (rest === undefined) return { code: 0, out: await runCommand('bash', ['-uc', line], shell), err: '' }
+  const words = execFileSync('bash', ['-uc', `printf '%s\\0' ${rest}`], { ...shell, encoding: 'utf8' })
+  return litebus(words.split('\0').slice(0, -1), options)
+}
