@@ -252,6 +252,17 @@ CREATE UNLOGGED TABLE litebus.owner (
   PRIMARY KEY (owner, session)
 ) WITH (fillfactor=50);
 
+-- Periodic work that one instance does for all.
+CREATE UNLOGGED TABLE litebus.chore (
+  id text COLLATE "C" NOT NULL,              -- The axis, and a digest of the name
+  holder text NOT NULL,                      -- Who ran it last
+  started_at timestamp with time zone NOT NULL, -- The start of that run
+  held_until timestamp with time zone NOT NULL, -- When another instance may take over
+  result json,                               -- The result of the last successful run
+  result_at timestamp with time zone,        -- The start of that run
+  PRIMARY KEY (id)
+) WITH (fillfactor=50);
+
 -- Idle processors that want a notification, and cached queue statistics.
 CREATE UNLOGGED TABLE litebus.sleeper (
   id text NOT NULL,                          -- The processor or the statistics

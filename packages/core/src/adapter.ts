@@ -327,6 +327,7 @@ export {
 } from './transport-kit/publishing/recorded-publisher.ts'
 export { unpatched } from './util/telemetry/unpatched.ts'
 export { unrecorded, unrecordedWhile } from './util/telemetry/unrecorded.ts'
+export { type ChoreClaim, type ChoreResult, type SharedChores } from './ports/shared-chores.ts'
 export { type Finding, type InstanceRegistry, type ServiceInstance } from './ports/instance-registry.ts'
 export {
   type ServiceDescription,

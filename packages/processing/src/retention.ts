@@ -12,6 +12,7 @@ export function retain<TTransaction>(
   return runRetentionLoop({
     ...options,
     retention,
+    chore: 'messages',
     signal,
     warn() {
       logger.warn(

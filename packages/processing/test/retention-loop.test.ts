@@ -2,15 +2,18 @@ import { describe, expect, it } from '@jest/globals'
 import { manualClock } from '@litebus/conformance'
 import { noTelemetry } from '@litebus/core'
 import { runRetentionLoop } from '@litebus/core/adapter'
+import { memoryStorage } from '@litebus/storage-memory'
 
 /** Starts a loop whose runs return the given results in order; later runs delete nothing. */
-function loopOver(answers: readonly (number | Error)[]): {
+function loopOver(
+  answers: readonly (number | Error)[],
+  { clock = manualClock(), store = {} } = {},
+): {
   readonly clock: ReturnType<typeof manualClock>
   readonly calls: readonly number[]
   readonly errors: readonly unknown[]
   readonly stop: () => Promise<void>
 } {
-  const clock = manualClock()
   const [calls, errors, left, ending]: [number[], unknown[], (number | Error)[], AbortController] = [
     [],
     [],
@@ -23,7 +26,8 @@ function loopOver(answers: readonly (number | Error)[]): {
     random: () => 0.5,
     telemetry: noTelemetry,
     retention: true,
-    store: {},
+    store,
+    chore: 'messages',
     warn: () => undefined,
     onError: (error) => errors.push(error),
     run({ limit }) {
@@ -44,6 +48,18 @@ function loopOver(answers: readonly (number | Error)[]): {
 }
 
 describe('the retention loop', () => {
+  it('runs on one of the instances of a store, and on another when that has ended', async () => {
+    const clock = manualClock()
+    const shared = { clock, store: memoryStorage({ clock }).inbox }
+    const [first, second] = [loopOver([1000], shared), loopOver([], shared)]
+    await clock.advance(100_000)
+    expect([first.calls.length, second.calls.length]).toEqual([3, 0])
+    await first.stop()
+    await clock.advance(120_000)
+    expect(second.calls).toHaveLength(1)
+    await second.stop()
+  })
+
   it('runs once a minute, and again at once while there is more to delete', async () => {
     const { clock, calls, stop } = loopOver([1000, 1000, 12])
     await clock.advance(29_999)

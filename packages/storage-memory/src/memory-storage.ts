@@ -13,6 +13,7 @@ import {
 } from '@litebus/core/adapter'
 import { announceFailure } from './announce-failure.ts'
 import { AxisState } from './axis-state.ts'
+import { createMemoryChores } from './chores.ts'
 import { createMemoryControl } from './control-log.ts'
 import { createMemoryDedup, DedupState } from './dedup.ts'
 import { storeInTurn, timersInTurn } from './in-turn.ts'
@@ -71,8 +72,16 @@ export interface MemoryStorage extends AsyncDisposable {
 export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage {
   const resolved = resolveMemoryOptions(options)
   const axes = {
-    inbox: { state: new AxisState('inbox'), signal: new MemoryWorkSignal() },
-    outbox: { state: new AxisState('outbox'), signal: new MemoryWorkSignal() },
+    inbox: {
+      state: new AxisState('inbox'),
+      signal: new MemoryWorkSignal(),
+      chores: createMemoryChores(resolved.clock),
+    },
+    outbox: {
+      state: new AxisState('outbox'),
+      signal: new MemoryWorkSignal(),
+      chores: createMemoryChores(resolved.clock),
+    },
   }
   const transactions = new Transactions((pending) => {
     for (const { state, row } of pending) state.insert(row)

@@ -15,6 +15,7 @@ import {
   type SeparateLeaser,
   type SettleOptions,
   type SettleResult,
+  type SharedChores,
   type SuspectGate,
 } from '@litebus/core/adapter'
 import * as administration from './administration.ts'
@@ -34,6 +35,7 @@ export interface StoreParts {
   readonly transactions: Transactions
   readonly gate: SuspectGate
   readonly signal: MemoryWorkSignal
+  readonly chores: SharedChores
 }
 
 /** Builds the store of one axis. */
@@ -45,6 +47,7 @@ export function createMemoryStore(parts: StoreParts): MessageStore<MemoryTransac
   return {
     axis,
     isVolatile: true,
+    chores: parts.chores,
     supportsEncryption: true,
     leaseFeatures: {
       group: true,

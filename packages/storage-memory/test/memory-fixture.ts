@@ -114,6 +114,7 @@ export const memoryBusBinding: BusStorageBinding = {
     jobs: true,
     sagas: true,
     streamNotes: true,
+    chores: true,
     timers: true,
     startTimers: true,
     timerCalls: true,

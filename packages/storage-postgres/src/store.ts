@@ -38,6 +38,7 @@ import { LostResponses } from './lease/lost-responses.ts'
 import type { ResolvedOptions } from './options.ts'
 import type { AxisNames, Names } from './schema/names.ts'
 import type { SchemaManager } from './schema/schema-manager.ts'
+import { createChores } from './service/chores.ts'
 import { completeIn } from './settle/complete-in.ts'
 import { completeInTransaction } from './settle/complete-in-transaction.ts'
 import { countRefundedRuns } from './settle/refunded-runs.ts'
@@ -197,6 +198,11 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     recordedBy: (telemetry) => {
       housekeeping.recordedBy(telemetry)
     },
+    chores: createChores(context.database, {
+      table: parts.installation.chore,
+      axis: axis.axis,
+      ready: parts.migrated,
+    }),
     append,
     appendWhenReady: append,
     ownsTransaction: (transaction) => parts.database.lentAs(transaction) !== undefined,

@@ -216,6 +216,7 @@ export const postgresBusBinding: BusStorageBinding = {
     jobs: true,
     sagas: true,
     streamNotes: true,
+    chores: true,
     timers: true,
     startTimers: true,
     timerCalls: true,

@@ -60,10 +60,15 @@ export function createMonitor<TTransaction>(
     const { parts } = await health()
     down = parts.filter(({ status }) => status === 'down')
   }
-  const survey = async (): Promise<void> => {
-    if (store?.work === undefined) return
+  const claim = { name: 'stalls', holder: crypto.randomUUID(), holdMs: surveyMs }
+  const findCauses = async (): Promise<Stall['cause'][]> => {
+    if (store?.work === undefined) return []
     const stalls = await findStalls(store.work, await readSituation({ store, control, timers, clock }))
-    causes = new Set(stalls.map(({ cause }) => cause))
+    return [...new Set(stalls.map(({ cause }) => cause))]
+  }
+  const survey = async (): Promise<void> => {
+    const { chores: shared } = storage.inbox
+    causes = new Set(shared ? (await shared.run(claim, findCauses))?.value : await findCauses())
   }
   const chores = (['inbox', 'outbox'] as const).map(
     (axis) => async () => (await store?.work?.record(axis)) === true,

@@ -11,7 +11,7 @@ import type { BusPlan } from '../plan.ts'
 import type { Chore } from './housekeeping.ts'
 
 /** One kind of data that expires. */
-export interface RetentionLoop extends Pick<RetentionLoopOptions, 'retention' | 'run'> {
+export interface RetentionLoop extends Pick<RetentionLoopOptions, 'retention' | 'run' | 'chore'> {
   /** Identifies the loop in warnings. */
   readonly fields?: LogFields
 }

@@ -1,5 +1,6 @@
 import { bindSuite, type BoundSuite, type SuiteBinding } from '../frame/suite.ts'
 import type { BusStorageCapabilities, BusStorageFixture } from './bus-storage-fixture.ts'
+import { choreCases } from './cases/chores.ts'
 import { busCompletionCases } from './cases/completion.ts'
 import { groupRetentionCases } from './cases/group-retention.ts'
 import { jobCases } from './cases/jobs.ts'
@@ -24,6 +25,7 @@ export function busStorageConformance(binding: BusStorageBinding): BoundSuite {
     ...jobCases,
     ...sagaCases,
     ...busServiceCases,
+    ...choreCases,
     ...subscriptionCases,
     ...groupRetentionCases,
     ...timerCases,

@@ -64,6 +64,8 @@ export interface BusStorageCapabilities {
   readonly sagas?: boolean
   /** The inbox has groups and `runGroupRetention`. @defaultValue false */
   readonly groupRetention?: boolean
+  /** The inbox has `chores`. @defaultValue false */
+  readonly chores?: boolean
   /** It has `forService`. @defaultValue false */
   readonly forService?: boolean
   /** It has `instances`. @defaultValue false */

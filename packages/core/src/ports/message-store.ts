@@ -2,6 +2,7 @@ import type { DeadLetterReader } from './dead-letter-query.ts'
 import type { Axis } from '../api/messages/message-state.ts'
 import type { NewMessage } from '../api/messages/new-message.ts'
 import type { TraceContext } from '../api/messages/trace-context.ts'
+import type { SharedChores } from './shared-chores.ts'
 import type { Telemetry } from './telemetry.ts'
 import type { TimerInbox } from './timer-store.ts'
 import type {
@@ -216,6 +217,8 @@ export interface MessageStore<TTransaction = unknown>
     TimerInbox {
   /** Which axis this store holds. */
   readonly axis: Axis
+  /** Periodic work that one instance does for all. @defaultValue each instance does its own */
+  readonly chores?: SharedChores
   /** Inbox only. @defaultValue a bus refuses `defineJob` and `failureOf` */
   readonly jobs?: JobStore
   /** Inbox only. @defaultValue a bus refuses `sagas` */

@@ -1,3 +1,4 @@
+import { choreTable } from './current/chore-table.ts'
 import { currentFunctions } from './current/functions.ts'
 import { limitChangeTable } from './current/group-limits.ts'
 import { plainReports } from './current/sagas.ts'
@@ -131,7 +132,7 @@ export const migrations: readonly Migration[] = [
     marker: 'outbox_queue.turn_runs',
     name: 'turns of ordering keys, a bound on identity locks, and reports of all jobs of sagas',
     isAdditive: true,
-    relations: 'limit_change',
+    relations: 'chore|limit_change',
     functions:
       '(inbox|outbox)_json_members|saga_(await_job|defer_report)|timer_(forecast|trigger|merge|merge_key|unblock)',
     statements: (names) => [
@@ -146,6 +147,7 @@ export const migrations: readonly Migration[] = [
       ...unblockTimers(names),
       ...plainReports(names),
       ...limitChangeTable(names),
+      ...choreTable(names),
       ...[names.inbox, names.outbox].map((axis) =>
         grantFunctionLike(
           `${axis.fn('renew')}(bigint[], bigint[], text, double precision)`,

@@ -46,6 +46,8 @@ export interface Names {
   readonly migration: string
   /** Idle processes that have requested notifications. */
   readonly sleeper: string
+  /** Periodic work that one instance does for all. */
+  readonly chore: string
   /** Owners of leases that have a connection of their own. */
   readonly owner: string
   /** Pending and recently fired timers. */
@@ -157,6 +159,7 @@ export function namesOf(schemaName: string, prefix: string): Names {
     schema,
     migration: qualify('migration'),
     sleeper: qualify('sleeper'),
+    chore: qualify('chore'),
     owner: qualify('owner'),
     timer: qualify('timer'),
     timerFiring: qualify('timer_firing'),

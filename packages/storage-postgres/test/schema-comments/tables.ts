@@ -139,6 +139,17 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
       server_started_at: 'The run of the server in which it registered',
     },
   ],
+  chore: [
+    'Periodic work that one instance does for all',
+    {
+      id: 'The axis, and a digest of the name',
+      holder: 'Who ran it last',
+      started_at: 'The start of that run',
+      held_until: 'When another instance may take over',
+      result: 'The result of the last successful run',
+      result_at: 'The start of that run',
+    },
+  ],
   sleeper: [
     'Idle processors that want a notification, and cached queue statistics',
     {

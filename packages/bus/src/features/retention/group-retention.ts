@@ -84,6 +84,6 @@ function groupLoops<TTransaction>(
       after = next
       return examined
     }
-    return { retention, run }
+    return { retention, run, chore: JSON.stringify(selection) }
   })
 }

@@ -26,6 +26,7 @@ export function createSagas<TTransaction>(plan: BusPlan<TTransaction>): Sagas<TT
       : sagas.map(({ name, retentionMs }): RetentionLoop => ({
           retention: true,
           run: ({ limit }) => store.prune(name, { retentionMs, limit }),
+          chore: `saga ${name} ${String(retentionMs)}`,
           fields: { saga: name },
         }))
   return {

@@ -1,4 +1,5 @@
 import type { Clock } from '../../ports/clock.ts'
+import type { SharedChores } from '../../ports/shared-chores.ts'
 import type { Telemetry } from '../../ports/telemetry.ts'
 import { unrecordedWhile } from '../../util/telemetry/unrecorded.ts'
 import { sleep } from '../../util/time/sleep.ts'
@@ -8,7 +9,9 @@ export interface RetentionLoopOptions<TAges extends object = object> {
   /** True: use the store's default ages. False: another service runs retention. Absent: not configured. */
   readonly retention: boolean | TAges | undefined
   /** The store to clean. One whose data is lost when the process ends needs no warning. */
-  readonly store: { readonly isVolatile?: boolean }
+  readonly store: { readonly isVolatile?: boolean; readonly chores?: SharedChores }
+  /** Names the data. Of the loops with the same name and ages on a store, one runs. @defaultValue each loop runs */
+  readonly chore?: string
   /** Warns that retention is not configured. */
   readonly warn: () => void
   /** Deletes at most `limit` of each kind, and returns the larger count. */
@@ -43,10 +46,18 @@ export async function runRetentionLoop<TAges extends object>(
   if (retention === undefined && store.isVolatile !== true) warn()
   if (retention === undefined || retention === false) return
   const request = { ...((retention === true ? {} : retention) as Partial<TAges>), limit: batchSize }
+  const chores = options.chore === undefined ? undefined : store.chores
+  const name = JSON.stringify(['retention', options.chore, request])
+  const claim = { name, holder: crypto.randomUUID(), holdMs: intervalMs }
+  const runShared = async (): Promise<number> => {
+    if (chores === undefined) return run(request)
+    const result = await chores.run(claim, () => run(request))
+    return result?.isOwn === true ? result.value : 0
+  }
   await sleep(clock, random() * intervalMs, signal)
   while (!signal.aborted) {
     const startedAtMs = clock.monotonic()
-    const deleted = await unrecordedWhile(telemetry, () => run(request)).catch((error: unknown) => {
+    const deleted = await unrecordedWhile(telemetry, runShared).catch((error: unknown) => {
       onError(error)
       return 0
     })
