@@ -14,12 +14,12 @@ import { storeFairBenchmark, storeTenantsBenchmark } from './store/store-fair-be
 import { storeForeignBenchmark } from './store/store-foreign-benchmark.ts'
 import { storeHeldBenchmark } from './store/store-held-benchmark.ts'
 import { storeOrderedBenchmark } from './store/store-ordered-benchmark.ts'
-import { wakeBenchmark } from './store/wake-benchmark.ts'
 
 /** Loaded only to be run, so that its SDK is not in the heap of benchmarks that are compared with an older checkout. */
 type OnDemand = () => Promise<Benchmark>
 
 const benchmarks = new Map<string, Benchmark | OnDemand>([
+  ['live', async () => (await import('./live/live-benchmark.ts')).liveBenchmark],
   ['end-to-end', async () => (await import('./bus/end-to-end-benchmark.ts')).endToEndBenchmark],
   ['sustained', async () => (await import('./bus/sustained-benchmark.ts')).sustainedBenchmark],
   ['bad-day', async () => (await import('./bad-day/bad-day-benchmark.ts')).badDayBenchmark],
@@ -35,7 +35,6 @@ const benchmarks = new Map<string, Benchmark | OnDemand>([
   ['telemetry', async () => (await import('./store/telemetry-benchmark.ts')).telemetryBenchmark],
   ['peers', peersBenchmark],
   ['enqueue', enqueueBenchmark],
-  ['wake', wakeBenchmark],
   ['memory', memoryBenchmark],
   ['relay-amqp', relayBenchmark(amqpRelaySides)],
   ['ingress-amqp', ingressBenchmark(amqpIngressSides)],

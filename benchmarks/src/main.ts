@@ -12,6 +12,7 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: { ...benchmarkOptions, json: { type: 'boolean', default: false } },
 })
+const { rounds, json, ...options } = values
 const [name = ''] = positionals
 const benchmark = await loadBenchmark(name)
 if (benchmark === undefined) {
@@ -45,8 +46,8 @@ const result = await benchmark.run({
     if (space === undefined) throw new Error(`expected benchmark ${name} to say that it needs a broker`)
     return space.url
   },
-  rounds: Number(values.rounds),
-  options: { case: values.case, keys: values.keys, messages: values.messages, minutes: values.minutes },
+  rounds: Number(rounds),
+  options,
   say,
 })
 const report: BenchmarkResult = { name, environment, ...result }
@@ -55,4 +56,4 @@ say(
   `${name}: ratio ${report.ratio.toFixed(3)} (bar ${String(benchmark.bar)}), product ${report.product.toFixed(0)}, floor ${report.floor.toFixed(0)} ${report.unit}, ${String(report.runs)} rounds`,
 )
 say(JSON.stringify({ environment, details: report.details }, null, 1))
-if (values.json) say(JSON.stringify(report))
+if (json) say(JSON.stringify(report))

@@ -38,8 +38,8 @@ if (checkout === '' || !existsSync(mains[1]))
 const { broker } =
   (await loadBenchmark(name)) ??
   refuse(`expected the name of a benchmark, found ${JSON.stringify(name)}: \`pnpm bench\` lists them`)
-if (name === 'peers')
-  refuse('expected a benchmark of the product alone, found peers, which compares libraries')
+if (name === 'peers' || name === 'live')
+  refuse(`expected a benchmark of the product alone, found ${name}, which compares libraries`)
 const selection = (['case', 'keys', 'messages'] as const).flatMap((option) =>
   values[option] === undefined ? [] : [`--${option}`, values[option]],
 )

@@ -1,5 +1,5 @@
-import { readFileSync } from 'node:fs'
 import pg from 'pg'
+import { statOf, ticksPerSecond } from '../harness/process-stat.ts'
 
 /** The load on a database during some work. */
 export interface Cost {
@@ -8,9 +8,6 @@ export interface Cost {
   /** CPU time of the database's client backends, divided by the elapsed time. */
   readonly cores: number
 }
-
-/** The unit of CPU time in `/proc`. */
-const ticksPerSecond = 100
 
 /** Measures the load on the database of `monitor` while `work` runs. Needs Linux and a server on this machine. */
 export async function costOf(monitor: pg.Client, work: () => Promise<unknown>): Promise<Cost> {
@@ -56,13 +53,4 @@ async function ticksByBackend(monitor: pg.Client): Promise<Map<number, number>> 
       'expected the processes of PostgreSQL in /proc, found none: run it on this Linux machine, outside a container',
     )
   return ticks
-}
-
-function statOf(pid: number): string[] {
-  try {
-    return readFileSync(`/proc/${String(pid)}/stat`, 'utf8').split(' ')
-  } catch {
-    // The backend has ended.
-    return []
-  }
 }

@@ -61,4 +61,6 @@ export const benchmarkOptions = {
   keys: { type: 'string' },
   messages: { type: 'string' },
   minutes: { type: 'string' },
+  rate: { type: 'string' },
+  chart: { type: 'string' },
 } as const

@@ -1,0 +1,120 @@
+import { fork, type ChildProcess } from 'node:child_process'
+import { once } from 'node:events'
+import { writeFile } from 'node:fs/promises'
+import { startPostgresNode } from '@litebus/integration-tests/services'
+import { rabbitmq } from '@litebus/integration-tests/services/services'
+import pg from 'pg'
+import type { Benchmark } from '../harness/benchmark.ts'
+import { median } from '../harness/measure.ts'
+import type { Load, Samples } from './instance.ts'
+import { chartOf, tableOf, type LiveFigures } from './report.ts'
+import { serverTotals, type Totals } from './server-totals.ts'
+import { sides } from './sides.ts'
+
+const warmUpMs = 6000
+const catchUpMs = 60_000
+/** The sender's transactions without a message. */
+const bare = 'bare'
+
+/** What a message costs while the workers keep up. */
+export const liveBenchmark: Benchmark = {
+  summary: 'database CPU per job of graphile-worker / LiteBus, at a steady rate on eight processes',
+  bar: 1,
+  async run({ options, say }) {
+    const names = options['case']?.split(',') ?? Object.keys(sides)
+    if (!names.every((name) => Object.hasOwn(sides, name)))
+      throw new Error(`expected --case to list some of ${Object.keys(sides).join()}, found ${names.join()}`)
+    const [rate, ms] = [Number(options['rate'] ?? 50), Number(options['minutes'] ?? 0.5) * 60_000]
+    if (!(rate > 0 && ms > 0 && rate * ms <= 1e9))
+      throw new Error('expected a positive --rate and --minutes, for at most a million messages')
+    const { sendMs: bareMs } = await measureSide(bare, { processes: 1, rate, ms: warmUpMs })
+    const all: LiveFigures[] = []
+    for (const processes of [1, 8])
+      for (const name of names) {
+        const figures = await measureSide(name, { processes, rate, ms })
+        all.push({ ...figures, sendMs: figures.sendMs - bareMs })
+        say(`measured ${name} on ${String(processes)}`)
+      }
+    say(tableOf(all))
+    if (options['chart'] !== undefined) await writeFile(options['chart'], chartOf(all))
+    const costOf = (side: string): number => (all.findLast(({ name }) => name === side)?.cpuMs ?? NaN) * 1000
+    const [product, floor] = [costOf('job'), costOf('graphile-worker')]
+    return { ratio: floor / product, product, floor, unit: 'µs/message', runs: 1, details: { bareMs } }
+  },
+}
+
+/** Each side has a new server, so that it pays for nobody else's vacuum. */
+async function measureSide(
+  name: string,
+  { processes, rate, ms }: { readonly processes: number; readonly rate: number; readonly ms: number },
+): Promise<LiveFigures> {
+  await using scope = new AsyncDisposableStack()
+  const settings = { fsync: 'on', max_connections: '300', shared_preload_libraries: 'pg_stat_statements' }
+  const { url } = scope.use(await startPostgresNode({ settings }))
+  const brokerUrl = name === 'event' ? scope.use(await (await rabbitmq()).createVhost()).url : ''
+  const monitor = scope.adopt(new pg.Client(url), (client) => client.end())
+  await monitor.connect()
+  await monitor.query(
+    'create extension pg_stat_statements; create table orders (at float8); create table invoices (at float8)',
+  )
+  const start = async (): Promise<ChildProcess> => {
+    const child = fork(new URL('instance.ts', import.meta.url), [name, url, brokerUrl])
+    const exited = once(child, 'exit')
+    scope.defer(async () => {
+      child.kill('SIGKILL')
+      await exited
+    })
+    await answerOf(child)
+    return child
+  }
+  // The first one installs the schema.
+  const children = [await start(), ...(await Promise.all(Array.from({ length: processes - 1 }, start)))]
+  const run = async (periodMs: number): Promise<Samples> => {
+    const answers = await ask(children, {
+      messages: Math.ceil((rate * periodMs) / 1000 / processes),
+      ms: periodMs,
+    })
+    for (const end = performance.now() + catchUpMs; performance.now() < end;) {
+      const [sends, latencies] = [
+        answers.flatMap((one) => one.sends),
+        answers.flatMap((one) => one.latencies),
+      ]
+      if (name === bare || latencies.length >= sends.length) return { sends, latencies }
+      answers.push(...(await ask(children, { messages: 0, ms: 50 })))
+    }
+    throw new Error(`expected ${name} to keep up, found a backlog a minute after the load: lower --rate`)
+  }
+  await run(warmUpMs)
+  const before = await serverTotals(monitor)
+  const { sends, latencies } = await run(ms)
+  const after = await serverTotals(monitor)
+  const each = (total: keyof Totals): number => (after[total] - before[total]) / sends.length
+  return {
+    name,
+    processes,
+    cpuMs: each('cpuMs'),
+    statements: each('statements'),
+    leases: each('leases'),
+    walBytes: each('walBytes'),
+    sendMs: median(sends),
+    medianMs: median(latencies),
+    p99Ms: latencies.toSorted((a, b) => a - b)[Math.floor(latencies.length * 0.99)] ?? NaN,
+  }
+}
+
+function ask(children: readonly ChildProcess[], load: Load): Promise<Samples[]> {
+  for (const child of children) child.send(load)
+  return Promise.all(children.map(answerOf))
+}
+
+function answerOf(child: ChildProcess): Promise<Samples> {
+  return new Promise((resolve, reject) => {
+    const onExit = (): void => {
+      reject(new Error('expected an answer from an instance, found that it has ended'))
+    }
+    child.once('exit', onExit).once('message', (samples: Samples) => {
+      child.off('exit', onExit)
+      resolve(samples)
+    })
+  })
+}
