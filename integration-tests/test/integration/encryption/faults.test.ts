@@ -120,6 +120,60 @@ it('a missing key holds up neither the other clear deliveries nor the rest of a 
   expect(system.handled.slice(2)).toEqual(['k2 1', 'k2 1'])
 })
 
+it.each(['is unknown', 'cannot be fetched', 'never arrives'] as const)(
+  'a flood of clear deliveries whose key %s is stored, reported, and stops no other tenant',
+  async (fault) => {
+    await using system = open(faults[fault])
+    const { world, handled, operations } = system
+    const sender = await system.sender({})
+    const texts = Array.from({ length: 30 }, (_, n) => String(n))
+    for (const text of texts) await sender.send(job, text, { tenantId: 'k2', orderingKey: 'k' })
+    await world.pass(1000)
+    await sender.send(job, 'other', { tenantId: 'k1' })
+    await system.receiver({
+      encryption: { ...byTenant, keys: system.provider },
+      ingress: { trustTenant: true, maxInFlightMessages: 4 },
+    })
+    await world.pass(60_000)
+    expect(handled.splice(0)).toEqual(['other 1'])
+    await world.pass(120_000)
+    expect(await operations.stalls()).toMatchObject([{ problem: expect.stringContaining('key k2') }])
+    expect(await operations.encryptionKeys()).toMatchObject([
+      { keyId: 'k1' },
+      { keyId: 'k2', unfinished: 30 },
+    ])
+    system.state.fault = undefined
+    await world.pass(400_000)
+    expect(handled).toEqual(texts.map((text) => `${text} 1`))
+  },
+)
+
+it("a clear delivery gets its tenant's own key after a short outage of the provider", async () => {
+  await using system = open(faults['cannot be fetched'])
+  const { world } = system
+  await (await system.sender({})).send(job, 'held', { tenantId: 'k2' })
+  await system.receiver({
+    encryption: { ...byTenant, keys: system.provider },
+    ingress: { trustTenant: true },
+  })
+  await world.pass(5000)
+  expect(await system.operations.encryptionKeys()).toEqual([])
+  system.state.fault = undefined
+  await world.pass(30_000)
+  expect(system.handled).toEqual(['held 1'])
+})
+
+it('the size limit applies to the body that the broker gets', async () => {
+  await using system = open()
+  const clear = defineContract<string>({ name: 'dead', version: 1, clearOnBroker: true })
+  const sender = await system.sender({ encryption, sends: [job, clear], maxMessageBytes: 1000 })
+  await expect(sender.send(job, 'x'.repeat(900))).rejects.toThrow('after encryption')
+  await expect(sender.send(clear, 'x'.repeat(1000))).rejects.toThrow('at most 1000 bytes')
+  await sender.send(clear, 'x'.repeat(900))
+  await system.world.pass(100)
+  expect(system.broker.peek('dead').map(({ length }) => length)).toEqual([902])
+})
+
 it('a send fails while its key hangs, outlasts a later outage, and notices a deleted key', async () => {
   await using system = open(faults['never arrives'])
   const { world, state, provider } = system

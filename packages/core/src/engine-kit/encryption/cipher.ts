@@ -10,7 +10,7 @@ import type { Logger } from '../../ports/logger.ts'
 import { isolateLogger } from '../../util/logging/isolate.ts'
 import { systemClock } from '../../util/time/system-clock.ts'
 import { clearBodies } from './body-digest.ts'
-import { altered, type DataKey } from './data-key.ts'
+import { altered, missingKeyOf, type DataKey } from './data-key.ts'
 import { cipherBrand, keyIdFault, type EncryptionOptions } from './encryption-options.ts'
 import {
   envelopePrefix,
@@ -105,14 +105,15 @@ export class Cipher implements EncryptionOptions {
 
   /** A digest under the identity key. Requires {@link Cipher.encrypts}. */
   digest(scope: string, content: Content): string | Promise<string> {
-    return andThen(this.#cache.get(this.#options.identityKey ?? '', 'full'), (key) =>
-      key.digest(scope, content),
-    )
+    return andThen(this.#identityKey('full'), (key) => key.digest(scope, content))
   }
 
-  /** Encrypts the body of a message that has its id. */
+  /** Encrypts the body of a message that has its id. `brief` is for deliveries, which are stored even if their key is lost. */
   encryptMessage(message: NewMessage, patience: Patience): NewMessage | Promise<NewMessage> {
-    return andThen(this.keyFor(message.tenantId, patience), (key) =>
+    let fetching = this.keyFor(message.tenantId, patience)
+    if (patience === 'brief' && fetching instanceof Promise)
+      fetching = fetching.catch((error: unknown) => this.#substituteIfLost(error))
+    return andThen(fetching, (key) =>
       key === undefined
         ? message
         : andThen(this.digest(message.id, message.body), (digest) => {
@@ -139,10 +140,12 @@ export class Cipher implements EncryptionOptions {
     if (reported !== undefined) return this.#decryptReport(message.body, reported, patience)
     const content = payloadOf(message)
     if (!isEncrypted(content)) return undefined
-    return andThen(this.#keyOf(content, patience), (key) => ({
-      body: key.decrypt(purposeOf(message), content),
-      key,
-    }))
+    return andThen(this.#keyOf(content, patience), (key) =>
+      andThen(this.#keyOrSubstitute(key, content, patience), (used) => ({
+        body: used.decrypt(purposeOf(message), content),
+        key,
+      })),
+    )
   }
 
   /** Decrypts a result, an error text or the like. Clear text is returned as it is. */
@@ -182,6 +185,25 @@ export class Cipher implements EncryptionOptions {
     const id = keyIdOf(envelope)
     if (id === undefined) throw altered()
     return this.#cache.get(id, patience)
+  }
+
+  #identityKey(patience: Patience): DataKey | Promise<DataKey> {
+    return this.#cache.get(this.#options.identityKey ?? '', patience)
+  }
+
+  /** Held deliveries of one tenant would fill the window of their source, and stop the other tenants. */
+  async #substituteIfLost(error: unknown): Promise<DataKey> {
+    const id = missingKeyOf(error)
+    if (id === undefined || !this.#cache.isLost(id)) throw error
+    return (await this.#identityKey('brief')).substituteFor(id)
+  }
+
+  #keyOrSubstitute(key: DataKey, envelope: Content, patience: Patience): DataKey | Promise<DataKey> {
+    if (key.matches(envelope) || this.#options.identityKey === undefined) return key
+    return andThen(this.#identityKey(patience), (identity) => {
+      const substitute = identity.substituteFor(key.id)
+      return substitute.matches(envelope) ? substitute : key
+    })
   }
 
   async #decryptReport(body: Uint8Array, reported: MessageContent, patience: Patience): Promise<Decrypted> {

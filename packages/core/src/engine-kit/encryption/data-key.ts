@@ -9,7 +9,7 @@ import {
 import { PayloadError, StoreUnavailableError } from '../../api/errors/errors.ts'
 import { isLiteBusError } from '../../api/errors/litebus-error.ts'
 import type { EncryptionKey } from './encryption-options.ts'
-import { asciiOf, envelopePrefix, type Content } from './envelope.ts'
+import { asciiOf, envelopePrefix, maxHeaderBytes, type Content } from './envelope.ts'
 
 const nonceBytes = 12
 const tagBytes = 16
@@ -24,6 +24,7 @@ export class DataKey {
   readonly id: string
   readonly #cipherKey: KeyObject
   readonly #digestKey: KeyObject
+  readonly #substituteKey: KeyObject
   readonly #check: string
 
   constructor(id: string, key: EncryptionKey) {
@@ -35,6 +36,7 @@ export class DataKey {
     this.id = id
     this.#cipherKey = createSecretKey(derive('cipher'))
     this.#digestKey = createSecretKey(derive('digest'))
+    this.#substituteKey = createSecretKey(derive('substitute'))
     this.#check = derive('check').toString('base64url').slice(0, checkLength)
   }
 
@@ -42,6 +44,16 @@ export class DataKey {
   digest(scope: string, content: Content): string {
     const mac = createHmac('sha256', this.#digestKey).update(`${scope}~`).update(content).digest('base64url')
     return (this.#check + mac).slice(0, digestLength)
+  }
+
+  /** Derives a key that takes the place of a lost one. Its envelopes name that key, and so wait for it. */
+  substituteFor(id: string): DataKey {
+    return new DataKey(id, createHmac('sha256', this.#substituteKey).update(id).digest())
+  }
+
+  /** Whether an envelope has the check value of this key. */
+  matches(envelope: Content): boolean {
+    return asciiOf(envelope, maxHeaderBytes + checkLength).split('~')[3] === this.#check
   }
 
   /** Returns an envelope that can be decrypted only for the same purpose. */

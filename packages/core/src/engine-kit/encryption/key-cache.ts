@@ -24,6 +24,8 @@ export type Patience = 'brief' | 'full'
 export interface KeyCache {
   /** Returns a known key synchronously. Otherwise the promise rejects with `keyUnavailable`, unless the key arrives. */
   readonly get: (id: string, patience: Patience) => DataKey | Promise<DataKey>
+  /** Whether the provider does not have a key, or has failed to return it for ten seconds. */
+  readonly isLost: (id: string) => boolean
   /** Whether the latest refresh of some key has failed, within the last five minutes. */
   readonly hasStaleKeys: () => boolean
   /** Receives the failures of refreshes, which no caller sees. */
@@ -37,6 +39,14 @@ interface CachedKey {
   lastFailureAt: number
 }
 
+interface FailedFetch {
+  readonly error: Error
+  /** When the first of the consecutive failed fetches started. */
+  readonly since: number
+  /** When the provider may be asked again. */
+  readonly until: number
+}
+
 /** Asks the provider once for all callers, and refreshes keys in the background. A fetch is slow after `briefMs`. */
 export function createKeyCache(
   { keys, maxKeyAgeMs = Infinity }: EncryptionOptions,
@@ -47,6 +57,7 @@ export function createKeyCache(
     const fixed = new Map(Object.entries(keys).map(([id, key = '']) => [id, new DataKey(id, key)]))
     return {
       get: (id) => fixed.get(id) ?? Promise.reject(keyUnavailable(id, 'none')),
+      isLost: (id) => !fixed.has(id),
       hasStaleKeys: () => false,
     }
   }
@@ -54,7 +65,7 @@ export function createKeyCache(
   const throttle = createLogThrottle(clock, longestRetryMs)
   const known = new Map<string, CachedKey>()
   /** Apart from the keys, so that unknown ids from a broker evict none. */
-  const failed = new Map<string, { readonly error: Error; readonly until: number }>()
+  const failed = new Map<string, FailedFetch>()
   const fetches = new Map<string, Record<Patience, Promise<DataKey>>>()
   const slow = new Set<string>()
 
@@ -81,6 +92,7 @@ export function createKeyCache(
         new OptionsError('encryption', [fault]),
       )
     const key = new DataKey(id, answer ?? '')
+    failed.delete(id)
     keep(known, id, { key, fetchedAt: clock.monotonic(), failedRefreshes: 0, lastFailureAt: -Infinity })
     return key
   }
@@ -108,9 +120,10 @@ export function createKeyCache(
     )
   }
   const fetch = (id: string): Record<Patience, Promise<DataKey>> => {
+    const since = failed.get(id)?.since ?? clock.monotonic()
     const full = ask(id)
       .catch((error: unknown) => {
-        keep(failed, id, { error: error as Error, until: clock.monotonic() + onFailure(id, error) })
+        keep(failed, id, { error: error as Error, since, until: clock.monotonic() + onFailure(id, error) })
         throw error
       })
       .finally(() => {
@@ -143,6 +156,11 @@ export function createKeyCache(
   }
   const cache: KeyCache = {
     get,
+    isLost(id) {
+      const failure = failed.get(id)
+      if (failure === undefined) return false
+      return failure.error.cause instanceof OptionsError || failure.until - failure.since > timeoutMs
+    },
     hasStaleKeys() {
       const since = clock.monotonic() - refreshMs
       return [...known.values()].some(({ lastFailureAt }) => lastFailureAt > since)

@@ -64,13 +64,14 @@ export function prepareNow(item: WriteItem, settings: WriterSettings): NewMessag
   if (cipher?.encrypts !== true || (isValidated(item) && isEncrypted(item.options.body))) return prepared
   return andThen(prepared, (clear) =>
     andThen(cipher.encryptMessage(clear, isValidated(item) ? 'brief' : 'full'), (message) => {
-      if (!isValidated(item)) refuseTooLarge(message.body, settings)
-      if (settings.storesContentType !== true) return message
+      const published =
+        settings.storesContentType === true
+          ? settings.registry.resolve(clear.contractName, clear.contractVersion)
+          : undefined
+      if (!isValidated(item) && published?.clearOnBroker !== true) refuseTooLarge(message.body, settings)
+      if (published === undefined) return message
       // The row says what the broker gets, since the relay may be of a release that does not know the contract.
-      const { clearOnBroker, serializer = jsonSerializer } = settings.registry.resolve(
-        clear.contractName,
-        clear.contractVersion,
-      )
+      const { clearOnBroker, serializer = jsonSerializer } = published
       return {
         ...message,
         contentType: clearOnBroker === true ? serializer.contentType : encryptedContentType,
