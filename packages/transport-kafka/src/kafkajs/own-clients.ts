@@ -3,6 +3,7 @@ import type { KafkaConfig } from 'kafkajs'
 import type { ResolvedKafkaOptions } from '../options.ts'
 import type { KafkaJsClient } from './client-shape.ts'
 import { clientSettings } from './client-settings.ts'
+import { stopIdleTimers } from './idle-timers.ts'
 import type { KafkaJs } from './load-kafkajs.ts'
 import {
   openSocket,
@@ -42,6 +43,7 @@ export interface KafkaJsClients {
 
 /** Uses the application's client for everything. */
 export function borrowClient(client: KafkaJsClient): KafkaJsClients {
+  stopIdleTimers(client)
   const nothing = (): void => undefined
   return { open: () => ({ client, raw: client, release: nothing, destroy: nothing }), destroy: nothing }
 }
@@ -63,6 +65,7 @@ export function createClients(options: ResolvedKafkaOptions, { Kafka, logLevel }
     const settings = clientSettings(options, { socketFactory: sockets.factory, requestTimeoutMs })
     const own = new Kafka({ logLevel: logLevel.NOTHING, ...settings } as KafkaConfig)
     const raw = own as unknown as KafkaJsClient
+    stopIdleTimers(raw)
     const used: ClientInUse = {
       client: reportingSilence(raw, dropSilent),
       raw,

@@ -1,6 +1,7 @@
 import type { Logger } from '@litebus/core'
 import { warnOfMissingInternal } from '@litebus/core/internal'
 import type { KafkaJsClient } from './client-shape.ts'
+import { clusterFactoryOf } from './idle-timers.ts'
 
 /** Looks up topic ids. KafkaJS has no API for this, so a raw protocol request is sent over its connection. */
 export interface TopicIdAdmin {
@@ -70,9 +71,7 @@ export function topicIdAdmin(client: KafkaJsClient, logger: Logger): TopicIdAdmi
 }
 
 function clusterOf(client: KafkaJsClient): Cluster | undefined {
-  const name = Object.getOwnPropertySymbols(client).find(
-    ({ description }) => description === 'private:Kafka:createCluster',
-  )
+  const name = clusterFactoryOf(client)
   if (name === undefined) return undefined
   const create = (client as unknown as Readonly<Record<symbol, unknown>>)[name]
   if (typeof create !== 'function') return undefined
