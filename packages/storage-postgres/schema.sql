@@ -2639,7 +2639,7 @@ begin
 end $function$;
 
 -- Marks firings as started, and returns the cancelled ones.
-CREATE OR REPLACE FUNCTION litebus.timer_start(p_ids uuid[])
+CREATE OR REPLACE FUNCTION litebus.timer_start(p_ids uuid[], p_wait_ms integer DEFAULT 250)
  RETURNS text
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
@@ -2655,6 +2655,7 @@ begin
     raise exception using errcode = 'LB001',
       message = 'expected isolation level read committed, found ' || current_setting('transaction_isolation');
   end if;
+  perform set_config('lock_timeout', p_wait_ms::text, true);
   -- A committed trigger may withdraw or join the message.
   for p_key, p_contract, p_tenant in select f.timer_name[1], f.timer_name[2], f.timer_name[3]
     from "litebus"."timer_firing" f where f.id = any (p_ids) and not f.is_cancelled order by f.timer_name

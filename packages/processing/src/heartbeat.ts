@@ -24,13 +24,15 @@ export interface Heartbeat {
 /** Options of {@link createHeartbeat}. */
 export interface HeartbeatOptions {
   /** The store. */
-  readonly store: Pick<MessageStore, 'renew'>
+  readonly store: Pick<MessageStore, 'renew' | 'checkLeases'>
   /** Held leases. */
   readonly held: HeldLeases
   /** Lease calls in flight. */
   readonly leaseCalls: LeaseCalls
   /** Interval in milliseconds. */
   readonly heartbeatMs: number
+  /** Interval of the checks between renewals, in milliseconds. */
+  readonly leaseCheckMs?: number | undefined
   /** Duration of a lease in milliseconds. */
   readonly leaseMs: number
   /** Time source. */
@@ -47,13 +49,15 @@ const renewals = new WeakMap<object, Set<() => Promise<void>>>()
 /** Renews all held leases, queued rows included, in one statement. A hung renewal does not delay local expiry. */
 export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
   const { store, held, leaseCalls, heartbeatMs, leaseMs, clock, errorLog, onLost } = options
+  const { leaseCheckMs = Infinity } = options
   let timer: Timer | undefined
+  let checkTimer: Timer | undefined
   let dueAt = 0
   let renewing = false
   let stopped = false
 
   const renewNow = (): void => {
-    if (!renewing && !stopped) void renew().catch(() => undefined)
+    if (!renewing && !stopped) void renewAll().catch(() => undefined)
   }
   const beat = (): void => {
     timer = undefined
@@ -68,13 +72,40 @@ export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
     const now = clock.monotonic()
     for (const work of held.all()) if (!work.expiredHere && work.deadline <= now) lose(work)
   }
-  const renew = async (): Promise<void> => {
-    const works = held.all().filter((work) => !work.lostInStore)
+  const stillHeld = (): readonly HeldWork[] => held.all().filter((work) => !work.lostInStore)
+  /** Renews only the leases that a read finds lost, since a renewal fails a handler under REPEATABLE READ. */
+  const check = async (): Promise<void> => {
+    const works = stillHeld()
+    if (works.length === 0 || renewing) return
+    const areHeld = await store.checkLeases?.(works.map((work) => work.envelope.lease))
+    const doubtful = works.filter((work, index) => areHeld?.[index] !== true && work.stage !== 'done')
+    if (!stopped) await renew(doubtful)
+  }
+  const ensureChecking = (): void => {
+    if (checkTimer !== undefined || leaseCheckMs >= heartbeatMs || stopped || held.size === 0) return
+    checkTimer = clock.schedule(leaseCheckMs, () => {
+      // The next renewal reports a failure of the store.
+      void check()
+        .catch(() => undefined)
+        .then(() => {
+          checkTimer = undefined
+          ensureChecking()
+        })
+    })
+  }
+  const renewAll = async (): Promise<void> => {
+    renewing = true
+    try {
+      await renew(stillHeld())
+    } finally {
+      renewing = false
+    }
+  }
+  const renew = async (works: readonly HeldWork[]): Promise<void> => {
     if (works.length === 0) {
       forgetPastFailure()
       return
     }
-    renewing = true
     const deadline = clock.monotonic() + leaseMs
     try {
       const leases = works.map((work) => ({ ...work.envelope.lease }))
@@ -95,7 +126,6 @@ export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
       errorLog.failed('renewal', error)
       throw error
     } finally {
-      renewing = false
       forgetPastFailure()
     }
   }
@@ -114,6 +144,7 @@ export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
     lose(work)
   }
   const ensureBeating = (): void => {
+    ensureChecking()
     if (timer !== undefined || stopped || held.size === 0) return
     const now = clock.monotonic()
     // Beat sooner if a lease expires first: from then on other processors can lease its message and those behind it.
@@ -126,7 +157,7 @@ export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
     const now = clock.monotonic()
     const isExpired = ({ stage, lostInStore, deadline }: HeldWork): boolean =>
       stage === 'running' && !lostInStore && deadline <= now
-    if (held.all().some(isExpired)) await renew()
+    if (held.all().some(isExpired)) await renewAll()
   }
   const renewalsOfStore = renewals.get(store) ?? new Set()
   renewals.set(store, renewalsOfStore.add(renewOwnExpired))
@@ -140,6 +171,7 @@ export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
     stop() {
       stopped = true
       renewalsOfStore.delete(renewOwnExpired)
+      checkTimer?.cancel()
       timer?.cancel()
       timer = undefined
     },

@@ -69,6 +69,8 @@ export interface ProcessorTuning {
    * @defaultValue a quarter of `leaseMs`, at least 5 and at most 15 000
    */
   readonly heartbeatMs?: number
+  /** Interval at which a lost lease is detected between renewals, in milliseconds. @defaultValue only by renewals; 1000 in a group with jobs */
+  readonly leaseCheckMs?: number
   /** Longest wait between polls, in milliseconds. @defaultValue 1000 */
   readonly pollMs?: number
   /** Attempts before a message is dead-lettered, including the first. @defaultValue 10 */
@@ -213,6 +215,7 @@ export const processorTuningShape: OptionShape<ProcessorTuning> = {
     ({ leaseMs }: Required<ProcessorTuning>) =>
       Math.max(5, Math.min(processorDefaults.heartbeatMs, leaseMs / 4)),
   ),
+  leaseCheckMs: optional.duration(undefined, { min: 5 }),
   pollMs: optional.duration(processorDefaults.pollMs, { min: 1 }),
   maxAttempts: optional.integer(processorDefaults.maxAttempts, { min: 1, max: 1_000_000 }),
   backoff: backoffRule(),
@@ -275,6 +278,7 @@ type WithoutDefault =
   | 'control'
   | 'sharedBudget'
   | 'timeoutBudgetKey'
+  | 'leaseCheckMs'
   | 'tenants'
   | 'contracts'
   | 'classifier'

@@ -43,7 +43,7 @@ import { completeIn } from './settle/complete-in.ts'
 import { completeInTransaction } from './settle/complete-in-transaction.ts'
 import { countRefundedRuns } from './settle/refunded-runs.ts'
 import { release } from './settle/release.ts'
-import { renew } from './settle/renew.ts'
+import { checkLeases, renew } from './settle/renew.ts'
 import { settle } from './settle/settle.ts'
 import { createIdleGroups } from './signal/idle-groups.ts'
 import type { OwnerSession } from './signal/owner-session.ts'
@@ -207,6 +207,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     appendWhenReady: append,
     ownsTransaction: (transaction) => parts.database.lentAs(transaction) !== undefined,
     ...leaser,
+    checkLeases: (leases) => checkLeases(context, leases),
     countRefundedRuns: (leases, kind) => countRefundedRuns(context, leases, kind),
     ...(axis.axis === 'inbox' && {
       jobs: createJobStore({

@@ -204,6 +204,24 @@ it.each(['repeatable read', 'serializable'])(
   },
 )
 
+it('a cancel under repeatable read precedes a trigger that commits after its snapshot', async () => {
+  await using scope = new AsyncDisposableStack()
+  const { url } = scope.use(await server.migratedDatabase())
+  const seen: string[] = []
+  const bus = scope.use(
+    await createTestBus({ storage: postgresStorage({ connection: url }), handlers: [recorder(seen)] }),
+  )
+  const transaction = scope.adopt(new pg.Client(url), (client) => client.end())
+  await transaction.connect()
+  await bus.schedule(job, 'before', { key, afterMs: 0, unique: true })
+  await transaction.query('begin isolation level repeatable read; select 1')
+  await bus.transaction(() => bus.schedule(job, 'after', { key, afterMs: 0, unique: true }))
+  await bus.cancel(job, { key, transaction })
+  await transaction.query('commit')
+  await bus.runUntilIdle()
+  expect(seen).toEqual(['after'])
+})
+
 it('a thousand unique jobs share their statements', async () => {
   await using data = await testStorage('PostgreSQL')
   const handle = jest.fn<() => undefined>()

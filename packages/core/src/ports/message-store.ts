@@ -248,6 +248,11 @@ export interface MessageStore<TTransaction = unknown>
    * @defaultValue the delay between such runs does not grow
    */
   countRefundedRuns?(leases: readonly Lease[], kind: RefundedRun): Promise<readonly number[]>
+  /**
+   * Whether each lease is still held. It writes nothing, so it cannot conflict with the transaction of a handler.
+   * @defaultValue `renew` is called instead
+   */
+  checkLeases?(leases: readonly Lease[]): Promise<readonly boolean[]>
   /** Resolves when the store can be used, throws {@link StoreUnavailableError} otherwise. */
   probe(): Promise<void>
 }

@@ -28,6 +28,16 @@ const firstTurnMs = 1000
 const firstPauseMs = 25
 const longestPauseMs = 1000
 
+/** Calls `work` once, with the lock timeout that it may use: `waitMs` if a slot is free, and otherwise a brief one. */
+export async function withLockTimeout<T>(
+  { pool, clock }: ConnectionSource,
+  waitMs: number,
+  work: (lockTimeoutMs: number) => Promise<T>,
+): Promise<T> {
+  const slot = await ConnectionBudget.of(pool).forLockWait({ clock, limitMs: 0 })
+  return work(slot === undefined ? briefMs : waitMs).finally(() => slot?.release())
+}
+
 /**
  * A call waits in the server only with a slot of the pool's budget. Without one it tries briefly, so that it passes blocked
  * calls if its own lock is free, and then waits in this process.

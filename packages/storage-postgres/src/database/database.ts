@@ -4,7 +4,7 @@ import { untilAborted } from '@litebus/core/adapter'
 import { createLogThrottle, defaultGroup } from '@litebus/core/internal'
 import { withConnection, type ConnectionSource, type OwnConnection } from './own-connection.ts'
 import { ConnectionBudget, requestsGroup } from './connection-budget.ts'
-import { createContended, type RunContended } from './contended.ts'
+import { createContended, withLockTimeout, type RunContended } from './contended.ts'
 import { lendTransaction, type LentTransaction } from './lent-transaction.ts'
 import { createLockMonitor } from './lock-monitor.ts'
 import { createOrphans } from './orphans.ts'
@@ -25,6 +25,8 @@ export interface Database {
   transaction<T>(doing: string, work: (run: Run) => Promise<T>): Promise<T>
   /** Like `transaction`, for work that can wait for a lock of the application. It never ties up the pool. */
   readonly contended: RunContended
+  /** The same for one statement that sets its own lock timeout, and whose caller tries again later. */
+  withLockTimeout<T>(waitMs: number, work: (lockTimeoutMs: number) => Promise<T>): Promise<T>
   /**
    * Runs application work in one READ COMMITTED transaction. Its own statements have no timeout; if the signal aborts,
    * the connection is closed, which rolls back, and the call rejects. Concurrency is limited to leave a connection for
@@ -123,6 +125,7 @@ export function createDatabase(source: ConnectionSource): Database {
   return {
     read,
     transaction,
+    withLockTimeout: (waitMs, work) => withLockTimeout(source, waitMs, work),
     contended: createContended(source, locks, transaction),
     // Uses the transaction timestamp: the statement timestamp resets after parsing, which can wait for table locks.
     isAwaited: `case when clock_timestamp() < transaction_timestamp() + interval '${String(limitMs)} milliseconds'

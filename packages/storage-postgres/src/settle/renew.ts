@@ -27,3 +27,17 @@ export async function renew(
   }
   return leases.map((lease) => results.get(leaseKey(lease)) ?? 'lost')
 }
+
+/** Reads whether leases are still held. */
+export async function checkLeases(
+  { database, axis }: { readonly database: Database; readonly axis: AxisNames },
+  leases: readonly Lease[],
+): Promise<readonly boolean[]> {
+  const rows = await database.read(
+    'check leases',
+    `select concat_ws(':', seq, generation, owner) from ${axis.queue} where seq = any ($1::bigint[])`,
+    [leases.map(({ sequence }) => sequence)],
+  )
+  const held = new Set(rows.map(([key]) => key))
+  return leases.map((lease) => held.has(leaseKey(lease)))
+}

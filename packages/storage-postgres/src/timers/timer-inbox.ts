@@ -7,7 +7,12 @@ import type { Names } from '../schema/names.ts'
 export function createTimerInbox(database: Database, names: Names): Required<TimerInbox> {
   return {
     async startTimers(ids) {
-      const [row] = await database.run('start timers', `select ${names.fn('timer_start')}($1::uuid[])`, [ids])
+      const [row] = await database.withLockTimeout(250, (waitMs) =>
+        database.run('start timers', `select ${names.fn('timer_start')}($1::uuid[], $2::integer)`, [
+          ids,
+          waitMs,
+        ]),
+      )
       return row?.[0] == null ? undefined : (JSON.parse(row[0]) as string[])
     },
     async forgetTimerCalls(ids) {

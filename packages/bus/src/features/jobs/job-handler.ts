@@ -21,18 +21,15 @@ import type { HandlerGroup } from '../../groups.ts'
 import { progressWriter } from './progress.ts'
 import { encodeProgress, encodeResult } from './values.ts'
 
-const heartbeatMs = 1000
-
-/** A running handler learns of a cancellation from the next renewal, so groups with jobs renew more often. */
+/** A running handler learns of a cancellation by losing its lease, so groups with jobs check their leases. */
 export function jobTuning<TTransaction>({
   handlers,
   options,
 }: Pick<HandlerGroup<TTransaction>, 'handlers' | 'options'>): {
-  readonly heartbeatMs?: number
+  readonly leaseCheckMs?: number
 } {
-  if ('heartbeatMs' in options) return {}
-  const isSlower = (options.leaseMs ?? Infinity) / 4 > heartbeatMs
-  return isSlower && handlers.some(({ contract }) => isJob(contract)) ? { heartbeatMs } : {}
+  if ('leaseCheckMs' in options) return {}
+  return handlers.some(({ contract }) => isJob(contract)) ? { leaseCheckMs: 1000 } : {}
 }
 
 /** Makes the handler of a job leave its result on its lease, so that middleware and processor see an ordinary success. */

@@ -154,7 +154,7 @@ end $litebus$`
  * than the default `deadlock_timeout`, so that this call gives way to a transaction that cancels several.
  */
 function startFunction(names: Names): string {
-  return `create or replace function ${names.fn('timer_start')}(p_ids uuid[]) returns text
+  return `create or replace function ${names.fn('timer_start')}(p_ids uuid[], p_wait_ms integer default 250) returns text
 ${settings} set lock_timeout = 250
 as $litebus$
 declare
@@ -163,6 +163,7 @@ declare
   p_tenant text;
 begin
   ${isolationGuard}
+  perform set_config('lock_timeout', p_wait_ms::text, true);
   -- A committed trigger may withdraw or join the message.
   for p_key, p_contract, p_tenant in select f.timer_name[1], f.timer_name[2], f.timer_name[3]
     from ${names.timerFiring} f where f.id = any (p_ids) and not f.is_cancelled order by f.timer_name

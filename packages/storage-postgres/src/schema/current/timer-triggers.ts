@@ -183,13 +183,14 @@ begin
 end $litebus$`
 }
 
-/** Drops the `timer_change` of version 4, whose calls reach the new one. Whoever could execute it can execute its successors. */
+/** Drops two functions of version 4, whose calls reach the new ones. Whoever could execute them can execute their successors. */
 export function replaceTimerChange(names: Names): readonly string[] {
   const former = `${names.fn('timer_change')}(text, text, text, uuid, boolean, uuid[], timestamptz, uuid, text, bytea, timestamptz, boolean, text, bigint)`
   const added = ['forecast', 'trigger', 'merge_key', 'merge'].map((name) => names.fn(`timer_${name}`))
   return [
     grantFunctionLike(former, added.join(', ')),
-    grantOverloadsAlike([names.fn('timer_change')]),
+    grantOverloadsAlike([names.fn('timer_change'), names.fn('timer_start')]),
     `drop function ${former}`,
+    `drop function ${names.fn('timer_start')}(uuid[])`,
   ]
 }
