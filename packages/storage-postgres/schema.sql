@@ -520,15 +520,20 @@ CREATE INDEX limit_change_group ON litebus.limit_change USING btree (group_name,
 -- Audit of operators' changes.
 CREATE TABLE litebus.action (
   at timestamp with time zone NOT NULL DEFAULT clock_timestamp(), -- Time of the change
-  id uuid NOT NULL DEFAULT gen_random_uuid(), -- Tells entries of the same time apart
+  id uuid NOT NULL DEFAULT gen_random_uuid(), -- Shared by the batches of one action
   action text NOT NULL,                      -- Kind of change
   axis text NOT NULL,                        -- inbox or outbox
   actor text NOT NULL,                       -- Who asked for it
   reason text NOT NULL,                      -- The reason that was given
   subject text NOT NULL,                     -- What was selected
   message_ids uuid[] NOT NULL,               -- The affected messages
+  erasure text,                              -- For an erasure, a hash of its selection
+  trail uuid[],                              -- The ids to which that selection led before its links were erased
   PRIMARY KEY (at, id)
 );
+
+-- The batches of an action.
+CREATE INDEX action_batches ON litebus.action USING btree (id, at);
 
 -- The actions on a message.
 CREATE INDEX action_message ON litebus.action USING gin (message_ids);

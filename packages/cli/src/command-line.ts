@@ -1,7 +1,8 @@
+import type { Command } from 'commander'
 import { controls } from './terminal.ts'
 
 /** Options by their names without dashes. Those that are undefined or false are left out. */
-export type Flags = Readonly<Record<string, string | boolean | undefined>>
+export type Flags = Readonly<Record<string, string | readonly string[] | boolean | undefined>>
 
 /** Quotes a word for a POSIX shell, so that a pasted command treats a sender's text as text. */
 export function quoted(word: string): string {
@@ -14,11 +15,50 @@ export function quoted(word: string): string {
 
 /** A command that can be pasted into a shell. */
 export function commandLine(name: string, argument: string | undefined, flags: Flags): string {
-  const options = Object.entries(flags).flatMap(([flag, value]) => {
-    if (typeof value !== 'string') return value === true ? `--${flag}` : []
-    return `--${flag}${value.startsWith('-') ? '=' : ' '}${quoted(value)}`
-  })
+  const options = optionsOf(flags)
   const words = argument === undefined ? [] : [quoted(argument)]
   const rest = argument?.startsWith('-') === true ? [...options, '--', ...words] : [...words, ...options]
   return ['litebus', name, ...rest].join(' ')
+}
+
+function optionsOf(flags: Flags): string[] {
+  return Object.entries(flags).flatMap(([flag, values = false]) => {
+    if (typeof values === 'boolean') return values ? `--${flag}` : []
+    return [values].flat().map((value) => `--${flag}${value.startsWith('-') ? '=' : ' '}${quoted(value)}`)
+  })
+}
+
+/** A name as commands and options spell it, such as `run-now` for `runNow`. */
+export function dashed(name: string): string {
+  return name.replaceAll(/[A-Z]/gu, (letter) => `-${letter.toLowerCase()}`)
+}
+
+/** Repeats the connection options that were typed. A URL that may contain a password becomes a placeholder. */
+export function scopeOf(program: Command): Flags {
+  const { database, config, service, schema, tablePrefix, encryption } = program.opts<Flags>()
+  return {
+    database:
+      typeof database === 'string' &&
+      (/^postgres(?:ql)?:\/\/(?:[\w.-]+@)?[\w.-]+(?::\d+)?\/[\w-]+$/u.test(database) ? database : 'URL'),
+    config,
+    service,
+    schema,
+    'table-prefix': tablePrefix,
+    encryption,
+  }
+}
+
+/** Adds those options to the commands that a text mentions, in each line that does not have connection options yet. */
+export function inScope(text: string, program: Command): string {
+  const names = program.commands.flatMap((one) => [
+    ...one.commands.map((child) => `${one.name()} ${child.name()}`),
+    one.name(),
+  ])
+  const mention = new RegExp(String.raw`(?<![\w/@-])litebus (?:${names.join('|')})(?![\w-])`, 'gu')
+  const options = optionsOf(scopeOf(program))
+  return text.replaceAll(/.+/gu, (line) =>
+    / --(?:database|config|service|schema|table-prefix|encryption)[ =]/u.test(line)
+      ? line
+      : line.replaceAll(mention, (command) => [command, ...options].join(' ')),
+  )
 }

@@ -3,17 +3,18 @@ import { paceDefaults, requestDefaults } from '@litebus/redrive'
 import { postgresStorageDefaults } from '@litebus/storage-postgres'
 import { Command, CommanderError } from 'commander'
 import { locateService, otherSchemas } from './catalog.ts'
+import { inScope } from './command-line.ts'
 import { addConsoleCommand } from './commands/console.ts'
 import { migrate } from './commands/migrate.ts'
 import { addReplayCommand } from './commands/replay.ts'
 import { status } from './commands/status.ts'
 import { purge, redrive } from './dead-letters/change.ts'
 import { groups, list, show, type ShowOptions } from './dead-letters/inspect.ts'
-import type { ActOptions, LetterOptions } from './dead-letters/options.ts'
+import { withIds, type ActOptions, type LetterOptions } from './dead-letters/options.ts'
 import { addOperationsCommands } from './operations/commands.ts'
 import { confirmed } from './operations/perform.ts'
 import { atLeast, seconds, several, warnOfRepeats } from './option-parsers.ts'
-import { readSettings, secretsOf, type Settings } from './settings.ts'
+import { readSettings, secretsOf, withoutBrokers, type Settings } from './settings.ts'
 import { inOptions, masked, withoutSecrets } from './said.ts'
 import { plain, type Terminal } from './terminal.ts'
 import { UsageError } from './usage-error.ts'
@@ -48,7 +49,7 @@ export async function run(args: readonly string[], given: Terminal): Promise<num
   const terminal: Terminal = {
     ...given,
     err: (text) => {
-      given.err(withoutSecrets(inOptions(text), secrets))
+      given.err(withoutSecrets(inScope(inOptions(text), program), secrets))
     },
   }
   const program = createProgram(terminal, async (given, work) => {
@@ -113,6 +114,21 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
     .description('count waiting, running and dead-lettered messages')
     .action(() => act(globals(), (settings, json) => status(settings, terminal, json)))
   addOperationsCommands(program, terminal, (options, work) => act({ ...globals(), ...options }, work))
+  paced(
+    meaning(
+      program
+        .command('redrive [ids...]')
+        .description('the same as dead-letters redrive, without the queues of brokers'),
+    ),
+  )
+    .addOption(
+      several('--application <user>', 'user of the application; may not do this (LITEBUS_APPLICATION_USERS)'),
+    )
+    .action((ids: string[], { application, ...options }: ActOptions & Pick<Settings, 'application'>) =>
+      act({ ...globals(), ...(application && { application }) }, (settings, json) =>
+        redrive(withoutBrokers(settings), terminal, { ...withIds(ids, options), json }),
+      ),
+    )
   program
     .commandsGroup('Commands:')
     .command('migrate')
@@ -152,9 +168,9 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
     (options: LetterOptions) =>
       act(withLetters(), (settings, json) => groups(settings, terminal, { ...options, json })),
   )
-  meaning(letters.command('list').description('list individual dead letters')).action(
-    (options: LetterOptions) =>
-      act(withLetters(), (settings, json) => list(settings, terminal, { ...options, json })),
+  meaning(letters.command('list [ids...]').description('list individual dead letters')).action(
+    (ids: string[], options: LetterOptions) =>
+      act(withLetters(), (settings, json) => list(settings, terminal, { ...withIds(ids, options), json })),
   )
   letters
     .command('show <message-id>')
@@ -164,15 +180,50 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
     .action((messageId: string, options: ShowOptions) =>
       act(withLetters(), (settings, json) => show(settings, terminal, { ...options, json, messageId })),
     )
-  approved(
+  paced(
     meaning(
       letters
-        .command('redrive')
+        .command('redrive [ids...]')
         .description(
           `retry each group in stages: ${paceDefaults.stages.join(' message, then ')}, then the rest`,
         ),
     ),
+  ).action((ids: string[], options: ActOptions) =>
+    act(withLetters(), (settings, json) => redrive(settings, terminal, { ...withIds(ids, options), json })),
   )
+  approved(meaning(letters.command('purge [ids...]').description('delete dead letters'))).action(
+    (ids: string[], options: ActOptions) =>
+      act(withLetters(), (settings, json) => purge(settings, terminal, { ...withIds(ids, options), json })),
+  )
+  addReplayCommand(program, terminal, (work) => act(globals(), work))
+  addConsoleCommand(program, terminal, (options, work) => act({ ...globals(), ...options }, work))
+  warnOfRepeats(program, terminal)
+  return program
+}
+
+function meaning(command: Command): Command {
+  return command
+    .addOption(several('--group <id>', 'only these causes, by their id in "dead-letters groups"'))
+    .addOption(
+      several('--handler-group <name>', 'only these handler groups; "default" for handlers without one'),
+    )
+    .addOption(several('--error <text>', 'only errors that contain this text'))
+    .addOption(several('--key <key>', 'only these ordering keys'))
+    .option('--outbox', 'the same as --place outbox')
+    .addOption(several('--place <name>', 'only these places'))
+    .addOption(several('--contract <name>', 'only these contracts'))
+    .addOption(several('--tenant <id>', 'only these tenants'))
+    .addOption(several('--message <id>', 'only these message ids'))
+    .addOption(
+      several('--offsets <range>', 'only these offset ranges of a Kafka topic, as partition:first-last'),
+    )
+    .option('--from <time>', 'dead-lettered since this time, or age such as 1h')
+    .option('--before <time>', 'dead-lettered before this time, or age such as 7d')
+    .addOption(atLeast(1, '--limit <n>', 'maximum dead letters to read from each place'))
+}
+
+function paced(command: Command): Command {
+  return approved(command)
     .option('--target <name>', 'destination, instead of the source they were consumed from')
     .addOption(
       atLeast(
@@ -206,37 +257,6 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
       `do not wait for the outcomes of the first ${paceDefaults.stages.join(' and ')} messages`,
     )
     .option('--resume <id>', 'resume an interrupted redrive')
-    .action((options: ActOptions) =>
-      act(withLetters(), (settings, json) => redrive(settings, terminal, { ...options, json })),
-    )
-  approved(meaning(letters.command('purge').description('delete dead letters'))).action(
-    (options: ActOptions) =>
-      act(withLetters(), (settings, json) => purge(settings, terminal, { ...options, json })),
-  )
-  addReplayCommand(program, terminal, (work) => act(globals(), work))
-  addConsoleCommand(program, terminal, (options, work) => act({ ...globals(), ...options }, work))
-  warnOfRepeats(program, terminal)
-  return program
-}
-
-function meaning(command: Command): Command {
-  return command
-    .addOption(several('--group <id>', 'only these causes, by their id in "dead-letters groups"'))
-    .addOption(
-      several('--handler-group <name>', 'only these handler groups; "default" for handlers without one'),
-    )
-    .addOption(several('--error <text>', 'only errors that contain this text'))
-    .addOption(several('--key <key>', 'only these ordering keys'))
-    .addOption(several('--place <name>', 'only these places'))
-    .addOption(several('--contract <name>', 'only these contracts'))
-    .addOption(several('--tenant <id>', 'only these tenants'))
-    .addOption(several('--message <id>', 'only these message ids'))
-    .addOption(
-      several('--offsets <range>', 'only these offset ranges of a Kafka topic, as partition:first-last'),
-    )
-    .option('--from <time>', 'dead-lettered since this time, or age such as 1h')
-    .option('--before <time>', 'dead-lettered before this time, or age such as 7d')
-    .addOption(atLeast(1, '--limit <n>', 'maximum dead letters to read from each place'))
 }
 
 function approved(command: Command): Command {

@@ -1,3 +1,4 @@
+import { plain, type Terminal } from './terminal.ts'
 import { UsageError } from './usage-error.ts'
 
 const unitMs: Readonly<Record<string, number>> = {
@@ -26,4 +27,20 @@ export function dateOf(option: string, text: string, relative = 'an age'): Date 
   throw new UsageError(
     `expected ${option} to be a time such as 2026-01-31T08:00Z or ${relative} such as 7d, found ${text}`,
   )
+}
+
+/** Parses `--from` and `--before`, and prints how they were read. */
+export function periodOf(
+  { from, before }: { readonly from?: string; readonly before?: string },
+  terminal: Terminal,
+): { readonly from?: Date; readonly before?: Date } {
+  const timeOf = (option: string, text: string): Date => {
+    const date = dateOf(option, text)
+    if (!text.endsWith('Z')) terminal.err(`${option} ${plain(text)} means ${date.toISOString()}`)
+    return date
+  }
+  return {
+    ...(from === undefined ? {} : { from: timeOf('--from', from) }),
+    ...(before === undefined ? {} : { before: timeOf('--before', before) }),
+  }
 }

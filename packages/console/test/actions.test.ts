@@ -3,7 +3,7 @@ import { createBus } from '@litebus/bus'
 import { defineContract, defineHandler, reject, silentLogger } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
 import { pages } from '../src/routes.ts'
-import { openConsole, operator, order, startService } from './arrange.ts'
+import { openConsole, operator, order, startService, urlIn } from './arrange.ts'
 
 const reason = 'incident'
 
@@ -155,4 +155,26 @@ it('links to every page within its service, and shows text as text on each', asy
     'unsubscribe',
   ])
   for (const html of found.values()) expect(html).not.toMatch(/<u>|="\?page=(?![^"]*service=)/u)
+})
+
+it('keeps every filter of a list in its action', async () => {
+  await using service = await startService()
+  await service.park(2)
+  const { html, text, get, action, post } = openConsole({ storage: service.storage })
+  const list = '?page=messages&why=deadLettered&error=CLOSED&from=2020-01-01T00:00'
+  const preview = urlIn(await html(list), /href="(\?page=purge[^"]+)"/u)
+  expect(await text(preview)).toMatch(/2 messages would be deleted.*dead lettered.*CLOSED.*2020-01-01/u)
+  expect(await text(`${preview}&encryption-key=k1`)).toContain('0 messages')
+  expect(await text('?page=messages&error=CLOSED')).toMatch(/This has matches.*Dead letter/u)
+  for (const bad of ['from=2026-02-31T00:00', 'before=7', 'why=late', 'message=7'])
+    expect((await get(`?page=messages&${bad}`)).status).toBe(400)
+  const viewer = openConsole({
+    storage: service.storage,
+    authorize: () => ({ actor: 'guest', permissions: ['view'] }),
+  })
+  const confirmation = [await action(preview), { reason: 'obsolete', count: '2' }] as const
+  expect((await viewer.post(...confirmation)).status).toBe(403)
+  await post(...confirmation)
+  expect(await text('?page=audit&action=purge&actor=on-call')).toContain('2 inbox messages')
+  expect(await text('?page=audit&action=cancel')).toContain('No entry matches')
 })

@@ -24,6 +24,6 @@ it('the message page shows progress and result only with the permission for payl
     expect(await operator.text(page)).toMatch(new RegExp(`${heading} \\S*secret`, 'u'))
     expect(await viewer.html(page)).not.toContain('secret')
     await jobOf(bus, contract, id).cancel()
-    expect(await viewer.text(page)).toContain(heading === 'Result' ? 'State Completed' : 'State Cancelled')
+    expect(await viewer.text(page)).toContain(heading === 'Result' ? 'State Succeeded' : 'State Cancelled')
   }
 })

@@ -386,7 +386,7 @@ export type {
   WorkItem,
   WorkStore,
 } from './ports/work-store.ts'
-export type { Erasure, ErasureCounts, ErasureSelection } from './ports/erasure.ts'
+export type * from './ports/erasure.ts'
 export type { Stall } from './store-kit/stalls/find-stalls.ts'
 export type { ScheduleState } from './store-kit/stalls/schedule-state.ts'
 export type { WaitReason } from './store-kit/stalls/wait-reason.ts'

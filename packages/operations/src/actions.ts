@@ -1,8 +1,15 @@
-import { ArgumentError, InvalidOperationError } from '@litebus/core'
+import { ArgumentError, InvalidOperationError, uuidV7 } from '@litebus/core'
 import type { ListPosition, MessageChange, ServiceChange } from '@litebus/core/adapter'
-import { canHandle, readSituation, scheduleDigest } from '@litebus/core/internal'
+import {
+  canHandle,
+  filterOfChange,
+  isNewestFirst,
+  readSituation,
+  scheduleDigest,
+} from '@litebus/core/internal'
 import { checkCorrection } from './correction.ts'
 import type { ServiceContext } from './options.ts'
+import { filtersOf } from './selection/select-messages.ts'
 import { readRequest } from './service-arguments.ts'
 import type { Action, ServiceOperations } from './service-types.ts'
 import { subjectOf } from './subject.ts'
@@ -71,7 +78,14 @@ export function createActions(
       request.action === 'purge' || request.action === 'correct'
         ? await operations.redriveRefusal()
         : undefined
-    return { ...plan, subject, notes, refusal, countedAt, count: plan.messages.length === 0 ? 1 : count }
+    return {
+      ...plan,
+      subject,
+      notes,
+      refusal,
+      countedAt,
+      count: plan.service !== undefined && plan.messages.length === 0 ? 1 : count,
+    }
   }
   return {
     async preview(action) {
@@ -86,9 +100,9 @@ export function createActions(
       const { actor, reason, limit, storedBy } = readRequest('approval', approval)
       const { service, messages, subject, notes, refusal, count: matching, countedAt } = await prepare(action)
       if (refusal !== undefined) throw new InvalidOperationError(`${refusal}. Nothing was changed`)
-      const note = { actor, reason, subject }
+      const note = { actor, reason, subject, actionId: uuidV7() }
       const hasChanged = service !== undefined && (await work.changeService(service, note))
-      if (messages.length === 0) {
+      if (service !== undefined && messages.length === 0) {
         if (!hasChanged) throw notFound(subject)
         return { count: 1, notes }
       }
@@ -164,13 +178,15 @@ async function planOf(context: ServiceContext, request: Action): Promise<Plan> {
       const { action, axis = 'inbox', ...filter } = request
       if (Object.values(filter).every((value) => value === undefined))
         throw new ArgumentError(
-          `expected a selection for ${action}, found none: pass ids, state, group, contract, tenant or orderingKey`,
+          `expected a selection for ${action}, found none: pass ids, state, group, contract, tenant, orderingKey, from, before, error, why or encryptionKey`,
         )
       const note =
         filter.state === 'leased'
           ? 'This state includes the messages that a worker has leased, but not started.'
           : undefined
-      return { messages: [{ action, axis, filter }], note }
+      const change = { action, axis, filter }
+      const filters = await filtersOf(context, axis, filterOfChange(change), isNewestFirst(change))
+      return { messages: filters.map((one) => ({ ...change, filter: one })), note }
     }
   }
 }

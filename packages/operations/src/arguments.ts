@@ -44,7 +44,6 @@ interface Arguments {
   readonly find: FindRequest & { readonly text: string }
   readonly message: { readonly axis: Axis; readonly id: string }
   readonly activity: { readonly axis: Axis; readonly windowMs?: number | undefined }
-  readonly timers: PageRequest & { readonly key?: string | undefined }
   readonly pause: PauseRequest
 }
 
@@ -62,7 +61,6 @@ const shapes: { readonly [Call in keyof Arguments]: OptionShape<Arguments[Call]>
   },
   message: { axis, id: 'text' },
   activity: { axis, windowMs: optional.integer(3_600_000, { min: 60_000, max: 86_400_000 }) },
-  timers: { ...page, key: textRule(optional.any(undefined)) },
   pause: {
     group: textRule(optional.any(undefined)),
     actor: textRule(required.kind('text')),

@@ -1,10 +1,12 @@
-import { Buffer } from 'node:buffer'
+import { Buffer, isUtf8 } from 'node:buffer'
 import { ArgumentError, InvalidOperationError } from '@litebus/core'
 import { createContractRegistry, type Axis } from '@litebus/core/adapter'
 import type { ServiceContext } from './options.ts'
 
 /** A correction may be this large, or twice the size of the stored body. */
 const mostBytes = 1_048_576
+
+const endOfInput = 'SyntaxError: Unexpected end of JSON input'
 
 /**
  * Validates a new body for a message. The note says if only its syntax could be checked.
@@ -36,9 +38,10 @@ export async function checkCorrection(
     await createContractRegistry(known).decode(contractName, contractVersion, body)
     return { body: encrypted }
   }
-  if (!isJson(body))
+  const fault = jsonFault(body)
+  if (fault !== undefined)
     throw new ArgumentError(
-      `expected a body in JSON, found other bytes: fix its syntax or, for another format, pass ${contractName} in contracts`,
+      `expected a body in JSON, found ${fault}: fix its syntax or, for another format, pass ${contractName} in contracts`,
     )
   return {
     body: encrypted,
@@ -46,11 +49,29 @@ export async function checkCorrection(
   }
 }
 
-function isJson(body: Uint8Array): boolean {
+/** The message of the parser is not passed on, since it quotes the payload. */
+function jsonFault(body: Uint8Array): string | undefined {
+  if (!isUtf8(body)) return 'bytes that are not UTF-8'
+  const text = new TextDecoder().decode(body)
+  if (parseError(text) === undefined) return undefined
+  // Not every message has a position, so this searches for the longest prefix that fails only at its end.
+  let [good, bad] = [0, text.length + 1]
+  while (bad - good > 1) {
+    const length = (good + bad) >>> 1
+    const error = parseError(text.slice(0, length)) ?? endOfInput
+    if (error === endOfInput || Number(/JSON at position (\d+)[^"]*$/u.exec(error)?.[1]) >= length)
+      good = length
+    else bad = length
+  }
+  const lines = text.slice(0, good).split('\n')
+  return `a syntax error at line ${String(lines.length)}, column ${String((lines.at(-1)?.length ?? 0) + 1)}`
+}
+
+function parseError(text: string): string | undefined {
   try {
-    JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(body))
-    return true
-  } catch {
-    return false
+    JSON.parse(text)
+    return undefined
+  } catch (error) {
+    return String(error)
   }
 }

@@ -84,7 +84,7 @@ async function checkSagas({ storage }: Context): Promise<readonly Finding[]> {
       severity: 'warning',
       problem: `Instances of the saga ${saga} have a dead letter, or wait for job reports that will not come: ${count}. Oldest keys: ${keys.join(', ')}.`,
       remedy:
-        'List them with litebus sagas --stuck, and see the cause with litebus show-saga KEY. Redrive or skip the dead letter, or end the instance.',
+        'List them with litebus sagas --stuck, and open one to see the cause. Redrive or skip the dead letter, or end the instance.',
     }
   })
 }

@@ -1,5 +1,5 @@
-import { ArgumentError, InvalidOperationError } from '@litebus/core'
-import type { ActionNote, Erasure, ErasureCounts, WorkStore } from '@litebus/core/adapter'
+import { ArgumentError, InvalidOperationError, uuidV7 } from '@litebus/core'
+import type { ActionNote, Erasure, ErasureCounts, ErasureTrail, WorkStore } from '@litebus/core/adapter'
 import { erases, type ErasureKind } from '@litebus/core/internal'
 import { readRequest } from './service-arguments.ts'
 import { subjectOf } from './subject.ts'
@@ -9,10 +9,16 @@ import type { Operations } from './types.ts'
 export interface ErasureResult {
   /** The rows whose content is removed. */
   readonly erased: ErasureCounts
-  /** The selected rows that still have content: unfinished work, and what was written meanwhile. */
+  /** The rows that still have content: follow-ups, unfinished work, and what was written meanwhile. */
   readonly remaining: ErasureCounts
   /** Whether nothing remains. */
   readonly isComplete: boolean
+  /** The part of `remaining` that only the option `followUps` selects; absent if there is none. */
+  readonly followUps?: ErasureCounts
+  /** Outbox messages on the trail that the same selection may not find at their receivers. Erase them there by `ids`. */
+  readonly published?: readonly string[]
+  /** Where content may remain without being counted. */
+  readonly warnings?: readonly string[]
 }
 
 /** Removes personal data. */
@@ -28,6 +34,9 @@ export interface ErasureOperations {
   erase(erasure: Erasure, approval: Pick<ActionNote, 'actor' | 'reason'>): Promise<ErasureResult>
 }
 
+/** The ids of a trail are held in memory. */
+const maxTrailIds = 250_000
+
 /** Creates the erasure. */
 export function createErasure(
   work: WorkStore,
@@ -36,38 +45,89 @@ export function createErasure(
   return {
     async previewErasure(given) {
       const erasure = readErasure(given)
-      const found = await work.countErasable(erasure)
-      return resultOf(
-        only(found, (kind) => erases(erasure, kind)),
-        only(found, (kind) => !erases(erasure, kind)),
-      )
+      const trail = await traceFor(work, erasure)
+      const { selected, followUps } = await survey(work, erasure, trail)
+      const erased = only(selected, (kind) => erases(erasure, kind))
+      return resultOf(work, trail, { erased, left: sum(selected, erased, -1), followUps })
     },
     async erase(given, approval) {
       const erasure = readErasure(given)
       const { actor, reason } = readRequest('note', approval)
       const refusal = await operations.redriveRefusal()
       if (refusal !== undefined) throw new InvalidOperationError(`${refusal}. Nothing was changed`)
-      const erased = await work.erase(erasure, { actor, reason, subject: subjectOf(erasure) })
-      // Retention keeps making remnants of other messages.
-      return resultOf(
+      const before = await traceFor(work, erasure)
+      const note = { actor, reason, subject: subjectOf(erasure), actionId: uuidV7() }
+      const erased = await work.erase({ ...erasure, trail: before?.ids }, note)
+      // Handlers may have sent follow-ups meanwhile.
+      const after = await trace(work, erasure)
+      const { selected, followUps } = await survey(work, erasure, after)
+      // An erased message no longer shows whether it had the key.
+      const published = [
+        ...(before?.published ?? []),
+        ...(after?.published.filter((id) => before?.ids.has(id) !== true) ?? []),
+      ]
+      return resultOf(work, after && { ...after, published }, {
         erased,
-        only(await work.countErasable(erasure), (kind) => kind !== 'remnants'),
-      )
+        left: withoutRemnants(selected),
+        followUps,
+      })
     },
   }
+}
+
+/** Follow-ups inherit the tenant, and those of an unreadable message are readable, so these selections have no trail. */
+function hasTrail({ orderingKey, correlationId, ids }: Erasure): boolean {
+  return (orderingKey ?? correlationId ?? ids) !== undefined
+}
+
+async function trace(work: WorkStore, erasure: Erasure): Promise<ErasureTrail | undefined> {
+  return hasTrail(erasure) ? work.trailOf?.(erasure, maxTrailIds) : { ids: new Set(), published: [] }
+}
+
+/** The same, but refuses an erasure that the storage cannot carry out. An older one would ignore a field, and erase too much. */
+async function traceFor(work: WorkStore, erasure: Erasure): Promise<ErasureTrail | undefined> {
+  const { ids, encryptionKey, followUps = false } = erasure
+  if (work.trailOf === undefined && (followUps || (ids ?? encryptionKey) !== undefined))
+    throw new InvalidOperationError(
+      'expected a storage that erases by ids, encryptionKey and followUps, found one without trailOf: update it',
+    )
+  const trail = await trace(work, erasure)
+  if (trail !== undefined || !followUps) return trail
+  throw new InvalidOperationError(
+    `expected a trail of at most ${String(maxTrailIds)} ids, found more: erase the tenant, or one correlation id at a time`,
+  )
+}
+
+/** Counts what an erasure selects, and what only its trail leads to. */
+async function survey(
+  work: WorkStore,
+  erasure: Erasure,
+  trail: ErasureTrail | undefined,
+): Promise<Record<'selected' | 'followUps', ErasureCounts>> {
+  if (trail === undefined || !hasTrail(erasure))
+    return { selected: await work.countErasable(erasure), followUps: {} }
+  const all = await work.countErasable({ ...erasure, followUps: true, trail: trail.ids })
+  const selected =
+    erasure.followUps === true || isEmpty(withoutRemnants(all)) ? all : await work.countErasable(erasure)
+  return { selected, followUps: withoutRemnants(sum(all, selected, -1)) }
 }
 
 function readErasure(given: Erasure): Erasure {
   const erasure = readRequest('erase', given)
   // Ignoring it would widen the selection, from one customer to a whole tenant.
-  const unset = (['tenant', 'orderingKey', 'correlationId'] as const).find(
+  const unset = (['tenant', 'orderingKey', 'correlationId', 'ids', 'encryptionKey'] as const).find(
     (name) => name in given && given[name] == null,
   )
   if (unset !== undefined)
     throw new ArgumentError(`expected a value for ${unset}, found none: pass one, or leave the field out`)
-  if (!erasure.tenant && !erasure.orderingKey && !erasure.correlationId)
+  const { tenant, encryptionKey } = erasure
+  if (!tenant && !hasTrail(erasure) && encryptionKey === undefined)
     throw new ArgumentError(
-      'expected a selection to erase, found none: pass a tenant, an ordering key or a correlation id',
+      'expected a selection to erase, found none: pass a tenant, an ordering key, a correlation id, message ids or an encryption key',
+    )
+  if (encryptionKey !== undefined && hasTrail(erasure))
+    throw new ArgumentError(
+      'expected an encryption key alone or with a tenant, found other fields too: leave those out',
     )
   return erasure
 }
@@ -76,6 +136,41 @@ function only(counts: ErasureCounts, accepts: (kind: ErasureKind) => boolean): E
   return Object.fromEntries(Object.entries(counts).filter(([kind]) => accepts(kind as ErasureKind)))
 }
 
-function resultOf(erased: ErasureCounts, remaining: ErasureCounts): ErasureResult {
-  return { erased, remaining, isComplete: Object.keys(remaining).length === 0 }
+/** Retention keeps making remnants of other messages. */
+function withoutRemnants(counts: ErasureCounts): ErasureCounts {
+  return only(counts, (kind) => kind !== 'remnants')
+}
+
+function isEmpty(counts: ErasureCounts): boolean {
+  return Object.keys(counts).length === 0
+}
+
+function sum(one: ErasureCounts, other: ErasureCounts, sign: 1 | -1 = 1): ErasureCounts {
+  const total = { ...one }
+  for (const kind of Object.keys(other) as ErasureKind[])
+    total[kind] = (one[kind] ?? 0) + sign * (other[kind] ?? 0)
+  return only(total, (kind) => (total[kind] ?? 0) > 0)
+}
+
+async function resultOf(
+  work: WorkStore,
+  trail: ErasureTrail | undefined,
+  { erased, left, followUps }: Record<'erased' | 'left' | 'followUps', ErasureCounts>,
+): Promise<ErasureResult> {
+  const remaining = sum(left, followUps)
+  const sampled = (await work.sampledColumns?.()) ?? []
+  const warnings = [
+    trail === undefined &&
+      `Follow-ups were not searched: ${work.trailOf === undefined ? 'update the storage' : `the trail has more than ${String(maxTrailIds)} ids`}.`,
+    sampled.length > 0 &&
+      `The statistics of the server have samples of ${sampled.join(', ')}: see litebus doctor.`,
+  ].filter((warning) => warning !== false)
+  return {
+    erased,
+    remaining,
+    isComplete: isEmpty(remaining),
+    ...(!isEmpty(followUps) && { followUps }),
+    ...(trail !== undefined && trail.published.length > 0 && { published: trail.published }),
+    ...(warnings.length > 0 && { warnings }),
+  }
 }

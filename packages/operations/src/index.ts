@@ -71,3 +71,6 @@ export type {
 } from './service-types.ts'
 export { followMessage, type Trail, type TrailStep } from './trail.ts'
 export type { KeyInUse } from './encryption/keys-in-use.ts'
+export { waitReasons, whyOf } from './selection/criteria.ts'
+export type { AuditCriteria, Criteria, FailureCriteria, TimerCriteria, Why } from './selection/criteria.ts'
+export { findNearby } from './selection/nearby.ts'

@@ -15,6 +15,7 @@ import { readShape, textRule } from './arguments.ts'
 import type { Context } from './options.ts'
 import type { List } from './pages.ts'
 import type { ReplayEntry } from './replay/types.ts'
+import type { AuditCriteria } from './selection/criteria.ts'
 import type { AuditEntry, Page, PageRequest } from './types.ts'
 import { requireGroup } from './workers.ts'
 
@@ -47,8 +48,10 @@ export interface LimitOperations {
   setLimits(request: LimitRequest & LimitPatch): Promise<void>
   /** Returns to the limits in the code. */
   resetLimits(request: LimitRequest): Promise<void>
-  /** The entries of `auditLog` together with the changes of limits, newest first. Minor releases add kinds of entries. */
-  auditTrail(page?: PageRequest): Promise<Page<AuditEntry | ReplayEntry | ActionRecord | LimitEntry>>
+  /** Like `auditLog`, with the changes of limits, and with one entry for all batches of an action. Minor releases add kinds of entries. */
+  auditTrail(
+    page?: PageRequest & AuditCriteria,
+  ): Promise<Page<AuditEntry | ReplayEntry | ActionRecord | LimitEntry>>
 }
 
 const text = textRule(required.kind('text'))

@@ -9,8 +9,11 @@ import { runDoctor } from './doctor.ts'
 import { explainMessage, findMessages } from './messages.ts'
 import { readOptions, type Context, type OperationsOptions } from './options.ts'
 import { readPage, type List } from './pages.ts'
+import { factsOf, matches } from './selection/criteria.ts'
+import { readRequest } from './service-arguments.ts'
 import type { Operations } from './types.ts'
 import { listWorkers, setState } from './workers.ts'
+import { assertListsByKey } from './encryption/keys-in-use.ts'
 import { decryptPayload } from './encryption/decrypt-payload.ts'
 
 /**
@@ -64,20 +67,26 @@ export function operationsOf(context: Context): Operations {
           (range) =>
             store.blockedKeys(axis, range),
       )
-      const found = await readPage(lists, readArguments('page', page), ({ blockedBy }) =>
-        blockedBy.createdAt.getTime(),
-      )
+      const request = readRequest('blockedKeys', page)
       const instances = await store.instances()
-      return {
-        ...found,
-        items: found.items.filter(({ blockedBy }) => !skipsDeadLetters(instances, blockedBy)),
-      }
+      return readPage(
+        lists,
+        request,
+        ({ blockedBy }) => blockedBy.createdAt.getTime(),
+        ({ blockedBy }) => !skipsDeadLetters(instances, blockedBy) && matches(request, factsOf(blockedBy)),
+      )
     },
     workers: () => listWorkers(context),
     async timers(request = {}) {
-      const { key, ...page } = readArguments('timers', request)
+      const { key, ...page } = readRequest('timers', request)
+      assertListsByKey(store, page)
       const search = (wanted?: string): ReturnType<Operations['timers']> =>
-        readPage([(range) => store.timers(wanted, range)], page, ({ dueAt }) => dueAt.getTime())
+        readPage(
+          [(range) => store.timers(wanted, range)],
+          page,
+          ({ dueAt }) => dueAt.getTime(),
+          (timer) => matches(page, { ...timer, at: timer.dueAt, keyIds: [timer.encryptionKey] }),
+        )
       const found = await search(key)
       return found.items.length > 0 || key === key?.trim() ? found : search(key?.trim())
     },

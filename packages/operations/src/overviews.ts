@@ -15,31 +15,47 @@ import { axes, readArguments } from './arguments.ts'
 import { limitStatusOf } from './limits.ts'
 import type { ServiceContext } from './options.ts'
 import { readPage, type List } from './pages.ts'
+import { factsOf, matches, type Criteria } from './selection/criteria.ts'
+import { readRequest } from './service-arguments.ts'
 import type { ExplainedMessage, GroupOverview, HeldKey, ScheduleOverview } from './service-types.ts'
 import type { Page, PageRequest } from './types.ts'
 
 /** Adds its reason to a message. */
 export async function explain(item: WorkItem, situation: Situation): Promise<ExplainedMessage> {
-  return { message: item.message, reason: await reasonOf(item, situation) }
+  return {
+    message: item.message,
+    reason: await reasonOf(item, situation),
+    ...(item.keyId !== undefined && { encryptionKey: item.keyId }),
+  }
 }
 
 /** Lists the held keys of the inbox, and then those of the outbox. */
-export async function listHeldKeys(context: ServiceContext, request: PageRequest): Promise<Page<HeldKey>> {
-  const lists = axes.map(
-    (axis): List<WorkItem & { readonly count: number }> =>
-      (range) =>
-        context.work.heldKeys(axis, range),
-  )
-  const page = await readPage(lists, readArguments('page', request), () => 0)
+export async function listHeldKeys(
+  context: ServiceContext,
+  given: PageRequest & Criteria,
+): Promise<Page<HeldKey>> {
+  const request = readRequest('heldKeys', given)
   const situation = await readSituation(context)
-  const keys = await Promise.all(
-    page.items.map(async ({ count, ...item }) =>
-      item.letter === undefined || skipsDeadLetters(situation.instances, item.message)
-        ? { ...(await explain(item, situation)), waiting: count - 1 }
-        : { ...(await explain({ message: item.letter }, situation)), waiting: count },
-    ),
+  const keyOf = async ({ count, ...item }: WorkItem & { readonly count: number }): Promise<HeldKey> =>
+    item.letter === undefined || skipsDeadLetters(situation.instances, item.message)
+      ? { ...(await explain(item, situation)), waiting: count - 1 }
+      : { ...(await explain({ message: item.letter }, situation)), waiting: count }
+  const lists = axes.map(
+    (axis): List<HeldKey> =>
+      async (range) =>
+        Promise.all(
+          (await context.work.heldKeys(axis, range)).map(async (one) => ({
+            ...one,
+            item: await keyOf(one.item),
+          })),
+        ),
   )
-  return { ...page, items: keys.filter(({ waiting }) => waiting > 0) }
+  return readPage(
+    lists,
+    request,
+    () => 0,
+    ({ message, reason, waiting }) => waiting > 0 && matches(request, factsOf(message, reason)),
+  )
 }
 
 /** Lists every group of which the storage has a trace. */

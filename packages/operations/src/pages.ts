@@ -7,32 +7,41 @@ import type { Page, PageRequest } from './types.ts'
 /** Reads a range of a sorted list. */
 export type List<T> = (range: ListRange) => Promise<readonly Listed<T>[]>
 
+/** Items that a filter reads at a time, and examines for one page. */
+const [portion, mostExamined] = [1000, 20_000]
+
 /**
  * Reads one page of several lists, merged by ascending `rank`. Each list keeps its own order, and the cursor holds one
- * position per list, so no item is skipped or repeated.
+ * position per list, so no item is skipped or repeated. With `accepts`, a page that is not the last can be short or empty.
  */
 export async function readPage<T>(
   lists: readonly List<T>[],
   { limit, after }: PageRequest & { readonly limit: number },
   rank: (item: T) => number,
+  accepts?: (item: T) => boolean | Promise<boolean>,
 ): Promise<Page<T>> {
   const start = after === undefined ? [] : decodeCursor(after, lists.length)
   const readers = await Promise.all(
     lists.map(async (list, index) => {
       const position = start[index] ?? undefined
-      return { position, unread: [...(await list({ limit: limit + 1, after: position }))] }
+      const unread = [...(await list({ limit: limit + 1, after: position }))]
+      return { list, position, unread, mayHaveMore: unread.length > limit }
     }),
   )
   const rankOfNext = ({ unread: [next] }: (typeof readers)[number]): number =>
     next === undefined ? Infinity : rank(next.item)
   const items: T[] = []
-  for (;;) {
+  for (let examined = 0; ; examined += 1) {
     const reader = readers.reduce((best, other) => (rankOfNext(other) < rankOfNext(best) ? other : best))
     const next = reader.unread.shift()
     if (next === undefined) return { items }
-    if (items.length === limit) break
-    items.push(next.item)
+    const isWanted = (await accepts?.(next.item)) ?? true
+    if ((isWanted && items.length === limit) || examined === mostExamined) break
+    if (isWanted) items.push(next.item)
     reader.position = next.position
+    if (reader.unread.length > 0 || !reader.mayHaveMore) continue
+    reader.unread = [...(await reader.list({ limit: portion, after: next.position }))]
+    reader.mayHaveMore = reader.unread.length === portion
   }
   return {
     items,

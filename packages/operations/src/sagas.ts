@@ -8,6 +8,7 @@ import type {
   WorkFilter,
 } from '@litebus/core/adapter'
 import { encryptedSagas, timerOfSaga } from '@litebus/core/internal'
+import { assertListsByKey } from './encryption/keys-in-use.ts'
 import type { ServiceContext } from './options.ts'
 import { readPage } from './pages.ts'
 import { readRequest } from './service-arguments.ts'
@@ -53,7 +54,7 @@ export interface SagaDetails extends SagaSummary {
 
 /** Reads the instances of sagas. */
 export interface SagaOperations {
-  /** Lists instances, oldest first. Without `key` or `status`, the running ones. `stuck` selects by `isStuck`. */
+  /** Lists instances, oldest first. Without `key`, `encryptionKey` or `status`, the running ones. `stuck` selects by `isStuck`. */
   sagas(
     request?: SagaFilter & PageRequest & { readonly stuck?: boolean | undefined },
   ): Promise<Page<SagaSummary>>
@@ -109,7 +110,9 @@ export function createSagaOperations({
   return {
     async sagas(request = {}) {
       const { limit, after, stuck = false, ...filter } = readRequest('sagas', request)
-      const status = filter.status ?? (filter.key === undefined ? 'running' : undefined)
+      assertListsByKey(store, filter)
+      const status =
+        filter.status ?? ((filter.key ?? filter.encryptionKey) === undefined ? 'running' : undefined)
       const page = await readPage(
         [async (range) => inbox.sagas?.[stuck ? 'listStuck' : 'list']?.({ ...filter, status }, range) ?? []],
         { limit, after },

@@ -1,7 +1,9 @@
+import { isDate } from 'node:util/types'
 import { ArgumentError } from '@litebus/core'
 import { isUuid, optional, required, resolveGroup, type OptionShape } from '@litebus/core/adapter'
 import { historyRetentionMs, messageStates, sagaStatuses } from '@litebus/core/internal'
 import { axes, isStorable, page, textRule } from './arguments.ts'
+import { waitReasons } from './selection/criteria.ts'
 
 const axis = optional.oneOf('inbox', axes)
 const text = textRule(required.kind('text'))
@@ -13,12 +15,13 @@ const needed = (accepts: (value: unknown) => boolean, expected: string): typeof 
   required: true,
 })
 const time = needed(
-  (at) => at instanceof Date && at.getTime() >= 0 && at.getUTCFullYear() <= 9999,
+  (at) => isDate(at) && at.getTime() >= 0 && at.getUTCFullYear() <= 9999,
   'to be a Date from 1970 to 9999',
 )
 
-const selection = {
-  axis,
+const period = { from: { ...time, required: false }, before: { ...time, required: false } }
+const criteria = {
+  ...period,
   state: optional.oneOf(undefined, messageStates),
   ids: optional.where(
     optional.kind('list?', undefined),
@@ -29,7 +32,10 @@ const selection = {
   contract: someText,
   tenant: anyText,
   orderingKey: anyText,
+  error: someText,
 }
+const why = optional.oneOf(undefined, waitReasons)
+const selection = { axis, ...criteria, why, encryptionKey: someText }
 const onMessages = { action: text, ...selection }
 const instance = { saga: text, key: text, tenant: anyText }
 const onTimer = { action: text, contract: text, key: text, tenant: anyText }
@@ -39,6 +45,11 @@ const shapes: Readonly<
   Record<
     | 'messages'
     | 'counts'
+    | 'heldKeys'
+    | 'blockedKeys'
+    | 'timers'
+    | 'failures'
+    | 'audit'
     | 'history'
     | 'sagas'
     | 'saga'
@@ -59,6 +70,11 @@ const shapes: Readonly<
   >
 > = {
   messages: { ...selection, ...page },
+  heldKeys: { ...criteria, why, ...page },
+  blockedKeys: { ...criteria, ...page },
+  timers: { key: someText, contract: someText, tenant: anyText, encryptionKey: someText, ...period, ...page },
+  failures: { ids: criteria.ids, group: someText, contract: someText, error: someText, ...period, ...page },
+  audit: { action: someText, actor: someText, ...period, ...page },
   counts: {
     ...selection,
     by: { ...optional.oneOf(undefined, ['state', 'group', 'contract', 'tenant']), required: true },
@@ -74,6 +90,7 @@ const shapes: Readonly<
     tenant: anyText,
     status: optional.oneOf(undefined, sagaStatuses),
     stuck: 'boolean?',
+    encryptionKey: someText,
     ...page,
   },
   saga: instance,
@@ -85,7 +102,15 @@ const shapes: Readonly<
     storedBy: { ...time, required: false },
   },
   note: { actor: text, reason: text },
-  erase: { tenant: anyText, orderingKey: someText, correlationId: someText, cancelUnfinished: 'boolean?' },
+  erase: {
+    tenant: anyText,
+    orderingKey: someText,
+    correlationId: someText,
+    ids: criteria.ids,
+    encryptionKey: someText,
+    cancelUnfinished: 'boolean?',
+    followUps: 'boolean?',
+  },
   runNow: onMessages,
   cancel: onMessages,
   skip: onMessages,

@@ -9,11 +9,13 @@ import { createErasure } from './erasure.ts'
 import { createLimitOperations, limitList, type LimitEntry, type LimitOperations } from './limits.ts'
 import { operationsOf } from './operations.ts'
 import { readOptions } from './options.ts'
-import { explain, listGroups, listHeldKeys, listSchedules } from './overviews.ts'
+import { listGroups, listHeldKeys, listSchedules } from './overviews.ts'
 import { readPage, type List } from './pages.ts'
 import { createReplayOperations } from './replay/replay.ts'
 import type { ReplayEntry } from './replay/types.ts'
 import { createSagaOperations } from './sagas.ts'
+import { matches, type AuditCriteria } from './selection/criteria.ts'
+import { countMessages, listMessages } from './selection/select-messages.ts'
 import { readRequest } from './service-arguments.ts'
 import type { ServiceOperations, ServiceOperationsOptions } from './service-types.ts'
 import type { AuditEntry, Page, PageRequest } from './types.ts'
@@ -48,11 +50,9 @@ export function createServiceOperations({
   const context = { ...base, work, contracts }
   const operations = operationsOf(context)
   const axisOf = (axis: Axis): Axis => readArguments('activity', { axis }).axis
-  const audited: readonly List<Audited>[] = [
-    ...auditLists(context),
-    replayList(context),
-    (range) => work.actions(undefined, range),
-  ]
+  const audited: readonly List<Audited>[] = [...auditLists(context), replayList(context)]
+  const batches: List<ActionRecord> = (range) => work.actions(undefined, range)
+  const actions: List<ActionRecord> = (range) => work.wholeActions?.(range) ?? batches(range)
   return {
     ...operations,
     ...createActions(context, operations),
@@ -63,20 +63,18 @@ export function createServiceOperations({
     stalls: async () => findStalls(work, await readSituation(context)),
     async messages(request = {}) {
       const { axis, limit, after, ...filter } = readRequest('messages', request)
-      const page = await readPage([(range) => work.browse(axis, filter, range)], { limit, after }, () => 0)
-      const situation = await readSituation(context)
-      return { ...page, items: await Promise.all(page.items.map((item) => explain(item, situation))) }
+      return listMessages(context, axis, filter, { limit, after })
     },
     async counts(by, selection = {}) {
       const { axis, ...filter } = readRequest('counts', { ...selection, by })
-      return work.count(axis, filter, by)
+      return countMessages(context, axis, filter, by)
     },
     encryptionKeys: () => keysInUse(work),
     heldKeys: (page = {}) => listHeldKeys(context, page),
     groups: async (axis = 'inbox') => listGroups(context, axisOf(axis)),
     scheduleStates: (page = {}) => listSchedules(context, page),
-    auditLog: (page) => readAudit(audited, page),
-    auditTrail: (page) => readAudit<Audited | LimitEntry>([...audited, limitList(context)], page),
+    auditLog: (page) => readAudit([...audited, batches], page),
+    auditTrail: (page) => readAudit<Audited | LimitEntry>([...audited, actions, limitList(context)], page),
     async history(request = {}) {
       const { axis, windowMs, group } = readRequest('history', request)
       const stepMs = Math.ceil(windowMs / intervals / minuteMs) * minuteMs
@@ -95,18 +93,28 @@ export function createServiceOperations({
           },
       )
     },
-    pastFailures: async (axis, page = {}) =>
-      readPage(
+    async pastFailures(axis, page = {}) {
+      const request = readRequest('failures', page)
+      return readPage(
         [(range) => work.pastFailures(axisOf(axis), undefined, range)],
-        readArguments('page', page),
+        request,
         () => 0,
-      ),
+        (past) => matches(request, past),
+      )
+    },
   }
 }
 
-async function readAudit<T extends { readonly at: Date }>(
+async function readAudit<T extends { readonly at: Date; readonly action: string; readonly actor: string }>(
   lists: readonly List<T>[],
-  page: PageRequest = {},
+  page: PageRequest & AuditCriteria = {},
 ): Promise<Page<T>> {
-  return readPage(lists, readArguments('page', page), ({ at }) => -at.getTime())
+  const request = readRequest('audit', page)
+  return readPage(
+    lists,
+    request,
+    ({ at }) => -at.getTime(),
+    ({ at, action, actor }) =>
+      action === (request.action ?? action) && actor === (request.actor ?? actor) && matches(request, { at }),
+  )
 }

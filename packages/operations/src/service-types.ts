@@ -11,13 +11,13 @@ import type {
   Stall,
   WaitReason,
   WorkCount,
-  WorkFilter,
 } from '@litebus/core/adapter'
 import type { ErasureOperations } from './erasure.ts'
 import type { LimitStatus } from './limits.ts'
 import type { OperationsOptions } from './options.ts'
 import type { ReplayEntry, ReplayOperations } from './replay/types.ts'
 import type { SagaOperations, SagaSelection } from './sagas.ts'
+import type { Criteria, FailureCriteria } from './selection/criteria.ts'
 import type { AuditEntry, GroupStatus, Operations, Page, PageRequest, Schedule } from './types.ts'
 import type { KeyInUse } from './encryption/keys-in-use.ts'
 
@@ -28,7 +28,7 @@ export interface ServiceOperationsOptions extends OperationsOptions {
 }
 
 /** Selects messages of one store. */
-export interface MessageSelection extends WorkFilter {
+export interface MessageSelection extends Criteria {
   /** The store. @defaultValue 'inbox' */
   readonly axis?: Axis | undefined
 }
@@ -39,6 +39,8 @@ export interface ExplainedMessage {
   readonly message: MessageSummary
   /** Why it is unfinished; absent if it has succeeded. */
   readonly reason?: WaitReason | undefined
+  /** The encryption key of its payload. */
+  readonly encryptionKey?: string
 }
 
 /** An ordering key, as the message that holds it. */
@@ -126,8 +128,8 @@ export interface ServiceOperations extends Operations, ReplayOperations, SagaOpe
     by: 'state' | 'group' | 'contract' | 'tenant',
     selection?: MessageSelection,
   ): Promise<readonly WorkCount[]>
-  /** Lists the ordering keys in which messages wait for another, whatever its state. */
-  heldKeys(page?: PageRequest): Promise<Page<HeldKey>>
+  /** Lists the ordering keys in which messages wait for another, whatever its state. The criteria apply to that message. */
+  heldKeys(page?: PageRequest & Omit<Criteria, 'encryptionKey'>): Promise<Page<HeldKey>>
   /** Lists the groups of a store, by default the inbox. */
   groups(axis?: Axis): Promise<readonly GroupOverview[]>
   /** Lists the encryption keys that stored content needs. It reads all rows, and needs no key itself. */
@@ -142,10 +144,10 @@ export interface ServiceOperations extends Operations, ReplayOperations, SagaOpe
    * @throws InvalidOperationError if its object does not exist or does not allow it, or the redrive guard refuses.
    */
   act(action: Action, approval: ActionApproval): Promise<ActionResult>
-  /** The entries of `audit` together with those of `act` and `replay`, newest first. */
+  /** The entries of `audit` together with those of `act` and `replay`, newest first. Each batch of an action has its own. */
   auditLog(page?: PageRequest): Promise<Page<AuditEntry | ReplayEntry | ActionRecord>>
   /** The stored counts in up to 60 equal intervals, oldest first. The last one includes the present. */
   history(request?: HistoryRequest): Promise<readonly HistoryPoint[]>
-  /** Lists the dead letters of a store that were redriven or purged in the last 30 days. */
-  pastFailures(axis: Axis, page?: PageRequest): Promise<Page<PastFailure>>
+  /** Lists the dead letters of a store that were redriven or purged in the last 30 days, except cancelled messages. */
+  pastFailures(axis: Axis, page?: PageRequest & FailureCriteria): Promise<Page<PastFailure>>
 }

@@ -14,6 +14,7 @@ import type {
   WaitReason,
 } from '@litebus/core/adapter'
 import type { Redrive } from '@litebus/redrive'
+import type { Criteria, TimerCriteria } from './selection/criteria.ts'
 
 /** Selects one page of a list. */
 export interface PageRequest {
@@ -177,11 +178,13 @@ export interface Operations {
   /** Reads the body and headers of a message; undefined if it does not exist or retention has deleted them. */
   payload(axis: Axis, id: string): Promise<MessagePayload | undefined>
   /** Lists the blocked ordering keys of inbox and outbox. */
-  blockedKeys(page?: PageRequest): Promise<Page<BlockedKey>>
+  blockedKeys(page?: PageRequest & Omit<Criteria, 'encryptionKey' | 'why'>): Promise<Page<BlockedKey>>
   /** Lists the running buses and the handler groups. */
   workers(): Promise<Workers>
   /** Lists pending timers, earliest first, optionally those of one business key. */
-  timers(request?: PageRequest & { readonly key?: string | undefined }): Promise<Page<PendingTimer>>
+  timers(
+    request?: PageRequest & TimerCriteria & { readonly key?: string | undefined },
+  ): Promise<Page<PendingTimer>>
   /** Lists the schedules. */
   schedules(): Promise<readonly Schedule[]>
   /** Lists redrives, purges, pauses and resumes, newest first. */

@@ -91,7 +91,7 @@ export function createQueueGauges({
     ...shown.map((state) =>
       telemetry.observe(
         instruments.queueDepth,
-        read((counts) => counts[state]),
+        read((counts) => counts[state] - (state === 'parked' ? (counts.cancelled ?? 0) : 0)),
         { [`litebus.${axis}.status`]: statusOf(axis, state) },
       ),
     ),

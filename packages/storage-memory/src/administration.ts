@@ -13,7 +13,7 @@ import {
   type ResolvedMessageQuery,
   type RetentionScope,
 } from '@litebus/core/adapter'
-import { defaultGroup } from '@litebus/core/internal'
+import { cancelledByOperator, defaultGroup } from '@litebus/core/internal'
 import type { AxisState } from './axis-state.ts'
 import { dueAtOf, isDue, isHeld, stateOf, tenantOf, type Row } from './row.ts'
 
@@ -84,10 +84,12 @@ export function purge(
 export function statusCounts(state: AxisState, now: number, includeBlocked = false): StatusCounts {
   const counts = { awaiting: 0, leased: 0, retryScheduled: 0, parked: 0 }
   let oldest = Infinity
+  let cancelled = 0
   for (const row of state.byId.values()) {
     const at = stateOf(row, now)
     if (at === 'succeeded') continue
     counts[at] += 1
+    if (at === 'parked' && row.failures.at(-1)?.code === cancelledByOperator.code) cancelled += 1
     if (row.place !== 'queue' || !isDue(row, now)) continue
     if (includeBlocked || (state.laneOf(row)?.letters.size ?? 0) === 0)
       oldest = Math.min(oldest, dueAtOf(row))
@@ -95,7 +97,12 @@ export function statusCounts(state: AxisState, now: number, includeBlocked = fal
   const keysBlocked = [...state.groups.values()]
     .flatMap(({ lanes }) => [...lanes.values()])
     .filter((lane) => lane.letters.size > 0).length
-  return { ...counts, keysBlocked, ...(oldest <= now ? { oldestDueAgeMs: now - oldest } : {}) }
+  return {
+    ...counts,
+    keysBlocked,
+    ...(cancelled > 0 && { cancelled }),
+    ...(oldest <= now ? { oldestDueAgeMs: now - oldest } : {}),
+  }
 }
 
 /** Deletes payloads, later identities, of succeeded messages. */

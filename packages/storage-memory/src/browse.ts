@@ -5,7 +5,7 @@ import {
   type WorkFilter,
   type WorkItem,
 } from '@litebus/core/adapter'
-import { defaultGroup, keyIdOf, payloadOf, summaryOf } from '@litebus/core/internal'
+import { defaultGroup, keyIdOf, keyIdsOf, payloadOf, summaryOf } from '@litebus/core/internal'
 import { recordOf } from './administration.ts'
 import type { AxisState } from './axis-state.ts'
 import { earliest } from './lane.ts'
@@ -42,6 +42,8 @@ export function itemOf(state: AxisState, row: Row, now: number): WorkItem {
   const lane = row.place === 'queue' ? state.laneOf(row) : undefined
   const letter = lane && earliest(lane.letters)
   const first = lane?.rows[0] ?? row
+  const keyId = keyIdOf(payloadOf(row.message))
+  const outcomeKeyId = keyIdsOf(row.message).find((one) => one !== keyId)
   return {
     message: summarize(row),
     letter: letter && summarize(letter),
@@ -49,7 +51,8 @@ export function itemOf(state: AxisState, row: Row, now: number): WorkItem {
     owner: isHeld(row, now) ? row.lease?.owner : undefined,
     readyMs: row.place === 'queue' ? now - readyAt(row) : undefined,
     isSetAside: row.isSetAside === true,
-    keyId: keyIdOf(payloadOf(row.message)),
+    keyId,
+    ...(outcomeKeyId !== undefined && { outcomeKeyId }),
   }
 }
 

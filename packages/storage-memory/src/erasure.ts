@@ -1,5 +1,12 @@
 import type { Clock, StoredMessage } from '@litebus/core'
-import type { ActionRecord, Axis, ErasureSelection, WorkStore } from '@litebus/core/adapter'
+import {
+  isUuid,
+  type Axis,
+  type ErasureSelection,
+  type NewMessage,
+  type TracedErasure,
+  type WorkStore,
+} from '@litebus/core/adapter'
 import {
   countKinds,
   erasedSaga,
@@ -9,11 +16,14 @@ import {
   isSelected,
   isSelectedDelivery,
   isSelectedTimer,
+  keyIdOf,
+  keyIdsOf,
   sagaPrefix,
   timerOfSaga,
   unreadableContract,
   type ErasureKind,
 } from '@litebus/core/internal'
+import type { ActionLog } from './action-log.ts'
 import { stripPayload } from './administration.ts'
 import type { AxisState } from './axis-state.ts'
 import type { Row } from './row.ts'
@@ -21,12 +31,11 @@ import type { MemorySagas } from './sagas.ts'
 import type { MemoryTimers } from './timers.ts'
 import type { MemoryWorkSignal } from './work-signal.ts'
 
-interface Parts {
+interface Parts extends Pick<ActionLog, 'audit' | 'erasedBy'> {
   readonly axes: Readonly<Record<Axis, { readonly state: AxisState; readonly signal: MemoryWorkSignal }>>
   readonly timers: MemoryTimers
   readonly sagas: MemorySagas
   readonly clock: Clock
-  readonly audit: (record: Omit<ActionRecord, 'at'>) => void
 }
 
 /** Creates the erasure. */
@@ -36,19 +45,34 @@ export function createMemoryErasure({
   sagas,
   clock,
   audit,
-}: Parts): Pick<WorkStore, 'countErasable' | 'erase'> {
+  erasedBy,
+}: Parts): Pick<WorkStore, 'countErasable' | 'erase' | 'trailOf'> {
   return {
+    trailOf(selection, maxIds) {
+      const ids = follow(
+        [axes.inbox, axes.outbox].flatMap(({ state }) => [...state.byId.values()]),
+        selection,
+        erasedBy(selection),
+      )
+      const published = [...ids].filter((id) => {
+        const row = axes.outbox.state.byId.get(id)
+        return row !== undefined && !(row.payload === 'stored' && isSelected(selection, row.message))
+      })
+      return Promise.resolve(ids.size > maxIds ? undefined : { ids, published })
+    },
     async countErasable(selection) {
-      const pending = await timers.remove((message) => isSelectedTimer(selection, message), true)
+      const pending = await timers.remove((message) => isSelectedTimer(selection, withKeys(message)), true)
       return countKinds([
-        ...sagas.withBody().flatMap((record) => erasedSaga(selection, record)?.kind ?? []),
+        ...sagas
+          .withBody()
+          .flatMap((record) => erasedSaga(selection, record, keyIdOf(record.body ?? ''))?.kind ?? []),
         ...pending.map(() => 'timers' as const),
         ...[axes.inbox, axes.outbox].flatMap(({ state }) => selectedRows(state, selection).map(kindOf)),
       ])
     },
     async erase(erasure, note) {
       const entry = { ...note, action: 'erase' } as const
-      audit({ ...entry, axis: 'inbox', messageIds: [] })
+      audit({ ...entry, axis: 'inbox', messageIds: [] }, erasure)
       const kinds: ErasureKind[][] = []
       for (const instance of sagas.withBody()) {
         const { kind, timeouts = [] } = (await sagas.erase(instance, erasure)) ?? {}
@@ -57,7 +81,7 @@ export function createMemoryErasure({
           await timers.operate({ action: 'cancelTimer', timer: timerOfSaga(instance, name) }, false)
       }
       const removed = await timers.remove(
-        (message) => erases(erasure, 'timers') && isSelectedTimer(erasure, message),
+        (message) => erases(erasure, 'timers') && isSelectedTimer(erasure, withKeys(message)),
         false,
       )
       kinds.push(removed.map(() => 'timers'))
@@ -69,7 +93,7 @@ export function createMemoryErasure({
         const messageIds = rows.filter(({ payload }) => payload === 'stored').map(({ message }) => message.id)
         kinds.push(rows.map(kindOf))
         eraseRows(state, rows, clock.now())
-        if (messageIds.length > 0) audit({ ...entry, axis: state.axis, messageIds })
+        if (messageIds.length > 0) audit({ ...entry, axis: state.axis, messageIds }, erasure)
         signal.raise()
       }
       return countKinds(kinds.flat())
@@ -77,23 +101,62 @@ export function createMemoryErasure({
   }
 }
 
+/** The ids of a trail. The topic of a timer's message is its key. */
+function follow(rows: readonly Row[], selection: ErasureSelection, known: readonly string[]): Set<string> {
+  const ids = new Set(known)
+  const add = ({ id, sourceId = '', originalId = '' }: StoredMessage): void => {
+    for (const one of [id, sourceId, originalId].filter(isUuid)) ids.add(one)
+  }
+  const messages = rows.flatMap(({ payload, message }) =>
+    payload === 'stored' && isSelected({ tenant: selection.tenant }, message) ? message : [],
+  )
+  const links = messages.flatMap((message) =>
+    [message.id, message.sourceId, message.causationId, message.correlationId].map((to) => ({ to, message })),
+  )
+  const linked = Map.groupBy(links, ({ to }) => to)
+  for (const message of messages)
+    if (
+      [message.orderingKey, message.topic].some((orderingKey) =>
+        isSelected(selection, { ...message, orderingKey }),
+      )
+    )
+      add(message)
+  for (const id of ids) for (const { message } of linked.get(id) ?? []) add(message)
+  return ids
+}
+
+function withKeys<T extends Pick<NewMessage, 'contractName' | 'contractVersion' | 'body'>>(
+  message: T,
+): T & { keyIds: (string | undefined)[] } {
+  return { ...message, keyIds: keyIdsOf(message) }
+}
+
 function kindOf({ place, payload }: Row): ErasureKind {
   if (payload === 'deleted') return 'remnants'
   return place === 'queue' ? 'unfinishedMessages' : place === 'dead' ? 'deadLetters' : 'finishedMessages'
 }
 
-function selectedRows(state: AxisState, selection: ErasureSelection): Row[] {
+function selectedRows(state: AxisState, selection: TracedErasure): Row[] {
   return [...state.byId.values()].filter(({ message, payload, bodyDigest = '' }) => {
+    const isOfTenant = isSelected({ tenant: selection.tenant }, message)
+    if (
+      payload === 'stored' &&
+      isOfTenant &&
+      selection.followUps === true &&
+      selection.trail?.has(message.id)
+    )
+      return true
     if (payload === 'stored' && message.contractName === unreadableContract.name)
-      return isSelectedDelivery(selection, message)
+      return isSelectedDelivery(selection, withKeys(message))
     if (payload === 'stored')
       return (
-        isSelected(selection, message) ||
+        isSelected(selection, withKeys(message)) ||
         isSelected(selection, { ...message, orderingKey: reportedKey(message) })
       )
     const hasPlainDigest = bodyDigest !== '' && !isEncrypted(Buffer.from(bodyDigest, 'hex'))
     return (
-      isSelected({ tenant: selection.tenant }, message) &&
+      isOfTenant &&
+      selection.encryptionKey === undefined &&
       (hasPlainDigest || message.trace?.baggage !== undefined)
     )
   })

@@ -22,6 +22,7 @@ export function createMemoryOperations({ axes, instances, timers, clock }: Parts
   const summarize = (axis: Axis, row: Row): MessageSummary =>
     summaryOf(axis, recordOf(row, clock.now()), row.message.body.byteLength)
   return {
+    listsByEncryptionKey: true,
     find(axis, { text, by }, range) {
       const found = rowsOf(axis).filter(({ message }) => by.some((field) => message[field] === text))
       return inRange(

@@ -48,6 +48,9 @@ export interface MemorySagas {
 const nameOf = ({ saga, key, tenantId = '' }: SagaKey): string =>
   JSON.stringify(['saga', saga, key, tenantId])
 
+const keysOf = ({ body, progress }: SagaRecord): (string | undefined)[] =>
+  body ? [...new Set([keyIdOf(body), ...(progress.keptKeys ?? [])])] : []
+
 /** Builds the saga instances of an inbox. */
 export function createMemorySagas(state: AxisState, transactions: Transactions, clock: Clock): MemorySagas {
   const instances = new TransactionalMap<{
@@ -102,7 +105,9 @@ export function createMemorySagas(state: AxisState, transactions: Transactions, 
         return (
           (['saga', 'key', 'tenant', 'status'] as const).every(
             (name) => (filter[name] ?? fields[name]) === fields[name],
-          ) && isWanted(record)
+          ) &&
+          (filter.encryptionKey === undefined || keysOf(record).includes(filter.encryptionKey)) &&
+          isWanted(record)
         )
       })
       return inRange(
@@ -180,9 +185,7 @@ export function createMemorySagas(state: AxisState, transactions: Transactions, 
     hasStarted: (key) => (instances.committed.get(nameOf(key))?.record.status ?? 'waiting') !== 'waiting',
     keyUses: () =>
       [...instances.committed.values()]
-        .flatMap(({ record: { body, progress } }) =>
-          body ? [...new Set([keyIdOf(body), ...(progress.keptKeys ?? [])])] : [],
-        )
+        .flatMap(({ record }) => keysOf(record))
         .map((keyId) => ({ keyId, place: 'sagas', count: 1 })),
     async end(key, isPreview) {
       const transaction = transactions.begin()
@@ -199,7 +202,7 @@ export function createMemorySagas(state: AxisState, transactions: Transactions, 
     withBody: () => [...instances.committed.values()].flatMap(({ record }) => (record.body ? record : [])),
     async erase(instance, erasure) {
       const changeOf = (record: SagaRecord | undefined): ReturnType<typeof erasedSaga> => {
-        const change = record?.body && erasedSaga(erasure, record)
+        const change = record?.body && erasedSaga(erasure, record, keyIdOf(record.body))
         return change && erases(erasure, change.kind) ? change : undefined
       }
       if (changeOf(instance) === undefined) return undefined

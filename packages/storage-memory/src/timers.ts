@@ -17,7 +17,7 @@ import {
   type TimerRules,
   type TimerStore,
 } from '@litebus/core/adapter'
-import { andThen, appendTimers, createKeyedQueue, timerLimits } from '@litebus/core/internal'
+import { andThen, appendTimers, createKeyedQueue, keyIdOf, timerLimits } from '@litebus/core/internal'
 import type { AxisState } from './axis-state.ts'
 import { createTimerTable, type Answer, type Timer } from './timer-table.ts'
 import { createTriggers } from './timer-triggers.ts'
@@ -267,12 +267,14 @@ export function createMemoryTimers(
       [...new Map(stored()).values()].flatMap(({ at, key, message, series }) => {
         if (key === undefined || message === undefined) return []
         const { contractName, tenantId = '' } = message
+        const encryptionKey = keyIdOf(message.body)
         return {
           contractName,
           key,
           ...(tenantId === '' ? {} : { tenantId }),
           dueAt: new Date(at),
           ...(series && { recurrence: series.recurrence }),
+          ...(encryptionKey !== undefined && { encryptionKey }),
         }
       }),
     bodies: () => stored().flatMap(([, { message }]) => (message ? [message.body] : [])),

@@ -1,13 +1,7 @@
 import type { Clock } from '@litebus/core'
-import type {
-  ActionRecord,
-  Axis,
-  Listed,
-  ServiceChange,
-  SubscriptionStore,
-  WorkStore,
-} from '@litebus/core/adapter'
-import { controlRetentionMs, isNewestFirst, timerOfSaga } from '@litebus/core/internal'
+import type { Axis, ServiceChange, SubscriptionStore, WorkStore } from '@litebus/core/adapter'
+import { cancelledByOperator, isNewestFirst, timerOfSaga } from '@litebus/core/internal'
+import { createActionLog } from './action-log.ts'
 import type { AxisState } from './axis-state.ts'
 import { fieldsOf, frontOf, itemOf, loadsOf, selectWork, tally } from './browse.ts'
 import { changedRows, changeRows } from './change-messages.ts'
@@ -28,12 +22,7 @@ interface Parts {
 
 /** Creates the lists, changes and history for operators. */
 export function createMemoryWork({ axes, timers, subscriptions, sagas, clock }: Parts): WorkStore {
-  let actions: Listed<ActionRecord>[] = []
-  let position = 0
-  const audit = (record: Omit<ActionRecord, 'at'>): void => {
-    actions = actions.filter(({ item }) => clock.now() - item.at.getTime() < controlRetentionMs)
-    actions.push({ item: { ...record, at: new Date(clock.now()) }, position: [String(--position)] })
-  }
+  const { audit, erasedBy, ...actionLists } = createActionLog(clock)
   /** Returns the ids of the messages of a change, or undefined if its object does not exist. */
   const changeService = async (
     change: ServiceChange,
@@ -56,7 +45,8 @@ export function createMemoryWork({ axes, timers, subscriptions, sagas, clock }: 
     return []
   }
   return {
-    ...createMemoryErasure({ axes, timers, sagas, clock, audit }),
+    ...createMemoryErasure({ axes, timers, sagas, clock, audit, erasedBy }),
+    ...actionLists,
     async browse(axis, filter, range) {
       const { state } = axes[axis]
       const sign = filter.state === 'succeeded' ? -1 : 1
@@ -110,11 +100,6 @@ export function createMemoryWork({ axes, timers, subscriptions, sagas, clock }: 
       if (messageIds !== undefined) audit({ ...note, action: change.action, axis: 'inbox', messageIds })
       return messageIds !== undefined
     },
-    actions: (id, range) =>
-      inRange(
-        actions.filter(({ item }) => id === undefined || item.messageIds.includes(id)),
-        range,
-      ),
     keyUses: () =>
       [
         usesOf('timers', timers.bodies()),
@@ -142,6 +127,12 @@ export function createMemoryWork({ axes, timers, subscriptions, sagas, clock }: 
         [...groups.keys()].map((name) => ({ name, count: history.throughput(name, clock.now()) })),
       )
     },
-    pastFailures: (axis, id, range) => inRange(axes[axis].state.history.letters(id), range),
+    pastFailures: (axis, id, range) =>
+      inRange(
+        axes[axis].state.history
+          .letters(id)
+          .filter(({ item }) => id !== undefined || item.failures.at(-1)?.code !== cancelledByOperator.code),
+        range,
+      ),
   }
 }

@@ -11,6 +11,7 @@ import { journalSaga, noted, opened, work } from '../../../support/sagas/journal
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
 const mail = defineContract<string>({ name: 'mail', version: 1 })
+const hop = defineContract<number>({ name: 'hop', version: 1 })
 const saga = journalSaga()
 const hour = 3_600_000
 
@@ -26,6 +27,17 @@ describe.each(storageKinds)('an erasure in %s', (kind) => {
           group: 'mail',
           handle: (text) =>
             text === secret ? reject({ code: 'BAD', reason: `no ${text}` }) : void seen.push(text),
+        }),
+        defineHandler({
+          contract: hop,
+          async handle(left, context) {
+            if (left > 0) {
+              await context.send(hop, left - 1)
+              return
+            }
+            await context.schedule(mail, 'reminder', { key: context.messageId, afterMs: 48 * hour })
+            await context.send(opened, { id: context.messageId, text: 'start' })
+          },
         }),
         defineHandler({ contract: failureOf(mail), handle: () => undefined }),
         defineHandler({
@@ -106,6 +118,54 @@ describe.each(storageKinds)('an erasure in %s', (kind) => {
       )
     },
   )
+
+  it('reports follow-ups, timers and sagas, and still finds them after their cause is erased', async () => {
+    await using bus = await open()
+    const [selection, correlationId] = [{ orderingKey: 'k' }, 'shared import']
+    const { id } = await bus.send(hop, 2, { ...selection, correlationId })
+    await bus.send(hop, 2, { orderingKey: 'other', correlationId })
+    await bus.send(mail, 'unrelated', { headers: { causationId: id, sourceId: id, topic: 'k' } })
+    await scheduleRecurring(bus, mail, 'tick', { key: 'k', everyMs: hour })
+    await bus.advance(hour)
+    const remaining = { finishedMessages: 4, timers: 2, unfinishedSagas: 1 }
+    expect(await bus.erase({ ...selection, cancelUnfinished: true })).toEqual({
+      erased: { finishedMessages: 1 },
+      remaining,
+      followUps: remaining,
+      isComplete: false,
+    })
+    expect((await bus.erase({ ...selection, tenant: 'other', followUps: true })).erased).toEqual({})
+    expect((await bus.erase({ ...selection, followUps: true })).erased).toEqual({ finishedMessages: 4 })
+    expect(await bus.erase({ ...selection, followUps: true, cancelUnfinished: true })).toEqual({
+      erased: { timers: 2, unfinishedSagas: 1 },
+      remaining: {},
+      isComplete: true,
+    })
+    expect((await bus.operations.auditTrail()).items).toMatchObject([0, 4, 0, 1].map((count) => ({ count })))
+  })
+
+  it('selects by id, and by encryption key', async () => {
+    await using bus = await open({ encryption })
+    const { id } = await bus.send(hop, 0)
+    await bus.send(noted, { id: 'early', text: secret })
+    await bus.runUntilIdle()
+    const listed = async (encryptionKey: string) =>
+      [
+        await bus.operations.messages({ encryptionKey, state: 'succeeded' }),
+        await bus.operations.timers({ encryptionKey, contract: 'mail' }),
+        await bus.operations.sagas({ encryptionKey }),
+      ].map(({ items }) => items.length)
+    expect([await listed('k1'), await listed('k2')]).toEqual([
+      [3, 1, 2],
+      [0, 0, 0],
+    ])
+    expect((await bus.erase({ ids: [id], cancelUnfinished: true })).erased).toEqual({ finishedMessages: 1 })
+    expect((await bus.erase({ encryptionKey: 'k2', cancelUnfinished: true })).erased).toEqual({})
+    expect(await bus.erase({ encryptionKey: 'k1', cancelUnfinished: true })).toMatchObject({
+      isComplete: true,
+    })
+    expect(await listed('k1')).toEqual([0, 0, 0])
+  })
 
   it('finds a chain by the id of its first message, and the digests that retention has left', async () => {
     await using bus = await open()

@@ -172,7 +172,7 @@ it('locates and cancels a hung handler', async () => {
   await bus.send(remind, 'hangs', order)
   await until(() => handled.length === 1)
   await follow(await cli('messages', '--state', 'running'), 'cancel', '--confirm', '1')
-  expect((await cli('messages', '--state', 'dead-letter')).out).toContain('set aside')
+  expect((await cli('messages', '--state', 'dead-letter')).out).toContain('cancelled')
 })
 
 it('moves and cancels timers, and refuses an ambiguous key', async () => {

@@ -8,6 +8,8 @@ interface AxisStatus extends StatusCounts {
   readonly axis: string
 }
 
+const failedOf = ({ parked, cancelled = 0 }: AxisStatus): number => parked - cancelled
+
 /** Prints the counts of waiting, running and dead-lettered messages, and the pauses. */
 export async function status(settings: Settings, terminal: Terminal, json: boolean): Promise<void> {
   await using storage = openStorage(settings)
@@ -24,6 +26,7 @@ export async function status(settings: Settings, terminal: Terminal, json: boole
     terminal.out(toJson({ schema: { installed, expected }, axes, pauses, instances }))
     return
   }
+  const withCancelled = axes.filter(({ cancelled }) => cancelled !== undefined)
   const rows = table(
     axes,
     [
@@ -31,7 +34,10 @@ export async function status(settings: Settings, terminal: Terminal, json: boole
       { title: 'waiting', value: ({ awaiting }) => awaiting },
       { title: 'running', value: ({ leased }) => leased },
       { title: 'retrying', value: ({ retryScheduled }) => retryScheduled },
-      { title: 'dead letters', value: ({ parked }) => parked, isAlarm: true },
+      { title: 'dead letters', value: failedOf, isAlarm: true },
+      ...(withCancelled.length === 0
+        ? []
+        : [{ title: 'cancelled', value: ({ cancelled = 0 }: AxisStatus) => cancelled }]),
       { title: 'blocked keys', value: ({ keysBlocked }) => keysBlocked, isAlarm: true },
       {
         title: 'oldest due for',
@@ -52,7 +58,11 @@ export async function status(settings: Settings, terminal: Terminal, json: boole
       )
   if (axes.some(({ keysBlocked }) => keysBlocked > 0))
     terminal.err('What blocks each key: litebus blocked-keys')
-  if (axes.some(({ parked }) => parked > 0)) {
+  for (const { axis } of withCancelled)
+    terminal.err(
+      `What was cancelled in the ${axis}: litebus messages --state cancelled${axis === 'outbox' ? ' --outbox' : ''}`,
+    )
+  if (axes.some((axis) => failedOf(axis) > 0)) {
     terminal.err('Dead letters by cause: litebus dead-letters groups')
   }
 }

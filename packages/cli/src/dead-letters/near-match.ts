@@ -6,6 +6,15 @@ import { isStore, type OpenTool } from './tool.ts'
 
 type Filter = ReturnType<typeof filterOf>
 
+const flags = {
+  groups: 'group',
+  handlerGroups: 'handler-group',
+  contracts: 'contract',
+  tenants: 'tenant',
+  orderingKeys: 'key',
+}
+const textFields = Object.keys(flags) as (keyof typeof flags)[]
+
 /**
  * The filter of a command. If it matches nothing, it is read as an operator may have meant it: an error as a code, an id
  * as the sender's, a key without surrounding spaces. A script only gets a warning, since it may repeat a command that
@@ -20,8 +29,8 @@ export async function resolveFilter(
   const { errors, messageIds, orderingKeys, ...rest } = exact
   const matches = async (filter: Filter): Promise<boolean> =>
     (await redrive.list({ ...filter, limit: 1 })).length > 0
-  if ((errors ?? messageIds ?? orderingKeys) === undefined || !places.every(({ name }) => isStore(name)))
-    return exact
+  const isNarrowed = (errors ?? messageIds) !== undefined || textFields.some((name) => name in exact)
+  if (!isNarrowed || !places.every(({ name }) => isStore(name))) return exact
   // The command itself reports a store that cannot be read.
   if (await matches(exact).catch(() => true)) return exact
 
@@ -38,7 +47,10 @@ export async function resolveFilter(
     near =
       causes.length === 0 ? { ...near, errors } : { ...near, groups: causes.map(({ groupId }) => groupId) }
   }
-  if (!(await matches(near))) return exact
+  if (!(await matches(near))) {
+    await tellOtherFlags(exact, matches, terminal)
+    return exact
+  }
 
   const meant = Object.entries({
     key: near.orderingKeys,
@@ -55,4 +67,21 @@ export async function resolveFilter(
       : `Nothing matches exactly; using ${meant}`,
   )
   return isScript ? exact : near
+}
+
+/** Says if the values of one option would match under another, as a handler group does that was given as a cause. */
+async function tellOtherFlags(
+  filter: Filter,
+  matches: (filter: Filter) => Promise<boolean>,
+  terminal: Terminal,
+): Promise<void> {
+  for (const given of textFields) {
+    const { [given]: values, ...rest } = filter
+    if (values === undefined) continue
+    for (const other of textFields.filter((name) => name !== 'groups' && !(name in filter)))
+      if (await matches({ ...rest, [other]: values }).catch(() => false))
+        terminal.err(
+          `Instead of --${flags[given]}, this has matches: ${values.map((value) => `--${flags[other]} ${quoted(value)}`).join(' ')}`,
+        )
+  }
 }

@@ -1,7 +1,7 @@
 import { isUuid } from '@litebus/core/adapter'
 import type { DeadLetterFilter } from '@litebus/redrive'
 import { plain, type Terminal } from '../terminal.ts'
-import { dateOf } from '../times.ts'
+import { periodOf } from '../times.ts'
 import { UsageError } from '../usage-error.ts'
 
 /** The command-line options that select dead letters. */
@@ -10,6 +10,7 @@ export interface LetterOptions {
   readonly handlerGroup?: readonly string[]
   readonly error?: readonly string[]
   readonly key?: readonly string[]
+  readonly outbox?: boolean
   readonly place?: readonly string[]
   readonly contract?: readonly string[]
   readonly tenant?: readonly string[]
@@ -48,17 +49,12 @@ export function filterOf(
     tenant,
     message,
     offsets,
-    from,
-    before,
     limit,
+    outbox = false,
+    ...period
   }: LetterOptions,
   terminal: Terminal,
 ): DeadLetterFilter & { readonly limit?: number } {
-  const timeOf = (option: string, text: string): Date => {
-    const date = dateOf(option, text)
-    if (!text.endsWith('Z')) terminal.err(`${option} ${plain(text)} means ${date.toISOString()}`)
-    return date
-  }
   return {
     ...(handlerGroup === undefined ? {} : { handlerGroups: handlerGroup }),
     ...(error === undefined ? {} : { errors: error }),
@@ -69,8 +65,8 @@ export function filterOf(
     ...(tenant === undefined ? {} : { tenants: tenant }),
     ...(message === undefined ? {} : { messageIds: message.flatMap(spellingsOf) }),
     ...(offsets === undefined ? {} : { offsets: offsets.map(rangeOf) }),
-    ...(from === undefined ? {} : { from: timeOf('--from', from) }),
-    ...(before === undefined ? {} : { before: timeOf('--before', before) }),
+    ...(outbox && { places: ['outbox', ...(place ?? [])] }),
+    ...periodOf(period, terminal),
     ...(limit === undefined ? {} : { limit }),
   }
 }
@@ -84,4 +80,11 @@ function rangeOf(text: string): NonNullable<DeadLetterFilter['offsets']>[number]
 /** Stores write UUIDs in lower case; brokers keep an id as it was sent. */
 export function spellingsOf(id: string): readonly string[] {
   return isUuid(id.toLowerCase()) ? [...new Set([id, id.toLowerCase()])] : [id]
+}
+
+/** Adds the ids that were given as arguments. */
+export function withIds<T extends LetterOptions>(ids: readonly string[], options: T): T {
+  return ids.length === 0
+    ? options
+    : { ...options, message: [...ids.map((id) => id.trim()), ...(options.message ?? [])] }
 }

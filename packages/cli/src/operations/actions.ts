@@ -3,8 +3,9 @@ import { plain } from '../terminal.ts'
 import { dateOf, durationOf } from '../times.ts'
 import { UsageError } from '../usage-error.ts'
 import { timeOf, type Invocation } from './invocation.ts'
+import { selectionOf, tellNearby } from './near-match.ts'
 import { perform, type ActionOptions } from './perform.ts'
-import { selectionOf, type SelectionOptions } from './selection.ts'
+import { groupOf, type SelectionOptions } from './selection.ts'
 
 type Acting<More = object> = Invocation<ActionOptions & SelectionOptions & More>
 
@@ -18,21 +19,20 @@ const appliesTo = {
 /** The command that applies an action to the selected messages. */
 export function changeMessages(action: keyof typeof appliesTo): (invocation: Acting) => Promise<boolean> {
   return async (invocation) => {
-    const { args, options, terminal } = invocation
-    const { axis, ...filter } = {
-      ...selectionOf(options),
-      ids: args.length === 0 ? undefined : args.map((id) => id.trim()),
-    }
-    if (Object.values(filter).every((value) => value === undefined))
+    const { terminal } = invocation
+    const { axis, ...filter } = await selectionOf(invocation)
+    if (Object.keys(filter).length === 0)
       throw new UsageError(
-        'expected message ids, --state, --group, --contract, --tenant or --key, found none: select the messages',
+        'expected message ids, --state, --group, --contract, --tenant, --key or another filter, found none: select the messages',
       )
     const { count, isComplete } = await perform(invocation, { action, axis, ...filter })
     // Not an error, since a script may repeat a command that has finished.
-    if (count === 0)
+    if (count === 0) {
       terminal.err(
         `Warning: this command applies to ${appliesTo[action]}. Check the selection${axis === 'inbox' ? ', or add --outbox' : ''}.`,
       )
+      await tellNearby(invocation, { axis, ...filter })
+    }
     return isComplete
   }
 }
@@ -43,6 +43,8 @@ export async function moveTimer(invocation: Acting<{ readonly to: string }>): Pr
   const delayMs = text === 'now' ? 0 : durationOf(text)
   const to = delayMs === undefined ? dateOf('--to', text, 'a delay') : new Date(Date.now() + delayMs)
   if (!text.endsWith('Z')) invocation.terminal.err(`--to ${plain(text)} means ${timeOf(to)}`)
+  if (delayMs === undefined && to.getTime() < Date.now())
+    invocation.terminal.err(`Warning: ${timeOf(to)} is in the past, so the timer would fire at once`)
   await perform(invocation, { action: 'moveTimer', ...(await timerOf(invocation)), to })
 }
 
@@ -89,5 +91,5 @@ export async function runSchedule(invocation: Acting): Promise<void> {
 /** Removes a subscription whose handler is gone. */
 export async function unsubscribe(invocation: Acting): Promise<void> {
   const { argument: contract = '', options } = invocation
-  await perform(invocation, { action: 'unsubscribe', contract, group: options.group ?? defaultGroup })
+  await perform(invocation, { action: 'unsubscribe', contract, group: groupOf(options) ?? defaultGroup })
 }

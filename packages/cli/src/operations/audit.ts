@@ -1,7 +1,16 @@
 import { isUuid } from '@litebus/core/adapter'
-import { describeLimits, type ActionRecord, type AuditEntry, type PageRequest } from '@litebus/operations'
+import {
+  describeLimits,
+  type ActionRecord,
+  type AuditEntry,
+  type MessageDetails,
+  type PageRequest,
+} from '@litebus/operations'
+import { dashed } from '../command-line.ts'
 import { plain } from '../terminal.ts'
-import { printPage, timeOf, type Invocation, type Service } from './invocation.ts'
+import { periodOf } from '../times.ts'
+import type { SelectionOptions } from './selection.ts'
+import { fullPage, printPage, timeOf, type Invocation, type Service } from './invocation.ts'
 
 type Entry = Omit<AuditEntry, 'action'> &
   Partial<Pick<ActionRecord, 'subject' | 'messageIds'>> & { readonly action: string }
@@ -9,18 +18,24 @@ type Entry = Omit<AuditEntry, 'action'> &
 /** Ids that are listed for one redrive. */
 const mostIds = 1000
 
-/** The command of an action, such as `run-now` for `runNow`. */
-export function commandOf(action: string): string {
-  return action.replaceAll(/[A-Z]/gu, (letter) => `-${letter.toLowerCase()}`)
-}
-
 /** Prints the actions of operators. */
-export async function audit(invocation: Invocation<PageRequest & { readonly ids?: boolean }>): Promise<void> {
-  const { ids = false, ...request } = invocation.options
-  const page = await invocation.operations.auditTrail(request)
+export async function audit(
+  invocation: Invocation<
+    PageRequest &
+      SelectionOptions & { readonly ids?: boolean; readonly action?: string; readonly approver?: string }
+  >,
+): Promise<void> {
+  const { operations, options, terminal } = invocation
+  const { ids = false, approver: actor } = options
+  const criteria = {
+    action: options.action?.replaceAll(/-(.)/gu, (_, letter: string) => letter.toUpperCase()),
+    actor,
+    ...periodOf(options, terminal),
+  }
+  const page = await fullPage(options, (range) => operations.auditTrail({ ...criteria, ...range }))
   const items: Entry[] = []
   for (const entry of page.items) {
-    if ('messageIds' in entry) items.push({ ...entry, count: entry.messageIds.length })
+    if ('messageIds' in entry) items.push({ ...entry, count: entry.count ?? entry.messageIds.length })
     else if ('override' in entry)
       items.push({ ...entry, subject: `${entry.group}: ${describeLimits(entry.override)}` })
     else if (ids && 'redriveId' in entry)
@@ -33,18 +48,18 @@ export async function audit(invocation: Invocation<PageRequest & { readonly ids?
     {
       columns: [
         { title: 'time', value: ({ at }) => timeOf(at) },
-        { title: 'action', value: ({ action }) => commandOf(action) },
+        { title: 'action', value: ({ action }) => dashed(action) },
         { title: 'of', value: subjectOf },
         { title: 'messages', value: ({ count }) => count ?? '-' },
         { title: 'by', value: ({ actor }) => actor },
         { title: 'reason', value: ({ reason }) => reason },
       ],
-      ifEmpty: 'The audit log is empty.',
+      ifEmpty: Object.values(criteria).some(Boolean) ? 'No entry matches.' : 'The audit log is empty.',
     },
   )
   if (!ids || invocation.json) return
   for (const { at, action, count = 0, messageIds = [] } of items) {
-    const heading = `\n${timeOf(at)} ${commandOf(action)}, ${String(messageIds.length)} of ${String(count)} messages:`
+    const heading = `\n${timeOf(at)} ${dashed(action)}, ${String(messageIds.length)} of ${String(count)} messages:`
     if (messageIds.length > 0)
       invocation.terminal.out([heading, ...messageIds.map((id) => plain(id))].join('\n  '))
   }
@@ -77,4 +92,12 @@ export async function purgeOf(
     }))
       if (step === 'settled' && target === undefined) return { at, actor: approver, reason }
   return undefined
+}
+
+/** Why a message has no payload. */
+export function lossOf({ actions }: Pick<MessageDetails, 'actions'>): string {
+  const erasure = actions?.find(({ action }) => action === 'erase')
+  return erasure === undefined
+    ? 'deleted by retention'
+    : `erased by ${erasure.actor} at ${timeOf(erasure.at)}`
 }

@@ -1,11 +1,12 @@
-import type { PageRequest, ServiceOperations } from '@litebus/operations'
+import type { MessageSelection, PageRequest, ServiceOperations } from '@litebus/operations'
 import { commandLine } from '../command-line.ts'
 import { ageOf } from '../terminal.ts'
-import { printPage, timeOf, type Invocation } from './invocation.ts'
+import { fullPage, printPage, timeOf, type Invocation } from './invocation.ts'
 import { limitColumns } from './limits.ts'
 import { explainedColumns, stateNames } from './message-columns.ts'
+import { selectionOf, tellNearby } from './near-match.ts'
 import { adviceOn } from './remedies.ts'
-import { axisOf, selectionOf, type SelectionOptions } from './selection.ts'
+import { axisOf, criteriaOf, type SelectionOptions } from './selection.ts'
 
 type Field = Parameters<ServiceOperations['counts']>[0]
 
@@ -17,9 +18,9 @@ export async function messages(
   invocation: Invocation<SelectionOptions & PageRequest & { readonly countBy?: Field }>,
 ): Promise<void> {
   const { operations, options } = invocation
-  const { countBy, limit, after } = options
-  if (countBy !== undefined) return counts(invocation, countBy)
-  const page = await operations.messages({ ...selectionOf(options), limit, after })
+  const selection = await selectionOf(invocation)
+  if (options.countBy !== undefined) return counts(invocation, options.countBy, selection)
+  const page = await fullPage(options, (range) => operations.messages({ ...selection, ...range }))
   printPage(invocation, page, {
     columns: [
       { title: 'id', value: ({ message }) => message.id },
@@ -30,10 +31,15 @@ export async function messages(
     ifEmpty: noMatch,
     hint: await adviceOn(invocation, page.items),
   })
+  if (page.items.length === 0 && !invocation.json) await tellNearby(invocation, selection)
 }
 
-async function counts(invocation: Invocation<SelectionOptions>, by: Field): Promise<void> {
-  const items = await invocation.operations.counts(by, selectionOf(invocation.options))
+async function counts(
+  invocation: Invocation<SelectionOptions>,
+  by: Field,
+  selection: MessageSelection,
+): Promise<void> {
+  const items = await invocation.operations.counts(by, selection)
   const labels = new Map(by === 'state' ? Object.entries(stateNames) : [['', "''"]])
   printPage(
     invocation,
@@ -47,11 +53,14 @@ async function counts(invocation: Invocation<SelectionOptions>, by: Field): Prom
       hint: `${items.length < 100 ? '' : 'These are the 100 largest counts. '}To list one, replace --count-by with --${by}.`,
     },
   )
+  if (items.length === 0 && !invocation.json) await tellNearby(invocation, selection)
 }
 
 /** Prints the ordering keys in which messages wait for another. */
-export async function heldKeys(invocation: Invocation): Promise<void> {
-  const page = await invocation.operations.heldKeys(invocation.options)
+export async function heldKeys(invocation: Invocation<SelectionOptions & PageRequest>): Promise<void> {
+  const { operations, options, terminal } = invocation
+  const criteria = criteriaOf(options, terminal)
+  const page = await fullPage(options, (range) => operations.heldKeys({ ...criteria, ...range }))
   printPage(invocation, page, {
     columns: [
       { title: 'key', value: ({ message }) => message.orderingKey ?? '' },
@@ -60,9 +69,9 @@ export async function heldKeys(invocation: Invocation): Promise<void> {
       ...explainedColumns,
     ],
     ifEmpty:
-      (page.next ?? invocation.options.after) === undefined
+      Object.keys(criteria).length === 0 && options.after === undefined
         ? 'No ordering key is held.'
-        : 'No key on this page is held.',
+        : 'No held key matches.',
     hint: await adviceOn(invocation, page.items),
   })
 }

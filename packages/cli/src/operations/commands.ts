@@ -2,7 +2,7 @@ import { silentLogger } from '@litebus/core'
 import { sagaStatuses } from '@litebus/core/internal'
 import { createServiceOperations } from '@litebus/operations'
 import { Option, type Command } from 'commander'
-import type { Flags } from '../command-line.ts'
+import { inScope, scopeOf } from '../command-line.ts'
 import { openStorage } from '../connections.ts'
 import { atLeast, several } from '../option-parsers.ts'
 import { credentialsOf, type Settings } from '../settings.ts'
@@ -20,7 +20,7 @@ import { blockedKeys, find, show } from './messages.ts'
 import { correct, payload } from './payloads.ts'
 import { confirmed } from './perform.ts'
 import { endSaga, sagas, showSaga } from './sagas.ts'
-import { inStore, selecting } from './selection.ts'
+import { selecting } from './selection.ts'
 import { trace } from './trace.ts'
 import { pause, resume, workers } from './workers.ts'
 import { loadEncryption } from '../load-encryption.ts'
@@ -63,6 +63,7 @@ export function addOperationsCommands(
           settings,
           terminal,
           json,
+          inScope: (text) => inScope(text, program),
           options: options as never,
           args,
           argument: args[0],
@@ -75,19 +76,6 @@ export function addOperationsCommands(
   addActions(add)
 }
 
-/** Repeats the connection options that were typed, except for the URL, which may contain a password. */
-function scopeOf(program: Command): Flags {
-  const { database, config, service, schema, tablePrefix, encryption } = program.opts<Flags>()
-  return {
-    database: database !== undefined && 'URL',
-    config,
-    service,
-    schema,
-    'table-prefix': tablePrefix,
-    encryption,
-  }
-}
-
 function addInspection(add: Add): void {
   add('doctor', 'find stalled work, and check the installation', doctor).addOption(
     several('--application <user>', 'database user to check, besides those of the running instances'),
@@ -96,47 +84,77 @@ function addInspection(add: Add): void {
   add('trace <text>', 'find messages in all services, and draw their causes and effects', trace).addOption(
     several('--with-config <file>', 'config file of another database to search; may be repeated'),
   )
-  add(
-    'show <message-id>',
-    'show why a message waits, its failures, and the messages that it caused',
-    show,
-  ).option('--headers', 'include its headers, which may contain personal data')
+  add('show <message-id>', 'show why a message waits, its failures, and the messages that it caused', show)
+    .option('--headers', 'include its headers, which may contain personal data')
+    .option('--result', 'include the progress or result of a job, which may contain personal data')
   inStore(add('payload <message-id>', 'print the payload of a message', payload)).option(
     '--original',
     'as it was before any correction',
   )
   paged(
     selecting(
-      add('messages', 'list or count messages, by default the waiting, retrying and running ones', messages),
+      add(
+        'messages [ids...]',
+        'list or count messages, by default the waiting, retrying and running ones',
+        messages,
+      ),
     ),
   ).addOption(
     new Option('--count-by <field>', 'count them instead')
       .choices(['state', 'group', 'contract', 'tenant'])
       .conflicts(['limit', 'after']),
   )
-  paged(add('held-keys', 'list the ordering keys in which messages wait, for any reason', heldKeys))
-  paged(add('blocked-keys', 'list the ordering keys that a dead letter blocks', blockedKeys))
+  const ofHolder = ['message', 'key', 'tenant', 'contract', 'group', 'time', 'error'] as const
+  selecting(
+    paged(add('held-keys', 'list the ordering keys in which messages wait, for any reason', heldKeys)),
+    ...ofHolder,
+    'why',
+  )
+  selecting(
+    paged(add('blocked-keys', 'list the ordering keys that a dead letter blocks', blockedKeys)),
+    ...ofHolder,
+  )
   inStore(add('groups', 'show backlog, throughput, limits and largest tenants of each group', groups))
   add('workers', 'list the running instances with their health, and the handler groups', workers)
   add('encryption-keys', 'list the encryption keys that stored content needs', encryptionKeys)
-  paged(add('timers [key]', 'list pending timers, or those of one business key', timers))
+  selecting(
+    paged(add('timers [key]', 'list pending timers, or those of one business key', timers)),
+    'key',
+    'tenant',
+    'contract',
+    'time',
+    'encryptionKey',
+  )
   paged(add('schedules', 'list recurring messages with their state and last error', schedules), 'all')
   paged(
-    ofSaga(add('sagas [key]', 'list the running instances of sagas, or all with one business key', sagas)),
+    selecting(
+      ofSaga(add('sagas [key]', 'list the running instances of sagas, or all with one business key', sagas)),
+      'key',
+      'encryptionKey',
+    ),
   )
     .addOption(new Option('--status <status>', 'only those with this status').choices(sagaStatuses))
     .option('--stuck', 'only those with a dead letter, or with job reports that will not come')
   ofSaga(
     add('show-saga <key>', 'show the steps and dead letters of an instance, and what it awaits', showSaga),
   ).option('--state', 'include its state, which may contain personal data')
-  inStore(add('history', 'show successes, dead letters and backlog over time', history))
-    .option('--last <duration>', 'from 1m to 30d, 1h by default')
-    .option('--group <name>', 'only this handler group')
-  paged(inStore(add('failures', 'list the dead letters that were redriven or purged', failures)))
-  paged(add('audit', 'list the actions of operators', audit)).option(
-    '--ids',
-    'also list the ids of their messages, up to 1000 each',
+  selecting(
+    add('history', 'show successes, dead letters and backlog over time', history),
+    'outbox',
+    'group',
+  ).option('--last <duration>', 'from 1m to 30d, 1h by default')
+  selecting(
+    paged(inStore(add('failures', 'list the dead letters that were redriven or purged', failures))),
+    'message',
+    'contract',
+    'group',
+    'time',
+    'error',
   )
+  selecting(paged(add('audit', 'list the actions of operators', audit)), 'time')
+    .option('--action <name>', 'only this action, such as run-now')
+    .option('--approver <name>', 'only those of this person')
+    .option('--ids', 'also list the ids of their messages, up to 1000 each')
 }
 
 function addActions(add: Add): void {
@@ -162,10 +180,15 @@ function addActions(add: Add): void {
     changeMessages('skip'),
   )
   guarded(onMessages('purge [ids...]', 'delete messages that are not running', changeMessages('purge')))
-  guarded(action('erase', 'remove personal data from all tables, and keep the ids of messages', erase))
-    .option('--tenant <id>', 'only this tenant')
-    .option('--key <key>', 'only this ordering key, or business key of a saga')
+  selecting(
+    guarded(action('erase', 'remove personal data from all tables, and keep the ids of messages', erase)),
+    'tenant',
+    'key',
+    'message',
+    'encryptionKey',
+  )
     .option('--correlation-id <id>', 'only this correlation id')
+    .option('--follow-ups', 'also erase their copies and follow-ups, and the timers with the key')
     .option('--cancel-unfinished', 'also cancel and erase unfinished messages, timers and sagas')
   guarded(inStore(action('correct <message-id>', 'replace a payload, and keep the original', correct)))
     .requiredOption('--file <path>', 'the new payload')
@@ -178,9 +201,13 @@ function addActions(add: Add): void {
   onTimer('cancel-timer <key>', 'delete a pending timer', cancelTimer)
   ofSaga(action('end-saga <key>', 'end a running instance without compensation', endSaga))
   action('run-schedule <name>', 'send one extra message of a schedule', runSchedule)
-  action('unsubscribe <contract>', 'remove a subscription whose handler is gone', unsubscribe).option(
-    '--group <name>',
-    'its handler group, unless that is "default"',
+  selecting(
+    action(
+      'unsubscribe <contract>',
+      'remove a subscription whose handler is gone, by default of the group "default"',
+      unsubscribe,
+    ),
+    'group',
   )
   audited(add('pause [group]', 'pause the handlers of the service, or of one group, on all instances', pause))
   audited(add('resume [group]', 'end the pause of the service, or of one group', resume))
@@ -200,10 +227,12 @@ function paged(command: Command, rows = '100'): Command {
     .option('--after <cursor>', 'continue a list that was cut off')
 }
 
+function inStore(command: Command): Command {
+  return selecting(command, 'outbox')
+}
+
 function ofSaga(command: Command): Command {
-  return command
-    .option('--saga <name>', 'only this saga')
-    .option('--tenant <id>', "only this tenant; '' for none")
+  return selecting(command, 'tenant').option('--saga <name>', 'only this saga')
 }
 
 function audited(command: Command): void {

@@ -10,7 +10,11 @@ export async function doctor(invocation: Invocation): Promise<boolean> {
   const findings = await operations.doctor()
   // The findings may be that the messages cannot be read.
   const commands = await commandsOf(findings, invocation).catch(() => undefined)
-  const advised = findings.map((finding) => ({ ...finding, commands: commands?.get(finding) }))
+  const advised = findings.map((finding) => ({
+    ...finding,
+    remedy: invocation.inScope(finding.remedy),
+    commands: commands?.get(finding),
+  }))
   const paragraphs = advised.map(({ severity, check, problem, remedy, commands: lines = [] }) =>
     [`${severity} (${check}): ${problem}`, ...remedy.split('\n'), ...lines]
       .map((line) => plain(line))

@@ -1,13 +1,20 @@
 import { definedOptions } from '@litebus/core/adapter'
 import type { Erasure, ErasureCounts, ErasureResult } from '@litebus/operations'
 import { sessionOf } from '../catalog.ts'
+import { commandLine, quoted, type Flags } from '../command-line.ts'
 import { confirmCount } from '../confirmation.ts'
 import { tellDatabase } from '../dead-letters/plans.ts'
-import { json as toJson, table } from '../terminal.ts'
+import { json as toJson, plain, table } from '../terminal.ts'
 import type { Invocation } from './invocation.ts'
 import { approvalOf, type ActionOptions } from './perform.ts'
+import { criteriaOf, flagsOf, type SelectionOptions } from './selection.ts'
 
-type Options = ActionOptions & Omit<Erasure, 'orderingKey'> & { readonly key?: string }
+type Options = ActionOptions &
+  SelectionOptions &
+  Pick<Erasure, 'correlationId' | 'cancelUnfinished' | 'followUps'>
+
+/** Ids in one suggested command. */
+const mostIds = 1000
 
 const labels: Readonly<Record<keyof ErasureCounts, string>> = {
   finishedMessages: 'finished messages',
@@ -23,8 +30,13 @@ const kinds = Object.keys(labels) as (keyof ErasureCounts)[]
 /** Counts, confirms and erases. Returns false if content remains. */
 export async function erase(invocation: Invocation<Options>): Promise<boolean> {
   const { operations, settings, terminal, json, options } = invocation
-  const { tenant, key: orderingKey, correlationId, cancelUnfinished, confirm, dryRun = false } = options
-  const erasure = definedOptions<Erasure>({ tenant, orderingKey, correlationId, cancelUnfinished })
+  const { correlationId, followUps, cancelUnfinished, confirm, dryRun = false } = options
+  const erasure = definedOptions<Erasure>({
+    ...criteriaOf(options, terminal),
+    correlationId,
+    cancelUnfinished,
+    followUps,
+  })
   const tableOf = ({ erased, remaining }: ErasureResult, title: string): string =>
     table(
       kinds,
@@ -44,15 +56,73 @@ export async function erase(invocation: Invocation<Options>): Promise<boolean> {
   terminal.err(
     `Rows to erase, without remnants: ${String(count)}. They cannot be restored, redriven or replayed.`,
   )
+  if (count === 0 && result.isComplete) await tellNoMatch(invocation, erasure)
   if (approval !== undefined) {
     if (confirm === undefined) terminal.err(tableOf(result, 'to erase'))
     await confirmCount(terminal, { count, confirm, purpose: 'confirm' })
     result = await operations.erase(erasure, approval)
   }
   terminal.out(json ? toJson(result) : tableOf(result, dryRun ? 'to erase' : 'erased'))
-  if (!result.isComplete)
-    terminal.err(
-      `Content remains. Erase again when its work has finished${cancelUnfinished ? '' : ', or add --cancel-unfinished'}.`,
-    )
+  tellRest(invocation, erasure, result)
   return dryRun || result.isComplete
+}
+
+function commandFor(erasure: Erasure, { reason = 'TEXT', approver }: Options, scope: Flags): string {
+  const { correlationId, followUps, cancelUnfinished } = erasure
+  const flags = {
+    'correlation-id': correlationId,
+    'follow-ups': followUps,
+    'cancel-unfinished': cancelUnfinished,
+  }
+  return commandLine('erase', undefined, { ...flagsOf(erasure), ...flags, approver, reason, ...scope })
+}
+
+function tellRest(
+  { terminal, options, scope }: Invocation<Options>,
+  erasure: Erasure,
+  result: ErasureResult,
+): void {
+  const { isComplete, remaining, followUps, published = [], warnings = [] } = result
+  for (const warning of warnings) terminal.err(`Warning: ${plain(warning)}`)
+  if (followUps !== undefined)
+    terminal.err('Copies, follow-ups or timers of the selection have content, which needs --follow-ups.')
+  if (!isComplete) {
+    const isUnfinished =
+      (remaining.unfinishedMessages ?? remaining.timers ?? remaining.unfinishedSagas) !== undefined
+    const rest = {
+      ...erasure,
+      ...(followUps && { followUps: true }),
+      ...(isUnfinished && { cancelUnfinished: true }),
+    }
+    terminal.err(
+      `Content remains. ${isUnfinished ? 'Erase again when its work has finished, or cancel it' : 'To erase it'}:\n  ${commandFor(rest, options, scope)}`,
+    )
+  }
+  if (published.length > 0)
+    terminal.err('Other services may have follow-ups that this selection does not find. For each receiver:')
+  for (let start = 0; start < published.length; start += mostIds) {
+    const sent = {
+      ids: published.slice(start, start + mostIds),
+      followUps: true,
+      cancelUnfinished: erasure.cancelUnfinished,
+    }
+    terminal.err(`  ${commandFor(sent, options, { ...scope, schema: undefined, service: 'RECEIVER' })}`)
+  }
+}
+
+/** An erasure never guesses, but names the option under which `find` knows a value. */
+async function tellNoMatch(
+  { operations, terminal }: Invocation<Options>,
+  { orderingKey, correlationId, tenant }: Erasure,
+): Promise<void> {
+  terminal.err('Warning: no content matches. Values are compared exactly, including spaces.')
+  const given = { key: orderingKey, 'correlation-id': correlationId }
+  const value = (orderingKey ?? correlationId ?? tenant)?.trim()
+  if (!value) return
+  for (const [flag, field] of [
+    ['key', 'orderingKey'],
+    ['correlation-id', 'correlationId'],
+  ] as const)
+    if (given[flag] !== value && (await operations.find(value, { by: [field], limit: 1 })).items.length > 0)
+      terminal.err(`This has matches: --${flag} ${quoted(value)}`)
 }

@@ -1,23 +1,24 @@
 import { historyRetentionMs } from '@litebus/core/internal'
 import type { PageRequest } from '@litebus/operations'
+import { commandLine } from '../command-line.ts'
 import { groupTable } from '../dead-letters/tables.ts'
 import { ageOf } from '../terminal.ts'
 import { durationOf } from '../times.ts'
 import { UsageError } from '../usage-error.ts'
-import { printPage, timeOf, type Invocation } from './invocation.ts'
+import { fullPage, printPage, timeOf, type Invocation } from './invocation.ts'
 import { placeOf } from './message-columns.ts'
-import { axisOf, type SelectionOptions } from './selection.ts'
+import { axisOf, criteriaOf, flagsOf, groupOf, type SelectionOptions } from './selection.ts'
 
 /** Prints the stored counts. The table leaves out the intervals in which nothing was recorded. */
 export async function history(
   invocation: Invocation<SelectionOptions & { readonly last?: string }>,
 ): Promise<void> {
   const { operations, options, json } = invocation
-  const { last = '1h', group } = options
+  const { last = '1h' } = options
   const windowMs = durationOf(last) ?? 0
   if (windowMs < 60_000 || windowMs > historyRetentionMs)
     throw new UsageError(`expected --last from 1m to 30d, such as 12h, found ${last}`)
-  const points = await operations.history({ axis: axisOf(options), windowMs, group })
+  const points = await operations.history({ axis: axisOf(options), windowMs, group: groupOf(options) })
   const items = points.filter(
     ({ succeeded, deadLettered, backlog }) => json || succeeded + deadLettered + backlog > 0,
   )
@@ -42,20 +43,32 @@ export async function history(
 /** Prints former dead letters and, below the first page, the causes of the present ones. */
 export async function failures(invocation: Invocation<SelectionOptions & PageRequest>): Promise<void> {
   const { operations, options, terminal, json } = invocation
-  const { limit, after } = options
+  const criteria = criteriaOf(options, terminal)
+  const isNarrowed = Object.keys(criteria).length > 0
   const axis = axisOf(options)
-  printPage(invocation, await operations.pastFailures(axis, { limit, after }), {
-    columns: [
-      { title: 'id', value: ({ id }) => id },
-      { title: 'dead-lettered', value: ({ at }) => timeOf(at) },
-      { title: 'place', value: ({ group }) => placeOf({ axis, group }) },
-      { title: 'contract', value: ({ contractName }) => contractName },
-      { title: 'code', value: (past) => past.failures.at(-1)?.code ?? '-' },
-      { title: 'error', value: (past) => past.failures.at(-1)?.text ?? '' },
-    ],
-    ifEmpty: 'No dead letter was redriven or purged in the last 30 days.',
-  })
-  if (json || after !== undefined) return
+  printPage(
+    invocation,
+    await fullPage(options, (range) => operations.pastFailures(axis, { ...criteria, ...range })),
+    {
+      columns: [
+        { title: 'id', value: ({ id }) => id },
+        { title: 'dead-lettered', value: ({ at }) => timeOf(at) },
+        { title: 'place', value: ({ group }) => placeOf({ axis, group }) },
+        { title: 'contract', value: ({ contractName }) => contractName },
+        { title: 'code', value: (past) => past.failures.at(-1)?.code ?? '-' },
+        { title: 'error', value: (past) => past.failures.at(-1)?.text ?? '' },
+      ],
+      ifEmpty: isNarrowed
+        ? 'No former dead letter matches.'
+        : 'No dead letter was redriven or purged in the last 30 days.',
+    },
+  )
+  if (json || options.after !== undefined) return
+  if (isNarrowed) {
+    const flags = { ...flagsOf({ ...criteria, axis, state: 'parked' }), ...invocation.scope }
+    terminal.err(`Those that are still dead letters: ${commandLine('messages', undefined, flags)}`)
+    return
+  }
   const { groups } = await operations.deadLetters.groups({ places: [axis] })
   if (groups.length > 0) terminal.out(`\nStill dead letters:\n${groupTable(groups, terminal)}`)
 }

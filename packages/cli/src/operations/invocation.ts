@@ -17,11 +17,26 @@ export interface Invocation<Options = PageRequest> extends Service {
   readonly settings: Settings
   readonly terminal: Terminal
   readonly json: boolean
+  /** Adds the connection options to the commands that a text mentions. */
+  readonly inScope: (text: string) => string
   /** Its positional arguments. */
   readonly args: readonly string[]
   /** The first of them. */
   readonly argument: string | undefined
   readonly options: Options
+}
+
+/** Reads the requested page. A filter can return short pages, which are joined. */
+export async function fullPage<Row>(
+  { limit = 100, after }: PageRequest,
+  read: (page: PageRequest) => Promise<Page<Row>>,
+): Promise<Page<Row>> {
+  let page = await read({ limit, after })
+  while (page.next !== undefined && page.items.length < limit) {
+    const more = await read({ limit: limit - page.items.length, after: page.next })
+    page = { ...more, items: [...page.items, ...more.items] }
+  }
+  return page
 }
 
 /** Prints a page as a table or as JSON, and says how to continue if it is not the last. */

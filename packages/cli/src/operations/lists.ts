@@ -1,15 +1,23 @@
-import type { Page, ScheduleOverview } from '@litebus/operations'
+import type { Page, PageRequest, ScheduleOverview } from '@litebus/operations'
 import { commandLine } from '../command-line.ts'
-import { printPage, timeOf, type Invocation } from './invocation.ts'
+import { periodOf } from '../times.ts'
+import { fullPage, printPage, timeOf, type Invocation } from './invocation.ts'
 import { lastErrorOf, statusOf } from './message-columns.ts'
 import { adviceOn } from './remedies.ts'
+import { keyOf, type SelectionOptions } from './selection.ts'
 
 /** Prints the pending timers. */
-export async function timers(invocation: Invocation): Promise<void> {
-  const { operations, argument, options, scope } = invocation
-  const cancel = commandLine('cancel-timer', argument ?? 'KEY', { reason: 'TEXT', ...scope })
-  const move = commandLine('move-timer', argument ?? 'KEY', { to: 'TIME', reason: 'TEXT', ...scope })
-  printPage(invocation, await operations.timers({ ...options, key: argument }), {
+export async function timers(invocation: Invocation<SelectionOptions & PageRequest>): Promise<void> {
+  const { operations, options, terminal, scope } = invocation
+  const { contract, tenant, encryptionKey } = options
+  const criteria = { contract, tenant, encryptionKey, ...periodOf(options, terminal) }
+  const key = keyOf(invocation.argument, options)
+  const page = await fullPage(options, (range) => operations.timers({ ...criteria, ...range, key }))
+  const [first] = page.items
+  const flags = { contract: first?.contractName, tenant: first?.tenantId ?? '', reason: 'TEXT', ...scope }
+  const cancel = commandLine('cancel-timer', first?.key, flags)
+  const move = commandLine('move-timer', first?.key, { to: '1h', ...flags })
+  printPage(invocation, page, {
     columns: [
       { title: 'due', value: ({ dueAt }) => timeOf(dueAt) },
       { title: 'contract', value: ({ contractName }) => contractName },
@@ -17,10 +25,11 @@ export async function timers(invocation: Invocation): Promise<void> {
       { title: 'tenant', value: ({ tenantId = '-' }) => tenantId },
       { title: 'repeats', value: ({ recurrence = '-' }) => recurrence },
     ],
-    ifEmpty:
-      argument === undefined
+    ifEmpty: Object.values(criteria).some((value) => value !== undefined)
+      ? 'No pending timer matches.'
+      : key === undefined
         ? 'No timer is pending.'
-        : `No pending timer has this key. If it has fired: ${commandLine('find', argument, scope)}`,
+        : `No pending timer has this key. If it has fired: ${commandLine('find', key, scope)}`,
     hint: `To move one: ${move}\nTo delete one: ${cancel}`,
   })
 }
@@ -31,7 +40,7 @@ export async function schedules(invocation: Invocation): Promise<void> {
   const page = await ((options.limit ?? options.after) === undefined
     ? allSchedules(invocation)
     : operations.scheduleStates(options))
-  const run = commandLine('run-schedule', 'NAME', { reason: 'TEXT', ...scope })
+  const run = commandLine('run-schedule', page.items[0]?.name, { reason: 'TEXT', ...scope })
   const advice = await adviceOn(
     invocation,
     page.items.flatMap(({ last }) => last ?? []),

@@ -1,4 +1,4 @@
-import type { ExplainedMessage, MessageSummary, WaitReason } from '@litebus/operations'
+import { whyOf, type ExplainedMessage, type MessageSummary, type WaitReason } from '@litebus/operations'
 import type { Column } from '../terminal.ts'
 import { timeOf } from './invocation.ts'
 
@@ -9,6 +9,11 @@ export const stateNames: Readonly<Record<MessageSummary['state'], string>> = {
   retryScheduled: 'retrying',
   succeeded: 'succeeded',
   parked: 'dead letter',
+}
+
+/** The state of a message in tables. */
+export function stateOf(message: MessageSummary): string {
+  return whyOf(message) ?? stateNames[message.state]
 }
 
 /** The store of a message, with its handler group. */
@@ -28,7 +33,7 @@ export function kindOf({ code, detail }: WaitReason): WaitReason['code'] | NonNu
 
 /** The reason of a message in a few words. */
 export function statusOf({ message, reason }: ExplainedMessage): string {
-  if (reason === undefined) return stateNames[message.state]
+  if (reason === undefined || whyOf(message) === 'cancelled') return stateOf(message)
   const { host = 'a worker', since } = reason.runsOn ?? {}
   return {
     deadLettered: 'dead letter',

@@ -1,12 +1,15 @@
-import type { MessageDetails, MessageSummary } from '@litebus/operations'
+import { definedOptions } from '@litebus/core/adapter'
+import type { MessageDetails, MessagePayload, MessageSummary, PageRequest } from '@litebus/operations'
+import { commandLine, dashed } from '../command-line.ts'
 import { json as toJson, plain, table, type Column, type Terminal } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
-import { commandOf, purgeOf } from './audit.ts'
-import { printPage, timeOf, type Invocation } from './invocation.ts'
-import { lastErrorOf, placeOf, stateNames } from './message-columns.ts'
+import { lossOf, purgeOf } from './audit.ts'
+import { fullPage, printPage, timeOf, type Invocation } from './invocation.ts'
+import { lastErrorOf, placeOf, stateOf } from './message-columns.ts'
 import { commandsFor } from './remedies.ts'
+import { criteriaOf, type SelectionOptions } from './selection.ts'
 
-interface Shown extends MessageDetails {
+interface Shown extends MessageDetails, Pick<MessagePayload, 'progress' | 'result'> {
   readonly commands: readonly string[]
   readonly headers: Readonly<Record<string, string>> | undefined
 }
@@ -16,23 +19,35 @@ const messageColumns: readonly Column<MessageSummary>[] = [
   { title: 'stored', value: ({ createdAt }) => timeOf(createdAt) },
   { title: 'place', value: placeOf },
   { title: 'contract', value: ({ contractName }) => contractName },
-  { title: 'state', value: ({ state }) => stateNames[state] },
+  { title: 'state', value: stateOf },
   { title: 'last error', value: lastErrorOf },
 ]
 
 /** Prints the messages that match a text. */
 export async function find(invocation: Invocation): Promise<void> {
-  const { operations, argument = '', options } = invocation
-  printPage(invocation, await operations.find(argument, options), {
+  const { operations, argument = '', options, scope } = invocation
+  const page = await operations.find(argument, options)
+  const onFirst = (name: string): string => commandLine(name, page.items[0]?.id, scope)
+  printPage(invocation, page, {
     columns: messageColumns,
     ifEmpty: `No message has exactly this id, sender's id, ordering key or correlation id. Payloads are not searched, and after retention only the id is. For pending timers: litebus timers`,
-    hint: 'Why a message waits: litebus show ID. Its causes and effects in all services: litebus trace ID',
+    hint: `Why a message waits: ${onFirst('show')}\nIts causes and effects in all services: ${onFirst('trace')}`,
   })
 }
 
 /** Prints the blocked keys. */
-export async function blockedKeys(invocation: Invocation): Promise<void> {
-  printPage(invocation, await invocation.operations.blockedKeys(invocation.options), {
+export async function blockedKeys(invocation: Invocation<SelectionOptions & PageRequest>): Promise<void> {
+  const { operations, options, terminal } = invocation
+  const criteria = criteriaOf(options, terminal)
+  const page = await fullPage(options, (range) => operations.blockedKeys({ ...criteria, ...range }))
+  const { orderingKey: key, tenantId: tenant } = page.items[0]?.blockedBy ?? {}
+  const redrive = commandLine('dead-letters redrive', undefined, {
+    key,
+    tenant,
+    reason: 'TEXT',
+    ...invocation.scope,
+  })
+  printPage(invocation, page, {
     columns: [
       { title: 'key', value: ({ blockedBy }) => blockedBy.orderingKey ?? '' },
       { title: 'tenant', value: ({ blockedBy }) => blockedBy.tenantId ?? '-' },
@@ -42,13 +57,15 @@ export async function blockedKeys(invocation: Invocation): Promise<void> {
       { title: 'blocked by', value: ({ blockedBy }) => blockedBy.id },
       { title: 'error', value: ({ blockedBy }) => lastErrorOf(blockedBy) },
     ],
-    ifEmpty: 'No ordering key is blocked.',
-    hint: 'After fixing the cause: litebus dead-letters redrive --key KEY --reason TEXT\nKeys that wait for any reason: litebus held-keys',
+    ifEmpty: Object.keys(criteria).length === 0 ? 'No ordering key is blocked.' : 'No blocked key matches.',
+    hint: `After fixing the cause: ${redrive}\nKeys that wait for any reason: litebus held-keys`,
   })
 }
 
 /** Prints a message. A sender's id selects its row in each handler group; the row with that id comes first. */
-export async function show(invocation: Invocation<{ readonly headers?: boolean }>): Promise<void> {
+export async function show(
+  invocation: Invocation<{ readonly headers?: boolean; readonly result?: boolean }>,
+): Promise<void> {
   const { operations, terminal, json, options, argument = '' } = invocation
   const wanted = argument.trim().toLowerCase()
   const { items, next } = await operations.find(argument, { by: ['id', 'sourceId'] })
@@ -57,8 +74,19 @@ export async function show(invocation: Invocation<{ readonly headers?: boolean }
   for (const { axis, id } of items.toSorted((one, other) => rankOf(one) - rankOf(other))) {
     const details = await operations.message(axis, id)
     if (details === undefined) continue
-    const payload = options.headers === true ? await operations.payload(axis, id) : undefined
-    found.push({ ...details, commands: await commandsFor(invocation, details), headers: payload?.headers })
+    const { headers, progress, result } =
+      ((options.headers ?? options.result) ? await operations.payload(axis, id) : undefined) ?? {}
+    const commands = [...(await commandsFor(invocation, details))]
+    if (options.result !== true && details.job?.isCancelled === false && details.job.movedTo === undefined)
+      commands.push(commandLine('show', id, { result: true, ...invocation.scope }))
+    found.push({
+      ...details,
+      ...(details.warning !== undefined && { warning: invocation.inScope(details.warning) }),
+      ...(options.result === true &&
+        definedOptions<Pick<Shown, 'progress' | 'result'>>({ progress, result })),
+      commands,
+      headers: options.headers === true ? headers : undefined,
+    })
   }
   if (found.length === 0) {
     const purge = await purgeOf(invocation, wanted)
@@ -87,12 +115,14 @@ function describe(
     redrives,
     actions = [],
     pastFailures = [],
+    progress,
+    result,
     commands,
     headers = {},
   }: Shown,
   terminal: Terminal,
 ): string {
-  const state = job?.isCancelled === true ? 'cancelled' : stateNames[message.state]
+  const state = job?.isCancelled === true ? 'cancelled' : stateOf(message)
   const fields = {
     id: message.id,
     place: placeOf(message),
@@ -107,7 +137,9 @@ function describe(
     'correlation id': message.correlationId,
     'idempotency key': message.idempotencyKey,
     'caused by': causedBy === undefined ? message.causationId : `${causedBy.id} (${causedBy.contractName})`,
-    payload: message.bytes === undefined ? 'deleted by retention' : `${String(message.bytes)} bytes`,
+    payload: message.bytes === undefined ? lossOf({ actions }) : `${String(message.bytes)} bytes`,
+    progress,
+    result,
     remedy: reason?.remedy,
     warning,
   }
@@ -121,7 +153,7 @@ function describe(
     { at: message.createdAt, text: 'stored' },
     ...actions.map(({ at, action, actor, reason: why }) => ({
       at,
-      text: `${commandOf(action)} by ${actor}: ${why}`,
+      text: `${dashed(action)} by ${actor}: ${why}`,
     })),
     ...[...failures.values()].map(({ at, attempt, code, text }) => ({
       at,

@@ -2,13 +2,15 @@ import { readFile } from 'node:fs/promises'
 import { pathToFileURL } from 'node:url'
 import { silentLogger, type MessageContract } from '@litebus/core'
 import { isEncrypted } from '@litebus/core/internal'
-import { createServiceOperations, type MessageSummary } from '@litebus/operations'
+import { createServiceOperations, type MessageDetails } from '@litebus/operations'
 import { commandLine } from '../command-line.ts'
 import { redrive } from '../dead-letters/change.ts'
 import { credentialsOf, withoutBrokers } from '../settings.ts'
 import { escaped, json as toJson } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
+import { lossOf } from './audit.ts'
 import type { Invocation } from './invocation.ts'
+import { selectionOf } from './near-match.ts'
 import { perform, type ActionOptions } from './perform.ts'
 import { axisOf, type SelectionOptions } from './selection.ts'
 import { loadEncryption } from '../load-encryption.ts'
@@ -19,13 +21,15 @@ interface CorrectOptions extends ActionOptions, Pick<SelectionOptions, 'outbox'>
   readonly redrive?: boolean
 }
 
-async function messageOf({
-  operations,
-  options,
-  argument = '',
-}: Invocation<SelectionOptions>): Promise<MessageSummary> {
-  const details = await operations.message(axisOf(options), argument.trim())
-  if (details !== undefined) return details.message
+async function messageOf(invocation: Invocation<SelectionOptions>): Promise<MessageDetails> {
+  const { operations, options, argument = '' } = invocation
+  const { ids = [] } = await selectionOf(invocation)
+  if (ids.length > 1)
+    throw new UsageError(
+      `expected one message ${argument}, found a copy in each of several groups: pass one of ${ids.join(', ')}`,
+    )
+  const details = await operations.message(axisOf(options), ids[0] ?? '')
+  if (details !== undefined) return details
   throw new UsageError(
     `expected a message ${argument} in the ${axisOf(options)}, found none: litebus find shows its id and place`,
   )
@@ -36,10 +40,11 @@ export async function payload(
   invocation: Invocation<SelectionOptions & { readonly original?: boolean }>,
 ): Promise<void> {
   const { operations, options, terminal, json, scope } = invocation
-  const { axis, id, state } = await messageOf(invocation)
+  const details = await messageOf(invocation)
+  const { axis, id, state } = details.message
   const stored = await operations.payload(axis, id)
   if (stored === undefined)
-    throw new UsageError(`expected a payload of ${id}, found that retention has deleted it`)
+    throw new UsageError(`expected a payload of ${id}, found that it was ${lossOf(details)}`)
   const bytes = options.original === true ? (stored.originalBody ?? stored.body) : stored.body
   if (stored.decryptionError !== undefined && isEncrypted(bytes))
     throw new UsageError(`${stored.decryptionError}. The keys come from --encryption`)
@@ -76,7 +81,7 @@ function jsonTextOf(bytes: Uint8Array): string | undefined {
 /** Replaces a payload, and redrives its dead letter on request. Returns whether both succeeded. */
 export async function correct(invocation: Invocation<CorrectOptions>): Promise<boolean> {
   const { storage, settings, options, terminal, json } = invocation
-  const { axis, id, contractName, state } = await messageOf(invocation)
+  const { axis, id, contractName, state } = (await messageOf(invocation)).message
   const body = await readFile(options.file).catch(() => {
     throw new UsageError(`expected a file at ${options.file}, found none that can be read`)
   })

@@ -50,8 +50,15 @@ export async function commandsFor(
       ]
     case 'saga':
       return [command('messages', undefined, { group }), command('workers')]
-    case 'noKey':
-      return [command('encryption-keys')]
+    case 'noKey': {
+      const key = { 'encryption-key': reason.encryptionKey ?? 'KEY' }
+      return [
+        command('encryption-keys'),
+        command('messages', undefined, { outbox, ...key }),
+        change('cancel', undefined, key),
+        command('erase', undefined, { ...key, 'cancel-unfinished': true, reason: 'TEXT' }),
+      ]
+    }
     case 'noBroker':
     case 'unclaimed':
       return [command('workers')]

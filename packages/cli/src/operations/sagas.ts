@@ -4,8 +4,9 @@ import { commandLine } from '../command-line.ts'
 import { escaped, json as toJson, plain, table, type Column } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
 import { printPage, timeOf, type Invocation } from './invocation.ts'
-import { lastErrorOf, placeOf, stateNames } from './message-columns.ts'
+import { lastErrorOf, placeOf, stateOf } from './message-columns.ts'
 import { perform, type ActionOptions } from './perform.ts'
+import { keyOf } from './selection.ts'
 
 type OnInstance<Options = object> = Invocation<Options & Pick<SagaFilter, 'saga' | 'tenant'>>
 
@@ -23,7 +24,7 @@ const messageColumns: readonly Column<MessageSummary>[] = [
   { title: 'message', value: ({ id }) => id },
   { title: 'place', value: placeOf },
   { title: 'contract', value: ({ contractName }) => contractName },
-  { title: 'state', value: ({ state }) => stateNames[state] },
+  { title: 'state', value: stateOf },
   { title: 'last error', value: lastErrorOf },
 ]
 
@@ -31,14 +32,17 @@ const messageColumns: readonly Column<MessageSummary>[] = [
 export async function sagas(
   invocation: Invocation<SagaFilter & PageRequest & { readonly stuck?: boolean }>,
 ): Promise<void> {
-  const { operations, options, argument: key, scope } = invocation
-  printPage(invocation, await operations.sagas({ ...options, key }), {
+  const { operations, options, argument, scope } = invocation
+  const key = keyOf(argument, options)
+  const page = await operations.sagas({ ...options, key })
+  const [first] = page.items
+  printPage(invocation, page, {
     columns,
     ifEmpty:
-      (key ?? options.status) === undefined
+      (key ?? options.status ?? options.encryptionKey) === undefined
         ? 'No running instance matches. To list others, add --status.'
         : 'No instance matches.',
-    hint: `To see one: ${commandLine('show-saga', key ?? 'KEY', scope)}`,
+    hint: `To see one: ${commandLine('show-saga', first?.key, { saga: first?.saga, tenant: first?.tenant ?? '', ...scope })}`,
   })
 }
 

@@ -1,40 +1,79 @@
-import type { Axis } from '@litebus/core/adapter'
-import type { MessageSelection, MessageSummary } from '@litebus/operations'
-import { InvalidArgumentError, type Command } from 'commander'
+/* The options that select messages, timers, instances and entries. Each has one name and meaning in all commands. */
+import { definedOptions, type Axis } from '@litebus/core/adapter'
+import {
+  waitReasons,
+  type Criteria,
+  type MessageSelection,
+  type MessageSummary,
+  type Why,
+} from '@litebus/operations'
+import { InvalidArgumentError, Option, type Command } from 'commander'
+import { dashed, type Flags } from '../command-line.ts'
 import { stateNames } from './message-columns.ts'
+import { several } from '../option-parsers.ts'
+import type { Terminal } from '../terminal.ts'
+import { periodOf } from '../times.ts'
+import { UsageError } from '../usage-error.ts'
 
-/** The options that select messages. */
-export interface SelectionOptions {
+/** Their values. */
+export interface SelectionOptions extends Pick<
+  Criteria,
+  'group' | 'contract' | 'tenant' | 'error' | 'why' | 'encryptionKey'
+> {
   readonly outbox?: boolean
-  readonly state?: MessageSummary['state']
-  readonly group?: string
-  readonly contract?: string
-  readonly tenant?: string
+  readonly state?: MessageSummary['state'] | 'cancelled'
+  readonly message?: readonly string[]
+  readonly handlerGroup?: string
   readonly key?: string
+  readonly from?: string
+  readonly before?: string
 }
 
-const states = 'waiting, running, retrying, succeeded or dead-letter'
+const states = 'waiting, running, retrying, succeeded, dead-letter or cancelled'
+const reasons = waitReasons.map(dashed).join(', ')
 
 /** Accepts the names that tables print, and those in JSON. */
 function parseState(text: string): string {
-  const state = Object.entries(stateNames).find((names) => names.includes(text.replace('-', ' ')))?.[0]
+  const state = Object.entries({ ...stateNames, cancelled: 'cancelled' }).find((names) =>
+    names.includes(text.replace('-', ' ')),
+  )?.[0]
   if (state === undefined) throw new InvalidArgumentError(`expected ${states}.`)
   return state
 }
 
-/** Adds `--outbox`. */
-export function inStore(command: Command): Command {
-  return command.option('--outbox', 'use the outbox instead of the inbox')
+function parseWhy(text: string): Why {
+  const why = waitReasons.find((one) => dashed(one) === dashed(text))
+  if (why === undefined) throw new InvalidArgumentError(`expected one of ${reasons}.`)
+  return why
 }
 
-/** Adds the options that select messages. */
-export function selecting(command: Command): Command {
-  return inStore(command)
-    .option('--state <state>', states, parseState)
-    .option('--group <name>', 'only this handler group; "default" for handlers without one')
-    .option('--contract <name>', 'only this contract')
-    .option('--tenant <id>', "only this tenant; '' for messages without one")
-    .option('--key <key>', 'only this ordering key')
+type Name = Exclude<keyof SelectionOptions, 'handlerGroup' | 'from' | 'before'> | 'time'
+
+const definitions: Readonly<Record<Name, () => Option | Option[]>> = {
+  outbox: () => new Option('--outbox', 'use the outbox instead of the inbox'),
+  state: () => new Option('--state <state>', states).argParser(parseState),
+  message: () => several('--message <id>', 'only these message ids'),
+  key: () => new Option('--key <key>', 'only this ordering key, or key of a timer or saga'),
+  tenant: () => new Option('--tenant <id>', "only this tenant; '' for none"),
+  contract: () => new Option('--contract <name>', 'only this contract'),
+  group: () => [
+    new Option('--handler-group <name>', 'only this handler group; "default" for handlers without one'),
+    new Option('--group <name>', 'the same').conflicts('handlerGroup'),
+  ],
+  time: () => [
+    new Option('--from <time>', 'only since this time, or age such as 1h'),
+    new Option('--before <time>', 'only before this time, or age such as 7d'),
+  ],
+  error: () => new Option('--error <text>', 'only if the last failure has this code, or contains this text'),
+  why: () => new Option('--why <reason>', `only this reason for waiting: ${reasons}`).argParser(parseWhy),
+  encryptionKey: () => new Option('--encryption-key <id>', 'only what needs this encryption key'),
+}
+
+/** Adds the named options, or else all. */
+export function selecting(command: Command, ...names: readonly Name[]): Command {
+  const chosen = names.length === 0 ? Object.values(definitions) : names.map((name) => definitions[name])
+  for (const option of chosen.flatMap((define) => define())) command.addOption(option)
+  return command
 }
 
 /** The selected store. */
@@ -42,8 +81,49 @@ export function axisOf({ outbox }: SelectionOptions): Axis {
   return outbox === true ? 'outbox' : 'inbox'
 }
 
-/** The selected messages. */
-export function selectionOf(options: SelectionOptions): MessageSelection {
-  const { state, group, contract, tenant, key: orderingKey } = options
-  return { axis: axisOf(options), state, group, contract, tenant, orderingKey }
+/** The selected handler group. */
+export function groupOf({ group, handlerGroup = group }: SelectionOptions): string | undefined {
+  return handlerGroup
+}
+
+/** The key of a timer or saga, given as the argument or as `--key`. */
+export function keyOf(
+  argument: string | undefined,
+  { key = argument }: { readonly key?: string | undefined },
+): string | undefined {
+  if (key === (argument ?? key)) return key
+  throw new UsageError('expected one key, found another in --key: leave one out')
+}
+
+/** The criteria that were given, with `args` as further ids. Prints how their times were read. */
+export function criteriaOf(
+  options: SelectionOptions,
+  terminal: Terminal,
+  args: readonly string[] = [],
+): Criteria {
+  const { state, message = [], contract, tenant, key: orderingKey, error, why, encryptionKey } = options
+  const ids = [...args, ...message].map((id) => id.trim())
+  if (state === 'cancelled' && (why ?? state) !== state)
+    throw new UsageError('expected --state cancelled or --why, found both: leave one out')
+  return definedOptions<Criteria>({
+    ...(state === 'cancelled' ? { state: 'parked', why: state } : { state, why }),
+    ...{ group: groupOf(options), contract, tenant, orderingKey, error, encryptionKey },
+    ...periodOf(options, terminal),
+    ids: ids.length === 0 ? undefined : ids,
+  })
+}
+
+/** The options that make a selection, for a suggested command. */
+export function flagsOf(selection: MessageSelection): Flags {
+  const { axis, state, ids, orderingKey, tenant, contract, group, from, before, error, why, encryptionKey } =
+    selection
+  return {
+    outbox: axis === 'outbox',
+    state: state && stateNames[state].replace(' ', '-'),
+    ...{ message: ids, key: orderingKey, tenant, contract, 'handler-group': group, error },
+    from: from?.toISOString(),
+    before: before?.toISOString(),
+    why: why && dashed(why),
+    'encryption-key': encryptionKey,
+  }
 }

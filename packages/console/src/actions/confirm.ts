@@ -13,8 +13,9 @@ import {
   urlOf,
 } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
+import { selectionFacts } from '../ui/filters.ts'
 import { counted } from '../ui/format.ts'
-import { searchLink, stateLabel } from '../ui/messages.ts'
+import { searchLink } from '../ui/messages.ts'
 import { pageSize, workOf, type View, type Visit } from '../visit.ts'
 import { catalog, type ActionName } from './catalog.ts'
 import { readSelection, selectionUrl } from './selection.ts'
@@ -131,24 +132,11 @@ function subjectOf(request: Request): Content {
     return facts({ Timer: searchLink(request.key), Contract: request.contract, Tenant: request.tenant })
   if (request.action === 'unsubscribe') return facts({ Contract: request.contract, Group: request.group })
   const { action, ...selection } = request
-  const {
-    axis,
-    ids,
-    state = action === 'skip' ? 'parked' : undefined,
-    group,
-    contract,
-    tenant,
-    orderingKey,
-  } = selection
+  const { ids, state = action === 'skip' ? 'parked' : undefined } = selection
   return [
     facts({
-      Store: axis,
       Message: ids?.map((id) => tag('p', tag('code', id))),
-      State: ids === undefined ? stateLabel(state) : undefined,
-      Group: group,
-      Contract: contract,
-      Tenant: tenant === '' ? tag('em', 'none') : tenant,
-      'Ordering key': searchLink(orderingKey),
+      ...selectionFacts({ ...selection, state }),
     }),
     link(selectionUrl('messages', { ...selection, state }), 'Show the selection'),
   ]

@@ -38,10 +38,14 @@ const actionsByState: Record<NonNullable<MessageSelection['state']>, readonly Ac
   succeeded: ['purge'],
 }
 
-/** The actions on all messages of a selection. A whole store is not a selection. */
-export function selectionActions(visit: Visit, selection: MessageSelection): Content[] {
+/** The actions on all messages of a selection, given its first. A whole store is not a selection. */
+export function selectionActions(
+  visit: Visit,
+  selection: MessageSelection,
+  { message }: ExplainedMessage,
+): Content[] {
   if (Object.values({ ...selection, axis: undefined }).every((value) => value === undefined)) return []
-  return actionsByState[selection.state ?? 'awaiting']
+  return actionsByState[selection.state ?? (message.state === 'parked' ? 'parked' : 'awaiting')]
     .filter((name) => isOffered(visit, name))
     .map((name) =>
       button(

@@ -6,10 +6,12 @@ import {
   type LimitEntry,
   type ReplayEntry,
 } from '@litebus/operations'
-import { labelOf } from '../actions/catalog.ts'
+import { actionNames, labelOf } from '../actions/catalog.ts'
 import { resultNotice } from '../actions/links.ts'
+import { readSelection } from '../actions/selection.ts'
 import { badge, card, detail, link, pager, relativeTime, table, urlOf } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
+import { foldedFilters, isFiltered, noMatch } from '../ui/filters.ts'
 import { counted, formatTime } from '../ui/format.ts'
 import { refreshMs, requestedPage, type View, type Visit } from '../visit.ts'
 import { scopeOf } from './pause.ts'
@@ -27,13 +29,27 @@ const tones = {
 } as const
 
 const maxLinkedIds = 3
+const maxListedIds = 50
+
+const filters = ['action', 'actor', 'from', 'before'] as const
+const actionChoices = [
+  ['', 'any action'] as const,
+  ...[...actionNames, 'erase' as const].map((name) => [name, labelOf(name).toLowerCase()] as const),
+  ...Object.keys(tones)
+    .filter((name) => !['act', 'edit', 'purge'].includes(name))
+    .map((name) => [name, name.replace('Limits', ' limits')] as const),
+]
 
 /** After these actions, no stored message has the audited id. */
 const withoutMessage = new Set(['purge', 'moveTimer', 'cancelTimer'])
 
 export async function auditPage(visit: Visit): Promise<View> {
   const page = requestedPage(visit)
-  const { items, next } = await visit.read(visit.work?.auditTrail(page) ?? visit.operations.audit(page))
+  const { from, before } = readSelection(visit.query)
+  const [action, actor] = ['action', 'actor'].map((name) => visit.query.get(name) || undefined)
+  const { items, next } = await visit.read(
+    visit.work?.auditTrail({ ...page, from, before, action, actor }) ?? visit.operations.audit(page),
+  )
   return {
     heading: 'Audit',
     refreshMs: 3 * refreshMs,
@@ -41,19 +57,24 @@ export async function auditPage(visit: Visit): Promise<View> {
       resultNotice(visit),
       card(
         'Actions of operators, newest first',
-        table(items, 'Nobody has changed anything.', {
-          Action: (entry) =>
-            'messageIds' in entry
-              ? badge(
-                  tones[entry.action === 'erase' ? 'purge' : actionPermissions[entry.action]],
-                  labelOf(entry.action).toLowerCase(),
-                )
-              : badge(tones[entry.action], entry.action.replace('Limits', ' limits')),
-          Scope: (entry) => ('messageIds' in entry ? actionScope(entry) : entryScope(entry, visit)),
-          Actor: ({ actor }) => actor,
-          Reason: ({ reason }) => reason,
-          When: ({ at }) => [relativeTime(at, visit), detail(formatTime(at))],
-        }),
+        visit.work && foldedFilters(visit, filters, { action: actionChoices }),
+        table(
+          items,
+          noMatch(next, isFiltered(visit, filters) ? 'No entry matches.' : 'Nobody has changed anything.'),
+          {
+            Action: (entry) =>
+              'messageIds' in entry
+                ? badge(
+                    tones[entry.action === 'erase' ? 'purge' : actionPermissions[entry.action]],
+                    labelOf(entry.action).toLowerCase(),
+                  )
+                : badge(tones[entry.action], entry.action.replace('Limits', ' limits')),
+            Scope: (entry) => ('messageIds' in entry ? actionScope(entry) : entryScope(entry, visit)),
+            Actor: (entry) => entry.actor,
+            Reason: ({ reason }) => reason,
+            When: ({ at }) => [relativeTime(at, visit), detail(formatTime(at))],
+          },
+        ),
         pager(visit, next),
       ),
     ],
@@ -69,14 +90,26 @@ function entryScope(entry: AuditEntry | ReplayEntry | LimitEntry, { runs }: Visi
   return [url === undefined ? label : link(url, label), detail(tag('code', redriveId))]
 }
 
-function actionScope({ action, subject, axis, messageIds }: ActionRecord): Content {
+function actionScope({
+  action,
+  subject,
+  axis,
+  messageIds,
+  count = messageIds.length,
+}: ActionRecord): Content {
   if (messageIds.length === 0) return subject
-  const label = counted(messageIds.length, `${axis} message`)
+  const label = counted(count, action === 'erase' ? 'message' : `${axis} message`)
   const idLink = (id: string): Content =>
-    withoutMessage.has(action) ? id : link(urlOf('message', { axis, id }), id)
+    withoutMessage.has(action)
+      ? id
+      : link(action === 'erase' ? urlOf('search', { q: id }) : urlOf('message', { axis, id }), id)
   return [
     messageIds.length > maxLinkedIds
-      ? tag('details', tag('summary', label), tag('pre', messageIds.join(' ')))
+      ? tag(
+          'details',
+          tag('summary', label),
+          tag('pre', messageIds.slice(0, maxListedIds).join(' '), count > maxListedIds && ' …'),
+        )
       : [label, messageIds.map((id) => detail(tag('code', idLink(id))))],
     detail(subject),
   ]

@@ -1,21 +1,27 @@
 import type { HeldKey, MessageSummary, Page } from '@litebus/operations'
 import { messageActions } from '../actions/links.ts'
-import { selectionUrl } from '../actions/selection.ts'
+import { readSelection, selectionUrl } from '../actions/selection.ts'
 import { buttons, card, detail, link, pager, partOf, relativeTime, table } from '../ui/components.ts'
 import type { Content } from '../ui/elements.ts'
+import { foldedFilters, isFiltered, noMatch } from '../ui/filters.ts'
 import { formatCount } from '../ui/format.ts'
 import { lastFailure, messageLink, reasonText, searchLink, stateBadge } from '../ui/messages.ts'
 import { refreshMs, requestedPage, type View, type Visit } from '../visit.ts'
 
+const filters = ['key', 'group', 'contract', 'tenant', 'error', 'from', 'before'] as const
 const heldCursor = 'held-after'
 
 export async function blockedKeysPage(visit: Visit): Promise<View> {
   const { operations, work, read } = visit
+  const { orderingKey, group, contract, tenant, error, from, before } = readSelection(visit.query)
+  const criteria = { orderingKey, group, contract, tenant, error, from, before }
   const [{ items, next }, held] = await Promise.all([
-    read(operations.blockedKeys(requestedPage(visit))),
+    read(operations.blockedKeys({ ...criteria, ...requestedPage(visit) })),
     work &&
-      partOf('The held keys', read(work.heldKeys(requestedPage(visit, heldCursor))), (page) =>
-        heldCard(page, visit),
+      partOf(
+        'The held keys',
+        read(work.heldKeys({ ...criteria, ...requestedPage(visit, heldCursor) })),
+        (page) => heldCard(page, visit),
       ),
   ])
   return {
@@ -24,15 +30,21 @@ export async function blockedKeysPage(visit: Visit): Promise<View> {
     content: [
       card(
         'Ordering keys with a dead letter',
-        table(items, 'No key is blocked.', {
-          Key: ({ blockedBy }) => keyOf(blockedBy),
-          'Blocked by': ({ blockedBy }) => messageLink(blockedBy),
-          Failure: ({ blockedBy }) => lastFailure(blockedBy),
-          Waiting: ({ blockedBy, waiting }) => countLink(visit, blockedBy, waiting),
-          'Dead letters': ({ blockedBy, deadLetters }) => countLink(visit, blockedBy, deadLetters, 'parked'),
-          Since: ({ blockedBy }) => relativeTime(blockedBy.endedAt, visit),
-          Action: ({ blockedBy }) => buttons(...messageActions(visit, { message: blockedBy })),
-        }),
+        foldedFilters(visit, filters),
+        table(
+          items,
+          noMatch(next, isFiltered(visit, filters) ? 'No blocked key matches.' : 'No key is blocked.'),
+          {
+            Key: ({ blockedBy }) => keyOf(blockedBy),
+            'Blocked by': ({ blockedBy }) => messageLink(blockedBy),
+            Failure: ({ blockedBy }) => lastFailure(blockedBy),
+            Waiting: ({ blockedBy, waiting }) => countLink(visit, blockedBy, waiting),
+            'Dead letters': ({ blockedBy, deadLetters }) =>
+              countLink(visit, blockedBy, deadLetters, 'parked'),
+            Since: ({ blockedBy }) => relativeTime(blockedBy.endedAt, visit),
+            Action: ({ blockedBy }) => buttons(...messageActions(visit, { message: blockedBy })),
+          },
+        ),
         pager(visit, next),
       ),
       held,
@@ -43,13 +55,17 @@ export async function blockedKeysPage(visit: Visit): Promise<View> {
 function heldCard({ items, next }: Page<HeldKey>, visit: Visit): Content {
   return card(
     'All keys in which messages wait for another',
-    table(items, next === undefined ? 'No message waits for another.' : 'None on this page.', {
-      Key: ({ message }) => keyOf(message),
-      'Held by': ({ message }) => messageLink(message),
-      State: ({ message, reason }) => [stateBadge(message), reasonText(reason)],
-      Waiting: ({ message, waiting }) => countLink(visit, message, waiting),
-      Action: (key) => buttons(...messageActions(visit, key)),
-    }),
+    table(
+      items,
+      noMatch(next, isFiltered(visit, filters) ? 'No held key matches.' : 'No message waits for another.'),
+      {
+        Key: ({ message }) => keyOf(message),
+        'Held by': ({ message }) => messageLink(message),
+        State: ({ message, reason }) => [stateBadge(message, reason), reasonText(reason)],
+        Waiting: ({ message, waiting }) => countLink(visit, message, waiting),
+        Action: (key) => buttons(...messageActions(visit, key)),
+      },
+    ),
     pager(visit, next, heldCursor),
   )
 }

@@ -1,18 +1,25 @@
+import { readSelection } from '../actions/selection.ts'
 import { storeOf } from '../redrive/selection.ts'
 import { activityCharts, chosenWindow } from '../ui/activity.ts'
 import { card, choices, detail, link, pager, relativeTime, table, urlOf } from '../ui/components.ts'
+import { foldedFilters, isFiltered, noMatch } from '../ui/filters.ts'
 import { counted, formatCount, formatTime } from '../ui/format.ts'
 import { lastFailure, messageLink } from '../ui/messages.ts'
 import { refreshMs, requestedPage, workOf, type View, type Visit } from '../visit.ts'
+
+const filters = ['message', 'group', 'contract', 'error', 'from', 'before'] as const
 
 /** The stored counts, and the failures that are no longer dead letters. */
 export async function historyPage(visit: Visit): Promise<View> {
   const work = workOf(visit)
   const axis = storeOf(visit.query.get('axis') ?? 'inbox')
-  const group = visit.query.get('group') || undefined
+  const { ids, group, contract, error, from, before } = readSelection(visit.query)
   const { windowMs, links } = chosenWindow(visit, [60, 360, 1440, 10_080, 43_200], 1440)
   const [points, failures] = await visit.read(
-    Promise.all([work.history({ axis, group, windowMs }), work.pastFailures(axis, requestedPage(visit))]),
+    Promise.all([
+      work.history({ axis, group, windowMs }),
+      work.pastFailures(axis, { ...requestedPage(visit), ids, group, contract, error, from, before }),
+    ]),
   )
   const total = (field: 'succeeded' | 'deadLettered'): number =>
     points.reduce((sum, point) => sum + point[field], 0)
@@ -29,18 +36,26 @@ export async function historyPage(visit: Visit): Promise<View> {
       card(
         `Past failures of the ${axis}`,
         detail(
-          'Dead letters of all groups that were redriven or purged in the last 30 days. See also the ',
+          'Dead letters that were redriven or purged in the last 30 days. See also the ',
           link(urlOf('dead-letters'), 'present dead letters'),
           ' and the ',
           link(urlOf('audit'), 'actions of operators'),
           '.',
         ),
-        table(failures.items, 'No past failures.', {
-          Message: (failure) => messageLink({ ...failure, axis }),
-          Group: (failure) => failure.group,
-          Failure: lastFailure,
-          'Dead-lettered': ({ at }) => [relativeTime(at, visit), detail(formatTime(at))],
-        }),
+        foldedFilters(visit, filters),
+        table(
+          failures.items,
+          noMatch(
+            failures.next,
+            isFiltered(visit, filters) ? 'No past failure matches.' : 'No past failures.',
+          ),
+          {
+            Message: (failure) => messageLink({ ...failure, axis }),
+            Group: (failure) => failure.group,
+            Failure: lastFailure,
+            'Dead-lettered': ({ at }) => [relativeTime(at, visit), detail(formatTime(at))],
+          },
+        ),
         pager(visit, failures.next),
       ),
     ],

@@ -91,9 +91,9 @@ function blocker(message: MessageSummary, visit: Visit): Content {
   ]
 }
 
-function properties({ message, causedBy, job }: MessageDetails): Content {
+function properties({ message, reason, causedBy, job, actions = [] }: MessageDetails): Content {
   return facts({
-    State: job?.isCancelled === true ? badge('info', 'Cancelled') : stateBadge(message),
+    State: job?.isCancelled === true ? badge('info', 'Cancelled') : stateBadge(message, reason),
     Id: tag('code', message.id),
     Store: message.axis,
     Version: String(message.contractVersion),
@@ -105,7 +105,12 @@ function properties({ message, causedBy, job }: MessageDetails): Content {
     'Sender’s id': searchLink(message.sourceId),
     'Idempotency key': message.idempotencyKey && tag('code', message.idempotencyKey),
     'Caused by': causedBy === undefined ? searchLink(message.causationId) : messageLink(causedBy),
-    Payload: message.bytes === undefined ? 'deleted by retention' : counted(message.bytes, 'byte'),
+    Payload:
+      message.bytes === undefined
+        ? actions.some(({ action }) => action === 'erase')
+          ? 'erased'
+          : 'deleted by retention'
+        : counted(message.bytes, 'byte'),
   })
 }
 

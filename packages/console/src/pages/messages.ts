@@ -1,4 +1,4 @@
-import type { MessageSelection, WorkCount } from '@litebus/operations'
+import { findNearby, type MessageSelection, type WorkCount } from '@litebus/operations'
 import { messageActions, selectionActions } from '../actions/links.ts'
 import { readSelection, selectionUrl } from '../actions/selection.ts'
 import {
@@ -13,18 +13,25 @@ import {
   relativeTime,
   table,
 } from '../ui/components.ts'
-import { element, tag, type Content } from '../ui/elements.ts'
-import {
-  lastFailure,
-  messageLink,
-  reasonText,
-  searchLink,
-  stateBadge,
-  stateLabel,
-  stateNames,
-} from '../ui/messages.ts'
+import { tag, type Content } from '../ui/elements.ts'
+import { filterForm, noMatch, selectionFacts } from '../ui/filters.ts'
+import { lastFailure, messageLink, reasonText, searchLink, stateBadge, stateLabel } from '../ui/messages.ts'
 import { requestedPage, workOf, type View, type Visit } from '../visit.ts'
 
+const filters = [
+  'axis',
+  'state',
+  'group',
+  'contract',
+  'tenant',
+  'key',
+  'message',
+  'why',
+  'error',
+  'encryption-key',
+  'from',
+  'before',
+] as const
 const dimensions = ['state', 'group', 'contract', 'tenant'] as const
 
 /** Lists a selection. It is counted only on request, since that reads all its messages. */
@@ -39,30 +46,39 @@ export async function messagesPage(visit: Visit): Promise<View> {
         countLinks(found, by, selection),
       ),
   ])
+  const nearby =
+    items.length === 0 && next === undefined
+      ? await visit.read(findNearby(work, selection)).catch(() => [])
+      : []
   const narrow = (field: 'group' | 'tenant', value: string | undefined): Content =>
     value && link(selectionUrl('messages', { ...selection, [field]: value }), value)
   return {
     heading: 'Messages',
-    tools: items.length > 0 && selectionActions(visit, selection),
+    tools: items[0] && selectionActions(visit, selection, items[0]),
     content: [
       card(
         'Selection',
-        filterForm(selection),
+        filterForm(visit, filters),
         buttons('Count by', choices(visit, 'by', by, dimensions)),
         counts,
       ),
       card(
         selection.state === 'succeeded' ? 'Newest first' : 'Oldest first',
-        table(items, 'No message matches. The filters compare whole values, including spaces.', {
-          Message: ({ message }) => messageLink(message),
-          State: ({ message, reason }) => [stateBadge(message), reasonText(reason)],
-          Group: ({ message }) => narrow('group', message.group),
-          Tenant: ({ message }) => narrow('tenant', message.tenantId),
-          'Ordering key': ({ message }) => searchLink(message.orderingKey),
-          'Last failure': ({ message }) => lastFailure(message),
-          Stored: ({ message }) => relativeTime(message.createdAt, visit),
-          Action: (item) => buttons(...messageActions(visit, item)),
-        }),
+        table(
+          items,
+          noMatch(next, 'No message matches. The filters compare whole values, including spaces.'),
+          {
+            Message: ({ message }) => messageLink(message),
+            State: ({ message, reason }) => [stateBadge(message, reason), reasonText(reason)],
+            Group: ({ message }) => narrow('group', message.group),
+            Tenant: ({ message }) => narrow('tenant', message.tenantId),
+            'Ordering key': ({ message }) => searchLink(message.orderingKey),
+            'Last failure': ({ message }) => lastFailure(message),
+            Stored: ({ message }) => relativeTime(message.createdAt, visit),
+            Action: (item) => buttons(...messageActions(visit, item)),
+          },
+        ),
+        nearby.map(nearbyLink),
         pager(visit, next),
       ),
     ],
@@ -87,43 +103,9 @@ function countLinks(
   ]
 }
 
-function filterForm({ axis, state, group, contract, tenant, orderingKey }: MessageSelection): Content {
-  const input = (label: string, name: string, value: string | undefined): Content =>
-    tag('label', label, element('input', { name, value }))
-  return element(
-    'form.filters',
-    {},
-    element('input', { type: 'hidden', name: 'page', value: 'messages' }),
-    tag(
-      'label',
-      'Store',
-      element(
-        'select',
-        { name: 'axis' },
-        ['inbox', 'outbox'].map((one) => element('option', { selected: one === axis }, one)),
-      ),
-    ),
-    tag(
-      'label',
-      'State',
-      element(
-        'select',
-        { name: 'state' },
-        [undefined, ...stateNames].map((one) =>
-          element('option', { value: one ?? '', selected: one === state }, stateLabel(one)),
-        ),
-      ),
-    ),
-    input('Group', 'group', group),
-    input('Contract', 'contract', contract),
-    tenant === ''
-      ? tag(
-          'label',
-          'Without a tenant',
-          element('input', { type: 'checkbox', name: 'no-tenant', checked: true }),
-        )
-      : input('Tenant', 'tenant', tenant),
-    input('Ordering key', 'key', orderingKey),
-    tag('button', 'Filter'),
+function nearbyLink(selection: MessageSelection): Content {
+  const parts = Object.entries(selectionFacts(selection)).flatMap(([label, value]) =>
+    value === undefined ? [] : `${label}: ${value}`,
   )
+  return tag('p', 'This has matches: ', link(selectionUrl('messages', selection), parts.join(' · ')))
 }

@@ -71,7 +71,15 @@ function firstStalls(stalls: readonly Stall[], visit: Visit): Content {
 
 /** The counts of a store, each leading to its list. */
 export function storeCounts({ work }: Service, axis: 'inbox' | 'outbox', overview: Overview): Content {
-  const { awaiting, leased, retryScheduled, oldestDueAgeMs, parked, keysBlocked } = overview[axis]
+  const {
+    awaiting,
+    leased,
+    retryScheduled,
+    oldestDueAgeMs,
+    parked,
+    cancelled = 0,
+    keysBlocked,
+  } = overview[axis]
   const listed = (label: string, value: number | string, state?: MessageSelection['state']): Content =>
     work === undefined
       ? stat(label, value)
@@ -82,7 +90,9 @@ export function storeCounts({ work }: Service, axis: 'inbox' | 'outbox', overvie
     listed('Running', leased, 'leased'),
     listed('Retrying', retryScheduled, 'retryScheduled'),
     listed('Oldest due', oldestDueAgeMs === undefined ? '–' : formatDuration(oldestDueAgeMs)),
-    stat('Dead letters', parked, urlOf('dead-letters')),
+    stat('Dead letters', parked - cancelled, urlOf('dead-letters')),
+    cancelled > 0 &&
+      linkedStat('Cancelled', cancelled, urlOf('messages', { axis, state: 'parked', why: 'cancelled' })),
     stat('Blocked keys', keysBlocked, urlOf('blocked-keys')),
   )
 }

@@ -17,7 +17,7 @@ export async function readPayload({
   const id = query.get('id') ?? ''
   const payload = await read(operations.payload(axis, id))
   if (payload === undefined)
-    throw new HttpError(404, 'This payload does not exist. Retention may have deleted it.')
+    throw new HttpError(404, 'This payload does not exist. Retention or an erasure may have deleted it.')
   return { ...payload, axis, id }
 }
 

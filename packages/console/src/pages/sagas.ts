@@ -1,6 +1,7 @@
 import { sagaStatuses } from '@litebus/core/internal'
 import type { SagaSummary } from '@litebus/operations'
 import { offer } from '../actions/links.ts'
+import { readSelection } from '../actions/selection.ts'
 import { HttpError } from '../http/errors.ts'
 import {
   badge,
@@ -18,6 +19,7 @@ import {
   urlOf,
 } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
+import { foldedFilters } from '../ui/filters.ts'
 import { messageLink, messageTable, searchLink } from '../ui/messages.ts'
 import { refreshMs, requestedPage, workOf, type View, type Visit } from '../visit.ts'
 import { bodyCard } from './payload.ts'
@@ -35,11 +37,20 @@ const statusBadge = ({ status }: SagaSummary): Content => badge(statuses[status]
 export async function sagasPage(visit: Visit): Promise<View> {
   const { query, read } = visit
   const key = query.get('q') || undefined
+  const { tenant, encryptionKey } = readSelection(query)
   const status =
-    sagaStatuses.find((one) => one === query.get('status')) ?? (key === undefined ? 'running' : undefined)
+    sagaStatuses.find((one) => one === query.get('status')) ??
+    ((key ?? encryptionKey) === undefined ? 'running' : undefined)
   const show = query.get('show') === 'stuck' ? 'stuck' : 'all'
   const page = await read(
-    workOf(visit).sagas({ ...requestedPage(visit), key, status, stuck: show === 'stuck' }),
+    workOf(visit).sagas({
+      ...requestedPage(visit),
+      key,
+      tenant,
+      encryptionKey,
+      status,
+      stuck: show === 'stuck',
+    }),
   )
   return {
     heading: 'Sagas',
@@ -51,11 +62,12 @@ export async function sagasPage(visit: Visit): Promise<View> {
     content: card(
       'Instances',
       searchForm('sagas', 'Business key', key),
+      foldedFilters(visit, ['tenant', 'encryption-key']),
       table(page.items, 'No instance matches.', {
         Key: (one) =>
           link(urlOf('saga', { saga: one.saga, key: one.key, tenant: one.tenant }), tag('code', one.key)),
         Saga: ({ saga }) => saga,
-        Tenant: ({ tenant }) => tenant,
+        Tenant: (one) => one.tenant,
         Status: statusBadge,
         'Pending jobs': ({ pendingJobs }) => pendingJobs,
         'Last step': ({ steps }) => [steps.at(-1)?.name, detail(relativeTime(steps.at(-1)?.at, visit))],

@@ -1,5 +1,6 @@
 import type { Page, PendingTimer, Schedule, ScheduleOverview, ScheduleState } from '@litebus/operations'
 import { offer } from '../actions/links.ts'
+import { readSelection } from '../actions/selection.ts'
 import {
   badge,
   buttons,
@@ -14,10 +15,12 @@ import {
   type Tone,
 } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
+import { foldedFilters, isFiltered, noMatch } from '../ui/filters.ts'
 import { formatTime } from '../ui/format.ts'
 import { lastFailure, reasonText, stateBadge } from '../ui/messages.ts'
 import { refreshMs, requestedPage, slicePage, type View, type Visit } from '../visit.ts'
 
+const filters = ['contract', 'tenant', 'encryption-key', 'from', 'before'] as const
 const cursor = 'schedules-after'
 
 const states: Record<ScheduleState, { tone: Tone; label: string; text?: string }> = {
@@ -31,8 +34,12 @@ const states: Record<ScheduleState, { tone: Tone; label: string; text?: string }
 export async function schedulesPage(visit: Visit): Promise<View> {
   const { operations, query, read } = visit
   const key = query.get('q') || undefined
+  const { contract, tenant, encryptionKey, from, before } = readSelection(query)
   const [schedules, timers] = await read(
-    Promise.all([readSchedules(visit), operations.timers({ ...requestedPage(visit), key })]),
+    Promise.all([
+      readSchedules(visit),
+      operations.timers({ ...requestedPage(visit), key, contract, tenant, encryptionKey, from, before }),
+    ]),
   )
   return {
     heading: 'Schedules and timers',
@@ -58,7 +65,7 @@ export async function schedulesPage(visit: Visit): Promise<View> {
                 last.message.contractName,
               ),
               ' ',
-              stateBadge(last.message),
+              stateBadge(last.message, last.reason),
               reasonText(last.reason),
               lastFailure(last.message),
             ],
@@ -71,10 +78,15 @@ export async function schedulesPage(visit: Visit): Promise<View> {
       card(
         'Pending timers',
         searchForm('schedules', 'Timer key', key),
+        foldedFilters(visit, filters),
         timerTable(
           visit,
           timers.items,
-          key === undefined ? 'No pending timers.' : 'No pending timer has this key.',
+          isFiltered(visit, filters)
+            ? noMatch(timers.next, 'No pending timer matches.')
+            : key === undefined
+              ? 'No pending timers.'
+              : 'No pending timer has this key.',
         ),
         key !== undefined && link(urlOf('search', { q: key }), 'Find the messages of its fired timers'),
         pager(visit, timers.next),
@@ -96,6 +108,7 @@ export function timerTable(visit: Visit, timers: readonly PendingTimer[], whenEm
     Contract: ({ contractName }) => contractName,
     Tenant: ({ tenantId }) => tenantId,
     Due: ({ dueAt }) => [relativeTime(dueAt, visit), detail(formatTime(dueAt))],
+    'Encryption key': ({ encryptionKey }) => encryptionKey,
     Repeats: ({ recurrence }) => recurrence !== undefined && tag('code', recurrence),
     Action: ({ contractName: contract, key, tenantId: tenant }) =>
       buttons(

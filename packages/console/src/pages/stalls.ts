@@ -48,12 +48,14 @@ export function stallNotice(stall: Stall, visit: Visit): Content {
   )
 }
 
-function nextSteps({ cause, message }: Stall, visit: Visit): Content[] {
+function nextSteps({ cause, message, encryptionKey }: Stall, visit: Visit): Content[] {
   if (message === undefined) return [button(urlOf('schedules'), 'Show schedules and timers')]
   const { axis, id, group, contractName: contract } = message
   return [
     button(urlOf('message', { axis, id }), 'Show the message'),
     button(selectionUrl('messages', { axis, group, contract }), 'Show all of its contract'),
+    encryptionKey !== undefined &&
+      button(selectionUrl('messages', { axis, encryptionKey }), 'Show all that need the key'),
     cause === 'blocked' && button(urlOf('blocked-keys'), 'Show blocked keys'),
     cause === 'limited' &&
       button(selectionUrl('messages', { axis, group, state: 'leased' }), 'Show running messages'),

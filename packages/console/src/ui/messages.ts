@@ -1,4 +1,4 @@
-import type { MessageSummary, WaitReason } from '@litebus/operations'
+import { whyOf, type MessageSummary, type WaitReason } from '@litebus/operations'
 import type { Visit } from '../visit.ts'
 import { actionLink, badge, detail, link, relativeTime, table, urlOf, type Tone } from './components.ts'
 import { tag, type Content } from './elements.ts'
@@ -8,7 +8,7 @@ const states: Record<MessageSummary['state'], [Tone, string]> = {
   leased: ['info', 'Running'],
   retryScheduled: ['warning', 'Retrying'],
   parked: ['bad', 'Dead letter'],
-  succeeded: ['good', 'Completed'],
+  succeeded: ['good', 'Succeeded'],
 }
 
 export const stateNames = Object.keys(states) as readonly MessageSummary['state'][]
@@ -31,7 +31,12 @@ export function reasonText(reason: WaitReason | undefined): Content {
   ]
 }
 
-export function stateBadge({ state, axis }: MessageSummary): Content {
+/** A worker leases several messages at once, so only the reason tells whether one has started. */
+export function stateBadge(message: MessageSummary, reason?: WaitReason): Content {
+  const { state, axis } = message
+  if (whyOf(message) === 'cancelled') return badge('info', 'Cancelled')
+  if (state === 'leased' && reason?.runsOn?.since === undefined)
+    return badge('info', reason?.code === 'behind' ? 'Waiting' : 'Leased')
   return state === 'succeeded' && axis === 'outbox' ? badge('good', 'Published') : badge(...states[state])
 }
 
@@ -74,7 +79,7 @@ export function redriveLink(
 export function messageTable(visit: Visit, messages: readonly MessageSummary[], whenEmpty: string): Content {
   return table(messages, whenEmpty, {
     Message: messageLink,
-    State: stateBadge,
+    State: (message) => stateBadge(message),
     Store: ({ axis, group }) => [axis, group !== 'default' && detail(group)],
     'Ordering key': ({ orderingKey }) => searchLink(orderingKey),
     'Correlation id': ({ correlationId }) => searchLink(correlationId),

@@ -69,7 +69,8 @@ small.bad, small.warning { color: var(--tone) }
 .buttons { display: flex; flex-wrap: wrap; align-items: baseline; gap: 6px 10px }
 .filters { display: grid; grid-template-columns: repeat(auto-fit, minmax(130px, 1fr)); align-items: end; gap: 8px }
 .filters label { display: grid; gap: 2px; color: var(--muted) }
-.filters label:has([name=state]) { grid-column: span 2 }
+.filters label:has([name=state], [type=datetime-local]) { grid-column: span 2 }
+details .filters { margin-top: 8px }
 progress { width: 100%; accent-color: var(--info) }
 
 .card, .notice { display: grid; grid-template-columns: minmax(0, 1fr); align-content: start; border-radius: 10px }
@@ -128,8 +129,16 @@ svg rect:hover { opacity: .25 }
 
 @media (max-width: 860px) {
   header .search { order: 1; width: 100% }
-  nav { display: grid; grid-template-columns: repeat(3, 1fr); gap: 0; width: 100%; text-align: center }
-  .live { margin: 0 0 6px auto }
+  header .bar + .bar { flex-wrap: nowrap; gap: 12px; padding-top: 6px }
+  nav, header .buttons { flex-wrap: nowrap; column-gap: 16px; overflow-x: auto }
+  header .buttons { column-gap: 6px }
+  nav a[aria-current], header .button[aria-current] { scroll-initial-target: nearest }
+  .live { flex: none }
+  .trail li li { margin-left: 2px; padding-left: 6px }
+  .trail li li::before { width: 8px }
+  .trail li li li li li li li li li li li li { margin-left: 0; padding-left: 0; border: 0 }
+  .trail li li li li li li li li li li li li::before { display: none }
+  .step { min-width: 0 }
   .card, .notice { padding-inline: 14px }
   input:not([type=checkbox]) { font-size: 16px }
   thead, td:has(> :empty) { display: none }

@@ -6,6 +6,10 @@ export interface ErasureSelection {
   readonly orderingKey?: string | undefined
   /** The correlation id. A message without one matches by the id that its sender gave it. */
   readonly correlationId?: string | undefined
+  /** Any of these message ids or senders' ids, at most 1000. */
+  readonly ids?: readonly string[] | undefined
+  /** The encryption key that the content needs. It can be combined only with `tenant`. */
+  readonly encryptionKey?: string | undefined
 }
 
 /** Numbers of rows with content. A kind without rows is absent. */
@@ -30,4 +34,20 @@ export interface ErasureCounts {
 export interface Erasure extends ErasureSelection {
   /** Whether unfinished messages, timers and sagas are cancelled and erased too. @defaultValue false */
   readonly cancelUnfinished?: boolean | undefined
+  /** Whether the copies and follow-ups of the selected messages, and the timers with the key, are erased too. @defaultValue false */
+  readonly followUps?: boolean | undefined
+}
+
+/** Where the messages of a selection lead. */
+export interface ErasureTrail {
+  /** The UUIDs under which they, their copies and their follow-ups are known, including those that are erased already. */
+  readonly ids: ReadonlySet<string>
+  /** The outbox messages among them, except those with the selected key or correlation id. */
+  readonly published: readonly string[]
+}
+
+/** An erasure as a store gets it. */
+export interface TracedErasure extends Erasure {
+  /** The `ids` of its trail, which `followUps` selects. A store records them before it erases. */
+  readonly trail?: ReadonlySet<string> | undefined
 }

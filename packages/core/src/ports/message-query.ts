@@ -78,6 +78,8 @@ export interface StatusCounts {
   readonly retryScheduled: number
   /** Dead letters. */
   readonly parked: number
+  /** Those of `parked` that an operator has cancelled; absent if there are none. */
+  readonly cancelled?: number
   /** Age of the oldest due message in milliseconds, except those of blocked keys; absent when none is due. */
   readonly oldestDueAgeMs?: number
   /** Ordering keys with a dead letter; processors set to `skip` still process these keys. */

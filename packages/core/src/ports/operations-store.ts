@@ -39,6 +39,8 @@ export interface PendingTimer {
   readonly dueAt: Date
   /** For a recurring timer: its interval, or its cron expression and time zone. */
   readonly recurrence?: string
+  /** The encryption key of its payload. */
+  readonly encryptionKey?: string
 }
 
 /** One redrive or purge. */
@@ -83,6 +85,8 @@ export interface GroupBacklog {
 export interface OperationsStore {
   /** Browsing, actions and history. */
   readonly work?: WorkStore
+  /** Whether timers name their `encryptionKey`, and sagas can be listed by it. @defaultValue false */
+  readonly listsByEncryptionKey?: boolean
   /** The name of the database schema, if the storage has one. */
   schemaName?(): string
   /** Messages of which one of the fields equals the text, newest first. */

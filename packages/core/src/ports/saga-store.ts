@@ -56,6 +56,8 @@ export interface SagaFilter {
   readonly tenant?: string | undefined
   /** Their status. */
   readonly status?: SagaStatus | undefined
+  /** An encryption key that their state or their kept messages need. */
+  readonly encryptionKey?: string | undefined
 }
 
 /** The instances of a service's sagas. */

@@ -1,12 +1,12 @@
 import type { Axis, MessageState } from '../api/messages/message-state.ts'
-import type { Erasure, ErasureCounts, ErasureSelection } from './erasure.ts'
+import type { ErasureCounts, ErasureSelection, ErasureTrail, TracedErasure } from './erasure.ts'
 import type { FailureRecord } from './lease.ts'
 import type { Listed, ListPosition, ListRange } from './list-range.ts'
 import type { MessageSummary } from './message-summary.ts'
 import type { SagaKey } from './saga-store.ts'
 import type { TimerKey } from './timer-store.ts'
 
-/** Selects messages. All given fields must match. */
+/** Selects messages. All given fields must match. A store may ignore `from`, `before` and `encryptionKey`: its caller checks them. */
 export interface WorkFilter {
   /** Their state. @defaultValue with `ids`, any; otherwise all except `succeeded` and `parked` */
   readonly state?: MessageState | undefined
@@ -20,6 +20,12 @@ export interface WorkFilter {
   readonly tenant?: string | undefined
   /** Their ordering key. */
   readonly orderingKey?: string | undefined
+  /** Stored at or after this time. A dead letter goes by the time when it became one. */
+  readonly from?: Date | undefined
+  /** The same, before this time. */
+  readonly before?: Date | undefined
+  /** An encryption key that they need. */
+  readonly encryptionKey?: string | undefined
 }
 
 /** A message with the facts that decide whether it can run. */
@@ -38,6 +44,8 @@ export interface WorkItem {
   readonly isSetAside?: boolean | undefined
   /** The encryption key of its payload. */
   readonly keyId?: string | undefined
+  /** For the report of a job or a failure, the encryption key of its result or error text. */
+  readonly outcomeKeyId?: string | undefined
 }
 
 /** The number of messages that have one state, group, contract or tenant. */
@@ -114,6 +122,8 @@ export interface ActionNote {
   readonly reason: string
   /** What was selected, in words. */
   readonly subject: string
+  /** A UUID that the batches of one action share. */
+  readonly actionId?: string | undefined
 }
 
 /** An audited change. */
@@ -126,6 +136,8 @@ export interface ActionRecord extends ActionNote {
   readonly axis: Axis
   /** The messages that it changed. */
   readonly messageIds: readonly string[]
+  /** For a whole action, the number of its messages, of which `messageIds` has at most 1000. */
+  readonly count?: number
 }
 
 /** Stored content that needs one encryption key. */
@@ -173,11 +185,20 @@ export interface WorkStore {
   /** Atomically makes and audits a change. Returns false if its object does not exist. */
   changeService(change: ServiceChange, note: ActionNote): Promise<boolean>
   /** Counts the selected rows that have content. */
-  countErasable(selection: ErasureSelection): Promise<ErasureCounts>
+  countErasable(selection: TracedErasure): Promise<ErasureCounts>
+  /**
+   * Follows a selection within its tenant, starting also from what its earlier erasures have recorded. Undefined beyond
+   * `maxIds`. A store without this method erases only by tenant, ordering key and correlation id.
+   */
+  trailOf?(selection: ErasureSelection, maxIds: number): Promise<ErasureTrail | undefined>
+  /** The columns with content of which the server keeps samples that an erasure cannot remove. @defaultValue none */
+  sampledColumns?(): Promise<readonly string[]>
   /** Audits an erasure, then removes content in audited batches. Messages keep their identities, with an empty digest. */
-  erase(erasure: Erasure, note: ActionNote): Promise<ErasureCounts>
+  erase(erasure: TracedErasure, note: ActionNote): Promise<ErasureCounts>
   /** The audited changes, newest first; with an id, those of that message. */
   actions(messageId: string | undefined, range: ListRange): Promise<readonly Listed<ActionRecord>[]>
+  /** Like `actions`, with one record for all batches of an `actionId`. @defaultValue `actions` */
+  wholeActions?(range: ListRange): Promise<readonly Listed<ActionRecord>[]>
   /** Reads all stored content. A key and place can occur several times. */
   keyUses(): AsyncIterable<KeyUse> | Iterable<KeyUse>
   /** The body of a message before its first correction. It is deleted with the payload. */
@@ -191,6 +212,6 @@ export interface WorkStore {
   ): Promise<readonly HistoryPoint[]>
   /** Successes per minute by group, over the last five minutes that have been counted. */
   throughput(axis: Axis): Promise<readonly WorkCount[]>
-  /** Former dead letters, the last removed first; with an id, those of that message. */
+  /** Former dead letters, the last removed first, without cancelled messages; with an id, all of that message. */
   pastFailures(axis: Axis, id: string | undefined, range: ListRange): Promise<readonly Listed<PastFailure>[]>
 }

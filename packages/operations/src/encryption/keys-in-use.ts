@@ -1,4 +1,5 @@
-import type { KeyUse, WorkStore } from '@litebus/core/adapter'
+import { InvalidOperationError } from '@litebus/core'
+import type { OperationsStore, KeyUse, WorkStore } from '@litebus/core/adapter'
 
 /** How much stored content needs one encryption key. */
 export interface KeyInUse extends Readonly<Record<KeyUse['place'], number>> {
@@ -17,4 +18,15 @@ export async function keysInUse(work: WorkStore): Promise<readonly KeyInUse[]> {
   return [...sums]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([keyId, sum]) => ({ ...(keyId !== '' && { keyId }), ...sum }))
+}
+
+/** An older storage would list all sagas, and no timers. */
+export function assertListsByKey(
+  store: OperationsStore,
+  request: { readonly encryptionKey?: string | undefined },
+): void {
+  if (request.encryptionKey !== undefined && store.listsByEncryptionKey !== true)
+    throw new InvalidOperationError(
+      'expected a storage that lists by encryption key, found an older one: update it',
+    )
 }

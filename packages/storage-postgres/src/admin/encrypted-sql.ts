@@ -28,5 +28,16 @@ export function keyOfOutcome(axis: AxisNames): string {
   return `(select ${keyOfText('o.text')}
     from substring(m.body for ${reportLineBytes}) line,
       ${membersOf(axis, "case when position(decode('00', 'hex') in line) = 0 then convert_from(line, 'LATIN1') end")} report,
-      ltrim(coalesce(report ->> 'result', ${membersOf(axis, "report ->> 'failure'")} ->> 'text'), '"') o(text))`
+      ltrim(coalesce(report ->> 'result', ${membersOf(axis, "report ->> 'failure'")} ->> 'text'), '"') o(text)
+    where m.contract_name ~ ${literal(reportPattern)})`
+}
+
+/** True for a message `m` that needs a key. */
+export function needsKey(axis: AxisNames, key: string): string {
+  return `coalesce(${keyOfMessage} = ${key} or ${keyOfOutcome(axis)} = ${key}, false)`
+}
+
+/** The same for an instance of a saga. */
+export function sagaNeedsKey(row: string, key: string): string {
+  return `(${keyOfBytes(`${row}.body`)} = ${key} or ${key} in (select json_array_elements_text(${row}.progress -> 'keptKeys')))`
 }

@@ -1,6 +1,7 @@
 import type { StatusCounts } from '@litebus/core'
+import { cancelledByOperator } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
-import type { AxisNames } from '../schema/names.ts'
+import { literal, type AxisNames } from '../schema/names.ts'
 import { hasLane } from '../schema/current/function-parts.ts'
 
 /** How long all instances share the statistics that one of them computed. */
@@ -14,7 +15,7 @@ const now = '(select clock_timestamp())'
 
 /**
  * Counts for gauges, in bounded time however long the queue is. One instance computes them and caches the result in the
- * sleeper table for the others; undefined until the first result is cached.
+ * sleeper table for the others; undefined until the first result is cached. Cancelled messages are left out.
  */
 export async function queueStatistics(
   database: Database,
@@ -83,7 +84,8 @@ async function count(
         min(h.seq) filter (where h.due_at is null and h.lease_expires_at is null) as first,
         max(h.seq) as last
       from head h),
-    letters as (select case when x.blocks then x.lane end as lane from ${dead} x limit ${head}),
+    letters as (select case when x.blocks then x.lane end as lane from ${dead} x
+      where x.code <> ${literal(cancelledByOperator.code)} limit ${head}),
     lanes as (select l.lane, count(*) as n from letters l group by l.lane),
     parked as (select coalesce(sum(k.n::integer), 0) as n, count(k.lane) as keys from lanes k)
     select (case when c.n > ${String(exact)} then greatest(c.n, ${sizeOf(queue)}) else c.n end)::bigint::text,

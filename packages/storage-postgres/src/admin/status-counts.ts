@@ -1,4 +1,5 @@
 import type { StatusCounts } from '@litebus/core'
+import { cancelledByOperator } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
 import type { AxisNames } from '../schema/names.ts'
 import { isLeased } from './filter-sql.ts'
@@ -21,16 +22,18 @@ export async function statusCounts(
     select c.awaiting::text, c.leased::text, c.retried::text,
       (select count(*) from ${axis.dead})::text, (select count(*) from blocked)::text,
       (date_part('epoch', clock_timestamp() - least(case when c.due <= clock_timestamp() then c.due end,
-        (select m.created_at from ${axis.message} m where m.seq = c.first))) * 1000)::text
+        (select m.created_at from ${axis.message} m where m.seq = c.first))) * 1000)::text,
+      (select nullif(count(*), 0) from ${axis.dead} x where x.code = $2::text)::text
     from counted c`,
-    [includeBlocked],
+    [includeBlocked, cancelledByOperator.code],
   )
-  const [awaiting, leased, retryScheduled, parked, keysBlocked, age] = row ?? []
+  const [awaiting, leased, retryScheduled, parked, keysBlocked, age, cancelled] = row ?? []
   return {
     awaiting: Number(awaiting ?? 0),
     leased: Number(leased ?? 0),
     retryScheduled: Number(retryScheduled ?? 0),
     parked: Number(parked ?? 0),
+    ...(cancelled != null && { cancelled: Number(cancelled) }),
     keysBlocked: Number(keysBlocked ?? 0),
     ...(age == null ? undefined : { oldestDueAgeMs: Math.max(0, Number(age)) }),
   }

@@ -1,17 +1,19 @@
-import type { ActionRecord, Erasure, ErasureCounts, WorkStore } from '@litebus/core/adapter'
+import type { ErasureCounts, TracedErasure, WorkStore } from '@litebus/core/adapter'
 import { countKinds } from '@litebus/core/internal'
 import type { Row, Run } from '../database/database.ts'
+import { audit } from '../operations/action-log.ts'
+import { sampledColumns } from '../schema/current/content-statistics.ts'
 import type { Names } from '../schema/names.ts'
 import { failureSource, messageSource } from './messages.ts'
 import { sagaSource } from './sagas.ts'
 import { candidatesOf, type Found, type Source } from './source.ts'
 import { timerSources } from './timers.ts'
+import { nameOf, trailOf } from './trail.ts'
 
 interface Parts {
   readonly names: Names
   readonly read: Run
   readonly write: <T>(work: (run: Run) => Promise<T>) => Promise<T>
-  readonly audit: (run: Run, record: Omit<ActionRecord, 'at'>) => Promise<unknown>
 }
 
 /** Creates the erasure. It reads the tables in the order in which content moves through them. */
@@ -19,14 +21,13 @@ export function createErasure({
   names,
   read,
   write,
-  audit,
-}: Parts): Pick<WorkStore, 'countErasable' | 'erase'> {
+}: Parts): Pick<WorkStore, 'countErasable' | 'erase' | 'trailOf' | 'sampledColumns'> {
   const scan = async (
-    erasure: Erasure,
+    erasure: TracedErasure,
     visit: (source: Source, keys: readonly Row[]) => Promise<readonly Found[]>,
   ): Promise<ErasureCounts> => {
     const ofAxes = [names.inbox, names.outbox].flatMap((axis) => [
-      failureSource(axis),
+      ...(erasure.encryptionKey === undefined ? [failureSource(axis)] : []),
       messageSource(axis, erasure),
     ])
     let counts: ErasureCounts = {}
@@ -39,14 +40,21 @@ export function createErasure({
   }
   return {
     countErasable: (selection) => scan(selection, (source, keys) => source.find(read, keys)),
+    trailOf: (selection, maxIds) => trailOf(read, names, selection, maxIds),
+    sampledColumns: async () =>
+      (await read(`select s.relation::text || '.' || s.attname from (${sampledColumns(names)}) s`, [])).map(
+        ([name]) => String(name),
+      ),
     async erase(erasure, note) {
-      const entry = { ...note, action: 'erase' } as const
-      await write((run) => audit(run, { ...entry, axis: 'inbox', messageIds: [] }))
+      const entry = { ...note, action: 'erase', erasure: nameOf(erasure) } as const
+      await write((run) =>
+        audit(run, names, { ...entry, axis: 'inbox', messageIds: [], trail: [...(erasure.trail ?? [])] }),
+      )
       return scan(erasure, (source, keys) =>
         write(async (run) => {
           const rows = await source.erase(run, keys)
           const messageIds = rows.flatMap(({ kind, id = [] }) => (kind === 'remnants' ? [] : id))
-          if (messageIds.length > 0) await audit(run, { ...entry, axis: source.axis, messageIds })
+          if (messageIds.length > 0) await audit(run, names, { ...entry, axis: source.axis, messageIds })
           return rows
         }),
       )

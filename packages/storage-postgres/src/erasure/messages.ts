@@ -1,4 +1,4 @@
-import type { Erasure } from '@litebus/core/adapter'
+import type { ErasureSelection, TracedErasure } from '@litebus/core/adapter'
 import {
   erases,
   failurePrefix,
@@ -7,6 +7,8 @@ import {
   unreadableContract,
   type ErasureKind,
 } from '@litebus/core/internal'
+import { keyOfMessage, needsKey } from '../admin/encrypted-sql.ts'
+import { plainArray } from '../database/array-literal.ts'
 import type { Row, Run } from '../database/database.ts'
 import { decodeMetadataIfAny } from '../database/metadata.ts'
 import { lockRows } from '../operations/change-messages.ts'
@@ -19,27 +21,34 @@ import { bindTo, equals, hasKey, type Bind, type Found, type Source } from './so
 const isUnreadable = `m.contract_name = ${literal(unreadableContract.name)} and m.body is not null`
 
 /** The messages of an axis. An erased one is a done row without payload, which neither redrive nor replay takes. */
-export function messageSource(names: AxisNames, erasure: Erasure): Source {
+export function messageSource(names: AxisNames, erasure: TracedErasure): Source {
   const { axis, message, queue, dead, done } = names
-  const isCandidate = (bind: Bind): string => `(${isUnreadable} or ${isSelected(names, erasure, bind)})`
+  const trail = erasure.followUps === true ? erasure.trail : undefined
+  const mayFollow = (bind: Bind): string =>
+    `m.body is not null and ${equals('m.tenant', erasure.tenant, bind)}`
+  const isCandidate = (bind: Bind): string =>
+    `(${isUnreadable} or ${isSelected(names, erasure, bind)} or m.id = any (${bind(plainArray([...(trail ?? [])]), 'uuid[]')}) and ${mayFollow(bind)})`
   const find = async (run: Run, keys: readonly Row[]): Promise<(Found & { readonly place: Row })[]> => {
     const values = [keys.map(([seq]) => seq)]
+    const bind = bindTo(values)
     const rows = await run(
       `select case when q.seq is not null then 'unfinishedMessages' when x.seq is not null then 'deadLetters'
           when m.body is null then 'remnants' else 'finishedMessages' end, m.id::text,
-        case when ${isUnreadable} then coalesce(m.metadata, '{}') end, m.seq::text, coalesce(q.lane, x.lane)
+        case when ${isUnreadable} then coalesce(m.metadata, '{}') end, m.seq::text, coalesce(q.lane, x.lane),
+        (${isSelected(names, erasure, bind)})::text, (${mayFollow(bind)})::text, ${keyOfMessage}
       from ${message} m left join ${queue} q on q.seq = m.seq and q.seq = any ($1::bigint[])
         left join ${dead} x on x.seq = m.seq and x.seq = any ($1::bigint[])
-      where m.seq = any ($1::bigint[]) and ${isCandidate(bindTo(values))} order by m.seq`,
+      where m.seq = any ($1::bigint[]) order by m.seq`,
       values,
     )
     return rows
-      .filter(
-        ([, id, metadata]) =>
-          metadata == null ||
-          isSelectedDelivery(erasure, { ...decodeMetadataIfAny(metadata), id: String(id) }),
-      )
-      .map(([kind, id, , ...place]) => ({ kind: kind as ErasureKind, id: String(id), place }))
+      .filter(([, id, metadata, , , matches, isInScope, keyId]) => {
+        if (isInScope === 'true' && trail?.has(String(id)) === true) return true
+        return metadata == null
+          ? matches === 'true'
+          : isSelectedDelivery(erasure, { ...decodeMetadataIfAny(metadata), id: String(id), keyIds: [keyId] })
+      })
+      .map((row) => ({ kind: row[0] as ErasureKind, id: String(row[1]), place: row.slice(3, 5) }))
   }
   return {
     table: message,
@@ -97,13 +106,21 @@ export function failureSource(names: AxisNames): Source {
   }
 }
 
-/** A digest of 32 bytes is not keyed. The retention of schema version 3 also leaves original bodies and results. */
-function isSelected(axis: AxisNames, { tenant, orderingKey, correlationId }: Erasure, bind: Bind): string {
+/** True for a selected message `m`, or a remnant. A digest of 32 bytes is not keyed. The retention of schema version 3 also leaves original bodies and results. */
+export function isSelected(axis: AxisNames, selection: ErasureSelection, bind: Bind): string {
+  const { tenant, orderingKey, correlationId, ids, encryptionKey } = selection
+  if (encryptionKey !== undefined)
+    return `${equals('m.tenant', tenant, bind)} and ${needsKey(axis, bind(encryptionKey))}`
   return `${equals('m.tenant', tenant, bind)} and case when m.body is null
     then m.body_digest <> '' and (octet_length(m.body_digest) = 32 or strpos(m.trace, '"baggage"') > 0 or m.original_body is not null
       or (select d.result is not null from ${axis.done} d where d.seq = m.seq))
     else ${orderingKey === undefined ? 'true' : hasOrderingKey(bind(orderingKey))}
+      and ${ids === undefined ? 'true' : hasOwnId(bind(plainArray(ids), 'text[]'))}
       and ${correlationId === undefined ? 'true' : hasCorrelation(axis, correlationId, bind)} end`
+}
+
+function hasOwnId(ids: string): string {
+  return `(m.id::text = any (${ids}) or m.source_id = any (${ids}))`
 }
 
 /** The report of a failure or a job has the key of the copied message in its first line. */

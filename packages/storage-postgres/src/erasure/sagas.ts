@@ -1,27 +1,28 @@
-import type { Erasure } from '@litebus/core/adapter'
+import type { TracedErasure } from '@litebus/core/adapter'
 import { erasedSaga, erases } from '@litebus/core/internal'
+import { keyOfBytes, sagaNeedsKey } from '../admin/encrypted-sql.ts'
 import type { Row, Run } from '../database/database.ts'
 import { endSagaSql, recordOf } from '../sagas/saga-store.ts'
 import { sagaJson } from '../schema/current/sagas.ts'
 import type { Names } from '../schema/names.ts'
-import { equals, type Source } from './source.ts'
+import { equals, mentionsTrail, type Source } from './source.ts'
 
 const isInstance = 's.key = $1::text and s.saga = $2::text and s.tenant = $3::text'
 
 /** The instances of sagas, one at a time, since a step can hold their lock. */
-export function sagaSource(names: Names, erasure: Erasure): Source {
+export function sagaSource(names: Names, erasure: TracedErasure): Source {
   const { saga, sagaJob } = names
-  const { tenant, orderingKey, correlationId } = erasure
+  const { tenant, orderingKey, correlationId, ids, encryptionKey } = erasure
   const find = async (
     run: Run,
     keys: readonly Row[],
     lock = '',
   ): Promise<NonNullable<ReturnType<typeof erasedSaga>>[]> => {
     const rows = await run(
-      `select ${sagaJson({ withBody: false })} from ${saga} s where ${isInstance} and s.body is not null ${lock}`,
+      `select ${sagaJson({ withBody: false })}, ${keyOfBytes('s.body')} from ${saga} s where ${isInstance} and s.body is not null ${lock}`,
       keys.flat(),
     )
-    return rows.flatMap(([json]) => erasedSaga(erasure, recordOf(String(json))) ?? [])
+    return rows.flatMap(([json, keyId]) => erasedSaga(erasure, recordOf(String(json)), keyId) ?? [])
   }
   return {
     table: saga,
@@ -29,9 +30,11 @@ export function sagaSource(names: Names, erasure: Erasure): Source {
     key: { key: 'text', saga: 'text', tenant: 'text' },
     batchSize: 1,
     isCandidate: (bind) =>
-      `m.body is not null and ${equals('m.tenant', tenant, bind)} and ${equals('m.key', orderingKey, bind)}
+      `m.body is not null and ${equals('m.tenant', tenant, bind)} and (${String(ids === undefined)} and ${equals('m.key', orderingKey, bind)}
+      and ${encryptionKey === undefined ? 'true' : sagaNeedsKey('m', bind(encryptionKey))}
       and (${equals('m.correlation_id', correlationId, bind)}
-        or m.status = 'waiting' and strpos(m.progress::text, ${bind(JSON.stringify(correlationId ?? ''))}) > 0)`,
+        or m.status = 'waiting' and strpos(m.progress::text, ${bind(JSON.stringify(correlationId ?? ''))}) > 0)
+      or ${mentionsTrail("m.correlation_id || '\"' || m.progress::text", erasure, bind)})`,
     find,
     async erase(run, keys) {
       if (!(await find(run, keys)).some(({ kind }) => erases(erasure, kind))) return []

@@ -1,9 +1,10 @@
-import type { Axis } from '@litebus/core/adapter'
+import type { Axis, TracedErasure } from '@litebus/core/adapter'
 import type { ErasureKind } from '@litebus/core/internal'
+import { plainArray } from '../database/array-literal.ts'
 import type { Row, Run } from '../database/database.ts'
 
-/** Adds a text parameter, and returns its placeholder. */
-export type Bind = (text: string | null) => string
+/** Adds a parameter, and returns its placeholder. The server hashes an array only if the parameter itself has that type. */
+export type Bind = (text: string | null, type?: 'text[]' | 'uuid[]') => string
 
 /** A row with selected content. */
 export interface Found {
@@ -33,12 +34,18 @@ const pageSize = 10_000
 
 /** Appends parameters to `values`. */
 export function bindTo(values: unknown[]): Bind {
-  return (text) => `$${String(values.push(text))}::text`
+  return (text, type) => `$${String(values.push(text))}::${type ?? 'text'}`
 }
 
 /** A condition that is true without a value. */
 export function equals(column: string, value: string | undefined, bind: Bind): string {
   return value === undefined ? 'true' : `${column} = ${bind(value)}`
+}
+
+/** True if the erasure includes follow-ups, and a JSON text has an id of its trail as a string. */
+export function mentionsTrail(json: string, { followUps, trail }: TracedErasure, bind: Bind): string {
+  if (followUps !== true || trail === undefined) return 'false'
+  return `exists (select from string_to_table(${json}, '"') w where w = any (${bind(plainArray([...trail]), 'text[]')}))`
 }
 
 /** True for the rows `m` whose primary keys are in `$1`, as JSON. */
@@ -49,7 +56,10 @@ export function hasKey(key: Source['key']): string {
 }
 
 /** Reads backwards: new messages cannot prolong the scan, and the first of an ordering key holds back the others to the end. */
-export async function* candidatesOf(read: Run, source: Source): AsyncIterable<readonly Row[]> {
+export async function* candidatesOf(
+  read: Run,
+  source: Pick<Source, 'table' | 'key' | 'batchSize' | 'isCandidate'>,
+): AsyncIterable<readonly Row[]> {
   const { table, key, batchSize } = source
   const each = (suffix: string): string =>
     Object.keys(key)

@@ -1,45 +1,21 @@
-import {
-  isUuid,
-  type ActionRecord,
-  type Axis,
-  type ServiceChange,
-  type WorkStore,
-} from '@litebus/core/adapter'
-import { controlRetentionMs } from '@litebus/core/internal'
+import type { ServiceChange, WorkStore } from '@litebus/core/adapter'
 import type { Run } from '../database/database.ts'
-import { olderThan } from '../database/older-than.ts'
-import { createErasure } from '../erasure/erasure.ts'
 import { endSagaSql } from '../sagas/saga-store.ts'
-import { fromMicros, micros } from '../schema/current/function-parts.ts'
 import type { Names } from '../schema/names.ts'
 import { isPending, isTrigger, standsForTimer } from '../schema/current/timer-tables.ts'
+import { audit } from './action-log.ts'
 import { changedRows, changeMessages } from './change-messages.ts'
 
 /** Runs work in a transaction. */
 export type Write = <T>(work: (run: Run) => Promise<T>) => Promise<T>
 
-/** Creates the changes of operators, and their audit. */
+/** Creates the changes of operators. */
 export function createActions(
   read: Run,
   write: Write,
   names: Names,
-): Pick<
-  WorkStore,
-  'preview' | 'changeMessages' | 'changeService' | 'actions' | 'originalBody' | 'countErasable' | 'erase'
-> {
-  const audit = (
-    run: Run,
-    { action, axis, actor, reason, subject, messageIds }: Omit<ActionRecord, 'at'>,
-  ): ReturnType<Run> =>
-    run(
-      `with expired as (delete from ${names.action} where (at, id) in (
-        select a.at, a.id from ${names.action} a where ${olderThan('a.at', '$7')} limit 100 for update skip locked))
-      insert into ${names.action} (action, axis, actor, reason, subject, message_ids)
-      values ($1::text, $2::text, $3::text, $4::text, $5::text, $6::uuid[])`,
-      [action, axis, actor, reason, subject, messageIds, controlRetentionMs],
-    )
+): Pick<WorkStore, 'preview' | 'changeMessages' | 'changeService' | 'originalBody'> {
   return {
-    ...createErasure({ names, read, write, audit }),
     async preview(change) {
       const { rows, values } =
         'filter' in change ? changedRows(names[change.axis], change) : serviceSql(names, change)
@@ -48,7 +24,7 @@ export function createActions(
     changeMessages: (change, note, range) =>
       write(async (run) => {
         const result = await changeMessages(run, names[change.axis], change, range)
-        if (result.ids.length > 0) await audit(run, { ...change, ...note, messageIds: result.ids })
+        if (result.ids.length > 0) await audit(run, names, { ...change, ...note, messageIds: result.ids })
         return result
       }),
     changeService: (change, note) =>
@@ -58,7 +34,7 @@ export function createActions(
           await run(`select ${names.fn('timer_merge_key')}($1::text, $2::text, $3::text)::text`, values)
         const rows = await run(statement, 'to' in change ? [...values, change.to.toISOString()] : values)
         if (rows.length > 0)
-          await audit(run, {
+          await audit(run, names, {
             ...change,
             ...note,
             axis: 'inbox',
@@ -66,27 +42,6 @@ export function createActions(
           })
         return rows.length > 0
       }),
-    async actions(messageId, { limit, after }) {
-      const rows = await read(
-        `select ${micros('a.at')}::text, a.id::text, a.action, a.axis, a.actor, a.reason, a.subject, to_json(a.message_ids)::text
-        from ${names.action} a where ($1::uuid is null or a.message_ids @> array[$1::uuid])
-          and ($2::bigint is null or (a.at, a.id) < (${fromMicros('$2::bigint')}, $3::uuid))
-        order by a.at desc, a.id desc limit $4::integer`,
-        [messageId ?? null, after?.[0] ?? null, after?.find(isUuid) ?? null, limit],
-      )
-      return rows.map(([at, id, action, axis, actor, reason, subject, ids]) => ({
-        item: {
-          action: action as ActionRecord['action'],
-          at: new Date(Number(at) / 1000),
-          axis: axis as Axis,
-          actor: String(actor),
-          reason: String(reason),
-          subject: String(subject),
-          messageIds: JSON.parse(String(ids)) as string[],
-        },
-        position: [String(at), String(id)],
-      }))
-    },
     async originalBody(axis, id) {
       const [[body] = []] = await read(
         `select encode(m.original_body, 'base64') from ${names[axis].message} m where m.id = $1::uuid and m.body is not null`,

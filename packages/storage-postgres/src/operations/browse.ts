@@ -8,7 +8,7 @@ import { lineOrder, place, tenantOfRow } from '../schema/current/line.ts'
 import { literal, type AxisNames, type Names } from '../schema/names.ts'
 import { joinsOf, listedOf, summaryColumns } from './messages.ts'
 import { isBacklog, isHeld, workSql } from './work-filter.ts'
-import { keyOfMessage } from '../admin/encrypted-sql.ts'
+import { keyOfMessage, keyOfOutcome } from '../admin/encrypted-sql.ts'
 
 /** Rows that `front` examines in each line, among the oldest, and behind dead letters. */
 const examined = '500'
@@ -129,10 +129,11 @@ async function readItems(
   const rows = await read(
     `with c as materialized (${chosen})
     select c.seq::text, c.n::text, q.lane, q.owner, q.ready_ms, q.is_set_aside::text,
-      ${summary('c.seq')}, ${summary('k.letter')}, ${summary('k.predecessor')}, q.key_id
+      ${summary('c.seq')}, ${summary('k.letter')}, ${summary('k.predecessor')}, q.key_id, q.outcome_key_id
     from c, lateral (
       select q.lane, case when ${isHeld} then q.owner end as owner, not x.blocks and x.code <> ${literal(keyParked.code)} as is_set_aside,
-        case when q.seq is not null then ${milliseconds(`clock_timestamp() - ${readyAt}`)} end as ready_ms, ${keyOfMessage} as key_id
+        case when q.seq is not null then ${milliseconds(`clock_timestamp() - ${readyAt}`)} end as ready_ms, ${keyOfMessage} as key_id,
+        ${keyOfOutcome(names)} as outcome_key_id
       from ${joinsOf(names)} where m.seq = c.seq offset 0) q,
     lateral (select (select min(b.seq + 0) from ${names.dead} b where b.lane = q.lane and b.blocks) as letter,
       nullif(${firstOfLane(names, 'q.lane')}, c.seq) as predecessor offset 0) k
@@ -140,18 +141,21 @@ async function readItems(
     values,
   )
   const parse = (text: string): WorkItem['message'] => listedOf(names, JSON.parse(text) as Row).item
-  return rows.map(([seq, count, lane, owner, readyMs, isSetAside, message, letter, predecessor, keyId]) => ({
-    seq: String(seq),
-    count: Number(count),
-    lane: lane ?? '',
-    item: {
-      message: parse(String(message)),
-      letter: letter == null ? undefined : parse(letter),
-      predecessor: predecessor == null ? undefined : parse(predecessor),
-      owner: owner ?? undefined,
-      readyMs: readyMs == null ? undefined : Number(readyMs),
-      isSetAside: isSetAside === 'true',
-      keyId: keyId ?? undefined,
-    },
-  }))
+  return rows.map(
+    ([seq, count, lane, owner, readyMs, isSetAside, message, letter, predecessor, keyId, outcomeKeyId]) => ({
+      seq: String(seq),
+      count: Number(count),
+      lane: lane ?? '',
+      item: {
+        message: parse(String(message)),
+        letter: letter == null ? undefined : parse(letter),
+        predecessor: predecessor == null ? undefined : parse(predecessor),
+        owner: owner ?? undefined,
+        readyMs: readyMs == null ? undefined : Number(readyMs),
+        isSetAside: isSetAside === 'true',
+        keyId: keyId ?? undefined,
+        ...(outcomeKeyId != null && { outcomeKeyId }),
+      },
+    }),
+  )
 }

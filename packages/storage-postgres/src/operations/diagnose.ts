@@ -1,6 +1,7 @@
 import type { Finding } from '@litebus/core/adapter'
 import type { Database, Run } from '../database/database.ts'
 import { citusFindings } from '../schema/citus.ts'
+import { sampledColumns } from '../schema/current/content-statistics.ts'
 import { searchIndexes } from '../schema/current/search-indexes.ts'
 import { manifestArguments, ownNames } from '../schema/manifest.ts'
 import { migrations } from '../schema/migrations.ts'
@@ -36,6 +37,7 @@ export async function diagnose(
     ...drift,
     ...(await citusFindings(read, names)),
     ...(await checkSearchIndexes(read, names)),
+    ...(await checkSamples(read, names)),
     ...(await checkRoleNames(read, applicationUsers)),
     ...(await checkPermissions(read, names, { users: applicationUsers, access: 'write' })),
     ...(await checkAutovacuum(read)),
@@ -63,6 +65,26 @@ async function checkSearchIndexes(read: Run, { schema, inbox, outbox }: Names): 
       ),
     },
   ]
+}
+
+async function checkSamples(read: Run, names: Names): Promise<readonly Finding[]> {
+  const rows = await read(
+    `select format('%s.%I', s.relation, s.attname),
+      format('delete from pg_catalog.pg_statistic where starelid = %L::regclass and staattnum = %s;', s.relation, s.attnum),
+      format('alter table %s alter column %I type %s;', s.relation, s.attname, s.type) from (${sampledColumns(names)}) s`,
+    [],
+  )
+  return rows.map(([column, asSuperuser, asOwner]) => ({
+    check: 'retention',
+    severity: 'warning',
+    problem: `The statistics of the server have samples of ${String(column)}, which no erasure removes.`,
+    remedy: [
+      'As a superuser, run:',
+      asSuperuser,
+      'Otherwise drop the views on the column, and run this as the owner. It blocks the table while its search indexes are rebuilt.',
+      asOwner,
+    ].join('\n'),
+  }))
 }
 
 /** One existing role is enough, since the other users may be those of a broker. */

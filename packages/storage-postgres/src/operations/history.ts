@@ -70,7 +70,7 @@ export function createHistory(
       const rows = await read(
         `select ${micros('f.removed_at')}::text, f.seq::text, f.id::text, f.contract_name, nullif(f.group_name, ''),
           ${milliseconds('f.ended_at')}, f.failures::text
-        from ${names[axis].failure} f where ($1::uuid is null or f.id = $1::uuid)
+        from ${names[axis].failure} f where ($1::uuid is null and f.code <> ${literal(cancelledByOperator.code)} or f.id = $1::uuid)
           and ($2::bigint is null or (f.removed_at, f.seq) < (${fromMicros('$2::bigint')}, $3::bigint))
         order by f.removed_at desc, f.seq desc limit $4::integer`,
         [messageId ?? null, after?.[0] ?? null, /^\d{1,18}$/u.exec(after?.[1] ?? '')?.[0] ?? null, limit],

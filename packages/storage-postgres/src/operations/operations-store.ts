@@ -5,9 +5,11 @@ import {
   type ServiceInstance,
 } from '@litebus/core/adapter'
 import { defaultGroup } from '@litebus/core/internal'
+import { keyOfBytes } from '../admin/encrypted-sql.ts'
 import { milliseconds } from '../admin/query.ts'
 import type { Database, Run } from '../database/database.ts'
 import { withPlannerSettings } from '../database/planner-settings.ts'
+import { createErasure } from '../erasure/erasure.ts'
 import { createReplayStore } from '../replay/replay-store.ts'
 import type { Names } from '../schema/names.ts'
 import { isPending, isTrigger, standsForTimer } from '../schema/current/timer-tables.ts'
@@ -15,6 +17,7 @@ import { readActivity } from './activity.ts'
 import { diagnose } from './diagnose.ts'
 import { blockedKeys, findMessages, waitsFor } from './messages.ts'
 import { createActions, type Write } from './actions.ts'
+import { createActionLists } from './action-log.ts'
 import { createBrowsing } from './browse.ts'
 import { createHistory } from './history.ts'
 import { readKeyUses } from './key-uses.ts'
@@ -44,6 +47,8 @@ export function createOperationsStore(
     work: {
       ...createBrowsing(read, readWith({ enable_sort: 'off' }), names),
       ...createActions(read, write, names),
+      ...createActionLists(read, names),
+      ...createErasure({ names, read: readWith({ enable_seqscan: 'off' }), write }),
       ...createHistory(read, write, names),
       keyUses: () => readKeyUses(readWith({ enable_seqscan: 'off' }), names),
       async firedTimers(key) {
@@ -55,6 +60,7 @@ export function createOperationsStore(
         return rows.flatMap(([id]) => id ?? [])
       },
     },
+    listsByEncryptionKey: true,
     schemaName: () => names.schemaName,
     find: (axis, search, range) => findMessages(read, names[axis], { ...search, ...range }),
     waitsFor: (axis, id) => waitsFor(read, names[axis], id),
@@ -100,7 +106,7 @@ export function createOperationsStore(
       const [dueMicros = null, lastKey = '', contract = '', tenant = ''] = after ?? []
       const rows = await read(
         `select (extract(epoch from t.due_at) * 1000000)::bigint::text, t.key, t.contract_name, t.tenant,
-          case when t.fired_at is not null then t.recurrence end, t.trigger_key from ${names.timer} t
+          case when t.fired_at is not null then t.recurrence end, t.trigger_key, ${keyOfBytes('t.body')} from ${names.timer} t
         where ${standsForTimer(names)} and ($1::text is null or t.key = $1::text or (t.trigger_key = $1::text and ${isTrigger})) and ($2::text is null
           or (t.due_at, t.key, t.contract_name, t.tenant)
             > (timestamptz 'epoch' + ($2::text || ' microseconds')::interval, $3::text, $4::text, $5::text))
@@ -115,6 +121,7 @@ export function createOperationsStore(
           tenantId: position[3] === '' ? undefined : position[3],
           dueAt: new Date(Number(position[0]) / 1000),
           recurrence: row[4] ?? undefined,
+          encryptionKey: row[6] ?? undefined,
         })
         return { item, position }
       })

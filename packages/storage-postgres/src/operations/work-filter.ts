@@ -1,4 +1,5 @@
 import type { WorkFilter } from '@litebus/core/adapter'
+import { needsKey } from '../admin/encrypted-sql.ts'
 import { storedGroup } from '../database/group-name.ts'
 import { groupOf } from '../schema/current/message-columns.ts'
 import type { AxisNames } from '../schema/names.ts'
@@ -8,6 +9,9 @@ export const isHeld = 'coalesce(q.lease_expires_at > now(), false)'
 
 /** Whether a queue row `q` counts as backlog: it is due, or has been attempted. */
 export const isBacklog = '(q.attempts > 0 or (q.due_at > now()) is not true)'
+
+/** Rounded as in the records, so that the time of a record selects it. */
+const timeMs = "(date_part('epoch', coalesce(x.ended_at, m.created_at)) * 1000)::bigint"
 
 /** A filter as SQL on a message `m`, its queue row `q` and its dead letter `x`. */
 interface WorkSql {
@@ -22,7 +26,7 @@ interface WorkSql {
 
 /** Starts from the narrow table of the state. The planner removes the joins that a statement does not use. */
 export function workSql(names: AxisNames, filter: WorkFilter): WorkSql {
-  const { state, ids, group, contract, tenant, orderingKey } = filter
+  const { state, ids, group, contract, tenant, orderingKey, from, before, encryptionKey } = filter
   const tables = { q: names.queue, x: names.dead, d: names.done, m: names.message }
   const ofState = state === 'parked' ? 'x' : state === 'succeeded' ? 'd' : 'q'
   const first = state === undefined && ids !== undefined ? 'm' : ofState
@@ -53,6 +57,9 @@ export function workSql(names: AxisNames, filter: WorkFilter): WorkSql {
     equals(columns.contract, contract),
     equals(columns.tenant, tenant),
     equals('m.ordering_key', orderingKey),
+    from && `${timeMs} >= ${bind(from.getTime(), 'bigint')}`,
+    before && `${timeMs} < ${bind(before.getTime(), 'bigint')}`,
+    encryptionKey !== undefined && needsKey(names, bind(encryptionKey, 'text')),
   ].filter((condition) => typeof condition === 'string')
   const rows = `from ${tables[first]} ${first} ${joins.join(' ')} where ${conditions.join(' and ')}`
   return { rows, seq: `${first}.seq`, columns, values, bind }

@@ -8,6 +8,7 @@ import {
   type SagaStore,
 } from '@litebus/core/adapter'
 import { sagaPrefix } from '@litebus/core/internal'
+import { sagaNeedsKey } from '../admin/encrypted-sql.ts'
 import { plainArray } from '../database/array-literal.ts'
 import { evaluate, HeldTransactionEnded, holdTransaction } from '../database/callers-transaction.ts'
 import type { Database } from '../database/database.ts'
@@ -38,13 +39,14 @@ export function createSagaStore(
   }
   const listWhere =
     (condition: string): SagaStore['list'] =>
-    async ({ key, saga, tenant, status }, { limit, after }) => {
+    async ({ key, saga, tenant, status, encryptionKey }, { limit, after }) => {
       const records = await select(
         `select ${sagaJson({ withBody: false })} from ${names.saga} s
         where ($1::text is null or s.key = $1) and ($2::text is null or s.saga = $2) and ($3::text is null or s.tenant = $3)
           and ($4::text is null or s.status = $4) and ($5::uuid is null or s.id > $5) and ${condition}
+          and ($7::text is null or ${sagaNeedsKey('s', '$7')})
         order by s.id limit $6::integer`,
-        [key, saga, tenant, status, after?.find(isUuid), limit].map((value) => value ?? null),
+        [key, saga, tenant, status, after?.find(isUuid), limit, encryptionKey].map((value) => value ?? null),
       )
       return records.map((item) => ({ item, position: ['0', item.id] }))
     }

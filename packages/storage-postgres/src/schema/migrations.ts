@@ -1,6 +1,8 @@
 import { choreTable } from './current/chore-table.ts'
+import { stopSampling } from './current/content-statistics.ts'
 import { currentFunctions } from './current/functions.ts'
 import { limitChangeTable } from './current/group-limits.ts'
+import { actionColumns } from './current/history-tables.ts'
 import { plainReports } from './current/sagas.ts'
 import { unblockTimers } from './current/timer-dead-letters.ts'
 import { triggerColumns } from './current/timer-tables.ts'
@@ -141,6 +143,9 @@ export const migrations: readonly Migration[] = [
         // They gain parameters with defaults, so the calls of version 4 reach the new functions.
         `drop function ${axis.fn('lease')}, ${axis.fn('tenant_front')}`,
       ]),
+      // Before the indexes of triggers, which it would rebuild.
+      ...stopSampling(names),
+      ...actionColumns(names),
       ...triggerColumns(names),
       ...currentFunctions(names),
       ...replaceTimerChange(names),

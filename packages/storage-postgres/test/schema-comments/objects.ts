@@ -38,6 +38,7 @@ export const objectComments: Record<string, string> = {
   saga_job_instance: 'The jobs of an instance',
   control_group: 'The last state of a group',
   limit_change_group: 'The last limits of a group',
+  action_batches: 'The batches of an action',
   action_message: 'The actions on a message',
   redrive_id: 'The entries of a redrive',
   redrive_group: 'Earlier redrives of a group of failures',

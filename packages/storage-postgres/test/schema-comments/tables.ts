@@ -319,13 +319,15 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
     "Audit of operators' changes",
     {
       at: 'Time of the change',
-      id: 'Tells entries of the same time apart',
+      id: 'Shared by the batches of one action',
       action: 'Kind of change',
       axis,
       actor,
       reason,
       subject: 'What was selected',
       message_ids: 'The affected messages',
+      erasure: 'For an erasure, a hash of its selection',
+      trail: 'The ids to which that selection led before its links were erased',
     },
   ],
   redrive: [

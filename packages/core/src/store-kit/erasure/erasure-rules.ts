@@ -1,6 +1,6 @@
 import type { NewMessage } from '../../api/messages/new-message.ts'
 import { propertiesHeader, receivedPrefix } from '../../api/messages/unreadable-contract.ts'
-import type { Erasure, ErasureCounts, ErasureSelection } from '../../ports/erasure.ts'
+import type { Erasure, ErasureCounts, ErasureSelection, TracedErasure } from '../../ports/erasure.ts'
 import type { SagaRecord } from '../../ports/saga-store.ts'
 import { sagaPrefix } from '../../api/sagas/saga-rules.ts'
 import { legacyHeaders, wireHeaders } from '../../transport-kit/wire/header-names.ts'
@@ -11,7 +11,15 @@ export type ErasureKind = keyof ErasureCounts
 
 type Address = {
   readonly [Name in 'id' | 'sourceId' | 'tenantId' | 'orderingKey' | 'correlationId']?: string | undefined
+} & Encrypted
+
+interface Encrypted {
+  /** The encryption keys that the content needs. */
+  readonly keyIds?: readonly (string | null | undefined)[]
 }
+
+/** An instance with this many steps may have dropped its first one. */
+const keptSteps = 20
 
 /** Whether an erasure changes the selected rows of a kind. */
 export function erases({ cancelUnfinished = false }: Erasure, kind: ErasureKind): boolean {
@@ -28,45 +36,69 @@ export function countKinds(kinds: readonly ErasureKind[], before: ErasureCounts 
 /** Whether a message matches. The first of a chain has no correlation id: its id is that of its follow-ups. */
 export function isSelected(
   selection: ErasureSelection,
-  { id, sourceId = id, correlationId = sourceId, tenantId = '', orderingKey }: Address,
+  { id, sourceId = id, correlationId = sourceId, tenantId = '', orderingKey, keyIds = [] }: Address,
 ): boolean {
   return (
     (selection.tenant ?? tenantId) === tenantId &&
     (selection.orderingKey ?? orderingKey) === orderingKey &&
-    (selection.correlationId ?? correlationId) === correlationId
+    (selection.correlationId ?? correlationId) === correlationId &&
+    (selection.ids?.some((one) => one === id || one === sourceId) ?? true) &&
+    (selection.encryptionKey === undefined || keyIds.includes(selection.encryptionKey))
   )
 }
 
-/** The same for the message of a timer. The timeouts of a saga have no content, and end with their instance. */
-export function isSelectedTimer(selection: ErasureSelection, message: Omit<NewMessage, 'body'>): boolean {
-  return !message.contractName.startsWith(sagaPrefix) && isSelected(selection, message)
+function isOnTrail(
+  { followUps, trail, tenant }: TracedErasure,
+  tenantId: string,
+  links: readonly (string | undefined)[],
+): boolean {
+  return followUps === true && (tenant ?? tenantId) === tenantId && links.some((id = '') => trail?.has(id))
+}
+
+/** The same for the message of a timer, whose topic is its key. The timeouts of a saga have no content, and end with their instance. */
+export function isSelectedTimer(
+  selection: TracedErasure,
+  message: Omit<NewMessage, 'body'> & Encrypted,
+): boolean {
+  const { topic, contractName, tenantId = '', causationId, correlationId } = message
+  return (
+    !contractName.startsWith(sagaPrefix) &&
+    (isSelected(selection, message) ||
+      isOnTrail(selection, tenantId, [causationId, correlationId]) ||
+      (selection.followUps === true && isSelected(selection, { ...message, orderingKey: topic })))
+  )
 }
 
 /** The same for an unreadable delivery, whose address is only in its stored headers. */
 export function isSelectedDelivery(
   selection: ErasureSelection,
-  { id, sourceId, headers = {} }: Pick<NewMessage, 'id' | 'sourceId' | 'headers'>,
+  { id, sourceId, headers = {}, keyIds = [] }: Pick<NewMessage, 'id' | 'sourceId' | 'headers'> & Encrypted,
 ): boolean {
   const received = (name: string): string | undefined => readLenientText(headers, receivedPrefix + name)
   const properties = JSON.parse(headers[propertiesHeader] ?? '{}') as Address
   return isSelected(selection, {
     id,
     sourceId,
+    keyIds,
     tenantId: received(wireHeaders.tenantId),
     orderingKey: received(wireHeaders.orderingKey) ?? properties.orderingKey,
     correlationId: received(wireHeaders.correlationId) ?? received(legacyHeaders.correlationId),
   })
 }
 
-/** An instance after its erasure; undefined if it is not selected. */
+/** An instance after its erasure; undefined if it is not selected. `keyId` is the encryption key of its body. */
 export function erasedSaga(
-  selection: ErasureSelection,
+  selection: TracedErasure,
   record: Omit<SagaRecord, 'body'>,
+  keyId?: string | null,
 ): { readonly kind: ErasureKind; readonly record: SagaRecord } | undefined {
-  const { key: orderingKey, tenantId, status, progress } = record
+  const { key: orderingKey, tenantId = '', status, progress } = record
+  const { steps, keptKeys = [], keptCorrelationIds = [] } = progress
+  const chains = [record.correlationId, ...keptCorrelationIds]
   const matches = (correlationId: string): boolean =>
-    isSelected(selection, { tenantId, orderingKey, correlationId })
-  if (![record.correlationId, ...(progress.keptCorrelationIds ?? [])].some(matches)) return undefined
+    isSelected(selection, { tenantId, orderingKey, correlationId, keyIds: [keyId, ...keptKeys] })
+  const start = steps.length < keptSteps ? steps[0]?.messageId : undefined
+  if (!chains.some(matches) && !isOnTrail(selection, tenantId, [...chains, start])) return undefined
   // Such an instance can still start, and otherwise its timeout deletes it.
   const isWaiting = status === 'waiting'
   return {
@@ -75,7 +107,7 @@ export function erasedSaga(
       ...record,
       status: status === 'running' ? 'aborted' : status,
       body: undefined,
-      progress: { steps: progress.steps, timeouts: isWaiting ? progress.timeouts : {}, pendingJobs: 0 },
+      progress: { steps, timeouts: isWaiting ? progress.timeouts : {}, pendingJobs: 0 },
     },
   }
 }

@@ -43,6 +43,8 @@ export interface Stall {
   readonly remedy: string
   /** The message that has waited longest, of one group and contract version. */
   readonly message?: MessageSummary
+  /** For `noKey`, the missing key. */
+  readonly encryptionKey?: string
   /** The name of the schedule. */
   readonly schedule?: string
 }
@@ -84,6 +86,7 @@ async function stalledMessages(work: WorkStore, axis: Axis, situation: Situation
       problem: `The ${axis} message ${message.id} (${message.contractName}, group ${message.group}) is stalled. ${reason.text}${more}`,
       remedy: reason.remedy,
       message,
+      ...(reason.encryptionKey !== undefined && { encryptionKey: reason.encryptionKey }),
     })
   }
   return stalls

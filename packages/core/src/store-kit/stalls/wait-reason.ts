@@ -28,6 +28,8 @@ export interface WaitReason {
   readonly remedy?: string
   /** For `blocked` and `behind`, the earlier message of its ordering key. */
   readonly waitsFor?: MessageSummary
+  /** For `noKey`, the missing key. */
+  readonly encryptionKey?: string
   /** For `running`, the instance. The times are known once it has reported them, within 15 seconds. */
   readonly runsOn?: {
     readonly instanceId: string
@@ -115,10 +117,11 @@ export async function reasonOf(item: WorkItem, situation: Situation): Promise<Wa
     return {
       code: 'queued',
       detail: 'noKey',
+      encryptionKey: keyId,
       text: `It waits for the encryption key ${keyId}.`,
       ...(reported && {
         remedy:
-          'Give all instances that key, or restore its provider. If the key is gone for good, purge its messages.',
+          'Give all instances that key, or restore its provider. If the key is gone for good, erase what needs it.',
       }),
     }
   if (isDeferred)

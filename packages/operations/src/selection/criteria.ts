@@ -1,0 +1,86 @@
+import type { MessageSummary, WaitReason, WorkFilter } from '@litebus/core/adapter'
+import { cancelledByOperator, errorContains } from '@litebus/core/internal'
+
+/** The `code` or `detail` of a reason, or `cancelled`. Minor releases add values. */
+export type Why = WaitReason['code'] | NonNullable<WaitReason['detail']> | 'cancelled'
+
+/** The values of `why`. */
+export const waitReasons: readonly Why[] = Object.freeze([
+  'queued',
+  'running',
+  'delayed',
+  'retry',
+  'behind',
+  'blocked',
+  'paused',
+  'limited',
+  'tenantLimited',
+  'saga',
+  'noWorker',
+  'noHandler',
+  'noBroker',
+  'noKey',
+  'unclaimed',
+  'deadLettered',
+  'setAside',
+  'cancelled',
+])
+
+/** What lists and actions select by. All given fields must match. */
+export interface Criteria extends WorkFilter {
+  /** The code of the last failure, or a part of its text. */
+  readonly error?: string | undefined
+  /** Why they wait, as {@link whyOf} names it. The reasons of dead letters imply that state. */
+  readonly why?: Why | undefined
+}
+
+/** The criteria that apply to timers. Their time is when they are due. */
+export type TimerCriteria = Pick<Criteria, 'contract' | 'tenant' | 'from' | 'before' | 'encryptionKey'>
+
+/** The criteria that apply to former dead letters. */
+export type FailureCriteria = Pick<Criteria, 'ids' | 'group' | 'contract' | 'from' | 'before' | 'error'>
+
+/** Selects entries of the audit. */
+export interface AuditCriteria extends Pick<Criteria, 'from' | 'before'> {
+  /** What was done, such as `runNow`. */
+  readonly action?: string | undefined
+  /** Who did it. */
+  readonly actor?: string | undefined
+}
+
+/** The most specific reason of a message. Without `reason`, it is known only for a cancelled one. */
+export function whyOf({ state, failures }: MessageSummary, reason?: WaitReason): Why | undefined {
+  const isCancelled = state === 'parked' && failures.at(-1)?.code === cancelledByOperator.code
+  return isCancelled ? 'cancelled' : (reason?.detail ?? reason?.code)
+}
+
+/** What is known about an item of any list. */
+interface Facts extends Partial<MessageSummary> {
+  readonly at: Date
+  readonly why?: Why | undefined
+  readonly keyIds?: readonly (string | undefined)[]
+}
+
+/** The facts of a message. */
+export function factsOf(message: MessageSummary, reason?: WaitReason): Facts {
+  const { state, createdAt, endedAt = createdAt } = message
+  return { ...message, at: state === 'parked' ? endedAt : createdAt, why: whyOf(message, reason) }
+}
+
+/** Whether an item meets all criteria. */
+export function matches(criteria: Criteria, facts: Facts): boolean {
+  const { ids, from, before, error, encryptionKey } = criteria
+  const { id = '', at, keyIds = [], failures = [] } = facts
+  const { code, text = '' } = failures.at(-1) ?? {}
+  const values = { ...facts, contract: facts.contractName, tenant: facts.tenantId ?? '' }
+  return (
+    (['state', 'group', 'contract', 'tenant', 'orderingKey', 'why'] as const).every(
+      (name) => (criteria[name] ?? values[name]) === values[name],
+    ) &&
+    (ids === undefined || ids.includes(id)) &&
+    (from === undefined || at >= from) &&
+    (before === undefined || at < before) &&
+    (error === undefined || error === code || errorContains(text, error)) &&
+    (encryptionKey === undefined || keyIds.includes(encryptionKey))
+  )
+}

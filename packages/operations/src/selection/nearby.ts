@@ -1,0 +1,43 @@
+import type { MessageSelection, ServiceOperations } from '../service-types.ts'
+
+const textFields = ['orderingKey', 'tenant', 'contract', 'group'] as const
+const mostFound = 3
+/** No further search starts after this time. */
+const budgetMs = 2000
+
+/**
+ * For a selection without messages, up to three similar ones that have some: in another state or store, without spaces
+ * around a value, or with a value in another field.
+ */
+export async function findNearby(
+  operations: Pick<ServiceOperations, 'messages'>,
+  selection: MessageSelection,
+): Promise<readonly MessageSelection[]> {
+  const found: MessageSelection[] = []
+  const end = performance.now() + budgetMs
+  for (const other of variantsOf(selection)) {
+    if (found.length === mostFound || performance.now() > end) break
+    // A hint must not fail its list.
+    const page = await operations.messages({ ...other, limit: 1 }).catch(() => undefined)
+    if (page?.items.length === 1) found.push(other)
+  }
+  return found
+}
+
+function* variantsOf(selection: MessageSelection): Iterable<MessageSelection> {
+  const { axis, ids, orderingKey } = selection
+  // Succeeded messages are too many to search without an index.
+  const states = ids
+    ? [undefined]
+    : ([undefined, 'parked', ...(orderingKey ? (['succeeded'] as const) : [])] as const)
+  for (const state of states) if (state !== selection.state) yield { ...selection, state }
+  if (selection.state === 'succeeded' && (ids ?? orderingKey) === undefined) return
+  yield { ...selection, axis: axis === 'outbox' ? 'inbox' : 'outbox' }
+  for (const name of textFields) {
+    const value = selection[name]?.trim()
+    if (!value) continue
+    if (value !== selection[name]) yield { ...selection, [name]: value }
+    for (const other of selection.state === 'succeeded' ? [] : textFields)
+      if (selection[other] === undefined) yield { ...selection, [name]: undefined, [other]: value }
+  }
+}

@@ -1,0 +1,73 @@
+/* The audit of actions. Each batch writes a row in its own transaction, and the rows of one action share their id. */
+import { isUuid, type ActionRecord, type Axis, type WorkStore } from '@litebus/core/adapter'
+import { controlRetentionMs } from '@litebus/core/internal'
+import type { Run } from '../database/database.ts'
+import { olderThan } from '../database/older-than.ts'
+import { fromMicros, micros } from '../schema/current/function-parts.ts'
+import type { Names } from '../schema/names.ts'
+
+interface Entry extends Omit<ActionRecord, 'at'> {
+  /** Identifies the selection of an erasure. */
+  readonly erasure?: string
+  readonly trail?: readonly string[]
+}
+
+/** Writes a row, and deletes some expired ones. */
+export async function audit(run: Run, names: Names, entry: Entry): Promise<void> {
+  const {
+    action,
+    axis,
+    actor,
+    reason,
+    subject,
+    messageIds,
+    actionId = null,
+    erasure = null,
+    trail = null,
+  } = entry
+  await run(
+    `with expired as (delete from ${names.action} where (at, id) in (
+      select a.at, a.id from ${names.action} a where ${olderThan('a.at', '$7')} limit 100 for update skip locked))
+    insert into ${names.action} (action, axis, actor, reason, subject, message_ids, id, erasure, trail)
+    values ($1::text, $2::text, $3::text, $4::text, $5::text, $6::uuid[], coalesce($8::uuid, gen_random_uuid()), $9::text, $10::uuid[])`,
+    [action, axis, actor, reason, subject, messageIds, controlRetentionMs, actionId, erasure, trail],
+  )
+}
+
+/** Creates the lists of batches and of whole actions. */
+export function createActionLists(read: Run, names: Names): Pick<WorkStore, 'actions' | 'wholeActions'> {
+  const batches = `from ${names.action} b where b.id = a.id`
+  const list =
+    (idsAndCount: string, condition: string): WorkStore['actions'] =>
+    async (messageId, { limit, after }) => {
+      const rows = await read(
+        `select ${micros('a.at')}::text, a.id::text, a.action, a.axis, a.actor, a.reason, a.subject, ${idsAndCount}
+        from ${names.action} a where ${condition} and ($1::uuid is null or a.message_ids @> array[$1::uuid])
+          and ($2::bigint is null or (a.at, a.id) < (${fromMicros('$2::bigint')}, $3::uuid))
+        order by a.at desc, a.id desc limit $4::integer`,
+        [messageId ?? null, after?.[0] ?? null, after?.find(isUuid) ?? null, limit],
+      )
+      return rows.map(([at, id, action, axis, actor, reason, subject, ids, count]) => ({
+        item: {
+          action: action as ActionRecord['action'],
+          at: new Date(Number(at) / 1000),
+          axis: axis as Axis,
+          actor: String(actor),
+          reason: String(reason),
+          subject: String(subject),
+          messageIds: JSON.parse(String(ids)) as string[],
+          ...(count != null && { count: Number(count) }),
+        },
+        position: [String(at), String(id)],
+      }))
+    }
+  const whole = list(
+    `to_json(array(select unnest(b.message_ids) ${batches} order by b.at limit 1000))::text,
+      (select sum(cardinality(b.message_ids)) ${batches})::text`,
+    `not exists (select ${batches} and b.at < a.at)`,
+  )
+  return {
+    actions: list('to_json(a.message_ids)::text', 'true'),
+    wholeActions: (range) => whole(undefined, range),
+  }
+}
