@@ -65,6 +65,7 @@ export { recognize } from './api/foreign/foreign-message.ts'
 export {
   liteBusNamespace,
   idOfSend,
+  idOfTimer,
   idsOfDeliveries,
   idOfHop,
   type SendIdentity,

@@ -24,6 +24,8 @@ export function copyOf(message: StoredMessage, orderingKey: string): NewMessage 
     ...{ contractName, contractVersion, body, group, lineage, tenantId, priority, trace, headers },
     id: uuidV7(),
     idIsNew: true,
+    // What its step sends must not depend on whether the message came early.
+    originalId: message.originalId ?? id,
     correlationId: correlationOf(message),
     causationId: id,
     orderingKey,

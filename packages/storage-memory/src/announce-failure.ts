@@ -1,8 +1,8 @@
-import { uuidV7 } from '@litebus/core'
 import { definedOptions, type GroupSubscription, type NewMessage } from '@litebus/core/adapter'
 import { cancelledByOperator, defaultGroup, failureBody, failurePrefix } from '@litebus/core/internal'
 import { append } from './append.ts'
 import type { AxisState } from './axis-state.ts'
+import { reportId } from './report-id.ts'
 import type { Row } from './row.ts'
 import type { MemorySagas } from './sagas.ts'
 import type { Transactions } from './transaction.ts'
@@ -35,7 +35,7 @@ export function announceFailure(
   )
   const reactions = [...groups].map(([lineage, group]) =>
     definedOptions<NewMessage>({
-      id: uuidV7(),
+      id: reportId(state, `failure ${messageId} ${lineage}`),
       contractName,
       contractVersion,
       body,

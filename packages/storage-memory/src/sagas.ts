@@ -1,4 +1,4 @@
-import { uuidV7, type Clock } from '@litebus/core'
+import type { Clock } from '@litebus/core'
 import {
   definedOptions,
   type Erasure,
@@ -242,7 +242,7 @@ export function createMemorySagas(state: AxisState, transactions: Transactions, 
           : { category: last.category, code: last.code, ...(last.text !== undefined && { text: last.text }) }
       const report = definedOptions<NewMessage>({
         ...{ contractVersion, tenantId, correlationId, trace, headers },
-        id: uuidV7(),
+        id: reportId(state, `job ${ids.messageId}`),
         contractName: `${sagaPrefix}${saga}:${contractName}`,
         body: failureBody(
           { ...ids, orderingKey: message.orderingKey, result, failure } satisfies JobReport,

@@ -10,6 +10,7 @@ import {
 } from '@litebus/core'
 import {
   createMessageWriter,
+  idOfTimer,
   timerOrderingKey,
   type NewMessage,
   type NewTimer,
@@ -80,10 +81,7 @@ export function createTimerWriter<TTransaction>({
     from: CancelOptions<TTransaction>['from'],
     transaction: TTransaction | undefined,
   ): TimerCall => {
-    // A call in the transaction that completes the message commits only once.
-    const mayRepeat =
-      from !== undefined &&
-      (transaction === undefined || transaction !== (from as HandlerContext).transaction)
+    const mayRepeat = from !== undefined && !commitsOnce(from, transaction)
     return {
       ...(mayRepeat && nextTimerCall(from, kind === 'cancel' ? kind : 'schedule', timer, transaction)),
       isSerialized: transaction != null && mustSerialize(transaction, timer.key, kind === 'trigger'),
@@ -119,6 +117,18 @@ export function createTimerWriter<TTransaction>({
       from,
       transaction,
     )
+    const isOnce = from !== undefined && commitsOnce(from, transaction)
+    // Each run of a postponed handler triggers anew, and the receipt must not name the job of an earlier run.
+    const derivedId =
+      from !== undefined && (isOnce || !isTrigger(rules))
+        ? idOfTimer(from, { key, contractName: contract.name, tenantId }, transaction)
+        : undefined
+    const identified = (row: NewMessage): NewMessage => {
+      if (messageId !== undefined) return asUnique(row)
+      if (derivedId === undefined) return withId(row, uuidV7())
+      const derived = { ...withId(row, derivedId), idIsReplaceable: true }
+      return isOnce ? derived : asUnique(derived)
+    }
     let earlier: Pick<TimerReceipt, 'id' | 'isRepeat'> | undefined
     const onRepeat = (id: string): void => {
       earlier = { id, isRepeat: true }
@@ -127,7 +137,7 @@ export function createTimerWriter<TTransaction>({
       earlier = { id }
     }
     const timer = andThen(prepared, ({ visibility: due = { afterMs: 0 }, ...row }): NewTimer => {
-      const stored = storage.supports.timerCalls ? asUnique(row, messageId !== undefined) : row
+      const stored = storage.supports.timerCalls ? identified(row) : row
       return {
         key,
         message: { ...stored, ...marks },
@@ -183,13 +193,18 @@ function isTrigger(rules: TimerRules | undefined): boolean {
   return rules?.isUnique === true || rules?.maxWaitMs !== undefined
 }
 
-/**
- * A timer that was confirmed must not be dropped as a duplicate when it fires. An id from send middleware is kept; the
- * unique idempotency key then turns a duplicate into a conflict, and so into a dead letter.
- */
-function asUnique(message: NewMessage, keepsId: boolean): NewMessage {
-  if (keepsId) return { ...message, idempotency: { key: `timer:${uuidV7()}` } }
-  const unique = { ...message, id: uuidV7() }
-  delete unique.idempotency
-  return unique
+/** Whether a call is in the transaction that completes the handled message. */
+function commitsOnce(from: object, transaction: unknown): boolean {
+  return transaction !== undefined && transaction === (from as HandlerContext).transaction
+}
+
+/** A timer that was confirmed must not be dropped when it fires. A unique idempotency key turns a duplicate into a conflict. */
+function asUnique(message: NewMessage): NewMessage {
+  return { ...message, idempotency: { key: `timer:${uuidV7()}` } }
+}
+
+function withId(message: NewMessage, id: string): NewMessage {
+  const copy = { ...message, id }
+  delete copy.idempotency
+  return copy
 }

@@ -47,7 +47,7 @@ export interface MessageMetadata {
   readonly contentType?: string
   /** In the inbox: the `lineage` of the row's subscription, unless that is the name of its group. */
   readonly lineage?: string
-  /** In the inbox, for a row that followed its handler to another group: its first id, which the handler still sees. */
+  /** In the inbox, for a row that followed its handler to another group, or that a saga has queued again: its first id, which the handler still sees. */
   readonly originalId?: string
 }
 
@@ -68,6 +68,8 @@ export interface NewMessage extends MessageMetadata {
    * @defaultValue false
    */
   readonly idNamesSend?: boolean
+  /** For a timer: if its id is taken when it fires, it gets another. @defaultValue it becomes a dead letter */
+  readonly idIsReplaceable?: boolean
   /** Stable contract name. */
   readonly contractName: string
   /** Positive contract version. */

@@ -168,7 +168,10 @@ function newMessage(
     body,
   })
   if (given === undefined) message.idIsNew = true
-  else if (options.messageId === undefined && isFirstOfItsKey(name, options, body)) message.idNamesSend = true
+  else if (
+    options.messageId === undefined ? isFirstOfItsKey(name, options, body) : isReceivedFollowUp(options)
+  )
+    message.idNamesSend = true
   if (tenantId !== undefined && tenantId !== '') message.tenantId = tenantId
   if (orderingKey !== undefined) message.orderingKey = orderingKey
   if (priority !== 'normal') message.priority = priority
@@ -222,6 +225,14 @@ function isFirstOfItsKey(
   from.sent.set(sent, 1)
   from.sent.set(withBody, 1)
   return isFirst
+}
+
+/**
+ * Whether a handler of another service has derived the id of a delivery, which makes it a UUIDv5. After a restore, that service
+ * repeats a send with a `sendKey` under the same id, but perhaps with another body.
+ */
+function isReceivedFollowUp({ sourceId = '', causationId }: WriteOptions): boolean {
+  return causationId !== undefined && sourceId[14] === '5' && isUuid(sourceId)
 }
 
 /** The explicit id, or the id derived from a handler's send; `undefined` if a new id should be generated. */

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto'
 import type { HandlerIdentity } from '../../api/handlers/handler-context.ts'
+import type { TimerKey } from '../../ports/timer-store.ts'
 import { nameUuids } from './uuid.ts'
 import { handlerKeyOf } from './handler-key.ts'
 import { nextOccurrence } from './occurrences.ts'
@@ -47,6 +48,16 @@ export function idOfSend({
   const counted = [contractName, digest, ...place].join(':')
   const occurrence = nextOccurrence(from, counted, transaction)
   return derive([...parts, 'body', digest, occurrence, ...place])
+}
+
+/** The id of the message of a timer that a handler sets. It depends on neither payload nor due time. */
+export function idOfTimer(
+  from: HandlerIdentity,
+  { contractName, tenantId = '', key }: TimerKey,
+  transaction?: unknown,
+): string {
+  const timer = JSON.stringify(['timer', contractName, tenantId, key])
+  return derive([from.messageId, from.handler, timer, nextOccurrence(from, timer, transaction)])
 }
 
 /** Row id of a delivery: one source message delivered to two destinations of a service is two rows. */
