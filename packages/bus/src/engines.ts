@@ -126,6 +126,7 @@ export function createIngresses<TTransaction>(
       trustTenant: derived.includes(source),
       ...(more?.holdLimitMs === undefined && { handOverMs: 10_000 }),
       ...pick(options, 'clock', 'logger', 'telemetry', 'encryption', 'maxMessageBytes'),
+      ...(options.service !== undefined && { receiver: options.service }),
       ...(isShared(source) && pick(options, 'service')),
       ...more,
       storeEverything: more?.storeEverything ?? more?.onDiscard === undefined,

@@ -123,7 +123,7 @@ export function createConsole<Context = unknown>(
   }
 
   async function close(): Promise<void> {
-    await Promise.all(services.map(({ runs }) => runs.close()))
+    await Promise.all(services.flatMap(({ runs, replays }) => [runs.close(), replays.close()]))
   }
 
   return {

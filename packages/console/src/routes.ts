@@ -1,6 +1,7 @@
 import { actionNames, permissionsFor } from './actions/catalog.ts'
 import { confirmAction, previewPage } from './actions/confirm.ts'
 import { confirmCorrection, correctionPage, maxCorrectionBytes } from './actions/correct.ts'
+import { acknowledge, acknowledgePage } from './pages/acknowledge.ts'
 import { auditPage } from './pages/audit.ts'
 import { blockedKeysPage } from './pages/blocked-keys.ts'
 import { causePage, deadLettersPage } from './pages/dead-letters.ts'
@@ -20,6 +21,8 @@ import { stallsPage } from './pages/stalls.ts'
 import { workersPage } from './pages/workers.ts'
 import { approveRedrive, planPage } from './redrive/plan.ts'
 import { progressPage, stopRedrive } from './redrive/progress.ts'
+import { replaysPage, resumeReplay, resumeReplayPage, stopReplay } from './replay/list.ts'
+import { replayPage, startReplay } from './replay/plan.ts'
 import type { Permissions } from './http/access.ts'
 import type { View, Visit } from './visit.ts'
 
@@ -62,6 +65,10 @@ export const pages: ReadonlyMap<string, PageRoute> = new Map<string, PageRoute>(
   ['resume', { needs: ['act'], render: (visit) => pausePage('resume', visit) }],
   ['limits', { needs: ['act'], render: limitsPage }],
   ['reset-limits', { needs: ['act'], render: resetLimitsPage }],
+  ['replays', { needs: ['view'], render: replaysPage }],
+  ['replay', { needs: ['act'], render: replayPage }],
+  ['resume-replay', { needs: ['act'], render: resumeReplayPage }],
+  ['acknowledge', { needs: ['act'], render: acknowledgePage }],
   ['correct', { needs: permissionsFor('correct'), render: correctionPage }],
   ...previewed.map((name): [string, PageRoute] => [
     name,
@@ -77,6 +84,10 @@ export const actions: ReadonlyMap<string, ActionRoute> = new Map<string, ActionR
   ['resume', { needs: ['act'], perform: (visit, form) => changePause('resume', visit, form) }],
   ['limits', { needs: ['act'], perform: changeLimits }],
   ['reset-limits', { needs: ['act'], perform: resetLimits }],
+  ['stop-replay', { needs: ['act'], perform: stopReplay }],
+  ['replay', { needs: ['act'], perform: startReplay }],
+  ['resume-replay', { needs: ['act'], perform: resumeReplay }],
+  ['acknowledge', { needs: ['act'], perform: acknowledge }],
   [
     'correct',
     { needs: permissionsFor('correct'), maxBodyBytes: maxCorrectionBytes, perform: confirmCorrection },

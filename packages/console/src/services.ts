@@ -5,10 +5,12 @@ import {
   type Operations,
   type ServiceOperations,
   type LimitOperations,
+  type RecoveryOperations,
 } from '@litebus/operations'
 import { accessTo, type ServiceAccess } from './http/access.ts'
 import { HttpError } from './http/errors.ts'
 import { createRuns, type Runs } from './redrive/runs.ts'
+import { ReplayRuns } from './replay/runs.ts'
 import type { Access, ConsoleService } from './types.ts'
 
 /** A service of the console. */
@@ -17,8 +19,9 @@ export interface Service {
   readonly name: string | undefined
   readonly operations: Operations
   /** The same operations, if the storage supports browsing, actions and history. */
-  readonly work: (ServiceOperations & LimitOperations) | undefined
+  readonly work: (ServiceOperations & LimitOperations & RecoveryOperations) | undefined
   readonly runs: Runs
+  readonly replays: ReplayRuns
 }
 
 /** A service, with its operations for users who may not read payloads. */
@@ -43,7 +46,7 @@ export function openService(
   const withoutErrorTexts = open(true)
   // All users can follow a redrive.
   const runs = createRuns({ deadLetters: withoutErrorTexts.operations.deadLetters, ...shared })
-  return { name, ...open(false), withoutErrorTexts, runs }
+  return { name, ...open(false), withoutErrorTexts, runs, replays: new ReplayRuns(shared.logger) }
 }
 
 /**

@@ -10,7 +10,16 @@ const without = (permission: Permission | DataPermission) => () => ({
   permissions: operator.permissions.filter((one) => one !== permission),
   dataPermissions: operator.dataPermissions?.filter((one) => one !== permission),
 })
-const acting = ['runNow', 'cancel', 'skip', 'moveTimer', 'runSchedule']
+const acting = [
+  'replay',
+  'resume-replay',
+  'acknowledge',
+  'runNow',
+  'cancel',
+  'skip',
+  'moveTimer',
+  'runSchedule',
+]
 const purging = ['purge', 'cancelTimer', 'endSaga', 'unsubscribe']
 const reason = { reason: 'maintenance' }
 
@@ -36,7 +45,7 @@ describe('permissions', () => {
       'a user without act',
       without('act'),
       ['redrive', 'pause', 'resume', 'limits', 'reset-limits', ...acting],
-      ['redrive', 'stop', 'pause', 'resume', 'limits', 'reset-limits', ...acting],
+      ['redrive', 'stop', 'pause', 'resume', 'limits', 'reset-limits', 'stop-replay', ...acting],
     ],
     [
       'a user without dataPermissions',

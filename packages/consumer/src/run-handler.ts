@@ -162,7 +162,7 @@ async function callHandler(
 ): Promise<HandlerOutcome> {
   const { contractName, contractVersion } = metadata
   const handler = handlers.find(decoded.contract.name, decoded.contract.version)
-  const { tenantId, orderingKey, correlationId, causationId, trace, headers } = metadata
+  const { tenantId, orderingKey, correlationId, causationId, replayId, trace, headers } = metadata
   const context: HandlingContext & ClockContext = {
     messageId,
     handler: handler.name,
@@ -178,6 +178,7 @@ async function callHandler(
     ...(orderingKey === undefined ? {} : { orderingKey }),
     ...(correlationId === undefined ? {} : { correlationId }),
     ...(causationId === undefined ? {} : { causationId }),
+    ...(replayId === undefined ? {} : { replayId }),
     ...(trace === undefined ? {} : { trace }),
     ...(message.timestamp === undefined ? {} : { createdAt: message.timestamp }),
   }

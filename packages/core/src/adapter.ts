@@ -70,6 +70,9 @@ export {
   idOfHop,
   type SendIdentity,
 } from './util/ids/deterministic-ids.ts'
+export { addressedName, publishedName } from './transport-kit/wire/addressed-name.ts'
+export { receiverTopic } from './api/messages/stream-topic.ts'
+export { addToSurvey, type SurveyedMessages } from './store-kit/stores/replay-survey.ts'
 export { isUuid, normalizeUuid, uuidV5 } from './util/ids/uuid.ts'
 export { statusOf, type Axis, type MessageState, type MessageStatus } from './api/messages/message-state.ts'
 export { type MessageMetadata, type NewMessage } from './api/messages/new-message.ts'
@@ -141,6 +144,7 @@ export type { RedriveAudit, RedriveAuditFilter, RedriveRecord, RedriveStep } fro
 export type {
   Replay,
   ReplayFilter,
+  ReplayOmission,
   ReplaySpan,
   ReplayStep,
   ReplayStore,

@@ -31,6 +31,7 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
   declare readonly orderingKey?: string
   declare readonly correlationId?: string
   declare readonly causationId?: string
+  declare readonly replayId?: string
   declare readonly trace?: TraceContext
   declare readonly transaction?: TTransaction
   readonly #dispatch: DispatchContext
@@ -64,6 +65,7 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
     if (message.orderingKey !== undefined) this.orderingKey = message.orderingKey
     if (message.correlationId !== undefined) this.correlationId = message.correlationId
     if (message.causationId !== undefined) this.causationId = message.causationId
+    if (message.replayId !== undefined) this.replayId = message.replayId
     if (message.trace !== undefined) this.trace = message.trace
     if (transaction !== undefined) this.transaction = transaction
   }

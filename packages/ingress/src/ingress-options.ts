@@ -79,6 +79,8 @@ export interface IngressOptions {
    * @defaultValue none; a bus sets it for such sources
    */
   readonly service?: string
+  /** The name under which it accepts events that are replayed for one service. @defaultValue none; a bus sets its `service` */
+  readonly receiver?: string
   /**
    * Called before each delivery is read, to refresh the data behind `ignore` or the inbox's `groupsOf`. The delivery
    * waits for a returned promise.
@@ -228,6 +230,7 @@ const shape: OptionShape<IngressOptions> = {
   trustApplicationHeaders: optional.any(false),
   trustTenant: optional.kind('boolean?', false),
   service: 'text?',
+  receiver: 'text?',
   refresh: 'function?',
   contractOf: 'function?',
   encryption: encryptionRule,
@@ -262,6 +265,7 @@ type Optional =
   | 'contractOf'
   | 'probe'
   | 'service'
+  | 'receiver'
   | 'refresh'
   | 'authorizeDelivery'
   | 'onDiscard'

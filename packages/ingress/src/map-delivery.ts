@@ -9,6 +9,8 @@ import {
   type WriteOptions,
 } from '@litebus/core'
 import {
+  addressedName,
+  definedOptions,
   IngressAckPolicy,
   isStorableText,
   shortLived,
@@ -58,6 +60,7 @@ export function createDeliveryMapping(
   const names = nameRows(options.source, options.service)
   const tellOmitted = tellOmittedHeaders(options)
   const isIgnoredName = ignoredNames(options.ignore, options.contracts)
+  const address = options.receiver === undefined ? undefined : addressedName(options.receiver, '')
   let warnsOfTenant = !trustTenant
 
   const isIgnored = ({ headers }: InboundMessage): boolean => {
@@ -76,7 +79,8 @@ export function createDeliveryMapping(
       { source: options.source },
     )
   }
-  const map: MapDelivery = (delivery, isAuthorized = false) => {
+  const map: MapDelivery = (received, isAuthorized = false) => {
+    const delivery = address === undefined ? received : withoutAddress(received, address)
     if (isIgnored(delivery.message)) return 'ignored'
     admit(delivery.message, options.maxMessageBytes)
     const { message, foreign, isIgnored: needsNoHandling } = recognized(delivery.message, options)
@@ -126,6 +130,15 @@ export function createDeliveryMapping(
     refresh?.()?.then(() => map(delivery, isAuthorized)) ?? map(delivery, isAuthorized)
 }
 
+/** Restores the contract name of an event that is replayed for this service. */
+function withoutAddress(delivery: Received, address: string): Received {
+  const { message, identity, formerIdentity, deliveryId } = delivery
+  const name = readLenientText(message.headers, wireHeaders.contractName)
+  if (name?.startsWith(address) !== true) return delivery
+  const headers = { ...message.headers, [wireHeaders.contractName]: name.slice(address.length) }
+  return definedOptions<Received>({ message: { ...message, headers }, identity, formerIdentity, deliveryId })
+}
+
 interface ItemParts {
   readonly metadata: WireMetadata
   readonly body: Uint8Array
@@ -161,6 +174,7 @@ function carry(metadata: WireMetadata, options: Mutable<WriteOptions>): void {
   if (orderingKey !== undefined && orderingKey !== '') options.orderingKey = orderingKey
   if (correlationId !== undefined && correlationId !== '') options.correlationId = correlationId
   if (causationId !== undefined && causationId !== '') options.causationId = causationId
+  if (metadata.replayId !== undefined) options.replayId = metadata.replayId
   if (trace !== undefined) options.trace = trace
   if (Object.keys(headers).length > 0) options.headers = headers
   if (visibility !== undefined) options.visibility = visibility

@@ -1,5 +1,6 @@
 import { readRetention, type Finding, type LiveInstance } from '@litebus/core/adapter'
 import { findStalls, isServedBy, pauseOf, readSituation } from '@litebus/core/internal'
+import { withoutAcknowledged } from './alarms.ts'
 import { axes } from './arguments.ts'
 import type { Context } from './options.ts'
 import { instanceUsers } from './workers.ts'
@@ -15,7 +16,7 @@ export async function runDoctor(context: Context): Promise<readonly Finding[]> {
   try {
     const instances = await store.instances()
     findings.push(
-      ...reportedBy(instances),
+      ...(await withoutAcknowledged(context, reportedBy(instances))),
       ...(await checkWorkers(context, instances)),
       ...(await checkPauses(context)),
       ...(await checkProgress(context)),

@@ -32,6 +32,7 @@ export { createOperations } from './operations.ts'
 export type { OperationsOptions } from './options.ts'
 export type { OperationsStorage } from './storage.ts'
 export type {
+  RecoveryOperations,
   ReplayEntry,
   ReplayOperations,
   ReplayOptions,
@@ -74,3 +75,4 @@ export type { KeyInUse } from './encryption/keys-in-use.ts'
 export { waitReasons, whyOf } from './selection/criteria.ts'
 export type { AuditCriteria, Criteria, FailureCriteria, TimerCriteria, Why } from './selection/criteria.ts'
 export { findNearby } from './selection/nearby.ts'
+export type { AlarmEntry, AlarmOperations } from './alarms.ts'

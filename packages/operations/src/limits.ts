@@ -11,6 +11,7 @@ import {
   type ProcessorLimits,
 } from '@litebus/core/adapter'
 import { describeTenantLimits, isServedBy, leaseFeatureShape, processorsOf } from '@litebus/core/internal'
+import type { AlarmEntry } from './alarms.ts'
 import { readShape, textRule } from './arguments.ts'
 import type { Context } from './options.ts'
 import type { List } from './pages.ts'
@@ -48,10 +49,10 @@ export interface LimitOperations {
   setLimits(request: LimitRequest & LimitPatch): Promise<void>
   /** Returns to the limits in the code. */
   resetLimits(request: LimitRequest): Promise<void>
-  /** Like `auditLog`, with the changes of limits, and with one entry for all batches of an action. Minor releases add kinds of entries. */
+  /** Like `auditLog`, with acknowledgements and changes of limits, and with one entry for all batches of an action. Minor releases add kinds of entries. */
   auditTrail(
     page?: PageRequest & AuditCriteria,
-  ): Promise<Page<AuditEntry | ReplayEntry | ActionRecord | LimitEntry>>
+  ): Promise<Page<AuditEntry | ReplayEntry | ActionRecord | LimitEntry | AlarmEntry>>
 }
 
 const text = textRule(required.kind('text'))

@@ -106,6 +106,6 @@ async function unroutedWarning(
   const note = notes.find(({ stream }) => streamTopic + stream === topic)
   return (
     note &&
-    `It may have reached no subscriber. Unrouted events of the stream ${note.stream}: ${String(note.value)}. Start its subscribers; if the name is wrong, give their contract movedFrom: '${note.stream}'. Then run litebus replay --stream ${note.stream}.`
+    `It may have reached no subscriber. Unrouted events of the stream ${note.stream}: ${String(note.value)}. Start its subscribers; if the name is wrong, give their contract movedFrom: '${note.stream}'. Then replay the stream.`
   )
 }

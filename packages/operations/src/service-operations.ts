@@ -3,6 +3,7 @@ import { createContractRegistry, type ActionRecord, type Axis } from '@litebus/c
 import { findStalls, readSituation } from '@litebus/core/internal'
 import { createActions } from './actions.ts'
 import { intervals } from './activity.ts'
+import { alarmList, createAlarmOperations, type AlarmEntry } from './alarms.ts'
 import { readArguments } from './arguments.ts'
 import { auditLists, replayList } from './audit.ts'
 import { createErasure } from './erasure.ts'
@@ -12,7 +13,7 @@ import { readOptions } from './options.ts'
 import { listGroups, listHeldKeys, listSchedules } from './overviews.ts'
 import { readPage, type List } from './pages.ts'
 import { createReplayOperations } from './replay/replay.ts'
-import type { ReplayEntry } from './replay/types.ts'
+import type { RecoveryOperations, ReplayEntry } from './replay/types.ts'
 import { createSagaOperations } from './sagas.ts'
 import { matches, type AuditCriteria } from './selection/criteria.ts'
 import { countMessages, listMessages } from './selection/select-messages.ts'
@@ -32,13 +33,13 @@ const minuteMs = 60_000
  */
 export function createServiceOperations(
   options: ServiceOperationsOptions,
-): ServiceOperations & LimitOperations
+): ServiceOperations & LimitOperations & RecoveryOperations
 /** Never chosen for a call. It keeps `ReturnType<typeof createServiceOperations>` a type that a fake can implement. */
 export function createServiceOperations(options: ServiceOperationsOptions): ServiceOperations
 export function createServiceOperations({
   contracts = [],
   ...options
-}: ServiceOperationsOptions): ServiceOperations & LimitOperations {
+}: ServiceOperationsOptions): ServiceOperations & LimitOperations & RecoveryOperations {
   const base = readOptions(options)
   const { work } = base.store
   if (work === undefined)
@@ -59,6 +60,7 @@ export function createServiceOperations({
     ...createErasure(work, operations),
     ...createReplayOperations(context),
     ...createLimitOperations(context),
+    ...createAlarmOperations(context),
     ...createSagaOperations(context),
     stalls: async () => findStalls(work, await readSituation(context)),
     async messages(request = {}) {
@@ -74,7 +76,7 @@ export function createServiceOperations({
     groups: async (axis = 'inbox') => listGroups(context, axisOf(axis)),
     scheduleStates: (page = {}) => listSchedules(context, page),
     auditLog: (page) => readAudit([...audited, batches], page),
-    auditTrail: (page) => readAudit<Audited | LimitEntry>([...audited, actions, limitList(context)], page),
+    auditTrail: (page) => readAudit<Audited | LimitEntry | AlarmEntry>([...audited, actions, limitList(context), alarmList(context)], page),
     async history(request = {}) {
       const { axis, windowMs, group } = readRequest('history', request)
       const stepMs = Math.ceil(windowMs / intervals / minuteMs) * minuteMs

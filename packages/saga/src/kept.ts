@@ -28,6 +28,7 @@ export function copyOf(message: StoredMessage, orderingKey: string): NewMessage 
     originalId: message.originalId ?? id,
     correlationId: correlationOf(message),
     causationId: id,
+    replayId: message.replayId,
     orderingKey,
     hasSagaKey: true,
     topic,

@@ -101,7 +101,8 @@ export class Turn {
     resultOf: (state: unknown) => unknown,
   ): Promise<HandlerResult> {
     const { runtime, record } = this
-    const { messageId, tenantId, correlationId, headers, attempt, signal, now, transaction } = this.#context
+    const { messageId, tenantId, correlationId, replayId, headers, attempt, signal, now, transaction } =
+      this.#context
     const isStart = record.status === 'waiting'
     const next = { status: isStart ? 'running' : record.status, isOpen: true } as {
       status: SagaRecord['status']
@@ -130,7 +131,11 @@ export class Turn {
     }
     const countJobs = (): number => this.pendingJobs + this.#jobIds.size
     const saga: SagaContext<string> & StepMethods = {
-      ...definedOptions<Pick<Context, 'tenantId' | 'correlationId'>>({ tenantId, correlationId }),
+      ...definedOptions<Pick<Context, 'tenantId' | 'correlationId' | 'replayId'>>({
+        tenantId,
+        correlationId,
+        replayId,
+      }),
       ...{ key: record.key, messageId, headers, attempt, signal, now, transaction },
       get pendingJobs() {
         return countJobs()

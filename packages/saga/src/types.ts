@@ -17,7 +17,10 @@ export interface LateContext<TTransaction = unknown>
   extends
     ClockContext,
     Pick<BusContext<TTransaction>, 'send' | 'publish'>,
-    Pick<HandlerContext, 'messageId' | 'tenantId' | 'correlationId' | 'headers' | 'attempt' | 'signal'> {
+    Pick<
+      HandlerContext,
+      'messageId' | 'tenantId' | 'correlationId' | 'replayId' | 'headers' | 'attempt' | 'signal'
+    > {
   /** The business key. It is the default ordering key of what the step sends, except for jobs, and delayed or unique messages. */
   readonly key: string
   /** The transaction of the step, for business rows. */

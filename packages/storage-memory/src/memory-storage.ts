@@ -101,7 +101,7 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
   }
   const services = new Map<string, MemoryStorage>()
   const control = createMemoryControl(resolved.clock)
-  const replays = createMemoryReplays(axes.outbox, resolved.clock)
+  const replays = createMemoryReplays({ axes, transactions, subscribersOf, clock: resolved.clock })
   let timers: MemoryTimers | undefined
   let workStore: WorkStore | undefined
   const open = (): MemoryStorage => {

@@ -1,17 +1,30 @@
-import type { Clock } from '@litebus/core'
+import { isLiteBusError, type Clock, type StoredMessage } from '@litebus/core'
 import {
+  addToSurvey,
   definedOptions,
+  type Axis,
+  type GroupSubscription,
   type Replay,
   type ReplayFilter,
-  type ReplaySpan,
   type ReplayStore,
   type ReplaySurvey,
 } from '@litebus/core/adapter'
-import { streamTopic } from '@litebus/core/internal'
+import { defaultGroup, failurePrefix, forwardedCopy, lineageOfRow, sagaPrefix } from '@litebus/core/internal'
+import { append } from './append.ts'
 import type { AxisState } from './axis-state.ts'
 import { inRange } from './list-range.ts'
+import { isFirstRow, verdictOf } from './replay-selection.ts'
 import type { Row } from './row.ts'
+import type { Transactions } from './transaction.ts'
 import type { MemoryWorkSignal } from './work-signal.ts'
+
+interface Parts {
+  readonly axes: Readonly<Record<Axis, { readonly state: AxisState; readonly signal: MemoryWorkSignal }>>
+  readonly transactions: Transactions
+  /** The subscriptions to a contract with their lineages. */
+  readonly subscribersOf: (contract: string) => readonly GroupSubscription[]
+  readonly clock: Clock
+}
 
 interface Progress {
   replay: Replay
@@ -21,51 +34,94 @@ interface Progress {
   pending: readonly Row[]
 }
 
-/** Creates the replays of an outbox. */
-export function createMemoryReplays(
-  { state, signal }: { readonly state: AxisState; readonly signal: MemoryWorkSignal },
-  clock: Clock,
-): ReplayStore {
+/** Creates the replays of a storage. */
+export function createMemoryReplays({ axes, transactions, subscribersOf, clock }: Parts): ReplayStore {
   const replays = new Map<string, Progress>()
-  const published = (): Row[] =>
-    [...state.byId.values()].filter(({ place }) => place === 'done').sort((a, b) => a.sequence - b.sequence)
-  const isBlocked = (row: Row): boolean =>
-    row.place === 'dead' || (row.place === 'queue' && (state.laneOf(row)?.letters.size ?? 0) > 0)
-  const queueNext = (progress: Progress, limit: number): { rows: readonly Row[]; deleted: number } => {
-    const { replay, position, end } = progress
-    const rest = published().filter(
-      (row) => row.sequence > position && row.sequence <= end && matches(row, replay.filter),
-    )
-    const rows = rest.filter(isRetained).slice(0, limit)
-    progress.position = rows[limit - 1]?.sequence ?? end
-    for (const row of rows) {
-      row.message = { ...row.message, replayId: replay.id }
-      row.attempts = row.losses = 0
-      row.endedAt = row.firstFailureAt = row.refundedRuns = undefined
-      row.failures = []
-      row.dueAt = clock.now()
-      state.enqueue(row)
-    }
-    signal.raise()
-    return {
-      rows,
-      deleted: rest.filter(({ sequence }) => sequence <= progress.position).length - rows.length,
+  const axisOf = ({ group }: ReplayFilter) => (group === undefined ? axes.outbox : axes.inbox)
+  const targetOf = (
+    { message: { contractName } }: Row,
+    { group }: ReplayFilter,
+  ): GroupSubscription | undefined =>
+    [failurePrefix, sagaPrefix].some((prefix) => contractName.startsWith(prefix))
+      ? undefined
+      : subscribersOf(contractName).find((one) => one.group === group)
+  const isSource = (row: Row, filter: ReplayFilter): boolean =>
+    filter.group === undefined
+      ? row.place === 'done' || row.message.replayTo !== undefined
+      : (row.message.group ?? defaultGroup) !== filter.group &&
+        isFirstRow(row) &&
+        targetOf(row, filter) !== undefined
+  const scan = (filter: ReplayFilter) => {
+    const all = [...axisOf(filter).state.byId.values()].sort((a, b) => a.sequence - b.sequence)
+    const byKey = Map.groupBy(all, ({ message }) => message.orderingKey)
+    return all
+      .filter((row) => isSource(row, filter))
+      .map((row) => ({ row, verdict: verdictOf(row, filter, byKey.get(row.message.orderingKey)) }))
+  }
+  const republish = (row: Row, { id, filter }: Replay): Row => {
+    row.message = definedOptions<StoredMessage>({ ...row.message, replayId: id, replayTo: filter.to })
+    row.attempts = row.losses = 0
+    row.endedAt = row.firstFailureAt = row.refundedRuns = undefined
+    row.failures = []
+    row.dueAt = clock.now()
+    axes.outbox.state.enqueue(row)
+    return row
+  }
+  const copyToGroup = (row: Row, { id, filter }: Replay): Row | undefined => {
+    const { state } = axes.inbox
+    const target = targetOf(row, filter)
+    if (target === undefined || (target.lineage ?? target.group) === lineageOfRow(row.message))
+      return undefined
+    const copy = { ...forwardedCopy(row.message, target), replayId: id }
+    const transaction = transactions.begin()
+    try {
+      append({ state, transactions, transaction, now: clock.now(), maxPendingRows: Infinity }, [copy])
+      return transaction.pending[0]?.row
+    } catch (error) {
+      if (!isLiteBusError(error, 'IDEMPOTENCY_CONFLICT', 'DUPLICATE_IN_FLIGHT')) throw error
+      return undefined
+    } finally {
+      transaction.commit()
     }
   }
+  const queueNext = (progress: Progress, limit: number): { rows: readonly Row[]; deleted: number } => {
+    const { replay, position, end } = progress
+    const isLocal = replay.filter.group !== undefined
+    const rest = scan(replay.filter).filter(({ row }) => row.sequence > position && row.sequence <= end)
+    const next = rest.flatMap(({ row, verdict }) => (verdict === 'retained' ? row : [])).slice(0, limit)
+    // A copy that is queued for one receiver does not serve the others.
+    const taken = isLocal ? undefined : next.find(({ place }) => place !== 'done')
+    progress.position = taken === undefined ? (next[limit - 1]?.sequence ?? end) : taken.sequence - 1
+    const isPassed = ({ sequence }: Row): boolean => sequence <= progress.position
+    const rows = next
+      .filter(isPassed)
+      .flatMap((row) => (isLocal ? copyToGroup : republish)(row, replay) ?? [])
+    axisOf(replay.filter).signal.raise()
+    return { rows, deleted: rest.filter(({ row, verdict }) => verdict === 'deleted' && isPassed(row)).length }
+  }
   return {
+    hasFullFilter: true,
     survey(filter) {
-      const all = published()
-      const found = all.filter((row) => matches(row, filter))
-      return Promise.resolve(
-        definedOptions<ReplaySurvey>({
-          retained: spanOf(found.filter(isRetained)),
-          deleted: spanOf(found.filter((row) => !isRetained(row))),
-          recordedSince: all[0]?.message.createdAt,
-        }),
-      )
+      let survey: ReplaySurvey = {}
+      for (const { row, verdict } of scan(filter)) {
+        const { contractName, topic, orderingKey, createdAt: at } = row.message
+        const found = {
+          contractName,
+          topic,
+          hasKey: orderingKey !== undefined,
+          count: 1,
+          firstAt: at,
+          lastAt: at,
+        }
+        survey = {
+          recordedSince: at,
+          ...(verdict === undefined ? survey : addToSurvey(survey, { ...found, verdict })),
+        }
+      }
+      return Promise.resolve(survey)
     },
     begin(given) {
-      const end = published().at(-1)?.sequence ?? 0
+      const end = scan(given.filter).at(-1)?.row.sequence ?? 0
       const counts = { queued: 0, pending: 0, blocked: 0, deleted: 0 }
       const replay = { ...given, ...counts, at: new Date(clock.now()), isFinished: end === 0 }
       replays.set(given.id, { replay, position: 0, end, pending: [] })
@@ -74,7 +130,10 @@ export function createMemoryReplays(
     advance(id, { limit, maxPending }) {
       const progress = replays.get(id)
       if (progress === undefined) return Promise.resolve(undefined)
-      const { replay, pending, end } = progress
+      const { replay, pending, position, end } = progress
+      const { state } = axisOf(replay.filter)
+      const isBlocked = (row: Row): boolean =>
+        row.place === 'dead' || (row.place === 'queue' && (state.laneOf(row)?.letters.size ?? 0) > 0)
       const left = pending.filter((row) => row.place === 'queue' && !isBlocked(row))
       const goesOn = left.length < maxPending && progress.position < end
       const { rows, deleted } = goesOn ? queueNext(progress, limit) : { rows: [], deleted: 0 }
@@ -90,7 +149,7 @@ export function createMemoryReplays(
       return Promise.resolve({
         replay: progress.replay,
         queued: rows.length,
-        isIdle: !goesOn && left.length === pending.length,
+        isIdle: progress.position === position && left.length === pending.length,
       })
     },
     list: (range) =>
@@ -99,27 +158,4 @@ export function createMemoryReplays(
         range,
       ),
   }
-}
-
-function isRetained({ payload }: Row): boolean {
-  return payload === 'stored'
-}
-
-function matches(row: Row, { streams, contracts, from, before }: ReplayFilter): boolean {
-  const { topic = '', contractName } = row.message
-  const hasTopic =
-    streams?.some((stream) => topic === streamTopic + stream) ??
-    (contracts !== undefined || topic.startsWith(streamTopic))
-  return (
-    (hasTopic || !isRetained(row)) &&
-    (contracts?.includes(contractName) ?? true) &&
-    row.createdAt >= (from?.getTime() ?? -Infinity) &&
-    row.createdAt < (before?.getTime() ?? Infinity)
-  )
-}
-
-function spanOf(rows: readonly Row[]): ReplaySpan | undefined {
-  const times = rows.map(({ message }) => message.createdAt).sort((a, b) => a.getTime() - b.getTime())
-  const [firstAt, lastAt] = [times[0], times.at(-1)]
-  return firstAt && lastAt && { count: rows.length, firstAt, lastAt }
 }

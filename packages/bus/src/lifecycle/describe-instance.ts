@@ -33,6 +33,7 @@ export function describeInstance<TTransaction>(
     subscriptions: subscriptionsOf(plan),
     leases: workers.flatMap(({ group, handles }) => handles.map((selector) => ({ ...selector, group }))),
     marksReplays: true,
+    addressesReplays: true,
     startsTimers: plan.storage.supports.timerStarts,
     mergesTriggers: plan.storage.supports.timerTriggers,
     schedules: [],

@@ -8,6 +8,8 @@ import {
 import {
   encodeMessage,
   isolateLogger,
+  publishedName,
+  receiverTopic,
   type ServiceRoute,
   type ServiceTopology,
   type WriterOptions,
@@ -21,15 +23,15 @@ import type { Route, Write } from './steps.ts'
 
 /** The outbox group of events and commands. Relays that know no streams do not lease it. */
 export const serviceGroup = 'service'
-const receiverTopic = 'service:'
 
 /** The route of a stored event or command. Its topic names it, so that any release of the service can publish it. */
 export function serviceRouteOf(
-  { topic = '', contractName }: Pick<StoredMessage, 'topic' | 'contractName'>,
+  message: Pick<StoredMessage, 'topic' | 'contractName' | 'replayTo'>,
   topology: ServiceTopology,
 ): ServiceRoute {
+  const { topic = '' } = message
   return topic.startsWith(streamTopic)
-    ? topology.eventRoute(topic.slice(streamTopic.length), contractName)
+    ? topology.eventRoute(topic.slice(streamTopic.length), publishedName(message))
     : topology.commandRoute(topic.slice(receiverTopic.length))
 }
 

@@ -1,4 +1,5 @@
 import { silentLogger } from '@litebus/core'
+import { definedOptions } from '@litebus/core/adapter'
 import {
   createServiceOperations,
   type Replay,
@@ -7,16 +8,25 @@ import {
   type ReplayPlan,
 } from '@litebus/operations'
 import { Option, type Command } from 'commander'
+import { commandLine, scopeOf } from '../command-line.ts'
+import { confirmCount } from '../confirm-count.ts'
 import { openStorage } from '../connections.ts'
 import { timeOf } from '../operations/invocation.ts'
 import { actorOf } from '../operations/workers.ts'
 import { atLeast, seconds, several } from '../option-parsers.ts'
 import type { Settings } from '../settings.ts'
-import { json as toJson, type Terminal } from '../terminal.ts'
+import { json as toJson, plain, type Terminal } from '../terminal.ts'
 import { dateOf } from '../times.ts'
 import { UsageError } from '../usage-error.ts'
 
 interface Flags {
+  readonly to?: string
+  readonly handlerGroup?: string
+  readonly message?: readonly string[]
+  readonly key?: readonly string[]
+  readonly tenant?: readonly string[]
+  readonly newestOnly?: readonly string[]
+  readonly confirm?: number
   readonly stream?: readonly string[]
   readonly contract?: readonly string[]
   readonly from?: string
@@ -40,17 +50,36 @@ export function addReplayCommand(
   program
     .command('replay')
     .description('publish retained messages of the outbox again, under their ids')
+    .option('--to <service>', 'the events and commands of this service; other subscribers skip them')
+    .option('--handler-group <name>', 'copy messages of the inbox to this group instead; needs no broker')
     .addOption(several('--stream <name>', 'only the events of these streams'))
-    .addOption(several('--contract <name>', 'only these contracts; commands are replayed only if named here'))
+    .addOption(several('--contract <name>', 'only these contracts'))
+    .addOption(several('--message <id>', 'only these messages'))
+    .addOption(several('--key <key>', 'only these ordering keys'))
+    .addOption(several('--tenant <id>', "only these tenants; '' for none"))
+    .addOption(
+      several(
+        '--newest-only <contracts>',
+        'of these comma-separated contracts, only the newest message of each key',
+      ),
+    )
     .option('--from <time>', 'stored since this time, or age such as 1h')
     .option('--before <time>', 'stored before this time, or age such as 7d')
     .option('--dry-run', 'show what would happen and change nothing')
     .addOption(atLeast(1, '--rate <n>', 'maximum messages per second, unlimited by default'))
     .addOption(seconds('--watch <seconds>', 'how long to wait while nothing is published, 120 by default'))
+    .addOption(atLeast(0, '--confirm <count>', 'replay only if the plan has this many messages'))
     .option('--approver <name>', 'who requests it, $USER by default')
     .option('--reason <text>', 'the reason, for the audit log')
     .addOption(
       new Option('--resume <id>', 'resume an interrupted replay').conflicts([
+        'to',
+        'handlerGroup',
+        'message',
+        'key',
+        'tenant',
+        'newestOnly',
+        'confirm',
         'stream',
         'contract',
         'from',
@@ -67,69 +96,113 @@ export function addReplayCommand(
           terminal.out(json ? toJson(plan) : describePlan(plan))
           return true
         }
-        const replay = await execute(operations, terminal, flags)
+        const scope = scopeOf(program)
+        const resumeLine = ({ id }: Replay): string =>
+          commandLine('replay', undefined, { resume: id, ...scope })
+        const replay = await execute(operations, terminal, flags, createProgressPrinter(terminal, resumeLine))
+        const place = replay.filter.group === undefined ? 'outbox' : 'inbox'
         terminal.out(json ? toJson(replay) : describeProgress(replay))
         if (replay.blocked > 0)
           terminal.err(
-            'Blocked messages are published after a redrive: litebus dead-letters groups --place outbox',
+            `Blocked messages continue after a redrive: ${commandLine('dead-letters groups', undefined, { place, ...scope })}`,
           )
         if (!replay.isFinished)
           terminal.err(
-            `Nothing is being published. Check the service and its broker, then: litebus replay --resume ${replay.id}`,
+            `Nothing is being ${doneAs(replay)}. Check the service and its dead letters, then: ${resumeLine(replay)}`,
           )
         return replay.isFinished && replay.blocked === 0
       }),
     )
 }
 
-async function execute(operations: ReplayOperations, terminal: Terminal, flags: Flags): Promise<Replay> {
-  const { rate, watch, resume, reason } = flags
+async function execute(
+  operations: ReplayOperations,
+  terminal: Terminal,
+  flags: Flags,
+  onProgress: (replay: Replay) => void,
+): Promise<Replay> {
+  const { rate, watch, resume, reason, confirm } = flags
   const options = {
     ratePerSecond: rate,
     idleTimeoutMs: watch === undefined ? undefined : Math.max(1, watch * 1000),
-    onProgress: createProgressPrinter(terminal),
+    onProgress,
   }
   if (resume !== undefined) return operations.resumeReplay(resume, options)
   const filter = filterOf(flags)
-  if (Object.keys(filter).length === 0)
+  if (Object.keys(filter).every((name) => name === 'newestOnly'))
     throw new UsageError(
-      'expected --stream, --contract, --from or --before, found none: select what to replay',
+      'expected --stream, --contract, --to, --handler-group, --message, --key, --tenant, --from or --before, found none: select what to replay',
     )
   if (reason === undefined)
     throw new UsageError('expected --reason, found none: it is written to the audit log')
   const actor = actorOf({ options: flags, terminal })
-  terminal.err(describePlan(await operations.planReplay(filter)))
+  const plan = await operations.planReplay(filter)
+  terminal.err(describePlan(plan))
+  // Scripts may run a replay to all subscribers on a terminal, and expect no question.
+  if (confirm !== undefined || (terminal.isInteractive && (filter.to ?? filter.group) !== undefined))
+    await confirmCount(terminal, { count: plan.retained?.count ?? 0, confirm, purpose: 'replay them' })
   return operations.replay({ ...filter, ...options, actor, reason })
 }
 
-function filterOf({ stream, contract, from, before }: Flags): ReplayFilter {
-  return {
-    ...(stream === undefined ? {} : { streams: stream }),
-    ...(contract === undefined ? {} : { contracts: contract }),
-    ...(from === undefined ? {} : { from: dateOf('--from', from) }),
-    ...(before === undefined ? {} : { before: dateOf('--before', before) }),
-  }
+function filterOf({
+  to,
+  handlerGroup,
+  stream,
+  contract,
+  message,
+  key,
+  tenant,
+  newestOnly,
+  from,
+  before,
+}: Flags): ReplayFilter {
+  return definedOptions<ReplayFilter>({
+    to,
+    group: handlerGroup,
+    streams: stream,
+    contracts: contract,
+    ids: message?.map((id) => id.toLowerCase()),
+    orderingKeys: key,
+    tenants: tenant,
+    newestOnly: newestOnly?.map((set) => set.split(',').map((name) => name.trim())),
+    from: from === undefined ? undefined : dateOf('--from', from),
+    before: before === undefined ? undefined : dateOf('--before', before),
+  })
 }
 
-function createProgressPrinter(terminal: Terminal): (replay: Replay) => void {
+function createProgressPrinter(
+  terminal: Terminal,
+  resumeLine: (replay: Replay) => string,
+): (replay: Replay) => void {
   let printedAt: number | undefined
   return (replay) => {
-    if (printedAt === undefined) terminal.err(`If this is interrupted: litebus replay --resume ${replay.id}`)
+    if (printedAt === undefined) terminal.err(`If this is interrupted: ${resumeLine(replay)}`)
     else if (performance.now() - printedAt >= progressIntervalMs) terminal.err(describeProgress(replay))
     else return
     printedAt = performance.now()
   }
 }
 
-function describePlan({ retained, warnings }: ReplayPlan): string {
+function describePlan({ retained, omitted = [], warnings }: ReplayPlan): string {
   return [
     retained === undefined
       ? 'No retained message matches.'
       : `${String(retained.count)} messages to replay, stored from ${timeOf(retained.firstAt)} to ${timeOf(retained.lastAt)}.`,
+    ...omitted.map(({ count, contractName, receiver, isSuperseded }) => {
+      const unselected = receiver === undefined ? 'not selected' : `commands that --to ${receiver} selects`
+      return `Omitted: ${String(count)} of ${contractName}, ${isSuperseded ? 'replaced by newer messages' : unselected}.`
+    }),
     ...warnings.map((warning) => `Warning: ${warning}`),
-  ].join('\n')
+  ]
+    .map((line) => plain(line))
+    .join('\n')
 }
 
-function describeProgress({ queued, pending, blocked, deleted }: Replay): string {
-  return `${String(queued - pending - blocked)} published, ${String(pending)} pending, ${String(blocked)} blocked by dead letters, ${String(deleted)} deleted by retention`
+function doneAs({ filter }: Replay): string {
+  return filter.group === undefined ? 'published' : 'handled'
+}
+
+function describeProgress(replay: Replay): string {
+  const { queued, pending, blocked, deleted } = replay
+  return `${String(queued - pending - blocked)} ${doneAs(replay)}, ${String(pending)} pending, ${String(blocked)} blocked by dead letters, ${String(deleted)} deleted by retention or erased`
 }

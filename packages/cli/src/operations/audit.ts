@@ -38,6 +38,7 @@ export async function audit(
     if ('messageIds' in entry) items.push({ ...entry, count: entry.count ?? entry.messageIds.length })
     else if ('override' in entry)
       items.push({ ...entry, subject: `${entry.group}: ${describeLimits(entry.override)}` })
+    else if (entry.action === 'acknowledge') items.push({ ...entry, subject: entry.name })
     else if (ids && 'redriveId' in entry)
       items.push({ ...entry, messageIds: await settledBy(invocation, entry.redriveId) })
     else items.push(entry)

@@ -8,6 +8,7 @@ import { atLeast, several } from '../option-parsers.ts'
 import { credentialsOf, type Settings } from '../settings.ts'
 import type { Terminal } from '../terminal.ts'
 import { cancelTimer, changeMessages, moveTimer, runSchedule, unsubscribe } from './actions.ts'
+import { acknowledge } from './alarms.ts'
 import { audit } from './audit.ts'
 import { groups, heldKeys, messages } from './browse.ts'
 import { doctor } from './doctor.ts'
@@ -209,6 +210,9 @@ function addActions(add: Add): void {
     ),
     'group',
   )
+  add('acknowledge [names...]', 'end the alarms of lost streams and queues, by default all', acknowledge)
+    .requiredOption('--reason <text>', 'the reason, for the audit log')
+    .option('--approver <name>', 'who requests it, $USER by default')
   audited(add('pause [group]', 'pause the handlers of the service, or of one group, on all instances', pause))
   audited(add('resume [group]', 'end the pause of the service, or of one group', resume))
   audited(

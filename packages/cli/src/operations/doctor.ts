@@ -1,6 +1,7 @@
 import type { Finding } from '@litebus/operations'
 import { commandLine } from '../command-line.ts'
 import { json as toJson, plain } from '../terminal.ts'
+import { alarmCommands } from './alarms.ts'
 import type { Invocation, Service } from './invocation.ts'
 import { commandsFor } from './remedies.ts'
 
@@ -13,7 +14,7 @@ export async function doctor(invocation: Invocation): Promise<boolean> {
   const advised = findings.map((finding) => ({
     ...finding,
     remedy: invocation.inScope(finding.remedy),
-    commands: commands?.get(finding),
+    commands: finding.alarm ? alarmCommands(finding.alarm, invocation.scope) : commands?.get(finding),
   }))
   const paragraphs = advised.map(({ severity, check, problem, remedy, commands: lines = [] }) =>
     [`${severity} (${check}): ${problem}`, ...remedy.split('\n'), ...lines]

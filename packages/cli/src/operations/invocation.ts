@@ -1,4 +1,10 @@
-import type { LimitOperations, Page, PageRequest, ServiceOperations } from '@litebus/operations'
+import type {
+  LimitOperations,
+  Page,
+  PageRequest,
+  RecoveryOperations,
+  ServiceOperations,
+} from '@litebus/operations'
 import type { PostgresStorage } from '@litebus/storage-postgres'
 import type { Flags } from '../command-line.ts'
 import type { Settings } from '../settings.ts'
@@ -7,7 +13,7 @@ import { json as toJson, plain, table, type Column, type Terminal } from '../ter
 /** An open service. */
 export interface Service {
   readonly storage: PostgresStorage
-  readonly operations: ServiceOperations & LimitOperations
+  readonly operations: ServiceOperations & LimitOperations & RecoveryOperations
   /** The options with which a suggested command selects this service. */
   readonly scope: Flags
 }

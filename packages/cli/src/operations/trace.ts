@@ -1,4 +1,5 @@
 import { silentLogger } from '@litebus/core'
+import { receiverTopic } from '@litebus/core/adapter'
 import {
   createServiceOperations,
   followMessage,
@@ -58,7 +59,7 @@ async function printTrail(
         trail.isTruncated || failed !== '' ? undefined : own.find((step) => isUnreceived(step, steps))
       for (const advice of [
         await adviceOn(service, own),
-        end === undefined ? '' : replayAdvice(service, end),
+        end === undefined ? '' : await replayAdvice(service, end, services),
       ])
         if (advice !== '') terminal.err(advice)
     }
@@ -166,9 +167,20 @@ function isUnreceived(step: Step, steps: readonly Step[]): boolean {
   )
 }
 
-function replayAdvice({ scope }: Service, { message: { id, contractName, createdAt } }: Step): string {
-  // The stored time is more precise, and may have been rounded up.
-  const from = timeOf(new Date(createdAt.getTime() - 1))
-  return `\n${id}: No searched service has received it. Start the subscriber, with movedFrom if the stream was misspelt; if it is still missing:
-  ${commandLine('replay', undefined, { contract: contractName, from, reason: 'TEXT', ...scope })}`
+/** A message that is unseen need not be lost. */
+async function replayAdvice(
+  { scope, storage }: Service,
+  { message: { id } }: Step,
+  searched: ReadonlyMap<string, Service>,
+): Promise<string> {
+  const topic = (await storage.outbox.get(id))?.message.topic
+  const receiver = topic?.startsWith(receiverTopic) === true ? topic.slice(receiverTopic.length) : undefined
+  if (receiver !== undefined && !searched.has(receiver))
+    return `\n${id}: Its receiver ${plain(receiver)} was not searched. To search its database, add --with-config FILE.`
+  const check =
+    receiver === undefined
+      ? 'For other databases, add --with-config FILE. Start the subscriber, with movedFrom if the stream was misspelt'
+      : `Start ${plain(receiver)}`
+  return `\n${id}: No searched service has received it. ${check}; if it is still missing:
+  ${commandLine('replay', undefined, { message: id, reason: 'TEXT', ...scope })}`
 }

@@ -36,9 +36,9 @@ export function reasonOf(form: URLSearchParams): string {
   )
 }
 
-/** The field `to`, as a time in UTC. */
-export function timeOf(form: URLSearchParams): Date {
-  const text = form.get('to') ?? ''
+/** A field as a time in UTC. */
+export function timeOf(form: URLSearchParams, name = 'to'): Date {
+  const text = form.get(name) ?? ''
   const time = new Date(`${text}Z`)
   // `Date` would read February 30 as a day in March.
   if (/T\d\d:\d\d/u.test(text) && !Number.isNaN(time.getTime()) && time.toISOString().startsWith(text))

@@ -2,6 +2,7 @@ import {
   actionPermissions,
   describeLimits,
   type ActionRecord,
+  type AlarmEntry,
   type AuditEntry,
   type LimitEntry,
   type ReplayEntry,
@@ -19,6 +20,7 @@ import { scopeOf } from './pause.ts'
 const tones = {
   redrive: 'info',
   replay: 'info',
+  acknowledge: 'good',
   purge: 'bad',
   pause: 'warning',
   resume: 'good',
@@ -81,7 +83,8 @@ export async function auditPage(visit: Visit): Promise<View> {
   }
 }
 
-function entryScope(entry: AuditEntry | ReplayEntry | LimitEntry, { runs }: Visit): Content {
+function entryScope(entry: AuditEntry | ReplayEntry | LimitEntry | AlarmEntry, { runs }: Visit): Content {
+  if (entry.action === 'acknowledge') return entry.name
   if ('override' in entry) return [scopeOf(entry.group), detail(describeLimits(entry.override))]
   if (!('redriveId' in entry)) return scopeOf(entry.group)
   const { action, redriveId, count = 0 } = entry

@@ -4,6 +4,7 @@ import { selectionUrl } from '../actions/selection.ts'
 import { badge, button, buttons, card, empty, pager, partOf, table, urlOf, notice } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
 import { refreshMs, slicePage, workOf, type View, type Visit } from '../visit.ts'
+import { alarmLinks } from './acknowledge.ts'
 
 /** The stalled work, and what else `doctor` finds. */
 export async function stallsPage(visit: Visit): Promise<View> {
@@ -20,7 +21,7 @@ export async function stallsPage(visit: Visit): Promise<View> {
       {
         Check: ({ check, severity }) => badge(severity === 'error' ? 'bad' : 'warning', check),
         Problem: ({ problem }) => problem,
-        Remedy: ({ remedy }) => remedy,
+        Remedy: ({ remedy, alarm }) => [remedy, alarm && alarmLinks(alarm, visit)],
       },
     ),
   )

@@ -21,12 +21,13 @@ const sections = {
   workers: 'Workers',
   schedules: 'Schedules',
   sagas: 'Sagas',
+  replays: 'Replays',
   history: 'History',
   audit: 'Audit',
 }
 
 /** The sections that need a storage with `operations.work`. */
-const workSections = new Set(['stalls', 'messages', 'groups', 'sagas', 'history'])
+const workSections = new Set(['stalls', 'messages', 'groups', 'sagas', 'replays', 'history'])
 
 /** Renders a page with its navigation. */
 export function renderDocument(view: View, frame: Frame): string {

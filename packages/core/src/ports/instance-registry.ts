@@ -12,6 +12,13 @@ export interface Finding {
   readonly problem: string
   /** What to do. */
   readonly remedy: string
+  /** Present if it reports a past event on the broker, which an operator can acknowledge. */
+  readonly alarm?: {
+    /** The stream or queue. */
+    readonly name: string
+    /** The replay of this service that restores the messages, if it has sent them. */
+    readonly replay?: { readonly stream: string } | { readonly to: string }
+  }
 }
 
 /** What one running bus does with a storage. */
@@ -54,6 +61,8 @@ export interface ServiceInstance {
   readonly mergesTriggers?: boolean
   /** Whether its relay gives replayed messages a new deduplication id. @defaultValue false */
   readonly marksReplays?: boolean
+  /** Whether its relay addresses the events of a replay to one receiver. @defaultValue false */
+  readonly addressesReplays?: boolean
   /** The sources that it consumes, as `Transport.readerOf` names them. */
   readonly sources: readonly string[]
   /** Names of the contracts that it handles. */

@@ -2,6 +2,24 @@ import type { Listed, ListRange } from './list-range.ts'
 
 /** Selects published messages of the outbox. A message must match every member. */
 export interface ReplayFilter {
+  /** Only this service handles the events, and its commands are included. @defaultValue all subscribers */
+  readonly to?: string
+  /**
+   * Copies messages of the inbox to this handler group of the same service, without a broker: those of its contracts that
+   * only other groups have. @defaultValue the outbox is replayed
+   */
+  readonly group?: string
+  /** Only the messages with these ids, which may also be commands. @defaultValue any id */
+  readonly ids?: readonly string[]
+  /** Only these ordering keys. @defaultValue any key, or none */
+  readonly orderingKeys?: readonly string[]
+  /** Only these tenants. @defaultValue any tenant, or none */
+  readonly tenants?: readonly string[]
+  /**
+   * Sets of contracts whose messages replace each other. A message is omitted if its ordering key has a later one of its set,
+   * so that it cannot overwrite newer data. @defaultValue none
+   */
+  readonly newestOnly?: readonly (readonly string[])[]
   /** Only the events of these streams. @defaultValue all streams */
   readonly streams?: readonly string[]
   /** Only these contracts, which may also be commands. @defaultValue all events, and no other messages */
@@ -22,11 +40,27 @@ export interface ReplaySpan {
   readonly lastAt: Date
 }
 
+/** Retained messages of one contract that match the times, ids, keys and tenants of a filter, but are not replayed. */
+export interface ReplayOmission {
+  /** Their contract. */
+  readonly contractName: string
+  /** Their service, if they are commands. */
+  readonly receiver?: string
+  /** Whether `newestOnly` omits them. Otherwise, their stream, contract or receiver is not selected. */
+  readonly isSuperseded: boolean
+  /** Their number. */
+  readonly count: number
+}
+
 /** What the outbox has for a filter. */
 export interface ReplaySurvey {
+  /** What the filter leaves out; absent if nothing. */
+  readonly omitted?: readonly ReplayOmission[]
+  /** The contracts of the retained messages that have an ordering key; absent if there are none. */
+  readonly keyedContracts?: readonly string[]
   /** The messages that can be replayed; absent if there are none. */
   readonly retained?: ReplaySpan
-  /** The messages whose payloads retention has deleted. Their streams are unknown, so only contract and time select them. */
+  /** The messages whose payloads are deleted or erased. Their streams and receivers are unknown, and do not narrow the count. */
   readonly deleted?: ReplaySpan
   /** When the first published message that still has a record was stored, whatever the filter. */
   readonly recordedSince?: Date
@@ -58,6 +92,8 @@ export interface Replay {
 
 /** Returns published messages to the queue of the outbox, under their ids and sequences. */
 export interface ReplayStore {
+  /** Whether it knows all members of a filter. @defaultValue only `streams`, `contracts`, `from` and `before` */
+  readonly hasFullFilter?: boolean
   /** Counts messages. It needs read permission only. */
   survey(filter: ReplayFilter): Promise<ReplaySurvey>
   /** Records a replay, which ends with the last message that has been published so far. */

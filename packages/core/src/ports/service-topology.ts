@@ -67,6 +67,8 @@ export interface ServiceTopology {
   verify(): Promise<void>
   /** The settings that can lose or reorder messages, as of the last `apply` or `verify`. */
   findings?(): readonly Finding[]
+  /** The queues that the transport has recreated by itself since the last call. `findings` then omits them. */
+  takeRecreated?(): readonly string[]
   /** Reads the state of a stream, and with `marks` its mark. Undefined without permission. Throws like `verify`. */
   inspect?(stream: string, options?: { readonly marks?: boolean }): Promise<StreamState | undefined>
   /**

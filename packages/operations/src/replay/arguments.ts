@@ -1,13 +1,14 @@
 import { types } from 'node:util'
-import { optional, required, type OptionShape, type ReplayFilter } from '@litebus/core/adapter'
+import { isUuid, optional, required, type OptionShape, type ReplayFilter } from '@litebus/core/adapter'
 import { isStorable, textRule } from '../arguments.ts'
 import type { ReplayOptions, ReplayRequest } from './types.ts'
 
-const names = optional.that(
-  optional.kind('filter?', undefined),
-  (list: readonly unknown[]) => list.length > 0 && list.length <= 1000 && list.every(isStorable),
-  'to list 1 to 1000 names',
-)
+function isListOf(isItem: (item: unknown) => boolean): (list: unknown) => boolean {
+  return (list) => Array.isArray(list) && list.length > 0 && list.length <= 1000 && list.every(isItem)
+}
+
+const list = optional.kind('filter?', undefined)
+const names = optional.that(list, isListOf(isStorable), 'to list 1 to 1000 names')
 const time = optional.where(
   optional.any(undefined),
   (value: unknown) => types.isDate(value) && !Number.isNaN(value.getTime()),
@@ -16,6 +17,32 @@ const time = optional.where(
 
 /** The rules of a filter. */
 export const filterShape: OptionShape<ReplayFilter> = {
+  to: optional.that(
+    optional.kind('text?', undefined),
+    (name: string) => /^[a-z][a-z\d-]{0,39}$/u.test(name),
+    'to be the name of a service, such as order-history',
+  ),
+  group: optional.where(
+    textRule(optional.kind('text?', undefined)),
+    (_: string, { to, streams }: ReplayFilter) => (to ?? streams) === undefined,
+    'to come without a receiving service or streams, since it copies within one service',
+  ),
+  ids: optional.that(
+    list,
+    isListOf((id) => isUuid(String(id))),
+    'to list 1 to 1000 UUIDs in lower case',
+  ),
+  orderingKeys: names,
+  tenants: optional.that(
+    list,
+    isListOf((id) => id === '' || isStorable(id)),
+    'to list 1 to 1000 tenants',
+  ),
+  newestOnly: optional.that(
+    optional.kind('list?', undefined),
+    isListOf(isListOf(isStorable)),
+    'to list 1 to 1000 lists of contract names',
+  ),
   streams: names,
   contracts: names,
   from: time,

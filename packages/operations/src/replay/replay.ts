@@ -5,33 +5,62 @@ import {
   sleep,
   type Replay,
   type ReplayFilter,
+  type ReplayStep,
   type ReplayStore,
 } from '@litebus/core/adapter'
-import { readShape } from '../arguments.ts'
+import { readArguments, readShape } from '../arguments.ts'
 import type { Context } from '../options.ts'
+import { readPage } from '../pages.ts'
+import { requireGroup } from '../workers.ts'
 import { filterShape, optionsShape, requestShape } from './arguments.ts'
-import type { ReplayOperations, ReplayOptions } from './types.ts'
-import { replayWarnings } from './warnings.ts'
+import type { RecoveryOperations, ReplayOperations, ReplayOptions } from './types.ts'
+import { relaysOf, replayWarnings } from './warnings.ts'
 
 /** Together they bound the replayed messages that a live one can find ahead of it. */
 const largestStep = 1000
 const mostPending = 2000
 const pollMs = 50
 
+/** The members of a filter that every storage knows. */
+const basicMembers = new Set(['streams', 'contracts', 'from', 'before'])
+
 /** Creates the replay operations of a storage. */
-export function createReplayOperations({ store, storage, clock }: Context): ReplayOperations {
-  const replays = (): ReplayStore => {
-    if (store.replays !== undefined) return store.replays
+export function createReplayOperations(
+  context: Context,
+): ReplayOperations & Pick<RecoveryOperations, 'replays'> {
+  const { store, storage, clock } = context
+  const replays = (filter: ReplayFilter = {}): ReplayStore => {
+    const needed = Object.keys(filter).find((name) => !basicMembers.has(name))
+    if (store.replays !== undefined && (needed === undefined || store.replays.hasFullFilter === true))
+      return store.replays
     throw new InvalidOperationError(
-      'expected a storage with operations.replays, found none: upgrade the storage package',
+      `expected a storage with operations.replays${needed === undefined ? '' : ` that knows ${needed}`}, found none: upgrade the storage package`,
     )
+  }
+  const readFilter = async (given: ReplayFilter): Promise<ReplayFilter> => {
+    const filter = definedOptions<ReplayFilter>(given)
+    if (filter.group !== undefined) await requireGroup(context, filter.group)
+    return filter
+  }
+  const checkRelays = async ({ to }: ReplayFilter): Promise<void> => {
+    if (to === undefined) return
+    const earlier = relaysOf(await store.instances()).find(
+      ({ addressesReplays }) => addressesReplays !== true,
+    )
+    if (earlier !== undefined)
+      throw new InvalidOperationError(
+        `expected relays that can replay to one service, found an earlier release on ${earlier.host ?? earlier.id}, which would publish to all subscribers: finish the deployment first`,
+      )
   }
   /** A finished replay of a whole stream ends the report of a loss that came before it. */
   const finish = async (id: string, options: ReplayOptions): Promise<Replay> => {
-    const replay = await run(replays(), clock, id, options)
-    const { streams, contracts, before } = replay.filter
+    const replay = await run({ replays: replays(), clock, checkRelays }, id, options)
+    const { streams } = replay.filter
+    const isWhole = Object.keys(replay.filter).every((name) =>
+      ['streams', 'from', 'newestOnly'].includes(name),
+    )
     const notes = storage.subscriptions?.streams
-    if (notes === undefined || !replay.isFinished || (contracts ?? before) !== undefined) return replay
+    if (notes === undefined || !replay.isFinished || !isWhole) return replay
     for (const { stream, fact, ageMs } of await notes.list())
       if (
         fact === 'lost' &&
@@ -43,46 +72,54 @@ export function createReplayOperations({ store, storage, clock }: Context): Repl
   }
   return {
     async planReplay(given) {
-      const filter = readShape(filterShape, given)
-      const survey = await replays().survey(filter)
+      const filter = await readFilter(readShape(filterShape, given))
+      const survey = await replays(filter).survey(filter)
       return { ...survey, warnings: replayWarnings(filter, survey, await store.instances()) }
     },
     async replay(request) {
-      const { actor, reason, streams, contracts, from, before, ...options } = readShape(requestShape, request)
+      const { actor, reason, ratePerSecond, idleTimeoutMs, signal, onProgress, ...given } = readShape(
+        requestShape,
+        request,
+      )
+      const filter = await readFilter(given)
+      await checkRelays(filter)
       const id = uuidV7()
-      await replays().begin({
-        id,
-        actor,
-        reason,
-        filter: definedOptions<ReplayFilter>({ streams, contracts, from, before }),
-      })
-      return finish(id, options)
+      await replays(filter).begin({ id, actor, reason, filter })
+      return finish(id, { ratePerSecond, idleTimeoutMs, signal, onProgress })
     },
     resumeReplay: async (id, options = {}) => finish(id, readShape(optionsShape, options)),
+    replays: async (page = {}) =>
+      readPage([(range) => replays().list(range)], readArguments('page', page), () => 0),
   }
+}
+
+interface RunParts {
+  readonly replays: ReplayStore
+  readonly clock: Clock
+  /** Rejects if the messages would reach others than the receiver, as after a rollback. */
+  readonly checkRelays: (filter: ReplayFilter) => Promise<void>
 }
 
 /** All progress is in the store, so the process may end at any point. */
 async function run(
-  replays: ReplayStore,
-  clock: Clock,
+  { replays, clock, checkRelays }: RunParts,
   id: string,
   { ratePerSecond = Infinity, idleTimeoutMs = 120_000, signal, onProgress }: ReplayOptions,
 ): Promise<Replay> {
   const limit = Math.min(largestStep, Math.ceil(ratePerSecond / 10))
   // A relay that returns after an outage finds about one second of messages.
   const maxPending = Math.min(mostPending, ratePerSecond)
+  const advance = async (room: number): Promise<ReplayStep> => {
+    const step = isUuid(id) ? await replays.advance(id, { limit, maxPending: room }) : undefined
+    if (step !== undefined) return step
+    throw new ArgumentError(`expected the id of a replay of this service, found ${id}: the audit lists them`)
+  }
+  const { filter } = (await advance(0)).replay
   for (let progressAt = clock.monotonic(); ;) {
     const startedAt = clock.monotonic()
+    await checkRelays(filter)
     const isAborted = signal?.aborted === true
-    const step = isUuid(id)
-      ? await replays.advance(id, { limit, maxPending: isAborted ? 0 : maxPending })
-      : undefined
-    if (step === undefined)
-      throw new ArgumentError(
-        `expected the id of a replay of this service, found ${id}: the audit lists them`,
-      )
-    const { replay, queued, isIdle } = step
+    const { replay, queued, isIdle } = await advance(isAborted ? 0 : maxPending)
     const now = clock.monotonic()
     if (!isIdle) {
       progressAt = now

@@ -1,5 +1,6 @@
 import type { Replay, ReplayFilter, ReplaySurvey } from '@litebus/core/adapter'
-import type { AuditEntry } from '../types.ts'
+import type { AlarmOperations } from '../alarms.ts'
+import type { AuditEntry, Page, PageRequest } from '../types.ts'
 
 /** The result of a dry run. */
 export interface ReplayPlan extends ReplaySurvey {
@@ -38,6 +39,12 @@ export interface ReplayOperations {
   replay(request: ReplayRequest): Promise<Replay>
   /** Continues a replay where it has stopped. The audit lists the ids. */
   resumeReplay(id: string, options?: ReplayOptions): Promise<Replay>
+}
+
+/** What an operator needs after a loss, besides {@link ReplayOperations}. */
+export interface RecoveryOperations extends AlarmOperations {
+  /** The replays with their progress at their last step, newest first. */
+  replays(page?: PageRequest): Promise<Page<Replay>>
 }
 
 /** A replay in the audit. `redriveId` is its id, and `count` the number of messages that it has queued. */

@@ -1,32 +1,78 @@
 import type { LiveInstance, ReplayFilter, ReplaySurvey } from '@litebus/core/adapter'
 
-/** What an operator has to know before a replay. */
-export function replayWarnings(
-  { from, contracts }: ReplayFilter,
-  { retained, deleted, recordedSince }: ReplaySurvey,
-  instances: readonly LiveInstance[],
-): readonly string[] {
-  const warnings: string[] = []
-  if (deleted !== undefined)
-    warnings.push(
-      `Retention has deleted ${String(deleted.count)} messages that were stored from ${deleted.firstAt.toISOString()} to ${deleted.lastAt.toISOString()}. They cannot be replayed.${contracts === undefined ? ' The count includes commands and all streams; select contracts to narrow it.' : ''}`,
-    )
-  if (recordedSince === undefined || from === undefined || from < recordedSince)
-    warnings.push(
-      `The outbox has no record of published messages${recordedSince === undefined ? '' : ` before ${recordedSince.toISOString()}`}. If there were any, retention has deleted them.`,
-    )
-  if (retained === undefined) return warnings
-  warnings.push(
-    `Consumers without an inbox get duplicates. So does an inbox whose dedupRetentionMs does not reach back to ${retained.firstAt.toISOString()}. A message that was purged from an inbox is handled again.`,
-  )
-  const relays = instances.filter(
+/** The instances that publish. */
+export function relaysOf(instances: readonly LiveInstance[]): readonly LiveInstance[] {
+  return instances.filter(
     ({ processors, sends }) => processors?.some(({ axis }) => axis === 'outbox') ?? sends.length > 0,
   )
-  if (relays.length === 0)
-    warnings.push('No running instance reports a relay. Nothing is published until one runs.')
-  if (relays.some(({ marksReplays }) => marksReplays !== true))
+}
+
+/** What an operator has to know before a replay. */
+export function replayWarnings(
+  filter: ReplayFilter,
+  survey: ReplaySurvey,
+  instances: readonly LiveInstance[],
+): readonly string[] {
+  const relays = relaysOf(instances)
+  const { group } = filter
+  const { retained, recordedSince } = survey
+  const warnings = [
+    group === undefined &&
+      recordedSince === undefined &&
+      relays.length === 0 &&
+      'A service without a broker has its events in the inbox. To copy them to a new handler group, name that group (--handler-group).',
+    ...gaps(filter, survey),
+    ...disorder(filter, survey),
+  ]
+  if (retained !== undefined && group !== undefined)
     warnings.push(
-      'An instance runs an earlier release of LiteBus. SQS FIFO and Service Bus drop the messages that it replays within their deduplication window: on these brokers, finish the deployment first.',
+      `A message is counted for each other group that has it. ${group} gets it once, unless it has it already.`,
     )
-  return warnings
+  else if (retained !== undefined) warnings.push(...deliveries(filter, retained.firstAt, relays))
+  return warnings.filter((warning) => warning !== false)
+}
+
+type Warnings = readonly (string | false)[]
+
+function gaps({ from, contracts, group }: ReplayFilter, { deleted, recordedSince }: ReplaySurvey): Warnings {
+  const records =
+    group === undefined
+      ? 'The outbox has no record of published messages'
+      : 'The inbox has no record of messages'
+  return [
+    deleted !== undefined &&
+      `Retention or erasure has deleted ${String(deleted.count)} messages that were stored from ${deleted.firstAt.toISOString()} to ${deleted.lastAt.toISOString()}. They cannot be replayed.${(contracts ?? group) === undefined ? ' The count includes commands and all streams; select contracts to narrow it.' : ''}`,
+    (recordedSince === undefined || from === undefined || from < recordedSince) &&
+      `${records}${recordedSince === undefined ? '' : ` before ${recordedSince.toISOString()}`}. If there were any, retention has deleted them.`,
+  ]
+}
+
+function disorder(
+  { newestOnly = [] }: ReplayFilter,
+  { keyedContracts = [], omitted = [] }: ReplaySurvey,
+): Warnings {
+  const named = newestOnly.flat()
+  const exposed = keyedContracts.filter((name) => !named.includes(name))
+  const unused = named.filter(
+    (name) =>
+      !keyedContracts.includes(name) && !omitted.some((one) => one.isSuperseded && one.contractName === name),
+  )
+  return [
+    exposed.length > 0 &&
+      `Messages of ${exposed.join(', ')} can be handled after newer ones of their ordering key. If a handler overwrites data, replay only the newest of each key (--newest-only).`,
+    unused.length > 0 &&
+      `No selected message of ${unused.join(', ')} has an ordering key, so none is omitted for a newer one. Check the spelling.`,
+  ]
+}
+
+function deliveries({ to }: ReplayFilter, firstAt: Date, relays: readonly LiveInstance[]): Warnings {
+  return [
+    `Consumers without an inbox get duplicates. So does an inbox whose dedupRetentionMs does not reach back to ${firstAt.toISOString()}. A message that was purged from an inbox is handled again.`,
+    to === undefined
+      ? 'In every subscriber, a handler group or saga that is younger than the events handles them. To prevent that, replay to one service (--to).'
+      : `Only a service named ${to} handles the events, also in its new handler groups and sagas. It skips them if it runs a release of LiteBus without replay --to.`,
+    relays.length === 0 && 'No running instance reports a relay. Nothing is published until one runs.',
+    relays.some(({ marksReplays }) => marksReplays !== true) &&
+      'An instance runs an earlier release of LiteBus. SQS FIFO and Service Bus drop the messages that it replays within their deduplication window: on these brokers, finish the deployment first.',
+  ]
 }

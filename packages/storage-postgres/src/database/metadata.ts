@@ -19,6 +19,7 @@ type Metadata = Pick<
   | 'hasSagaKey'
   | 'sourceKey'
   | 'priority'
+  | 'replayId'
 >
 
 /**
@@ -45,6 +46,7 @@ export function encodeMetadata(message: Metadata): string | null {
     sourceId,
     contentType,
     sourceKey: message.sourceKey,
+    replayId: message.replayId,
   })
   return text === '{}' ? null : text
 }

@@ -6,27 +6,32 @@ import { micros } from '../schema/current/function-parts.ts'
 import type { Names } from '../schema/names.ts'
 import { queueNext } from './queue-next.ts'
 import { survey } from './scan.ts'
+import { sourceOf } from './selection.ts'
 
 const columns = `r.id::text, ${milliseconds('r.at')}, r.actor, r.reason, r.filter::text, r.queued::text,
   cardinality(r.pending)::text, r.blocked::text, r.deleted::text, (r.last_seq = r.end_seq)::text`
 
-/** Creates the replays of the outbox. `migrated` rejects while the schema is not up to date. */
+/** Creates the replays of a storage. `migrated` rejects while the schema is not up to date. */
 export function createReplayStore(
   database: Database,
   names: Names,
   migrated: () => Promise<void>,
 ): ReplayStore {
   return {
+    hasFullFilter: true,
     async survey(filter) {
       await migrated()
-      return survey(withPlannerSettings(database, 'plan a replay'), names.outbox, filter)
+      return survey(withPlannerSettings(database, 'plan a replay'), names, filter)
     },
     async begin({ id, actor, reason, filter }) {
       await migrated()
+      // The last published messages may be in the queue, for another replay.
       await database.transaction('begin a replay', (run) =>
         run(
           `insert into ${names.replay} (id, actor, reason, filter, end_seq)
-          select $1::uuid, $2::text, $3::text, $4::json, coalesce(max(d.seq), 0) from ${names.outbox.done} d`,
+          select $1::uuid, $2::text, $3::text, $4::text::json, greatest(max(d.seq), 0,
+            (select max(r.end_seq) from ${names.replay} r where coalesce(r.filter -> 'group', $4::text::json -> 'group') is null))
+          from ${sourceOf(names, filter).table} d`,
           [id, actor, reason, JSON.stringify(filter)],
         ),
       )
@@ -54,7 +59,6 @@ async function advance(
   names: Names,
   ...[id, { limit, maxPending }]: Parameters<ReplayStore['advance']>
 ): Promise<ReplayStep | undefined> {
-  const { queue, dead } = names.outbox
   // Every row is read by its key, whatever the statistics say.
   await run(
     `select set_config(name, 'off', true) from unnest('{jit,enable_seqscan,enable_bitmapscan,enable_hashjoin,enable_mergejoin}'::text[]) name`,
@@ -67,6 +71,7 @@ async function advance(
   )
   if (after == null || to == null) return undefined
   const replay = replayOf(stored)
+  const { queue, dead } = sourceOf(names, replay.filter).axis
   const isQueued = `seq = any ((select r.pending from ${names.replay} r where r.id = $1::uuid)::bigint[])`
   const [[unpublished, waiting, blocked] = []] = await run(
     `select array_agg(u.seq) filter (where not u.is_blocked)::text,
@@ -78,10 +83,9 @@ async function advance(
   )
   const left = Number(waiting)
   const goesOn = left < maxPending && after !== to
-  if (!goesOn && left === replay.pending) return { replay, queued: 0, isIdle: true }
-  const { sequences, deleted, position } = goesOn
-    ? await queueNext(run, names, { replay, rest: { after, to }, limit })
-    : { sequences: '{}', deleted: 0, position: after }
+  const step = goesOn ? await queueNext(run, names, { replay, rest: { after, to }, limit }) : undefined
+  if (step === undefined && left === replay.pending) return { replay, queued: 0, isIdle: true }
+  const { sequences = [], deleted = 0, position = after } = step ?? {}
   const [updated = []] = await run(
     `update ${names.replay} r set last_seq = $2::bigint, pending = $3::bigint[] || $4::bigint[],
       queued = r.queued + cardinality($4::bigint[]), blocked = r.blocked + $5::bigint, deleted = r.deleted + $6::bigint

@@ -152,6 +152,7 @@ export const migrations: readonly Migration[] = [
       ...unblockTimers(names),
       ...plainReports(names),
       ...limitChangeTable(names),
+      `alter table ${names.streamNote} add column actor text, add column reason text`,
       ...choreTable(names),
       ...[names.inbox, names.outbox].map((axis) =>
         grantFunctionLike(

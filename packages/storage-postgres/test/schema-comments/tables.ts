@@ -277,10 +277,12 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
   stream_note: [
     'What the service has observed of its streams on the broker',
     {
-      stream: 'Stream name',
+      stream: 'Name of the stream or queue',
       fact: 'What was observed',
       value: 'Its value or count',
       noted_at: 'Time of the last write',
+      actor: 'Who acknowledged an alarm',
+      reason: 'The reason that was given',
     },
   ],
   instance: [

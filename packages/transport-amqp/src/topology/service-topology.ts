@@ -107,6 +107,10 @@ export function amqpServiceTopology(
     apply: () => run('assert'),
     verify: () => run('verify'),
     findings: () => state.recreated.findings(),
+    takeRecreated: () =>
+      state.recreated.take(
+        [...layout.paths.eventSources, ...layout.commandQueues].flatMap((name) => [name, `${name}.dead`]),
+      ),
     ...streamMarks(description.service, onBroker),
     rebind: () => run('assert', { bindings: declarations.bindings }),
     connection: () => connection.current ?? Symbol('disconnected'),

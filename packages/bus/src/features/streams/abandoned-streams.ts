@@ -1,7 +1,7 @@
 import { isLiteBusError, type Logger } from '@litebus/core'
 import type { Finding, StreamNotes } from '@litebus/core/adapter'
 import type { BusPlan } from '../../plan.ts'
-import { checkMs, readFacts, reportMs } from './notes.ts'
+import { checkMs, isAcknowledged, readFacts, reportMs } from './notes.ts'
 
 /** Records the subscriptions of this instance, and finds those of its service that no instance uses any more. */
 export async function findAbandonedStreams<TTransaction>(
@@ -39,13 +39,15 @@ export async function findAbandonedStreams<TTransaction>(
           (error: unknown) => isLiteBusError(error, 'TOPOLOGY_MISMATCH'),
         )
       : subscribed.ageMs > reportMs
-    if (isGone) await notes.set({ stream, fact: 'subscribed', value: 0 })
+    if (isGone || isAcknowledged(facts.get(stream), 'subscribed'))
+      await notes.set({ stream, fact: 'subscribed', value: 0 })
     else
       findings.push({
         check: 'queues',
         severity: 'warning',
         problem: `No instance reads the subscription of ${service} to the stream ${stream}, so its events are not handled.`,
-        remedy: `If an event has moved, set movedFrom: '${stream}' in its contract until the subscription is empty. Then delete the subscription.`,
+        remedy: `If an event has moved, set movedFrom: '${stream}' in its contract until the subscription is empty. Then delete the subscription, or acknowledge that it stays.`,
+        alarm: { name: stream },
       })
   }
   return findings

@@ -8,8 +8,20 @@ import type { StreamNotes } from '@litebus/core/adapter'
  * - `unrouted`: the events that reached no subscriber, since the last loss if there was one. Operations read it too.
  * - `replayed`: written by operations when a replay of the stream has finished.
  * - `subscribed`: 1 while the service has a subscription; the instances that use it renew the note.
+ * - `existed`, `missing`: written under the name of a queue, once it exists and when it was found missing.
+ * - `acknowledged`: written by operations. It ends the report of all that came before it.
  */
-export type Fact = 'subscribers' | 'marked' | 'routed' | 'lost' | 'unrouted' | 'replayed' | 'subscribed'
+export type Fact =
+  | 'subscribers'
+  | 'marked'
+  | 'routed'
+  | 'lost'
+  | 'unrouted'
+  | 'replayed'
+  | 'subscribed'
+  | 'existed'
+  | 'missing'
+  | 'acknowledged'
 
 /** The notes on one stream. */
 export type Facts = Partial<Record<Fact, { readonly value: number; readonly ageMs: number }>>
@@ -26,4 +38,9 @@ export async function readFacts(notes: StreamNotes): Promise<ReadonlyMap<string,
   for (const { stream, fact, ...note } of await notes.list())
     facts.set(stream, { ...facts.get(stream), [fact]: note })
   return facts
+}
+
+/** Whether an operator has acknowledged a fact since it was last written. */
+export function isAcknowledged(facts: Facts | undefined, fact: Fact): boolean {
+  return (facts?.acknowledged?.ageMs ?? Infinity) < (facts?.[fact]?.ageMs ?? Infinity)
 }

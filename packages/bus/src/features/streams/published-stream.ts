@@ -1,6 +1,6 @@
 import type { Clock } from '@litebus/core'
 import type { Finding, StreamNotes, StreamState } from '@litebus/core/adapter'
-import { reportMs, type Fact, type Facts } from './notes.ts'
+import { isAcknowledged, reportMs, type Fact, type Facts } from './notes.ts'
 
 /** Longer than a subscriber needs to reconnect (30 seconds by default) and then check its subscription. */
 const holdMs = 60_000
@@ -34,7 +34,7 @@ export class PublishedStream {
 
   /** Milliseconds until its events should be tried again; 0 if they can be published. */
   get waitMs(): number {
-    const leftMs = Math.ceil(holdMs - this.#ageOf('lost'))
+    const leftMs = Math.ceil(holdMs - this.#lossAgeMs())
     if (leftMs <= 0 || this.state?.keepsEvents === true || this.#absent() === 0) return 0
     return this.#absent() === undefined ? leftMs : Math.min(leftMs, recountMs)
   }
@@ -57,7 +57,10 @@ export class PublishedStream {
     const isUnmarked = state?.isMarked === false && known.marked?.value === 1
     const hasExisted = (known.subscribers ?? known.routed) !== undefined
     if (hasExisted && (!exists || isUnmarked || subscribers < before || symptom === 'unrouted')) {
-      const awaited = known.lost !== undefined && known.lost.ageMs < holdMs ? known.lost.value : 0
+      const awaited =
+        known.lost !== undefined && known.lost.ageMs < holdMs && !isAcknowledged(known, 'lost')
+          ? known.lost.value
+          : 0
       await this.note('lost', Math.max(before, awaited, known.routed?.value ?? 0))
       for (const fact of ['routed', 'unrouted'] as const)
         if (known[fact] !== undefined) await this.note(fact, 0)
@@ -76,9 +79,10 @@ export class PublishedStream {
     return this.#notes.set({ stream: this.name, fact, value })
   }
 
-  /** Counts an event without a subscriber. Returns false if the stream has never lost any. */
+  /** Counts an event without a subscriber. Returns false if the stream has never lost any, or on purpose. */
   countUnrouted(): boolean {
     this.#unrouted += 1
+    if (isAcknowledged(this.#facts, 'lost')) return false
     return (this.#facts.lost?.value ?? 0) > 0 || this.#facts.routed?.value === 0
   }
 
@@ -91,7 +95,7 @@ export class PublishedStream {
 
   /** Describes a recent loss. */
   findings(): Finding[] {
-    if (this.#ageOf('lost') > reportMs) return []
+    if (this.#lossAgeMs() > reportMs) return []
     const unrouted = this.#facts.unrouted?.value ?? 0
     const absent = this.#absent() ?? 0
     const isHeld = this.waitMs > 0
@@ -108,9 +112,15 @@ export class PublishedStream {
         check: 'queues',
         severity: isOpen ? 'error' : 'warning',
         problem: parts.join(' '),
-        remedy: `Unless that was intended, start all subscribers, and then restore their events with litebus replay --stream ${this.name}.`,
+        remedy:
+          'Start all subscribers, and replay the stream. If the loss was intended or is repaired, acknowledge it.',
+        alarm: { name: this.name, replay: { stream: this.name } },
       },
     ]
+  }
+
+  #lossAgeMs(): number {
+    return isAcknowledged(this.#facts, 'lost') ? Number.POSITIVE_INFINITY : this.#ageOf('lost')
   }
 
   #ageOf(fact: Fact): number {

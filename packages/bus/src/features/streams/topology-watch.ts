@@ -8,11 +8,12 @@ import {
   type ServiceInstance,
   type TransportPublisher,
 } from '@litebus/core/adapter'
-import { RecreatedSources, withTimeoutOr } from '@litebus/core/internal'
+import { withTimeoutOr } from '@litebus/core/internal'
 import { valuesOf, type BusPlan } from '../../plan.ts'
 import { findAbandonedStreams } from './abandoned-streams.ts'
 import { createReaderCheck } from './foreign-readers.ts'
 import { guardedPublisher } from './guarded-publisher.ts'
+import { createLostQueues } from './lost-queues.ts'
 import { checkMs, readFacts } from './notes.ts'
 import { PublishedStream, recountMs } from './published-stream.ts'
 
@@ -52,12 +53,13 @@ export function createTopologyWatch<TTransaction>(
   const mayLook = mode !== 'assume'
   const checkReaders =
     findPeers && mayLook && !options.sendOnly ? createReaderCheck(topology, findPeers) : undefined
-  const found: Record<'objects' | 'abandoned' | 'readers', readonly Finding[]> = {
+  const found: Record<'objects' | 'queues' | 'abandoned' | 'readers', readonly Finding[]> = {
     objects: [],
+    queues: [],
     abandoned: [],
     readers: [],
   }
-  const recreated = new RecreatedSources(clock)
+  const lostQueues = notes && createLostQueues(plan, topology, notes)
   let logged = new Set<string>()
   let inspectedOn: unknown
   let inspectedAt = Number.NEGATIVE_INFINITY
@@ -68,7 +70,6 @@ export function createTopologyWatch<TTransaction>(
   const findings = (): Finding[] => [
     ...streams.flatMap((stream) => stream.findings()),
     ...(topology.findings?.() ?? []),
-    ...recreated.findings(),
     ...Object.values(found).flat(),
   ]
   const logFindings = (): void => {
@@ -130,23 +131,8 @@ export function createTopologyWatch<TTransaction>(
     }
     return true
   }
-  /** Records the subscriptions that a mismatch names, directly or by their stream. */
-  const noteMissing = (error: unknown, among: readonly string[]): void => {
-    if (!isLiteBusError(error, 'TOPOLOGY_MISMATCH')) return
-    const words = error.message.split(/[\s,;]+/u)
-    for (const stream of among) {
-      const source = topology.eventSources[plan.subscribed.indexOf(stream)] ?? stream
-      if ([source, topology.eventRoute(stream, '').destination].some((name) => words.includes(name)))
-        recreated.add(source)
-    }
-  }
   const create = async (): Promise<void> => {
-    const facts = notes && (await readFacts(notes))
-    const earlier = plan.subscribed.filter((stream) => facts?.get(stream)?.subscribed?.value === 1)
-    if (earlier.length > 0)
-      await topology.verify().catch((error: unknown) => {
-        noteMissing(error, earlier)
-      })
+    await lostQueues?.findMissing()
     await topology.apply()
   }
   const checkObjects = async (): Promise<void> => {
@@ -158,11 +144,10 @@ export function createTopologyWatch<TTransaction>(
       mismatches += 1
       found.objects = [changedObject(error.message, mode === 'create')]
       logFindings()
-      if (mode !== 'create') return
+      if (mode !== 'create') return lostQueues?.findMissing()
       await inspect()
       if (!(await mayRepair())) return
-      await topology.apply()
-      noteMissing(error, plan.subscribed)
+      await create()
       logger.info('the topology is restored')
       await inspect()
     }
@@ -170,6 +155,7 @@ export function createTopologyWatch<TTransaction>(
     found.objects = []
   }
   const checkSubscriptions = async (signal: AbortSignal): Promise<void> => {
+    found.queues = (await lostQueues?.check()) ?? []
     if (notes !== undefined && plan.handled.length > 0)
       found.abandoned = await findAbandonedStreams(plan, notes, logger)
     found.readers = (await checkReaders?.(signal)) ?? []
@@ -191,6 +177,7 @@ export function createTopologyWatch<TTransaction>(
     async start(signal) {
       await inspect()
       if (mayLook) await (mode === 'create' ? create() : topology.verify())
+      if (mayLook) await lostQueues?.noteExisting()
       if (lacksStream()) await inspect()
       await checkSubscriptions(signal).catch(skip)
       logFindings()
@@ -217,6 +204,6 @@ function changedObject(mismatch: string, creates: boolean): Finding {
     check: 'queues',
     severity: 'error',
     problem: `An object on the broker has changed since the start: ${mismatch.replace(/;.*/su, '')}.`,
-    remedy: `${creates ? 'The bus recreates a missing object if it is permitted to. Otherwise restore' : 'Restore'} it as bus.topology() lists it. Then run litebus replay for the services that send to it.`,
+    remedy: `${creates ? 'The bus recreates a missing object if it is permitted to. Otherwise restore' : 'Restore'} it as bus.topology() lists it. Then replay in the services that send to it.`,
   }
 }

@@ -1,3 +1,4 @@
+import { addressedPrefix } from '../../transport-kit/wire/addressed-name.ts'
 import { optional, type DefaultedRule } from '../../util/options/option-rules.ts'
 
 /** Contracts that a service receives but does not handle: names or contracts, or a test of the name. */
@@ -19,14 +20,16 @@ function nameOf(entry: unknown): unknown {
   return typeof entry === 'object' && entry !== null && 'name' in entry ? entry.name : entry
 }
 
-/** Returns a test of contract names. A contract that is handled is never ignored, in any version. */
+/** Returns a test of contract names. A contract that is handled is never ignored, in any version, and a replay for another service always is. */
 export function ignoredNames(
   ignore: IgnoredContracts,
   handled: readonly { readonly name: string }[],
 ): (name: string) => boolean {
   const kept = new Set(handled.map(nameOf))
   // Compare with true: the promise of an asynchronous test is truthy, and would drop every message.
-  if (typeof ignore === 'function') return (name) => !kept.has(name) && (ignore(name) as unknown) === true
+  if (typeof ignore === 'function')
+    return (name) =>
+      name.startsWith(addressedPrefix) || (!kept.has(name) && (ignore(name) as unknown) === true)
   const listed = new Set(ignore.map(nameOf))
-  return (name) => listed.has(name) && !kept.has(name)
+  return (name) => name.startsWith(addressedPrefix) || (listed.has(name) && !kept.has(name))
 }

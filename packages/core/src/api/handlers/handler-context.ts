@@ -34,6 +34,8 @@ export interface HandlerContext<TTransaction = unknown> extends HandlerIdentity 
   readonly orderingKey?: string
   /** Causation id. */
   readonly causationId?: string
+  /** Present if a replay has delivered the message, which may then be older than others of its key that were handled. */
+  readonly replayId?: string
   /** Application headers. */
   readonly headers: Readonly<Record<string, string>>
   /** When the message was stored, or published. */

@@ -35,6 +35,8 @@ export interface MessageMetadata {
   readonly headers?: Readonly<Record<string, string>>
   /** At ingress: the id under which the source delivered it. */
   readonly sourceId?: string
+  /** The replay that has delivered it or, in the outbox, the latest that has queued it. */
+  readonly replayId?: string
   /** In the inbox: identifies the firing of a timer that can still be cancelled. All copies of its message share it. */
   readonly timerId?: string
   /** The store may start that timer when it leases the message as the first of its key, and then omit `timerId`. */
@@ -100,8 +102,8 @@ export interface StoredMessage extends MessageMetadata {
   readonly createdAt: Date
   /** Handler group; absent for the default group. */
   readonly group?: string
-  /** In the outbox: id of the latest replay that has queued the message. */
-  readonly replayId?: string
+  /** In the outbox: the only service that is to handle the copy of its latest replay. */
+  readonly replayTo?: string
   /** Idempotency key of the write. */
   readonly idempotencyKey?: string
 }

@@ -24,6 +24,7 @@ export const slotNames: Names<WriteOptions> = {
   from: true,
   sendKey: true,
   sourceId: true,
+  replayId: true,
   tenantId: true,
   orderingKey: true,
   priority: true,

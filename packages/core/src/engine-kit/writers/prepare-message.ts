@@ -181,6 +181,7 @@ function newMessage(
   if (trace !== undefined) message.trace = trace
   if (headers !== undefined) message.headers = headers
   if (sourceId !== undefined) message.sourceId = sourceId
+  if (options.replayId !== undefined) message.replayId = options.replayId
   if (contentType !== undefined) message.contentType = contentType
   if (idempotency !== undefined) message.idempotency = idempotency
   if (visibility !== undefined) message.visibility = visibility

@@ -19,6 +19,11 @@ export class RecreatedSources {
     this.#times.set(name, this.#clock.monotonic())
   }
 
+  /** Returns and forgets those that are among the given names. */
+  take(names: readonly string[]): string[] {
+    return names.filter((name) => this.#times.delete(name))
+  }
+
   /** Describes the recent ones. */
   findings(): Finding[] {
     return [...this.#times]

@@ -83,7 +83,11 @@ export const legacyHeaders: {
   readonly correlationId: 'CorrelationId'
 } = Object.freeze({ correlationId: 'CorrelationId' })
 
+/** The replay that has published a message again. */
+export const replayHeader = 'litebus-replay-id'
+
 const reserved: ReadonlySet<string> = new Set<string>([
+  replayHeader,
   ...Object.values(wireHeaders),
   ...Object.values(hopHeaders),
   ...Object.values(legacyHeaders).map((name) => name.toLowerCase()),

@@ -11,6 +11,7 @@ import {
   isListedHeader,
   isReservedHeader,
   legacyHeaders,
+  replayHeader,
   wireHeaders,
 } from './header-names.ts'
 import { headerText } from './header-text.ts'
@@ -30,6 +31,8 @@ export interface WireMetadata {
   readonly correlationId?: string
   /** Causation id. */
   readonly causationId?: string
+  /** The replay that has published it again. */
+  readonly replayId?: string
   /** Tenant; only from trusted publishers. */
   readonly tenantId?: string
   /** Idempotency key; only from trusted publishers. */
@@ -95,6 +98,7 @@ function read(message: InboundMessage, options: ReadHeadersOptions): WireMetadat
   const messageId = id(wireHeaders.messageId)
   const correlationId = id(wireHeaders.correlationId) ?? id(legacyHeaders.correlationId)
   const causationId = id(wireHeaders.causationId)
+  const replayId = id(replayHeader)
   const orderingKey = id(wireHeaders.orderingKey) ?? storableId(withoutMark(message.orderingKey))
   const visibility = visibilityOf(headers, options.nowMs)
   const trace = readTrace(headers)
@@ -108,6 +112,7 @@ function read(message: InboundMessage, options: ReadHeadersOptions): WireMetadat
   if (messageId !== undefined) metadata.messageId = messageId
   if (correlationId !== undefined) metadata.correlationId = correlationId
   if (causationId !== undefined) metadata.causationId = causationId
+  if (replayId !== undefined) metadata.replayId = replayId
   if (orderingKey !== undefined) metadata.orderingKey = orderingKey
   if (visibility !== undefined && !isUnread) metadata.visibility = visibility
   if (trace !== undefined) metadata.trace = trace

@@ -1,5 +1,6 @@
 import type { StoredMessage } from '../../api/messages/new-message.ts'
-import { hopHeaders, isReservedHeader, wireHeaders } from './header-names.ts'
+import { publishedName } from './addressed-name.ts'
+import { hopHeaders, isReservedHeader, replayHeader, wireHeaders } from './header-names.ts'
 import { writeTrace } from './trace-header.ts'
 
 type WireMessage = Omit<StoredMessage, 'body' | 'createdAt'>
@@ -12,7 +13,7 @@ export function writeHeaders(message: WireMessage): Record<string, string> {
     if (value !== undefined && !isReservedHeader(name)) headers[name] = value
   }
   headers[wireHeaders.messageId] = message.id
-  headers[wireHeaders.contractName] = message.contractName
+  headers[wireHeaders.contractName] = publishedName(message)
   headers[wireHeaders.contractVersion] = String(message.contractVersion)
   const write = (name: string, value: string | undefined): void => {
     if (value !== undefined) headers[name] = value
@@ -23,6 +24,7 @@ export function writeHeaders(message: WireMessage): Record<string, string> {
   write(wireHeaders.idempotencyKey, message.idempotencyKey)
   write(wireHeaders.orderingKey, message.orderingKey)
   write(hopHeaders.redriveId, message.replayId)
+  write(replayHeader, message.replayId)
   writeTrace(message.trace, headers)
   return headers
 }

@@ -1,0 +1,118 @@
+import type { Replay } from '@litebus/operations'
+import { HttpError } from '../http/errors.ts'
+import {
+  actionForm,
+  actionLink,
+  badge,
+  card,
+  detail,
+  notice,
+  pager,
+  relativeTime,
+  table,
+  urlOf,
+} from '../ui/components.ts'
+import { element, tag, type Content } from '../ui/elements.ts'
+import { formatTime } from '../ui/format.ts'
+import { refreshMs, requestedPage, workOf, type View, type Visit } from '../visit.ts'
+
+/** The replays of all operators, with their progress. */
+export async function replaysPage(visit: Visit): Promise<View> {
+  const { replays, access } = visit
+  const { items, next } = await visit.read(workOf(visit).replays(requestedPage(visit)))
+  const actionOf = ({ id }: Replay): Content =>
+    replays.has(id)
+      ? actionForm(urlOf('stop-replay', { id }), 'Stop')
+      : actionLink(visit, urlOf('resume-replay', { id }), 'Resume…')
+  return {
+    heading: 'Replays',
+    refreshMs,
+    tools: actionLink(visit, urlOf('replay'), 'New replay…'),
+    content: [
+      replays.problem && notice('bad', replays.problem),
+      card(
+        'Newest first',
+        table(items, 'Nothing has been replayed.', {
+          Selection: selectionOf,
+          State: (replay) => stateOf(replay, visit),
+          Done: ({ queued, pending, blocked }) => queued - pending - blocked,
+          Pending: ({ pending }) => pending,
+          Blocked: ({ blocked }) => blocked,
+          Deleted: ({ deleted }) => deleted,
+          Started: ({ actor, at, reason }) => [
+            tag('bdi', actor),
+            ', ',
+            relativeTime(at, visit),
+            detail(reason),
+          ],
+          Action: (replay) => !replay.isFinished && access.permissions.includes('act') && actionOf(replay),
+        }),
+        pager(visit, next),
+      ),
+    ],
+  }
+}
+
+function selectionOf({ id, filter: { to, group, ...rest } }: Replay): Content {
+  return [
+    group === undefined ? `To ${to ?? 'all subscribers'}` : `To the handler group ${group}`,
+    Object.entries(rest).map(([name, value]) =>
+      detail(`${name}: ${value instanceof Date ? formatTime(value) : (value ?? []).join(' ')}`),
+    ),
+    detail(tag('code', id)),
+  ]
+}
+
+function stateOf({ id, isFinished, blocked }: Replay, { replays }: Visit): Content {
+  if (isFinished) return blocked === 0 ? badge('good', 'Finished') : badge('bad', 'Needs a redrive')
+  return replays.has(id)
+    ? badge('info', 'Running')
+    : [badge('warning', 'Unfinished'), detail('Not running in this process')]
+}
+
+export function resumeReplayPage({ query }: Visit): View {
+  const id = query.get('id') ?? ''
+  return {
+    heading: 'Resume a replay',
+    section: 'replays',
+    content: card(
+      `Replay ${id}`,
+      tag(
+        'p',
+        'It continues where it has stopped. If another process still runs it, they take turns, and no message is repeated.',
+      ),
+      actionForm(urlOf('resume-replay', { id }), 'Resume', rateField()),
+    ),
+  }
+}
+
+export async function resumeReplay(visit: Visit, form: URLSearchParams): Promise<string> {
+  const work = workOf(visit)
+  const { id } = await work.resumeReplay(visit.query.get('id') ?? '', { signal: AbortSignal.abort() })
+  visit.replays.start(work, id, rateOf(form))
+  return urlOf('replays')
+}
+
+export async function stopReplay({ replays, query }: Visit): Promise<string> {
+  const id = query.get('id') ?? ''
+  if (!replays.has(id))
+    throw new HttpError(409, 'Not stopped: this replay has ended, or another process runs it.')
+  await replays.stop(id)
+  return urlOf('replays')
+}
+
+export function rateField(): Content {
+  return tag(
+    'label',
+    'Messages per second',
+    element('input', { name: 'rate', inputmode: 'numeric', autocomplete: 'off' }),
+    detail('If empty, there is no limit.'),
+  )
+}
+
+export function rateOf(form: URLSearchParams): number | undefined {
+  const text = form.get('rate')?.trim() ?? ''
+  if (text === '') return undefined
+  if (/^[1-9]\d{0,8}$/u.test(text)) return Number(text)
+  throw new HttpError(400, 'Give a whole number of messages per second, or none. Nothing was changed.')
+}

@@ -1,0 +1,131 @@
+import { definedOptions } from '@litebus/core/adapter'
+import type { ReplayFilter, ReplayPlan } from '@litebus/operations'
+import { reasonOf, timeOf } from '../http/form.ts'
+import { actionForm, card, empty, notice, partOf, reasonField, table, urlOf } from '../ui/components.ts'
+import { element, tag, type Content } from '../ui/elements.ts'
+import { counted, formatTime } from '../ui/format.ts'
+import { workOf, type View, type Visit } from '../visit.ts'
+import { HttpError } from '../http/errors.ts'
+import { rateField, rateOf } from './list.ts'
+
+const labels = {
+  to: 'To the service',
+  group: 'Or to the handler group',
+  stream: 'Stream',
+  contract: 'Contract',
+  message: 'Message id',
+  key: 'Ordering key',
+  tenant: 'Tenant',
+  newestOnly: 'Newest only (contracts)',
+  from: 'Stored from (UTC)',
+  before: 'Stored before (UTC)',
+}
+
+type Field = keyof typeof labels
+
+/** Selects messages, and shows the plan with the form that starts it. */
+export async function replayPage(visit: Visit): Promise<View> {
+  const { query, read } = visit
+  const work = workOf(visit)
+  const planned = async (): Promise<ReplayPlan | undefined> => {
+    const filter = filterOf(query)
+    return filter && read(work.planReplay(filter))
+  }
+  const inputs = Object.entries(labels).map(([name, label]) => {
+    const type = name === 'from' || name === 'before' ? 'datetime-local' : undefined
+    return tag('label', label, element('input', { name, type, value: query.get(name) ?? undefined }))
+  })
+  return {
+    heading: 'New replay',
+    section: 'replays',
+    content: [
+      card(
+        'Selection',
+        tag(
+          'p',
+          'A replay to a service includes its commands, and other subscribers skip it. Under “Newest only”, list the contracts whose handlers overwrite data: separate them with spaces, or with commas if they replace each other.',
+        ),
+        tag(
+          'form.filters',
+          element('input', { type: 'hidden', name: 'page', value: 'replay' }),
+          inputs,
+          tag('button', 'Show the plan'),
+        ),
+      ),
+      await partOf('The plan', planned(), (plan) => plan && planCards(plan, visit)),
+    ],
+  }
+}
+
+function planCards({ retained, omitted = [], warnings }: ReplayPlan, visit: Visit): Content {
+  return [
+    card(
+      'Omitted',
+      table(omitted, 'No retained message of this range is omitted.', {
+        Contract: ({ contractName }) => contractName,
+        Receiver: ({ receiver }) => receiver,
+        Cause: ({ isSuperseded }) => (isSuperseded ? 'Replaced by a newer message' : 'Not selected'),
+        Messages: ({ count }) => count,
+      }),
+    ),
+    card(
+      `${counted(retained?.count ?? 0, 'message')} to replay`,
+      retained === undefined
+        ? empty('No retained message matches.')
+        : tag('p', `Stored from ${formatTime(retained.firstAt)} to ${formatTime(retained.lastAt)}.`),
+      warnings.map((warning) => notice('warning', warning)),
+      retained &&
+        actionForm(
+          urlOf('replay', Object.fromEntries(visit.query)),
+          'Replay',
+          rateField(),
+          reasonField(visit),
+        ),
+    ),
+  ]
+}
+
+export async function startReplay(visit: Visit, form: URLSearchParams): Promise<string> {
+  const work = workOf(visit)
+  const filter = filterOf(visit.query)
+  if (filter === undefined) throw new HttpError(400, 'Select what to replay. Nothing was changed.')
+  const rate = rateOf(form)
+  // With an aborted signal, the call only records the replay.
+  const { id } = await work.replay({
+    ...filter,
+    actor: visit.access.actor,
+    reason: reasonOf(form),
+    signal: AbortSignal.abort(),
+  })
+  visit.replays.start(work, id, rate)
+  return urlOf('replays')
+}
+
+/** Undefined if nothing is selected. */
+function filterOf(query: URLSearchParams): ReplayFilter | undefined {
+  const list = (name: Field): string[] | undefined => {
+    const values = query.getAll(name).filter((value) => value !== '')
+    return values.length === 0 ? undefined : values
+  }
+  const time = (name: Field): Date | undefined => list(name) && timeOf(query, name)
+  const filter = definedOptions<ReplayFilter>({
+    to: list('to')?.[0],
+    group: list('group')?.[0],
+    streams: list('stream'),
+    contracts: list('contract'),
+    ids: list('message')?.map((id) => id.trim().toLowerCase()),
+    orderingKeys: list('key'),
+    tenants: list('tenant'),
+    from: time('from'),
+    before: time('before'),
+  })
+  const sets = list('newestOnly')
+    ?.join(' ')
+    .split(',')
+    .map((part) => part.trim())
+    .join(',')
+    .match(/\S+/gu)
+  return Object.keys(filter).length === 0
+    ? undefined
+    : { ...filter, ...(sets && { newestOnly: sets.map((set) => set.split(',')) }) }
+}

@@ -1,0 +1,92 @@
+import { ArgumentError } from '@litebus/core'
+import { required, type Finding, type StreamNotes } from '@litebus/core/adapter'
+import { readShape, textRule } from './arguments.ts'
+import type { Context } from './options.ts'
+import type { List } from './pages.ts'
+
+/** An acknowledgement in the audit. It keeps the latest of each stream or queue. */
+export interface AlarmEntry {
+  /** What was done. */
+  readonly action: 'acknowledge'
+  /** The stream or queue, as in `alarm.name` of a finding. */
+  readonly name: string
+  /** Who did it. */
+  readonly actor: string
+  /** Why. */
+  readonly reason: string
+  /** When. */
+  readonly at: Date
+}
+
+/** Ends the reports of what a broker has lost. */
+export interface AlarmOperations {
+  /**
+   * Ends the alarm of a stream or queue on all instances within 20 seconds, and releases held events. A later loss is
+   * reported again. A name without an alarm is rejected with an `ArgumentError`.
+   */
+  acknowledge(request: Pick<AlarmEntry, 'name' | 'actor' | 'reason'>): Promise<void>
+}
+
+type Notes = Awaited<ReturnType<StreamNotes['list']>>
+
+/** The facts from which a bus derives alarms. */
+const causes = new Set(['lost', 'missing', 'subscribed'])
+const text = textRule(required.kind('text'))
+
+async function readNotes({ storage }: Context): Promise<Notes> {
+  return (await storage.subscriptions?.streams?.list()) ?? []
+}
+
+/** Creates the operations on alarms. */
+export function createAlarmOperations(context: Context): AlarmOperations {
+  return {
+    async acknowledge(request) {
+      const { name, ...by } = readShape({ name: text, actor: text, reason: text }, request)
+      const reported = (await context.store.instances()).flatMap(({ findings = [] }) =>
+        findings.flatMap(({ alarm }) => alarm?.name ?? []),
+      )
+      // A loss can be acknowledged while its service is stopped.
+      const losses = (await readNotes(context)).filter(({ fact }) => fact === 'lost' || fact === 'missing')
+      const known = new Set([...reported, ...losses.map(({ stream }) => stream)])
+      if (!known.has(name))
+        throw new ArgumentError(
+          `expected a stream or queue with an alarm (${[...known].join(', ') || 'this service has none'}), found ${name}`,
+        )
+      const value = Math.floor(context.clock.now())
+      await context.storage.subscriptions?.streams?.set({ stream: name, fact: 'acknowledged', value, by })
+    },
+  }
+}
+
+/** Instances report an acknowledged alarm until their next check. */
+export async function withoutAcknowledged(
+  context: Context,
+  findings: readonly Finding[],
+): Promise<readonly Finding[]> {
+  const notes = findings.some(({ alarm }) => alarm !== undefined) ? await readNotes(context) : []
+  return findings.filter(({ alarm }) => {
+    const own = notes.filter(({ stream }) => stream === alarm?.name)
+    const acknowledged = own.find(({ fact }) => fact === 'acknowledged')
+    return (
+      acknowledged === undefined ||
+      own.some(({ fact, ageMs }) => causes.has(fact) && ageMs < acknowledged.ageMs)
+    )
+  })
+}
+
+/** The acknowledgements, newest first. */
+export function alarmList(context: Context): List<AlarmEntry> {
+  return async ({ limit, after: [time = Infinity, last = ''] = [] }) =>
+    (await readNotes(context))
+      .filter(({ value, stream }) => value < Number(time) || (value === Number(time) && stream > last))
+      .sort((a, b) => b.value - a.value || (a.stream < b.stream ? -1 : 1))
+      .flatMap(({ stream: name, value, by }) =>
+        by === undefined
+          ? []
+          : {
+              item: { action: 'acknowledge' as const, name, at: new Date(value), ...by },
+              position: [String(value), name] as const,
+            },
+      )
+      .slice(0, limit)
+}

@@ -1,0 +1,109 @@
+import { receiverTopic, type ReplayFilter } from '@litebus/core/adapter'
+import { defaultGroup, failurePrefix, sagaPrefix, streamTopic } from '@litebus/core/internal'
+import { groupOf } from '../schema/current/message-columns.ts'
+import { literal, type AxisNames, type Names } from '../schema/names.ts'
+
+/** The sequences above `after`, up to and including `to`. */
+export interface Window {
+  readonly after: string
+  readonly to: string
+}
+
+/** The metadata of a row before its headers. It is not parsed, since JSON types reject some header values. */
+export function fieldsOf(row: string): string {
+  return `split_part(coalesce(${row}.metadata, ''), '"headers":{', 1)`
+}
+
+/** The axis of a replay, and the table whose rows it reads. */
+export function sourceOf(
+  names: Names,
+  { group }: ReplayFilter,
+): { readonly axis: AxisNames; readonly table: string } {
+  return group === undefined
+    ? { axis: names.outbox, table: names.outbox.done }
+    : { axis: names.inbox, table: names.inbox.message }
+}
+
+/** Builds the conditions of one statement for a filter, on the messages `m`, and collects their parameters. */
+export class Selection {
+  readonly values: unknown[] = []
+  readonly #names: Names
+  readonly #filter: ReplayFilter
+
+  constructor(names: Names, filter: ReplayFilter) {
+    this.#names = names
+    this.#filter = filter
+  }
+
+  /** Adds a parameter, and returns its placeholder. */
+  bind(value: unknown, type: string): string {
+    return `$${String(this.values.push(value))}::${type}`
+  }
+
+  /** The `from` and `where` clauses for the rows `d` of a window that match times, ids, keys and tenants. */
+  rows({ after, to }: Window, table: string = sourceOf(this.#names, this.#filter).table): string {
+    const { from, before, ids, orderingKeys, tenants, group } = this.#filter
+    const storedAt = 'extract(epoch from m.created_at) * 1000'
+    const conditions = [
+      `d.seq > ${this.bind(after, 'bigint')} and d.seq <= ${this.bind(to, 'bigint')}`,
+      from && `${storedAt} >= ${this.bind(from.getTime(), 'bigint')}`,
+      before && `${storedAt} < ${this.bind(before.getTime(), 'bigint')}`,
+      ids && `array[m.id::text, m.source_id] && ${this.bind(ids, 'text[]')}`,
+      orderingKeys && `m.ordering_key = any (${this.bind(orderingKeys, 'text[]')})`,
+      tenants && `m.tenant = any (${this.bind(tenants, 'text[]')})`,
+      group !== undefined && this.#isOfOtherGroup(group),
+    ]
+    const { message } = sourceOf(this.#names, this.#filter).axis
+    return `from ${table} d cross join lateral (select * from ${message} m where m.seq = d.seq offset 0) m
+      where ${conditions.filter(Boolean).join(' and ')}`
+  }
+
+  /** Whether contract, stream and receiver match. The topic is deleted with the payload. */
+  isSelected(): string {
+    const { contracts } = this.#filter
+    const topics = topicsOf(this.#filter)
+    const hasTopic =
+      topics &&
+      `m.body is null or exists (select from unnest(${this.bind(topics, 'text[]')}) t(topic) where strpos(${fieldsOf('m')}, t.topic) > 0)`
+    return `(${contracts ? `m.contract_name = any (${this.bind(contracts, 'text[]')})` : 'true'} and (${hasTopic ?? 'true'}))`
+  }
+
+  /** Whether a later message replaces it. */
+  isSuperseded(): string {
+    const { newestOnly = [], group } = this.#filter
+    const { message, dead } = sourceOf(this.#names, this.#filter).axis
+    // A dead letter of the outbox may never be published. In the inbox, a later row may be a copy of this or an older message.
+    const counts =
+      group === undefined
+        ? `not exists (select from ${dead} x where x.seq = n.seq)`
+        : `coalesce(n.source_id, n.id::text) <> coalesce(m.source_id, m.id::text) and ${isFirstRow('n')}
+          and (${groupOf('n')} = ${groupOf('m')} or strpos(coalesce(n.metadata, ''), '"replayId":') = 0)`
+    const sets = newestOnly.map((contracts) => {
+      const set = this.bind(contracts, 'text[]')
+      return `m.contract_name = any (${set}) and exists (select from ${message} n where n.ordering_key = m.ordering_key
+        and n.seq > m.seq and n.tenant = m.tenant and n.contract_name = any (${set}) and ${counts} offset 0)`
+    })
+    return `(${sets.join(' or ') || 'false'})`
+  }
+
+  #isOfOtherGroup(group: string): string {
+    const name = this.bind(group, 'text')
+    return `coalesce(nullif(${groupOf('m')}, ''), '${defaultGroup}') <> ${name} and ${isFirstRow('m')}
+      and m.contract_name = any (array(select s.contract_name from ${this.#names.subscription} s where s.group_name = ${name}
+        and not starts_with(s.contract_name, ${literal(failurePrefix)}) and not starts_with(s.contract_name, ${literal(sagaPrefix)})))`
+  }
+}
+
+/** False for the row of a timer, and for one that was forwarded or kept. */
+function isFirstRow(row: string): string {
+  return `${fieldsOf(row)} !~ '"(topic|originalId)":'`
+}
+
+/** The metadata must contain one of these texts; undefined for any topic. */
+function topicsOf({ streams, to, contracts, ids, group }: ReplayFilter): string[] | undefined {
+  const exactly = (topic: string): string => `"topic":${JSON.stringify(topic)}`
+  const anyStream = `"topic":"${streamTopic}`
+  if (streams !== undefined) return streams.map((stream) => exactly(streamTopic + stream))
+  if (to !== undefined) return [anyStream, exactly(receiverTopic + to)]
+  return (contracts ?? ids ?? group) === undefined ? [anyStream] : undefined
+}
