@@ -66,6 +66,9 @@ const providers = {
     }
     throw new ServiceMissing('NOT RUN: PgBouncer: install pgbouncer (Debian)')
   },
+  async pgDumpPath() {
+    return (await import('./postgres/pg-dump-path.ts')).pgDumpPath()
+  },
   prometheus() {
     const [server, promtool] = [findProgram('prometheus'), findProgram('promtool')]
     if (server !== undefined && promtool !== undefined) return Promise.resolve({ server, promtool })

@@ -174,7 +174,10 @@ describe('a stream', () => {
     world.unbind()
     await world.clock.advance(85_000)
     expect(await problemsOf(billing)).toContain('billing.from.orders')
-    expect(world.logged).toHaveLength(1)
+    expect(world.logged).toEqual([
+      expect.stringContaining('has changed'),
+      expect.stringContaining('may be lost'),
+    ])
   })
 
   test('that cannot be created yet keeps its publisher unready', async () => {

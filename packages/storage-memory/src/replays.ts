@@ -69,10 +69,9 @@ export function createMemoryReplays({ axes, transactions, subscribersOf, clock }
   }
   const copyToGroup = (row: Row, { id, filter }: Replay): Row | undefined => {
     const { state } = axes.inbox
-    const target = targetOf(row, filter)
-    if (target === undefined || (target.lineage ?? target.group) === lineageOfRow(row.message))
-      return undefined
-    const copy = { ...forwardedCopy(row.message, target), replayId: id }
+    const { group = defaultGroup, lineage = group } = targetOf(row, filter) ?? {}
+    if (lineage === lineageOfRow(row.message)) return undefined
+    const copy = { ...forwardedCopy(row.message, { group, lineage }), replayId: id }
     const transaction = transactions.begin()
     try {
       append({ state, transactions, transaction, now: clock.now(), maxPendingRows: Infinity }, [copy])

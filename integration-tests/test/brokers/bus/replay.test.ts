@@ -7,7 +7,7 @@ import { eventually } from '../../../support/services/index.ts'
 import { describeServiceBrokers } from '../../../support/transports/service-brokers.ts'
 
 await describeServiceBrokers('a replay', ['postgres'], (open, { postgres }) => {
-  test('gives a new service its history in order, and repeats nothing for an existing one', async () => {
+  test('gives one or all new services their history in order, and repeats nothing for an existing one', async () => {
     await using scope = new AsyncDisposableStack()
     const broker = scope.use(await open())
     const { url: connection } = scope.use(await postgres.createDatabase())
@@ -15,13 +15,23 @@ await describeServiceBrokers('a replay', ['postgres'], (open, { postgres }) => {
     const contract = defineContract<number>({ name: 'placed', version: 1, stream })
     const start = async (name: string) => {
       const handled: number[] = []
+      const replayIds: unknown[] = []
+      const transport = await broker.connect(logger)
       const bus = scope.use(
         createBus({
           service: broker.prefix + name,
           storage: postgresStorage({ connection, logger }),
-          transport: await broker.connect(logger),
+          transport,
           publishes: [contract],
-          handlers: [defineHandler({ contract, handle: (number) => void handled.push(number) })],
+          handlers: [
+            defineHandler({
+              contract,
+              handle(number, { replayId }) {
+                handled.push(number)
+                replayIds.push(replayId)
+              },
+            }),
+          ],
           logger,
         }),
       )
@@ -33,7 +43,7 @@ await describeServiceBrokers('a replay', ['postgres'], (open, { postgres }) => {
           },
           { expectation: `the events of ${name}` },
         )
-      return { bus, hasHandled }
+      return { bus, hasHandled, replayIds, system: transport.system }
     }
     const orders = await start('orders')
     for (const number of [1, 2, 3]) await orders.bus.publish(contract, number, { orderingKey: 'k' })
@@ -49,10 +59,18 @@ await describeServiceBrokers('a replay', ['postgres'], (open, { postgres }) => {
     )
 
     const search = await start('search')
+    const mail = await start('mail')
+    // On Kafka, a new service reads the earlier events by itself.
+    const keepsEvents = mail.system === 'kafka'
+    await operations.replay({ to: `${broker.prefix}mail`, actor: 'ada', reason: 'new service' })
+    await mail.hasHandled(1, 2, 3)
     const replay = await operations.replay({ streams: [stream], actor: 'ada', reason: 'new service' })
     expect(replay).toMatchObject({ queued: 3, isFinished: true })
     await orders.bus.publish(contract, 4, { orderingKey: 'k' })
     await search.hasHandled(1, 2, 3, 4)
     await orders.hasHandled(1, 2, 3, 4)
+    await mail.hasHandled(1, 2, 3, 4)
+    const mark = keepsEvents ? undefined : replay.id
+    expect(search.replayIds).toEqual([mark, mark, mark, undefined])
   }, 90_000)
 })

@@ -84,3 +84,41 @@ it('delivers the events of a misspelt stream, and stops reporting a loss after i
   await replay()
   expect(await operations.doctor()).toEqual([])
 })
+
+it('ends acknowledged alarms on all instances, and reports the next loss', async () => {
+  const broker = memoryBroker()
+  const placed = defineContract<string>({ name: 'placed', version: 1, stream: 'orders' })
+  const charge = defineContract<string>({ name: 'charge', version: 1, receiver: 'bank' })
+  const shop = () => ({
+    service: 'shop',
+    publishes: [placed],
+    sends: [charge],
+    transport: memoryTransport({ broker }),
+  })
+  await using service = await inMemory(shop())
+  const { bus, clock, operations } = service
+  await using replica = await service.another(shop())
+  const handlers = [defineHandler({ contract: placed, handle: () => undefined })]
+  await (await service.another({ service: 'debug', handlers, transport: memoryTransport({ broker }) })).stop()
+  const after = async (...lost: string[]) => {
+    for (const queue of lost) broker.deleteQueue(queue)
+    await clock.advance(minute / 2)
+    const parts = [...(await bus.health()).parts, ...(await replica.health()).parts]
+    return [
+      parts.filter(({ degraded }) => degraded).length,
+      ...(await operations.doctor()).map(({ alarm }) => alarm?.name),
+    ]
+  }
+  expect(await after()).toEqual([0])
+  expect(await after('debug.from.orders', 'bank.commands')).toEqual([2, 'orders', 'bank.commands'])
+  for (const name of ['orders', 'bank.commands']) await operations.acknowledge({ ...by, name })
+  await bus.publish(placed, 'unread')
+  expect(await after()).toEqual([0])
+  expect(await after('bank.commands')).toEqual([0, 'bank.commands'])
+  const first = await operations.auditTrail({ limit: 1 })
+  const rest = await operations.auditTrail({ after: first.next })
+  expect([...first.items, ...rest.items]).toMatchObject([
+    { ...by, name: 'bank.commands' },
+    { name: 'orders' },
+  ])
+})

@@ -9,7 +9,7 @@ import {
 } from '@litebus/operations'
 import { Option, type Command } from 'commander'
 import { commandLine, scopeOf } from '../command-line.ts'
-import { confirmCount } from '../confirm-count.ts'
+import { confirmCount } from '../confirmation.ts'
 import { openStorage } from '../connections.ts'
 import { timeOf } from '../operations/invocation.ts'
 import { actorOf } from '../operations/workers.ts'

@@ -135,6 +135,9 @@ export function createTopologyWatch<TTransaction>(
     await lostQueues?.findMissing()
     await topology.apply()
   }
+  const checkQueues = async (): Promise<void> => {
+    found.queues = (await lostQueues?.check()) ?? []
+  }
   const checkObjects = async (): Promise<void> => {
     try {
       await topology.verify()
@@ -148,6 +151,7 @@ export function createTopologyWatch<TTransaction>(
       await inspect()
       if (!(await mayRepair())) return
       await create()
+      await checkQueues()
       logger.info('the topology is restored')
       await inspect()
     }
@@ -155,7 +159,7 @@ export function createTopologyWatch<TTransaction>(
     found.objects = []
   }
   const checkSubscriptions = async (signal: AbortSignal): Promise<void> => {
-    found.queues = (await lostQueues?.check()) ?? []
+    await checkQueues()
     if (notes !== undefined && plan.handled.length > 0)
       found.abandoned = await findAbandonedStreams(plan, notes, logger)
     found.readers = (await checkReaders?.(signal)) ?? []

@@ -1,0 +1,248 @@
+import { describe, expect, test } from '@jest/globals'
+import { createBus, type BusOptions } from '@litebus/bus'
+import { createTestBus } from '@litebus/bus/testing'
+import {
+  defineContract,
+  defineHandler,
+  defineJob,
+  failureOf,
+  postpone,
+  reject,
+  silentLogger as logger,
+  uuidV7,
+} from '@litebus/core'
+import type { NewMessage } from '@litebus/core/adapter'
+import { createServiceOperations, type ReplayFilter } from '@litebus/operations'
+import { defineSaga } from '@litebus/saga'
+import { until } from '../../../support/services/index.ts'
+import { openInstallation } from '../../../support/operations/installation.ts'
+import { storageKinds, testStorage, type StorageKind } from '../../../support/storages/tested-storages.ts'
+
+const by = { actor: 'ada', reason: 'lost' }
+const contract = (name: string) => defineContract<string>({ name, version: 1 })
+const [moved, paid] = [contract('moved'), contract('paid')]
+
+/** Handlers of one group, which record what they get. A replayed message has a star. */
+const recording = (group: string, got: string[] = []) =>
+  [moved, paid].map((one) =>
+    defineHandler({
+      contract: one,
+      group,
+      handle: (text, { replayId }) => void got.push(replayId === undefined ? text : `${text}*`),
+    }),
+  )
+
+async function openOutbox(kind: StorageKind, ...messages: Partial<NewMessage>[]) {
+  const scope = new AsyncDisposableStack()
+  const storage = scope.use(await testStorage(kind)).open()
+  scope.defer(async () => storage.close?.())
+  const rows = messages.map((more) => ({
+    id: uuidV7(),
+    contractName: 'moved',
+    contractVersion: 1,
+    topic: 'stream:a',
+    body: Buffer.from('1'),
+    ...more,
+  }))
+  const ids = rows.map(({ id }) => id)
+  /** Completes the queue, and returns the position and receiver of each message. */
+  const relay = async (): Promise<string[]> => {
+    const { envelopes } = await storage.outbox.lease({
+      owner: 'w',
+      limit: 99,
+      leaseMs: 60_000,
+      maxAttempts: 9,
+    })
+    if (envelopes.length === 0) return []
+    await storage.outbox.settle(envelopes.map(({ lease }) => ({ kind: 'succeeded', lease })))
+    return [
+      ...envelopes.map(({ message }) => String(ids.indexOf(message.id)) + (message.replayTo ?? '')),
+      ...(await relay()),
+    ].sort()
+  }
+  await storage.outbox.append(rows)
+  await relay()
+  const operations = createServiceOperations({ storage })
+  const begin = (filter: ReplayFilter) => operations.replay({ ...by, ...filter, idleTimeoutMs: 1 })
+  return { storage, operations, ids, relay, begin, [Symbol.asyncDispose]: () => scope.disposeAsync() }
+}
+
+describe.each(storageKinds)('in %s', (kind) => {
+  test('a replay selects by receiver, id, key, tenant and age, and counts what it omits', async () => {
+    await using world = await openOutbox(
+      kind,
+      { orderingKey: 'k' },
+      { orderingKey: 'k' },
+      { orderingKey: 'k', contractName: 'removed' },
+      { orderingKey: 'k', tenantId: 't' },
+      { contractName: 'charge', topic: 'service:b' },
+      { contractName: 'charge', topic: 'service:b-eu' },
+    )
+    const expectations: [ReplayFilter, string][] = [
+      [{ to: 'b' }, '0b 1b 2b 3b 4b'],
+      [{ ids: world.ids.slice(3, 5) }, '3 4'],
+      [{ orderingKeys: ['k'], tenants: [''] }, '0 1 2'],
+      [{ orderingKeys: ['other'] }, ''],
+      [{ newestOnly: [['moved'], ['removed']] }, '1 2 3'],
+      [{ newestOnly: [['moved', 'removed']] }, '2 3'],
+      [{ contracts: ['charge'], newestOnly: [['charge']] }, '4 5'],
+    ]
+    for (const [filter, expected] of expectations) {
+      const { retained } = await world.operations.planReplay(filter)
+      expect((await world.begin(filter)).queued).toBe(retained?.count ?? 0)
+      expect((await world.relay()).join(' ')).toBe(expected)
+    }
+    const { omitted, warnings } = await world.operations.planReplay({
+      to: 'b',
+      newestOnly: [['moved', 'remvoed']],
+    })
+    expect(omitted).toEqual([
+      { contractName: 'charge', receiver: 'b-eu', isSuperseded: false, count: 1 },
+      { contractName: 'moved', isSuperseded: true, count: 1 },
+    ])
+    expect(warnings.join()).toMatch(/of removed can be handled after newer.*No selected message of remvoed/u)
+  })
+
+  test('a replay waits for messages that are queued for another receiver, and for the end of a rollback', async () => {
+    await using world = await openOutbox(kind, {}, {})
+    await world.begin({ to: 'b' })
+    const { id, isFinished } = await world.begin({ to: 'c' })
+    const resume = () => world.operations.resumeReplay(id, { idleTimeoutMs: 1 })
+    expect([isFinished, await world.relay()]).toEqual([false, ['0b', '1b']])
+    const earlier = { id: uuidV7(), sources: [], handles: [], sends: ['moved'] }
+    await world.storage.instances?.announce(earlier, 60_000)
+    await expect(resume()).rejects.toThrow('finish the deployment')
+    expect(await world.relay()).toEqual([])
+    await world.storage.instances?.withdraw(earlier.id)
+    await resume()
+    expect(await world.relay()).toEqual(['0c', '1c'])
+  })
+
+  test.each(['search', 'default'])(
+    'a replay without a broker gives the new group %s each event once',
+    async (group) => {
+      await using data = await testStorage(kind)
+      const [earlier, got]: [string[], string[]] = [[], []]
+      const start = async (more: BusOptions<unknown>['handlers'] = []) => {
+        const handlers = [
+          ...recording(group === 'default' ? 'audit' : 'default', earlier),
+          ...recording('mail'),
+          ...more,
+        ]
+        const bus = createBus({ storage: data.open(), handlers, logger })
+        await bus.start()
+        return bus
+      }
+      await using first = await start()
+      for (const text of ['a1', 'b1', 'b2']) await first.publish(moved, text, { orderingKey: text.charAt(0) })
+      for (const text of ['p1', 'p2']) await first.publish(paid, text, { orderingKey: 'a' })
+      await first.stop()
+      await using bus = await start(recording(group, got))
+      await bus.publish(moved, 'a2', { orderingKey: 'a' })
+      const operations = createServiceOperations({ storage: bus.storage })
+      await expect(operations.replay({ ...by, group: 'serach' })).rejects.toThrow('expected a handler group')
+      expect((await operations.planReplay({})).warnings[0]).toContain('--handler-group')
+      for (const queued of [3, 0])
+        expect(await operations.replay({ ...by, group, newestOnly: [['moved']] })).toMatchObject({
+          queued,
+          isFinished: true,
+        })
+      await bus.drain()
+      expect(got.filter((text) => text !== 'b2*')).toEqual(['a2', 'p1*', 'p2*'])
+      expect([got.length, earlier.length]).toEqual([4, 6])
+    },
+  )
+
+  test('handlers see the same ids when a history is repeated on an empty storage', async () => {
+    const [opening, early, timer] = [contract('opening'), contract('early'), contract('timer')]
+    const job = defineJob<string>({ name: 'job', version: 1 })
+    const causes = [opening, early].map((one) => ({ one, messageId: uuidV7() }))
+    const live = async (order: typeof causes) => {
+      await using data = await testStorage(kind)
+      const seen: string[] = []
+      const see = (name: string, { messageId }: { messageId: string }) =>
+        String(seen.push(`${name} ${messageId}`))
+      const saga = defineSaga({
+        state: contract('saga'),
+        timeouts: { late: (_, step) => see('timeout', step) },
+        steps: ({ start, on, onJob }) => [
+          start(opening, {
+            key: String,
+            async handle(_, step) {
+              step.setTimeout('late', { afterMs: 10 })
+              await step.send(job, '')
+              await step.send(timer, 'unique', { uniqueKey: 'u' })
+              return ''
+            },
+          }),
+          on(early, { key: String, handle: (_, __, step) => see('early', step) }),
+          onJob(job, { handle: (_, __, step) => see('report', step) }),
+        ],
+      })
+      const handlers = [
+        defineHandler({ contract: timer, handle: (text, context) => void see(text, context) }),
+        defineHandler({ contract: job, handle: () => reject({ code: 'NO' }) }),
+        defineHandler({
+          contract: failureOf(job),
+          async handle(_, context) {
+            see('failure', context)
+            await context.schedule(timer, 'timer', { key: 't', afterMs: 10 })
+          },
+        }),
+      ]
+      await using bus = createBus({ storage: data.open(), sagas: [saga], handlers, logger })
+      await bus.start()
+      for (const { one, messageId } of order) await bus.send(one, 'k', { messageId })
+      await until(() => seen.length === 6)
+      return seen.sort()
+    }
+    expect(await live(causes.toReversed())).toEqual(await live(causes))
+  })
+
+  test('a timer runs each time that a postponed handler sets it after it has fired', async () => {
+    await using data = await testStorage(kind)
+    const ids = new Set<string>()
+    const handlers = [
+      defineHandler({ contract: paid, handle: (_, { messageId }) => void ids.add(messageId) }),
+      defineHandler({
+        contract: moved,
+        async handle(_, { schedule }) {
+          await schedule(paid, '', { key: 't', afterMs: 1000 })
+          return ids.size < 2 ? postpone({ afterMs: 60_000 }) : undefined
+        },
+      }),
+    ]
+    await using bus = await createTestBus({ ...data.forTestBus(), handlers })
+    await bus.send(moved, '')
+    await bus.advance(180_000)
+    expect(ids.size).toBe(3)
+  })
+})
+
+test('a replay without a broker waits for an open transaction that has a newer event', async () => {
+  await using world = await openInstallation()
+  const got: string[] = []
+  const first = await world.start({ handlers: recording('mail') })
+  await first.publish(moved, 'old', { orderingKey: 'k' })
+  await first.stop()
+  const bus = await world.start({ handlers: [...recording('mail'), ...recording('search', got)] })
+  const { replay } = await bus.transaction(async (transaction) => {
+    await bus.publish(moved, 'new', { orderingKey: 'k', transaction })
+    const started = world.cli(
+      'replay',
+      '--handler-group',
+      'search',
+      '--newest-only',
+      'moved',
+      '--reason',
+      'index',
+    )
+    const waiting =
+      "select from pg_stat_activity where datname = current_database() and query like 'select array_agg(l.virtual%'"
+    await until(async () => (await world.sql(waiting)).rowCount === 1)
+    return { replay: started }
+  })
+  expect(await replay).toMatchObject({ code: 0 })
+  await bus.drain()
+  expect(got).toEqual(['new'])
+})
