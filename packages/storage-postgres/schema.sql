@@ -472,10 +472,12 @@ CREATE TABLE litebus.lineage (
 
 -- What the service has observed of its streams on the broker.
 CREATE TABLE litebus.stream_note (
-  stream text COLLATE "C" NOT NULL,          -- Stream name
+  stream text COLLATE "C" NOT NULL,          -- Name of the stream or queue
   fact text COLLATE "C" NOT NULL,            -- What was observed
   value bigint NOT NULL,                     -- Its value or count
   noted_at timestamp with time zone NOT NULL DEFAULT clock_timestamp(), -- Time of the last write
+  actor text,                                -- Who acknowledged an alarm
+  reason text,                               -- The reason that was given
   PRIMARY KEY (stream, fact)
 );
 
@@ -2309,7 +2311,10 @@ begin
     where m.seq = new.seq
   loop
     v_id := coalesce(btrim(r.members ->> 'originalId', '"'), r.id::text);
-    perform "litebus"."inbox_append_one"(gen_random_uuid(), r.contract_version, r.contract_name,
+    perform "litebus"."inbox_append_one"(coalesce((select c.id from generate_series(1, 100) g(n),
+      lateral (select overlay(overlay(left(encode(sha256(convert_to('failure ' || v_id || ' ' || r.lineage || ' ' || g.n, 'UTF8')), 'hex'), 32) placing '8' from 13) placing '8' from 17)::uuid as id) c
+      where not exists (select from "litebus"."inbox_message" t where t.id = c.id offset 0) limit 1), gen_random_uuid()),
+      r.contract_version, r.contract_name,
       convert_to(jsonb_strip_nulls(jsonb_build_object(
         'messageId', v_id, 'orderingKey', r.ordering_key, 'group', coalesce(nullif(r.failed_in, ''), 'default'), 'attempts', new.attempts,
         'failure', jsonb_build_object('category', new.category, 'code', new.code, 'text', new.failures -> -1 -> 'm')
@@ -2843,7 +2848,10 @@ begin
   else
     v_outcome := jsonb_build_object('result', new.result);
   end if;
-  perform "litebus"."inbox_append_one_full"(gen_random_uuid(), j.contract_version, 'litebus.saga:' || m.saga || ':' || j.contract_name,
+  perform "litebus"."inbox_append_one_full"(coalesce((select c.id from generate_series(1, 100) g(n),
+      lateral (select overlay(overlay(left(encode(sha256(convert_to('job ' || m.sent_id::text || ' ' || g.n, 'UTF8')), 'hex'), 32) placing '8' from 13) placing '8' from 17)::uuid as id) c
+      where not exists (select from "litebus"."inbox_message" t where t.id = c.id offset 0) limit 1), gen_random_uuid()),
+    j.contract_version, 'litebus.saga:' || m.saga || ':' || j.contract_name,
     convert_to(jsonb_strip_nulls(jsonb_build_object('instanceId', m.instance_id, 'messageId', m.sent_id, 'orderingKey', j.ordering_key) || v_outcome)::text
       || chr(10), 'UTF8') || coalesce(j.body, ''),
     m.tenant,

@@ -18,7 +18,11 @@ export async function runLine(
 ): Promise<Ran> {
   const shell = { env: { PATH: process.env.PATH, ...options.env }, cwd: options.cwd }
   const rest = /^(?:npx )?litebus (.*)/s.exec(line)?.[1]
-  if (rest === undefined) return { code: 0, out: await runCommand('bash', ['-uc', line], shell), err: '' }
-  const words = execFileSync('bash', ['-uc', `printf '%s\\0' ${rest}`], { ...shell, encoding: 'utf8' })
+  if (rest === undefined)
+    return { code: 0, out: await runCommand('bash', ['--norc', '-uc', line], shell), err: '' }
+  const words = execFileSync('bash', ['--norc', '-uc', `printf '%s\\0' ${rest}`], {
+    ...shell,
+    encoding: 'utf8',
+  })
   return litebus(words.split('\0').slice(0, -1), options)
 }
