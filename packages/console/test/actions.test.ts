@@ -151,6 +151,8 @@ it('links to every page within its service, and shows text as text on each', asy
     'saga',
     'progress',
     'reset-limits',
+    'resume-replay',
+    'acknowledge',
     'endSaga',
     'unsubscribe',
   ])
