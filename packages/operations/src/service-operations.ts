@@ -76,7 +76,11 @@ export function createServiceOperations({
     groups: async (axis = 'inbox') => listGroups(context, axisOf(axis)),
     scheduleStates: (page = {}) => listSchedules(context, page),
     auditLog: (page) => readAudit([...audited, batches], page),
-    auditTrail: (page) => readAudit<Audited | LimitEntry | AlarmEntry>([...audited, actions, limitList(context), alarmList(context)], page),
+    auditTrail: (page) =>
+      readAudit<Audited | LimitEntry | AlarmEntry>(
+        [...audited, actions, limitList(context), alarmList(context)],
+        page,
+      ),
     async history(request = {}) {
       const { axis, windowMs, group } = readRequest('history', request)
       const stepMs = Math.ceil(windowMs / intervals / minuteMs) * minuteMs
