@@ -8,7 +8,7 @@ import type { Page, PageRequest } from './types.ts'
 export type List<T> = (range: ListRange) => Promise<readonly Listed<T>[]>
 
 /** Items that a filter reads at a time, and examines for one page. */
-const [portion, mostExamined] = [1000, 20_000]
+const [portion, mostExamined] = [1000, 5000]
 
 /**
  * Reads one page of several lists, merged by ascending `rank`. Each list keeps its own order, and the cursor holds one

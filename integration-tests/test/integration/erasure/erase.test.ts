@@ -152,11 +152,11 @@ describe.each(storageKinds)('an erasure in %s', (kind) => {
     const listed = async (encryptionKey: string) =>
       [
         await bus.operations.messages({ encryptionKey, state: 'succeeded' }),
-        await bus.operations.timers({ encryptionKey, contract: 'mail' }),
+        await bus.operations.timers({ encryptionKey }),
         await bus.operations.sagas({ encryptionKey }),
       ].map(({ items }) => items.length)
     expect([await listed('k1'), await listed('k2')]).toEqual([
-      [3, 1, 2],
+      [3, 2, 2],
       [0, 0, 0],
     ])
     expect((await bus.erase({ ids: [id], cancelUnfinished: true })).erased).toEqual({ finishedMessages: 1 })

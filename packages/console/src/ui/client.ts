@@ -24,7 +24,8 @@ export function client(): void {
         const next = page.querySelector('#stale + main')
         if (next === null) throw new Error('not a page of the console')
         stale.textContent = ''
-        const isInUse = main.querySelector('input:focus, :active, button:disabled, details[open]') !== null
+        const isInUse =
+          main.querySelector('input:focus, select:focus, :active, button:disabled, details[open]') !== null
         if (isInUse || getSelection()?.isCollapsed === false) return
         const focused = main.querySelector(':focus')
         const selector = focused?.matches('a')

@@ -65,14 +65,10 @@ export function filterForm({ query }: Visit, fields: readonly Field[], more: typ
   )
 }
 
-/** The same, closed until it is used. */
+/** The same, folded until it is used. An open `details` would stop the refresh. */
 export function foldedFilters(...[visit, fields, more]: Parameters<typeof filterForm>): Content {
-  return element(
-    'details',
-    { open: isFiltered(visit, fields) },
-    tag('summary', 'Filters'),
-    filterForm(visit, fields, more),
-  )
+  const form = filterForm(visit, fields, more)
+  return isFiltered(visit, fields) ? form : tag('details', tag('summary', 'Filters'), form)
 }
 
 function fieldOf(query: URLSearchParams, name: Field, options: Choices | undefined): Content {

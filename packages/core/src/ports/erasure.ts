@@ -24,7 +24,7 @@ export interface ErasureCounts {
   readonly remnants?: number
   /** Waiting, retrying and running messages. */
   readonly unfinishedMessages?: number
-  /** Pending and recurring timers, except the timeouts of sagas. */
+  /** Pending and recurring timers. The timeouts of sagas count only for an encryption key. */
   readonly timers?: number
   /** Instances that run, wait for a job, or keep messages until their start. */
   readonly unfinishedSagas?: number

@@ -55,14 +55,17 @@ function isOnTrail(
   return followUps === true && (tenant ?? tenantId) === tenantId && links.some((id = '') => trail?.has(id))
 }
 
-/** The same for the message of a timer, whose topic is its key. The timeouts of a saga have no content, and end with their instance. */
+/**
+ * The same for the message of a timer, whose topic is its key. The timeouts of a saga have no content, and end with their
+ * instance. They can, however, need an older encryption key than its state.
+ */
 export function isSelectedTimer(
   selection: TracedErasure,
   message: Omit<NewMessage, 'body'> & Encrypted,
 ): boolean {
   const { topic, contractName, tenantId = '', causationId, correlationId } = message
   return (
-    !contractName.startsWith(sagaPrefix) &&
+    (selection.encryptionKey !== undefined || !contractName.startsWith(sagaPrefix)) &&
     (isSelected(selection, message) ||
       isOnTrail(selection, tenantId, [causationId, correlationId]) ||
       (selection.followUps === true && isSelected(selection, { ...message, orderingKey: topic })))
