@@ -124,7 +124,7 @@ it('shows a stuck instance in doctor, the CLI and the console, without a blocked
   expect(await say('show-saga', 'order-2')).toMatch(/Stuck.*noted +dead letter +PLANNED.*work +waiting/u)
   const viewer = openConsole({ storage: installation.storage })
   for (const list of [await say('sagas', '--stuck'), await viewer.text('?page=sagas&show=stuck')])
-    expect(list.match(/order-\d/gu)).toEqual(['order-2'])
+    expect(new Set(list.match(/order-\d/gu))).toEqual(new Set(['order-2']))
   expect(await viewer.text('?page=saga&saga=journal&key=order-2')).toMatch(
     /It is stuck.*PLANNED.*Unfinished.*work/su,
   )

@@ -115,7 +115,7 @@ await describeWithServices(
       await sees('Finished: 1 of 1')
       await open('customer-7')
       await page
-        .getByRole('row', { name: /order-placed.*Completed/u })
+        .getByRole('row', { name: /order-placed.*Succeeded/u })
         .nth(4)
         .waitFor()
       await open('Blocked keys')

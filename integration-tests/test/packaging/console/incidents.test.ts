@@ -134,7 +134,7 @@ await describeWithServices('an operator in the console', ['chromium', 'postgres'
     await open('orders')
     await search('order-123')
     await sees(
-      /orders order-placed Published.*billing order-placed.*billing charge Completed.*Messages of orders/u,
+      /orders order-placed Published.*billing order-placed.*billing charge Succeeded.*Messages of orders/u,
     )
     expect(await page.locator('.trail li li li').innerText()).toContain('charge')
   })
@@ -201,7 +201,7 @@ await describeWithServices('an operator in the console', ['chromium', 'postgres'
     await open('Run schedule…')
     await confirm()
     await open('Schedules')
-    await sees(/annual-fee.*charge Completed/u)
+    await sees(/annual-fee.*charge Succeeded/u)
     expect(charged).toContain('fee')
   })
 
