@@ -21,7 +21,8 @@ export async function stallsPage(visit: Visit): Promise<View> {
       {
         Check: ({ check, severity }) => badge(severity === 'error' ? 'bad' : 'warning', check),
         Problem: ({ problem }) => problem,
-        Remedy: ({ remedy, alarm }) => [remedy, alarm && alarmLinks(alarm, visit)],
+        Remedy: ({ remedy }) => remedy,
+        Action: ({ alarm }) => alarm && alarmLinks(alarm, visit),
       },
     ),
   )

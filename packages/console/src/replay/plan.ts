@@ -10,13 +10,13 @@ import { rateField, rateOf } from './list.ts'
 
 const labels = {
   to: 'To the service',
-  group: 'Or to the handler group',
+  group: 'Or to the group',
   stream: 'Stream',
   contract: 'Contract',
   message: 'Message id',
   key: 'Ordering key',
   tenant: 'Tenant',
-  newestOnly: 'Newest only (contracts)',
+  newestOnly: 'Newest only',
   from: 'Stored from (UTC)',
   before: 'Stored before (UTC)',
 }
