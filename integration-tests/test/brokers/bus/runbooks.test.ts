@@ -29,7 +29,7 @@ interface Fact {
 }
 
 /** A server that was provided for the tests may have warnings of its own. */
-const healthy = { out: expect.not.stringMatching(/^$|error|\((?:queues|workers)\)/u) }
+const healthy = () => ({ out: expect.not.stringMatching(/^$|error|\((?:queues|workers)\)/u) })
 const patience = { timeoutMs: 60_000 }
 
 /** A handler that writes to a business table. */
@@ -159,7 +159,9 @@ await describeWithServices(
         defineHandler({ contract: doomed, handle: () => reject({ code: 'NO' }) }),
         defineHandler({
           contract: failureOf(doomed),
-          handle: async ({ message }, context) => void (await bill(context, `${String(message)} failure`)),
+          handle: async ({ message }, context) => {
+            await bill(context, `${message} failure`)
+          },
         }),
       ]
       const startOrders = (url: string) =>
@@ -178,7 +180,11 @@ await describeWithServices(
       await traffic.move('ada', 1)
       await traffic.more(4)
       const forgotten = due()
-      await until(async () => new Set(await main.charges()).isSupersetOf(new Set(forgotten)), patience)
+      await until(
+        async () =>
+          (await main.charges()).filter((key) => forgotten.includes(key)).length === forgotten.length,
+        patience,
+      )
       await first.stop()
       await traffic.move('ada', 2)
       await until(async () => (await shop.drain()).unpublished === 0)
@@ -193,7 +199,7 @@ await describeWithServices(
       expect(await main.charges()).toEqual(due().sort())
       expect(await restored.addresses()).toEqual(traffic.addresses)
       expect(await billing.storage.inbox.statusCounts()).toMatchObject({ parked: 0 })
-      expect(await world.run(doctor, env)).toMatchObject(healthy)
+      expect(await world.run(doctor, env)).toMatchObject(healthy())
     }, 180_000)
   },
 )
@@ -244,7 +250,7 @@ await describeWithServices('the runbook for a lost broker', ['postgres', 'rabbit
     await billing.drain()
     expect(await main.charges()).toEqual(traffic.orders.toSorted())
     expect(await main.addresses()).toEqual(traffic.addresses)
-    for (const line of [ofOrders, ofBilling]) expect(await run(line)).toMatchObject(healthy)
+    for (const line of [ofOrders, ofBilling]) expect(await run(line)).toMatchObject(healthy())
     expect((await run('litebus audit --service orders')).out).toMatch(
       /acknowledge +\w*customers .* on-call +replayed/u,
     )

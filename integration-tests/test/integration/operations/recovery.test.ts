@@ -34,8 +34,9 @@ const recording = (group: string, got: string[] = []) =>
 
 async function openOutbox(kind: StorageKind, ...messages: Partial<NewMessage>[]) {
   const scope = new AsyncDisposableStack()
-  const storage = scope.use(await testStorage(kind)).open()
-  scope.defer(async () => storage.close?.())
+  const storage = scope.adopt(scope.use(await testStorage(kind)).open(), (opened) =>
+    opened[Symbol.asyncDispose]?.(),
+  )
   const rows = messages.map((more) => ({
     id: uuidV7(),
     contractName: 'moved',
