@@ -391,7 +391,13 @@ export type {
   WorkItem,
   WorkStore,
 } from './ports/work-store.ts'
-export type * from './ports/erasure.ts'
+export type {
+  Erasure,
+  ErasureCounts,
+  ErasureSelection,
+  ErasureTrail,
+  TracedErasure,
+} from './ports/erasure.ts'
 export type { Stall } from './store-kit/stalls/find-stalls.ts'
 export type { ScheduleState } from './store-kit/stalls/schedule-state.ts'
 export type { WaitReason } from './store-kit/stalls/wait-reason.ts'
