@@ -54,7 +54,11 @@ export function inScope(text: string, program: Command): string {
     ...one.commands.map((child) => `${one.name()} ${child.name()}`),
     one.name(),
   ])
-  const mention = new RegExp(String.raw`(?<![\w/@-])litebus (?:${names.join('|')})(?![\w-])`, 'gu')
+  // Instances, also released ones, can recommend a command for other services.
+  const mention = new RegExp(
+    String.raw`(?<![\w/@-])litebus (?:${names.join('|')})(?![\w-]| for the services)`,
+    'gu',
+  )
   const options = optionsOf(scopeOf(program))
   return text.replaceAll(/.+/gu, (line) =>
     / --(?:database|config|service|schema|table-prefix|encryption)[ =]/u.test(line)

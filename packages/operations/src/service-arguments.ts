@@ -1,4 +1,4 @@
-import { isDate } from 'node:util/types'
+import { types } from 'node:util'
 import { ArgumentError } from '@litebus/core'
 import { isUuid, optional, required, resolveGroup, type OptionShape } from '@litebus/core/adapter'
 import { historyRetentionMs, messageStates, sagaStatuses } from '@litebus/core/internal'
@@ -15,7 +15,7 @@ const needed = (accepts: (value: unknown) => boolean, expected: string): typeof 
   required: true,
 })
 const time = needed(
-  (at) => isDate(at) && at.getTime() >= 0 && at.getUTCFullYear() <= 9999,
+  (at) => types.isDate(at) && at.getTime() >= 0 && at.getUTCFullYear() <= 9999,
   'to be a Date from 1970 to 9999',
 )
 
