@@ -62,6 +62,8 @@ export type DeadLetters = Omit<GivenUpMessage, 'as' | 'place'>
 export interface BatchLimits {
   readonly limit: number
   readonly maxBytes: number
+  /** See `LeaseRequest.freeSlots`. */
+  readonly freeSlots?: number
   /** Whether no row may wait behind another of its key. */
   readonly onePerKey?: boolean
   /** Leases the rows that match none of these, instead of those that the dispatcher handles. */
@@ -87,7 +89,7 @@ export async function leasePass<TTransaction>(
     errorLog,
     onDeadLetters,
   }: LeasePassOptions<TTransaction>,
-  { limit, maxBytes, onePerKey = false, except }: BatchLimits,
+  { limit, maxBytes, onePerKey = false, except, freeSlots }: BatchLimits,
 ): Promise<LeasedPass> {
   const { store, clock, leaseMs, onKeyDeadLetter, tenants, contracts, group, fairTenants } = options
   const handles = handledFilterOf(options)
@@ -103,6 +105,7 @@ export async function leasePass<TTransaction>(
     maxAttempts: terms.policies.mostAttempts,
     maxPerKey: hasShortRuns ? 1 : demand.mostPerKey(queue.behind),
     ...(hasShortRuns && { runsPerTurn: Math.min(options.maxPerKey, shortRunsPerTurn) }),
+    ...(freeSlots !== undefined && { freeSlots }),
     onKeyDeadLetter,
     // No handler runs for unhandled rows, so the limits of the group do not apply to them.
     ...(except === undefined

@@ -4,6 +4,7 @@ import { hasGroupLimit, hasTenantRate, withTimeoutOr, onNextTurn } from '@litebu
 import { createBacklogGauge } from './backlog-gauge.ts'
 import { createBlockedKeysLog } from './blocked-keys.ts'
 import { createByteShare } from './byte-limits.ts'
+import { createDeferredPoll } from './deferred-poll.ts'
 import { createDemand, type Demand } from './demand.ts'
 import { createDispatchPolicies } from './dispatch-policies.ts'
 import { endWork, type ProcessorStopReport, type StopPatience } from './end-work.ts'
@@ -102,6 +103,9 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   const progress = createProgress(options, owner, held)
   const queue = createRunQueue()
   const wakeUp = createWakeUp()
+  const deferredPoll = createDeferredPoll(clock, () => {
+    wakeUp.wake()
+  })
   const bytes = createByteShare(options, held, () => {
     if (awaitsRoom) wakeUp.wake()
   })
@@ -194,10 +198,12 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     onPersistFailed: (work) => {
       if (stopping.signal.aborted) unpersisted.push(work)
     },
-    onDone: (keyed) => {
+    onDone: (keyed, result) => {
       bytes.freed()
       if (isIdle()) idle.release()
-      if (keyed || held.size === 0 || hasRoom()) wakeUp.wake()
+      if (!keyed && held.size > 0 && !hasRoom()) return
+      if (keyed || result !== 'succeeded' || awaitsRoom || state !== 'running') wakeUp.wake()
+      else deferredPoll.request()
     },
     onRoom: () => {
       // Without the loop, a pass runs its whole batch.
@@ -239,11 +245,13 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       }
       // No await may separate this from the claim, or several processors would count on the same bytes.
       const size = limitsNow()
+      deferredPoll.cancel()
       const limit = Math.max(1, Math.min(size.limit, leasable()))
       const leased = await leaseCalls.run(() =>
         bytes.claim(size.maxBytes, () => leasePass(parts, { ...size, limit })),
       )
-      if (size.except === undefined) for (const watcher of [backlog, progress]) watcher.leased(leased.batch)
+      if (size.except === undefined)
+        for (const watcher of [backlog, progress, deferredPoll]) watcher.leased(leased.batch)
       parkedByLeases += leased.batch.parked
       prefetch.leased(leased.batch.envelopes)
       const startedAt = clock.monotonic()
@@ -265,6 +273,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   const leaseAhead = (): Promise<LeasedPass> =>
     lease(() => ({
       limit: Math.min(demand.limit(clock.monotonic()), prefetch.limit()),
+      freeSlots: Math.max(0, runner.freeSlots - queue.startable),
       onePerKey: terms.policies.forbidsPrefetch,
       maxBytes: bytes.nextBatchBytes(),
     }))
@@ -322,6 +331,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     hasEnded = true
     idle.release()
     prefetch.close()
+    deferredPoll.cancel()
     bytes.close()
     metrics.dispose()
     gauges.close()

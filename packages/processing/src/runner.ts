@@ -95,7 +95,7 @@ export interface RunnerOptions extends DispatchOptions {
   /** Called for a row whose outcome or release could not be persisted. */
   readonly onPersistFailed: (work: HeldWork) => void
   /** Called whenever a row is done; `keyFreed`: its key has no queued or running rows left. */
-  readonly onDone: (keyFreed: boolean) => void
+  readonly onDone: (keyFreed: boolean, result: WorkResult) => void
   /** Called after free slots were filled from the queue: there may be capacity to lease more. */
   readonly onRoom: () => void
 }
@@ -134,7 +134,7 @@ export function createRunner(options: RunnerOptions): Runner {
     if (result === 'succeeded' || result === 'failed' || result === 'deadLettered') outcomes += 1
     held.remove(work)
     work.end(result)
-    onDone(queue.hasFreed(work))
+    onDone(queue.hasFreed(work), result)
   }
   const givenBack: ReleaseCallback = (work, answer) => {
     done(work, answer === 'failed' ? 'persistFailed' : 'released')

@@ -1,4 +1,3 @@
-import { randomUUID } from 'node:crypto'
 import pg from 'pg'
 import { StoreUnavailableError, systemClock, type MessageStore, type Telemetry } from '@litebus/core'
 import {
@@ -18,7 +17,7 @@ import {
   type SubscriptionStore,
   type TimerStore,
 } from '@litebus/core/adapter'
-import { alignedClock, defaultGroup, withTimeout, withTimeoutOr } from '@litebus/core/internal'
+import { withTimeout, withTimeoutOr } from '@litebus/core/internal'
 import { createInstanceRegistry } from './service/instances.ts'
 import { createRedriveAudit } from './admin/redrive-audit.ts'
 import { createDatabase, type Run } from './database/database.ts'
@@ -47,12 +46,9 @@ import { runTransaction } from './database/run-transaction.ts'
 import { forwardTo } from './service/forward.ts'
 import { recordOwner, schemaOfService, usesUnnamed } from './service/ownership.ts'
 import { createSubscriptionStore } from './service/subscriptions.ts'
-import { AxisSignals } from './signal/axis-signals.ts'
 import { Listener } from './signal/listener.ts'
 import { OwnerSession } from './signal/owner-session.ts'
-import { Sleeper } from './signal/sleepers.ts'
-import { Wakers } from './signal/wakers.ts'
-import { createGroupSignal } from './signal/work-signal.ts'
+import { createStorageSignals } from './signal/storage-signals.ts'
 import { createStore } from './store.ts'
 import { advanceTime } from './timers/advance-time.ts'
 import { createTimerInbox } from './timers/timer-inbox.ts'
@@ -140,8 +136,7 @@ function openStorage(resolved: ResolvedOptions, isPlaced: boolean): Required<Pos
     },
   }
   const raiseAll = (): void => {
-    signals.inbox.raiseAll()
-    signals.outbox.raiseAll()
+    signals.raiseAll()
   }
   const gate = new SuspectGate({ patienceMs: resolved.suspectPatienceMs, onChange: raiseAll })
   const ownerSession = new OwnerSession({
@@ -152,6 +147,11 @@ function openStorage(resolved: ResolvedOptions, isPlaced: boolean): Required<Pos
     logger,
     timeoutMs: resolved.ownerTimeoutMs,
   })
+  const notify = (payload: string): Promise<unknown> =>
+    housekeeping.database.read('send a notification', 'select pg_notify($1, $2)::text', [
+      names.channel,
+      payload,
+    ])
   const listenTo = resolved.listen ?? resolved.connection ?? connectionOf(pool)
   const listener =
     listenTo === false || listenTo === undefined
@@ -159,39 +159,16 @@ function openStorage(resolved: ResolvedOptions, isPlaced: boolean): Required<Pos
       : new Listener({
           open: () => new pg.Client({ ...watched(resolved), ...clientConfig(listenTo) }),
           channel: names.channel,
-          notify: (payload) =>
-            housekeeping.database.read('check the work signal', 'select pg_notify($1, $2)::text', [
-              names.channel,
-              payload,
-            ]),
+          notify,
           apart: (work) => housekeeping.apart(work),
           clock,
           logger,
           onDirect: (connection) => ownerSession.begin(connection),
           onWork(payload) {
-            const [axis, group = defaultGroup] = payload?.split(':') ?? []
-            if (axis === 'inbox' || axis === 'outbox') signals[axis].raise(group)
-            else raiseAll()
+            signals.hear(payload)
           },
         })
-  const id = randomUUID()
-  const idleClock = alignedClock(clock)
-  const signalOf = (axis: Axis): AxisSignals =>
-    new AxisSignals((group) =>
-      createGroupSignal(
-        new Wakers(clock, idleClock),
-        listener,
-        new Sleeper({
-          database: housekeeping.database,
-          names,
-          axis,
-          id,
-          group,
-          monotonic: () => clock.monotonic(),
-        }),
-      ),
-    )
-  const signals = { inbox: signalOf('inbox'), outbox: signalOf('outbox') }
+  const signals = createStorageSignals({ database: housekeeping.database, names, clock, listener, notify })
   let checked = false
   const checkedServers = { inbox: '', outbox: '' }
   let isMigrated = false

@@ -120,6 +120,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     const group = groups.groupOf(lease)
     if (groups.of(group).usesKeys) signals.raise(group)
   }
+  const gaveBack = (lease: Lease | undefined): void => signals.find(groups.groupOf(lease))?.gaveBack()
   const completeBatch: NonNullable<
     SeparateLeaser<PostgresTransaction>['completeBatchInTransaction']
   > = async (leases, work, completeOptions) => {
@@ -142,12 +143,14 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     async settle(outcomes, settleOptions) {
       settleOptions?.signal?.throwIfAborted()
       const results = await untilAborted(settle(context.database, axis, outcomes), settleOptions?.signal)
+      if (outcomes.some(({ kind }) => kind !== 'succeeded')) gaveBack(outcomes[0]?.lease)
       ended(outcomes[0]?.lease)
       return results
     },
     async release(leases, releaseOptions) {
       const delayMs = releaseOptions?.delayMs
       await release(context, leases, delayMs)
+      gaveBack(leases[0])
       if ((delayMs ?? 0) === 0) signals.raise(groups.groupOf(leases[0]))
       else ended(leases[0])
     },
@@ -167,7 +170,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     appendOptions.signal?.throwIfAborted()
     const results = await untilAborted(appendTo(target, messages, appendOptions), appendOptions.signal)
     if (appendOptions.transaction === undefined)
-      for (const { group = defaultGroup } of await messages) signals.raise(group)
+      for (const { group = defaultGroup } of await messages) signals.find(group)?.appended()
     return results
   }
   const retain = async <T>(
@@ -236,16 +239,17 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       const empty = signal.isQuiet() ? await idleGroups.poll(request) : undefined
       if (empty !== undefined) return empty
       const guard = await parts.ownerSession.guard()
+      const startedAt = performance.now()
       const batch = await (hasGroupLimit(request)
         ? leaseLimited(groups.of(group), request, (allowed) => leaser.lease(allowed))
         : leaser.lease(request))
       idleGroups.leased(group, batch)
-      if (batch.envelopes.length === 0) return batch
+      const watched = signal.looked(request, batch, performance.now() - startedAt) && { isWatched: true }
+      if (batch.envelopes.length === 0) return { ...batch, ...watched }
       parts.ownerSession.leases(request.owner)
       if (batch.envelopes.some(({ message }) => message.startsWithLease))
         await startLeasedTimers(batch, createTimerInbox(parts.database, parts.installation))
-      signal.found()
-      return { ...batch, guard }
+      return { ...batch, ...watched, guard }
     },
     // Uses the short timeout: processors call this after a settle got no response, when other connections of the pool
     // may be dead too.

@@ -72,6 +72,8 @@ export interface LeaseRequest {
    * @defaultValue 1
    */
   readonly runsPerTurn?: number
+  /** How many messages a polling processor could start at once. While it has slots to spare, a store may let its peers poll less. */
+  readonly freeSlots?: number
   /**
    * How a dead letter affects its ordering key until it is purged or requeued: no message of the key is leased
    * (`block`), waiting and new messages are dead-lettered with code `KEY_PARKED` (`park`), or later messages continue
@@ -183,6 +185,8 @@ export interface LeaseBatch {
    * store: messages may be due. Poll again when `waitForWork` resolves.
    */
   readonly withheld?: boolean
+  /** True if new messages will be noticed without a poll after each success. @defaultValue false */
+  readonly isWatched?: boolean
   /** The limit that kept this call from leasing, if messages may be due. */
   readonly limitedBy?: 'globalConcurrency' | 'rateLimit'
   /** True if due messages wait for `tenantLimits`. It may be absent while `more` is true. */

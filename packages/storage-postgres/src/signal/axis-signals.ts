@@ -17,6 +17,11 @@ export class AxisSignals {
     return signal
   }
 
+  /** The signal of a group, if this process polls it. */
+  find(group: string): GroupSignal | undefined {
+    return this.#signals.get(group)
+  }
+
   /** Wakes the processors of a group. */
   raise(group: string): void {
     this.#signals.get(group)?.raise()

@@ -15,7 +15,7 @@ const idleSteps: readonly { readonly waitMs: number; readonly asksBefore: boolea
 export class IdlePlan {
   #step = 0
 
-  /** Work was found. */
+  /** Starts over, for a process that has no request for notifications. */
   reset(): void {
     this.#step = 0
   }

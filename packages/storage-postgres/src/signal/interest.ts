@@ -18,8 +18,8 @@ export class Interest {
   }
 
   /** Adds the filter of one request; returns true if that widened the union. */
-  add({ contracts, tenants }: Pick<LeaseRequest, 'contracts' | 'tenants'>): boolean {
-    const moreContracts = this.#contracts.add(contracts)
+  add({ contracts, handles, tenants }: Pick<LeaseRequest, 'contracts' | 'handles' | 'tenants'>): boolean {
+    const moreContracts = this.#contracts.add(contracts ?? handles?.map(({ name }) => name))
     const moreTenants = this.#tenants.add(tenants)
     return moreContracts || moreTenants
   }

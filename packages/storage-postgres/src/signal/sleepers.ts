@@ -38,6 +38,11 @@ export class Sleeper {
     this.#monotonic = parts.monotonic
   }
 
+  /** Whether notifications are requested. */
+  get isAsleep(): boolean {
+    return this.#monotonic() < this.#asleepUntilMs
+  }
+
   /** Requests notifications, or renews the request. */
   async sleep(): Promise<void> {
     const nowMs = this.#monotonic()
@@ -49,7 +54,7 @@ export class Sleeper {
   /**
    * Adds a processor's filter to the combined interest of this process. Only messages within it trigger a notification.
    */
-  seeks(filter: Pick<LeaseRequest, 'contracts' | 'tenants'>): void {
+  seeks(filter: Pick<LeaseRequest, 'contracts' | 'handles' | 'tenants'>): void {
     if (this.#interest.add(filter)) this.#asleepUntilMs = Number.NEGATIVE_INFINITY
   }
 
@@ -65,13 +70,15 @@ export class Sleeper {
     await this.#enqueue(null)
   }
 
-  /** Serializes the writes. A failure only adds latency, since polling continues. */
+  /** Serializes the writes. After a failure, the next wait asks again. */
   #enqueue(ms: number | null): Promise<unknown> {
     const { contracts, tenants } = this.#interest
     const text = `select ${this.#names[this.#axis].fn('sleep')}($1, $2, $3, $4, $5)`
     const values = [this.#id, ms, contracts, tenants, this.#group]
     this.#last = this.#last.then(() =>
-      this.#database.run('ask for notifications', text, values).catch(() => undefined),
+      this.#database.run('ask for notifications', text, values).catch(() => {
+        this.#asleepUntilMs = Math.min(this.#asleepUntilMs, this.#monotonic())
+      }),
     )
     return this.#last
   }

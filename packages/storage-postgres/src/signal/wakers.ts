@@ -29,9 +29,10 @@ export class Wakers {
     for (const wake of [...this.#waiters]) wake()
   }
 
-  /** A processor is polling now. */
-  seen(): void {
+  /** A processor is polling now. If it is the only one, this poll sees all that has arrived. */
+  seen(isAlone = false): void {
     this.#unseen = false
+    if (isAlone) this.#longestMs = Number.POSITIVE_INFINITY
   }
 
   /** Resolves when it is time to poll or the signal aborts; true if all of `maxWaitMs` has passed. */

@@ -1,0 +1,34 @@
+import type { Clock } from '@litebus/core'
+import type { LeaseBatch, Timer } from '@litebus/core/adapter'
+
+/** A handler may have sent a delayed message, of which no store signals anything. */
+const delayMs = 100
+
+/** Puts off the poll after a success while the store watches for new messages. Under steady load, another poll replaces it. */
+export interface DeferredPoll {
+  /** Records the result of a poll. */
+  leased(batch: LeaseBatch): void
+  /** Asks for a poll. */
+  request(): void
+  /** Call when a poll starts, and on a stop. */
+  cancel(): void
+}
+
+/** `poll` wakes the loop. */
+export function createDeferredPoll(clock: Clock, poll: () => void): DeferredPoll {
+  let isWatched = false
+  let timer: Timer | undefined
+  return {
+    leased(batch) {
+      isWatched = batch.isWatched === true
+    },
+    request() {
+      if (isWatched) timer ??= clock.schedule(delayMs, poll)
+      else poll()
+    },
+    cancel() {
+      timer?.cancel()
+      timer = undefined
+    },
+  }
+}
