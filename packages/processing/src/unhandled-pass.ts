@@ -54,8 +54,15 @@ export function createUnhandledPass({
   let isUnderWay = false
   let isResolving = false
   let resolvedAt = -Infinity
-  let dueAt = -Infinity
+  let dueAt = clock.monotonic()
   let hadTurn = true
+  let hasBacklog = false
+
+  /** A search reads every waiting row, and holds up the loop meanwhile. So it lets a backlog drain first. */
+  const isDue = (): boolean => {
+    const now = clock.monotonic()
+    return isUnderWay || now >= dueAt + (hasBacklog && now - resolvedAt > periodMs ? longestRestMs : 0)
+  }
 
   const rest = (searchMs: number): void => {
     const now = clock.monotonic()
@@ -103,16 +110,17 @@ export function createUnhandledPass({
   return {
     next,
     async interleave(ordinary, lease, isDraining) {
-      hadTurn = !hadTurn && released === undefined && (isUnderWay || clock.monotonic() >= dueAt)
+      hadTurn = !hadTurn && released === undefined && isDue()
       if (hadTurn) {
         const { pass, batch } = await next(lease)
         return { pass, batch: { ...batch, more: true } }
       }
       const { pass, batch } = await ordinary()
+      hasBacklog = batch.more && batch.envelopes.length > 0
       if (released !== undefined) return { pass, batch }
       if (isDraining && isEmpty(batch)) return next(lease)
       const now = clock.monotonic()
-      if (isUnderWay || now >= dueAt) return { pass, batch: { ...batch, more: true } }
+      if (isDue()) return { pass, batch: { ...batch, more: true } }
       // Otherwise a regular poll is early enough.
       if (now - resolvedAt > pollMs) return { pass, batch }
       return { pass, batch: { ...batch, nextDueInMs: Math.min(batch.nextDueInMs ?? Infinity, dueAt - now) } }

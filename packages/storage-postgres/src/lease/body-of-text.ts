@@ -17,13 +17,13 @@ export function withBody(
   if (typeof received !== 'string') {
     return { ...fields, body: received instanceof Uint8Array ? Buffer.from(received) : Buffer.alloc(0) }
   }
+  const { id, contractName, contractVersion, createdAt } = fields
   if (bodies === 'madeAtOnce') {
-    const { id, contractName, contractVersion, createdAt } = fields
     // Omit the text, or both forms would be retained, and copied by the garbage collector, until the message is
     // settled.
     return { id, contractName, contractVersion, createdAt, body: Buffer.from(received, 'utf8') }
   }
-  const message = { ...fields, text: received }
+  const message = { id, contractName, contractVersion, createdAt, text: received }
   return Object.defineProperty(message, 'body', bodyOfText) as typeof message & { body: Uint8Array }
 }
 

@@ -81,7 +81,7 @@ export async function decodeLeased(
     const row = rows[index]
     if (row === undefined) continue
     const [sequence, runs, firstFailure] = row
-    const [attempt, abortedRuns] = String(runs).split(' ')
+    const [attempt, abortedRuns] = runs?.includes(' ') === true ? runs.split(' ') : [runs]
     const lease = shortLived({ id: String(row[3]), sequence: String(sequence), owner, generation })
     let message: StoredMessage
     try {

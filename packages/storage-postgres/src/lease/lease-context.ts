@@ -86,7 +86,7 @@ export async function callLease(
   const { database, axis, lostResponses } = context
   const places = values.map((_, index) => `$${String(index + 1)}`).join(', ')
   const { owner } = request
-  const call = { text: `${axis.fn('lease')}(${places}, p_tells_aborts => true)`, values }
+  const call = { text: `${axis.fn('lease')}(${places}, true)`, values }
   const isLimited = hasGroupLimit(request)
   const source = isLimited ? withinLimits(axis, request, call) : call
   // The timeout check is on the last row, which has no sequence, so that it runs after all the function's lock waits.

@@ -1,4 +1,4 @@
-import type { LeaseBatch, LeaseRequest, SeparateLease } from '@litebus/core/adapter'
+import type { LeaseBatch, LeasedEnvelope, LeaseRequest, SeparateLease } from '@litebus/core/adapter'
 import { priorities, type PriorityTurns } from '@litebus/core/internal'
 import type { LeaseContext, LineRequest } from './lease-context.ts'
 import { leaseLine, scan, type LineLease } from './lease-line.ts'
@@ -83,7 +83,8 @@ function lineWithSuspects({ states }: Leasing, request: LeaseRequest): LineReque
 
 /** Includes the messages parked by an earlier call that failed. */
 function batchOf(leasing: Leasing, request: LeaseRequest, lines: readonly LineLease[]): LeaseBatch {
-  const envelopes = lines.flatMap((line) => line.envelopes)
+  // `flatMap` copies element by element, which is slow.
+  const envelopes = new Array<LeasedEnvelope>().concat(...lines.map((line) => line.envelopes))
   leasing.usesKeys ||= envelopes.some(({ message }) => message.orderingKey !== undefined)
   const parked = leasing.context.parked.take(request.owner)
   const nextDueInMs = Math.min(
