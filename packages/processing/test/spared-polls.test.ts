@@ -1,0 +1,43 @@
+import { expect, it } from '@jest/globals'
+import { manualClock } from '@litebus/conformance'
+import { sleep, type LeasedEnvelope } from '@litebus/core/adapter'
+import { emptyPass } from '../src/lease-pass.ts'
+import { createUnhandledPass } from '../src/unhandled-pass.ts'
+import { bench, succeed } from './arrange.ts'
+
+it.each([
+  ['later if the store watches for work', true, undefined, 1],
+  ['at once if it does not', false, undefined, 2],
+  ['at once if that frees a key', true, 'key', 2],
+])('polls after a success: %s', async (_, isWatched, key, early) => {
+  const { add, clock, processor, storage } = bench()
+  await add(key)
+  let polls = 0
+  const store: typeof storage.inbox = {
+    ...storage.inbox,
+    waitForWork: (signal, ms) => sleep(clock, ms, signal),
+    async lease(request) {
+      polls += 1
+      return { ...(await storage.inbox.lease(request)), isWatched }
+    },
+  }
+  await using subject = processor(succeed, { store, pollMs: 1000 })
+  subject.start()
+  await clock.advance(50)
+  expect(polls).toBe(early)
+  await clock.advance(200)
+  expect(polls).toBe(2)
+})
+
+it('searches a lasting backlog for unhandled messages only after a minute', async () => {
+  const clock = manualClock()
+  const pass = createUnhandledPass({ clock, pollMs: 1000, dispatcher: { dispatch: succeed } })
+  const full = { ...emptyPass(), batch: { envelopes: [{} as LeasedEnvelope], parked: 0, more: true } }
+  const searches: number[] = []
+  for (let second = 0; second < 100; second += 1) {
+    const search = () => (searches.push(second), Promise.resolve(emptyPass()))
+    await pass.interleave(() => Promise.resolve(full), search, false)
+    await clock.advance(1000)
+  }
+  expect(searches).toEqual([60])
+})
