@@ -104,13 +104,14 @@ it('processes with other handlers have a leader of their own', async () => {
 it.each([
   ['messages are frequent', 2, 2],
   ['commits are slow', 10, 10],
-])('senders stop notifying if %s', async (_, commitMs, everyMs) => {
+])('notifying commits take at most a third of the time if %s', async (_, commitMs, everyMs) => {
   const { send, counts, clock, waiting } = await fleetOf(eight, commitMs)
   await send(600 / everyMs, everyMs)
   counts.notifications = 0
-  await send(100, everyMs)
+  await send(1000 / everyMs, everyMs)
   await clock.advance(20)
-  expect([counts.notifications, waiting.size]).toEqual([0, 0])
+  expect(counts.notifications * commitMs).toBeLessThan(333)
+  expect(waiting.size).toBe(0)
 })
 
 it('the others take over half a second after the leader has fallen silent', async () => {

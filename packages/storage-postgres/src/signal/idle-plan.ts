@@ -17,7 +17,12 @@ export class IdlePlan {
 
   /** Starts over, for a process that has no request for notifications. */
   reset(): void {
-    this.#step = 0
+    this.#step = Math.min(this.#step, 0)
+  }
+
+  /** Starts over, and repeats the first step for a quarter of a second, because notifications were too frequent. */
+  rest(): void {
+    this.#step = -12
   }
 
   /** Call after a wait timed out with no work. An interrupted wait repeats its step. */
@@ -27,7 +32,7 @@ export class IdlePlan {
 
   /** The wait to take now, and whether to ask for notifications before it. */
   current(maxWaitMs: number): { readonly waitMs: number; readonly asksBefore: boolean } {
-    const step = idleSteps[this.#step]
+    const step = idleSteps[Math.max(this.#step, 0)]
     if (step === undefined) return { waitMs: maxWaitMs, asksBefore: true }
     return { waitMs: Math.min(step.waitMs, maxWaitMs), asksBefore: step.asksBefore }
   }

@@ -25,9 +25,9 @@ export class NotificationBudget {
     return this.#drain() > burst
   }
 
-  /** Records a notification of any group. */
+  /** Records a notification of any group. It counts once the duration of a commit is known. */
   notified(): void {
-    this.#level = Math.min(this.#drain() + 1, 2 * burst)
+    if (this.#commitMs < Infinity) this.#level = Math.min(this.#drain() + 1, 2 * burst)
   }
 
   /** Records the duration of a lease that took rows. */

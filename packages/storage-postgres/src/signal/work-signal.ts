@@ -62,6 +62,11 @@ export class GroupSignal {
   /** Signals new messages, which a leading process finds too. */
   appended(): void {
     if (this.#standby.isActive) return
+    const { budget, sleeper } = this.#parts
+    if (sleeper.isAsleep && budget.isSpent) {
+      sleeper.wake()
+      this.#plan.rest()
+    }
     this.#notifications += 1
     this.raise()
   }
@@ -110,7 +115,7 @@ export class GroupSignal {
       listener?.start()
       this.#isQuiet = false
       budget.leased(tookMs)
-      if (!keepsUp || budget.isSpent) sleeper.wake()
+      if (!keepsUp) sleeper.wake()
       if (!sleeper.isAsleep) this.#plan.reset()
     }
     if (request.except !== undefined || listener?.isListening !== true) return false
