@@ -1,4 +1,5 @@
 /* One instance of each library: it sends in the application's transaction, and handles with one insert. */
+import type { PostgresTransaction } from '@litebus/storage-postgres'
 import type pg from 'pg'
 import type { Db, Job } from 'pg-boss'
 
@@ -35,7 +36,7 @@ async function liteBus({ url, brokerUrl, onStart }: Setting, isEvent: boolean): 
     ...parts(),
     service: 'billing',
     handlers: [
-      defineTransactionalHandler({
+      defineTransactionalHandler<Order, PostgresTransaction>({
         contract,
         async handle(order, { transaction }) {
           onStart(order)

@@ -20,6 +20,7 @@ import {
 import { createLeaseCalls } from './lease-calls.ts'
 import { handledFilterOf } from './lease-features.ts'
 import { emptyPass, leasePass, type BatchLimits, type DeadLetters, type LeasedPass } from './lease-pass.ts'
+import { addUnhandled, leaseUntilFound } from './manual-pass.ts'
 import { createOperatorControl } from './operator-control.ts'
 import { createPrefetch } from './prefetch.ts'
 import { createDrains, createIdleWaiters, runLoop, createWakeUp } from './processor-loop.ts'
@@ -74,8 +75,8 @@ export interface Processor extends AsyncDisposable {
   stop(options?: { readonly graceMs?: number; readonly abortWaitMs?: number }): Promise<ProcessorStopReport>
 }
 
-/** Limit on the lease calls of one `processPending`. */
-const mostSearchCalls = 1000
+/** A processor that has held messages for this long without a break offers no free slots, so that slow work spreads over instances. */
+const longestBusyMs = 500
 
 /**
  * Creates a processor for an inbox or an outbox.
@@ -270,10 +271,15 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     }
   }
   const mayLeaseAgain = (): boolean => state !== 'paused' && !stopping.signal.aborted
+  let idleAt = 0
+  const offeredSlots = (): number => {
+    if (held.size === 0) idleAt = clock.monotonic()
+    return clock.monotonic() - idleAt > longestBusyMs ? 0 : Math.max(0, runner.freeSlots - queue.startable)
+  }
   const leaseAhead = (): Promise<LeasedPass> =>
     lease(() => ({
       limit: Math.min(demand.limit(clock.monotonic()), prefetch.limit()),
-      freeSlots: Math.max(0, runner.freeSlots - queue.startable),
+      freeSlots: offeredSlots(),
       onePerKey: terms.policies.forbidsPrefetch,
       maxBytes: bytes.nextBatchBytes(),
     }))
@@ -284,29 +290,10 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       maxBytes: bytes.nextBatchBytes(),
       except,
     }))
-  /** Adds unhandled messages to a pass without the loop, up to the first batch in which not all have to wait. */
-  const withUnhandled = async (ordinary: PassSummary): Promise<PassSummary> => {
-    let sum = ordinary
-    for (let calls = 0; unhandled !== undefined && calls < mostSearchCalls; calls += 1) {
-      const { pass, batch } = await unhandled.next(leaseUnhandled)
-      const summary = await pass.finished
-      sum = sumOfPasses(sum, summary)
-      if (summary.released < summary.leased || (summary.leased === 0 && !batch.more)) break
-    }
-    return sum
-  }
-  /**
-   * Repeats the lease call while the store is still searching for due rows, since callers read an empty pass as an
-   * empty store.
-   */
-  const leaseWhatIsDue = async (limit: number): Promise<LeasedPass> => {
-    for (let calls = 1; ; calls += 1) {
-      const leased = await lease(() => ({ limit, maxBytes: bytes.limit() }))
-      const { more, envelopes, parked } = leased.batch
-      const isSearching = more && envelopes.length === 0 && parked === 0
-      if (!isSearching || calls === mostSearchCalls || !mayLeaseAgain()) return leased
-    }
-  }
+  const withUnhandled = (ordinary: PassSummary): Promise<PassSummary> =>
+    addUnhandled(ordinary, unhandled, leaseUnhandled)
+  const leaseWhatIsDue = (limit: number): Promise<LeasedPass> =>
+    leaseUntilFound(() => lease(() => ({ limit, maxBytes: bytes.limit() })), mayLeaseAgain)
   let hasPassed = false
   /** Changes state, ending any pending pause or drain that the new state supersedes. */
   const enter = (next: ProcessorState): void => {

@@ -1,4 +1,4 @@
-import { expect, it } from '@jest/globals'
+import { expect, it, jest } from '@jest/globals'
 import { manualClock } from '@litebus/conformance'
 import { sleep, type LeasedEnvelope } from '@litebus/core/adapter'
 import { emptyPass } from '../src/lease-pass.ts'
@@ -27,6 +27,18 @@ it.each([
   expect(polls).toBe(early)
   await clock.advance(200)
   expect(polls).toBe(2)
+})
+
+it('offers no slots while a slow handler runs, so that other instances take the next messages', async () => {
+  const { add, clock, processor, storage } = bench()
+  await add(undefined)
+  const lease = jest.fn(storage.inbox.lease.bind(storage.inbox))
+  const options = { store: { ...storage.inbox, lease }, pollMs: 400, concurrency: 8 }
+  await using subject = processor(() => sleep(clock, 1000).then(succeed), options)
+  subject.start()
+  await clock.advance(1100)
+  const offers = lease.mock.calls.map(([{ freeSlots }]) => freeSlots)
+  expect(offers.filter((slots, at) => slots !== offers[at - 1])).toEqual([8, 7, 0, 8])
 })
 
 it('searches a lasting backlog for unhandled messages only after a minute', async () => {

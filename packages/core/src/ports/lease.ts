@@ -72,7 +72,7 @@ export interface LeaseRequest {
    * @defaultValue 1
    */
   readonly runsPerTurn?: number
-  /** How many messages a polling processor could start at once. While it has slots to spare, a store may let its peers poll less. */
+  /** How many messages a polling processor offers to start at once. While it has slots to spare, a store may let its peers poll less. */
   readonly freeSlots?: number
   /**
    * How a dead letter affects its ordering key until it is purged or requeued: no message of the key is leased
