@@ -7,7 +7,10 @@ import type { LeaseExcept, UnhandledPass } from './unhandled-pass.ts'
 const mostSearchCalls = 1000
 
 /** Repeats the lease call while the store is still searching for due rows, since callers read an empty pass as an empty store. */
-export async function leaseUntilFound(lease: () => Promise<LeasedPass>, mayLeaseAgain: () => boolean): Promise<LeasedPass> {
+export async function leaseUntilFound(
+  lease: () => Promise<LeasedPass>,
+  mayLeaseAgain: () => boolean,
+): Promise<LeasedPass> {
   for (let calls = 1; ; calls += 1) {
     const leased = await lease()
     const { more, envelopes, parked } = leased.batch
@@ -17,7 +20,11 @@ export async function leaseUntilFound(lease: () => Promise<LeasedPass>, mayLease
 }
 
 /** Adds unhandled messages to a pass, up to the first batch in which not all have to wait. */
-export async function addUnhandled(ordinary: PassSummary, unhandled: UnhandledPass | undefined, lease: LeaseExcept): Promise<PassSummary> {
+export async function addUnhandled(
+  ordinary: PassSummary,
+  unhandled: UnhandledPass | undefined,
+  lease: LeaseExcept,
+): Promise<PassSummary> {
   let sum = ordinary
   for (let calls = 0; unhandled !== undefined && calls < mostSearchCalls; calls += 1) {
     const { pass, batch } = await unhandled.next(lease)

@@ -4,6 +4,8 @@ import type { Clock } from '@litebus/core'
 const maxShare = 0.25
 /** Notifications that may exceed that share. */
 const burst = 8
+/** Applies until the first lease. */
+const assumedCommitMs = 3
 
 /**
  * A transaction that notifies holds a server-wide lock while it commits. This leaky bucket tells when that would slow
@@ -11,7 +13,7 @@ const burst = 8
  */
 export class NotificationBudget {
   readonly #clock: Clock
-  #commitMs = Infinity
+  #commitMs: number | undefined
   #level = 0
   #levelAt = 0
 
@@ -25,19 +27,22 @@ export class NotificationBudget {
     return this.#drain() > burst
   }
 
-  /** Records a notification of any group. It counts once the duration of a commit is known. */
+  /** Records a notification of any group. */
   notified(): void {
-    if (this.#commitMs < Infinity) this.#level = Math.min(this.#drain() + 1, 2 * burst)
+    this.#level = Math.min(this.#drain() + 1, 2 * burst)
   }
 
   /** Records the duration of a lease that took rows. */
   leased(tookMs: number): void {
-    this.#commitMs = Math.max(1, Math.min(tookMs, this.#commitMs * 1.05))
+    this.#commitMs = Math.max(1, Math.min(tookMs, (this.#commitMs ?? tookMs) * 1.05))
   }
 
   #drain(): number {
     const now = this.#clock.monotonic()
-    this.#level = Math.max(0, this.#level - ((now - this.#levelAt) * maxShare) / this.#commitMs)
+    this.#level = Math.max(
+      0,
+      this.#level - ((now - this.#levelAt) * maxShare) / (this.#commitMs ?? assumedCommitMs),
+    )
     this.#levelAt = now
     return this.#level
   }
