@@ -33,7 +33,7 @@ export const liveBenchmark: Benchmark = {
       for (const name of names) {
         const figures = await measureSide(name, { processes, rate, ms })
         all.push({ ...figures, sendMs: figures.sendMs - bareMs })
-        say(`measured ${name} on ${String(processes)}`)
+        say(JSON.stringify(all.at(-1)))
       }
     say(tableOf(all))
     if (options['chart'] !== undefined) await writeFile(options['chart'], chartOf(all))
