@@ -4,7 +4,7 @@ import type pg from 'pg'
 import type { Db, Job } from 'pg-boss'
 
 /** The message. */
-export interface Order {
+interface Order {
   /** When its transaction began, in milliseconds of a clock that all processes share. */
   readonly at: number
   readonly note: string
