@@ -996,7 +996,7 @@ declare
   v_listed bigint[] := p_suspects;
   v_unscoped timestamptz; -- the front among rows without a tenant
   v_visits json; -- the state of each visited tenant
-  v_sleep_ahead integer := 20; -- later rows of a waiting key that leave the line at once
+  v_sleep_ahead integer := least(greatest(p_per_key, 20), 100); -- later rows of a waiting key that leave the line at once
   -- From choose_rows.
   v_seqs bigint[] := '{}'; -- the rows to lease
   v_tids tid[] := '{}';

@@ -1,5 +1,6 @@
 import type { Clock } from '@litebus/core'
 import type { LeaseBatch, Timer } from '@litebus/core/adapter'
+import type { WakeUp } from './processor-loop.ts'
 
 /** A handler may have sent a delayed message, of which no store signals anything. */
 const delayMs = 100
@@ -14,8 +15,11 @@ export interface DeferredPoll {
   cancel(): void
 }
 
-/** `poll` wakes the loop. */
-export function createDeferredPoll(clock: Clock, poll: () => void): DeferredPoll {
+/** Starts without a pending poll. */
+export function createDeferredPoll(clock: Clock, wakeUp: WakeUp): DeferredPoll {
+  const poll = (): void => {
+    wakeUp.wake()
+  }
   let isWatched = false
   let timer: Timer | undefined
   return {

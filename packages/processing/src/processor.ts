@@ -104,9 +104,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   const progress = createProgress(options, owner, held)
   const queue = createRunQueue()
   const wakeUp = createWakeUp()
-  const deferredPoll = createDeferredPoll(clock, () => {
-    wakeUp.wake()
-  })
+  const deferredPoll = createDeferredPoll(clock, wakeUp)
   const bytes = createByteShare(options, held, () => {
     if (awaitsRoom) wakeUp.wake()
   })
