@@ -1,7 +1,7 @@
 import type { ServiceTopology } from '@litebus/core/adapter'
 import { serviceNames } from '@litebus/core/internal'
 import type { AmqpDriverChannel, AmqpDriverConnection } from '../driver.ts'
-import { onScratchChannel } from '../scratch-channel.ts'
+import { onReusedChannel } from '../scratch-channel.ts'
 import { mayNotLook, readServerClose } from '../server-close.ts'
 
 /**
@@ -23,7 +23,7 @@ export function streamMarks(
     onBroker(async (driver) => {
       if (forbidden.has(name)) return undefined
       try {
-        await onScratchChannel(driver, work)
+        await onReusedChannel(driver, work)
         return true
       } catch (error) {
         const close = readServerClose(error)
@@ -37,10 +37,11 @@ export function streamMarks(
     attempt(name, (channel) => channel.checkExchange(name))
   return {
     async inspect(stream, { marks = false } = {}) {
-      const exists = await has(serviceNames.stream(stream))
-      return exists === undefined
-        ? undefined
-        : { exists, isMarked: marks ? await has(markOf(stream)) : undefined }
+      const [exists, isMarked] = await Promise.all([
+        has(serviceNames.stream(stream)),
+        marks ? has(markOf(stream)) : undefined,
+      ])
+      return exists === undefined ? undefined : { exists, isMarked }
     },
     async mark(stream) {
       const name = markOf(stream)

@@ -77,8 +77,10 @@ export function sqsServiceTopology(
         const found = await calls.sns.subscriptionsOf(arn)
         return { exists: found !== undefined, subscribers: found?.length ?? 0 }
       } catch (error) {
-        if (!isDenied(readFault(error))) explain('sns:ListSubscriptionsByTopic', arn)(error)
-        denied.add(arn)
+        const fault = readFault(error)
+        if (isDenied(fault)) denied.add(arn)
+        // The quota is that of the whole account, and a publisher can do without the count.
+        else if (fault.kind !== 'throttled') explain('sns:ListSubscriptionsByTopic', arn)(error)
         return { exists: true }
       }
     },

@@ -204,6 +204,13 @@ describe('the topology of a service on AWS', () => {
     expect(aws.proxy.requests.filter(({ action }) => action === 'ListTopics')).toHaveLength(2)
   })
 
+  test('leaves out a count of subscribers that stays throttled', async () => {
+    await using aws = await arrange()
+    await aws.topology.apply()
+    aws.proxy.always('ListSubscriptionsByTopic', { kind: 'refuse', status: 400, code: 'Throttling' })
+    expect(await aws.topology.inspect?.('orders')).toEqual({ exists: true })
+  })
+
   test('shows a deleted topic to a publisher that may not list subscriptions', async () => {
     await using aws = await arrange()
     aws.proxy.always('ListSubscriptionsByTopic', { kind: 'refuse', status: 403, code: 'AuthorizationError' })
