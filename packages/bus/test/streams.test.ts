@@ -298,3 +298,80 @@ describe('a subscriber', () => {
     expect(await billing.drain(50)).toMatchObject({ unreceived: 2 })
   })
 })
+
+describe('the cost of the checks', () => {
+  test('does not grow with the instances, and another one takes them over', async () => {
+    await using world = arrange()
+    await world.subscriber('billing')
+    const storage = memoryStorage({ clock: world.clock })
+    const callers: number[] = []
+    const buses: Service[] = []
+    const add = async (n: number) => {
+      const transport = world.altered((topology) => ({
+        inspect: async (stream) => (callers.push(n), topology.inspect?.(stream)),
+        verify: () => (callers.push(n), topology.verify()),
+      }))
+      buses.push(await world.publisher({ storage: storage.another(), transport }))
+      await world.clock.advance(21_000)
+    }
+    const callsIn = async (ms: number) => {
+      callers.length = 0
+      await world.clock.advance(ms)
+      return [...callers]
+    }
+    await add(0)
+    const alone = await callsIn(100_000)
+    for (let n = 1; n < 8; n++) await add(n)
+    expect(await callsIn(100_000)).toEqual(alone)
+    await Promise.all([buses.shift()?.stop(), world.clock.advance(1000)])
+    expect(new Set(await callsIn(31_000)).size).toBe(1)
+  })
+
+  test('is shared, but every instance reports a missing object and its return', async () => {
+    await using world = arrange()
+    let isMissing = false
+    const storage = memoryStorage({ clock: world.clock })
+    const verify = () =>
+      isMissing ? Promise.reject(new TopologyMismatchError('no queue')) : Promise.resolve()
+    await world.subscriber('billing')
+    const start = () =>
+      world.publisher({
+        storage: storage.another(),
+        topology: 'verify',
+        transport: world.altered(() => ({ verify })),
+      })
+    const buses = [await start(), await start()]
+    for (isMissing of [false, true, false]) {
+      await world.clock.advance(45_000)
+      expect(await Promise.all(buses.map(isDegraded))).toEqual([isMissing, isMissing])
+    }
+  })
+
+  test('of a publish is one inspection of its own stream, for which a busy stream does not wait', async () => {
+    await using world = arrange()
+    await world.subscriber('billing')
+    const asked = new Set<string>()
+    let answered: Promise<unknown> = Promise.resolve()
+    const orders = await world.publisher({
+      publishes: [placed, defineContract({ name: 'other', version: 1, stream: 'others' })],
+      transport: world.altered(() => ({
+        mark: () => Promise.resolve(true),
+        inspect: (stream) => (asked.add(stream), answered.then(() => ({ exists: true, isMarked: true }))),
+      })),
+    })
+    asked.clear()
+    await orders.publish(placed, 1)
+    await world.clock.advance(800)
+    const slow = Promise.withResolvers<undefined>()
+    answered = slow.promise
+    await orders.publish(placed, 2)
+    await world.clock.advance(300)
+    await orders.publish(placed, 3)
+    await world.clock.advance(300)
+    expect(world.got).toEqual({ billing: [1, 2] })
+    slow.resolve(undefined)
+    await world.clock.advance(300)
+    expect(world.got).toEqual({ billing: [1, 2, 3] })
+    expect([...asked]).toEqual(['orders'])
+  })
+})

@@ -13,8 +13,8 @@ interface Guard {
   readonly streams: ReadonlyMap<string, PublishedStream>
   /** Brings the streams up to date. */
   readonly inspect: () => Promise<void>
-  /** The same, but only if another instance has recorded a loss. */
-  readonly followPeers: () => Promise<void>
+  /** The same, but only if one of these streams has lost its mark, or another instance has recorded a loss. */
+  readonly checkRecently: (names: readonly string[]) => Promise<unknown>
   /** Whether the broker may have been replaced since then. */
   readonly hasReconnected: () => boolean
   readonly clock: Clock
@@ -35,7 +35,7 @@ function held(retryAfterMs: number): PublishOutcome {
 /** Wraps a publisher so that the events of a lost stream stay in the outbox. Other messages pass. */
 export function guardedPublisher(
   publisher: TransportPublisher,
-  { streams, inspect, followPeers, hasReconnected, clock, logger, telemetry }: Guard,
+  { streams, inspect, checkRecently, hasReconnected, clock, logger, telemetry }: Guard,
 ): TransportPublisher {
   const throttle = createLogThrottle(clock, remindMs)
   let hadOutage = false
@@ -82,12 +82,15 @@ export function guardedPublisher(
   return {
     async publish(messages, options) {
       const all = [...streams.values()]
-      const bounded = (work: Promise<void>): Promise<void> =>
+      const bounded = (work: Promise<unknown>): Promise<unknown> =>
         withTimeoutOr(work, { clock, limitMs, signal: options?.signal }, undefined)
       if (hadOutage || all.some(isInDoubt)) {
         await bounded(inspect())
         hadOutage = false
-      } else if (all.length > 0) await bounded(followPeers())
+      } else {
+        const names = new Set(messages.flatMap(({ destination }) => streams.get(destination)?.name ?? []))
+        if (names.size > 0) await bounded(checkRecently([...names]))
+      }
       // Read before the publish: an event that was sent before the first subscriber came is no sign of a loss.
       const hadSubscribers = all.filter(({ isRouted, state }) => isRouted || (state?.subscribers ?? 0) > 0)
       const refusals = messages.map(refusalOf)

@@ -16,6 +16,8 @@ import { guardedPublisher } from './guarded-publisher.ts'
 import { createLostQueues } from './lost-queues.ts'
 import { checkMs, readFacts } from './notes.ts'
 import { PublishedStream, recountMs } from './published-stream.ts'
+import { createRecentCheck } from './recent-check.ts'
+import { shareCheck } from './shared-check.ts'
 
 /** Keeps the objects of a service on its broker, and reports what the broker has lost. */
 export interface TopologyWatch {
@@ -29,8 +31,8 @@ export interface TopologyWatch {
   findings(): readonly Finding[]
 }
 
-/** An instance that publishes learns this soon of a loss that another one has recorded. */
-const peekMs = 1000
+/** How many marks are read at once. */
+const marksAtOnce = 8
 
 interface WatchParts {
   readonly findPeers: (() => Promise<readonly ServiceInstance[]>) | undefined
@@ -47,9 +49,8 @@ export function createTopologyWatch<TTransaction>(
   if (topology === undefined || transport === undefined) return undefined
   const telemetry = isolateTelemetry(options.telemetry ?? noTelemetry)
   const notes = plan.storage.streams
-  const streams = notes
-    ? valuesOf(options.publishes, 'stream').map((name) => new PublishedStream(name, notes, clock))
-    : []
+  const streamNames = valuesOf(options.publishes, 'stream')
+  const streams = notes ? streamNames.map((name) => new PublishedStream(name, notes, clock)) : []
   const mayLook = mode !== 'assume'
   const checkReaders =
     findPeers && mayLook && !options.sendOnly ? createReaderCheck(topology, findPeers) : undefined
@@ -63,7 +64,6 @@ export function createTopologyWatch<TTransaction>(
   let logged = new Set<string>()
   let inspectedOn: unknown
   let inspectedAt = Number.NEGATIVE_INFINITY
-  let peek: { readonly at: number; readonly done: Promise<void> } | undefined
   let inspecting: Promise<void> | undefined
   let mismatches = 0
 
@@ -106,18 +106,33 @@ export function createTopologyWatch<TTransaction>(
   }
   const inspect = (): Promise<void> =>
     (inspecting ??= compareStreams().finally(() => (inspecting = undefined)))
-  const inspectIfLost = async (): Promise<void> => {
-    const facts = notes && (await readFacts(notes))
+  /** Adopts the notes of other instances, and inspects if one has recorded a loss. */
+  const readNotes = async (): Promise<void> => {
+    if (notes === undefined || streams.length === 0) return
+    const since = inspectedAt
+    const facts = await readFacts(notes)
     const sinceMs = clock.monotonic() - inspectedAt
-    if (streams.some(({ name }) => (facts?.get(name)?.lost?.ageMs ?? Infinity) <= sinceMs)) await inspect()
+    if (streams.some(({ name }) => (facts.get(name)?.lost?.ageMs ?? Infinity) <= sinceMs)) await inspect()
+    // An inspection may have newer notes.
+    else if (inspecting === undefined && inspectedAt === since)
+      for (const stream of streams) stream.load(facts.get(stream.name))
   }
   /** Where subscribers cannot be counted, only the mark shows that one of them has recreated a stream. */
-  const followPeers = (): Promise<void> => {
-    const at = clock.monotonic()
-    if (peek === undefined || at - peek.at >= peekMs)
-      peek = { at, done: mayLook && topology.mark !== undefined ? inspect() : inspectIfLost() }
-    return peek.done
+  const checkMarks = async (names: readonly string[]): Promise<void> => {
+    for (let from = 0; from < names.length; from += marksAtOnce) {
+      const states = await Promise.all(
+        names.slice(from, from + marksAtOnce).map(async (name) => topology.inspect?.(name, { marks: true })),
+      )
+      if (states.some((state) => state?.exists === false || state?.isMarked === false)) {
+        // An inspection that is under way may have passed that stream.
+        await inspecting
+        return inspect()
+      }
+    }
+    await readNotes()
   }
+  const hasMarks = mode === 'create' && topology.mark !== undefined
+  const checkRecently = createRecentCheck(clock, hasMarks ? checkMarks : readNotes)
   const hasReconnected = (): boolean =>
     mayLook && streams.length > 0 && inspectedOn !== topology.connection?.()
   const lacksStream = (): boolean => streams.some(({ state }) => state?.exists === false)
@@ -159,20 +174,44 @@ export function createTopologyWatch<TTransaction>(
     found.objects = []
   }
   const checkSubscriptions = async (signal: AbortSignal): Promise<void> => {
-    await checkQueues()
     if (notes !== undefined && plan.handled.length > 0)
       found.abandoned = await findAbandonedStreams(plan, notes, logger)
     found.readers = (await checkReaders?.(signal)) ?? []
   }
+  /** A step that fails, as without the database, does not prevent the others. */
+  const checkBroker = async (signal: AbortSignal): Promise<void> => {
+    const errors: unknown[] = []
+    for (const step of [inspect, ...(mayLook ? [checkObjects] : []), checkSubscriptions])
+      await step(signal).catch((error: unknown) => errors.push(error))
+    if (errors.length > 0) throw errors[0]
+  }
+  const exchangeNotes = async (): Promise<void> => {
+    for (const stream of streams) await stream.flush()
+    await readNotes()
+    await checkQueues()
+  }
   const run = async (signal: AbortSignal): Promise<void> => {
+    const checkForAll = shareCheck(plan.storage.inbox.chores, {
+      subject: [mode, options.sendOnly, topology.resources, plan.subscribed, streamNames],
+      check: () => checkBroker(signal),
+      view: () => [
+        streams.map(({ state }) => state),
+        topology.findings?.(),
+        found.objects,
+        found.abandoned,
+        found.readers,
+      ],
+    })
     for (let dueAt = clock.monotonic() + checkMs; ;) {
       await sleep(clock, recountMs, signal)
       if (signal.aborted) return
-      const isDue = clock.monotonic() >= dueAt
-      if (isDue) dueAt = clock.monotonic() + checkMs
-      if (isDue || hasReconnected() || streams.some(({ waitMs }) => waitMs > 0)) await inspect().catch(skip)
-      if (mayLook && (isDue || lacksStream())) await checkObjects().catch(skip)
-      if (isDue) await checkSubscriptions(signal).catch(skip)
+      const now = clock.monotonic()
+      if (hasReconnected() || streams.some(({ waitMs }) => waitMs > 0)) await inspect().catch(skip)
+      if (now >= dueAt) {
+        dueAt = now + checkMs
+        await checkForAll().then((delayMs) => (dueAt = now + delayMs), skip)
+        await exchangeNotes().catch(skip)
+      } else if (mayLook && lacksStream()) await checkObjects().catch(skip)
       logFindings()
     }
   }
@@ -183,6 +222,7 @@ export function createTopologyWatch<TTransaction>(
       if (mayLook) await (mode === 'create' ? create() : topology.verify())
       if (mayLook) await lostQueues?.noteExisting()
       if (lacksStream()) await inspect()
+      await checkQueues().catch(skip)
       await checkSubscriptions(signal).catch(skip)
       logFindings()
       void unrecorded(telemetry, () => run(signal))
@@ -193,7 +233,8 @@ export function createTopologyWatch<TTransaction>(
     publisher: guardedPublisher(transport.publisher, {
       streams: new Map(streams.map((stream) => [topology.eventRoute(stream.name, '').destination, stream])),
       inspect,
-      followPeers,
+      // One read of the notes covers all streams.
+      checkRecently: (names) => checkRecently(hasMarks ? names : streamNames),
       hasReconnected,
       clock,
       logger,
