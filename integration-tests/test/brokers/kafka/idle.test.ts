@@ -22,7 +22,7 @@ await describeWithServices('KafkaJS', ['kafka'], ({ kafka }) => {
       const contract = defineContract<string>({ name: 'ping', version: 1 })
       const handled = Promise.withResolvers<string>()
       const connection =
-        option === 'client' ? { client: kafkaClient(space.url) } : { brokers: brokersOf(space.url) }
+        option === 'client' ? { client: kafkaClient(space.url) as never } : { brokers: brokersOf(space.url) }
       await using bus = createBus({
         storage: memoryStorage(),
         transport: kafkaTransport({ ...connection, groupId: topic, logger }),
