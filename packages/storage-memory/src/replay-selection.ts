@@ -19,9 +19,19 @@ export function verdictOf(
   return isSuperseded ? 'superseded' : 'retained'
 }
 
-/** False for the inbox row of a timer, and for one that was forwarded or kept. */
-export function isFirstRow({ message }: Row): boolean {
-  return (message.topic ?? message.originalId) === undefined
+/**
+ * The inbox rows that are closest to their messages. A replayed row has lost the position of the message, and that of a saga
+ * its ordering key. Timers, and rows that were forwarded or kept, never count.
+ */
+export function closestRows(all: readonly Row[]): readonly Row[] {
+  const distance = ({ message }: Row): number =>
+    (message.replayId === undefined ? 0 : 2) + (message.hasSagaKey === true ? 1 : 0)
+  const nameOf = ({ message: { id, sourceId = id, tenantId, contractName } }: Row): string =>
+    JSON.stringify([sourceId, tenantId, contractName])
+  const rows = all.filter(({ message }) => (message.topic ?? message.originalId) === undefined)
+  const stored = rows.filter(({ payload }) => payload === 'stored').sort((a, b) => distance(a) - distance(b))
+  const copies = Map.groupBy(stored, nameOf)
+  return rows.filter((row) => distance(row) === 0 || (copies.get(nameOf(row))?.[0] ?? row) === row)
 }
 
 function isInRange(
@@ -53,7 +63,6 @@ function replaces(later: Row, { message, sequence }: Row, { group }: ReplayFilte
   if (group === undefined) return later.place !== 'dead'
   return (
     sourceId !== (message.sourceId ?? message.id) &&
-    isFirstRow(later) &&
     (later.message.group === message.group || replayId === undefined)
   )
 }

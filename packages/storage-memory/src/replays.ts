@@ -13,7 +13,7 @@ import { defaultGroup, failurePrefix, forwardedCopy, lineageOfRow, sagaPrefix } 
 import { append } from './append.ts'
 import type { AxisState } from './axis-state.ts'
 import { inRange } from './list-range.ts'
-import { isFirstRow, verdictOf } from './replay-selection.ts'
+import { closestRows, verdictOf } from './replay-selection.ts'
 import type { Row } from './row.ts'
 import type { Transactions } from './transaction.ts'
 import type { MemoryWorkSignal } from './work-signal.ts'
@@ -48,11 +48,10 @@ export function createMemoryReplays({ axes, transactions, subscribersOf, clock }
   const isSource = (row: Row, filter: ReplayFilter): boolean =>
     filter.group === undefined
       ? row.place === 'done' || row.message.replayTo !== undefined
-      : (row.message.group ?? defaultGroup) !== filter.group &&
-        isFirstRow(row) &&
-        targetOf(row, filter) !== undefined
+      : (row.message.group ?? defaultGroup) !== filter.group && targetOf(row, filter) !== undefined
   const scan = (filter: ReplayFilter) => {
-    const all = [...axisOf(filter).state.byId.values()].sort((a, b) => a.sequence - b.sequence)
+    const rows = [...axisOf(filter).state.byId.values()].sort((a, b) => a.sequence - b.sequence)
+    const all = filter.group === undefined ? rows : closestRows(rows)
     const byKey = Map.groupBy(all, ({ message }) => message.orderingKey)
     return all
       .filter((row) => isSource(row, filter))
@@ -67,11 +66,14 @@ export function createMemoryReplays({ axes, transactions, subscribersOf, clock }
     axes.outbox.state.enqueue(row)
     return row
   }
+  const isDelayed = ({ place, dueAt, attempts, wasReleased }: Row): boolean =>
+    place === 'queue' && dueAt > clock.now() && attempts === 0 && wasReleased !== true
   const copyToGroup = (row: Row, { id, filter }: Replay): Row | undefined => {
     const { state } = axes.inbox
     const { group = defaultGroup, lineage = group } = targetOf(row, filter) ?? {}
     if (lineage === lineageOfRow(row.message)) return undefined
-    const copy = { ...forwardedCopy(row.message, { group, lineage }), replayId: id }
+    const delay = isDelayed(row) && { visibility: { at: new Date(row.dueAt) } }
+    const copy = { ...forwardedCopy(row.message, { group, lineage }), ...delay, replayId: id }
     const transaction = transactions.begin()
     try {
       append({ state, transactions, transaction, now: clock.now(), maxPendingRows: Infinity }, [copy])
@@ -133,7 +135,10 @@ export function createMemoryReplays({ axes, transactions, subscribersOf, clock }
       const { state } = axisOf(replay.filter)
       const isBlocked = (row: Row): boolean =>
         row.place === 'dead' || (row.place === 'queue' && (state.laneOf(row)?.letters.size ?? 0) > 0)
-      const left = pending.filter((row) => row.place === 'queue' && !isBlocked(row))
+      // A delay can last for months, and holds up its key.
+      const isAwaited = (row: Row): boolean =>
+        replay.filter.group === undefined || ![row, state.laneOf(row)?.rows[0] ?? row].some(isDelayed)
+      const left = pending.filter((row) => row.place === 'queue' && !isBlocked(row) && isAwaited(row))
       const goesOn = left.length < maxPending && progress.position < end
       const { rows, deleted } = goesOn ? queueNext(progress, limit) : { rows: [], deleted: 0 }
       progress.pending = [...left, ...rows]

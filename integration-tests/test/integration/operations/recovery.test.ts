@@ -68,6 +68,24 @@ async function openOutbox(kind: StorageKind, ...messages: Partial<NewMessage>[])
   return { storage, operations, ids, relay, begin, [Symbol.asyncDispose]: () => scope.disposeAsync() }
 }
 
+/** Releases of a service without a broker, each of which replaces the one before. */
+async function openReleases(kind: StorageKind) {
+  const scope = new AsyncDisposableStack()
+  const data = scope.use(await testStorage(kind))
+  let running: { stop(): Promise<unknown> } | undefined
+  return {
+    async deploy(handlers: ReturnType<typeof recording>, sagas: BusOptions<unknown>['sagas'] = []) {
+      await running?.stop()
+      const bus = scope.use(createBus({ storage: data.open(), handlers, sagas, logger }))
+      running = bus
+      await bus.start()
+      const operations = createServiceOperations({ storage: bus.storage })
+      return { bus, replay: (filter: ReplayFilter) => operations.replay({ ...by, ...filter }) }
+    },
+    [Symbol.asyncDispose]: () => scope.disposeAsync(),
+  }
+}
+
 describe.each(storageKinds)('in %s', (kind) => {
   test('a replay selects by receiver, id, key, tenant and age, and counts what it omits', async () => {
     await using world = await openOutbox(
@@ -153,6 +171,58 @@ describe.each(storageKinds)('in %s', (kind) => {
       expect([got.length, earlier.length]).toEqual([4, 6])
     },
   )
+
+  test.each(['default', 'mail'])(
+    'a copy has the ordering key of group %s, and not that of a saga',
+    async (group) => {
+      await using releases = await openReleases(kind)
+      const saga = defineSaga({
+        state: contract('checkout'),
+        steps: ({ start }) => [moved, paid].map((one) => start(one, { key: String, handle: () => '' })),
+      })
+      const onlyMoved = recording(group).slice(0, 1)
+      const { bus } = await releases.deploy(onlyMoved, [saga])
+      for (const text of ['old', 'new']) await bus.publish(moved, text, { orderingKey: 'k' })
+      await bus.publish(moved, 'k', { orderingKey: 'other' })
+      await bus.publish(paid, 'saga only')
+      const got: string[] = []
+      const { replay } = await releases.deploy([...onlyMoved, ...recording('search', got)], [saga])
+      await replay({ group: 'search', newestOnly: [['moved']] })
+      expect(got.sort()).toEqual(['k*', 'new*', 'saga only*'])
+    },
+  )
+
+  test.each(['default', 'audit'])(
+    'an earlier copy for group %s does not count as the newest message',
+    async (group) => {
+      await using releases = await openReleases(kind)
+      const { bus } = await releases.deploy(recording('mail'))
+      const { id } = await bus.publish(moved, 'old', { orderingKey: 'k' })
+      await bus.publish(moved, 'new', { orderingKey: 'k' })
+      const got: string[] = []
+      const { replay } = await releases.deploy([
+        ...recording('mail'),
+        ...recording(group),
+        ...recording('search', got),
+      ])
+      expect(await replay({ group, ids: [id] })).toMatchObject({ queued: 1 })
+      await replay({ group: 'search', newestOnly: [['moved']] })
+      expect(got).toEqual(['new*'])
+    },
+  )
+
+  test('a copy keeps its delay, and the replay does not wait for that', async () => {
+    await using releases = await openReleases(kind)
+    const { bus } = await releases.deploy(recording('mail'))
+    await bus.publish(paid, 'due', { orderingKey: 'k' })
+    await bus.publish(paid, 'delayed', { afterMs: 3_600_000 })
+    await bus.publish(paid, 'delayed in key', { orderingKey: 'k', afterMs: 3_600_000 })
+    await bus.publish(paid, 'behind', { orderingKey: 'k' })
+    const got: string[] = []
+    const { replay } = await releases.deploy([...recording('mail'), ...recording('search', got)])
+    expect(await replay({ group: 'search' })).toMatchObject({ queued: 4, isFinished: true })
+    expect(got).toEqual(['due*'])
+  })
 
   test('handlers see the same ids when a history is repeated on an empty storage', async () => {
     const [opening, early, timer] = [contract('opening'), contract('early'), contract('timer')]

@@ -204,5 +204,5 @@ function doneAs({ filter }: Replay): string {
 
 function describeProgress(replay: Replay): string {
   const { queued, pending, blocked, deleted } = replay
-  return `${String(queued - pending - blocked)} ${doneAs(replay)}, ${String(pending)} pending, ${String(blocked)} blocked by dead letters, ${String(deleted)} deleted by retention or erased`
+  return `${String(queued - pending - blocked)} ${doneAs(replay)}${replay.filter.group === undefined ? '' : ' or delayed'}, ${String(pending)} pending, ${String(blocked)} blocked by dead letters, ${String(deleted)} deleted by retention or erased`
 }

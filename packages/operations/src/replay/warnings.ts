@@ -26,7 +26,7 @@ export function replayWarnings(
   ]
   if (retained !== undefined && group !== undefined)
     warnings.push(
-      `A message is counted for each other group that has it. ${group} gets it once, unless it has it already.`,
+      `A message can be counted for each other group that has it. ${group} gets it once, unless it has it already.`,
     )
   else if (retained !== undefined) warnings.push(...deliveries(filter, retained.firstAt, relays))
   return warnings.filter((warning) => warning !== false)

@@ -11,7 +11,7 @@ import { decodeMetadataIfAny, encodeMetadata } from '../database/metadata.ts'
 import { copiedColumns, copiedValues } from '../schema/current/group-parts.ts'
 import { storedId } from '../schema/current/message-columns.ts'
 import type { AxisNames, Names } from '../schema/names.ts'
-import { Selection } from './selection.ts'
+import { isDelayed, Selection } from './selection.ts'
 
 /**
  * Copies inbox rows to the group of a replay, under the ids that a send would have given them, so that the unique indexes skip
@@ -58,6 +58,8 @@ export async function copyToGroup(
     `with c as (
       select * from json_to_recordset(${sql.bind(JSON.stringify(copies), 'text::json')})
         c (original bigint, seq bigint, id uuid, key text, source text, metadata text)
+    ), w as materialized (
+      select c.seq, x.due_at from c join ${inbox.queue} x on x.seq = c.original where ${isDelayed('x')}
     ), q as (
       insert into ${inbox.message} as m (seq, created_at, id, idempotency_key, source_id, metadata, group_name, contract_version,
         tenant, contract_name, ordering_key, trace, body, body_digest, correlation_id, causation_id, priority)
@@ -66,8 +68,8 @@ export async function copyToGroup(
       from c join ${inbox.message} m on m.seq = c.original where not ${sql.isSuperseded()} order by c.seq on conflict do nothing
       returning m.seq, ${laneIdSql('m.group_name')} as lane, m.group_name, m.tenant, m.priority, m.contract_name as contract
     ), l as (${rewindLanes(inbox)})
-    insert into ${inbox.queue} (seq, lane, ${copiedColumns})
-    select q.seq, q.lane, ${copiedValues('q.', 'q.lane')} from q order by q.seq returning seq::text`,
+    insert into ${inbox.queue} (seq, due_at, lane, ${copiedColumns})
+    select q.seq, (select w.due_at from w where w.seq = q.seq), q.lane, ${copiedValues('q.', 'q.lane')} from q order by q.seq returning seq::text`,
     sql.values,
   )
   return inserted.map(([seq]) => String(seq))

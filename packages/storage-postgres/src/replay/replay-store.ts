@@ -6,7 +6,7 @@ import { micros } from '../schema/current/function-parts.ts'
 import type { Names } from '../schema/names.ts'
 import { queueNext } from './queue-next.ts'
 import { survey } from './scan.ts'
-import { sourceOf } from './selection.ts'
+import { isDelayed, sourceOf } from './selection.ts'
 
 const columns = `r.id::text, ${milliseconds('r.at')}, r.actor, r.reason, r.filter::text, r.queued::text,
   cardinality(r.pending)::text, r.blocked::text, r.deleted::text, (r.last_seq = r.end_seq)::text`
@@ -73,11 +73,16 @@ async function advance(
   const replay = replayOf(stored)
   const { queue, dead } = sourceOf(names, replay.filter).axis
   const isQueued = `seq = any ((select r.pending from ${names.replay} r where r.id = $1::uuid)::bigint[])`
+  // A delay can last for months, and holds up its key.
+  const isAwaited =
+    replay.filter.group === undefined
+      ? 'true'
+      : `(${isDelayed('q')} or (select ${isDelayed('h')} from ${queue} h where h.lane = q.lane order by h.seq limit 1)) is not true`
   const [[unpublished, waiting, blocked] = []] = await run(
     `select array_agg(u.seq) filter (where not u.is_blocked)::text,
       count(*) filter (where not u.is_blocked)::text, count(*) filter (where u.is_blocked)::text from (
       select q.seq, exists (select from ${dead} x where x.lane = q.lane and x.blocks) as is_blocked
-      from ${queue} q where q.${isQueued}
+      from ${queue} q where q.${isQueued} and ${isAwaited}
       union all select x.seq, true from ${dead} x where x.${isQueued}) u`,
     [id],
   )

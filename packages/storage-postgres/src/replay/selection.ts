@@ -1,6 +1,7 @@
 import { receiverTopic, type ReplayFilter } from '@litebus/core/adapter'
 import { defaultGroup, failurePrefix, sagaPrefix, streamTopic } from '@litebus/core/internal'
 import { groupOf } from '../schema/current/message-columns.ts'
+import { indexedId, mentions } from '../schema/current/search-indexes.ts'
 import { literal, type AxisNames, type Names } from '../schema/names.ts'
 
 /** The sequences above `after`, up to and including `to`. */
@@ -76,7 +77,7 @@ export class Selection {
     const counts =
       group === undefined
         ? `not exists (select from ${dead} x where x.seq = n.seq)`
-        : `coalesce(n.source_id, n.id::text) <> coalesce(m.source_id, m.id::text) and ${isFirstRow('n')}
+        : `coalesce(n.source_id, n.id::text) <> coalesce(m.source_id, m.id::text) and ${standsForMessage(message, 'n')}
           and (${groupOf('n')} = ${groupOf('m')} or strpos(coalesce(n.metadata, ''), '"replayId":') = 0)`
     const sets = newestOnly.map((contracts) => {
       const set = this.bind(contracts, 'text[]')
@@ -88,10 +89,33 @@ export class Selection {
 
   #isOfOtherGroup(group: string): string {
     const name = this.bind(group, 'text')
-    return `coalesce(nullif(${groupOf('m')}, ''), '${defaultGroup}') <> ${name} and ${isFirstRow('m')}
+    return `coalesce(nullif(${groupOf('m')}, ''), '${defaultGroup}') <> ${name} and ${standsForMessage(this.#names.inbox.message, 'm')}
       and m.contract_name = any (array(select s.contract_name from ${this.#names.subscription} s where s.group_name = ${name}
         and not starts_with(s.contract_name, ${literal(failurePrefix)}) and not starts_with(s.contract_name, ${literal(sagaPrefix)})))`
   }
+}
+
+/**
+ * Whether an inbox row is as close to its message as those of the other groups. A replayed row has lost the position of
+ * the message, and that of a saga its ordering key.
+ */
+function standsForMessage(table: string, row: string): string {
+  const distance = (alias: string): string =>
+    `case when strpos(${alias}.metadata, '"replayId":') > 0 then 2 else 0 end
+      + case when strpos(${alias}.metadata, '"hasSagaKey":true') > 0 then 1 else 0 end`
+  const id = `coalesce(${row}.source_id, ${row}.id::text)`
+  const hasCloser = (link: string): string =>
+    `exists (select from ${table} o where ${link} and o.tenant = ${row}.tenant and o.contract_name = ${row}.contract_name
+      and o.body is not null and ${isFirstRow('o')} and (${distance('o')}, o.seq) < (${distance(row)}, ${row}.seq) offset 0)`
+  const bySource = `${mentions('o.metadata', 'sourceId')} and ${indexedId('o.metadata', 'sourceId')} = left(${id}, 100)
+    and coalesce(o.source_id = ${id}, true)`
+  const byId = `o.id = substring(${row}.source_id from '^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$')::uuid`
+  return `${isFirstRow(row)} and (${distance(row)} = 0 or not (${hasCloser(byId)} or ${hasCloser(bySource)}))`
+}
+
+/** Whether a row of the queue waits for the time that its sender has set. */
+export function isDelayed(row: string): string {
+  return `(${row}.due_at > now() and ${row}.attempts = 0 and ${row}.was_released is not true)`
 }
 
 /** False for the row of a timer, and for one that was forwarded or kept. */
