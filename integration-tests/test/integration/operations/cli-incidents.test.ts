@@ -70,6 +70,7 @@ async function startOrders() {
     },
   })
   return {
+    broker,
     orders: await billing.start({
       service: 'orders',
       transport: memoryTransport({ broker }),
@@ -108,6 +109,33 @@ it('replays an event that had no subscriber', async () => {
   await follow(traced, 'replay')
   await until(() => handled.length > 0)
   expect(handled).toEqual(['Oslo'])
+})
+
+it('suggests no replay of a command whose receiver was not searched', async () => {
+  const greet = defineContract<string>({ name: 'greet', version: 1, receiver: 'mail' })
+  const bus = await start({ transport: memoryTransport({ broker: memoryBroker() }), sends: [greet] })
+  const { id } = await bus.send(greet, '')
+  await bus.drain()
+  const { err } = await cli('trace', id)
+  expect(err).toContain('Its receiver mail was not searched')
+  expect(err).not.toContain('litebus replay')
+})
+
+it('names the sender in the remedy for a lost subscription', async () => {
+  const { broker, orders, subscribe } = await startOrders()
+  await (await subscribe()).stop()
+  await orders.publish(placed, { city: 'Oslo' }, order)
+  await orders.drain()
+  broker.deleteQueue('billing.from.orders')
+  await subscribe()
+  await until(async () => (await cli('doctor')).out.includes('was missing'))
+  const report = await cli('doctor')
+  expect(report.out.match(/litebus replay.*/gu)).toEqual([
+    'litebus replay --to billing --dry-run --service orders',
+  ])
+  expect((await follow(report, 'replay')).out).toContain('1 messages to replay')
+  await follow(report, 'acknowledge')
+  expect((await cli('doctor')).out).not.toContain('was missing')
 })
 
 it('skips a poison message only with a reason and the right count', async () => {

@@ -2,6 +2,7 @@ import type { Finding } from '@litebus/operations'
 import { commandLine, type Flags } from '../command-line.ts'
 import { json as toJson, plain } from '../terminal.ts'
 import type { Invocation } from './invocation.ts'
+import { withServices } from './services.ts'
 import { actorOf } from './workers.ts'
 
 /** Ends the alarms of the named streams and queues, or all that the instances report. */
@@ -22,11 +23,32 @@ export async function acknowledge(
 }
 
 /** The commands that plan the repair of a loss, and end its alarm. */
-export function alarmCommands({ name, replay }: NonNullable<Finding['alarm']>, scope: Flags): string[] {
+export function alarmCommands(
+  { name, replay, receiver }: NonNullable<Finding['alarm']>,
+  scope: Flags,
+  senders: readonly Flags[],
+): string[] {
+  const plan = (filter: Flags, sender: Flags): string =>
+    commandLine('replay', undefined, { ...filter, 'dry-run': true, ...sender })
   return [
-    ...(replay === undefined
-      ? []
-      : [commandLine('replay', undefined, { ...replay, 'dry-run': true, ...scope })]),
+    ...(replay === undefined ? [] : [plan(replay, scope)]),
+    ...(receiver === undefined ? [] : senders.map((sender) => plan({ to: receiver }, sender))),
     commandLine('acknowledge', name, { reason: 'TEXT', ...scope }),
   ]
+}
+
+/** The scopes of the running services in this database that send a contract which the selected one handles. */
+export async function findSenders(invocation: Invocation): Promise<readonly Flags[]> {
+  const own = (await invocation.storage.operations?.instances()) ?? []
+  const handled = new Set(own.flatMap(({ handles }) => handles))
+  return withServices(invocation, [], async (services) => {
+    const senders: Flags[] = []
+    for (const { storage, scope } of services.values()) {
+      // The user may have no rights in another service.
+      const instances = await storage.operations?.instances().catch(() => [])
+      if (instances?.some(({ sends }) => sends.some((name) => handled.has(name))) === true)
+        senders.push(scope)
+    }
+    return senders
+  })
 }

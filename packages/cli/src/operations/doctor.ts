@@ -1,7 +1,7 @@
 import type { Finding } from '@litebus/operations'
 import { commandLine } from '../command-line.ts'
 import { json as toJson, plain } from '../terminal.ts'
-import { alarmCommands } from './alarms.ts'
+import { alarmCommands, findSenders } from './alarms.ts'
 import type { Invocation, Service } from './invocation.ts'
 import { commandsFor } from './remedies.ts'
 
@@ -11,10 +11,15 @@ export async function doctor(invocation: Invocation): Promise<boolean> {
   const findings = await operations.doctor()
   // The findings may be that the messages cannot be read.
   const commands = await commandsOf(findings, invocation).catch(() => undefined)
+  const senders = findings.some(({ alarm }) => alarm?.receiver !== undefined)
+    ? await findSenders(invocation).catch(() => [])
+    : []
   const advised = findings.map((finding) => ({
     ...finding,
     remedy: invocation.inScope(finding.remedy),
-    commands: finding.alarm ? alarmCommands(finding.alarm, invocation.scope) : commands?.get(finding),
+    commands: finding.alarm
+      ? alarmCommands(finding.alarm, invocation.scope, senders)
+      : commands?.get(finding),
   }))
   const paragraphs = advised.map(({ severity, check, problem, remedy, commands: lines = [] }) =>
     [`${severity} (${check}): ${problem}`, ...remedy.split('\n'), ...lines]

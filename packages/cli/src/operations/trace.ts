@@ -1,35 +1,20 @@
-import { silentLogger } from '@litebus/core'
 import { receiverTopic } from '@litebus/core/adapter'
-import {
-  createServiceOperations,
-  followMessage,
-  type ExplainedMessage,
-  type TrailStep,
-} from '@litebus/operations'
-import { postgresStorageDefaults } from '@litebus/storage-postgres'
-import { Pool } from 'pg'
-import { installationsOf, locateService } from '../catalog.ts'
+import { followMessage, type ExplainedMessage, type TrailStep } from '@litebus/operations'
 import { commandLine } from '../command-line.ts'
-import { openStorage } from '../connections.ts'
-import { readSettings } from '../settings.ts'
 import { json as toJson, plain } from '../terminal.ts'
 import { timeOf, type Invocation, type Service } from './invocation.ts'
 import { lastErrorOf, placeOf, statusOf } from './message-columns.ts'
 import { adviceOn } from './remedies.ts'
-import { loadEncryption } from '../load-encryption.ts'
+import { withServices } from './services.ts'
 
 type Tracing = Invocation<{ readonly withConfig?: readonly string[] }>
-type Closers = (() => Promise<void>)[]
 type Step = TrailStep & ExplainedMessage
 
 /** Draws the causes and effects of a message. Returns whether every service could be searched. */
 export async function trace(invocation: Tracing): Promise<boolean> {
-  const closers: Closers = []
-  try {
-    return await printTrail(invocation, await openServices(invocation, closers))
-  } finally {
-    for (const close of closers.reverse()) await close()
-  }
+  return withServices(invocation, invocation.options.withConfig ?? [], (services) =>
+    printTrail(invocation, services),
+  )
 }
 
 async function printTrail(
@@ -91,52 +76,6 @@ async function withReasons(
     }
   }
   return steps.map((step) => ({ ...step, ...explained.get(step) }))
-}
-
-/** Opens all services of each database. They share a pool, so that their number does not exhaust the server. */
-async function openServices(
-  { settings, scope, options, terminal }: Tracing,
-  closers: Closers,
-): Promise<ReadonlyMap<string, Service>> {
-  const sources = [{ settings, scope }]
-  for (const config of options.withConfig ?? [])
-    sources.push({
-      settings: await locateService(await readSettings({ config }, { ...terminal, env: {} })),
-      // In a suggested command, the variable would override the file.
-      scope: { database: Boolean(terminal.env['LITEBUS_DATABASE_URL']) && 'URL', config },
-    })
-  const services = new Map<string, Service>()
-  const seen = new Set<string>()
-  for (const source of sources) {
-    const {
-      database,
-      tablePrefix,
-      service: selected,
-      schema: own = postgresStorageDefaults.schema,
-    } = source.settings
-    const pool = new Pool({ connectionString: database, max: 4, connectionTimeoutMillis: 10_000 })
-    pool.on('error', () => undefined)
-    closers.push(() => pool.end())
-    const found = await installationsOf(source.settings)
-    for (const { schema, service } of found.length === 0 ? [{ schema: own, service: selected }] : found) {
-      const location = JSON.stringify([database, schema, tablePrefix])
-      if (seen.has(location)) continue
-      seen.add(location)
-      const name = service ?? schema
-      const storage = openStorage({ ...source.settings, schema }, silentLogger, pool)
-      closers.push(() => storage.close())
-      services.set(services.has(name) ? `${name} (${String(seen.size)})` : name, {
-        storage,
-        operations: createServiceOperations({
-          storage,
-          logger: silentLogger,
-          ...(await loadEncryption(source.settings)),
-        }),
-        scope: { ...source.scope, service, schema: service === undefined && schema },
-      })
-    }
-  }
-  return services
 }
 
 function draw(steps: readonly Step[], parent?: number, indent = ''): readonly string[] {

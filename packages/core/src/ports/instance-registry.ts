@@ -16,6 +16,8 @@ export interface Finding {
   readonly alarm?: {
     /** The stream or queue. */
     readonly name: string
+    /** The name of this service, if the messages were for it. Its senders have to replay them. */
+    readonly receiver?: string
     /** The replay of this service that restores the messages, if it has sent them. */
     readonly replay?: { readonly stream: string } | { readonly to: string }
   }

@@ -95,7 +95,7 @@ function findingOf({ name, receiver, stream }: Queue, service: string): Finding 
     check: 'queues',
     severity: 'warning',
     problem: `${name} was missing within the last day, so ${stream === undefined ? 'commands' : 'events'} for ${receiver} may be lost.`,
-    remedy: `Replay in each service that sends to it, and then acknowledge the loss here. For the plan: litebus replay --service SENDER --to ${receiver} --dry-run`,
-    alarm: { name, ...(receiver !== service && { replay: { to: receiver } }) },
+    remedy: `Replay with --to ${receiver} in each service that sends to it, also those in other databases. Then acknowledge the loss here.`,
+    alarm: { name, ...(receiver === service ? { receiver } : { replay: { to: receiver } }) },
   }
 }
