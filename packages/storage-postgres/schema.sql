@@ -171,6 +171,9 @@ CREATE TABLE litebus.inbox_dead (
   PRIMARY KEY (seq)
 );
 
+-- Optional, for counting dead letters without cancelled messages.
+CREATE INDEX inbox_by_failure ON litebus.inbox_dead USING btree (seq) WHERE (code <> 'CANCELLED_BY_OPERATOR'::text);
+
 -- Tells whether a key is blocked.
 CREATE INDEX inbox_dead_lane ON litebus.inbox_dead USING btree (lane) WHERE ((lane IS NOT NULL) AND blocks);
 

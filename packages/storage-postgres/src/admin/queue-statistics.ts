@@ -85,7 +85,7 @@ async function count(
         max(h.seq) as last
       from head h),
     letters as (select case when x.blocks then x.lane end as lane from ${dead} x
-      where x.code <> ${literal(cancelledByOperator.code)} limit ${head}),
+      where x.code <> ${literal(cancelledByOperator.code)} order by x.seq limit ${head}),
     lanes as (select l.lane, count(*) as n from letters l group by l.lane),
     parked as (select coalesce(sum(k.n::integer), 0) as n, count(k.lane) as keys from lanes k)
     select (case when c.n > ${String(exact)} then greatest(c.n, ${sizeOf(queue)}) else c.n end)::bigint::text,

@@ -4,6 +4,7 @@ import { currentFunctions } from './current/functions.ts'
 import { limitChangeTable } from './current/group-limits.ts'
 import { actionColumns } from './current/history-tables.ts'
 import { plainReports } from './current/sagas.ts'
+import { createFailureIndex } from './current/search-indexes.ts'
 import { unblockTimers } from './current/timer-dead-letters.ts'
 import { triggerColumns } from './current/timer-tables.ts'
 import { replaceTimerChange } from './current/timer-triggers.ts'
@@ -140,6 +141,7 @@ export const migrations: readonly Migration[] = [
     statements: (names) => [
       ...[names.inbox, names.outbox].flatMap((axis) => [
         `alter table ${axis.queue} add column turn_runs smallint, add column extra_runs integer, add column aborted_runs integer`,
+        createFailureIndex(axis),
         // They gain parameters with defaults, so the calls of version 4 reach the new functions.
         `drop function ${axis.fn('lease')}, ${axis.fn('tenant_front')}`,
       ]),

@@ -99,12 +99,13 @@ describe('the statistics of a queue', () => {
     ['ready', 'null'],
     ['delayed', "now() + interval '1 day'"],
   ])(
-    'read little more than 10 000 rows of each table, with 30 000 %s and as many parked',
+    'read little more than 10 000 rows of each table, with 30 000 %s and as many parked or cancelled',
     async (_, dueAt) => {
       await pool.query(
         `insert into "${schema}".inbox_queue (seq, due_at) select n, ${dueAt} from generate_series(1, 30000) n;
       insert into "${schema}".inbox_dead (seq, ended_at, attempts, blocks, lane, category, code, failures)
-      select n, now(), 1, true, '0|' || n % 100, 'UNKNOWN', 'A', '[]' from generate_series(30001, 60000) n;
+      select n, now(), 1, true, '0|' || n % 100, 'UNKNOWN', case when n > 45000 then 'A' else 'CANCELLED_BY_OPERATOR' end, '[]'
+      from generate_series(30001, 60000) n;
       analyze "${schema}".inbox_queue, "${schema}".inbox_dead`,
       )
       // One session, which counts what it reads.

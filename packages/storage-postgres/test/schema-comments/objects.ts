@@ -12,6 +12,7 @@ export const objectComments: Record<string, string> = {
   inbox_by_key: 'Optional, for searches by ordering key',
   inbox_by_correlation: 'Optional, for searches by correlation id',
   inbox_by_causation: 'Optional, for searches by causation id',
+  inbox_by_failure: 'Optional, for counting dead letters without cancelled messages',
   inbox_by_source: 'Optional, for searches by source id',
   inbox_queue_line: 'The line, in the order in which rows are leased',
   inbox_queue_turns: 'The line by tenant. The expression keeps the planner from confusing the two',

@@ -1,10 +1,11 @@
-import type { AxisNames } from '../names.ts'
+import { cancelledByOperator } from '@litebus/core/internal'
+import { literal, type AxisNames } from '../names.ts'
 
 /** The ids that a message has in its metadata. */
 export type MetadataId = 'sourceId' | 'correlationId' | 'causationId'
 
 /** Matches the name of a search index. They are optional: without them, a search reads the whole table. */
-export const searchIndexName: RegExp = /(?:inbox|outbox)_by_(?:key|correlation|causation|source)$/u
+export const searchIndexName: RegExp = /(?:inbox|outbox)_by_(?:key|correlation|causation|source|failure)$/u
 
 /** Whether metadata may have an id. The indexes are on the metadata, so that one serves the rows and searches of all releases. */
 export function mentions(metadata: string, field: MetadataId): string {
@@ -29,5 +30,23 @@ export function searchIndexes(axis: AxisNames): readonly (readonly [name: string
     [axis.index('by_correlation'), byId('correlationId')],
     [axis.index('by_causation'), byId('causationId')],
     ...(axis.axis === 'inbox' ? [[axis.index('by_source'), byId('sourceId')] as const] : []),
+    failureIndex(axis),
   ]
+}
+
+/** Lets the gauges pass cancelled messages without reading them. */
+function failureIndex(axis: AxisNames): readonly [name: string, definition: string] {
+  return [
+    axis.index('by_failure'),
+    `on ${axis.dead} (seq) where code <> ${literal(cancelledByOperator.code)}`,
+  ]
+}
+
+/** Creates that index, unless it would block a table of 64 MB or more. */
+export function createFailureIndex(axis: AxisNames): string {
+  return `do $litebus$ begin
+  if pg_catalog.pg_table_size(${literal(axis.dead)}) < 67108864 then
+    create index ${failureIndex(axis).join(' ')};
+  end if;
+end $litebus$`
 }
