@@ -1,6 +1,6 @@
 import { ArgumentError, InvalidOperationError, uuidV7 } from '@litebus/core'
 import type { ActionNote, Erasure, ErasureCounts, ErasureTrail, WorkStore } from '@litebus/core/adapter'
-import { erases, type ErasureKind } from '@litebus/core/internal'
+import { erasedSaga, erases, type ErasureKind } from '@litebus/core/internal'
 import { readRequest } from './service-arguments.ts'
 import { subjectOf } from './subject.ts'
 import type { Operations } from './types.ts'
@@ -11,7 +11,7 @@ export interface ErasureResult {
   readonly erased: ErasureCounts
   /** The rows that still have content: follow-ups, unfinished work, and what was written meanwhile. */
   readonly remaining: ErasureCounts
-  /** Whether nothing remains. */
+  /** Whether nothing remains. False also if the trail was too long to search. */
   readonly isComplete: boolean
   /** The part of `remaining` that only the option `followUps` selects; absent if there is none. */
   readonly followUps?: ErasureCounts
@@ -36,6 +36,7 @@ export interface ErasureOperations {
 
 /** The ids of a trail are held in memory. */
 const maxTrailIds = 250_000
+const maxNamedSagas = 20
 
 /** Creates the erasure. */
 export function createErasure(
@@ -48,7 +49,7 @@ export function createErasure(
       const trail = await traceFor(work, erasure)
       const { selected, followUps } = await survey(work, erasure, trail)
       const erased = only(selected, (kind) => erases(erasure, kind))
-      return resultOf(work, trail, { erased, left: sum(selected, erased, -1), followUps })
+      return resultOf(work, erasure, trail, { erased, left: sum(selected, erased, -1), followUps })
     },
     async erase(given, approval) {
       const erasure = readErasure(given)
@@ -66,7 +67,7 @@ export function createErasure(
         ...(before?.published ?? []),
         ...(after?.published.filter((id) => before?.ids.has(id) !== true) ?? []),
       ]
-      return resultOf(work, after && { ...after, published }, {
+      return resultOf(work, erasure, before && after && { ...after, published }, {
         erased,
         left: withoutRemnants(selected),
         followUps,
@@ -152,14 +153,35 @@ function sum(one: ErasureCounts, other: ErasureCounts, sign: 1 | -1 = 1): Erasur
   return only(total, (kind) => (total[kind] ?? 0) > 0)
 }
 
+/** Names the instances that the trail has changed, but not started. They may belong to others, so the operator decides. */
+async function sharedSagas(
+  work: WorkStore,
+  erasure: Erasure,
+  trail?: ReadonlySet<string>,
+): Promise<string[]> {
+  const names: string[] = []
+  if (trail === undefined || trail.size === 0) return names
+  for await (const record of work.sagasChangedBy?.(trail) ?? []) {
+    if (erasedSaga({ ...erasure, followUps: true, trail }, record) !== undefined) continue
+    if (names.length === maxNamedSagas) return [...names, 'and more']
+    const { saga, key, tenantId } = record
+    names.push(`${saga} ${JSON.stringify(key)}${tenantId ? ` of tenant ${JSON.stringify(tenantId)}` : ''}`)
+  }
+  return names
+}
+
 async function resultOf(
   work: WorkStore,
+  erasure: Erasure,
   trail: ErasureTrail | undefined,
   { erased, left, followUps }: Record<'erased' | 'left' | 'followUps', ErasureCounts>,
 ): Promise<ErasureResult> {
   const remaining = sum(left, followUps)
   const sampled = (await work.sampledColumns?.()) ?? []
+  const shared = await sharedSagas(work, erasure, trail?.ids)
   const warnings = [
+    shared.length > 0 &&
+      `The selection has changed sagas that it did not start. Check their states, and erase them by key if necessary: ${shared.join(', ')}.`,
     trail === undefined &&
       `Follow-ups were not searched: ${work.trailOf === undefined ? 'update the storage' : `the trail has more than ${String(maxTrailIds)} ids`}.`,
     sampled.length > 0 &&
@@ -168,7 +190,7 @@ async function resultOf(
   return {
     erased,
     remaining,
-    isComplete: isEmpty(remaining),
+    isComplete: isEmpty(remaining) && (trail !== undefined || work.trailOf === undefined),
     ...(!isEmpty(followUps) && { followUps }),
     ...(trail !== undefined && trail.published.length > 0 && { published: trail.published }),
     ...(warnings.length > 0 && { warnings }),

@@ -207,7 +207,10 @@ export class Turn {
       body !== undefined && {
         keptCorrelationIds: [...(record.progress.keptCorrelationIds ?? []), correlationOf(this.message)],
       }
+    const { originIds } = record.progress
+    const isOrigin = record.status === 'waiting' && name !== undefined
     const progress = {
+      originIds: isOrigin ? [...(kept ? (originIds ?? []) : []), this.message.id] : originIds,
       timeouts: Object.fromEntries(timeouts),
       pendingJobs: pendingJobs + this.#jobIds.size,
       steps,

@@ -46,8 +46,10 @@ export function createMemoryErasure({
   clock,
   audit,
   erasedBy,
-}: Parts): Pick<WorkStore, 'countErasable' | 'erase' | 'trailOf'> {
+}: Parts): Pick<WorkStore, 'countErasable' | 'erase' | 'trailOf' | 'sagasChangedBy'> {
   return {
+    sagasChangedBy: (ids) =>
+      sagas.withBody().filter(({ progress }) => progress.steps.some(({ messageId }) => ids.has(messageId))),
     trailOf(selection, maxIds) {
       const ids = follow(
         [axes.inbox, axes.outbox].flatMap(({ state }) => [...state.byId.values()]),
@@ -116,7 +118,7 @@ function follow(rows: readonly Row[], selection: ErasureSelection, known: readon
   const linked = Map.groupBy(links, ({ to }) => to)
   for (const message of messages)
     if (
-      [message.orderingKey, message.topic].some((orderingKey) =>
+      [message.orderingKey, message.topic, message.sourceKey].some((orderingKey) =>
         isSelected(selection, { ...message, orderingKey }),
       )
     )

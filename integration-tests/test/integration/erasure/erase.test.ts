@@ -144,6 +144,28 @@ describe.each(storageKinds)('an erasure in %s', (kind) => {
     expect((await bus.operations.auditTrail()).items).toMatchObject([0, 4, 0, 1].map((count) => ({ count })))
   })
 
+  it('erases the sagas that a key has started or that keep its message, and names those that it has changed', async () => {
+    await using bus = await open()
+    const own = { orderingKey: 'k', correlationId: 'request' }
+    await bus.send(opened, { id: 'long', text: secret }, own)
+    for (let n = 0; n < 20; n++) await bus.send(noted, { id: 'long', text: '' })
+    for (const options of [{}, own]) await bus.send(noted, { id: 'early', text: secret }, options)
+    await bus.send(noted, { id: 'shared', text: 'added' }, own)
+    await bus.send(opened, { id: 'shared', text: 'stays' }, { headers: { a: '', sourceKey: 'k' } })
+    expect(await bus.erase({ orderingKey: 'k' })).toMatchObject({ isComplete: false })
+    expect(await bus.erase({ orderingKey: 'k', followUps: true, cancelUnfinished: true })).toMatchObject({
+      erased: { finishedMessages: 4, unfinishedSagas: 2 },
+      warnings: [expect.stringMatching(/: journal "shared"\.$/u)],
+    })
+    expect((await readSaga(bus, saga, 'shared'))?.state).toEqual(['stays', 'added'])
+  })
+
+  it('is not complete if the trail is too long to search', async () => {
+    await using bus = await open()
+    Object.assign(bus.storage.operations?.work ?? {}, { trailOf: () => Promise.resolve(undefined) })
+    expect(await bus.erase({ orderingKey: 'k' })).toMatchObject({ isComplete: false })
+  })
+
   it('selects by id, and by encryption key', async () => {
     await using bus = await open({ encryption })
     const { id } = await bus.send(hop, 0)

@@ -24,6 +24,8 @@ export interface SagaProgress {
   readonly steps: readonly { readonly name: string; readonly messageId: string; readonly at: number }[]
   /** While it is `waiting`: those of the kept messages, by which an erasure finds them without a key. */
   readonly keptCorrelationIds?: readonly string[]
+  /** For an erasure: the id of the message that started it, or until then those of the kept messages. */
+  readonly originIds?: readonly string[] | undefined
   /** While kept messages are back in the inbox: the token of the message that follows the last of them. */
   readonly catchUp?: string | undefined
   /** While it is `waiting`: the encryption keys that its kept messages need. */

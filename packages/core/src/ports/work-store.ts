@@ -3,7 +3,7 @@ import type { ErasureCounts, ErasureSelection, ErasureTrail, TracedErasure } fro
 import type { FailureRecord } from './lease.ts'
 import type { Listed, ListPosition, ListRange } from './list-range.ts'
 import type { MessageSummary } from './message-summary.ts'
-import type { SagaKey } from './saga-store.ts'
+import type { SagaKey, SagaRecord } from './saga-store.ts'
 import type { TimerKey } from './timer-store.ts'
 
 /** Selects messages. All given fields must match. A store may ignore `from`, `before` and `encryptionKey`: its caller checks them. */
@@ -191,6 +191,10 @@ export interface WorkStore {
    * `maxIds`. A store without this method erases only by tenant, ordering key and correlation id.
    */
   trailOf?(selection: ErasureSelection, maxIds: number): Promise<ErasureTrail | undefined>
+  /** The instances with a state that have one of these messages among their recorded steps. @defaultValue none */
+  sagasChangedBy?(
+    ids: ReadonlySet<string>,
+  ): AsyncIterable<Omit<SagaRecord, 'body'>> | Iterable<Omit<SagaRecord, 'body'>>
   /** The columns with content of which the server keeps samples that an erasure cannot remove. @defaultValue none */
   sampledColumns?(): Promise<readonly string[]>
   /** Audits an erasure, then removes content in audited batches. Messages keep their identities, with an empty digest. */

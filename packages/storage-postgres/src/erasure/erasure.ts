@@ -5,7 +5,7 @@ import { audit } from '../operations/action-log.ts'
 import { sampledColumns } from '../schema/current/content-statistics.ts'
 import type { Names } from '../schema/names.ts'
 import { failureSource, messageSource } from './messages.ts'
-import { sagaSource } from './sagas.ts'
+import { sagasChangedBy, sagaSource } from './sagas.ts'
 import { candidatesOf, type Found, type Source } from './source.ts'
 import { timerSources } from './timers.ts'
 import { nameOf, trailOf } from './trail.ts'
@@ -21,7 +21,7 @@ export function createErasure({
   names,
   read,
   write,
-}: Parts): Pick<WorkStore, 'countErasable' | 'erase' | 'trailOf' | 'sampledColumns'> {
+}: Parts): Pick<WorkStore, 'countErasable' | 'erase' | 'trailOf' | 'sagasChangedBy' | 'sampledColumns'> {
   const scan = async (
     erasure: TracedErasure,
     visit: (source: Source, keys: readonly Row[]) => Promise<readonly Found[]>,
@@ -41,6 +41,7 @@ export function createErasure({
   return {
     countErasable: (selection) => scan(selection, (source, keys) => source.find(read, keys)),
     trailOf: (selection, maxIds) => trailOf(read, names, selection, maxIds),
+    sagasChangedBy: (ids) => sagasChangedBy(read, names, ids),
     sampledColumns: async () =>
       (await read(`select s.relation::text || '.' || s.attname from (${sampledColumns(names)}) s`, [])).map(
         ([name]) => String(name),

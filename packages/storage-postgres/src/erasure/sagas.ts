@@ -1,13 +1,31 @@
-import type { TracedErasure } from '@litebus/core/adapter'
+import type { SagaRecord, TracedErasure } from '@litebus/core/adapter'
 import { erasedSaga, erases } from '@litebus/core/internal'
 import { keyOfBytes, sagaNeedsKey } from '../admin/encrypted-sql.ts'
 import type { Row, Run } from '../database/database.ts'
 import { endSagaSql, recordOf } from '../sagas/saga-store.ts'
 import { sagaJson } from '../schema/current/sagas.ts'
 import type { Names } from '../schema/names.ts'
-import { equals, mentionsTrail, type Source } from './source.ts'
+import { candidatesOf, equals, hasKey, mentionsTrail, type Source } from './source.ts'
 
+const key = { key: 'text', saga: 'text', tenant: 'text' }
 const isInstance = 's.key = $1::text and s.saga = $2::text and s.tenant = $3::text'
+
+/** Reads the instances with a state whose progress names one of some messages. */
+export async function* sagasChangedBy(
+  read: Run,
+  { saga }: Names,
+  trail: ReadonlySet<string>,
+): AsyncIterable<Omit<SagaRecord, 'body'>> {
+  const isCandidate: Source['isCandidate'] = (bind) =>
+    `m.body is not null and ${mentionsTrail('m.progress::text', { followUps: true, trail }, bind)}`
+  for await (const keys of candidatesOf(read, { table: saga, key, batchSize: 500, isCandidate })) {
+    const rows = await read(
+      `select ${sagaJson({ withBody: false })} from (select * from ${saga} m where ${hasKey(key)}) s`,
+      [JSON.stringify(keys)],
+    )
+    yield* rows.map(([json]) => recordOf(String(json)))
+  }
+}
 
 /** The instances of sagas, one at a time, since a step can hold their lock. */
 export function sagaSource(names: Names, erasure: TracedErasure): Source {
@@ -27,7 +45,7 @@ export function sagaSource(names: Names, erasure: TracedErasure): Source {
   return {
     table: saga,
     axis: 'inbox',
-    key: { key: 'text', saga: 'text', tenant: 'text' },
+    key,
     batchSize: 1,
     isCandidate: (bind) =>
       `m.body is not null and ${equals('m.tenant', tenant, bind)} and (${String(ids === undefined)} and ${equals('m.key', orderingKey, bind)}

@@ -14,6 +14,9 @@ const portion = 5000
 /** The metadata of a message `m` up to its headers, which can have any name. */
 const ownMembers = `split_part(m.metadata, '"headers":', 1)`
 
+/** Matches the rest of the metadata after a member, unless that is a header. */
+const afterHeaders = '^(,"[A-Za-z]+":"[^"]*")*[}]$'
+
 /** Identifies a selection in the audit. */
 export function nameOf({ tenant, orderingKey, correlationId, ids, encryptionKey }: ErasureSelection): string {
   const fields = [tenant, orderingKey, correlationId, ids?.toSorted(), encryptionKey]
@@ -57,7 +60,7 @@ export async function trailOf(
   await addMessages(
     (axis, bind) => `${isIndexed(axis, selection, bind)} and ${isSelected(axis, selection, bind)}`,
   )
-  for await (const seqs of firedTimers(read, names.inbox, selection))
+  for await (const seqs of withFormerKey(read, names.inbox, selection))
     await addMessages(
       (_, bind) => `m.seq = any (${bind(plainArray(seqs.map(String)))}::bigint[])`,
       [names.inbox],
@@ -102,8 +105,8 @@ function isLinked({ axis }: AxisNames, ids: string, bind: Bind): string {
     or ${axis === 'inbox' ? has('sourceId', 'm.source_id is not null') : 'false'})`
 }
 
-/** The messages of the timers and unique sends that had the selected key. It is their topic, which has no index. */
-async function* firedTimers(
+/** The messages that have the selected key without an index: timers and unique sends as `topic`, and those of sagas as `sourceKey`. */
+async function* withFormerKey(
   read: Run,
   inbox: AxisNames,
   { orderingKey, ...rest }: ErasureSelection,
@@ -114,6 +117,7 @@ async function* firedTimers(
     key: { seq: 'bigint' },
     batchSize: portion,
     isCandidate: (bind) =>
-      `strpos(${ownMembers}, ${bind(`"topic":${JSON.stringify(orderingKey)}`)}) > 0 and ${isSelected(inbox, rest, bind)}`,
+      `(strpos(${ownMembers}, ${bind(`"topic":${JSON.stringify(orderingKey)}`)}) > 0
+        or split_part(m.metadata, ${bind(`,"sourceKey":${JSON.stringify(orderingKey)}`)}, -1) ~ '${afterHeaders}') and ${isSelected(inbox, rest, bind)}`,
   })
 }

@@ -34,6 +34,8 @@ it.each(['superuser', 'nosuperuser'])(
     insert into timer (due_at, tenant, contract_name, key, message, body) select now(), '', 'a', seq, 'secret', 'secret' from inbox_message;
     alter table inbox_message alter body set storage external;
     create view traces as select trace from inbox_message; ${analyze}`)
+    await root.query(`create publication ${schema} for table inbox_done, inbox_message (seq, trace), timer (key, message) with (publish = 'insert');
+      alter publication ${schema} owner to ${schema}`)
     const sampled = async () =>
       (
         await pool.query<{ name: string }>(
@@ -55,7 +57,7 @@ it.each(['superuser', 'nosuperuser'])(
     expect(await storage.schema.validate()).toEqual({ valid: true, faults: [] })
     expect(await layout()).toEqual(before)
     const left = await sampled()
-    expect(left.filter((name) => name !== 'trace')).toEqual([])
+    expect(left.filter((name) => name !== 'trace' && name !== 'message')).toEqual([])
     expect(await storage.operations.work?.sampledColumns?.()).toHaveLength(left.length)
     for (const { problem, remedy } of (await storage.operations.diagnose?.([])) ?? [])
       if (problem.includes('samples')) await root.query(String(remedy.split('\n')[1]))

@@ -17,7 +17,7 @@ export function inboxWithSagaKeys<TTransaction>({
 }: BusPlan<TTransaction>): InboxAppender<TTransaction> {
   const cipher = cipherOf(encryption)
   const withSourceKey = (row: NewMessage): NewMessage =>
-    encryption === undefined || row.orderingKey === undefined ? row : { ...row, sourceKey: row.orderingKey }
+    row.orderingKey === undefined ? row : { ...row, sourceKey: row.orderingKey }
   const withKey = (row: NewMessage, key: string | undefined): NewMessage =>
     key === undefined
       ? row

@@ -20,7 +20,10 @@ export function withSagas<TTransaction>(
   const host: SagaHost = {
     inbox() {
       const store = plan().storage.inbox as ReturnType<SagaHost['inbox']>
-      return { append: (...given) => store.append(...given), sagas: encryptedSagas(store.sagas, cipher) }
+      const decrypting = encryptedSagas(store.sagas, cipher)
+      // Only encryption splits the messages of a sender's key.
+      if (options.encryption === undefined) delete decrypting.findPredecessor
+      return { append: (...given) => store.append(...given), sagas: decrypting }
     },
     onRollback(undo) {
       plan().transactions.onRollback(undo)

@@ -43,7 +43,7 @@ export interface MessageMetadata {
   readonly startsWithLease?: true
   /** Its ordering key is the business key in the saga of its group. */
   readonly hasSagaKey?: true
-  /** For a saga with encryption: the ordering key of its sender, if its business key differs or could not be decrypted. */
+  /** For a saga: the ordering key of its sender, if its business key differs or could not be decrypted. */
   readonly sourceKey?: string
   /** In the outbox: MIME type of the body, where its contract has a serializer of its own. */
   readonly contentType?: string

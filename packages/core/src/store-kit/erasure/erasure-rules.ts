@@ -89,6 +89,16 @@ export function isSelectedDelivery(
   })
 }
 
+/** Earlier releases record only the latest steps. */
+function originsOf({
+  status,
+  progress: { steps, originIds },
+}: Omit<SagaRecord, 'body'>): readonly (string | undefined)[] {
+  if (status === 'waiting') return [...(originIds ?? []), ...steps.map(({ messageId }) => messageId)]
+  const start = steps.length < keptSteps ? steps.find(({ name }) => !name.endsWith(' (kept)')) : undefined
+  return originIds ?? [start?.messageId]
+}
+
 /** An instance after its erasure; undefined if it is not selected. `keyId` is the encryption key of its body. */
 export function erasedSaga(
   selection: TracedErasure,
@@ -100,8 +110,8 @@ export function erasedSaga(
   const chains = [record.correlationId, ...keptCorrelationIds]
   const matches = (correlationId: string): boolean =>
     isSelected(selection, { tenantId, orderingKey, correlationId, keyIds: [keyId, ...keptKeys] })
-  const start = steps.length < keptSteps ? steps[0]?.messageId : undefined
-  if (!chains.some(matches) && !isOnTrail(selection, tenantId, [...chains, start])) return undefined
+  if (!chains.some(matches) && !isOnTrail(selection, tenantId, [...chains, ...originsOf(record)]))
+    return undefined
   // Such an instance can still start, and otherwise its timeout deletes it.
   const isWaiting = status === 'waiting'
   return {
