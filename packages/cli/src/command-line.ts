@@ -33,13 +33,22 @@ export function dashed(name: string): string {
   return name.replaceAll(/[A-Z]/gu, (letter) => `-${letter.toLowerCase()}`)
 }
 
-/** Repeats the connection options that were typed. A URL that may contain a password becomes a placeholder. */
+/** A database URL for a suggested command. One that may contain a password becomes a placeholder. */
+export function printableUrl(url: string): string {
+  const [address = '', ...parameters] = url.split(/[?&]/u)
+  return /^postgres(?:ql)?:\/\/(?:[\w.-]+@)?(?:[\w.-]*|\[[\da-f:]+\])(?::\d+)?(?:\/[\w.-]*)?$/u.test(
+    address,
+  ) &&
+    parameters.every((one) => /^(?:host|port|user|sslmode|sslrootcert|application_name)=[\w./-]+$/u.test(one))
+    ? url
+    : 'URL'
+}
+
+/** Repeats the connection options that were typed. */
 export function scopeOf(program: Command): Flags {
   const { database, config, service, schema, tablePrefix, encryption } = program.opts<Flags>()
   return {
-    database:
-      typeof database === 'string' &&
-      (/^postgres(?:ql)?:\/\/(?:[\w.-]+@)?[\w.-]+(?::\d+)?\/[\w-]+$/u.test(database) ? database : 'URL'),
+    database: typeof database === 'string' && printableUrl(database),
     config,
     service,
     schema,
@@ -48,7 +57,7 @@ export function scopeOf(program: Command): Flags {
   }
 }
 
-/** Adds those options to the commands that a text mentions, in each line that does not have connection options yet. */
+/** Adds those options to the commands that a text mentions outside quoted values, in each line that does not have connection options yet. */
 export function inScope(text: string, program: Command): string {
   const names = program.commands.flatMap((one) => [
     ...one.commands.map((child) => `${one.name()} ${child.name()}`),
@@ -56,13 +65,13 @@ export function inScope(text: string, program: Command): string {
   ])
   // Instances, also released ones, can recommend a command for other services.
   const mention = new RegExp(
-    String.raw`(?<![\w/@-])litebus (?:${names.join('|')})(?![\w-]| for the services)`,
+    String.raw`(?<=[ =])'[^']*'(?:\\'|\$?'[^']*')*|(?<![\w/@-])litebus (?:${names.join('|')})(?![\w-]| for the services)`,
     'gu',
   )
   const options = optionsOf(scopeOf(program))
   return text.replaceAll(/.+/gu, (line) =>
     / --(?:database|config|service|schema|table-prefix|encryption)[ =]/u.test(line)
       ? line
-      : line.replaceAll(mention, (command) => [command, ...options].join(' ')),
+      : line.replaceAll(mention, (found) => (found.startsWith("'") ? found : [found, ...options].join(' '))),
   )
 }

@@ -13,6 +13,7 @@ import { groups, list, show, type ShowOptions } from './dead-letters/inspect.ts'
 import { withIds, type ActOptions, type LetterOptions } from './dead-letters/options.ts'
 import { addOperationsCommands } from './operations/commands.ts'
 import { confirmed } from './operations/perform.ts'
+import { selecting } from './operations/selection.ts'
 import { atLeast, seconds, several, warnOfRepeats } from './option-parsers.ts'
 import { readSettings, secretsOf, withoutBrokers, type Settings } from './settings.ts'
 import { inOptions, masked, withoutSecrets } from './said.ts'
@@ -202,7 +203,7 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
 }
 
 function meaning(command: Command): Command {
-  return command
+  return selecting(command, 'why', 'encryptionKey')
     .addOption(several('--group <id>', 'only these causes, by their id in "dead-letters groups"'))
     .addOption(
       several('--handler-group <name>', 'only these handler groups; "default" for handlers without one'),

@@ -1,12 +1,6 @@
 import { ArgumentError, InvalidOperationError, uuidV7 } from '@litebus/core'
 import type { ListPosition, MessageChange, ServiceChange } from '@litebus/core/adapter'
-import {
-  canHandle,
-  filterOfChange,
-  isNewestFirst,
-  readSituation,
-  scheduleDigest,
-} from '@litebus/core/internal'
+import { canHandle, readSituation, scheduleDigest } from '@litebus/core/internal'
 import { checkCorrection } from './correction.ts'
 import type { ServiceContext } from './options.ts'
 import { filtersOf } from './selection/select-messages.ts'
@@ -185,7 +179,7 @@ async function planOf(context: ServiceContext, request: Action): Promise<Plan> {
           ? 'This state includes the messages that a worker has leased, but not started.'
           : undefined
       const change = { action, axis, filter }
-      const filters = await filtersOf(context, axis, filterOfChange(change), isNewestFirst(change))
+      const filters = await filtersOf(context, change)
       return { messages: filters.map((one) => ({ ...change, filter: one })), note }
     }
   }

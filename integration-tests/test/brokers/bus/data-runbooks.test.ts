@@ -66,7 +66,7 @@ await describeWithServices(
           }),
         /** Types the count for which a command asks. */
         async run(given: string) {
-          const line = given.replace('--service ', `$&${prefix}`)
+          const line = given.includes(prefix) ? given : given.replace('--service ', `$&${prefix}`)
           const asked = await runLine(line, { env })
           const typed = /Type (\d+)/u.exec(asked.err)?.[1]
           return typed === undefined ? asked : runLine(line, { env, typed })
@@ -138,9 +138,8 @@ await describeWithServices(
       for (const line of steps) {
         const { code, err } = await site.run(line)
         expect({ line, code, err }).toMatchObject({ code: 0 })
-        const [forReceiver] = /litebus erase .*RECEIVER/u.exec(err) ?? []
-        if (forReceiver !== undefined && !line.includes('--dry-run'))
-          steps.push(forReceiver.replace('RECEIVER', 'mailing'))
+        const [forReceiver] = /litebus erase --message .*/u.exec(err) ?? []
+        if (forReceiver !== undefined && !line.includes('--dry-run')) steps.push(forReceiver)
       }
 
       const others = await stop()

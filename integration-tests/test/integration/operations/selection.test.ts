@@ -65,7 +65,42 @@ describe.each(storageKinds)('a selection in %s', (kind) => {
     expect(await operations.act({ action: 'purge', why: 'delayed' }, by)).toMatchObject({ count: 0 })
     await expect(operations.preview({ action: 'purge', error: '' })).rejects.toThrow('expected')
     const restricted = createServiceOperations({ storage: bus.storage, encryption, hideErrorTexts: true })
-    expect((await restricted.messages({ state: 'parked', error: 'mailbox' })).items).toEqual([])
+    const keyless = createServiceOperations({ storage: bus.storage })
+    for (const blind of [restricted, keyless])
+      for (const error of ['mailbox', 'permission', 'key'])
+        expect((await blind.messages({ state: 'parked', error })).items).toEqual([])
+  })
+
+  it('cancels a message whose state changes during the action', async () => {
+    await using bus = await open()
+    const { inbox, operations: { work: store } = {} } = bus.storage
+    if (store === undefined) throw new Error('expected a work store')
+    await bus.send(job, '', { tenantId: 'busy' })
+    const { envelopes } = await inbox.lease({
+      owner: 'w',
+      group: 'mail',
+      limit: 1,
+      leaseMs: afterMs,
+      maxAttempts: 3,
+    })
+    expect(envelopes).toHaveLength(1)
+    const change = store.changeMessages.bind(store)
+    store.changeMessages = async (...given) => {
+      if ((given[0].filter.state ?? 'leased') === 'leased')
+        await inbox.settle(
+          envelopes.map(({ lease }) => ({
+            kind: 'retry',
+            lease,
+            delayMs: afterMs,
+            category: 'DEPENDENCY',
+            code: 'LATER',
+          })),
+        )
+      return change(...given)
+    }
+    expect(
+      await bus.operations.act({ action: 'cancel', tenant: 'busy', encryptionKey: 'k1' }, by),
+    ).toMatchObject({ count: 1 })
   })
 
   it('leaves one entry for a flood, which neither counts as dead letters nor hides failures', async () => {
@@ -144,6 +179,29 @@ it('the commands read ids and options alike, and name what would match', async (
     '[1': '1, column 3',
   }))
     await expect(operations.preview({ action: 'correct', id: own, body })).rejects.toThrow(`line ${place}:`)
+})
+
+it('dead letters are selected by reason and encryption key, and cancelled ones revived only by name', async () => {
+  await using service = await openInstallation()
+  const bus = await service.start({ handlers: [failing], encryption })
+  for (const tenantId of ['a', 'b']) await bus.send(job, 'full', { tenantId })
+  await bus.send(job, '', { afterMs })
+  await bus.drain()
+  await service.cli('cancel', '--why', 'delayed', '--reason', 'flood', '--confirm', '1')
+  for (const [line, count] of Object.entries({
+    'dead-letters list --encryption-key k1': 3,
+    'dead-letters list --why dead-lettered --tenant a': 1,
+    'dead-letters purge --dry-run --encryption-key k1': 3,
+    'dead-letters purge --dry-run --encryption-key k2': 0,
+    'dead-letters purge --dry-run --encryption-key k2 --error BOUNCED': 0,
+    'redrive --dry-run --encryption-key k1': 2,
+    'redrive --dry-run --why cancelled': 1,
+    'redrive --dry-run --why cancelled --outbox': 0,
+  })) {
+    const { out, err } = await service.cli(...line.split(' '), '--json')
+    const found = JSON.parse(out || '{}') as { count?: number; length?: number }
+    expect({ line, err, count: found.count ?? found.length }).toMatchObject({ line, count })
+  }
 })
 
 it('every suggested command runs as it is printed', async () => {

@@ -34,7 +34,7 @@ export async function redrive(
   const { rate: ratePerSecond = paceDefaults.ratePerSecond, maxFailures = paceDefaults.maxFailures } = options
   const upTo = options.upTo === undefined ? undefined : options.upTo - movedBefore
   const plan = await tool.redrive.plan({
-    ...(await resolveFilter(options, tool, terminal)),
+    ...(await resolveFilter({ ...options, isRedrive: true }, tool, terminal)),
     ...(target === undefined ? {} : { target }),
     ...(resume === undefined ? {} : { redriveId: resume }),
     ...(maxRedrives === undefined ? {} : { maxRedrives }),

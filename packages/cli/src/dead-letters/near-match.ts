@@ -2,6 +2,7 @@ import { maxLimit } from '@litebus/redrive'
 import { quoted } from '../command-line.ts'
 import type { Terminal } from '../terminal.ts'
 import { filterOf, type ActOptions } from './options.ts'
+import { narrowed } from './stored-criteria.ts'
 import { isStore, type OpenTool } from './tool.ts'
 
 type Filter = ReturnType<typeof filterOf>
@@ -15,12 +16,21 @@ const flags = {
 }
 const textFields = Object.keys(flags) as (keyof typeof flags)[]
 
+/** The filter of a command. */
+export async function resolveFilter(
+  options: ActOptions & { readonly isRedrive?: boolean },
+  tool: OpenTool,
+  terminal: Terminal,
+): Promise<Filter> {
+  return narrowed(await nearestFilter(options, tool, terminal), options, tool)
+}
+
 /**
- * The filter of a command. If it matches nothing, it is read as an operator may have meant it: an error as a code, an id
+ * If a filter matches nothing, it is read as an operator may have meant it: an error as a code, an id
  * as the sender's, a key without surrounding spaces. A script only gets a warning, since it may repeat a command that
  * has finished. Queues are not read an extra time.
  */
-export async function resolveFilter(
+async function nearestFilter(
   options: ActOptions,
   { redrive, places }: OpenTool,
   terminal: Terminal,

@@ -1,11 +1,12 @@
 import { isUuid } from '@litebus/core/adapter'
+import type { Criteria } from '@litebus/operations'
 import type { DeadLetterFilter } from '@litebus/redrive'
 import { plain, type Terminal } from '../terminal.ts'
 import { periodOf } from '../times.ts'
 import { UsageError } from '../usage-error.ts'
 
 /** The command-line options that select dead letters. */
-export interface LetterOptions {
+export interface LetterOptions extends Pick<Criteria, 'why' | 'encryptionKey'> {
   readonly group?: readonly string[]
   readonly handlerGroup?: readonly string[]
   readonly error?: readonly string[]

@@ -1,5 +1,5 @@
 import { silentLogger, type Logger, type Transport } from '@litebus/core'
-import { createOperations, type Operations } from '@litebus/operations'
+import { createServiceOperations, type ServiceOperations } from '@litebus/operations'
 import { brokerPlace, createRedrive, memoryAudit, type DeadLetterPlace, type Redrive } from '@litebus/redrive'
 import type { PostgresStorage } from '@litebus/storage-postgres'
 import { sessionOf } from '../catalog.ts'
@@ -21,7 +21,7 @@ export interface OpenTool extends AsyncDisposable {
   readonly progressOf: (redriveId: string) => Promise<Progress | undefined>
   readonly redrive: Redrive
   /** Undefined without a database. */
-  readonly operations: Operations | undefined
+  readonly operations: ServiceOperations | undefined
   /** Host, port and name of the database; undefined if it could not be reached. */
   readonly address: string | undefined
   /** All configured places. */
@@ -34,7 +34,7 @@ export interface OpenTool extends AsyncDisposable {
 }
 
 /** Whether a place is the inbox or the outbox, and not a queue. */
-export function isStore(place: string): boolean {
+export function isStore(place: string): place is 'inbox' | 'outbox' {
   return place === 'inbox' || place === 'outbox'
 }
 
@@ -78,7 +78,7 @@ export async function openTool(
     }
     const operations =
       storage &&
-      createOperations({
+      createServiceOperations({
         storage,
         places,
         logger,

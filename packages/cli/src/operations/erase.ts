@@ -7,6 +7,7 @@ import { tellDatabase } from '../dead-letters/plans.ts'
 import { json as toJson, plain, table } from '../terminal.ts'
 import type { Invocation } from './invocation.ts'
 import { approvalOf, type ActionOptions } from './perform.ts'
+import { receiversOf } from './receivers.ts'
 import { criteriaOf, flagsOf, type SelectionOptions } from './selection.ts'
 
 type Options = ActionOptions &
@@ -64,6 +65,7 @@ export async function erase(invocation: Invocation<Options>): Promise<boolean> {
   }
   terminal.out(json ? toJson(result) : tableOf(result, dryRun ? 'to erase' : 'erased'))
   tellRest(invocation, erasure, result)
+  await tellReceivers(invocation, erasure, result)
   return dryRun || result.isComplete
 }
 
@@ -82,11 +84,11 @@ function tellRest(
   erasure: Erasure,
   result: ErasureResult,
 ): void {
-  const { isComplete, remaining, followUps, published = [], warnings = [] } = result
+  const { remaining, followUps, warnings = [] } = result
   for (const warning of warnings) terminal.err(`Warning: ${plain(warning)}`)
   if (followUps !== undefined)
     terminal.err('Copies, follow-ups or timers of the selection have content, which needs --follow-ups.')
-  if (!isComplete) {
+  if (Object.keys(remaining).length > 0) {
     const isUnfinished =
       (remaining.unfinishedMessages ?? remaining.timers ?? remaining.unfinishedSagas) !== undefined
     const rest = {
@@ -98,15 +100,26 @@ function tellRest(
       `Content remains. ${isUnfinished ? 'Erase again when its work has finished, or cancel it' : 'To erase it'}:\n  ${commandFor(rest, options, scope)}`,
     )
   }
+}
+
+async function tellReceivers(
+  { terminal, options, scope, settings }: Invocation<Options>,
+  erasure: Erasure,
+  { published = [] }: ErasureResult,
+): Promise<void> {
   if (published.length > 0)
-    terminal.err('Other services may have follow-ups that this selection does not find. For each receiver:')
+    terminal.err(
+      'Other services may have follow-ups that this selection does not find. Run this for each receiver, also for those that it does not name:',
+    )
   for (let start = 0; start < published.length; start += mostIds) {
     const sent = {
       ids: published.slice(start, start + mostIds),
       followUps: true,
       cancelUnfinished: erasure.cancelUnfinished,
     }
-    terminal.err(`  ${commandFor(sent, options, { ...scope, schema: undefined, service: 'RECEIVER' })}`)
+    const known = await receiversOf(settings, sent.ids)
+    for (const service of known.length === 0 ? ['RECEIVER'] : known)
+      terminal.err(`  ${commandFor(sent, options, { ...scope, schema: undefined, service })}`)
   }
 }
 

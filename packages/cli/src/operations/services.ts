@@ -3,6 +3,7 @@ import { createServiceOperations } from '@litebus/operations'
 import { postgresStorageDefaults } from '@litebus/storage-postgres'
 import { Pool } from 'pg'
 import { installationsOf, locateService } from '../catalog.ts'
+import { printableUrl } from '../command-line.ts'
 import { openStorage } from '../connections.ts'
 import { loadEncryption } from '../load-encryption.ts'
 import { readSettings } from '../settings.ts'
@@ -31,12 +32,12 @@ async function openServices(
   closers: Closers,
 ): Promise<ReadonlyMap<string, Service>> {
   const sources = [{ settings, scope }]
-  for (const config of configs)
-    sources.push({
-      settings: await locateService(await readSettings({ config }, { ...terminal, env: {} })),
-      // In a suggested command, the variable would override the file.
-      scope: { database: Boolean(terminal.env['LITEBUS_DATABASE_URL']) && 'URL', config },
-    })
+  for (const config of configs) {
+    const other = await locateService(await readSettings({ config }, { ...terminal, env: {} }))
+    // In a suggested command, the variable would override the file.
+    const database = Boolean(terminal.env['LITEBUS_DATABASE_URL']) && printableUrl(other.database ?? '')
+    sources.push({ settings: other, scope: { database, config } })
+  }
   const services = new Map<string, Service>()
   const seen = new Set<string>()
   for (const source of sources) {

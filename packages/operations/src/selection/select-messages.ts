@@ -1,7 +1,15 @@
 /* A store knows neither reasons nor encrypted error texts, and an older one ignores newer fields. Those criteria are applied here. */
 import { InvalidOperationError } from '@litebus/core'
-import type { Axis, MessageSummary, WorkCount, WorkFilter, WorkItem, WorkStore } from '@litebus/core/adapter'
-import { readSituation, reasonOf } from '@litebus/core/internal'
+import type {
+  Axis,
+  MessageChange,
+  MessageSummary,
+  WorkCount,
+  WorkFilter,
+  WorkItem,
+  WorkStore,
+} from '@litebus/core/adapter'
+import { filterOfChange, isNewestFirst, readSituation, reasonOf } from '@litebus/core/internal'
 import type { ServiceContext } from '../options.ts'
 import { explain } from '../overviews.ts'
 import { readPage } from '../pages.ts'
@@ -82,18 +90,20 @@ export async function countMessages(
     .slice(0, 100)
 }
 
-/** Filters that any store can apply, and that together select the messages. Each keeps a state, since a message may finish meanwhile. */
+/** Filters that any store can apply, and that together select the messages. */
 export async function filtersOf(
   context: ServiceContext,
-  axis: Axis,
-  criteria: Criteria,
-  isNewestFirst: boolean,
+  change: MessageChange,
 ): Promise<readonly WorkFilter[]> {
+  const { action, axis } = change
+  const criteria: Criteria = filterOfChange(change)
   if (!needsScan(criteria)) return [criteria]
   const { state } = withState(criteria)
-  // The first message of a key is the one that has been attempted, and has to be removed last.
+  // Only a purge could reach a message that has finished meanwhile. It removes the attempted first message of a key last.
   const states =
-    (state ?? criteria.ids) === undefined ? (['awaiting', 'retryScheduled', 'leased'] as const) : [state]
+    action === 'purge' && (state ?? criteria.ids) === undefined
+      ? (['awaiting', 'retryScheduled'] as const)
+      : [state]
   const batches: string[][] = []
   let count = 0
   for await (const messages of scan(context, axis, criteria)) {
@@ -103,7 +113,7 @@ export async function filtersOf(
         `expected at most ${String(maxIds)} messages in a selection by time, error, reason or encryption key, found more: select a shorter period`,
       )
   }
-  return (isNewestFirst ? batches.reverse() : batches).flatMap((ids) =>
+  return (isNewestFirst(change) ? batches.reverse() : batches).flatMap((ids) =>
     states.map((one) => ({ ids, state: one })),
   )
 }

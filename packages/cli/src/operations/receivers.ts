@@ -1,0 +1,20 @@
+import { postgresStorageDefaults } from '@litebus/storage-postgres'
+import { installationsOf } from '../catalog.ts'
+import { openStorage } from '../connections.ts'
+import type { Settings } from '../settings.ts'
+
+/** The other services of the database that have content from some published messages. Those that cannot be read are left out. */
+export async function receiversOf(settings: Settings, ids: readonly string[]): Promise<readonly string[]> {
+  const receivers: string[] = []
+  for (const { schema, service } of await installationsOf(settings).catch(() => [])) {
+    if (service === undefined || schema === (settings.schema ?? postgresStorageDefaults.schema)) continue
+    await using storage = openStorage({ ...settings, schema })
+    // Any id exceeds a bound of zero, which ends the search.
+    const hasAny = await storage.operations?.work?.trailOf?.({ ids }, 0).then(
+      (trail) => trail === undefined,
+      () => false,
+    )
+    if (hasAny === true) receivers.push(service)
+  }
+  return receivers
+}
