@@ -170,7 +170,11 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     appendOptions.signal?.throwIfAborted()
     const results = await untilAborted(appendTo(target, messages, appendOptions), appendOptions.signal)
     if (appendOptions.transaction === undefined)
-      for (const { group = defaultGroup } of await messages) signals.find(group)?.appended()
+      for (const { group = defaultGroup, visibility } of await messages) {
+        // A delayed message notifies nobody, so a leading process would not learn when it is due.
+        if (visibility === undefined) signals.find(group)?.appended()
+        else signals.raise(group)
+      }
     return results
   }
   const retain = async <T>(

@@ -52,6 +52,9 @@ interface Connection {
 /** Payload prefix of the test notifications that a listener sends to itself. */
 const echoPrefix = 'echo:'
 
+/** Payload prefix of announcements. Released packages ignore them as tests of others; version 2 wakes on all other payloads. */
+export const announcementPrefix: string = `${echoPrefix}lead:`
+
 const heartbeatMs = 15_000
 const answerMs = 5_000
 const firstRetryMs = 250
@@ -115,7 +118,8 @@ export class Listener {
     client.on('error', onLost)
     client.on('end', onLost)
     client.on('notification', ({ payload }) => {
-      if (payload?.startsWith(echoPrefix) === true) connection.hear(payload)
+      if (payload?.startsWith(echoPrefix) === true && !payload.startsWith(announcementPrefix))
+        connection.hear(payload)
       else onWork(payload)
     })
     try {

@@ -6,7 +6,7 @@ import type { Database } from '../database/database.ts'
 import type { Names } from '../schema/names.ts'
 import { AxisSignals } from './axis-signals.ts'
 import { watchEventLoop } from './event-loop-load.ts'
-import type { Listener } from './listener.ts'
+import { announcementPrefix, type Listener } from './listener.ts'
 import { NotificationBudget } from './notification-budget.ts'
 import { Sleeper } from './sleepers.ts'
 import { Wakers } from './wakers.ts'
@@ -29,8 +29,8 @@ interface SignalParts {
 }
 
 /**
- * A sender's payload is `axis` or `axis:group`. An announcement is `axis::group:…`, which released packages ignore, since no
- * group has an empty name. Announcements and the budget concern other processes, so they use real time.
+ * A sender's payload is `axis` or `axis:group`. An announcement is `axis:group:…` after its prefix.
+ * Announcements and the budget concern other processes, so they use real time.
  */
 export function createStorageSignals({
   database,
@@ -50,7 +50,7 @@ export function createStorageSignals({
           ...shared,
           wakers: new Wakers(clock, idleClock),
           sleeper: new Sleeper({ database, names, axis, id, group, monotonic: () => clock.monotonic() }),
-          broadcast: (fields) => notify([axis, '', group, ...fields].join(':')),
+          broadcast: (fields) => notify(announcementPrefix + [axis, group, ...fields].join(':')),
         }),
     )
   const signals: StorageSignals = {
@@ -60,10 +60,13 @@ export function createStorageSignals({
       signals.inbox.raiseAll()
       signals.outbox.raiseAll()
     },
-    hear(payload) {
-      const [axis, group = defaultGroup, announced = '', ...fields] = payload?.split(':') ?? []
+    hear(payload = '') {
+      const isAnnouncement = payload.startsWith(announcementPrefix)
+      const [axis, group = defaultGroup, ...fields] = payload
+        .slice(isAnnouncement ? announcementPrefix.length : 0)
+        .split(':')
       if (axis !== 'inbox' && axis !== 'outbox') signals.raiseAll()
-      else if (group === '') signals[axis].find(announced)?.hear(fields)
+      else if (isAnnouncement) signals[axis].find(group)?.hear(fields)
       else {
         budget.notified()
         signals[axis].find(group)?.appended()

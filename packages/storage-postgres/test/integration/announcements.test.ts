@@ -1,0 +1,50 @@
+import { expect, it } from '@jest/globals'
+import pg from 'pg'
+import { uuidV7 } from '@litebus/core'
+import { postgresStorage } from '../../src/index.ts'
+import { namesOf } from '../../src/schema/names.ts'
+import { databaseUrl, migratedSchema as schema } from '../postgres-fixture.ts'
+
+/** A process that has announced its lead, and a connection that can repeat this in the name of another. */
+async function arrange(scope: AsyncDisposableStack, group: string) {
+  const { channel } = namesOf(schema, '')
+  const peer = scope.adopt(new pg.Client(databaseUrl()), (client) => client.end())
+  let announcement = ''
+  peer.on('notification', ({ payload = '' }) => {
+    if (payload.includes(`:${group}:polls:`)) announcement ||= payload
+  })
+  await peer.connect()
+  await peer.query(`listen "${channel}"`)
+  const { inbox } = scope.use(postgresStorage({ connection: databaseUrl(), schema }))
+  const message = { group, contractName: 'job', contractVersion: 1, body: Buffer.from('{}') }
+  const poll = () =>
+    inbox.lease({ group, owner: 'o', limit: 8, freeSlots: 8, leaseMs: 60_000, maxAttempts: 3 })
+  while (announcement.length === 0) {
+    await inbox.append([{ ...message, id: uuidV7() }])
+    await poll()
+    // A busy event loop does not lead.
+    await peer.query('select pg_sleep(0.05)')
+  }
+  const lead = () =>
+    peer.query('select pg_notify($1, $2), pg_sleep(0.05)', [
+      channel,
+      announcement.replace(':polls:', ':polls:peer-'),
+    ])
+  return { inbox, message, poll, announcement, lead }
+}
+
+it('an announcement has the only prefix that wakes no package of schema version 2', async () => {
+  await using scope = new AsyncDisposableStack()
+  const { announcement } = await arrange(scope, 'leads')
+  expect(announcement).toMatch(/^echo:/u)
+})
+
+it('a process that stands by polls after it has appended a delayed message, of which the leader hears nothing', async () => {
+  await using scope = new AsyncDisposableStack()
+  const { inbox, message, poll, lead } = await arrange(scope, 'stands-by')
+  do await lead()
+  while ((await poll()).isWatched !== true)
+  await inbox.append([{ ...message, id: uuidV7(), visibility: { afterMs: 50 } }])
+  const woken = inbox.waitForWork(AbortSignal.timeout(1000), 1000, message.group).then(() => 'woken')
+  expect(await Promise.race([woken, new Promise(setImmediate)])).toBe('woken')
+})
