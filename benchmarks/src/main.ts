@@ -52,8 +52,10 @@ const result = await benchmark.run({
 })
 const report: BenchmarkResult = { name, environment, ...result }
 say('')
-say(
-  `${name}: ratio ${report.ratio.toFixed(3)} (bar ${String(benchmark.bar)}), product ${report.product.toFixed(0)}, floor ${report.floor.toFixed(0)} ${report.unit}, ${String(report.runs)} rounds`,
-)
+// `--case` can leave out a side of the ratio.
+if (!Number.isNaN(report.ratio))
+  say(
+    `${name}: ratio ${report.ratio.toFixed(3)} (bar ${String(benchmark.bar)}), product ${report.product.toFixed(0)}, floor ${report.floor.toFixed(0)} ${report.unit}, ${String(report.runs)} rounds`,
+  )
 say(JSON.stringify({ environment, details: report.details }, null, 1))
 if (json) say(JSON.stringify(report))
