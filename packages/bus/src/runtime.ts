@@ -57,6 +57,8 @@ export interface Runtime<TTransaction> {
 interface Environment<TTransaction> {
   /** Reads the other live instances. */
   readonly findPeers: () => Promise<readonly ServiceInstance[]>
+  /** Its last answer. @defaultValue none */
+  readonly knownPeers?: () => readonly ServiceInstance[]
   /** Attached after the built-in features. */
   readonly extraFeatures?: readonly Feature<TTransaction>[]
   /** Without background work: runs the handlers while a caller waits for a job. */
@@ -77,7 +79,7 @@ export function planBus<TTransaction>(given: BusOptions<TTransaction>): BusPlan<
 /** Creates the features, the two pipelines and the engines. */
 export function createRuntime<TTransaction>(
   plan: BusPlan<TTransaction>,
-  { findPeers, extraFeatures = [], runHandlers }: Environment<TTransaction>,
+  { findPeers, knownPeers = () => [], extraFeatures = [], runHandlers }: Environment<TTransaction>,
 ): Runtime<TTransaction> {
   const { options } = plan
   const logger = isolateLogger(options.logger)
@@ -86,7 +88,7 @@ export function createRuntime<TTransaction>(
   const jobs = createJobs(plan, subscriptions, runHandlers)
   const { inbox, readSaga, ...sagas } = createSagas(plan)
   const { watch, ...streams } = createStreams(plan, findPeers, logger)
-  const timerWriter = createTimerWriter(plan)
+  const timerWriter = createTimerWriter(plan, knownPeers)
   const route = withUniqueSends(createRoute(plan, subscriptions, inbox), plan, timerWriter)
   const relays = createRelays(plan, watch?.publisher)
   const ingresses = createIngresses(plan, subscriptions, inbox)

@@ -5,7 +5,7 @@ import {
   type InboxReceipt,
   type WriteItem,
 } from '@litebus/core'
-import type { Timer } from '@litebus/core/adapter'
+import { isUuid, type Timer } from '@litebus/core/adapter'
 import { isStoreOutage, withTimeout } from '@litebus/core/internal'
 import type { Accepting, Acceptor } from './accepting.ts'
 import { createGroupCommit } from './group-commit.ts'
@@ -30,7 +30,7 @@ export interface AcceptorSetup<Entry> {
 export function createAcceptor<Entry extends Accepting>(setup: AcceptorSetup<Entry>): Acceptor<Entry> {
   const { options, accepted } = setup
   const writeOne = (entry: Entry): Promise<void> =>
-    acceptInTime(acceptOne(options.inbox, entry.item), options).then(
+    acceptInTime(acceptOne(options, entry.item), options).then(
       () => {
         accepted([entry])
       },
@@ -50,7 +50,35 @@ export function createAcceptor<Entry extends Accepting>(setup: AcceptorSetup<Ent
 }
 
 /** Writes one mapped delivery to the inbox. */
-export async function acceptOne(inbox: Inbox<never>, item: WriteItem): Promise<InboxReceipt> {
+export async function acceptOne(
+  { inbox, logger, source }: ResolvedIngressOptions,
+  item: WriteItem,
+): Promise<InboxReceipt> {
+  try {
+    return await acceptUnderAnyKey(inbox, item)
+  } catch (error) {
+    if (!isLiteBusError(error, 'IDEMPOTENCY_CONFLICT') || !isFollowUp(item)) throw error
+    const receipt = await acceptUnderAnyKey(inbox, {
+      ...item,
+      options: { ...item.options, keepsFirstBody: true },
+    })
+    logger.warn(
+      'a known message arrived with another body and was skipped: unless its sender was restored, two messages share an id',
+      { source, contractName: item.contract.name, messageId: receipt.id },
+    )
+    return receipt
+  }
+}
+
+/**
+ * Whether a handler may have derived the id of a delivery, which makes it a UUIDv5. After a restore, it repeats a send with a
+ * `sendKey` under the same id, but perhaps with another body.
+ */
+function isFollowUp({ options: { sourceId = '', causationId } = {} }: WriteItem): boolean {
+  return causationId !== undefined && sourceId[14] === '5' && isUuid(sourceId)
+}
+
+async function acceptUnderAnyKey(inbox: Inbox<never>, item: WriteItem): Promise<InboxReceipt> {
   try {
     return await inbox.accept(item.contract, item.message, item.options)
   } catch (error) {

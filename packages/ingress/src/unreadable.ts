@@ -143,7 +143,7 @@ export function createUnreadableHandler(
         const item = await map(delivery, true)
         if (item === 'ignored') return undefined
         // A delivery without an id gets one that is the same on each attempt.
-        await acceptOne(options.inbox, { ...item, options: { messageId: idOf(messageId), ...item.options } })
+        await acceptOne(options, { ...item, options: { messageId: idOf(messageId), ...item.options } })
         return undefined
       } catch (error) {
         if (IngressAckPolicy.shouldRequeue(error, true)) throw error

@@ -11,9 +11,11 @@ import {
   silentLogger as logger,
   uuidV7,
 } from '@litebus/core'
-import type { NewMessage } from '@litebus/core/adapter'
+import { liteBusNamespace, uuidV5, type NewMessage } from '@litebus/core/adapter'
 import { createServiceOperations, type ReplayFilter } from '@litebus/operations'
 import { defineSaga } from '@litebus/saga'
+import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
+import { memoryStorage } from '@litebus/storage-memory'
 import { until } from '../../../support/services/index.ts'
 import { openInstallation } from '../../../support/operations/installation.ts'
 import { storageKinds, testStorage, type StorageKind } from '../../../support/storages/tested-storages.ts'
@@ -268,6 +270,61 @@ describe.each(storageKinds)('in %s', (kind) => {
       return seen.sort()
     }
     expect(await live(causes.toReversed())).toEqual(await live(causes))
+  })
+
+  test('beside an earlier release, a postponed handler never gives two timers the same id', async () => {
+    await using data = await testStorage(kind)
+    const ids: string[] = []
+    const handlers = [
+      defineHandler({
+        contract: moved,
+        async handle(_, { schedule }) {
+          const { id } = await schedule(moved, '', { key: 't', afterMs: 3_600_000 })
+          return ids.push(id) < 2 ? postpone({ afterMs: 1 }) : undefined
+        },
+      }),
+    ]
+    await using bus = createBus({ storage: data.open(), handlers, logger })
+    await bus.storage.instances?.announce(
+      { id: uuidV7(), sources: [], handles: ['moved'], sends: [] },
+      60_000,
+    )
+    await bus.start()
+    await bus.send(moved, '')
+    await until(() => ids.length === 2)
+    expect(ids[0]).not.toBe(ids[1])
+  })
+
+  test('a receiver skips a follow-up that returns with another body, and warns', async () => {
+    await using data = await testStorage(kind)
+    const broker = memoryBroker()
+    const charge = defineContract<string>({ name: 'charge', version: 1, receiver: 'billing' })
+    const [got, warnings]: [string[], string[]] = [[], []]
+    await using billing = createBus({
+      service: 'billing',
+      storage: data.open(),
+      transport: memoryTransport({ broker }),
+      handlers: [defineHandler({ contract: charge, handle: (text) => void got.push(text) })],
+      logger: { ...logger, warn: (text) => void warnings.push(text) },
+    })
+    await billing.start()
+    const followUp = { messageId: uuidV5(liteBusNamespace, 'charge'), causationId: uuidV7() }
+    for (const text of ['first', 'first', 'changed']) {
+      await using restored = createBus({
+        service: 'orders',
+        storage: memoryStorage(),
+        transport: memoryTransport({ broker }),
+        sends: [charge],
+        logger,
+      })
+      await restored.start()
+      await restored.send(charge, text, followUp)
+      await restored.drain()
+      await billing.drain()
+    }
+    expect(got).toEqual(['first'])
+    expect(warnings.filter((text) => text.includes('another body'))).toHaveLength(1)
+    expect(await billing.storage.inbox.statusCounts()).toMatchObject({ parked: 0 })
   })
 
   test('a timer runs each time that a postponed handler sets it after it has fired', async () => {

@@ -6,7 +6,13 @@ import { distinct } from '../plan.ts'
 import type { Write } from './steps.ts'
 import { batchSlot, type RoundWriter, type Written } from './write-rounds.ts'
 
-const ingressNames = { body: true, bodyIsValidated: true, sourceId: true, replayId: true } as const
+const ingressNames = {
+  body: true,
+  bodyIsValidated: true,
+  keepsFirstBody: true,
+  sourceId: true,
+  replayId: true,
+} as const
 
 /** An error lists only the own properties, so the options for an ingress are accepted but not suggested. */
 const optionNames: Record<keyof SendOptions<unknown>, true> = Object.assign(

@@ -36,6 +36,8 @@ export interface WriteOptions extends Omit<
    * is not repeated. The caller must then also enforce `maxMessageBytes`. @defaultValue false
    */
   readonly bodyIsValidated?: boolean
+  /** For an ingress: another body under a known `messageId` is a repeat, and not a conflict. @defaultValue false */
+  readonly keepsFirstBody?: boolean
   /**
    * Context of the handler that sends: the id is derived from it, so that a retried handler sends the same message;
    * tenant, correlation id and trace are inherited, and the handled message becomes the cause. If the handler is

@@ -14,6 +14,7 @@ import {
   timerOrderingKey,
   type NewMessage,
   type NewTimer,
+  type ServiceInstance,
   type TimerCall,
   type TimerKey,
   type TimerRules,
@@ -52,11 +53,10 @@ interface Encoded {
 }
 
 /** Creates the timer writer of a bus. */
-export function createTimerWriter<TTransaction>({
-  options,
-  storage,
-  local,
-}: BusPlan<TTransaction>): TimerWriter<TTransaction> {
+export function createTimerWriter<TTransaction>(
+  { options, storage, local }: BusPlan<TTransaction>,
+  knownPeers: () => readonly ServiceInstance[],
+): TimerWriter<TTransaction> {
   const writer = createMessageWriter('inbox', {
     ...pick(options, 'strictPayloads', 'maxMessageBytes', 'encryption', 'logger', 'telemetry'),
     store: storage.inbox,
@@ -120,7 +120,7 @@ export function createTimerWriter<TTransaction>({
     const isOnce = from !== undefined && commitsOnce(from, transaction)
     // Each run of a postponed handler triggers anew, and the receipt must not name the job of an earlier run.
     const derivedId =
-      from !== undefined && (isOnce || !isTrigger(rules))
+      from !== undefined && (isOnce || (!isTrigger(rules) && knownPeers().every(toleratesTakenIds)))
         ? idOfTimer(from, { key, contractName: contract.name, tenantId }, transaction)
         : undefined
     const identified = (row: NewMessage): NewMessage => {
@@ -191,6 +191,11 @@ export function createTimerWriter<TTransaction>({
 
 function isTrigger(rules: TimerRules | undefined): boolean {
   return rules?.isUnique === true || rules?.maxWaitMs !== undefined
+}
+
+/** A worker of an earlier release makes a dead letter of a timer whose id is taken. */
+function toleratesTakenIds({ groups, replacesTimerIds = false }: ServiceInstance): boolean {
+  return replacesTimerIds || groups?.length === 0
 }
 
 /** Whether a call is in the transaction that completes the handled message. */

@@ -21,6 +21,7 @@ export const slotNames: Names<WriteOptions> = {
   visibility: true,
   body: true,
   bodyIsValidated: true,
+  keepsFirstBody: true,
   from: true,
   sendKey: true,
   sourceId: true,

@@ -169,7 +169,7 @@ function newMessage(
   })
   if (given === undefined) message.idIsNew = true
   else if (
-    options.messageId === undefined ? isFirstOfItsKey(name, options, body) : isReceivedFollowUp(options)
+    options.messageId === undefined ? isFirstOfItsKey(name, options, body) : options.keepsFirstBody === true
   )
     message.idNamesSend = true
   if (tenantId !== undefined && tenantId !== '') message.tenantId = tenantId
@@ -226,14 +226,6 @@ function isFirstOfItsKey(
   from.sent.set(sent, 1)
   from.sent.set(withBody, 1)
   return isFirst
-}
-
-/**
- * Whether a handler of another service has derived the id of a delivery, which makes it a UUIDv5. After a restore, that service
- * repeats a send with a `sendKey` under the same id, but perhaps with another body.
- */
-function isReceivedFollowUp({ sourceId = '', causationId }: WriteOptions): boolean {
-  return causationId !== undefined && sourceId[14] === '5' && isUuid(sourceId)
 }
 
 /** The explicit id, or the id derived from a handler's send; `undefined` if a new id should be generated. */
