@@ -27,7 +27,7 @@ export async function installConsumer({ folder, names, packed }: ConsumerRequest
   await writeFile(join(folder, 'consumer.cts'), names.map(cjsConsumer).join(''))
   await runCommand('npm', ['install', '--no-audit', '--no-fund', '--ignore-scripts', '--prefer-offline'], {
     cwd: folder,
-    timeoutMs: 120_000,
+    timeoutMs: 300_000,
   })
 }
 

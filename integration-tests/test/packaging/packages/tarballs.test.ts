@@ -71,7 +71,7 @@ test('no package is larger than its budget', async () => {
 })
 
 describe.each(names)('%s from its tarball', (name) => {
-  beforeAll(() => installAlone(name), 120_000)
+  beforeAll(() => installAlone(name), 300_000)
 
   test('pulls in nothing but packages of ours, the libraries that they are known to use, and its own SDK', async () => {
     const ours = closure([name], packed)
@@ -99,7 +99,7 @@ describe.each(names)('%s from its tarball', (name) => {
 })
 
 describe('all packages', () => {
-  beforeAll(() => installConsumer({ folder: consumerOf('all'), names, packed }), 120_000)
+  beforeAll(() => installConsumer({ folder: consumerOf('all'), names, packed }), 300_000)
 
   test('compile as CommonJS without exports, and run in Jest with its default settings', async () => {
     const folder = consumerOf('all')
@@ -178,7 +178,7 @@ describe.each([
       await transport.close()
       server.close()
     })`
-  beforeAll(() => installAlone(installed), 120_000)
+  beforeAll(() => installAlone(installed), 300_000)
 
   test.each(['esm', 'cjs'] as const)(
     'looks for it on first use in a bundle, as %s',
@@ -212,7 +212,7 @@ describe('the SQS transport without the SNS client', () => {
       await transport.close()
       server.close()
     })`
-  beforeAll(() => installAlone('@litebus/transport-sqs'), 120_000)
+  beforeAll(() => installAlone('@litebus/transport-sqs'), 300_000)
 
   test('can be bundled, and asks for the package only for streams', async () => {
     const bundled = `import { sqsTransport } from '@litebus/transport-sqs'${apply}`
