@@ -31,5 +31,5 @@ await describeWithServices('the checkout example', ['postgres', 'rabbitmq'], ({ 
       { expectation: 'the refund' },
     )
     expect(await checkout.terminate()).toBe(0)
-  })
+  }, 120_000)
 })
