@@ -129,9 +129,9 @@ test.each(['second', 'third', 'fourth'] as const)(
     const bus = deploy()
     await bus.start()
     await untilMoreBy('new')
-    const { sent, lines } = JSON.parse(await finish()) as { sent: number; lines: unknown[] }
-    // It would have logged a row of the group as skipped.
-    expect(lines).toEqual([])
+    const { sent, lines } = JSON.parse(await finish()) as { sent: number; lines: [string, unknown][] }
+    // It would have logged a row of the group as skipped. During the rollback, it may notice that nobody runs the group.
+    expect(lines.filter(([text]) => !text.includes('no instance runs it'))).toEqual([])
 
     await eventually(
       async () => {
