@@ -2341,6 +2341,90 @@ begin
   return null;
 end $function$;
 
+-- Stores a request to send or publish a message. The only function that applications call.
+CREATE OR REPLACE FUNCTION litebus.enqueue(contract text, payload json, version integer DEFAULT 1, ordering_key text DEFAULT NULL::text, idempotency_key text DEFAULT NULL::text, tenant_id text DEFAULT NULL::text, run_at timestamp with time zone DEFAULT NULL::timestamp with time zone, correlation_id text DEFAULT NULL::text, headers json DEFAULT NULL::json, options json DEFAULT NULL::json)
+ RETURNS uuid
+ LANGUAGE plpgsql
+ SECURITY DEFINER
+ SET search_path TO 'pg_catalog', 'pg_temp'
+AS $function$
+declare
+  v_message_id uuid := (lpad(to_hex((date_part('epoch', clock_timestamp()) * 1000)::bigint), 12, '0') || '7' || substr(gen_random_uuid()::text, 16))::uuid;
+begin
+  -- Errors quote no value, since keys and payloads can be personal data.
+  <<check_arguments>>
+  declare
+    v_expected text;
+  begin
+    v_expected := case
+      when contract is null then 'contract, found null; pass a name from fromSql'
+      when contract collate "C" !~ '^[!-~]{1,188}$'
+        then 'contract of 1 to 188 printable ASCII characters without spaces, found other text; pass a name from fromSql'
+      when payload is null then 'payload, found null; pass a JSON value, such as {}'
+      when octet_length(payload::text) > 4194304
+        then 'payload of at most 4194304 bytes, found ' || octet_length(payload::text) || '; send a reference instead'
+      when version is null or version < 1 then 'version to be a positive integer, found ' || coalesce(version::text, 'null')
+      when length(regexp_replace(left(ordering_key, 513), '[𐀀-􏿿]', '..', 'g')) not between 1 and 512
+        then 'ordering_key of 1 to 512 characters, found ' || case when ordering_key = '' then 'empty text; pass null instead' else 'more; shorten or hash it' end
+      when length(regexp_replace(left(idempotency_key, 513), '[𐀀-􏿿]', '..', 'g')) not between 1 and 512
+        then 'idempotency_key of 1 to 512 characters, found ' || case when idempotency_key = '' then 'empty text; pass null instead' else 'more; shorten or hash it' end
+      when length(regexp_replace(left(tenant_id, 129), '[𐀀-􏿿]', '..', 'g')) not between 0 and 128
+        then 'tenant_id of 0 to 128 characters, found ' || case when tenant_id = '' then 'empty text; pass null instead' else 'more; shorten or hash it' end
+      when length(regexp_replace(left(correlation_id, 513), '[𐀀-􏿿]', '..', 'g')) not between 1 and 512
+        then 'correlation_id of 1 to 512 characters, found ' || case when correlation_id = '' then 'empty text; pass null instead' else 'more; shorten or hash it' end
+      when run_at not between '1800-01-01Z' and '2150-01-01Z' then 'run_at between the years 1800 and 2150, found another time; pass null to send at once'
+      when octet_length(headers::text) > 32768
+        then 'headers of at most 32768 bytes, found ' || octet_length(headers::text) || '; send a reference instead'
+      when json_typeof(headers) <> 'object' or headers::jsonb @? 'strict $.* ? (@.type() != "string")'
+        then 'headers to be an object of strings, found another value; cast each value to text'
+      when options::jsonb <> '{}' then 'no options, found some; this argument is reserved for later versions'
+    end;
+    if v_expected is not null then
+      raise invalid_parameter_value using message = 'enqueue expected ' || v_expected;
+    end if;
+  end check_arguments;
+  -- A trigger may be deployed before its service, so this is no error. It warns once per transaction.
+  <<warn_if_unlisted>>
+  begin
+    if current_setting('litebus.warned_of_contract', true) is distinct from 'on'
+      and not exists (select from "litebus"."subscription" s where s.contract_name = 'litebus.sql:' || contract and s.group_name = 'litebus-sql') then
+      perform set_config('litebus.warned_of_contract', 'on', true);
+      raise warning 'enqueue expected a contract that the service lists in fromSql, found %; the request waits for a release that lists it', contract;
+    end if;
+  end warn_if_unlisted;
+  -- A sequence that a switch-over left behind would reorder the key. It is read once per session.
+  <<check_sequence>>
+  begin
+    if ordering_key is not null and "litebus"."inbox_check_server"(current_setting('litebus.checked_server_1833036238137245910', true)) <> '' then
+      perform set_config('litebus.checked_server_1833036238137245910', (date_part('epoch', pg_postmaster_start_time()) * 1000000)::bigint::text, false);
+    end if;
+  end check_sequence;
+  -- The worker applies the idempotency key, so a bulk insert takes no locks. The source id is that of the message.
+  <<append_request>>
+  declare
+    v_answer text;
+  begin
+    select "litebus"."inbox_append_one_full"(
+      p_id => (lpad(to_hex((date_part('epoch', clock_timestamp()) * 1000)::bigint), 12, '0') || '7' || substr(gen_random_uuid()::text, 16))::uuid,
+      p_contract => 'litebus.sql:' || contract, p_version => version, p_group_name => 'litebus-sql', p_tenant => m.tenant,
+      p_body => convert_to(json_build_object('payload', payload, 'idempotencyKey', idempotency_key,
+        'runAt', ceil(extract(epoch from run_at) * 1000))::text, 'UTF8'),
+      p_metadata => json_strip_nulls(json_build_object('group', 'litebus-sql', 'correlationId', correlation_id,
+        'headers', headers::jsonb, 'sourceId', v_message_id))::text,
+      p_correlation_id => correlation_id, p_source_id => v_message_id::text, p_ordering_key => m.ordering_key,
+      p_lane => coalesce('@' || nullif('litebus-sql', '') || '|', '')
+        || length(regexp_replace(m.tenant, '[𐀀-􏿿]', '..', 'g')) || '|' || m.tenant || m.ordering_key,
+      p_trace => null, p_causation_id => null, p_key => null, p_at => null, p_after => null, p_priority => null,
+      p_given => false, p_turn => false)
+    into v_answer from (select coalesce(tenant_id, ''), ordering_key) m (tenant, ordering_key);
+    -- The row was skipped. Its id is new, so its sequence number is taken.
+    if v_answer like '%:' then
+      raise exception using errcode = 'LB004', message = 'the sequence of the inbox is behind its table', hint = 'Run litebus migrate.';
+    end if;
+  end append_request;
+  return v_message_id;
+end $function$;
+
 -- Sets, joins or cancels a timer.
 CREATE OR REPLACE FUNCTION litebus.timer_change(p_key text, p_contract text, p_tenant text, p_call uuid, p_is_serialized boolean, p_undoes uuid[], p_due timestamp with time zone DEFAULT NULL::timestamp with time zone, p_id uuid DEFAULT NULL::uuid, p_message text DEFAULT NULL::text, p_body bytea DEFAULT NULL::bytea, p_deadline timestamp with time zone DEFAULT NULL::timestamp with time zone, p_is_unique boolean DEFAULT false, p_recurrence text DEFAULT NULL::text, p_tick_ms bigint DEFAULT NULL::bigint, p_skips_overlap boolean DEFAULT NULL::boolean, p_triggered_at timestamp with time zone DEFAULT NULL::timestamp with time zone)
  RETURNS text

@@ -127,6 +127,8 @@ export interface BusOptions<TTransaction> {
   readonly source?: string | readonly string[]
   /** Events that this service publishes. With a transport, each contract needs a `stream`. @defaultValue none */
   readonly publishes?: readonly MessageContract<unknown>[]
+  /** Contracts that the SQL function `enqueue` may send or publish. @defaultValue none */
+  readonly fromSql?: readonly MessageContract<unknown>[]
   /** Sagas from `defineSaga` of `@litebus/saga`. Each has a handler group of its name. @defaultValue none */
   readonly sagas?: readonly AnySaga<NoInfer<TTransaction>>[]
   /** Recurring messages. @defaultValue none */
@@ -222,6 +224,7 @@ const shape: OptionShape<BusOptions<never>> = {
     'to be text or a list of texts',
   ),
   publishes: optional.kind('list?', []),
+  fromSql: 'list?',
   sagas: optional.that(
     optional.kind('list?', undefined),
     (list: readonly (Partial<AnySaga> | undefined)[]) =>

@@ -21,6 +21,7 @@ import { refuseProgress } from './features/jobs/progress.ts'
 import { createRetention } from './features/retention/group-retention.ts'
 import { sagaRule, withSagas } from './features/sagas/saga-plan.ts'
 import { createSagas } from './features/sagas/sagas.ts'
+import { routeWithSql, sqlRule, withSqlHandlers } from './features/sql/sql-plan.ts'
 import { createStreams } from './features/streams/streams.ts'
 import type { TopologyWatch } from './features/streams/topology-watch.ts'
 import { createScheduler, type Scheduler } from './features/timers/scheduler.ts'
@@ -71,8 +72,8 @@ interface Environment<TTransaction> {
  * @throws OptionsError naming every fault.
  */
 export function planBus<TTransaction>(given: BusOptions<TTransaction>): BusPlan<TTransaction> {
-  const options = withSagas(readBusOptions(given), () => plan)
-  const plan: BusPlan<TTransaction> = createPlan(options, [jobRule, sagaRule])
+  const options = withSagas(withSqlHandlers(readBusOptions(given)), () => plan)
+  const plan: BusPlan<TTransaction> = createPlan(options, [jobRule, sagaRule, sqlRule])
   return plan
 }
 
@@ -89,7 +90,8 @@ export function createRuntime<TTransaction>(
   const { inbox, readSaga, ...sagas } = createSagas(plan)
   const { watch, ...streams } = createStreams(plan, findPeers, logger)
   const timerWriter = createTimerWriter(plan, knownPeers)
-  const route = withUniqueSends(createRoute(plan, subscriptions, inbox), plan, timerWriter)
+  const plainRoute = routeWithSql(plan, (given) => createRoute(given, subscriptions, inbox))
+  const route = withUniqueSends(plainRoute, plan, timerWriter)
   const relays = createRelays(plan, watch?.publisher)
   const ingresses = createIngresses(plan, subscriptions, inbox)
   const scheduler = createScheduler(plan, subscriptions, logger, ingresses)

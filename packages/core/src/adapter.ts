@@ -71,6 +71,7 @@ export {
   type SendIdentity,
 } from './util/ids/deterministic-ids.ts'
 export { addressedName, publishedName } from './transport-kit/wire/addressed-name.ts'
+export { sqlRequests } from './api/messages/sql-request.ts'
 export { receiverTopic } from './api/messages/stream-topic.ts'
 export { addToSurvey, type SurveyedMessages } from './store-kit/stores/replay-survey.ts'
 export { isUuid, normalizeUuid, uuidV5 } from './util/ids/uuid.ts'

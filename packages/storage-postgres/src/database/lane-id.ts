@@ -9,10 +9,15 @@ export function laneIdOf(tenantId: string | undefined, orderingKey: string, grou
   return `${prefixOf(group)}${String(tenant.length)}|${tenant}${orderingKey}`
 }
 
-/** {@link laneIdOf} in SQL, for a message `m` and its stored group. The length is in UTF-16 code units. */
+/** {@link laneIdOf} in SQL, for a message `m` and its stored group. */
 export function laneIdSql(group: string): string {
   return `coalesce('@' || nullif(${group}, '') || '|', '')
-    || length(regexp_replace(m.tenant, '[\u{10000}-\u{10ffff}]', '..', 'g')) || '|' || m.tenant || m.ordering_key`
+    || ${utf16Length('m.tenant')} || '|' || m.tenant || m.ordering_key`
+}
+
+/** SQL for the length of a text as JavaScript counts it. */
+export function utf16Length(text: string): string {
+  return `length(regexp_replace(${text}, '[\u{10000}-\u{10ffff}]', '..', 'g'))`
 }
 
 function prefixOf(group: string | undefined): string {

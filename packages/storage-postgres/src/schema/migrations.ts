@@ -137,7 +137,7 @@ export const migrations: readonly Migration[] = [
     isAdditive: true,
     relations: 'chore|limit_change',
     functions:
-      '(inbox|outbox)_json_members|saga_(await_job|defer_report)|timer_(forecast|trigger|merge|merge_key|unblock)',
+      'enqueue|(inbox|outbox)_json_members|saga_(await_job|defer_report)|timer_(forecast|trigger|merge|merge_key|unblock)',
     statements: (names) => [
       ...[names.inbox, names.outbox].flatMap((axis) => [
         `alter table ${axis.queue} add column turn_runs smallint, add column extra_runs integer, add column aborted_runs integer`,

@@ -108,11 +108,11 @@ describe('a database of the first version', () => {
     expect(rows).toEqual([{ version: 5 }])
   })
 
-  it('grants the new objects to the roles that had the old ones', async () => {
+  it('grants the new objects, except enqueue, to the roles that had the old ones', async () => {
     const { rows } = await pool.query(
       `select has_table_privilege($1, '"${schema}".owner', 'select, insert, update, delete') as may,
         (select bool_and(has_function_privilege($1, p.oid, 'execute')) from pg_proc p
-          where p.pronamespace = '"${schema}"'::regnamespace) as calls`,
+          where p.pronamespace = '"${schema}"'::regnamespace and p.proname <> 'enqueue') as calls`,
       [role],
     )
     expect(rows).toEqual([{ may: true, calls: true }])

@@ -78,6 +78,7 @@ export const objectComments: Record<string, string> = {
   inbox_restore_group: 'Gives a redriven row its group, tenant and priority',
   inbox_keep_failure: 'Copies a dead letter to inbox_failure',
   inbox_announce_failure: 'Appends a message for each handler of failureOf',
+  enqueue: 'Stores a request to send or publish a message. The only function that applications call',
   timer_change: 'Sets, joins or cancels a timer',
   timer_trigger: 'Stores a call for a unique or debounced timer, without locking that timer',
   timer_forecast: 'Finds the waiting job that a trigger would join or replace',

@@ -4,6 +4,7 @@ import { appendOneFunctions } from './append-one.ts'
 import { sleepFunction } from './append-wake.ts'
 import { checkServerFunction } from './check-server.ts'
 import { citusFunctions } from './citus-marker.ts'
+import { enqueueFunction } from './enqueue.ts'
 import { fairFrontFunction } from './fair-front.ts'
 import { groupLimitFunctions } from './group-limits.ts'
 import { restoreGroupFunction } from './group-parts.ts'
@@ -38,6 +39,7 @@ export function currentFunctions(names: Names): readonly string[] {
     announceFailureFunction(names),
     ...sagaFunctions(names),
     ...citusFunctions(names),
+    ...enqueueFunction(names),
   ]
 }
 

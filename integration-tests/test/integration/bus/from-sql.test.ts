@@ -1,0 +1,276 @@
+import { randomBytes } from 'node:crypto'
+import { expect, it } from '@jest/globals'
+import { createBus, type BusOptions } from '@litebus/bus'
+import { defineContract, defineHandler, defineJob, silentLogger, type HandlerContext } from '@litebus/core'
+import { createServiceOperations } from '@litebus/operations'
+import { memoryStorage } from '@litebus/storage-memory'
+import { postgresStorage } from '@litebus/storage-postgres'
+import { prismaStorage } from '@litebus/storage-postgres/prisma'
+import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
+import pg from 'pg'
+import { z } from 'zod'
+import { openInstallation, writeGrants } from '../../../support/operations/installation.ts'
+import { eventually } from '../../../support/services/index.ts'
+
+const schema = z.object({ n: z.number(), text: z.string().optional() })
+const placed = defineContract({ name: 'placed', version: 1, stream: 'orders', schema })
+const until = (check: () => unknown) =>
+  eventually(() => Promise.resolve().then(check), {
+    expectation: 'the requests to be handled',
+    timeoutMs: 40_000,
+  })
+
+/** A service, and a session of a role that may only execute `enqueue`. */
+async function arrange() {
+  const installation = await openInstallation()
+  const role = await installation.createRole(['usage on'])
+  await installation.sql(`grant execute on function enqueue to ${role.name}`)
+  const connect = async (url = role.url) => {
+    const client = installation.scope.adopt(new pg.Client(url), (open) => open.end())
+    await client.connect()
+    await client.query('set search_path = litebus_billing')
+    return client
+  }
+  const caller = await connect()
+  const seen: { n: number; context: HandlerContext }[] = []
+  const handler = defineHandler({
+    contract: placed,
+    handle: (order, context) => void seen.push({ ...order, context }),
+  })
+  const rowsOf = async (table: string) => (await installation.sql(`select * from ${table}`)).rows as unknown[]
+  return {
+    ...installation,
+    connect,
+    caller,
+    seen,
+    handler,
+    rowsOf,
+    numbers: () => seen.map(({ n }) => n),
+    start: (options?: Partial<BusOptions<unknown>>) =>
+      installation.start({ publishes: [placed], fromSql: [placed], handlers: [handler], ...options }),
+    enqueue: async (list: string, values: unknown[] = []) =>
+      (await caller.query<{ id: string }>(`select enqueue(${list}) as id`, values)).rows[0]?.id ?? '',
+    untilIdle: () =>
+      until(async () => {
+        expect(await rowsOf('inbox_queue')).toEqual([])
+      }),
+  }
+}
+
+it('sends committed requests once and in key order on two instances, beside an open transaction', async () => {
+  await using test = await arrange()
+  await Promise.all([test.start(), test.start()])
+  const bulk = (range: string) =>
+    `select enqueue('placed', json_build_object('n', n), ordering_key => 'k' || n % 5, idempotency_key => 'o' || n)
+    from generate_series(${range}) n`
+  const open = await test.connect()
+  await open.query(`begin; ${bulk('51, 150')}`)
+  const locks = await open.query(
+    "select from pg_locks where locktype = 'advisory' and pid = pg_backend_pid()",
+  )
+  expect(locks.rowCount).toBe(0)
+  await test.caller.query(`${bulk('1, 100')}; ${bulk('1, 20')}`)
+  await test.untilIdle()
+  await open.query('rollback')
+
+  const byKey = (numbers: number[]) => Map.groupBy(numbers, (n) => n % 5)
+  expect(byKey(test.numbers())).toEqual(byKey(Array.from({ length: 100 }, (_, n) => n + 1)))
+  expect([...(await test.rowsOf('inbox_queue')), ...(await test.rowsOf('inbox_dead'))]).toEqual([])
+})
+
+it('sends one of many concurrent requests with one idempotency key', async () => {
+  await using test = await arrange()
+  await test.caller.query(
+    `select enqueue('placed', json_build_object('n', n), idempotency_key => 'o') from generate_series(1, 30) n`,
+  )
+  await test.start()
+  await test.untilIdle()
+  expect([test.seen.length, await test.rowsOf('inbox_dead')]).toEqual([1, []])
+})
+
+it('passes every argument unchanged through the send middleware, under the returned id', async () => {
+  await using test = await arrange()
+  await test.start({ sendMiddleware: [({ kind }, next) => next({ headers: { kind } })] })
+  const text = `'"\\ $litebus$ %\n😀`
+  const messageId = await test.enqueue(
+    `'placed', $1, ordering_key => $2, tenant_id => $2, correlation_id => $2, headers => $3`,
+    [JSON.stringify({ n: 1, text: `${text}\0` }), text, JSON.stringify({ note: text })],
+  )
+  await test.untilIdle()
+  const headers = { note: text, kind: 'publish' }
+  expect(test.seen).toMatchObject([
+    {
+      text: `${text}\0`,
+      context: { messageId, orderingKey: text, tenantId: text, correlationId: text, headers },
+    },
+  ])
+  expect((await test.cli('find', messageId)).out).toContain('litebus.sql:placed')
+})
+
+it.each(['ids', 'correlationId'])('erases the request with its message, by %s', async (field) => {
+  await using test = await arrange()
+  await test.start()
+  const id = await test.enqueue(`'placed', '{"n":1}', correlation_id => 'c'`)
+  await test.untilIdle()
+  const { url: connection } = await test.createRole(writeGrants)
+  await using storage = postgresStorage({ connection, schema: 'litebus_billing' })
+  await createServiceOperations({ storage }).erase(field === 'ids' ? { ids: [id] } : { correlationId: 'c' }, {
+    actor: 'test',
+    reason: 'request',
+  })
+  expect(await test.rowsOf('inbox_message')).toMatchObject([{ body: null }, { body: null }])
+})
+
+it('delays the message until run_at', async () => {
+  await using test = await arrange()
+  await test.start()
+  const at = new Date('2100-01-01T00:00:00.123Z')
+  await test.enqueue(`'placed', '{"n":1}', run_at => $1`, [at])
+  await until(async () => {
+    expect(await test.rowsOf('inbox_queue')).toMatchObject([{ group_name: '', due_at: at }])
+  })
+})
+
+it('upcasts the request of an older trigger, and keeps the result of a job under the returned id', async () => {
+  await using test = await arrange()
+  const double = defineJob<number, number>({ name: 'double', version: 2, upcast: { 1: Number } })
+  const bus = await test.start({
+    fromSql: [double],
+    handlers: [defineHandler({ contract: double, handle: (n) => n + n })],
+  })
+  const id = await test.enqueue(`'double', '"21"'`)
+  await test.untilIdle()
+  expect(await bus.jobOf(double, id).wait({ timeoutMs: 20_000 })).toMatchObject({ result: 42 })
+})
+
+it('reaches another service from one that has no handlers', async () => {
+  await using test = await arrange()
+  const broker = memoryBroker()
+  const ship = defineContract<{ n: number }>({ name: 'ship', version: 1, receiver: 'depot' })
+  const handlers = [test.handler, { ...test.handler, contract: ship }]
+  await using depot = createBus({
+    service: 'depot',
+    storage: memoryStorage(),
+    transport: memoryTransport({ broker }),
+    handlers,
+    logger: silentLogger,
+  })
+  await depot.start()
+  await test.start({
+    handlers: [],
+    sends: [ship],
+    fromSql: [placed, ship],
+    transport: memoryTransport({ broker }),
+  })
+  await test.enqueue(`'placed', '{"n":1}'`)
+  await test.enqueue(`'ship', '{"n":2}'`)
+  await until(() => {
+    expect(test.numbers().sort()).toEqual([1, 2])
+  })
+})
+
+it('works with Prisma, requireTransaction and a filter of the worker', async () => {
+  await using test = await arrange()
+  const storage = prismaStorage(postgresStorage({ connection: test.url }))
+  const bus = await test.start({ storage, requireTransaction: true, worker: { contracts: ['placed'] } })
+  await test.enqueue(`'placed', '{"n":1}'`)
+  await test.untilIdle()
+  expect(test.numbers()).toEqual([1])
+  await expect(bus.publish(placed, { n: 2 })).rejects.toThrow('requireTransaction')
+})
+
+it('warns once of an unlisted contract, and sends it only when a release lists it', async () => {
+  await using test = await arrange()
+  const warnings: unknown[] = []
+  test.caller.on('notice', ({ message }) => warnings.push(message))
+  const other = defineContract({ name: 'other', version: 1 })
+  const before = await test.start({ publishes: [placed, other], fromSql: [other] })
+  await test.caller.query(`select enqueue('placed', '{"n":1}') from generate_series(1, 2)`)
+  await test.enqueue(`'other', '{}'`)
+  await until(async () => {
+    expect(await test.rowsOf('inbox_queue')).toHaveLength(2)
+  })
+  await before.stop()
+  expect([warnings, test.seen]).toEqual([[expect.stringContaining('fromSql, found placed')], []])
+  await test.start()
+  await test.untilIdle()
+  expect(test.numbers()).toEqual([1, 1])
+})
+
+it('keeps a request that send refuses as a dead letter with its cause, and blocks only its key', async () => {
+  await using test = await arrange()
+  await test.start()
+  await test.enqueue(`'placed', '{"n":"one"}', ordering_key => 'k'`)
+  await test.enqueue(`'placed', '{"n":9007199254740993}'`)
+  await test.enqueue(`'placed', '{"n":1}', headers => '{"":"x"}'`)
+  await test.enqueue(`'placed', '{"n":2}', ordering_key => 'k'`)
+  await test.enqueue(`'placed', '{"n":9007199254740991,"text":"9007199254740993"}'`)
+  await until(async () => {
+    expect(await test.rowsOf('inbox_queue')).toHaveLength(1)
+  })
+  expect((await test.rowsOf('inbox_dead order by seq')).map((row) => JSON.stringify(row))).toEqual(
+    [/schema.*\bn\b/, /would round/, /header names/].map((cause) => expect.stringMatching(cause)),
+  )
+  expect(test.numbers()).toEqual([Number.MAX_SAFE_INTEGER])
+})
+
+it('raises an error that names a missing, malformed or oversized argument', async () => {
+  await using test = await arrange()
+  const wrong = {
+    contract: ['null', `''`, `'a b'`, `'é'`, `repeat('a', 189)`],
+    payload: ['null', `to_json(repeat('a', 4194303))`],
+    version: ['null', '0'],
+    ordering_key: [`''`, `repeat('😀', 257)`],
+    idempotency_key: [`''`, `repeat('a', 513)`],
+    tenant_id: [`repeat('a', 129)`],
+    correlation_id: [`''`, `repeat('a', 513)`],
+    run_at: [`'infinity'`, `'-infinity'`],
+    headers: [
+      `'[]'`,
+      `'{"a":1}'`,
+      `'{"a":["b"]}'`,
+      `'{"a":null}'`,
+      `json_build_object('a', repeat('a', 32768))`,
+    ],
+    options: [`'{"a":1}'`],
+  }
+  for (const [name, values] of Object.entries(wrong))
+    for (const value of values) {
+      const given = Object.entries({ contract: `'placed'`, payload: `'{}'`, [name]: value })
+      await expect(test.enqueue(given.map((pair) => pair.join(' => ')).join())).rejects.toMatchObject({
+        code: '22023',
+        message: expect.stringMatching(`^enqueue expected (no )?${name}\\b.*found`),
+      })
+    }
+  expect(await test.rowsOf('inbox_message')).toEqual([])
+})
+
+it('needs the grant, which opens no table', async () => {
+  await using test = await arrange()
+  const reader = await test.connect((await test.createRole(['usage on'])).url)
+  await expect(reader.query(`select enqueue('placed', '{}')`)).rejects.toThrow('permission denied')
+  await expect(test.caller.query('select from inbox_message')).rejects.toThrow('permission denied')
+})
+
+it.each([`'k'`, 'null'])('refuses to write with the key %s while the sequence is behind', async (key) => {
+  await using test = await arrange()
+  await test.enqueue(`'placed', '{}'`)
+  await test.sql(`select setval('inbox_sequence', max(seq), false) from inbox_message`)
+  await expect(test.enqueue(`'placed', '{}', ordering_key => ${key}`)).rejects.toThrow('is behind')
+})
+
+it('does not make serializable callers conflict', async () => {
+  await using test = await arrange()
+  const callers = [test.caller, await test.connect()]
+  const call = `select enqueue('placed', '{}', ordering_key => 'k')`
+  for (const statement of [call, `begin isolation level serializable; ${call}`, 'commit'])
+    for (const caller of callers) await caller.query(statement)
+  expect(await test.rowsOf('inbox_queue')).toHaveLength(4)
+})
+
+it('refuses a contract that the bus does not send, and a bus that encrypts', () => {
+  const options = { storage: memoryStorage(), fromSql: [placed] }
+  expect(() => createBus(options)).toThrow('found placed version 1; list it in publishes or sends')
+  const encryption = { keys: { k: randomBytes(32) }, currentKey: 'k', identityKey: 'k' }
+  expect(() => createBus({ ...options, publishes: [placed], encryption })).toThrow('clear text')
+})

@@ -1,0 +1,65 @@
+import { defineContract } from '@litebus/core'
+import { sqlRequests } from '@litebus/core/adapter'
+import { cipherOf } from '@litebus/core/internal'
+import type { ResolvedBusOptions } from '../../bus-options.ts'
+import { distinct, type BusPlan, type PlanRule } from '../../plan.ts'
+import type { Route } from '../../send/steps.ts'
+import { capabilitiesOf } from '../../storage.ts'
+import { requestHandler } from './request-handler.ts'
+
+/** Adds a handler for the requests of each contract in `fromSql`. */
+export function withSqlHandlers<TTransaction>(
+  options: ResolvedBusOptions<TTransaction>,
+): ResolvedBusOptions<TTransaction> {
+  const { fromSql = [], publishes, storage, worker, groups } = options
+  if (fromSql.length === 0) return options
+  const handlers = distinct(fromSql.map((contract) => defineContract(contract))).map((contract) =>
+    requestHandler<TTransaction>(contract, {
+      method: publishes.some(({ name }) => name === contract.name) ? 'publish' : 'send',
+      transactional: capabilitiesOf(storage).lentTransactions,
+    }),
+  )
+  // A filter of the worker names the application's contracts, and would exclude all requests.
+  const filter = worker?.contracts && { contracts: handlers.map(({ contract }) => contract.name) }
+  return {
+    ...options,
+    handlers: [...options.handlers, ...handlers],
+    groups: { ...groups, [sqlRequests.group]: { ...filter, ...groups[sqlRequests.group] } },
+  }
+}
+
+/** SQL can request only what the bus can send, and nothing that has to be encrypted at rest. */
+export const sqlRule: PlanRule = ({ options, local }) => {
+  const { fromSql = [], sends, publishes, transport, encryption } = options
+  const own = local.filter(({ stream }) => transport === undefined || stream === undefined)
+  const sendable = [...publishes, ...sends, ...own]
+  const faults = fromSql
+    .filter(({ name, version }) => !sendable.some((one) => one.name === name && one.version === version))
+    .map(
+      ({ name, version }) =>
+        `expected contracts in fromSql that this bus sends, found ${name} version ${String(version)}; list it in publishes or sends too`,
+    )
+  if (fromSql.length > 0 && cipherOf(encryption).encrypts)
+    faults.push(
+      'expected no fromSql beside encryption.currentKey, since enqueue stores its payload in clear text; send these messages from TypeScript',
+    )
+  return { faults }
+}
+
+/**
+ * Exempts requests from `requireTransaction` if the storage lends no transaction to their handler. They have committed
+ * with their caller's data, and their fixed ids absorb a repeated send.
+ */
+export function routeWithSql<TTransaction>(
+  plan: BusPlan<TTransaction>,
+  routeOf: (plan: BusPlan<TTransaction>) => Route<TTransaction>,
+): Route<TTransaction> {
+  const { options, storage } = plan
+  const route = routeOf(plan)
+  if (options.fromSql === undefined || storage.supports.lentTransactions) return route
+  const exempt = routeOf({ ...plan, options: { ...options, requireTransaction: false } })
+  return (outgoing) =>
+    outgoing.options.from?.handler.startsWith(sqlRequests.prefix) === true
+      ? exempt(outgoing)
+      : route(outgoing)
+}

@@ -1,0 +1,142 @@
+import { headerBounds, sqlRequests, storeLimits } from '@litebus/core/adapter'
+import { laneIdSql, utf16Length } from '../../database/lane-id.ts'
+import { literal, type Names } from '../names.ts'
+import { serverStart } from './check-server.ts'
+import { sql, step } from './steps.ts'
+
+/** The default of `maxMessageBytes`. */
+const maxPayloadBytes = 4 * 1024 * 1024
+const maxContractLength = 200 - sqlRequests.prefix.length
+const group = literal(sqlRequests.group)
+const requestContract = `${literal(sqlRequests.prefix)} || contract`
+
+/**
+ * The one function that applications call. It stores a request, which a worker passes to `send` or `publish`: routes, schemas
+ * and middleware exist only there. Triggers and grants depend on it, so no migration may drop it or change its parameters.
+ */
+export function enqueueFunction(names: Names): readonly string[] {
+  return [
+    sql`
+      create or replace function ${names.fn('enqueue')}(
+        contract text, payload json, version integer default 1, ordering_key text default null, idempotency_key text default null,
+        tenant_id text default null, run_at timestamptz default null, correlation_id text default null,
+        headers json default null, options json default null
+      ) returns uuid
+      language plpgsql volatile security definer set search_path = pg_catalog, pg_temp
+      as $litebus$
+      declare
+        v_message_id uuid := ${uuidV7};
+      begin
+        ${checkArguments}
+        ${warnIfUnlisted(names)}
+        ${checkSequence(names)}
+        ${appendRequest(names)}
+        return v_message_id;
+      end $litebus$`,
+    `revoke all on function ${names.fn('enqueue')}(text, json, integer, text, text, text, timestamptz, text, json, json) from public`,
+  ]
+}
+
+/** PostgreSQL has `uuidv7()` only from version 18. */
+const uuidV7 = `(lpad(to_hex((date_part('epoch', clock_timestamp()) * 1000)::bigint), 12, '0') || '7' || substr(gen_random_uuid()::text, 16))::uuid`
+
+function lengthFault(name: string, min: number, max: number): string {
+  const range = (between: string): string => `${String(min)} ${between} ${String(max)}`
+  return sql`
+    when ${utf16Length(`left(${name}, ${String(max + 1)})`)} not between ${range('and')}
+      then '${name} of ${range('to')} characters, found ' || case when ${name} = '' then 'empty text; pass null instead' else 'more; shorten or hash it' end`
+}
+
+function sizeFault(name: string, max: number): string {
+  return sql`
+    when octet_length(${name}::text) > ${String(max)}
+      then '${name} of at most ${String(max)} bytes, found ' || octet_length(${name}::text) || '; send a reference instead'`
+}
+
+const checkArguments = step(
+  {
+    name: 'check_arguments',
+    purpose: 'Errors quote no value, since keys and payloads can be personal data.',
+    variables: ['v_expected text'],
+  },
+  sql`
+    v_expected := case
+      when contract is null then 'contract, found null; pass a name from fromSql'
+      when contract collate "C" !~ '^[!-~]{1,${String(maxContractLength)}}$'
+        then 'contract of 1 to ${String(maxContractLength)} printable ASCII characters without spaces, found other text; pass a name from fromSql'
+      when payload is null then 'payload, found null; pass a JSON value, such as {}'
+      ${sizeFault('payload', maxPayloadBytes)}
+      when version is null or version < 1 then 'version to be a positive integer, found ' || coalesce(version::text, 'null')
+      ${lengthFault('ordering_key', 1, storeLimits.keyLength)}
+      ${lengthFault('idempotency_key', 1, storeLimits.keyLength)}
+      ${lengthFault('tenant_id', 0, storeLimits.tenantLength)}
+      ${lengthFault('correlation_id', 1, storeLimits.keyLength)}
+      when run_at not between '1800-01-01Z' and '2150-01-01Z' then 'run_at between the years 1800 and 2150, found another time; pass null to send at once'
+      ${sizeFault('headers', headerBounds.maxTotalBytes)}
+      when json_typeof(headers) <> 'object' or headers::jsonb @? 'strict $.* ? (@.type() != "string")'
+        then 'headers to be an object of strings, found another value; cast each value to text'
+      when options::jsonb <> '{}' then 'no options, found some; this argument is reserved for later versions'
+    end;
+    if v_expected is not null then
+      raise invalid_parameter_value using message = 'enqueue expected ' || v_expected;
+    end if;`,
+)
+
+function warnIfUnlisted({ subscription }: Names): string {
+  return step(
+    {
+      name: 'warn_if_unlisted',
+      purpose:
+        'A trigger may be deployed before its service, so this is no error. It warns once per transaction.',
+    },
+    sql`
+      if current_setting('litebus.warned_of_contract', true) is distinct from 'on'
+        and not exists (select from ${subscription} s where s.contract_name = ${requestContract} and s.group_name = ${group}) then
+        perform set_config('litebus.warned_of_contract', 'on', true);
+        raise warning 'enqueue expected a contract that the service lists in fromSql, found %; the request waits for a release that lists it', contract;
+      end if;`,
+  )
+}
+
+function checkSequence({ inbox }: Names): string {
+  const setting = literal(`litebus.checked_server_${inbox.lockSeed.replace('-', '_')}`)
+  return step(
+    {
+      name: 'check_sequence',
+      purpose:
+        'A sequence that a switch-over left behind would reorder the key. It is read once per session.',
+    },
+    sql`
+      if ordering_key is not null and ${inbox.fn('check_server')}(current_setting(${setting}, true)) <> '' then
+        perform set_config(${setting}, ${serverStart}, false);
+      end if;`,
+  )
+}
+
+function appendRequest({ inbox }: Names): string {
+  return step(
+    {
+      name: 'append_request',
+      purpose:
+        'The worker applies the idempotency key, so a bulk insert takes no locks. The source id is that of the message.',
+      variables: ['v_answer text'],
+    },
+    sql`
+      select ${inbox.fn('append_one_full')}(
+        p_id => ${uuidV7},
+        p_contract => ${requestContract}, p_version => version, p_group_name => ${group}, p_tenant => m.tenant,
+        p_body => convert_to(json_build_object('payload', payload, 'idempotencyKey', idempotency_key,
+          'runAt', ceil(extract(epoch from run_at) * 1000))::text, 'UTF8'),
+        p_metadata => json_strip_nulls(json_build_object('group', ${group}, 'correlationId', correlation_id,
+          'headers', headers::jsonb, 'sourceId', v_message_id))::text,
+        p_correlation_id => correlation_id, p_source_id => v_message_id::text, p_ordering_key => m.ordering_key,
+        p_lane => ${laneIdSql(group)},
+        p_trace => null, p_causation_id => null, p_key => null, p_at => null, p_after => null, p_priority => null,
+        p_given => false, p_turn => false)
+      into v_answer from (select coalesce(tenant_id, ''), ordering_key) m (tenant, ordering_key);
+      -- The row was skipped. Its id is new, so its sequence number is taken.
+      if v_answer like '%:' then
+        raise exception using errcode = 'LB004', message = 'the sequence of the inbox is behind its table', hint = 'Run litebus migrate.';
+      end if;`,
+  )
+}
