@@ -375,10 +375,10 @@ CREATE INDEX timer_firing_age ON litebus.timer_firing USING btree (fired_at);
 -- Finds all firings of a timer, to cancel them.
 CREATE INDEX timer_firing_owner ON litebus.timer_firing USING btree (owner) WHERE (owner IS NOT NULL);
 
--- The outcomes of handlers' timer calls, so that a retry does not repeat them. Other rows record that the job of an id has joined another, or was cancelled before it fired.
+-- The outcomes of handlers' timer calls, so that a retry does not repeat them. Other rows reserve the derived id of a timer, or record that the job of an id has joined another, or was cancelled before it fired.
 CREATE TABLE litebus.timer_call (
   id uuid NOT NULL,                          -- Derived from the handled message and the timer
-  called_at timestamp with time zone NOT NULL, -- Time of the first call
+  called_at timestamp with time zone NOT NULL, -- Time of the first call; for a reserved id, the due time
   message_id uuid,                           -- The message that it scheduled
   outcome text,                              -- What it returned
   PRIMARY KEY (id)
@@ -2426,13 +2426,15 @@ begin
 end $function$;
 
 -- Sets, joins or cancels a timer.
-CREATE OR REPLACE FUNCTION litebus.timer_change(p_key text, p_contract text, p_tenant text, p_call uuid, p_is_serialized boolean, p_undoes uuid[], p_due timestamp with time zone DEFAULT NULL::timestamp with time zone, p_id uuid DEFAULT NULL::uuid, p_message text DEFAULT NULL::text, p_body bytea DEFAULT NULL::bytea, p_deadline timestamp with time zone DEFAULT NULL::timestamp with time zone, p_is_unique boolean DEFAULT false, p_recurrence text DEFAULT NULL::text, p_tick_ms bigint DEFAULT NULL::bigint, p_skips_overlap boolean DEFAULT NULL::boolean, p_triggered_at timestamp with time zone DEFAULT NULL::timestamp with time zone)
+CREATE OR REPLACE FUNCTION litebus.timer_change(p_key text, p_contract text, p_tenant text, p_call uuid, p_is_serialized boolean, p_undoes uuid[], p_due timestamp with time zone DEFAULT NULL::timestamp with time zone, p_id uuid DEFAULT NULL::uuid, p_message text DEFAULT NULL::text, p_body bytea DEFAULT NULL::bytea, p_deadline timestamp with time zone DEFAULT NULL::timestamp with time zone, p_is_unique boolean DEFAULT false, p_recurrence text DEFAULT NULL::text, p_tick_ms bigint DEFAULT NULL::bigint, p_skips_overlap boolean DEFAULT NULL::boolean, p_id_seed text DEFAULT NULL::text, p_triggered_at timestamp with time zone DEFAULT NULL::timestamp with time zone)
  RETURNS text
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
  SET jit TO 'off'
 AS $function$
 declare
+  v_given_id constant uuid := p_id;
+  v_given_message constant text := p_message;
   v_old record;
   v_exists boolean;
   v_is_waiting boolean;
@@ -2466,6 +2468,12 @@ begin
     if p_message is null then
       exit when not exists (select from "litebus"."timer" t where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant);
     else
+      if p_id_seed is not null then
+        p_id := coalesce((select c.id from generate_series(1, 100) g(n),
+      lateral (select overlay(overlay(left(encode(sha256(convert_to(p_id_seed || ' ' || g.n, 'UTF8')), 'hex'), 32) placing '8' from 13) placing '8' from 17)::uuid as id) c
+      where not exists (select from "litebus"."timer_call" t where t.id = c.id offset 0) limit 1), gen_random_uuid());
+        p_message := replace(v_given_message, v_given_id::text, p_id::text);
+      end if;
       insert into "litebus"."timer" (key, contract_name, tenant, due_at, set_at, message, body, message_id, fired_at, deadline_at, is_unique, recurrence, tick_ms, skips_overlap)
       values (p_key, p_contract, p_tenant, least(p_due, p_deadline), coalesce(p_triggered_at, clock_timestamp()), p_message, p_body, p_id,
         v_fired_at, p_deadline, p_is_unique, p_recurrence, p_tick_ms, p_skips_overlap) on conflict do nothing;
@@ -2499,6 +2507,9 @@ begin
     p_tick_ms := v_old.tick_ms;
   end if;
   v_is_waiting := v_is_waiting or v_had_triggers;
+  if v_exists and v_old.fired_at is null and v_joins is not true then
+    delete from "litebus"."timer_call" c where c.id = v_old.message_id and c.outcome = 'reserved';
+  end if;
   if v_joins then
     update "litebus"."timer" t set due_at = least(p_due, coalesce(p_deadline, t.due_at)), deadline_at = p_deadline where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant and v_is_waiting;
     p_id := v_old.message_id;
@@ -2520,15 +2531,25 @@ begin
     end if;
   else
     if v_exists then
+      if p_id_seed is not null then
+        p_id := coalesce((select c.id from generate_series(1, 100) g(n),
+      lateral (select overlay(overlay(left(encode(sha256(convert_to(p_id_seed || ' ' || g.n, 'UTF8')), 'hex'), 32) placing '8' from 13) placing '8' from 17)::uuid as id) c
+      where not exists (select from "litebus"."timer_call" t where t.id = c.id offset 0) limit 1), gen_random_uuid());
+        p_message := replace(v_given_message, v_given_id::text, p_id::text);
+      end if;
       update "litebus"."timer" t set due_at = least(p_due, p_deadline), set_at = coalesce(p_triggered_at, clock_timestamp()), fired_at = v_fired_at, firing_id = null,
         deadline_at = p_deadline, is_unique = p_is_unique, recurrence = p_recurrence, tick_ms = p_tick_ms, skips_overlap = p_skips_overlap,
         message = p_message, body = p_body, message_id = p_id where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant;
+    end if;
+    if p_id_seed is not null then
+      insert into "litebus"."timer_call" (id, called_at, outcome) values (p_id, greatest(p_due, clock_timestamp()), 'reserved') on conflict do nothing;
     end if;
     v_outcome := case when v_is_waiting then 'rescheduled' else 'scheduled' end;
   end if;
   if p_undoes <> '{}' then delete from "litebus"."timer_call" c where c.id = any (p_undoes); end if;
   if p_call is not null then update "litebus"."timer_call" c set outcome = v_outcome, message_id = p_id where c.id = p_call; end if;
-  return case when v_joins then concat_ws(' ', v_outcome, p_id, 'joined') else v_outcome end;
+  return case when v_joins then concat_ws(' ', v_outcome, p_id, 'joined')
+    when p_id_seed is not null then concat_ws(' ', v_outcome, p_id, 'derived') else v_outcome end;
 end $function$;
 
 -- Stores a call for a unique or debounced timer, without locking that timer.

@@ -16,7 +16,6 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBu
 export function createBus<TTransaction>(given: BusOptions<TTransaction>): MessageBus<TTransaction> {
   const runtime: Runtime<TTransaction> = createRuntime(planBus(given), {
     findPeers: () => lifecycle.findPeers(),
-    knownPeers: () => lifecycle.knownPeers(),
   })
   const lifecycle = createLifecycle(runtime)
   return { ...withRunOnce(runtime.plan, lifecycle), ...runtime.api }

@@ -58,8 +58,6 @@ export interface Runtime<TTransaction> {
 interface Environment<TTransaction> {
   /** Reads the other live instances. */
   readonly findPeers: () => Promise<readonly ServiceInstance[]>
-  /** Its last answer. @defaultValue none */
-  readonly knownPeers?: () => readonly ServiceInstance[]
   /** Attached after the built-in features. */
   readonly extraFeatures?: readonly Feature<TTransaction>[]
   /** Without background work: runs the handlers while a caller waits for a job. */
@@ -80,7 +78,7 @@ export function planBus<TTransaction>(given: BusOptions<TTransaction>): BusPlan<
 /** Creates the features, the two pipelines and the engines. */
 export function createRuntime<TTransaction>(
   plan: BusPlan<TTransaction>,
-  { findPeers, knownPeers = () => [], extraFeatures = [], runHandlers }: Environment<TTransaction>,
+  { findPeers, extraFeatures = [], runHandlers }: Environment<TTransaction>,
 ): Runtime<TTransaction> {
   const { options } = plan
   const logger = isolateLogger(options.logger)
@@ -89,7 +87,7 @@ export function createRuntime<TTransaction>(
   const jobs = createJobs(plan, subscriptions, runHandlers)
   const { inbox, readSaga, ...sagas } = createSagas(plan)
   const { watch, ...streams } = createStreams(plan, findPeers, logger)
-  const timerWriter = createTimerWriter(plan, knownPeers)
+  const timerWriter = createTimerWriter(plan)
   const plainRoute = routeWithSql(plan, (given) => createRoute(given, subscriptions, inbox))
   const route = withUniqueSends(plainRoute, plan, timerWriter)
   const relays = createRelays(plan, watch?.publisher)

@@ -2,7 +2,7 @@ import { definedOptions, type GroupSubscription, type NewMessage } from '@litebu
 import { cancelledByOperator, defaultGroup, failureBody, failurePrefix } from '@litebus/core/internal'
 import { append } from './append.ts'
 import type { AxisState } from './axis-state.ts'
-import { reportId } from './report-id.ts'
+import { freeId } from './free-id.ts'
 import type { Row } from './row.ts'
 import type { MemorySagas } from './sagas.ts'
 import type { Transactions } from './transaction.ts'
@@ -35,7 +35,7 @@ export function announceFailure(
   )
   const reactions = [...groups].map(([lineage, group]) =>
     definedOptions<NewMessage>({
-      id: reportId(state, `failure ${messageId} ${lineage}`),
+      id: freeId(state.byId, `failure ${messageId} ${lineage}`),
       contractName,
       contractVersion,
       body,

@@ -22,7 +22,7 @@ import { append } from './append.ts'
 import type { AxisState } from './axis-state.ts'
 import { laneIdOf } from './lane.ts'
 import { inRange } from './list-range.ts'
-import { reportId } from './report-id.ts'
+import { freeId } from './free-id.ts'
 import { tenantOf, type Row } from './row.ts'
 import type { MemoryTransaction, OpenTransaction, Transactions } from './transaction.ts'
 import { TransactionalMap } from './transactional-map.ts'
@@ -243,7 +243,7 @@ export function createMemorySagas(state: AxisState, transactions: Transactions, 
           : { category: last.category, code: last.code, ...(last.text !== undefined && { text: last.text }) }
       const report = definedOptions<NewMessage>({
         ...{ contractVersion, tenantId, correlationId, trace, headers },
-        id: reportId(state, `job ${ids.messageId}`),
+        id: freeId(state.byId, `job ${ids.messageId}`),
         contractName: `${sagaPrefix}${saga}:${contractName}`,
         body: failureBody(
           { ...ids, orderingKey: message.orderingKey, result, failure } satisfies JobReport,

@@ -1,6 +1,7 @@
 import type { CancelOutcome, Clock } from '@litebus/core'
 import type { NewMessage, TimerSeries } from '@litebus/core/adapter'
 import type { AxisState } from './axis-state.ts'
+import { freeId } from './free-id.ts'
 import type { OpenTransaction } from './transaction.ts'
 import { TransactionalMap } from './transactional-map.ts'
 
@@ -11,6 +12,7 @@ export interface Timer {
   readonly firingId?: string
   readonly firedMessageId?: string
   readonly message?: NewMessage | undefined
+  readonly idSeed?: string | undefined
   readonly deadline?: number | undefined
   readonly isUnique?: boolean | undefined
   readonly series?: TimerSeries | undefined
@@ -40,6 +42,8 @@ export interface TimerTable {
   readonly firings: TransactionalMap<Firing>
   /** By `callId`. */
   readonly calls: TransactionalMap<Answer & { readonly at: number }>
+  /** The message ids that were derived from an `idSeed`, with their due times. */
+  readonly reservedIds: TransactionalMap<{ readonly at: number }>
   /** Sets a timer or, without `next`, cancels it. No other transaction may hold its lock. */
   readonly apply: (
     name: string,
@@ -69,6 +73,7 @@ function withTimes(next: Timer, old: Timer | undefined): Timer {
 export function createTimerTable(state: AxisState, clock: Clock): TimerTable {
   const timers = new TransactionalMap<Timer>()
   const firings = new TransactionalMap<Firing>()
+  const reservedIds = new TransactionalMap<{ readonly at: number }>()
   const isQueued = (id: string): boolean => state.byId.get(id)?.place === 'queue'
   const isPastDeadline = (old: Timer | undefined, next: Timer): boolean =>
     next.deadline !== undefined &&
@@ -124,14 +129,24 @@ export function createTimerTable(state: AxisState, clock: Clock): TimerTable {
       if (owner === name) firings.write(id, { at, isCancelled: true }, transaction)
     return found
   }
+  const withDerivedId = ({ idSeed, ...timer }: Timer, transaction: OpenTransaction): Timer => {
+    if (idSeed === undefined || timer.message === undefined) return timer
+    const id = freeId({ has: (one) => reservedIds.latest(one) !== undefined }, idSeed)
+    reservedIds.write(id, { at: Math.max(timer.at, clock.now()) }, transaction)
+    return { ...timer, message: { ...timer.message, id } }
+  }
   return {
+    reservedIds,
     timers,
     firings,
     calls: new TransactionalMap(),
     isQueued,
-    apply(name, next, transaction) {
-      const joinedId = next && join(name, next, transaction)
+    apply(name, given, transaction) {
+      const joinedId = given && join(name, given, transaction)
       if (joinedId !== undefined) return { found: 'cancelled', messageId: joinedId, isJoined: true }
+      const unusedId = timers.latest(name)?.message?.id ?? ''
+      if (reservedIds.latest(unusedId) !== undefined) reservedIds.write(unusedId, undefined, transaction)
+      const next = given && withDerivedId(given, transaction)
       const found = next === undefined ? remove(name, transaction) : replace(name, next, transaction)
       return { found, messageId: next?.message?.id, isJoined: false }
     },

@@ -14,7 +14,6 @@ import {
   type TimerCall,
   type TimerInbox,
   type TimerKey,
-  type TimerRules,
   type TimerStore,
 } from '@litebus/core/adapter'
 import { andThen, appendTimers, createKeyedQueue, keyIdOf, timerLimits } from '@litebus/core/internal'
@@ -93,7 +92,7 @@ export function createMemoryTimers(
   }
   /** Locks a timer until the transaction ends, and cancels it. Sets `next` in its place, if given. */
   const change = async (
-    call: TimerKey & TimerCall & TimerRules,
+    call: TimerKey & Partial<NewTimer>,
     next: Timer | undefined,
     transaction?: OpenTransaction,
   ): Promise<CancelOutcome> => {
@@ -116,6 +115,7 @@ export function createMemoryTimers(
       const hadTriggers = call.isUnique !== true && triggers.log.drop(name, transaction).length > 0
       const { found, messageId, isJoined } = table.apply(name, next, transaction)
       if (isJoined) call.onJoin?.(String(messageId))
+      else if (call.idSeed !== undefined) call.onDerive?.(String(messageId))
       return { found: hadTriggers ? 'cancelled' : found, messageId }
     })
   }
@@ -177,11 +177,11 @@ export function createMemoryTimers(
     stored().flatMap(([name, { message, series }]) =>
       message !== undefined && series === undefined && ids.has(message.id) ? { ...message, name } : [],
     )
-  const timerOf = ({ key, message, due, maxWaitMs, isUnique, series }: NewTimer): Timer => {
+  const timerOf = ({ key, message, due, maxWaitMs, isUnique, series, idSeed }: NewTimer): Timer => {
     assertStorable([{ ...message, visibility: due }])
     const at = 'at' in due ? due.at.getTime() : clock.now() + due.afterMs
     const deadline = maxWaitMs === undefined ? undefined : clock.now() + maxWaitMs
-    return { at, key, message, deadline, isUnique, series }
+    return { at, key, message, deadline, isUnique, series, idSeed }
   }
   const set = async (call: NewTimer, transaction?: OpenTransaction): ReturnType<TimerStore['set']> =>
     outcomeOf(await change({ ...call.message, ...call }, timerOf(call), transaction))
@@ -251,7 +251,7 @@ export function createMemoryTimers(
     },
     prune() {
       const now = clock.now()
-      for (const records of [calls.committed, triggers.ended])
+      for (const records of [calls.committed, table.reservedIds.committed, triggers.ended])
         for (const [id, { at }] of records) if (at < now - timerLimits.callMs) records.delete(id)
       const expired = new Set(
         [...firings.committed].flatMap(([id, { at }]) => (at < now - timerLimits.firedMs ? id : [])),

@@ -272,29 +272,6 @@ describe.each(storageKinds)('in %s', (kind) => {
     expect(await live(causes.toReversed())).toEqual(await live(causes))
   })
 
-  test('beside an earlier release, a postponed handler never gives two timers the same id', async () => {
-    await using data = await testStorage(kind)
-    const ids: string[] = []
-    const handlers = [
-      defineHandler({
-        contract: moved,
-        async handle(_, { schedule }) {
-          const { id } = await schedule(moved, '', { key: 't', afterMs: 3_600_000 })
-          return ids.push(id) < 2 ? postpone({ afterMs: 1 }) : undefined
-        },
-      }),
-    ]
-    await using bus = createBus({ storage: data.open(), handlers, logger })
-    await bus.storage.instances?.announce(
-      { id: uuidV7(), sources: [], handles: ['moved'], sends: [] },
-      60_000,
-    )
-    await bus.start()
-    await bus.send(moved, '')
-    await until(() => ids.length === 2)
-    expect(ids[0]).not.toBe(ids[1])
-  })
-
   test('a receiver skips a follow-up that returns with another body, and warns', async () => {
     await using data = await testStorage(kind)
     const broker = memoryBroker()
@@ -327,23 +304,34 @@ describe.each(storageKinds)('in %s', (kind) => {
     expect(await billing.storage.inbox.statusCounts()).toMatchObject({ parked: 0 })
   })
 
-  test('a timer runs each time that a postponed handler sets it after it has fired', async () => {
+  /** A handler sets a timer in each of three runs. Returns the ids of its receipts, and of the timers that ran. */
+  const setThrice = async (messageId: string, afterMs: number, pauseMs: number) => {
     await using data = await testStorage(kind)
-    const ids = new Set<string>()
+    const [receipts, ran]: [string[], string[]] = [[], []]
     const handlers = [
-      defineHandler({ contract: paid, handle: (_, { messageId }) => void ids.add(messageId) }),
+      defineHandler({ contract: paid, handle: (_, context) => void ran.push(context.messageId) }),
       defineHandler({
         contract: moved,
         async handle(_, { schedule }) {
-          await schedule(paid, '', { key: 't', afterMs: 1000 })
-          return ids.size < 2 ? postpone({ afterMs: 60_000 }) : undefined
+          const { id } = await schedule(paid, '', { key: 't', afterMs })
+          return receipts.push(id) < 3 ? postpone({ afterMs: pauseMs }) : undefined
         },
       }),
     ]
     await using bus = await createTestBus({ ...data.forTestBus(), handlers })
-    await bus.send(moved, '')
-    await bus.advance(180_000)
-    expect(ids.size).toBe(3)
+    await bus.send(moved, '', { messageId })
+    await bus.advance(3 * pauseMs + afterMs)
+    return { receipts, ran }
+  }
+
+  test('a timer that is set again after it has fired runs under the id of its receipt, also after a restore', async () => {
+    const cause = uuidV7()
+    const { receipts, ran } = await setThrice(cause, 1000, 600_000)
+    expect(new Set(ran).size).toBe(3)
+    expect(ran).toEqual(receipts)
+    expect((await setThrice(cause, 1000, 600_000)).ran).toEqual(ran)
+    // The id does not depend on how often a pending timer was replaced.
+    expect((await setThrice(cause, 3_600_000, 600_000)).ran).toEqual(ran.slice(0, 1))
   })
 })
 

@@ -34,7 +34,6 @@ export function describeInstance<TTransaction>(
     leases: workers.flatMap(({ group, handles }) => handles.map((selector) => ({ ...selector, group }))),
     marksReplays: true,
     addressesReplays: true,
-    replacesTimerIds: true,
     startsTimers: plan.storage.supports.timerStarts,
     mergesTriggers: plan.storage.supports.timerTriggers,
     schedules: [],

@@ -18,7 +18,7 @@ const recentMs = 5000
 const flushMs = 1000
 
 /** The lifecycle of one runtime. */
-export interface Lifecycle extends Pick<ServicePart, 'findPeers' | 'knownPeers'> {
+export interface Lifecycle extends Pick<ServicePart, 'findPeers'> {
   readonly methods: Omit<BusLifecycle, 'runOnce'>
   readonly isStarted: () => boolean
   /** Like `drain`, until a monotonic time. Returns the number of messages left on the broker. */
@@ -202,7 +202,6 @@ export function createLifecycle<TTransaction>(
   return {
     methods,
     drainUntil,
-    knownPeers: () => service?.knownPeers() ?? [],
     findPeers: async () => (await service?.findPeers()) ?? [],
     isStarted: () => state.isStarted === true || state.isRun === true,
     lend: () => loan.start(),

@@ -138,7 +138,6 @@ function startRun<TTransaction>(plan: BusPlan<TTransaction>, deadline: number, r
     { ...plan, options },
     {
       findPeers: () => lifecycle.findPeers(),
-      knownPeers: () => lifecycle.knownPeers(),
       // The groups of the plan outlive a run.
       extraFeatures: [{ workerOptions: (group) => ({ timeoutBudgetKey: group }) }],
     },

@@ -26,8 +26,6 @@ export interface ServicePart {
   hasPeers(): boolean
   /** Registers this instance now, and returns the other ones. */
   readonly findPeers: () => Promise<readonly ServiceInstance[]>
-  /** The last answer of `findPeers`. */
-  readonly knownPeers: () => readonly ServiceInstance[]
 }
 
 interface ServiceParts {
@@ -55,8 +53,8 @@ export function createServicePart<TTransaction>(
   let checking = Promise.resolve(0)
   let running: Promise<void> | undefined
 
-  const findPeers: ServicePart['findPeers'] = async () =>
-    (others = await registry.announce({ ...own, processors: current().processors ?? [] }, ttlMs))
+  const findPeers: ServicePart['findPeers'] = () =>
+    registry.announce({ ...own, processors: current().processors ?? [] }, ttlMs)
   const warnOfIdleGroups = (): void => {
     for (const group of subscriptions.foreignGroups) {
       if (others.some(({ groups }) => groups?.includes(group) === true) || throttle(group) === 0) continue
@@ -81,7 +79,7 @@ export function createServicePart<TTransaction>(
   const check = async (): Promise<number> => {
     try {
       own = current()
-      await findPeers()
+      others = await findPeers()
       warnOfSecondStart(own, others, { stopping: stopping.signal, logger })
       const other = others.find((instance) => isOtherService(own, instance))
       if (other !== undefined && !isShared) {
@@ -141,7 +139,6 @@ export function createServicePart<TTransaction>(
     checked: () => checking,
     hasPeers: () => others.length > 0,
     findPeers,
-    knownPeers: () => others,
   }
 }
 

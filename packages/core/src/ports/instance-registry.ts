@@ -61,8 +61,6 @@ export interface ServiceInstance {
   readonly startsTimers?: boolean
   /** Whether it merges the triggers of unique and debounced timers before they fire. */
   readonly mergesTriggers?: boolean
-  /** Whether it fires a timer under another id if the derived one is taken. @defaultValue false */
-  readonly replacesTimerIds?: boolean
   /** Whether its relay gives replayed messages a new deduplication id. @defaultValue false */
   readonly marksReplays?: boolean
   /** Whether its relay addresses the events of a replay to one receiver. @defaultValue false */

@@ -96,6 +96,14 @@ export interface NewTimer extends TimerCall, TimerRules {
   readonly due: Visibility
   /** For a trigger: if it joins another message, `JobStore.read` reports its id as moved there. */
   readonly isJob?: boolean
+  /**
+   * Lets `set` replace the random id of the message with one that repeats after a restore: the first that is not reserved, of a
+   * series derived from this text. That id stays reserved for 30 days after the due time, unless a call replaces or cancels
+   * the timer before it fires. A store may ignore this.
+   */
+  readonly idSeed?: string | undefined
+  /** Called with the message id that the store has derived from `idSeed`. */
+  readonly onDerive?: (messageId: string) => void
 }
 
 /** The state of a recurring timer. */

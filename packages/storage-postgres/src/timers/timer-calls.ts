@@ -26,7 +26,7 @@ export function callValues(call: TimerKey & TimerCall): unknown[] {
 export function setSql(names: Names): GuardedText {
   return evaluate(`${names.fn('timer_change')}(${callArguments},
     ${dueOf('$7::text', '$8::text')}, $9::text::uuid, $10::text, decode($11::text, 'base64'),
-    clock_timestamp() + ${ms('$12::text')}, $13::text::boolean, $14::text, $15::text::bigint, $16::text::boolean)`)
+    clock_timestamp() + ${ms('$12::text')}, $13::text::boolean, $14::text, $15::text::bigint, $16::text::boolean, $17::text)`)
 }
 
 /** The values of {@link setSql}. */
@@ -44,6 +44,7 @@ export function setValues(timer: NewTimer): unknown[] {
     series?.recurrence,
     series?.tickAt,
     series?.skipsOverlap,
+    timer.idSeed,
   ]
   return [...callValues({ ...message, ...timer }), ...values.map((value) => value?.toString() ?? null)]
 }
@@ -67,10 +68,11 @@ export function triggerValues(timers: readonly NewTimer[]): unknown[] {
   return [JSON.stringify(calls)]
 }
 
-/** Returns the outcome in the answer to a call, and reports a repeat or a join. */
+/** Returns the outcome in the answer to a call, and reports a repeat, a join or a derived id. */
 export function readAnswer(answer: string, timer: NewTimer): TimerReceipt['outcome'] {
-  const [outcome, firstId, joined] = answer.split(' ')
-  if (firstId !== undefined) timer[joined === undefined ? 'onRepeat' : 'onJoin']?.(firstId)
+  const [outcome, id, how] = answer.split(' ')
+  const report = how === undefined ? timer.onRepeat : how === 'joined' ? timer.onJoin : timer.onDerive
+  if (id !== undefined) report?.(id)
   return outcome as TimerReceipt['outcome']
 }
 

@@ -207,10 +207,10 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
     },
   ],
   timer_call: [
-    "The outcomes of handlers' timer calls, so that a retry does not repeat them. Other rows record that the job of an id has joined another, or was cancelled before it fired",
+    "The outcomes of handlers' timer calls, so that a retry does not repeat them. Other rows reserve the derived id of a timer, or record that the job of an id has joined another, or was cancelled before it fired",
     {
       id: 'Derived from the handled message and the timer',
-      called_at: 'Time of the first call',
+      called_at: 'Time of the first call; for a reserved id, the due time',
       message_id: 'The message that it scheduled',
       outcome: 'What it returned',
     },

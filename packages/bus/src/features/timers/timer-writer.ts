@@ -14,12 +14,11 @@ import {
   timerOrderingKey,
   type NewMessage,
   type NewTimer,
-  type ServiceInstance,
   type TimerCall,
   type TimerKey,
   type TimerRules,
 } from '@litebus/core/adapter'
-import { andThen, isJob, nextTimerCall } from '@litebus/core/internal'
+import { andThen, isJob, nextTimerCall, timerLimits } from '@litebus/core/internal'
 import { pick } from '../../bus-options.ts'
 import type { BusPlan } from '../../plan.ts'
 import { unsupported, type CompleteTimers } from '../../storage.ts'
@@ -53,10 +52,11 @@ interface Encoded {
 }
 
 /** Creates the timer writer of a bus. */
-export function createTimerWriter<TTransaction>(
-  { options, storage, local }: BusPlan<TTransaction>,
-  knownPeers: () => readonly ServiceInstance[],
-): TimerWriter<TTransaction> {
+export function createTimerWriter<TTransaction>({
+  options,
+  storage,
+  local,
+}: BusPlan<TTransaction>): TimerWriter<TTransaction> {
   const writer = createMessageWriter('inbox', {
     ...pick(options, 'strictPayloads', 'maxMessageBytes', 'encryption', 'logger', 'telemetry'),
     store: storage.inbox,
@@ -118,23 +118,26 @@ export function createTimerWriter<TTransaction>(
       transaction,
     )
     const isOnce = from !== undefined && commitsOnce(from, transaction)
-    // Each run of a postponed handler triggers anew, and the receipt must not name the job of an earlier run.
+    // No store reserves the id of a trigger, so it is derived only if the call cannot recur.
     const derivedId =
-      from !== undefined && (isOnce || (!isTrigger(rules) && knownPeers().every(toleratesTakenIds)))
+      from !== undefined &&
+      messageId === undefined &&
+      rules?.series === undefined &&
+      (isOnce || (!isTrigger(rules) && !mayOutliveReservations(from, options.clock.now())))
         ? idOfTimer(from, { key, contractName: contract.name, tenantId }, transaction)
         : undefined
+    const [id, idSeed] = isTrigger(rules) ? [derivedId] : [undefined, derivedId]
     const identified = (row: NewMessage): NewMessage => {
       if (messageId !== undefined) return asUnique(row)
-      if (derivedId === undefined) return withId(row, uuidV7())
-      const derived = { ...withId(row, derivedId), idIsReplaceable: true }
-      return isOnce ? derived : asUnique(derived)
+      const own = withId(row, id ?? uuidV7())
+      return idSeed === undefined || isOnce ? own : asUnique(own)
     }
-    let earlier: Pick<TimerReceipt, 'id' | 'isRepeat'> | undefined
-    const onRepeat = (id: string): void => {
-      earlier = { id, isRepeat: true }
+    let answer: Pick<TimerReceipt, 'id' | 'isRepeat'> | undefined
+    const onRepeat = (firstId: string): void => {
+      answer = { id: firstId, isRepeat: true }
     }
-    const onJoin = (id: string): void => {
-      earlier = { id }
+    const onOtherId = (otherId: string): void => {
+      answer = { id: otherId }
     }
     const timer = andThen(prepared, ({ visibility: due = { afterMs: 0 }, ...row }): NewTimer => {
       const stored = storage.supports.timerCalls ? identified(row) : row
@@ -146,14 +149,16 @@ export function createTimerWriter<TTransaction>(
         ...call,
         ...rules,
         onRepeat,
-        onJoin,
+        onJoin: onOtherId,
+        idSeed,
+        onDerive: onOtherId,
       }
     })
     // It is never awaited if another timer of its batch is refused.
     if (timer instanceof Promise) timer.catch(() => undefined)
     return {
       timer,
-      receiptOf: async (outcome = 'scheduled') => ({ id: (await timer).message.id, outcome, ...earlier }),
+      receiptOf: async (outcome = 'scheduled') => ({ id: (await timer).message.id, outcome, ...answer }),
     }
   }
   return {
@@ -193,9 +198,10 @@ function isTrigger(rules: TimerRules | undefined): boolean {
   return rules?.isUnique === true || rules?.maxWaitMs !== undefined
 }
 
-/** A worker of an earlier release makes a dead letter of a timer whose id is taken. */
-function toleratesTakenIds({ groups, replacesTimerIds = false }: ServiceInstance): boolean {
-  return replacesTimerIds || groups?.length === 0
+/** Whether a message is so old that the store may soon forget the ids of its first timers. */
+function mayOutliveReservations(from: object, now: number): boolean {
+  const { createdAt } = from as HandlerContext
+  return createdAt !== undefined && now - createdAt.getTime() > timerLimits.callMs / 2
 }
 
 /** Whether a call is in the transaction that completes the handled message. */

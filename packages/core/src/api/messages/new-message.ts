@@ -70,8 +70,6 @@ export interface NewMessage extends MessageMetadata {
    * @defaultValue false
    */
   readonly idNamesSend?: boolean
-  /** For a timer: if its id is taken when it fires, it gets another. @defaultValue it becomes a dead letter */
-  readonly idIsReplaceable?: boolean
   /** Stable contract name. */
   readonly contractName: string
   /** Positive contract version. */

@@ -15,7 +15,7 @@ interface FiringInbox extends Pick<FireOptions, 'onDeadLetter'> {
 const text =
   'expected a timer with an id and an idempotency key of its own, found those of another message; a redrive runs it under a new id'
 
-/** Appends the messages of due timers in order. One that conflicts with another message becomes a dead letter, unless its id is replaceable. */
+/** Appends the messages of due timers in order. One that conflicts with another message becomes a dead letter. */
 export async function appendTimers(messages: readonly NewMessage[], inbox: FiringInbox): Promise<void> {
   const [first] = messages
   if (first === undefined) return
@@ -31,7 +31,6 @@ export async function appendTimers(messages: readonly NewMessage[], inbox: Firin
     delete letter.idempotency
     const rows = inbox.rowsOf(letter)
     await inbox.append(rows)
-    if (first.idIsReplaceable === true) return
     await inbox.park(
       rows.map(({ id }) => id),
       { category: 'CONFIGURATION', code: error.code, text },

@@ -50,7 +50,7 @@ export function idOfSend({
   return derive([...parts, 'body', digest, occurrence, ...place])
 }
 
-/** The id of the message of a timer that a handler sets. It depends on neither payload nor due time. */
+/** Identifies a timer that a handler sets. It depends on neither payload nor due time. */
 export function idOfTimer(
   from: HandlerIdentity,
   { contractName, tenantId = '', key }: TimerKey,

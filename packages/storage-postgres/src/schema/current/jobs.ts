@@ -3,7 +3,7 @@ import { literal, type Names } from '../names.ts'
 import { leasingSettings } from './function-parts.ts'
 import { membersOf } from './json-members.ts'
 import { groupOf } from './message-columns.ts'
-import { reportId } from './report-id.ts'
+import { freeId } from './free-id.ts'
 
 /**
  * Appends one message per handler of `failureOf`; while a handler moves, for its newer group. A trigger, so that this
@@ -28,7 +28,7 @@ begin
     where m.seq = new.seq
   loop
     v_id := coalesce(btrim(r.members ->> 'originalId', '"'), r.id::text);
-    perform ${inbox.fn('append_one')}(${reportId(inbox, `'failure ' || v_id || ' ' || r.lineage`)},
+    perform ${inbox.fn('append_one')}(${freeId(inbox.message, `'failure ' || v_id || ' ' || r.lineage`)},
       r.contract_version, r.contract_name,
       convert_to(jsonb_strip_nulls(jsonb_build_object(
         'messageId', v_id, 'orderingKey', r.ordering_key, 'group', coalesce(nullif(r.failed_in, ''), '${defaultGroup}'), 'attempts', new.attempts,

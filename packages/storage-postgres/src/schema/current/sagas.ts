@@ -5,7 +5,7 @@ import { literal, type Names } from '../names.ts'
 import { leasingSettings } from './function-parts.ts'
 import { membersOf } from './json-members.ts'
 import { lineOrder, lineSettings } from './line.ts'
-import { reportId } from './report-id.ts'
+import { freeId } from './free-id.ts'
 
 /** Plans are cached, and may have been made while the tables were empty. */
 const settings = 'language plpgsql volatile set enable_seqscan = off'
@@ -191,7 +191,7 @@ begin
   else
     v_outcome := jsonb_build_object('result', new.result);
   end if;
-  perform ${inbox.fn('append_one_full')}(${reportId(inbox, `'job ' || m.sent_id::text`)},
+  perform ${inbox.fn('append_one_full')}(${freeId(inbox.message, `'job ' || m.sent_id::text`)},
     j.contract_version, ${literal(sagaPrefix)} || m.saga || ':' || j.contract_name,
     convert_to(jsonb_strip_nulls(jsonb_build_object('instanceId', m.instance_id, 'messageId', m.sent_id, 'orderingKey', j.ordering_key) || v_outcome)::text
       || chr(10), 'UTF8') || coalesce(j.body, ''),

@@ -1,5 +1,6 @@
 import { uniqueSendPrefix } from '@litebus/core/adapter'
 import { literal, type Names } from '../names.ts'
+import { freeId } from './free-id.ts'
 import { isolationGuard } from './function-parts.ts'
 import {
   allWorkers,
@@ -42,22 +43,30 @@ end $litebus$`
 
 /**
  * Sets a timer or, without a message, cancels it. Returns the outcome; for a repeated set, also the first message id; for a
- * set that has joined a unique timer, also its message id and `joined`. A merge of triggers passes `p_triggered_at`.
+ * set that has joined a unique timer, also its message id and `joined`; with `p_id_seed`, the id that has replaced `p_id`
+ * and `derived`. A merge of triggers passes `p_triggered_at`.
  */
 function changeFunction(names: Names): string {
   const { timer, timerFiring, timerCall } = names
   const owner = ownerOf('p_key', 'p_contract', 'p_tenant')
+  // The id to replace is random, so nothing else in the message matches it.
+  const deriveId = `if p_id_seed is not null then
+        p_id := ${freeId(timerCall, 'p_id_seed')};
+        p_message := replace(v_given_message, v_given_id::text, p_id::text);
+      end if;`
   // The times differ if a package of version 3 has fired the timer again, since it leaves firing_id unchanged.
   const isFiring = `f.id = v_old.firing_id and (f.fired_at = v_old.fired_at) is true and ${allWorkers(names, 'startsTimers')}`
   return `create or replace function ${names.fn('timer_change')}(
   p_key text, p_contract text, p_tenant text, p_call uuid, p_is_serialized boolean, p_undoes uuid[],
   p_due timestamptz default null, p_id uuid default null, p_message text default null, p_body bytea default null,
   p_deadline timestamptz default null, p_is_unique boolean default false, p_recurrence text default null, p_tick_ms bigint default null,
-  p_skips_overlap boolean default null, p_triggered_at timestamptz default null
+  p_skips_overlap boolean default null, p_id_seed text default null, p_triggered_at timestamptz default null
 ) returns text
 ${settings}
 as $litebus$
 declare
+  v_given_id constant uuid := p_id;
+  v_given_message constant text := p_message;
   v_old record;
   v_exists boolean;
   v_is_waiting boolean;
@@ -89,6 +98,7 @@ begin
     if p_message is null then
       exit when not exists (select from ${timer} t where ${isTimer});
     else
+      ${deriveId}
       insert into ${timer} (key, contract_name, tenant, due_at, set_at, message, body, message_id, fired_at, deadline_at, is_unique, recurrence, tick_ms, skips_overlap)
       values (p_key, p_contract, p_tenant, least(p_due, p_deadline), coalesce(p_triggered_at, clock_timestamp()), p_message, p_body, p_id,
         v_fired_at, p_deadline, p_is_unique, p_recurrence, p_tick_ms, p_skips_overlap) on conflict do nothing;
@@ -119,6 +129,9 @@ begin
     p_tick_ms := v_old.tick_ms;
   end if;
   v_is_waiting := v_is_waiting or v_had_triggers;
+  if v_exists and v_old.fired_at is null and v_joins is not true then
+    delete from ${timerCall} c where c.id = v_old.message_id and c.outcome = 'reserved';
+  end if;
   if v_joins then
     update ${timer} t set due_at = least(p_due, coalesce(p_deadline, t.due_at)), deadline_at = p_deadline where ${isTimer} and v_is_waiting;
     p_id := v_old.message_id;
@@ -137,15 +150,20 @@ begin
     end if;
   else
     if v_exists then
+      ${deriveId}
       update ${timer} t set due_at = least(p_due, p_deadline), set_at = coalesce(p_triggered_at, clock_timestamp()), fired_at = v_fired_at, firing_id = null,
         deadline_at = p_deadline, is_unique = p_is_unique, recurrence = p_recurrence, tick_ms = p_tick_ms, skips_overlap = p_skips_overlap,
         message = p_message, body = p_body, message_id = p_id where ${isTimer};
+    end if;
+    if p_id_seed is not null then
+      insert into ${timerCall} (id, called_at, outcome) values (p_id, greatest(p_due, clock_timestamp()), 'reserved') on conflict do nothing;
     end if;
     v_outcome := case when v_is_waiting then 'rescheduled' else 'scheduled' end;
   end if;
   if p_undoes <> '{}' then delete from ${timerCall} c where c.id = any (p_undoes); end if;
   if p_call is not null then update ${timerCall} c set outcome = v_outcome, message_id = p_id where c.id = p_call; end if;
-  return case when v_joins then concat_ws(' ', v_outcome, p_id, 'joined') else v_outcome end;
+  return case when v_joins then concat_ws(' ', v_outcome, p_id, 'joined')
+    when p_id_seed is not null then concat_ws(' ', v_outcome, p_id, 'derived') else v_outcome end;
 end $litebus$`
 }
 
