@@ -6,6 +6,7 @@ import type { Gate } from './gate.ts'
 import { groupsOf, handlerOf } from './handlers.ts'
 import { contractOf, isEvent } from './contracts.ts'
 import type { Operation, Script, Send } from './history.ts'
+import { visitPartsOf } from './incidents/visits.ts'
 import { hasJobs, reactionsOf } from './jobs.ts'
 import type { Call, Journal, Scope, Subscriber } from './journal.ts'
 import { loanPartsOf } from './loans/saga.ts'
@@ -91,6 +92,7 @@ export class Instance {
     const { sagas, handlers: sagaJobs } = sagaPartsOf(release, environment)
     const loans = loanPartsOf(release, environment)
     const errands = errandPartsOf(release, environment)
+    const visits = visitPartsOf(release, environment)
     this.bus = createBus({
       sagas: [...sagas, ...loans.sagas],
       service,
@@ -98,14 +100,15 @@ export class Instance {
         recordLeases(world.open(service, this.process), environment.journal, world.clock),
       ),
       ...(transport && { transport }),
-      publishes: [contractOf('placed', service), contractOf('paid', service)],
-      sends: [contractOf('command', this.#next)],
+      publishes: [contractOf('placed', service), contractOf('paid', service), ...visits.publishes],
+      sends: [contractOf('command', this.#next), ...visits.sends],
       handlers: [
         ...release.handlers.map(({ subscriber, group }) => handlerOf(this, environment, subscriber, group)),
         ...reactionsOf(release, environment),
         ...sagaJobs,
         ...loans.handlers,
         ...errands.handlers,
+        ...visits.handlers,
       ],
       groups: { ...groupsOf(release), ...loans.groups, ...errands.groups },
       schedules: cronSeconds ? [schedule] : [],

@@ -6,6 +6,7 @@ import { recordPublishes } from './brokers.ts'
 import { createClients } from './clients.ts'
 import { contractOf } from './contracts.ts'
 import { canRun, type Command, type History } from './history.ts'
+import { runIncident } from './incidents/commands.ts'
 import { useJob } from './jobs.ts'
 import { endLoanJob, loseKey, useLoan } from './loans/commands.ts'
 import { removeAgain } from './releases.ts'
@@ -157,6 +158,7 @@ export function createCommands(history: History, system: System) {
     else if ('endLoanJob' in command) await request(endLoanJob(instance, service, command.endLoanJob, system))
     else if ('formerRelease' in command) await start({ ...instance.release, loans: 'former' })
     else if ('keyOutageMs' in command) await loseKey(service.name, command.keyOutageMs, label, system)
+    else if ('incident' in command) await runIncident(command.incident, label, system)
     else if ('errand' in command) await request(sendErrands(instance, command.errand))
     else if ('shortLived' in command)
       await whileShortLived(service, system, () => executeAll(command.shortLived, label))

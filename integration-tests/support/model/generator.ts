@@ -201,7 +201,7 @@ const command = (mix: Mix) =>
     [3 * mix.releases, record({ on: index, rollout: fc.constantFrom('finish', 'rollBack') })],
   )
 
-const service = record<ServiceSpec>({
+const service = record<Omit<ServiceSpec, 'visits'>>({
   instances: fc.integer({ min: 1, max: 2 }),
   handlers: list(handler('placed', 'paid', 'job', 'command', 'timer'), 6),
   cronSeconds: maybe(cronSeconds, 3),

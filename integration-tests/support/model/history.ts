@@ -145,6 +145,8 @@ export type Command = { readonly on: number } & (
   /** That saga gets deliveries whose encryption key cannot be fetched for this long. */
   | { readonly keyOutageMs: number }
   | { readonly errand: Errand }
+  /** Something goes wrong in two services with `visits`, and an operator follows the runbook. It must precede other work. */
+  | { readonly incident: Incident }
   /** Stops all instances. During these commands, the service is a serverless function. */
   | { readonly shortLived: readonly Command[] }
   /** In `shortLived`: one invocation. */
@@ -199,6 +201,8 @@ export const errands = ['quick', 'lenient', 'strict', 'endless', 'patient'] as c
  */
 export type Errand = (typeof errands)[number]
 
+export type Incident = 'replay' | 'erasure' | 'lostKey' | 'restore'
+
 export interface ServiceSpec {
   readonly instances: number
   readonly handlers: readonly HandlerSpec[]
@@ -210,6 +214,8 @@ export interface ServiceSpec {
   /** The contract `job` has a result, and a reaction to its failure. */
   readonly jobs?: true
   readonly errands?: true
+  /** It has the handlers for incidents; with `archived`, also a second group for their event. */
+  readonly visits?: 'handled' | 'archived'
   readonly saga?: true
   /** It has the saga `loan`, with or without `restart`. A `former` release has only the handlers of what that sends. */
   readonly loans?: 'restart' | 'once' | 'former'

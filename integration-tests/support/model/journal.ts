@@ -1,5 +1,6 @@
 /* What the application saw during a history. The model judges nothing else. */
 import type { HandlerSpec, ServiceSpec } from './history.ts'
+import { IncidentJournal } from './incidents/journal.ts'
 import { LoanJournal } from './loans/journal.ts'
 import { WorkerJournal } from './workers/journal.ts'
 
@@ -129,6 +130,7 @@ export class Journal {
   readonly sagaRuns: SagaRun[] = []
   readonly sagaStates = new Map<string, readonly number[]>()
   readonly loans = new LoanJournal()
+  readonly incidents = new IncidentJournal()
   readonly workers = new WorkerJournal()
   readonly warnings: { text: string; fields: Readonly<Record<string, unknown>>; step: number }[] = []
   /** Runs of the reaction to a failed job. Each writes its step as an application row. */

@@ -10,6 +10,7 @@ import {
   wakeUps,
 } from './contention-rules.ts'
 import { factsOf, isBefore, overlap, toleranceMs, visibleAt, type Facts } from './facts.ts'
+import { incidentRules } from './incidents/rules.ts'
 import { cancellations, reactions, results } from './job-rules.ts'
 import {
   maxAttempts,
@@ -55,6 +56,7 @@ const rules = {
   sagas,
   ...loanRules,
   ...workerRules,
+  ...incidentRules,
   isolation,
   renewals,
   urgency,

@@ -6,6 +6,7 @@ import { setImmediate, setTimeout } from 'node:timers/promises'
 import { noTelemetry, silentLogger, type Clock } from '@litebus/core'
 import { postgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
 import pg from 'pg'
+import { backUp } from './postgres-backup.ts'
 import { createTimerQueue } from './timer-queue.ts'
 import { Wire } from './wire.ts'
 import type { World } from './worlds.ts'
@@ -129,6 +130,7 @@ export async function postgresWorld(url: string): Promise<World> {
       countLocks: async (transaction) =>
         (await query(transaction, 'select from pg_locks where pid = pg_backend_pid() and not fastpath')).rows
           .length,
+      backUp: (schema) => backUp(client, schema),
       countRepairs: () => repairs,
       countReads: async () => (await totalReads()) - earlierReads,
     },

@@ -11,7 +11,7 @@ import { memoryWorld } from './worlds.ts'
 /** For one history on a loaded machine. */
 export const timeoutMs = 300_000
 
-const needDatabase: readonly RuleName[] = ['lockTable', 'rereads', 'wakeUps']
+const needDatabase: readonly RuleName[] = ['lockTable', 'rereads', 'wakeUps', 'restores']
 const needExactTime: readonly RuleName[] = ['maxWait', 'ticks', 'pauses', 'reasons']
 
 interface Store {
@@ -54,7 +54,8 @@ export function describeStores(
 }
 
 export function describeScenarios(scenarios: readonly Scenario[]): void {
-  describeStores(['a'], ({ name, rules, run }) => {
+  const hasTwo = scenarios.some(({ history }) => history.services.length > 1)
+  describeStores(hasTwo ? ['a', 'b'] : ['a'], ({ name, rules, run }) => {
     const hasVariants = name === 'memory' || process.env['LITEBUS_LONG'] === '1'
     const selected = scenarios.filter(({ isVariant }) => hasVariants || !isVariant)
     it.each(selected.map((one) => [one.name, one] as const))(

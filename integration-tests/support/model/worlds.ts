@@ -19,6 +19,8 @@ export interface World extends AsyncDisposable {
   readonly sql?: {
     lockRow(transaction: unknown, row: number): Promise<unknown>
     rollBack(transaction: unknown): Promise<unknown>
+    /** Nothing of the service may run during the restore. */
+    backUp(service: string): Promise<{ restore(): Promise<void> }>
     countLocks(transaction: unknown): Promise<number>
     /** The lost wake-ups that the repair pass has found. */
     countRepairs(): number

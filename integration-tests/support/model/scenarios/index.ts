@@ -3,9 +3,20 @@ import { backlogs } from './backlogs.ts'
 import { contention } from './contention.ts'
 import { failures } from './failures.ts'
 import { features } from './features.ts'
+import { incidents } from './incidents.ts'
 import { loans } from './loans.ts'
 import { sagas } from './sagas.ts'
 import { triggers } from './triggers.ts'
 import { workers } from './workers.ts'
 
-export const scenarios = { contention, failures, backlogs, features, sagas, loans, triggers, workers }
+export const scenarios = {
+  contention,
+  failures,
+  backlogs,
+  features,
+  sagas,
+  loans,
+  triggers,
+  workers,
+  incidents,
+}
