@@ -102,6 +102,7 @@ export class Instance {
       ...(transport && { transport }),
       publishes: [contractOf('placed', service), contractOf('paid', service), ...visits.publishes],
       sends: [contractOf('command', this.#next), ...visits.sends],
+      ...(release.fromSql && { fromSql: [contractOf('job', service)] }),
       handlers: [
         ...release.handlers.map(({ subscriber, group }) => handlerOf(this, environment, subscriber, group)),
         ...reactionsOf(release, environment),
@@ -200,6 +201,13 @@ export class Instance {
     const contract = contractOf(name, this.#next)
     if (batchOf === undefined) {
       const { message, options } = this.#entry(operation, place)
+      const { sql } = this.#environment.world
+      if (operation.fromSql && sql) {
+        const values = [name, JSON.stringify(message), options.headers, key]
+        return this.#call(what, place, () =>
+          sql.enqueue(place.transaction, service, values).then(() => 'sent'),
+        )
+      }
       const write = sender[isEvent(name) ? 'publish' : 'send']
       return this.#call(what, place, async () => {
         const { id, outcome } = await write(contract, message, options)

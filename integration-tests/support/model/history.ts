@@ -27,6 +27,8 @@ export interface Send extends Script {
   readonly once?: 'idempotency' | 'messageId'
   /** Sends this many messages as one batch. Only the first follows the script. */
   readonly batchOf?: number
+  /** In a transaction on PostgreSQL, it calls `enqueue`. Its service needs `fromSql`. */
+  readonly fromSql?: true
 }
 
 /** `uniqueSend` and `uniqueBatch` are sent with `uniqueKey`. */
@@ -214,6 +216,7 @@ export interface ServiceSpec {
   /** The contract `job` has a result, and a reaction to its failure. */
   readonly jobs?: true
   readonly errands?: true
+  readonly fromSql?: true
   /** It has the handlers for incidents; with `archived`, also a second group for their event. */
   readonly visits?: 'handled' | 'archived'
   readonly saga?: true

@@ -127,6 +127,10 @@ export async function postgresWorld(url: string): Promise<World> {
           row,
         ]),
       rollBack: (transaction) => query(transaction, 'rollback'),
+      enqueue: (transaction, schema, values) =>
+        query(transaction, `select ${schema}.enqueue($1, $2, headers => $3, ordering_key => $4)`, [
+          ...values,
+        ]),
       countLocks: async (transaction) =>
         (await query(transaction, 'select from pg_locks where pid = pg_backend_pid() and not fastpath')).rows
           .length,

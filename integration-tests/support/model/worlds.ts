@@ -21,6 +21,7 @@ export interface World extends AsyncDisposable {
     rollBack(transaction: unknown): Promise<unknown>
     /** Nothing of the service may run during the restore. */
     backUp(service: string): Promise<{ restore(): Promise<void> }>
+    enqueue(transaction: unknown, service: string, values: readonly unknown[]): Promise<unknown>
     countLocks(transaction: unknown): Promise<number>
     /** The lost wake-ups that the repair pass has found. */
     countRepairs(): number

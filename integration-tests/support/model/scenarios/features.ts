@@ -1,10 +1,37 @@
-import { job, keyed, mail, on, redrive, request, scenario, trigger, wait } from './scenario.ts'
+import {
+  job,
+  keyed,
+  mail,
+  on,
+  redrive,
+  request,
+  scenario,
+  times,
+  transaction,
+  trigger,
+  wait,
+} from './scenario.ts'
 
 const once = { ...keyed, once: 'idempotency' } as const
 const audit = { group: 'audit', kind: 'transactional' } as const
 const debounce = { schedule: 'debounce', afterMs: 8000 }
 
+const fromSql = transaction(...times(4, { ...job, key: 'sql', fromSql: true } as const))
+
 export const features = [
+  scenario(
+    'messages from SQL take effect once and in order through a rollback, a crash and a deployment',
+    ['effects', 'order'],
+    { ...mail('transactional'), instances: 2, fromSql: true },
+    [
+      { on: 1, crashAfterCalls: 5 },
+      request(fromSql, { ...fromSql, throws: true }, fromSql),
+      { on, deploy: { add: { contract: 'job', ...audit } } },
+      { ...request(fromSql), copies: 3 },
+      { on, rollout: 'finish' },
+      request(fromSql),
+    ],
+  ),
   ...[0, 1].map((index) =>
     scenario(
       `an erased request has no effect when it is repeated or redriven (${String(index)})`,
