@@ -38,8 +38,9 @@ if (checkout === '' || !existsSync(mains[1]))
 const { broker } =
   (await loadBenchmark(name)) ??
   refuse(`expected the name of a benchmark, found ${JSON.stringify(name)}: \`pnpm bench\` lists them`)
-if (name === 'peers' || name === 'live')
-  refuse(`expected a benchmark of the product alone, found ${name}, which compares libraries`)
+if (name === 'live') refuse('expected a benchmark of throughput, found live: run it in each checkout')
+// Its other cases run the product as `store` does.
+if (name === 'peers') values.case = 'one-insert'
 const selection = (['case', 'keys', 'messages'] as const).flatMap((option) =>
   values[option] === undefined ? [] : [`--${option}`, values[option]],
 )

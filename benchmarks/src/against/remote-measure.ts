@@ -29,13 +29,13 @@ registerHooks({
   },
 })
 
-/** Runs the product of a comparison, which is its second side. */
+/** Runs the product of a comparison, which is its second side, or among libraries each side with its name. */
 export async function measure(
   sides: readonly Side[],
   { seconds = 'clock' }: Pick<BenchmarkContext, 'seconds'>,
 ): Promise<Measured[]> {
-  const [, product] = sides
-  if (product !== undefined) {
+  const named = sides.filter(({ name }) => name.startsWith('LiteBus'))
+  for (const product of named.length > 0 ? named : sides.slice(1, 2)) {
     let request = await answer({ name: product.name })
     while (request !== 'next') request = await answer(await step(product, request, seconds))
   }
