@@ -13,7 +13,7 @@ describe('options of the Kafka transport', () => {
     const make = () =>
       kafkaTransport({
         brokers: 'kafka://user:secret@host',
-        client: {} as never,
+        client: new kafkajs.Kafka({ brokers: [] }),
         groupId: ' ',
         clientOptions: { sasl: { password: 'secret' } },
         publishTimeoutMs: Number.NaN,

@@ -8,7 +8,8 @@ export interface KafkaJsClient {
   /** Makes a producer. */
   producer(config: Record<string, unknown>): KafkaJsProducer
   /** Makes a consumer. */
-  consumer(config: Record<string, unknown>): KafkaJsConsumer
+  // eslint-disable-next-line @typescript-eslint/no-explicit-any -- with `unknown`, the interface of KafkaJS does not fit
+  consumer(config: Record<string, any>): KafkaJsConsumer
   /** Creates an admin client. */
   admin(config: Record<string, unknown>): KafkaJsAdmin
 }
@@ -115,7 +116,8 @@ export interface KafkaJsConsumer {
   /** Names of the events. */
   readonly events: Readonly<Record<string, string>>
   /** Listens. */
-  on(event: never, listener: (event: { readonly payload: never }) => void): unknown
+  // eslint-disable-next-line @typescript-eslint/no-explicit-any -- KafkaJS has an overload for each event
+  on(event: never, listener: (event: any) => void): unknown
   /** Connects. */
   connect(): Promise<void>
   /** Leaves the group and disconnects. */
@@ -127,7 +129,8 @@ export interface KafkaJsConsumer {
     autoCommit?: boolean
     eachBatchAutoResolve?: boolean
     partitionsConsumedConcurrently?: number
-    eachBatch?: (payload: never) => Promise<void>
+    // eslint-disable-next-line @typescript-eslint/no-explicit-any -- the payload has fields that KafkaJS does not declare
+    eachBatch?: (payload: any) => Promise<void>
   }): Promise<void>
   /** Commits. */
   commitOffsets(

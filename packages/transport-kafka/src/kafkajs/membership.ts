@@ -57,7 +57,7 @@ export async function joinGroup(
   const listen = (name: string, listener: (payload: never) => void): void => {
     const event = consumer.events[name]
     if (event === undefined) return
-    consumer.on(event as never, ({ payload }) => {
+    consumer.on(event as never, ({ payload }: { readonly payload: never }) => {
       if (!left) listener(payload)
     })
   }

@@ -63,8 +63,7 @@ export function createClients(options: ResolvedKafkaOptions, { Kafka, logLevel }
   const openOwn = ({ requestTimeoutMs, onLost = () => undefined }: ClientUse): ClientInUse => {
     const sockets = watchSockets(make, { onLost, onSilent: silenceLogger(options.logger) })
     const settings = clientSettings(options, { socketFactory: sockets.factory, requestTimeoutMs })
-    const own = new Kafka({ logLevel: logLevel.NOTHING, ...settings } as KafkaConfig)
-    const raw = own as unknown as KafkaJsClient
+    const raw = new Kafka({ logLevel: logLevel.NOTHING, ...settings } as KafkaConfig)
     stopIdleTimers(raw)
     const used: ClientInUse = {
       client: reportingSilence(raw, dropSilent),
