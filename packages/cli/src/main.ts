@@ -7,13 +7,6 @@ import { createInterface } from 'node:readline/promises'
 // Hides the command line before anything else loads: it may contain a password, and other users can see it.
 process.title = 'litebus'
 
-// KafkaJS sets negative timeouts. Suppress Node's warning, since users cannot act on it.
-const warn = process.listeners('warning')
-process.removeAllListeners('warning')
-process.on('warning', (warning) => {
-  if (warning.name !== 'TimeoutNegativeWarning') for (const listener of warn) listener(warning)
-})
-
 // A reader such as `head` may close the pipe early, which must not interrupt a redrive.
 for (const stream of [process.stdout, process.stderr]) {
   stream.on('error', (error: NodeJS.ErrnoException) => {
