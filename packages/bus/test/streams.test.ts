@@ -327,6 +327,26 @@ describe('the cost of the checks', () => {
     expect(new Set(await callsIn(31_000)).size).toBe(1)
   })
 
+  test.each(['system', 'address'])('is not shared between brokers that differ in their %s', async (part) => {
+    await using world = arrange()
+    const storage = memoryStorage({ clock: world.clock })
+    const checked = new Set<string>()
+    for (const broker of ['old', 'new']) {
+      const transport = world.altered((topology) => ({
+        verify: () => (checked.add(broker), topology.verify()),
+        ...(part === 'address' && { address: () => broker }),
+      }))
+      await world.publisher({
+        storage: storage.another(),
+        transport: { ...transport, ...(part === 'system' && { system: broker }) },
+      })
+      await world.clock.advance(21_000)
+    }
+    checked.clear()
+    await world.clock.advance(45_000)
+    expect(checked).toEqual(new Set(['old', 'new']))
+  })
+
   test('is shared, but every instance reports a missing object and its return', async () => {
     await using world = arrange()
     let isMissing = false

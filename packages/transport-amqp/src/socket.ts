@@ -44,6 +44,12 @@ export function virtualHostOf({ url, connection, connect }: ResolvedAmqpOptions)
   return typeof named === 'string' && named !== '' ? named : '/'
 }
 
+/** Host, port and virtual host, as far as the options name them. */
+export function addressOf(options: ResolvedAmqpOptions): string {
+  const { hostname, port } = options.url === undefined ? (options.connection ?? {}) : new URL(options.url)
+  return JSON.stringify([hostname, port, virtualHostOf(options)])
+}
+
 function safeDecode(text: string): string {
   try {
     return decodeURIComponent(text)

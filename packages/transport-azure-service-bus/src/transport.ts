@@ -84,7 +84,10 @@ export function azureServiceBusTransport(given: AzureServiceBusTransportOptions)
         ...(subscription === undefined ? {} : { 'messaging.destination.subscription.name': subscription }),
       }
     },
-    topologyOf: (service) => serviceBusServiceTopology(service, options, declare),
+    topologyOf: (service) => ({
+      ...serviceBusServiceTopology(service, options, declare),
+      address: () => consuming.current().client.fullyQualifiedNamespace,
+    }),
     publisher: createServiceBusPublisher(options, publishing),
     consumer,
     browser: {

@@ -107,6 +107,7 @@ export function kafkaServiceTopology(
   return {
     ...paths,
     eventSources: subscriptions.map(({ stream }) => stream),
+    address: () => options.brokers.toSorted().join(),
     resources: [
       ...topics.map((name) => ({
         kind: 'topic',

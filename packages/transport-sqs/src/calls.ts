@@ -46,6 +46,8 @@ export interface HeldEntry {
 /** The transport's SQS requests. Each has a timeout, enforced even if the SDK client hangs. */
 export interface SqsCalls {
   readonly sns: SnsCalls
+  /** The region, and the endpoint if one is configured. */
+  address(): Promise<string>
   urlOf(name: string): Promise<string>
   createQueue(name: string, attributes: Readonly<Record<string, string>>): Promise<unknown>
   attributesOf(url: string, names?: QueueAttributeName[]): Promise<Readonly<Record<string, string>>>
@@ -75,6 +77,10 @@ export function createSqsCalls(options: ResolvedSqsOptions): SqsCalls {
 
   return {
     sns,
+    async address() {
+      const endpoint = await sender.config.endpoint?.()
+      return JSON.stringify([await sender.config.region(), endpoint?.hostname, endpoint?.port])
+    },
     createQueue: (QueueName, Attributes) =>
       ask((abortSignal) => sender.send(new CreateQueueCommand({ QueueName, Attributes }), { abortSignal })),
     async urlOf(name) {

@@ -52,6 +52,11 @@ export interface ServiceTopology {
   readonly commandSource?: string
   /** The objects that `apply` creates; listing them needs no connection. */
   readonly resources: readonly TopologyResource[]
+  /**
+   * Tells its broker from others of the same kind, without connecting and without credentials. Instances with the same
+   * address share their checks.
+   */
+  address?(): string | Promise<string>
   /** The route of an event, on any stream. A publish is confirmed even if no service subscribes. */
   eventRoute(stream: string, contractName: string): ServiceRoute
   /** The route of a command, to any service. If the receiver does not exist yet, the command waits. */

@@ -18,6 +18,7 @@ import type { AmqpDriverConnection } from '../driver.ts'
 import { safeText } from '../errors.ts'
 import type { ResolvedAmqpOptions } from '../options.ts'
 import { readServerClose } from '../server-close.ts'
+import { addressOf } from '../socket.ts'
 import { secretsOf } from '../socket.ts'
 import { applyTopology } from './apply-topology.ts'
 import { createReaderCount } from './reader-count.ts'
@@ -98,6 +99,7 @@ export function amqpServiceTopology(
   return {
     ...layout.paths,
     resources,
+    address: () => addressOf(options),
     eventRoute(stream, contractName) {
       const destination = serviceNames.stream(stream)
       options.services.streams.add(destination)

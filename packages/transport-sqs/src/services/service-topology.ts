@@ -65,6 +65,7 @@ export function sqsServiceTopology(
   return {
     ...layout.paths,
     resources: resourcesOf(layout),
+    address: () => calls.address(),
     eventRoute: (stream) => ({ destination: topicPrefix + awsNames.stream(stream) }),
     apply: () => run({ calls, clock, creates: true }),
     verify: () => run({ calls, clock, creates: false }),

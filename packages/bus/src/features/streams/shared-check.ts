@@ -7,8 +7,8 @@ import { recountMs } from './published-stream.ts'
 const holdMs = checkMs + recountMs + 1000
 
 interface BrokerCheck {
-  /** Equal for instances that check the same objects. */
-  readonly subject: unknown
+  /** Equal for instances that check the same objects on the same broker. */
+  readonly subject: () => Promise<unknown>
   /** Asks the broker. Rejects if it does not answer, so that another instance takes over. */
   readonly check: () => Promise<void>
   /** What this instance knows from its own checks. */
@@ -23,13 +23,14 @@ export function shareCheck(
   chores: SharedChores | undefined,
   { subject, check, view }: BrokerCheck,
 ): () => Promise<number> {
-  const claim = { name: `topology ${digestOf(subject)}`, holder: crypto.randomUUID(), holdMs }
+  const holder = crypto.randomUUID()
+  const claimOf = async () => ({ name: `topology ${digestOf(await subject())}`, holder, holdMs })
   return async () => {
     let checking: Promise<void> | undefined
     const checkOnce = (): Promise<void> => (checking ??= check())
     // Without the database, each instance keeps its own objects on the broker.
-    const shared = await chores
-      ?.run(claim, () => checkOnce().then(() => digestOf(view())))
+    const shared = await claimOf()
+      .then((claim) => chores?.run(claim, () => checkOnce().then(() => digestOf(view()))))
       .catch(() => undefined)
     if (shared?.value === digestOf(view())) return Math.min(checkMs, holdMs - shared.ageMs)
     await checkOnce()

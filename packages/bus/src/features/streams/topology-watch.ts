@@ -192,7 +192,15 @@ export function createTopologyWatch<TTransaction>(
   }
   const run = async (signal: AbortSignal): Promise<void> => {
     const checkForAll = shareCheck(plan.storage.inbox.chores, {
-      subject: [mode, options.sendOnly, topology.resources, plan.subscribed, streamNames],
+      subject: async () => [
+        transport.system,
+        await topology.address?.(),
+        mode,
+        options.sendOnly,
+        topology.resources,
+        plan.subscribed,
+        streamNames,
+      ],
       check: () => checkBroker(signal),
       view: () => [
         streams.map(({ state }) => state),
