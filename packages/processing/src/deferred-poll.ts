@@ -25,6 +25,8 @@ export function createDeferredPoll(clock: Clock, wakeUp: WakeUp): DeferredPoll {
   return {
     leased(batch) {
       isWatched = batch.isWatched === true
+      // A success during this poll may have freed a key that it saw as busy.
+      if (!isWatched && timer !== undefined) poll()
     },
     request() {
       if (isWatched) timer ??= clock.schedule(delayMs, poll)

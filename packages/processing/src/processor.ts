@@ -201,7 +201,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       bytes.freed()
       if (isIdle()) idle.release()
       if (!keyed && held.size > 0 && !hasRoom()) return
-      if (keyed || result !== 'succeeded' || awaitsRoom || state !== 'running') wakeUp.wake()
+      if (result !== 'succeeded' || awaitsRoom || state !== 'running') wakeUp.wake()
       else deferredPoll.request()
     },
     onRoom: () => {

@@ -32,7 +32,7 @@ import type { PostgresTransaction } from './database/postgres-client.ts'
 import { createJobStore } from './jobs/job-store.ts'
 import { GroupLeasings } from './lease/group-leasings.ts'
 import { leaseLimited } from './lease/lease-limited.ts'
-import { leaseOrdinary, leaseSuspect } from './lease/lease.ts'
+import { keyUseOf, leaseOrdinary, leaseSuspect } from './lease/lease.ts'
 import { ParkedMessages } from './lease/parked-messages.ts'
 import { LostResponses } from './lease/lost-responses.ts'
 import type { ResolvedOptions } from './options.ts'
@@ -102,6 +102,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     lostResponses: new LostResponses(),
     parked: new ParkedMessages(),
     distrust: parts.distrust,
+    standsBy: (group: string = defaultGroup) => signals.find(group)?.standsBy() === true,
     onRepaired(keys: number) {
       housekeeping.telemetry.count(keysRepairedInstrument(axis.axis), keys)
     },
@@ -120,6 +121,9 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     const group = groups.groupOf(lease)
     if (groups.of(group).usesKeys) signals.raise(group)
   }
+  const succeeded = (lease: Lease | undefined): void => {
+    if (signals.find(groups.groupOf(lease))?.isWatched() !== true) ended(lease)
+  }
   const gaveBack = (lease: Lease | undefined): void => signals.find(groups.groupOf(lease))?.gaveBack()
   const completeBatch: NonNullable<
     SeparateLeaser<PostgresTransaction>['completeBatchInTransaction']
@@ -129,7 +133,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       group: groups.groupOf(leases[0]),
       signal: completeOptions?.signal,
     })
-    ended(leases[0])
+    succeeded(leases[0])
     return result
   }
   const separate: SeparateLeaser<PostgresTransaction> = {
@@ -143,8 +147,12 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     async settle(outcomes, settleOptions) {
       settleOptions?.signal?.throwIfAborted()
       const results = await untilAborted(settle(context.database, axis, outcomes), settleOptions?.signal)
-      if (outcomes.some(({ kind }) => kind !== 'succeeded')) gaveBack(outcomes[0]?.lease)
-      ended(outcomes[0]?.lease)
+      const lease = outcomes[0]?.lease
+      if (outcomes.every(({ kind }) => kind === 'succeeded')) succeeded(lease)
+      else {
+        gaveBack(lease)
+        ended(lease)
+      }
       return results
     },
     async release(leases, releaseOptions) {
@@ -158,7 +166,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     completeBatchInTransaction: completeBatch,
     completeIn: (held, transaction) =>
       completeIn({ ...parts, clock: options.clock }, held, transaction).finally(() => {
-        ended(held)
+        succeeded(held)
       }),
   }
   const leaser = gateSuspects(separate, { axis: axis.axis, gate, clock: options.clock })
@@ -248,7 +256,10 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
         ? leaseLimited(groups.of(group), request, (allowed) => leaser.lease(allowed))
         : leaser.lease(request))
       idleGroups.leased(group, batch)
-      const watched = signal.looked(request, batch, performance.now() - startedAt) && { isWatched: true }
+      const keys = keyUseOf(groups.of(group))
+      const watched = signal.looked(request, batch, performance.now() - startedAt, keys) && {
+        isWatched: true,
+      }
       if (batch.envelopes.length === 0) return { ...batch, ...watched }
       parts.ownerSession.leases(request.owner)
       if (batch.envelopes.some(({ message }) => message.startsWithLease))

@@ -56,7 +56,7 @@ async function fleetOf(contracts: readonly string[], commitMs = 2) {
         waiting.delete(contract)
         counts.polls += 1
         state.handled += envelopes.length
-        signal.looked(request, { envelopes, parked: 0, more: false }, commitMs)
+        signal.looked(request, { envelopes, parked: 0, more: false }, commitMs, 'none')
         await signal.wait(new AbortController().signal, 60_000)
       }
     })()

@@ -185,7 +185,10 @@ export interface LeaseBatch {
    * store: messages may be due. Poll again when `waitForWork` resolves.
    */
   readonly withheld?: boolean
-  /** True if new messages will be noticed without a poll after each success. @defaultValue false */
+  /**
+   * True if a success need not be followed by a poll: new messages will be noticed, and none is known to wait for its key.
+   * @defaultValue false
+   */
   readonly isWatched?: boolean
   /** The limit that kept this call from leasing, if messages may be due. */
   readonly limitedBy?: 'globalConcurrency' | 'rateLimit'

@@ -31,6 +31,8 @@ interface LeaseHeader {
   readonly xmin: number
   readonly xid: number | null
   readonly more: boolean
+  /** Whether it met a key with several rows, or only rows that it could not lease. */
+  readonly hasWaiting: boolean
   readonly isFull: boolean
   readonly bytesLeft: number
   /** Whether it leased nothing, because the caller must read the lines of all priorities. */

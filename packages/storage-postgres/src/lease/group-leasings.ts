@@ -24,6 +24,7 @@ export class GroupLeasings {
       context: this.#context,
       states: new ScanStates(),
       usesKeys: false,
+      hasWaitingUntilMs: -Infinity,
       priorities: new PriorityTurns(),
       usesPrioritiesUntilMs: -Infinity,
     }

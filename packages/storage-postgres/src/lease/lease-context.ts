@@ -25,6 +25,8 @@ export interface LeaseContext {
   readonly parked: ParkedMessages
   /** Forces a check of the schema and sequences before the next call. */
   readonly distrust: () => void
+  /** Whether another process leads a group, with the filter of this one's ordinary leases. */
+  readonly standsBy: (group: string | undefined) => boolean
   /** Counts keys whose wake-up was lost. */
   readonly onRepaired: (keys: number) => void
 }

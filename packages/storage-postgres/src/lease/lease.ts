@@ -8,6 +8,9 @@ import type { TenantRotation } from './tenant-rotation.ts'
 /** How long a group reads all its lines before it checks again whether any row has a priority. */
 const priorityMemoryMs = 10_000
 
+/** How long rows are taken to wait for their keys after a lease has met one. Later leases pass them unseen. */
+const waitingMemoryMs = 1000
+
 /** The leasing state of one group. */
 export interface Leasing {
   readonly context: LeaseContext
@@ -15,7 +18,17 @@ export interface Leasing {
   readonly priorities: PriorityTurns
   /** Whether rows with an ordering key have been leased, so that the end of a lease may make another row ready. */
   usesKeys: boolean
+  hasWaitingUntilMs: number
   usesPrioritiesUntilMs: number
+}
+
+/** What the recent leases of a group have seen of ordering keys: none, keys with one row, or rows that wait for their key. */
+export type KeyUse = 'none' | 'single' | 'waiting'
+
+/** The current {@link KeyUse} of a group. */
+export function keyUseOf({ usesKeys, hasWaitingUntilMs, context }: Leasing): KeyUse {
+  if (!usesKeys) return 'none'
+  return context.monotonic() < hasWaitingUntilMs ? 'waiting' : 'single'
 }
 
 /** Leases due messages that are not suspects. */
@@ -86,6 +99,8 @@ function batchOf(leasing: Leasing, request: LeaseRequest, lines: readonly LineLe
   // `flatMap` copies element by element, which is slow.
   const envelopes = new Array<LeasedEnvelope>().concat(...lines.map((line) => line.envelopes))
   leasing.usesKeys ||= envelopes.some(({ message }) => message.orderingKey !== undefined)
+  if (lines.some(({ header }) => header.hasWaiting))
+    leasing.hasWaitingUntilMs = leasing.context.monotonic() + waitingMemoryMs
   const parked = leasing.context.parked.take(request.owner)
   const nextDueInMs = Math.min(
     ...lines.map(({ header }) => ((header.nextDue ?? Infinity) - header.now) / 1000),

@@ -21,6 +21,11 @@ function sweepIntervalMs({ leaseMs }: LeaseRequest): number {
   return Math.min(Math.max(leaseMs / 10, 50), 2000)
 }
 
+/** A leader reaches every row of its filter, by its scans or its sweeps. A rotation of tenants relies on its own process's sweeps. */
+function isLeftToLeader(context: LeaseContext, { group, except, tenantLimits }: LeaseRequest): boolean {
+  return except === undefined && tenantLimits === undefined && context.standsBy(group)
+}
+
 /**
  * Recovers messages that lease scans have already passed: expired leases, dead owners and late commits. Due every tenth
  * of `leaseMs` (50 ms to 2 s); less often if sweeps are slow, and again at once after a full batch.
@@ -31,7 +36,7 @@ export async function sweepWhenDue(
   request: LineRequest,
 ): Promise<void> {
   const startedMs = context.monotonic()
-  if (startedMs < state.nextSweepMs) return
+  if (startedMs < state.nextSweepMs || isLeftToLeader(context, request)) return
   state.nextSweepMs = startedMs + sweepIntervalMs(request)
   const { passed } = state
   const [row] = await context.database.run(

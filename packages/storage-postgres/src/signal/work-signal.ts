@@ -2,6 +2,7 @@ import { hash } from 'node:crypto'
 import type { LeaseBatch, LeaseRequest } from '@litebus/core/adapter'
 import { hasGroupLimit } from '@litebus/core/internal'
 import { filterArguments } from '../lease/lease-context.ts'
+import type { KeyUse } from '../lease/lease.ts'
 import { IdlePlan } from './idle-plan.ts'
 import type { Listener } from './listener.ts'
 import type { NotificationBudget } from './notification-budget.ts'
@@ -30,6 +31,7 @@ export class GroupSignal {
   readonly #standby: Standby
   #hasAsked = false
   #isQuiet = false
+  #isWatched = false
   #owner: string | undefined
   #sharedUntil = -Infinity
   #notifications = 0
@@ -46,6 +48,16 @@ export class GroupSignal {
   /** Whether the last wait ended without any sign of work, so that the next poll will probably find none. */
   isQuiet(): boolean {
     return this.#isQuiet
+  }
+
+  /** `LeaseBatch.isWatched` of the last ordinary poll. */
+  isWatched(): boolean {
+    return this.#isWatched && this.#parts.listener?.isListening === true
+  }
+
+  /** Whether another process leads. */
+  standsBy(): boolean {
+    return this.#standby.isActive
   }
 
   /** True while the configured listener does not work. */
@@ -102,7 +114,7 @@ export class GroupSignal {
   }
 
   /** Records the result of a poll, and returns `LeaseBatch.isWatched`. */
-  looked(request: LeaseRequest, batch: LeaseBatch, tookMs: number): boolean {
+  looked(request: LeaseRequest, batch: LeaseBatch, tookMs: number, keys: KeyUse): boolean {
     const { listener, sleeper, budget } = this.#parts
     const found = batch.envelopes.length
     const keepsUp =
@@ -125,7 +137,10 @@ export class GroupSignal {
       this.#standby.keepsUp(sleeper.isAsleep ? 'notified' : 'polls')
     }
     const isLimited = hasGroupLimit(request) || request.tenantLimits !== undefined
-    return keepsUp && !isLimited && (sleeper.isAsleep || this.#standby.isActive)
+    // A process that stands by does not see the rows that arrive behind those that it holds.
+    const isCovered = this.#standby.isActive ? keys === 'none' : sleeper.isAsleep && keys !== 'waiting'
+    this.#isWatched = keepsUp && !isLimited && isCovered
+    return this.#isWatched
   }
 
   /** See `WorkSignal.waitForWork`. */

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals'
 import pg from 'pg'
-import { uuidV7 } from '@litebus/core'
+import { systemClock, uuidV7 } from '@litebus/core'
 import { postgresStorage } from '../../src/index.ts'
 import { namesOf } from '../../src/schema/names.ts'
 import { databaseUrl, migratedSchema as schema } from '../postgres-fixture.ts'
@@ -47,4 +47,28 @@ it('a process that stands by polls after it has appended a delayed message, of w
   await inbox.append([{ ...message, id: uuidV7(), visibility: { afterMs: 50 } }])
   const woken = inbox.waitForWork(AbortSignal.timeout(1000), 1000, message.group).then(() => 'woken')
   expect(await Promise.race([woken, new Promise(setImmediate)])).toBe('woken')
+})
+
+it.each([
+  ['needs no poll if its key has no other message', false],
+  ['needs a poll if a message has arrived behind it', true],
+])('a success %s', async (_, hasNext) => {
+  const group = `keys-${String(hasNext)}`
+  // Its time stands still, so that it forgets nothing on a slow machine.
+  const clock = { ...systemClock, monotonic: () => 0 }
+  await using storage = postgresStorage({ connection: databaseUrl(), schema, clock })
+  const { inbox } = storage
+  const message = { group, contractName: 'job', contractVersion: 1, body: Buffer.from('{}') }
+  const append = () => inbox.append([{ ...message, id: uuidV7(), orderingKey: 'key' }])
+  const poll = () =>
+    inbox.lease({ group, owner: 'o', limit: 8, freeSlots: 8, leaseMs: 600_000, maxAttempts: 3 })
+  const wait = (ms: number) => inbox.waitForWork(new AbortController().signal, ms, group)
+  await append()
+  const { envelopes } = await poll()
+  expect(envelopes).toHaveLength(1)
+  do await wait(20)
+  while ((await poll()).isWatched !== true)
+  if (hasNext) await append()
+  const { isWatched = false } = await poll()
+  expect(isWatched).toBe(!hasNext)
 })

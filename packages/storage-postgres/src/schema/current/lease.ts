@@ -279,6 +279,7 @@ function returnHeader(): string {
       'nextDue', ${micros('v_next_due')}, 'tenant', v_tenant, 'suspects', v_suspects[:200]::text[], 'parked', v_parked,
       'more', v_is_full or v_has_dropped or v_steps >= ${maxSteps} or v_ended > 0 or v_exhausted is not null
         or p_limits is not null and (v_generation is not null or cardinality(v_lanes) > 0 and v_suspects is null),
+      'hasWaiting', v_anchors is not null or v_front is not null and v_generation is null,
       'isFull', v_is_full, 'bytesLeft', v_bytes_left, 'hasPriorities', v_has_priorities, 'visits', v_visits, 'xmin', v_xmin,
       'xid', case when p_needs_xid then pg_current_xact_id() else pg_current_xact_id_if_assigned() end::text::bigint)::text;
     return next;`,
