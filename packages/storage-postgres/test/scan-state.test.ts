@@ -25,6 +25,7 @@ function leased(sequence: number): DecodedLease {
       isFull: true,
       bytesLeft: 1,
       hasPriorities: false,
+      hasWaiting: false,
       visits: null,
     },
   }

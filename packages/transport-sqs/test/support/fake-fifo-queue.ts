@@ -85,6 +85,7 @@ export function fakeFifoQueue(maxReceiveCount?: number): FakeFifoQueue {
       return messages.map(({ id }) => id)
     },
     sns: {} as SqsCalls['sns'],
+    address: () => Promise.resolve(''),
     createQueue: () => Promise.reject(new Error('this fake has one queue')),
     urlOf: (name) => Promise.resolve(`http://fake/${name}`),
     attributesOf: () => Promise.resolve({ RedrivePolicy: JSON.stringify({ maxReceiveCount }) }),
