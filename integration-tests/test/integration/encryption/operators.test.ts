@@ -42,6 +42,9 @@ it('operators read, search and correct content only with its key, and redrive wi
     (await cli('dead-letters', 'groups', '--json', ...flags, ...withKeys)).out
   expect(await groups()).toContain('"text":"no order *","count":2')
   expect(await groups('--error', 'patient')).toContain('"count":1')
+  const listWithoutKeys = async (error: string) => (await cli('dead-letters', 'list', '--error', error)).out
+  expect(await listWithoutKeys('key')).not.toContain(id)
+  expect(await listWithoutKeys('[encrypted with key k1]')).toContain(id)
 
   for (const [options, text] of [
     [{ encryption }, secret],

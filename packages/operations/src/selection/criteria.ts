@@ -67,9 +67,6 @@ export function factsOf(message: MessageSummary, reason?: WaitReason): Facts {
   return { ...message, at: state === 'parked' ? endedAt : createdAt, why: whyOf(message, reason) }
 }
 
-/** Stands for a hidden or encrypted error text. A word of it must not select every failure. */
-const placeholder = /^\[(?:needs the permission for payloads|encrypted with key \S+)\]$/u
-
 /** Whether an item meets all criteria. */
 export function matches(criteria: Criteria, facts: Facts): boolean {
   const { ids, from, before, error, encryptionKey } = criteria
@@ -83,9 +80,7 @@ export function matches(criteria: Criteria, facts: Facts): boolean {
     (ids === undefined || ids.includes(id)) &&
     (from === undefined || at >= from) &&
     (before === undefined || at < before) &&
-    (error === undefined ||
-      error === code ||
-      (placeholder.test(text) ? text === error : errorContains(text, error))) &&
+    (error === undefined || error === code || errorContains(text, error)) &&
     (encryptionKey === undefined || keyIds.includes(encryptionKey))
   )
 }
