@@ -2,6 +2,12 @@ import { describe, expect, it } from '@jest/globals'
 import { reject, retry, type HandlerResult } from '../src/index.ts'
 import { failureOfResult, storeLimits } from '../src/adapter.ts'
 
+it('a result from JavaScript without a code has the code UNKNOWN', () => {
+  expect(retry(undefined as never)).toEqual({ kind: 'retry', code: 'UNKNOWN' })
+  expect(retry({ afterMs: 5 } as never)).toEqual({ kind: 'retry', code: 'UNKNOWN', afterMs: 5 })
+  expect(reject(undefined as never)).toEqual({ kind: 'reject', code: 'UNKNOWN' })
+})
+
 describe('failureOfResult', () => {
   it('treats undefined as success', () => {
     expect(failureOfResult(undefined)).toBeUndefined()

@@ -37,11 +37,9 @@ export interface RejectResult {
 }
 
 /** Asks for another attempt, after `afterMs` or after the backoff. */
-export function retry(options: { readonly code: string; readonly afterMs?: number }): RetryResult {
-  const code = failureCode(options.code)
-  return options.afterMs === undefined
-    ? { kind: 'retry', code }
-    : { kind: 'retry', code, afterMs: options.afterMs }
+export function retry(options: { readonly code: string; readonly afterMs?: number }): RetryResult
+export function retry({ code = '', afterMs }: Partial<RetryResult> = {}): RetryResult {
+  return { kind: 'retry', code: failureCode(code), ...(afterMs === undefined ? {} : { afterMs }) }
 }
 
 /**
@@ -58,7 +56,8 @@ export function isPostponed(result: HandlerResult): boolean {
 }
 
 /** Dead-letters the message: category `REJECTED`, permanent. */
-export function reject({ code, reason }: { readonly code: string; readonly reason?: string }): RejectResult {
+export function reject(options: { readonly code: string; readonly reason?: string }): RejectResult
+export function reject({ code = '', reason }: Partial<RejectResult> = {}): RejectResult {
   return { kind: 'reject', code: failureCode(code), ...(reason === undefined ? {} : { reason }) }
 }
 
