@@ -9,6 +9,7 @@ export { maxBufferedBytes } from './transport-kit/deliveries/delivery-ledger.ts'
 export {
   missingPermission,
   missingResource,
+  isMissingResource,
   serviceLayout,
   serviceNames,
   unsafeResource,

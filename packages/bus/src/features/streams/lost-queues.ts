@@ -1,5 +1,6 @@
 import { isLiteBusError } from '@litebus/core'
 import type { Finding, ServiceDescription, ServiceTopology, StreamNotes } from '@litebus/core/adapter'
+import { isMissingResource } from '@litebus/core/internal'
 import { valuesOf, type BusPlan } from '../../plan.ts'
 import { isAcknowledged, readFacts, reportMs, type Facts } from './notes.ts'
 
@@ -86,7 +87,7 @@ async function lacksObject(topology: ServiceTopology | undefined): Promise<boole
     return false
   } catch (error) {
     if (!isLiteBusError(error, 'TOPOLOGY_MISMATCH')) throw error
-    return error.message.includes('on the broker, found none')
+    return isMissingResource(error)
   }
 }
 

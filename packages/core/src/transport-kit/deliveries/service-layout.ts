@@ -54,15 +54,23 @@ export function serviceLayout(
   }
 }
 
+const missing = Symbol.for('@litebus/missing-resource')
+
 /** An object of a service does not exist. */
 export function missingResource({
   kind,
   name,
 }: Pick<TopologyResource, 'kind' | 'name'>): TopologyMismatchError {
-  return new TopologyMismatchError(
+  const error = new TopologyMismatchError(
     `expected the ${kind} ${name} on the broker, found none; create the objects that bus.topology() lists, ` +
       "or set the bus option topology: 'create'",
   )
+  return Object.defineProperty(error, missing, { value: true })
+}
+
+/** Whether an error comes from {@link missingResource}, in any copy of this package. */
+export function isMissingResource(error: Error): boolean {
+  return missing in error
 }
 
 /** The broker denied a request to create or inspect an object of a service. */
