@@ -21,6 +21,7 @@ export async function runDoctor(context: Context): Promise<readonly Finding[]> {
       ...(await checkPauses(context)),
       ...(await checkProgress(context)),
       ...(await checkSagas(context)),
+      ...(await checkReplays(context)),
       ...(await checkRetention(context, instances)),
     )
   } catch (error) {
@@ -88,6 +89,22 @@ async function checkSagas({ storage }: Context): Promise<readonly Finding[]> {
         'List them with litebus sagas --stuck, and open one to see the cause. Redrive or skip the dead letter, or end the instance.',
     }
   })
+}
+
+async function checkReplays({ store: { replays } }: Context): Promise<readonly Finding[]> {
+  if (replays?.blockerOf === undefined) return []
+  const findings: Finding[] = []
+  for (const { item } of await replays.list({ limit: 100 })) {
+    const letter = item.isFinished ? undefined : await replays.blockerOf(item.id)
+    if (letter !== undefined)
+      findings.push({
+        check: 'workers',
+        severity: 'error',
+        problem: `The replay ${item.id} waits for another replay, which the dead letter ${letter} of the outbox holds up.`,
+        remedy: `Redrive the dead letter; a purge would drop it from both replays. Then run litebus replay --resume ${item.id}.`,
+      })
+  }
+  return findings
 }
 
 async function checkWorkers(

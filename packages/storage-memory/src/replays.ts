@@ -85,10 +85,12 @@ export function createMemoryReplays({ axes, transactions, subscribersOf, clock }
       transaction.commit()
     }
   }
+  const restOf = ({ replay, position, end }: Progress) =>
+    scan(replay.filter).filter(({ row }) => row.sequence > position && row.sequence <= end)
   const queueNext = (progress: Progress, limit: number): { rows: readonly Row[]; deleted: number } => {
-    const { replay, position, end } = progress
+    const { replay, end } = progress
     const isLocal = replay.filter.group !== undefined
-    const rest = scan(replay.filter).filter(({ row }) => row.sequence > position && row.sequence <= end)
+    const rest = restOf(progress)
     const next = rest.flatMap(({ row, verdict }) => (verdict === 'retained' ? row : [])).slice(0, limit)
     // A copy that is queued for one receiver does not serve the others.
     const taken = isLocal ? undefined : next.find(({ place }) => place !== 'done')
@@ -155,6 +157,14 @@ export function createMemoryReplays({ axes, transactions, subscribersOf, clock }
         queued: rows.length,
         isIdle: progress.position === position && left.length === pending.length,
       })
+    },
+    blockerOf(id) {
+      const progress = replays.get(id)
+      const rest =
+        progress === undefined || progress.replay.filter.group !== undefined ? [] : restOf(progress)
+      const taken = rest.find(({ row, verdict }) => verdict === 'retained' && row.place !== 'done')?.row
+      const [letter] = taken?.place === 'queue' ? (axes.outbox.state.laneOf(taken)?.letters ?? []) : [taken]
+      return Promise.resolve(letter?.message.id)
     },
     list: (range) =>
       inRange(

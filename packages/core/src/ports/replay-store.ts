@@ -106,6 +106,11 @@ export interface ReplayStore {
     id: string,
     bounds: { readonly limit: number; readonly maxPending: number },
   ): Promise<ReplayStep | undefined>
+  /**
+   * A replay waits at a message that another has queued for one receiver. If that is a dead letter, or is behind one, this is
+   * the id of the dead letter. It needs read permission only. @defaultValue none
+   */
+  blockerOf?(id: string): Promise<string | undefined>
   /** Replays, newest first. */
   list(range: ListRange): Promise<readonly Listed<Replay>[]>
 }

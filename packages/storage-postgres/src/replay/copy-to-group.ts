@@ -1,16 +1,16 @@
-import { setTimeout as sleep } from 'node:timers/promises'
 import type { StoredMessage } from '@litebus/core'
 import type { Replay } from '@litebus/core/adapter'
 import { defaultGroup, forwardedCopy, lineageOfRow } from '@litebus/core/internal'
 import { lockLanes, rewindLanes } from '../admin/rewind-lanes.ts'
 import { textArray } from '../database/array-literal.ts'
-import type { Row, Run } from '../database/database.ts'
+import type { Run } from '../database/database.ts'
 import { storedGroup } from '../database/group-name.ts'
 import { laneIdOf, laneIdSql } from '../database/lane-id.ts'
 import { decodeMetadataIfAny, encodeMetadata } from '../database/metadata.ts'
 import { copiedColumns, copiedValues } from '../schema/current/group-parts.ts'
 import { storedId } from '../schema/current/message-columns.ts'
-import type { AxisNames, Names } from '../schema/names.ts'
+import type { Names } from '../schema/names.ts'
+import { writersHaveEnded } from './open-writers.ts'
 import { isDelayed, Selection } from './selection.ts'
 
 /**
@@ -52,6 +52,9 @@ export async function copyToGroup(
   })
   // A newer message with a lower sequence must be visible below. One with a higher sequence waits for the key's mutex.
   if (filter.newestOnly !== undefined && !(await writersHaveEnded(run, inbox))) return undefined
+  await run(`select from ${inbox.message} m where m.seq = any ($1::bigint[]) order by m.seq for update`, [
+    chosen,
+  ])
   await lockLanes(run, inbox, textArray(copies.flatMap(({ lane }) => lane ?? [])))
   const sql = new Selection(names, filter)
   const inserted = await run(
@@ -65,7 +68,7 @@ export async function copyToGroup(
         tenant, contract_name, ordering_key, trace, body, body_digest, correlation_id, causation_id, priority)
       select c.seq, clock_timestamp(), c.id, c.key, c.source, c.metadata, ${sql.bind(storedGroup(group), 'text')}, m.contract_version,
         m.tenant, m.contract_name, m.ordering_key, m.trace, m.body, m.body_digest, m.correlation_id, m.causation_id, m.priority
-      from c join ${inbox.message} m on m.seq = c.original where not ${sql.isSuperseded()} order by c.seq on conflict do nothing
+      from c join ${inbox.message} m on m.seq = c.original where m.body is not null and not ${sql.isSuperseded()} order by c.seq on conflict do nothing
       returning m.seq, ${laneIdSql('m.group_name')} as lane, m.group_name, m.tenant, m.priority, m.contract_name as contract
     ), l as (${rewindLanes(inbox)})
     insert into ${inbox.queue} (seq, due_at, lane, ${copiedColumns})
@@ -73,21 +76,4 @@ export async function copyToGroup(
     sql.values,
   )
   return inserted.map(([seq]) => String(seq))
-}
-
-/** Waits up to about five seconds for the transactions that have drawn a sequence so far. It blocks none of them. */
-async function writersHaveEnded(run: Run, { sequence }: AxisNames): Promise<boolean> {
-  let writers: string | null = null
-  for (let round = 0; round < 200; round += 1) {
-    const rows: readonly Row[] = await run(
-      `select array_agg(l.virtualtransaction)::text from pg_locks l join pg_database b on b.oid = l.database
-      where b.datname = current_database() and l.relation = $1::text::regclass and l.mode = 'RowExclusiveLock'
-        and l.pid is distinct from pg_backend_pid() and ($2::text[] is null or l.virtualtransaction = any ($2::text[]))`,
-      [sequence, writers],
-    )
-    writers = rows[0]?.[0] ?? null
-    if (writers === null) return true
-    await sleep(25)
-  }
-  return false
 }

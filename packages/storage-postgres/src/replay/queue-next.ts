@@ -1,8 +1,9 @@
-import type { Replay, ReplayFilter } from '@litebus/core/adapter'
+import type { Replay } from '@litebus/core/adapter'
 import type { Run } from '../database/database.ts'
 import { notifyGroup } from '../schema/current/append-wake.ts'
 import type { Names } from '../schema/names.ts'
 import { copyToGroup } from './copy-to-group.ts'
+import { beforeOtherReplays } from './other-replays.ts'
 import { republish } from './republish.ts'
 import { firstWindow } from './scan.ts'
 import { Selection, sourceOf, type Window } from './selection.ts'
@@ -29,44 +30,27 @@ export async function queueNext(
   const window = isLocal ? whole : await beforeOtherReplays(run, names, filter, whole)
   if (window.to === window.after) return undefined
 
-  // Retention takes the same row locks: a row either keeps its payload, or is counted by the next statement.
+  // Retention takes the same row locks: a row either keeps its payload, or is counted below. A copy takes them after its wait.
   const next = new Selection(names, filter)
   const rows = await run(
     `select d.seq::text ${next.rows(window)} and ${next.isSelected()} and ${isLocal ? 'd.body is not null' : 'not d.payload_deleted'}
-      and not ${next.isSuperseded()} order by d.seq limit ${next.bind(limit, 'integer')} for update of d`,
+      and not ${next.isSuperseded()} order by d.seq limit ${next.bind(limit, 'integer')} ${isLocal ? '' : 'for update of d'}`,
     next.values,
   )
   const chosen = rows.map(([seq]) => String(seq))
   const position = chosen[limit - 1] ?? window.to
+  const sequences =
+    chosen.length === 0 ? [] : await (isLocal ? copyToGroup : republish)(run, names, replay, chosen)
+  if (sequences === undefined) return undefined
   const passed = new Selection(names, filter)
   const [deleted] = await run(
     `select count(*)::text ${passed.rows({ ...window, to: position })} and ${passed.isSelected()} and m.body is null`,
     passed.values,
   )
-  const sequences =
-    chosen.length === 0 ? [] : await (isLocal ? copyToGroup : republish)(run, names, replay, chosen)
-  if (sequences === undefined) return undefined
   if (sequences.length > 0)
     await run(
       `select ${notifyGroup(names, axis)}::text from ${names.sleeper} t where t.axis = $1::text and t.expires_at > now()`,
       [axis.axis],
     )
   return { sequences, deleted: Number(deleted?.[0]), position }
-}
-
-/** Ends a window before the first message that is queued for one receiver, since that copy does not serve the others. */
-async function beforeOtherReplays(
-  run: Run,
-  names: Names,
-  filter: ReplayFilter,
-  window: Window,
-): Promise<Window> {
-  const { queue, dead } = names.outbox
-  const sql = new Selection(names, filter)
-  const [row] = await run(
-    `select (min(d.seq) - 1)::text ${sql.rows(window, `(select seq from ${queue} union all select seq from ${dead})`)}
-      and strpos(m.metadata, '"replayTo":') > 0 and ${sql.isSelected()}`,
-    sql.values,
-  )
-  return { ...window, to: row?.[0] ?? window.to }
 }

@@ -4,9 +4,11 @@ import type { Database, Row, Run } from '../database/database.ts'
 import { withPlannerSettings } from '../database/planner-settings.ts'
 import { micros } from '../schema/current/function-parts.ts'
 import type { Names } from '../schema/names.ts'
+import { writersHaveEnded } from './open-writers.ts'
+import { findBlocker } from './other-replays.ts'
 import { queueNext } from './queue-next.ts'
 import { survey } from './scan.ts'
-import { isDelayed, sourceOf } from './selection.ts'
+import { isDelayed, sourceOf, type Window } from './selection.ts'
 
 const columns = `r.id::text, ${milliseconds('r.at')}, r.actor, r.reason, r.filter::text, r.queued::text,
   cardinality(r.pending)::text, r.blocked::text, r.deleted::text, (r.last_seq = r.end_seq)::text`
@@ -17,6 +19,20 @@ export function createReplayStore(
   names: Names,
   migrated: () => Promise<void>,
 ): ReplayStore {
+  const read: Run = (text, values) => database.read('read a replay', text, values)
+  /** The filter of a replay that has messages left to examine, and their window. */
+  const restOf = async (id: string): Promise<(Window & { readonly filter: ReplayFilter }) | undefined> => {
+    const [[after, to, ...stored] = []] = await read(
+      `select r.last_seq::text, r.end_seq::text, ${columns} from ${names.replay} r where r.id = $1::uuid and r.last_seq < r.end_seq`,
+      [id],
+    )
+    return after == null || to == null ? undefined : { after, to, filter: replayOf(stored).filter }
+  }
+  /** A long transaction is awaited here, where no connection is held. The step then waits only for those that began since. */
+  const mayQueue = async (id: string): Promise<boolean> => {
+    const { group, newestOnly } = (await restOf(id))?.filter ?? {}
+    return group === undefined || newestOnly === undefined || writersHaveEnded(read, names.inbox)
+  }
   return {
     hasFullFilter: true,
     async survey(filter) {
@@ -38,7 +54,17 @@ export function createReplayStore(
     },
     async advance(id, bounds) {
       await migrated()
-      return database.transaction('replay messages', (run) => advance(run, names, id, bounds))
+      const maxPending = bounds.maxPending > 0 && (await mayQueue(id)) ? bounds.maxPending : 0
+      return database.transaction('replay messages', (run) =>
+        advance(run, names, id, { ...bounds, maxPending }),
+      )
+    },
+    async blockerOf(id) {
+      await migrated()
+      const rest = await restOf(id)
+      return rest === undefined || rest.filter.group !== undefined
+        ? undefined
+        : findBlocker(read, names, rest.filter, rest)
     },
     async list({ limit, after }) {
       await migrated()
