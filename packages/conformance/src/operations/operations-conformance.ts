@@ -1,6 +1,7 @@
 import { bindSuite, type BoundSuite, type SuiteBinding } from '../frame/suite.ts'
 import { messageCases } from './message-cases.ts'
 import type { OperationsFixture } from './operations-fixture.ts'
+import { recoveryCases } from './recovery-cases.ts'
 import { replayCases } from './replay-cases.ts'
 import { serviceCases } from './service-cases.ts'
 import { workCases } from './work-cases.ts'
@@ -10,5 +11,9 @@ export type OperationsBinding = SuiteBinding<OperationsFixture, object>
 
 /** Binds the suite of the optional `operations` and `control` members of a storage. */
 export function operationsConformance(binding: OperationsBinding): BoundSuite {
-  return bindSuite('operations', [...messageCases, ...serviceCases, ...workCases, ...replayCases], binding)
+  return bindSuite(
+    'operations',
+    [...messageCases, ...serviceCases, ...workCases, ...replayCases, ...recoveryCases],
+    binding,
+  )
 }

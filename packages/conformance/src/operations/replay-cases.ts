@@ -150,6 +150,52 @@ const cases: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
     await outbox.requeue({ ids: ids(history) })
     deepStrictEqual(ids(await publish()), ids(history))
   },
+  async 'with hasFullFilter, selects by receiver, id, key, tenant and age'({ publish, begin, replays }) {
+    if (replays.hasFullFilter !== true) return
+    const command = (receiver: string) => aMessage({ topic: `service:${receiver}`, contractName: 'bill' })
+    const all = [aMessage(keyed), aMessage(keyed), aMessage(event), command('b'), command('b-eu')]
+    await publish(all)
+    const newestOnly = [['orders.placed']]
+    const expectations: [ReplayFilter, number[]][] = [
+      [{ to: 'b' }, [0, 1, 2, 3]],
+      [{ ids: ids(all.slice(2, 4)) }, [2, 3]],
+      [{ orderingKeys: ['k'] }, [0, 1]],
+      [{ tenants: [''] }, [2]],
+      [{ newestOnly }, [1, 2]],
+    ]
+    for (const [filter, expected] of expectations) {
+      deepStrictEqual((await replays.survey(filter)).retained?.count, expected.length)
+      const advance = await begin(filter)
+      await advance()
+      deepStrictEqual(
+        (await publish()).map(({ id, replayTo }) => [ids(all).indexOf(id), replayTo]).sort(),
+        expected.map((index) => [index, filter.to]),
+      )
+    }
+    const { omitted, keyedContracts } = await replays.survey({ orderingKeys: ['k'], newestOnly })
+    deepStrictEqual(omitted, [{ contractName: 'orders.placed', isSuperseded: true, count: 1 }])
+    deepStrictEqual(keyedContracts, ['orders.placed'])
+  },
+  async 'with blockerOf, names the dead letter that holds up a message for another receiver'({
+    publish,
+    begin,
+    replays,
+    outbox,
+  }) {
+    if (replays.blockerOf === undefined) return
+    const history = await publish(messages(2, () => keyed))
+    const advanceOther = await begin({ to: 'b' })
+    const other = await advanceOther()
+    const advance = await begin({ to: 'c', ids: ids(history.slice(1)) })
+    const { id, queued } = await advance()
+    deepStrictEqual([queued, await replays.blockerOf(id)], [0, undefined])
+    await outbox.settle([deadLettered(only(await leaseAll(outbox, { maxPerKey: 1 })))])
+    deepStrictEqual(await replays.blockerOf(id), at(history, 0).id)
+    for (const free of [other.id, uuidV7()]) deepStrictEqual(await replays.blockerOf(free), undefined)
+    await outbox.requeue({ ids: ids(history) })
+    await publish()
+    deepStrictEqual((await advance()).queued, 1)
+  },
   async 'is listed, newest first'({ begin, replays }) {
     const begun: Replay[] = []
     for (const time of [1, 2, 3]) begun.unshift(await (await begin({ from: new Date(time) }))())

@@ -1,5 +1,5 @@
 import { deepStrictEqual, ok, rejects } from 'node:assert/strict'
-import { leaseAll } from '../../store/support.ts'
+import { leaseAll, only } from '../../store/support.ts'
 import { allOf, having, hourMs, type BusCase } from '../support.ts'
 import { aTimer, fired, later, series, ticking, timerKey, unchanged } from './timer-support.ts'
 
@@ -7,6 +7,28 @@ const concern = 'timer rules'
 
 /** Maximum waits, unique timers and recurring timers. */
 export const timerRuleCases: readonly BusCase[] = [
+  {
+    concern,
+    needs: allOf('timerRules'),
+    title: 'an id from a seed is reported, and is used again only if its timer has not fired',
+    async run(fixture) {
+      const { timers, inbox } = having(fixture.storage, 'timers')
+      const ids = new Set<string>()
+      for (let round = 0; round < 3; round += 1) {
+        const derived: string[] = []
+        const timer = aTimer({ idSeed: 'seed', onDerive: (id) => derived.push(id) })
+        await timers.set(timer)
+        await timers.cancel(timerKey)
+        await timers.set(timer)
+        await timers.set(timer)
+        await timers.fire(unchanged)
+        const { id } = only(await leaseAll(inbox)).message
+        deepStrictEqual(derived, id === timer.message.id ? [] : [id, id, id])
+        ids.add(id)
+      }
+      deepStrictEqual(ids.size, 3)
+    },
+  },
   {
     concern,
     needs: allOf('timerRules', 'startTimers'),
