@@ -5,10 +5,11 @@ import {
   type InboxReceipt,
   type WriteItem,
 } from '@litebus/core'
-import { isUuid, type Timer } from '@litebus/core/adapter'
+import type { Timer } from '@litebus/core/adapter'
 import { isStoreOutage, withTimeout } from '@litebus/core/internal'
 import type { Accepting, Acceptor } from './accepting.ts'
 import { createGroupCommit } from './group-commit.ts'
+import type { DeliveredItem } from './map-delivery.ts'
 import type { ResolvedIngressOptions } from './ingress-options.ts'
 import { withoutOwnKey } from './row-names.ts'
 
@@ -52,12 +53,12 @@ export function createAcceptor<Entry extends Accepting>(setup: AcceptorSetup<Ent
 /** Writes one mapped delivery to the inbox. */
 export async function acceptOne(
   { inbox, logger, source }: ResolvedIngressOptions,
-  item: WriteItem,
+  item: DeliveredItem,
 ): Promise<InboxReceipt> {
   try {
     return await acceptUnderAnyKey(inbox, item)
   } catch (error) {
-    if (!isLiteBusError(error, 'IDEMPOTENCY_CONFLICT') || !isFollowUp(item)) throw error
+    if (!isLiteBusError(error, 'IDEMPOTENCY_CONFLICT') || item.hasSendKey !== true) throw error
     const receipt = await acceptUnderAnyKey(inbox, {
       ...item,
       options: { ...item.options, keepsFirstBody: true },
@@ -68,14 +69,6 @@ export async function acceptOne(
     )
     return receipt
   }
-}
-
-/**
- * Whether a handler may have derived the id of a delivery, which makes it a UUIDv5. After a restore, it repeats a send with a
- * `sendKey` under the same id, but perhaps with another body.
- */
-function isFollowUp({ options: { sourceId = '', causationId } = {} }: WriteItem): boolean {
-  return causationId !== undefined && sourceId[14] === '5' && isUuid(sourceId)
 }
 
 async function acceptUnderAnyKey(inbox: Inbox<never>, item: WriteItem): Promise<InboxReceipt> {

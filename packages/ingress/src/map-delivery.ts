@@ -149,11 +149,14 @@ interface ItemParts {
   readonly storedAs: string | undefined
 }
 
+/** The write of a delivery. With `hasSendKey`, a restored sender may have repeated it with another body. */
+export type DeliveredItem = WriteItem & Pick<WireMetadata, 'hasSendKey'>
+
 function itemOf(
   payload: unknown,
   { metadata, body, sourceId, calledBySource = sourceId, storedAs }: ItemParts,
   { idOf, keyOf }: RowNames,
-): WriteItem {
+): DeliveredItem {
   const { contractName: name, contractVersion: version } = metadata
   const keyId = storedAs ?? sourceId
   const key = metadata.idempotencyKey ?? (keyId === undefined ? undefined : keyOf(keyId))
@@ -164,7 +167,8 @@ function itemOf(
   }
   if (key !== undefined) options.idempotency = shortLived({ key })
   carry(metadata, options)
-  return shortLived({ contract: { name, version }, message: payload, options })
+  const item = shortLived({ contract: { name, version }, message: payload, options })
+  return metadata.hasSendKey === true ? { ...item, hasSendKey: true } : item
 }
 
 /** Copies the metadata fields that are present and not empty; most deliveries have none. */

@@ -124,6 +124,22 @@ describe.each(storageKinds)('in %s', (kind) => {
     expect(warnings.join()).toMatch(/of removed can be handled after newer.*No selected message of remvoed/u)
   })
 
+  test('doctor names the dead letter of another replay that a replay waits for', async () => {
+    await using world = await openOutbox(kind, {})
+    const { outbox } = world.storage
+    await world.begin({ to: 'b' })
+    const { id } = await world.begin({ to: 'c' })
+    const findings = async () =>
+      (await world.operations.doctor()).filter(({ problem }) => problem.includes(id))
+    expect(await findings()).toEqual([])
+    const { envelopes } = await outbox.lease({ owner: 'w', limit: 1, leaseMs: 60_000, maxAttempts: 9 })
+    const failure = { category: 'REJECTED', code: 'NO' } as const
+    await outbox.settle(envelopes.map(({ lease }) => ({ kind: 'deadLettered', lease, ...failure })))
+    expect(await findings()).toMatchObject([{ problem: expect.stringContaining(String(world.ids[0])) }])
+    await outbox.requeue({ ids: world.ids })
+    expect(await findings()).toEqual([])
+  })
+
   test('a replay waits for messages that are queued for another receiver, and for the end of a rollback', async () => {
     await using world = await openOutbox(kind, {}, {})
     await world.begin({ to: 'b' })
@@ -272,12 +288,32 @@ describe.each(storageKinds)('in %s', (kind) => {
     expect(await live(causes.toReversed())).toEqual(await live(causes))
   })
 
-  test('a receiver skips a follow-up that returns with another body, and warns', async () => {
+  const keys = () => Promise.resolve(Buffer.alloc(32))
+  test.each([
+    ['skips another body under a sendKey, and warns', { sendKey: 's' }, {}, ['first'], 1, 0],
+    [
+      'refuses another body under a chosen id',
+      { messageId: uuidV5(liteBusNamespace, 'c') },
+      {},
+      ['first'],
+      0,
+      1,
+    ],
+    [
+      'knows an encrypted repeat',
+      {},
+      { encryption: { keys, currentKey: 'k', identityKey: 'k' } },
+      ['first', 'changed'],
+      0,
+      0,
+    ],
+  ])('the receiver of a restored sender %s', async (_, identity, more, handled, warned, parked) => {
     await using data = await testStorage(kind)
     const broker = memoryBroker()
     const charge = defineContract<string>({ name: 'charge', version: 1, receiver: 'billing' })
     const [got, warnings]: [string[], string[]] = [[], []]
     await using billing = createBus({
+      ...more,
       service: 'billing',
       storage: data.open(),
       transport: memoryTransport({ broker }),
@@ -285,23 +321,30 @@ describe.each(storageKinds)('in %s', (kind) => {
       logger: { ...logger, warn: (text) => void warnings.push(text) },
     })
     await billing.start()
-    const followUp = { messageId: uuidV5(liteBusNamespace, 'charge'), causationId: uuidV7() }
+    const messageId = uuidV7()
     for (const text of ['first', 'first', 'changed']) {
       await using restored = createBus({
         service: 'orders',
         storage: memoryStorage(),
         transport: memoryTransport({ broker }),
         sends: [charge],
+        handlers: [
+          defineHandler({
+            contract: paid,
+            handle: async (__, { send }) => void (await send(charge, text, identity)),
+          }),
+        ],
+        ...more,
         logger,
       })
       await restored.start()
-      await restored.send(charge, text, followUp)
+      await restored.send(paid, '', { messageId })
       await restored.drain()
       await billing.drain()
     }
-    expect(got).toEqual(['first'])
-    expect(warnings.filter((text) => text.includes('another body'))).toHaveLength(1)
-    expect(await billing.storage.inbox.statusCounts()).toMatchObject({ parked: 0 })
+    expect(got).toEqual(handled)
+    expect(warnings.filter((text) => text.includes('was skipped'))).toHaveLength(warned)
+    expect(await billing.storage.inbox.statusCounts()).toMatchObject({ parked })
   })
 
   /** A handler sets a timer in each of three runs. Returns the ids of its receipts, and of the timers that ran. */
@@ -353,9 +396,10 @@ test('a replay without a broker waits for an open transaction that has a newer e
       '--reason',
       'index',
     )
+    // It waits outside a transaction.
     const waiting =
-      "select from pg_stat_activity where datname = current_database() and query like 'select array_agg(l.virtual%'"
-    await until(async () => (await world.sql(waiting)).rowCount === 1)
+      "select from pg_stat_activity where datname = current_database() and state = 'idle' and query like 'select array_agg(l.virtual%'"
+    await until(async () => (await world.sql(waiting)).rowCount !== 0)
     return { replay: started }
   })
   expect(await replay).toMatchObject({ code: 0 })

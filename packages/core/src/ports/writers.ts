@@ -18,6 +18,7 @@ export interface WriteOptions extends Omit<
   | 'timerId'
   | 'startsWithLease'
   | 'hasSagaKey'
+  | 'hasSendKey'
   | 'sourceKey'
 > {
   /** Identity of the message, a UUID. @defaultValue a new UUIDv7, or derived from `from` */

@@ -17,6 +17,7 @@ type Metadata = Pick<
   | 'timerId'
   | 'startsWithLease'
   | 'hasSagaKey'
+  | 'hasSendKey'
   | 'sourceKey'
   | 'priority'
   | 'replayId'
@@ -39,6 +40,7 @@ export function encodeMetadata(message: Metadata): string | null {
     hasSagaKey: message.hasSagaKey,
     priority: message.priority,
     startsWithLease: message.startsWithLease,
+    hasSendKey: message.hasSendKey,
     topic,
     correlationId,
     causationId,

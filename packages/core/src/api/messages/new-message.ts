@@ -43,6 +43,8 @@ export interface MessageMetadata {
   readonly startsWithLease?: true
   /** Its ordering key is the business key in the saga of its group. */
   readonly hasSagaKey?: true
+  /** In the outbox: a `sendKey` has determined its id, so a restored sender may repeat it with another body. */
+  readonly hasSendKey?: true
   /** For a saga: the ordering key of its sender, if its business key differs or could not be decrypted. */
   readonly sourceKey?: string
   /** In the outbox: MIME type of the body, where its contract has a serializer of its own. */

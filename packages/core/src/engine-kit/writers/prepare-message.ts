@@ -172,6 +172,8 @@ function newMessage(
     options.messageId === undefined ? isFirstOfItsKey(name, options, body) : options.keepsFirstBody === true
   )
     message.idNamesSend = true
+  // Like the content type, this matters only on a broker.
+  if (message.idNamesSend === true && settings.storesContentType === true) message.hasSendKey = true
   if (tenantId !== undefined && tenantId !== '') message.tenantId = tenantId
   if (orderingKey !== undefined) message.orderingKey = orderingKey
   if (priority !== 'normal') message.priority = priority

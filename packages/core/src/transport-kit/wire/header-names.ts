@@ -86,8 +86,12 @@ export const legacyHeaders: {
 /** The replay that has published a message again. */
 export const replayHeader = 'litebus-replay-id'
 
+/** `true` if a `sendKey` has determined the id of a message. */
+export const sendKeyHeader = 'litebus-has-send-key'
+
 const reserved: ReadonlySet<string> = new Set<string>([
   replayHeader,
+  sendKeyHeader,
   ...Object.values(wireHeaders),
   ...Object.values(hopHeaders),
   ...Object.values(legacyHeaders).map((name) => name.toLowerCase()),

@@ -12,6 +12,7 @@ import {
   isReservedHeader,
   legacyHeaders,
   replayHeader,
+  sendKeyHeader,
   wireHeaders,
 } from './header-names.ts'
 import { headerText } from './header-text.ts'
@@ -33,6 +34,8 @@ export interface WireMetadata {
   readonly causationId?: string
   /** The replay that has published it again. */
   readonly replayId?: string
+  /** A `sendKey` has determined its id. */
+  readonly hasSendKey?: true
   /** Tenant; only from trusted publishers. */
   readonly tenantId?: string
   /** Idempotency key; only from trusted publishers. */
@@ -113,6 +116,7 @@ function read(message: InboundMessage, options: ReadHeadersOptions): WireMetadat
   if (correlationId !== undefined) metadata.correlationId = correlationId
   if (causationId !== undefined) metadata.causationId = causationId
   if (replayId !== undefined) metadata.replayId = replayId
+  if (readLenientText(headers, sendKeyHeader) === 'true') metadata.hasSendKey = true
   if (orderingKey !== undefined) metadata.orderingKey = orderingKey
   if (visibility !== undefined && !isUnread) metadata.visibility = visibility
   if (trace !== undefined) metadata.trace = trace
