@@ -331,7 +331,9 @@ describe.each(storageKinds)('in %s', (kind) => {
         handlers: [
           defineHandler({
             contract: paid,
-            handle: async (__, { send }) => void (await send(charge, text, identity)),
+            async handle(__, { send }) {
+              await send(charge, text, identity)
+            },
           }),
         ],
         ...more,
