@@ -111,6 +111,9 @@ importers:
       '@litebus/transport-kafka':
         specifier: workspace:^
         version: link:../packages/transport-kafka
+      '@litebus/transport-postgres':
+        specifier: workspace:^
+        version: link:../packages/transport-postgres
       '@litebus/transport-sqs':
         specifier: workspace:^
         version: link:../packages/transport-sqs
@@ -305,6 +308,9 @@ importers:
       '@litebus/transport-memory':
         specifier: workspace:^
         version: link:../packages/transport-memory
+      '@litebus/transport-postgres':
+        specifier: workspace:^
+        version: link:../packages/transport-postgres
       '@litebus/transport-sqs':
         specifier: workspace:^
         version: link:../packages/transport-sqs
@@ -486,6 +492,9 @@ importers:
       '@litebus/transport-kafka':
         specifier: workspace:^
         version: link:../transport-kafka
+      '@litebus/transport-postgres':
+        specifier: workspace:^
+        version: link:../transport-postgres
       amqplib:
         specifier: ^2.0.0
         version: 2.3.1
@@ -872,6 +881,25 @@ importers:
       '@litebus/conformance':
         specifier: workspace:^
         version: link:../conformance
+
+  packages/transport-postgres:
+    dependencies:
+      '@litebus/core':
+        specifier: workspace:^
+        version: link:../core
+      '@litebus/storage-postgres':
+        specifier: workspace:^
+        version: link:../storage-postgres
+    devDependencies:
+      '@litebus/conformance':
+        specifier: workspace:^
+        version: link:../conformance
+      '@types/pg':
+        specifier: 8.23.1
+        version: 8.23.1
+      pg:
+        specifier: 8.23.1
+        version: 8.23.1
 
   packages/transport-sqs:
     dependencies:

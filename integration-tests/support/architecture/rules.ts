@@ -60,6 +60,7 @@ export const architectureRules: ArchitectureRules = {
         'operations',
         'operations-api',
         'storage-adapter',
+        'storage-transport',
         'transport-adapter',
       ],
       builtins: [
@@ -82,6 +83,7 @@ export const architectureRules: ArchitectureRules = {
     },
     'storage-adapter': adapter,
     'transport-adapter': adapter,
+    'storage-transport': domain('contracts', 'storage-adapter'),
     'telemetry-adapter': adapter,
     'framework-adapter': domain('contracts', 'composition'),
     'test-kit': { mayDependOn: ['contracts'], builtins: [...pureBuiltins, 'node:assert/strict'] },
@@ -96,6 +98,7 @@ export const architectureRules: ArchitectureRules = {
     '@litebus/storage-postgres': ['pg'],
     '@litebus/transport-amqp': ['amqplib'],
     '@litebus/transport-kafka': ['kafkajs'],
+    '@litebus/transport-postgres': ['pg'],
     '@litebus/transport-sqs': ['@aws-sdk/client-sns', '@aws-sdk/client-sqs'],
     '@litebus/transport-azure-service-bus': ['@azure/service-bus'],
     '@litebus/nestjs': ['@nestjs/common', '@nestjs/core'],

@@ -2,6 +2,7 @@ import type { Transport } from '@litebus/core'
 import { amqpTransport } from '@litebus/transport-amqp'
 import { azureServiceBusTransport } from '@litebus/transport-azure-service-bus'
 import { kafkaTransport } from '@litebus/transport-kafka'
+import { postgresTransport } from '@litebus/transport-postgres'
 import { sqsTransport } from '@litebus/transport-sqs'
 import { brokersOf } from '../services/kafka/kafka-client.ts'
 import { sqsSettings } from '../services/sqs/sqs-client.ts'
@@ -48,6 +49,8 @@ export function connectTo(
         entities: queues.map((name) => ({ name, maxDeliveryCount: 1000 })),
         reconnect: { initialDelayMs: 10, maxDelayMs: 200 },
       })
+    case 'postgresql':
+      return postgresTransport({ connection: url, leaseMs: 6000 })
     default:
       throw new Error(`expected a broker that another process can reach, found ${system}`)
   }

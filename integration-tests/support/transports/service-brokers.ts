@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto'
 import type { Logger, Transport } from '@litebus/core'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import { connect } from 'amqplib'
+import pg from 'pg'
 import { describeWithServices, type Provided, type ServiceName } from '../services/describe-with-services.ts'
 import { brokersOf, withKafkaAdmin } from '../services/kafka/kafka-client.ts'
 import { startServiceBus } from '../services/servicebus/start-service-bus.ts'
@@ -106,9 +107,22 @@ const brokers: readonly (readonly [name: string, needs: readonly ServiceName[], 
       return remote({ system: 'servicebus', url: server.connectionString() }, deleteStream, server)
     },
   ],
+  [
+    'PostgreSQL queues',
+    ['postgres'],
+    async ({ postgres }) => {
+      const database = await postgres.createDatabase()
+      const deleteStream = async (stream: string): Promise<void> => {
+        const pool = new pg.Pool({ connectionString: database.url })
+        await pool.query('delete from "litebus-transport".transport_subscription where contract_name = $1', [`${stream}.events`])
+        await pool.end()
+      }
+      return remote({ system: 'postgresql', url: database.url }, deleteStream, database)
+    },
+  ],
 ]
 
-/** Describes the same tests for each of the five transports, or `only` for some. */
+/** Describes the same tests for each transport, or `only` for some. */
 export async function describeServiceBrokers<Name extends ServiceName>(
   title: string,
   needs: readonly Name[],

@@ -1,7 +1,7 @@
 import type { Logger, Transport } from '@litebus/core'
 
 export interface ServiceBrokerAddress {
-  readonly system: 'rabbitmq' | 'kafka' | 'aws_sqs' | 'servicebus'
+  readonly system: 'rabbitmq' | 'kafka' | 'aws_sqs' | 'servicebus' | 'postgresql'
   readonly url: string
 }
 
@@ -14,6 +14,8 @@ export async function connectTo(
   switch (system) {
     case 'rabbitmq':
       return (await import('@litebus/transport-amqp')).amqpTransport({ url, logger })
+    case 'postgresql':
+      return (await import('@litebus/transport-postgres')).postgresTransport({ connection: url, logger, leaseMs: 8000 })
     case 'kafka': {
       const { kafkaTransport } = await import('@litebus/transport-kafka')
       return kafkaTransport({ brokers: url, logger, ...kafkaSession })

@@ -4,6 +4,7 @@ import {
   kafkaProfile,
   openKafkaFixture,
 } from '../../../packages/transport-kafka/test/support/kafka-fixture.ts'
+import { postgresProfile, preparePostgresFixtures } from '../../../packages/transport-postgres/test/support/postgres-fixture.ts'
 import { openSqsFixture, sqsProfile } from '../../../packages/transport-sqs/test/support/sqs-fixture.ts'
 import { memoryProfile, openMemoryFixture } from '../../../packages/transport-memory/test/memory-fixture.ts'
 import {
@@ -116,6 +117,17 @@ export const testedTransports: readonly TestedTransport[] = [
         open: (test) => openServiceBusFixture(test, 'queue', { server }),
         address: { system: 'servicebus', url: server.connectionString() },
       }
+    },
+  },
+  {
+    name: 'PostgreSQL queues',
+    package: 'transport-postgres',
+    services: ['postgres'],
+    profile: postgresProfile(),
+    remote: true,
+    async prepare(scope, { postgres }) {
+      const { url } = scope.use(await postgres.createDatabase())
+      return { open: await preparePostgresFixtures(scope, url), address: { system: 'postgresql', url } }
     },
   },
 ]

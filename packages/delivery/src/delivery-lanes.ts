@@ -1,5 +1,5 @@
 import type { Clock } from '@litebus/core'
-import type { TransportCapabilities } from '@litebus/core/adapter'
+import type { PipelinedCapabilities } from '@litebus/core/internal'
 import { createKeySequencer } from './key-sequencer.ts'
 import type { DeliveryLanes } from './lanes.ts'
 import { createOrderedLanes } from './ordered-lanes.ts'
@@ -7,7 +7,7 @@ import { createOrderedLanes } from './ordered-lanes.ts'
 /** Options of the lanes. */
 export interface DeliveryLanesOptions {
   /** What the source can do. */
-  readonly capabilities: TransportCapabilities
+  readonly capabilities: PipelinedCapabilities
   /** Most deliveries handled at a time. */
   readonly maxInFlight: number
   /** Deliveries that the broker may send in advance. */
@@ -33,7 +33,7 @@ export function createDeliveryLanes({
   const sequencer = createKeySequencer()
   // With offset commits, a lost ack redelivers the message and all later ones in order. So the next delivery need not
   // wait for the ack's response, which on Kafka is a batched commit.
-  const goesOnUnanswered = orderedStream && !perMessageAck
+  const goesOnUnanswered = orderedStream && (capabilities.pipelinedAcks ?? !perMessageAck)
   return {
     run(key, { deliveryCount = 0 }, { handle, giveBack }) {
       // Past the delivery limit a requeued message is not redelivered, so later ones need not wait for it.

@@ -73,6 +73,15 @@ export interface TransportCapabilities {
   readonly sessions: boolean
 }
 
+/** The capabilities of an ordered source whose acks take a round trip. */
+export interface PipelinedCapabilities extends TransportCapabilities {
+  /**
+   * If an ack is lost, the later messages of its key are redelivered too, so the next one need not wait for the response.
+   * @defaultValue true without `perMessageAck`
+   */
+  readonly pipelinedAcks?: boolean
+}
+
 /**
  * The outcome of one publish. `rejected`: the broker has not taken it, and trying again without a change may fail
  * again. `ambiguous`: it may or may not have been taken. An unavailable broker is `unavailable`: nothing was sent.

@@ -1,0 +1,69 @@
+import pg from 'pg'
+import type { MessageStore } from '@litebus/core'
+import type { WorkStore } from '@litebus/core/adapter'
+import { withTimeoutOr } from '@litebus/core/internal'
+import { postgresStorage, type PostgresStorage } from '@litebus/storage-postgres'
+import type { ResolvedOptions } from './options.ts'
+
+/** The broker, which is an installation of the message store: a queue is a group, and a delivery is a lease. */
+export interface Connection {
+  readonly options: ResolvedOptions
+  readonly storage: Required<PostgresStorage>
+  /** The outbox, because the inbox has triggers for sagas, and reserves connections for its groups. */
+  readonly store: MessageStore & Required<Pick<MessageStore, 'forward'>>
+  readonly work: WorkStore
+  /** Each is called when an idle connection of the transport's own pool breaks. */
+  readonly onLoss: Set<() => void>
+  close(): Promise<void>
+}
+
+/** Keeps the tables apart from those of a service in the same schema, whose deduplication our retention would end. */
+const tablePrefix = 'transport_'
+/** An unresponsive database keeps connections checked out. */
+const closeMs = 2000
+
+/** Connects when it is first used. */
+export function openConnection(options: ResolvedOptions): Connection {
+  const { schema, listen, ownerTimeoutMs, timeoutMs, logger, clock } = options
+  const onLoss = new Set<() => void>()
+  let ownPool: pg.Pool | undefined
+  const storage = postgresStorage({
+    pool: options.pool ?? (ownPool = openPool(options)),
+    ...(listen !== undefined && { listen }),
+    schema,
+    tablePrefix,
+    ownerTimeoutMs,
+    connectTimeoutMs: timeoutMs,
+    statementTimeoutMs: timeoutMs,
+    logger,
+    clock,
+  })
+  ownPool?.on('error', () => {
+    for (const listener of onLoss) listener()
+  })
+  return {
+    options,
+    storage,
+    // These members are optional in the ports, but every supported release of the storage has them.
+    store: storage.outbox as Connection['store'],
+    work: (storage.operations as Required<typeof storage.operations>).work,
+    onLoss,
+    async close() {
+      await storage.close()
+      if (ownPool !== undefined) await withTimeoutOr(ownPool.end(), { clock, limitMs: closeMs }, undefined)
+    },
+  }
+}
+
+function openPool({ connection = {}, timeoutMs }: ResolvedOptions): pg.Pool {
+  const settings: pg.PoolConfig = typeof connection === 'string' ? { connectionString: connection } : connection
+  return new pg.Pool({
+    application_name: 'litebus-transport',
+    max: 2,
+    connectionTimeoutMillis: timeoutMs,
+    keepAlive: true,
+    ...settings,
+    // In the options of another pool, it is not enumerable.
+    password: settings.password,
+  })
+}

@@ -1,0 +1,39 @@
+import { isLiteBusError, TopologyMismatchError } from '@litebus/core'
+import { brokerUnavailable } from '@litebus/core/adapter'
+
+const insufficientPrivilege = '42501'
+
+/** The SQLSTATE or system error code behind an error of the store. */
+export function causeOf(error: unknown): unknown {
+  return (error as { readonly cause?: { readonly code?: unknown } } | undefined)?.cause?.code
+}
+
+/** Translates the errors of the store, which a caller would take for an outage of its own storage. */
+export async function asTransport<T>(schema: string, work: () => Promise<T>): Promise<T> {
+  try {
+    return await work()
+  } catch (error) {
+    if (!isLiteBusError(error, 'STORE_UNAVAILABLE')) throw error
+    if (causeOf(error) !== insufficientPrivilege)
+      throw brokerUnavailable('the database of the transport is unavailable', error.message, error.cause)
+    throw new TopologyMismatchError(
+      `expected a role that may create, upgrade and use the schema "${schema}", found that PostgreSQL denies access; ` +
+        'run `litebus transport migrate` as a role that is to own the schema, and grant that role to the role of each service',
+      { cause: error.cause },
+    )
+  }
+}
+
+/** A queue or stream does not exist. */
+export function missingQueue(name: string, schema: string): TopologyMismatchError {
+  return new TopologyMismatchError(
+    `expected the queue ${name} in schema "${schema}", found none; start its service, or create it with transport.queues.create()`,
+  )
+}
+
+/** An earlier release has created the schema. */
+export function outdatedSchema(schema: string): TopologyMismatchError {
+  return new TopologyMismatchError(
+    `expected the current version of schema "${schema}", found an earlier one; run \`litebus transport migrate\`, or set the bus option topology: 'create'`,
+  )
+}

@@ -1,0 +1,3 @@
+export { postgresTransportDefaults, type PostgresTransportOptions } from './options.ts'
+export { type PostgresQueue, type PostgresQueues } from './queues.ts'
+export { postgresTransport, type PostgresTransport } from './transport.ts'

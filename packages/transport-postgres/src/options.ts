@@ -1,0 +1,86 @@
+import { OptionsError, type Clock, type Logger } from '@litebus/core'
+import { defaultsOf, isolateLogger, optional, resolveOptions, type OptionShape } from '@litebus/core/adapter'
+import type { PostgresConnection, PostgresPool } from '@litebus/storage-postgres'
+
+/** Options of {@link postgresTransport}. All services must name the same database and schema. */
+export interface PostgresTransportOptions {
+  /** The application's own pool; the transport never ends it. Pass either this or `connection`. */
+  readonly pool?: PostgresPool
+  /** Settings for a pool that the transport creates, of two connections unless they set `max`. Pass either this or `pool`. */
+  readonly connection?: PostgresConnection | undefined
+  /** The database schema with the queues. @defaultValue 'litebus-transport' */
+  readonly schema?: string
+  /**
+   * The connection on which a reader gets notifications. It must not go through a pooler in transaction mode. With `false`,
+   * messages wait up to `pollMs`, and those of a killed process up to `leaseMs`.
+   * @defaultValue `connection`, or the connection settings of `pool`
+   */
+  readonly listen?: PostgresConnection | false
+  /** How long a delivery stays with a reader that has stopped renewing it, in milliseconds. @defaultValue 30 000 */
+  readonly leaseMs?: number
+  /** How long this process may be disconnected before others take over its deliveries, in milliseconds. @defaultValue 10 000 */
+  readonly ownerTimeoutMs?: number
+  /** The longest time between two polls of an idle reader, in milliseconds. @defaultValue 1000 */
+  readonly pollMs?: number
+  /** Timeout for getting a connection, for each statement, and for a publish, in milliseconds. @defaultValue 10 000 */
+  readonly timeoutMs?: number
+  /** Maximum size of a message with its headers, in bytes. @defaultValue 16 MiB */
+  readonly maxMessageBytes?: number
+  /** How long a message may wait in a queue without a reader before its senders warn, in milliseconds. @defaultValue 900 000 */
+  readonly unreadWarningMs?: number
+  /** Where log lines go. @defaultValue warnings and errors go to the console */
+  readonly logger?: Logger
+  /** Time source for waits and local deadlines; leases use the database's clock. @defaultValue the system clock */
+  readonly clock?: Clock
+}
+
+/** Options without a default. */
+type Optional = 'pool' | 'connection' | 'listen'
+
+/** Options with their defaults. */
+export type ResolvedOptions = Required<Omit<PostgresTransportOptions, Optional>> &
+  Pick<PostgresTransportOptions, Optional>
+
+function isConnection(value: unknown): boolean {
+  if (typeof value === 'string') return value.trim() !== ''
+  return typeof value === 'object' && value !== null && !Array.isArray(value)
+}
+
+const shape: OptionShape<PostgresTransportOptions> = {
+  pool: { members: ['connect'], optional: true },
+  connection: optional.that(
+    optional.any(undefined),
+    isConnection,
+    'to be a connection string or the settings of a pg pool, found another value',
+  ),
+  schema: optional.text('litebus-transport'),
+  listen: optional.that(
+    optional.any(undefined),
+    (value: unknown) => value === false || isConnection(value),
+    'to be false, a connection string or the settings of a pg client, found another value',
+  ),
+  leaseMs: optional.duration(30_000, { min: 1000 }),
+  ownerTimeoutMs: optional.duration(10_000, { min: 1000 }),
+  pollMs: optional.duration(1000, { min: 1 }),
+  timeoutMs: optional.duration(10_000, { min: 1 }),
+  maxMessageBytes: optional.integer(16 * 2 ** 20, { min: 1, max: 64 * 2 ** 20 }),
+  unreadWarningMs: optional.duration(900_000),
+  logger: optional.logger,
+  clock: optional.clock,
+}
+
+/** Defaults of {@link PostgresTransportOptions}. */
+export const postgresTransportDefaults = defaultsOf(shape) as Required<
+  Omit<PostgresTransportOptions, 'pool' | 'connection' | 'listen'>
+>
+
+/** Fills in the defaults and reports every fault at once. */
+export function resolveTransportOptions(given: PostgresTransportOptions): ResolvedOptions {
+  const { options, checks } = resolveOptions<PostgresTransportOptions, Optional>('postgresTransport', given, { shape })
+  checks.that(
+    (options.pool === undefined) !== (options.connection === undefined),
+    `expected either pool or connection, found ${options.pool === undefined ? 'neither' : 'both'}`,
+  )
+  if (checks.faults.length > 0) throw new OptionsError('postgresTransport', checks.faults)
+  return { ...options, logger: isolateLogger(options.logger) }
+}

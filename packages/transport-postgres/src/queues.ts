@@ -1,0 +1,108 @@
+import { ArgumentError, InvalidOperationError } from '@litebus/core'
+import { bindingsOfQueue, isBound, readBindings } from './bindings.ts'
+import type { Connection } from './connection.ts'
+import { asTransport } from './errors.ts'
+import { countReaders } from './readers.ts'
+import { deadQueueOf, groupOf, isDeadQueue } from './rows.ts'
+
+/** A queue and its backlog. */
+export interface PostgresQueue {
+  /** Such as `billing.from.orders` or `billing.commands`. */
+  readonly name: string
+  /** Messages that are not acked, including those that a reader holds. */
+  readonly messages: number
+  /** Age of the oldest of them in milliseconds; 0 if there is none. */
+  readonly oldestAgeMs: number
+  /** Messages in the queue `<name>.dead`. */
+  readonly deadLetters: number
+  /** Its running readers. A killed one counts for up to 30 seconds. */
+  readonly readers: number
+}
+
+/** The queues of all services. */
+export interface PostgresQueues {
+  /** All queues, by name. It counts every waiting message. */
+  list(): Promise<readonly PostgresQueue[]>
+  /**
+   * Creates a queue for `source`, `routing` or a consumer, and the schema if necessary. A named service creates its own.
+   *
+   * @throws ArgumentError for an invalid name.
+   */
+  create(name: string): Promise<void>
+  /**
+   * Deletes a queue with its messages and dead letters, and returns their number. If it is interrupted, call it again.
+   *
+   * @throws InvalidOperationError if the queue has a reader.
+   */
+  remove(name: string): Promise<number>
+}
+
+/** Creates the administration of queues. */
+export function createQueues(connection: Connection): PostgresQueues {
+  const { storage, store, work, options } = connection
+  const list = async (): Promise<PostgresQueue[]> => {
+    const bindings = await readBindings(connection)
+    const names = [...bindings.keys()].filter((name) => isBound(bindings, name) && !isDeadQueue(name))
+    if (names.length === 0) return []
+    const readersOf = await countReaders(connection)
+    const loads = new Map((await work.loads(store.axis)).map((load) => [load.group, load]))
+    const sizeOf = (name: string): number => {
+      const load = loads.get(groupOf(name))
+      return load === undefined ? 0 : load.awaiting + load.leased + load.retryScheduled
+    }
+    return names.toSorted().map((name) => ({
+      name,
+      messages: sizeOf(name),
+      oldestAgeMs: loads.get(groupOf(name))?.oldestAgeMs ?? 0,
+      deadLetters: sizeOf(deadQueueOf(name)),
+      readers: readersOf(name),
+    }))
+  }
+  const create = async (name: string): Promise<void> => {
+    checkName(name)
+    await storage.schema.migrate()
+    await storage.subscriptions.add(bindingsOfQueue(name))
+  }
+  const remove = async (name: string): Promise<number> => {
+    checkName(name)
+    const names = [name, deadQueueOf(name)]
+    const readersOf = await countReaders(connection)
+    if (names.some((one) => readersOf(one) > 0))
+      throw new InvalidOperationError(
+        `expected no reader of the queue ${name}, found one; stop its service first, and wait 30 seconds if it was killed`,
+      )
+    const purge = (): Promise<number> =>
+      store.purge({ groups: names.map(groupOf), states: ['awaiting', 'leased', 'retryScheduled'] })
+    // The queue stays listed until it is empty. The second purge takes what a concurrent publish has added.
+    const rows = await storage.subscriptions.list()
+    await storage.subscriptions.remove(rows.filter(({ contract, group }) => group === name && contract !== name))
+    const deleted = await purge()
+    await storage.subscriptions.remove(bindingsOfQueue(name))
+    return deleted + (await purge())
+  }
+  return {
+    list: () => asTransport(options.schema, list),
+    create: (name) => asTransport(options.schema, () => create(name)),
+    remove: (name) => asTransport(options.schema, () => remove(name)),
+  }
+}
+
+/** The messages of a queue that no reader holds, and its readers. Undefined for any other name. */
+export async function depthOf(
+  connection: Connection,
+  queue: string,
+): Promise<{ readonly ready: number; readonly consumers: number } | undefined> {
+  if (!isBound(await readBindings(connection), queue)) return undefined
+  const counts = await connection.work.count(connection.store.axis, { group: groupOf(queue) }, 'state')
+  return {
+    ready: counts.reduce((sum, { name, count }) => sum + (name === 'leased' ? 0 : count), 0),
+    consumers: (await countReaders(connection))(queue),
+  }
+}
+
+function checkName(name: unknown): void {
+  if (typeof name === 'string' && /^[\w.-]{1,200}$/u.test(name) && !isDeadQueue(name)) return
+  throw new ArgumentError(
+    `expected a queue name of 1 to 200 letters, digits, dots, hyphens and underscores that does not end in .dead, found ${JSON.stringify(name)}`,
+  )
+}

@@ -1,0 +1,56 @@
+import { randomUUID } from 'node:crypto'
+import type { Scope, TransportFixture, TransportProfile } from '@litebus/conformance'
+import { silentLogger } from '@litebus/core'
+import { textOf } from '@litebus/core/adapter'
+import pg from 'pg'
+import { startTcpProxy } from '../../../../integration-tests/support/services/tcp-proxy.ts'
+import { postgresTransport, type PostgresTransportOptions } from '../../src/index.ts'
+
+const maxMessageBytes = 2 ** 21
+
+/** Every queue is ordered and has a dead-letter queue. */
+export function postgresProfile(): TransportProfile {
+  const queue = postgresTransport({ pool: new pg.Pool(), maxMessageBytes }).capabilitiesOf('any')
+  return { kinds: { plain: queue, ordered: queue, deadLetter: queue }, foreignPublisher: false, outlivesConnections: true }
+}
+
+/** Migrates a database, and returns a function that opens fixtures on it. Each has its own queues and proxy. */
+export async function preparePostgresFixtures(
+  owner: Scope,
+  url: string,
+): Promise<(scope: Scope, options?: PostgresTransportOptions) => Promise<TransportFixture>> {
+  const pool = new pg.Pool({ connectionString: url, max: 3 })
+  owner.defer(() => pool.end())
+  const admin = owner.use(postgresTransport({ pool }))
+  await admin.schema.migrate()
+  const { hostname: host, port } = new URL(url)
+  return async (scope, options) => {
+    const proxy = scope.use(await startTcpProxy({ host, port: Number(port || 5432) }))
+    const cut = (): Promise<void> => {
+      proxy.cut()
+      return Promise.resolve()
+    }
+    return {
+      async createDestination() {
+        const name = `queue-${randomUUID()}`
+        await admin.queues.create(name)
+        return { destination: name, source: name, deadLetterSource: `${name}.dead` }
+      },
+      connect: () =>
+        postgresTransport({ connection: proxy.through(url), maxMessageBytes, pollMs: 200, logger: silentLogger, ...options }),
+      count: async (source) => (await admin.depthOf?.(source))?.ready ?? Number.NaN,
+      // A queue and its dead-letter queue exist only together.
+      async deleteSource(source) {
+        await pool.query('delete from "litebus-transport".transport_subscription where group_name ^@ $1', [
+          source.replace(/\.dead$/u, ''),
+        ])
+      },
+      disrupt: { cutConnections: cut, cancelConsumers: cut },
+      // Only LiteBus writes to these queues, but the shared tests need messages without its headers.
+      async publishForeign({ destination }, { body, headers, messageId = '' }) {
+        const texts = Object.entries(headers).map(([name, value]) => [name, textOf(value) ?? ''] as const)
+        await admin.publisher.publish([{ destination, messageId, body, headers: Object.fromEntries(texts) }])
+      },
+    }
+  }
+}
