@@ -39,6 +39,7 @@ const transports = {
     names: ['kafkaTransport'],
     create: 'kafkaTransport({ brokers: new URL(place.url).host, groupId: `${place.source}-installed` })',
   },
+  'transport-postgres': { names: ['postgresTransport'], create: 'postgresTransport({ connection: place.url })' },
   'transport-sqs': {
     names: ['sqsTransport'],
     create: `sqsTransport({ clientOptions: { endpoint: place.url, region: 'us-east-1',
@@ -55,6 +56,7 @@ export const packageOfSystem: Readonly<Record<string, keyof typeof transports>> 
   memory: 'transport-memory',
   rabbitmq: 'transport-amqp',
   kafka: 'transport-kafka',
+  postgresql: 'transport-postgres',
   aws_sqs: 'transport-sqs',
   servicebus: 'transport-azure-service-bus',
 }

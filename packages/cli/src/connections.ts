@@ -1,7 +1,8 @@
 import { silentLogger, type Logger, type Transport } from '@litebus/core'
 import { postgresStorage, type PostgresStorage } from '@litebus/storage-postgres'
+import { postgresTransport, type PostgresTransport } from '@litebus/transport-postgres'
 import type { Pool } from 'pg'
-import { isDatabaseUrl } from './catalog.ts'
+import { isDatabaseUrl, sessionOf } from './catalog.ts'
 import { readKafkaAddress } from './kafka-address.ts'
 import { loadAzureIdentity, loadServiceBus, loadSqs, notInstalled } from './on-demand.ts'
 import { userOf, type Settings } from './settings.ts'
@@ -28,6 +29,27 @@ export function openStorage(
     logger,
     ...(schema === undefined ? {} : { schema }),
     ...(tablePrefix === undefined ? {} : { tablePrefix }),
+  })
+}
+
+/** Opens the PostgreSQL transport, by default in the database of the storage. */
+export function openPostgresTransport(
+  { database, transportDatabase: connection = database, transportSchema: schema, maxMessageBytes }: Settings,
+  logger: Logger = silentLogger,
+): PostgresTransport {
+  if (connection === undefined || !isDatabaseUrl(connection)) {
+    throw new UsageError(
+      `expected --transport-database or --database to be postgres://user@host/name, found ${connection === undefined ? 'neither' : 'something else'}`,
+    )
+  }
+  return postgresTransport({
+    connection,
+    listen: false,
+    // Shorter than the silence after which a queue counts as read.
+    pollMs: 200,
+    logger,
+    ...(schema === undefined ? {} : { schema }),
+    ...(maxMessageBytes === undefined ? {} : { maxMessageBytes }),
   })
 }
 
@@ -58,16 +80,17 @@ interface OpenBroker {
 
 /** Creates the transports of the configured brokers. */
 export async function openBrokers(
-  { amqp, kafka, sqs, servicebus, queue = [], maxMessageBytes }: Settings,
+settings: Settings,
   { env }: Terminal,
 ): Promise<readonly OpenBroker[]> {
+  const { amqp, kafka, sqs, servicebus, transportDatabase, queue = [], maxMessageBytes } = settings
   const named = [amqp, kafka, sqs, servicebus].filter((one) => one !== undefined)
   if (named.length > 0 && queue.length === 0) {
     throw new UsageError('expected the queue of dead letters with a broker, found none: pass --queue NAME')
   }
-  if (named.length === 0 && queue.length > 0) {
+  if (named.length === 0 && transportDatabase === undefined && queue.length > 0) {
     throw new UsageError(
-      'expected a broker for --queue, found none: pass --amqp, --kafka, --sqs or --servicebus',
+      'expected a broker for --queue, found none: pass --amqp, --kafka, --sqs, --servicebus or --transport-database',
     )
   }
   const logger = silentLogger
@@ -119,6 +142,10 @@ export async function openBrokers(
       }),
       user,
     })
+  }
+  if (transportDatabase !== undefined && queue.length > 0) {
+    const transport = openPostgresTransport(settings)
+    brokers.push({ name: 'postgres', transport, user: (await sessionOf(transportDatabase))?.user })
   }
   return brokers
 }

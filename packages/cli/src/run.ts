@@ -8,6 +8,7 @@ import { addConsoleCommand } from './commands/console.ts'
 import { migrate } from './commands/migrate.ts'
 import { addReplayCommand } from './commands/replay.ts'
 import { status } from './commands/status.ts'
+import { addTransportCommands, withTransportOptions } from './commands/transport.ts'
 import { purge, redrive } from './dead-letters/change.ts'
 import { groups, list, show, type ShowOptions } from './dead-letters/inspect.ts'
 import { withIds, type ActOptions, type LetterOptions } from './dead-letters/options.ts'
@@ -163,6 +164,7 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
         'user of the application; may not redrive or purge (LITEBUS_APPLICATION_USERS)',
       ),
     )
+  withTransportOptions(letters)
   const withLetters = (): Globals => ({ ...globals(), ...letters.opts() })
 
   meaning(letters.command('groups').description('group dead letters by cause, largest group first')).action(
@@ -197,6 +199,7 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
       act(withLetters(), (settings, json) => purge(settings, terminal, { ...withIds(ids, options), json })),
   )
   addReplayCommand(program, terminal, (work) => act(globals(), work))
+  addTransportCommands(program, terminal, (options, work) => act({ ...globals(), ...options }, work))
   addConsoleCommand(program, terminal, (options, work) => act({ ...globals(), ...options }, work))
   warnOfRepeats(program, terminal)
   return program

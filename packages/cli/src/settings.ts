@@ -24,6 +24,10 @@ export interface Settings {
   readonly sqs?: string
   /** Azure Service Bus: connection string, or the host of a namespace. */
   readonly servicebus?: string
+  /** The PostgreSQL transport: URL of its database. */
+  readonly transportDatabase?: string
+  /** The PostgreSQL transport: its schema. */
+  readonly transportSchema?: string
   /** The dead-letter queues and topics on the brokers. */
   readonly queue?: readonly string[]
   /** Whether the RabbitMQ queues keep messages no matter how often they are read and requeued. */
@@ -45,6 +49,8 @@ const variables = {
   kafka: 'LITEBUS_KAFKA_BROKERS',
   sqs: 'LITEBUS_SQS_URL',
   servicebus: 'LITEBUS_SERVICEBUS_CONNECTION_STRING',
+  transportDatabase: 'LITEBUS_TRANSPORT_DATABASE_URL',
+  transportSchema: 'LITEBUS_TRANSPORT_SCHEMA',
   queue: 'LITEBUS_QUEUES',
   application: 'LITEBUS_APPLICATION_USERS',
 } as const satisfies Record<Exclude<keyof Settings, 'keepsReturned' | 'maxMessageBytes'>, string>
@@ -66,6 +72,8 @@ const fileShape: OptionShape<Settings> = {
   kafka: 'text?',
   sqs: 'text?',
   servicebus: 'text?',
+  transportDatabase: 'text?',
+  transportSchema: 'text?',
   queue: textsRule,
   keepsReturned: 'boolean?',
   // The transports check it.
@@ -160,8 +168,8 @@ export function userOf(url: string): string | undefined {
 
 /** The passwords and keys in the settings, which must never be printed. */
 export function secretsOf(settings: Settings): readonly string[] {
-  const { database, amqp, kafka, sqs, servicebus } = settings
-  return [database, amqp, kafka, sqs, servicebus].flatMap((text) => {
+  const { database, transportDatabase, amqp, kafka, sqs, servicebus } = settings
+  return [database, transportDatabase, amqp, kafka, sqs, servicebus].flatMap((text) => {
     if (text === undefined) return []
     const key = /SharedAccessKey=([^;]+)/i.exec(text)?.[1]
     if (key !== undefined) return [key]

@@ -15,7 +15,7 @@ const pool = openPool({ url: config.databaseUrl, max: 20, logger })
 const bus = createBus({
   service: 'billing',
   storage: postgresStorage({ pool, logger }),
-  transport: openTransport(config, logger),
+  transport: openTransport(config, pool, logger),
   handlers: [invoiceHandler(pool)],
   maxMessageBytes: 1024 * 1024,
   worker: { leaseMs: config.leaseMs },

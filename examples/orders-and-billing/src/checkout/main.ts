@@ -24,7 +24,7 @@ const refundHandler = defineHandler({
 const bus = createBus({
   service: 'checkout',
   storage: postgresStorage({ pool, logger }),
-  transport: openTransport(config, logger),
+  transport: openTransport(config, pool, logger),
   sagas: [checkout],
   handlers: [refundHandler],
   worker: { leaseMs: config.leaseMs },

@@ -13,7 +13,7 @@ import { createOrderTable } from './place-order.ts'
 const config = readConfig(process.env, 3001)
 const logger = jsonLogger('orders')
 const pool = openPool({ url: config.databaseUrl, max: 10, logger })
-const transport = openTransport(config, logger)
+const transport = openTransport(config, pool, logger)
 
 const bus = createBus({
   service: 'orders',

@@ -18,8 +18,8 @@ const environment = z
   })
   .refine(
     ({ AMQP_URL, SQS_URL, SERVICEBUS_CONNECTION_STRING }) =>
-      [AMQP_URL, SQS_URL, SERVICEBUS_CONNECTION_STRING].filter((url) => url !== undefined).length === 1,
-    { path: ['AMQP_URL'], error: 'expected exactly one of this, SQS_URL and SERVICEBUS_CONNECTION_STRING' },
+      [AMQP_URL, SQS_URL, SERVICEBUS_CONNECTION_STRING].filter((url) => url !== undefined).length <= 1,
+    { path: ['AMQP_URL'], error: 'expected at most one of this, SQS_URL and SERVICEBUS_CONNECTION_STRING' },
   )
 
 /** What both services read from their environment. */

@@ -84,11 +84,11 @@ await describeWithServices('the first programs', ['postgres'], ({ postgres }) =>
 })
 
 await describeWithServices('the tutorial', ['postgres', 'rabbitmq'], ({ postgres, rabbitmq }) => {
-  test('invoices an order, keeps one while billing is stopped, and redrives it after its rejection', async () => {
+  test('invoices an order, keeps one while billing is stopped, redrives it after its rejection, and switches to a broker', async () => {
     await using project = await createExampleProject()
     await using database = await postgres.createDatabase()
     await using vhost = await rabbitmq.createVhost()
-    const env = { DATABASE_URL: database.url, AMQP_URL: vhost.url }
+    const env = { DATABASE_URL: database.url }
     await Promise.all(examples.map((each) => project.add(each)))
     const run = async (name: string, more = {}): Promise<void> => {
       expect(await project.run(name, { ...env, ...more })).toBe(example(name).output)
@@ -100,5 +100,14 @@ await describeWithServices('the tutorial', ['postgres', 'rabbitmq'], ({ postgres
     const billing = example('tutorial/billing')
     await project.add({ ...billing, code: billing.code.replace(/.*OVER_LIMIT.*\n/, '') })
     await runBilling(project, env, { work: () => run('tutorial/redrive'), expected: 'invoiced' })
-  }, 180_000)
+
+    const changes = [...readPage('docs/start/tutorial.md').matchAll(/^-(.+)\n\+(.+)/gmu)]
+    for (const one of [billing, example('tutorial/orders')]) {
+      const code = changes.reduce((text, [, old = '', changed = '']) => text.replace(old, changed), one.code)
+      expect(code).not.toContain('postgresTransport')
+      await project.add({ ...one, code })
+    }
+    const broker = { AMQP_URL: vhost.url }
+    await runBilling(project, { ...env, ...broker }, { work: () => run('tutorial/orders', broker), expected: 'invoiced' })
+  }, 300_000)
 })

@@ -13,6 +13,7 @@ import * as transportAmqp from '@litebus/transport-amqp'
 import * as transportAzureServiceBus from '@litebus/transport-azure-service-bus'
 import * as transportKafka from '@litebus/transport-kafka'
 import * as transportMemory from '@litebus/transport-memory'
+import * as transportPostgres from '@litebus/transport-postgres'
 
 const core = { ...application, ...adapter }
 
@@ -30,6 +31,7 @@ const packages: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
   transportAzureServiceBus,
   transportKafka,
   transportMemory,
+  transportPostgres,
 }
 
 type Factory = (options?: unknown) => unknown
@@ -147,6 +149,7 @@ const table: Readonly<Record<string, Row>> = {
     needs: [],
     complete: { brokers: '127.0.0.1:9092' },
   }),
+  postgresTransport: row(transportPostgres.postgresTransport, { needs: [], complete: { connection: 'postgres://127.0.0.1/none' } }),
   memoryTransport: row(transportMemory.memoryTransport, { needs: ['broker'], complete: { broker } }),
 }
 

@@ -15,7 +15,7 @@ describe('every transport of the repository', () => {
   it('is benchmarked, if it has a broker of its own', () => {
     const measured = readFileSync(join(root, 'benchmarks/src/benchmarks.ts'), 'utf8')
     const remote = testedTransports
-      .filter(({ remote }) => remote)
+      .filter(({ remote, services }) => remote && !services.includes('postgres'))
       .map((each) => each.package.slice(10).replace(/^azure-service-bus$/, 'servicebus'))
     for (const broker of new Set(remote)) {
       expect(measured).toContain(`'relay-${broker}'`)
