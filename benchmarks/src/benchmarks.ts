@@ -22,7 +22,10 @@ const benchmarks = new Map<string, Benchmark | OnDemand>([
   ['live', async () => (await import('./live/live-benchmark.ts')).liveBenchmark],
   ['end-to-end', async () => (await import('./bus/end-to-end-benchmark.ts')).endToEndBenchmark],
   ['transport-postgres', async () => (await import('./postgres/rate-benchmark.ts')).rateBenchmark],
-  ['transport-postgres-memory', async () => (await import('./postgres/backlog-benchmark.ts')).backlogBenchmark],
+  [
+    'transport-postgres-memory',
+    async () => (await import('./postgres/backlog-benchmark.ts')).backlogBenchmark,
+  ],
   ['sustained', async () => (await import('./bus/sustained-benchmark.ts')).sustainedBenchmark],
   ['bad-day', async () => (await import('./bad-day/bad-day-benchmark.ts')).badDayBenchmark],
   ['saga', async () => (await import('./saga/saga-benchmark.ts')).sagaBenchmark],

@@ -16,7 +16,14 @@ export const backlogBenchmark: Benchmark = {
     const messages = Number(context.options['messages'] ?? 1_000_000)
     const floor = await peakMiB(handled, context)
     const product = await peakMiB(handled + messages, context)
-    return { ratio: floor / product, product, floor, unit: 'MiB peak RSS', runs: 1, details: { messages, handled } }
+    return {
+      ratio: floor / product,
+      product,
+      floor,
+      unit: 'MiB peak RSS',
+      runs: 1,
+      details: { messages, handled },
+    }
   },
 }
 

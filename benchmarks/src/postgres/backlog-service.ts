@@ -20,4 +20,6 @@ const bus = createBus({
 await bus.start()
 await done
 await bus.stop()
-process.send?.(process.resourceUsage().maxRSS, () => { process.disconnect() })
+process.send?.(process.resourceUsage().maxRSS, () => {
+  process.disconnect()
+})

@@ -13,7 +13,12 @@ export const rateBenchmark: Benchmark = {
     const messages = Number(context.options['messages'] ?? 4000)
     const keys = Number(context.options['keys'] ?? Infinity)
     const url = await context.createDatabase()
-    const setup = { databaseUrl: url, directUrl: url, invoices: scope.use(await createInvoices(url)), messages }
+    const setup = {
+      databaseUrl: url,
+      directUrl: url,
+      invoices: scope.use(await createInvoices(url)),
+      messages,
+    }
     const open = async (name: keyof typeof brokers): Promise<Chain> =>
       openChain(scope, { name, keys }, { ...setup, transport: await brokers[name](scope) })
     const compared = await compare(await open('PostgreSQL'), await open('RabbitMQ'), context)

@@ -39,7 +39,10 @@ const transports = {
     names: ['kafkaTransport'],
     create: 'kafkaTransport({ brokers: new URL(place.url).host, groupId: `${place.source}-installed` })',
   },
-  'transport-postgres': { names: ['postgresTransport'], create: 'postgresTransport({ connection: place.url })' },
+  'transport-postgres': {
+    names: ['postgresTransport'],
+    create: 'postgresTransport({ connection: place.url })',
+  },
   'transport-sqs': {
     names: ['sqsTransport'],
     create: `sqsTransport({ clientOptions: { endpoint: place.url, region: 'us-east-1',

@@ -29,7 +29,8 @@ export async function describeTransports(
   define: (transport: TransportUnderTest) => void,
   among: readonly TestedTransport[] = testedTransports,
 ): Promise<void> {
-  for (const [turn, { name, services, profile, prepare }] of among.entries()) {
+  for (const [turn, { name, services, profile, prepare, isLongOnly = false }] of among.entries()) {
+    if (isLongOnly && !isLong) continue
     await describeWithServices(`${title} (${name})`, ['postgres', ...services], (provided) => {
       const resources = new AsyncDisposableStack()
       let broker: PreparedBroker | undefined

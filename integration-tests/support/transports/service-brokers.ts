@@ -114,7 +114,9 @@ const brokers: readonly (readonly [name: string, needs: readonly ServiceName[], 
       const database = await postgres.createDatabase()
       const deleteStream = async (stream: string): Promise<void> => {
         const pool = new pg.Pool({ connectionString: database.url })
-        await pool.query('delete from "litebus-transport".transport_subscription where contract_name = $1', [`${stream}.events`])
+        await pool.query('delete from "litebus-transport".transport_subscription where contract_name = $1', [
+          `${stream}.events`,
+        ])
         await pool.end()
       }
       return remote({ system: 'postgresql', url: database.url }, deleteStream, database)

@@ -15,7 +15,11 @@ export async function connectTo(
     case 'rabbitmq':
       return (await import('@litebus/transport-amqp')).amqpTransport({ url, logger })
     case 'postgresql':
-      return (await import('@litebus/transport-postgres')).postgresTransport({ connection: url, logger, leaseMs: 8000 })
+      return (await import('@litebus/transport-postgres')).postgresTransport({
+        connection: url,
+        logger,
+        leaseMs: 8000,
+      })
     case 'kafka': {
       const { kafkaTransport } = await import('@litebus/transport-kafka')
       return kafkaTransport({ brokers: url, logger, ...kafkaSession })

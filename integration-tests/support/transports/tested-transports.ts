@@ -4,7 +4,11 @@ import {
   kafkaProfile,
   openKafkaFixture,
 } from '../../../packages/transport-kafka/test/support/kafka-fixture.ts'
-import { postgresProfile, preparePostgresFixtures } from '../../../packages/transport-postgres/test/support/postgres-fixture.ts'
+import {
+  postgresProfile,
+  preparePostgresFixtures,
+  withPlainSources,
+} from '../../../packages/transport-postgres/test/support/postgres-fixture.ts'
 import { openSqsFixture, sqsProfile } from '../../../packages/transport-sqs/test/support/sqs-fixture.ts'
 import { memoryProfile, openMemoryFixture } from '../../../packages/transport-memory/test/memory-fixture.ts'
 import {
@@ -42,6 +46,8 @@ export interface TestedTransport {
   readonly profile: TransportProfile
   /** Whether other processes can reach it. */
   readonly remote: boolean
+  /** Whether `describeTransports` leaves it to `test:long`. */
+  readonly isLongOnly?: boolean
   /** Prepares a broker for all tests of a file, with the services that it named. */
   readonly prepare: (scope: Scope, services: Provided<ServiceName>) => Promise<PreparedBroker>
 }
@@ -124,10 +130,12 @@ export const testedTransports: readonly TestedTransport[] = [
     package: 'transport-postgres',
     services: ['postgres'],
     profile: postgresProfile(),
+    isLongOnly: true,
     remote: true,
     async prepare(scope, { postgres }) {
       const { url } = scope.use(await postgres.createDatabase())
-      return { open: await preparePostgresFixtures(scope, url), address: { system: 'postgresql', url } }
+      const open = await preparePostgresFixtures(scope, url)
+      return { open: (test) => open(test).then(withPlainSources), address: { system: 'postgresql', url } }
     },
   },
 ]

@@ -79,10 +79,7 @@ interface OpenBroker {
 }
 
 /** Creates the transports of the configured brokers. */
-export async function openBrokers(
-settings: Settings,
-  { env }: Terminal,
-): Promise<readonly OpenBroker[]> {
+export async function openBrokers(settings: Settings, { env }: Terminal): Promise<readonly OpenBroker[]> {
   const { amqp, kafka, sqs, servicebus, transportDatabase, queue = [], maxMessageBytes } = settings
   const named = [amqp, kafka, sqs, servicebus].filter((one) => one !== undefined)
   if (named.length > 0 && queue.length === 0) {

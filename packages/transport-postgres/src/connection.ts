@@ -56,7 +56,8 @@ export function openConnection(options: ResolvedOptions): Connection {
 }
 
 function openPool({ connection = {}, timeoutMs }: ResolvedOptions): pg.Pool {
-  const settings: pg.PoolConfig = typeof connection === 'string' ? { connectionString: connection } : connection
+  const settings: pg.PoolConfig =
+    typeof connection === 'string' ? { connectionString: connection } : connection
   return new pg.Pool({
     application_name: 'litebus-transport',
     max: 2,

@@ -12,13 +12,18 @@ export const noNotifications: Finding = {
 }
 
 /** Reports those of the queues that have no reader and an old message. It reads only the front of each. */
-export async function findUnreadQueues(connection: Connection, queues: readonly string[]): Promise<Finding[]> {
+export async function findUnreadQueues(
+  connection: Connection,
+  queues: readonly string[],
+): Promise<Finding[]> {
   if (queues.length === 0) return []
   const { work, store, options } = connection
   const readersOf = await countReaders(connection)
   const unread = queues.filter((queue) => readersOf(queue) === 0)
   if (unread.length === 0) return []
-  const overdue = (await work.front(store.axis)).filter(({ readyMs = 0 }) => readyMs >= options.unreadWarningMs)
+  const overdue = (await work.front(store.axis)).filter(
+    ({ readyMs = 0 }) => readyMs >= options.unreadWarningMs,
+  )
   return unread
     .filter((queue) => overdue.some(({ message }) => message.contractName === queue))
     .toSorted()

@@ -96,7 +96,12 @@ export class HeldRows {
     const deadline = options.clock.monotonic() + options.leaseMs
     this.#isRenewing = true
     // After a failure, the rows keep their deadlines.
-    const results = await store.renew(rows.map(({ lease }) => lease), options.leaseMs).catch(() => [])
+    const results = await store
+      .renew(
+        rows.map(({ lease }) => lease),
+        options.leaseMs,
+      )
+      .catch(() => [])
     this.#isRenewing = false
     for (const [index, row] of rows.entries()) if (results[index] === 'renewed') row.deadline = deadline
     if (rows.some((row, index) => results[index] === 'lost' && this.#rows.has(row))) this.#onLost()

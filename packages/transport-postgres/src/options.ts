@@ -76,7 +76,9 @@ export const postgresTransportDefaults = defaultsOf(shape) as Required<
 
 /** Fills in the defaults and reports every fault at once. */
 export function resolveTransportOptions(given: PostgresTransportOptions): ResolvedOptions {
-  const { options, checks } = resolveOptions<PostgresTransportOptions, Optional>('postgresTransport', given, { shape })
+  const { options, checks } = resolveOptions<PostgresTransportOptions, Optional>('postgresTransport', given, {
+    shape,
+  })
   checks.that(
     (options.pool === undefined) !== (options.connection === undefined),
     `expected either pool or connection, found ${options.pool === undefined ? 'neither' : 'both'}`,

@@ -68,11 +68,16 @@ function route(publishes: readonly Publish[], bindings: Bindings): readonly Stat
   for (const publish of publishes) {
     const { message } = publish
     const queues = bindings.get(message.destination)
-    if (queues === undefined) publish.settle({ status: 'rejected', failure: publishFailures.destinationMissing })
+    if (queues === undefined)
+      publish.settle({ status: 'rejected', failure: publishFailures.destinationMissing })
     else if (queues.length === 0) publish.settle({ status: 'confirmed', unrouted: true })
     else {
       let last = statements.at(-1)
-      if (last === undefined || last.rows.length >= statementLimits.rows || last.bytes >= statementLimits.bytes)
+      if (
+        last === undefined ||
+        last.rows.length >= statementLimits.rows ||
+        last.bytes >= statementLimits.bytes
+      )
         statements.push((last = { publishes: [], rows: [], bytes: 0 }))
       last.publishes.push(publish)
       last.rows.push(...queues.map((queue) => rowOf(message, queue)))

@@ -75,7 +75,9 @@ export function createQueues(connection: Connection): PostgresQueues {
       store.purge({ groups: names.map(groupOf), states: ['awaiting', 'leased', 'retryScheduled'] })
     // The queue stays listed until it is empty. The second purge takes what a concurrent publish has added.
     const rows = await storage.subscriptions.list()
-    await storage.subscriptions.remove(rows.filter(({ contract, group }) => group === name && contract !== name))
+    await storage.subscriptions.remove(
+      rows.filter(({ contract, group }) => group === name && contract !== name),
+    )
     const deleted = await purge()
     await storage.subscriptions.remove(bindingsOfQueue(name))
     return deleted + (await purge())

@@ -67,7 +67,10 @@ export async function countReaders({ storage }: Connection): Promise<(queue: str
 }
 
 /** Nothing is kept, since the receiver deduplicates. */
-function deleteAckedRows({ store, options: { clock, logger } }: Connection, signal: AbortSignal): Promise<void> {
+function deleteAckedRows(
+  { store, options: { clock, logger } }: Connection,
+  signal: AbortSignal,
+): Promise<void> {
   return runRetentionLoop({
     retention: { retentionMs: 0, dedupRetentionMs: 0 },
     store,
@@ -75,7 +78,8 @@ function deleteAckedRows({ store, options: { clock, logger } }: Connection, sign
     run: async (request) => (await store.runRetention(request)).identities,
     warn: () => undefined,
     onError(error) {
-      if (!signal.aborted) logger.warn('acked messages could not be deleted; trying again', errorFields(error))
+      if (!signal.aborted)
+        logger.warn('acked messages could not be deleted; trying again', errorFields(error))
     },
     telemetry: noTelemetry,
     signal,

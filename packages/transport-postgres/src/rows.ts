@@ -52,16 +52,30 @@ function laneOf(tenant: string | undefined, orderingKey: string): string {
 }
 
 function messageOf(row: StoredMessage): OutboundMessage {
-  const { contractName: destination, topic = '{}', body, headers = {}, contentType = defaultContentType } = row
+  const {
+    contractName: destination,
+    topic = '{}',
+    body,
+    headers = {},
+    contentType = defaultContentType,
+  } = row
   const { messageId, orderingKey } = JSON.parse(topic) as Pick<OutboundMessage, 'messageId' | 'orderingKey'>
-  return { destination, messageId, body, headers, contentType, ...(orderingKey !== undefined && { orderingKey }) }
+  return {
+    destination,
+    messageId,
+    body,
+    headers,
+    contentType,
+    ...(orderingKey !== undefined && { orderingKey }),
+  }
 }
 
-/** The delivery of a leased row. */
+/** The delivery of a leased row. An inbox records its id, and operators search for that of the sender. */
 export function factsOf({ message, attempt }: LeasedEnvelope): DeliveryFacts {
+  const sent = messageOf(message)
   return {
-    message: { ...messageOf(message), timestamp: message.createdAt },
-    deliveryId: message.id,
+    message: { ...sent, timestamp: message.createdAt },
+    ...(sent.messageId !== '' && { deliveryId: sent.messageId }),
     redelivered: attempt > 1,
     deliveryCount: attempt,
   }

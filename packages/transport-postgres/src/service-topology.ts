@@ -30,7 +30,10 @@ export function serviceTopology(connection: Connection, description: ServiceDesc
     for (const { name, stream } of subscriptions)
       if (!isBound(bindings, stream, name)) throw missingResource({ kind: 'binding of', name })
     const fed = destinations.flatMap((name) => bindings.get(name) ?? [])
-    unread = await findUnreadQueues(connection, fed.filter((name) => !paths.eventSources.includes(name)))
+    unread = await findUnreadQueues(
+      connection,
+      fed.filter((name) => !paths.eventSources.includes(name)),
+    )
   }
   const apply = async (): Promise<void> => {
     if (resources.length === 0) return
@@ -55,7 +58,8 @@ export function serviceTopology(connection: Connection, description: ServiceDesc
         const bound = (await readBindings(connection)).get(serviceNames.stream(stream))
         return { exists: bound !== undefined, subscribers: bound?.length ?? 0 }
       }),
-    countReaders: (source) => asTransport(options.schema, async () => (await countReaders(connection))(source)),
+    countReaders: (source) =>
+      asTransport(options.schema, async () => (await countReaders(connection))(source)),
   }
 }
 

@@ -41,7 +41,10 @@ interface SettlerEvents {
 }
 
 /** A failed batch is repeated for as long as its leases can last. They are fenced, so that is safe. */
-export function createSettler({ store, options }: Connection, { onWritten, onGivenUp }: SettlerEvents): Settler {
+export function createSettler(
+  { store, options }: Connection,
+  { onWritten, onGivenUp }: SettlerEvents,
+): Settler {
   const { clock, logger, leaseMs } = options
   const backoff = resolveReconnect({ maxDelayMs: 1000 })
   const closing = new AbortController()
@@ -92,7 +95,9 @@ export function createSettler({ store, options }: Connection, { onWritten, onGiv
   }
   const writeAll = async (): Promise<void> => {
     do {
-      await new Promise<void>((resolve) => { onNextTurn(resolve) })
+      await new Promise<void>((resolve) => {
+        onNextTurn(resolve)
+      })
       await writeBatch()
       onWritten()
     } while (open.size > 0)

@@ -114,7 +114,8 @@ export function createQueueSubscription(
       if (signal.aborted) return
       retryAt = clock.monotonic() + pollMs / 4
       const count = throttle(source)
-      if (count > 0) logger.warn('a queue cannot be read; subscribing again', { source, ...errorFields(error), count })
+      if (count > 0)
+        logger.warn('a queue cannot be read; subscribing again', { source, ...errorFields(error), count })
       reattach()
     }
   }

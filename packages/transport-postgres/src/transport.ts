@@ -53,7 +53,8 @@ export function postgresTransport(given: PostgresTransportOptions): PostgresTran
       asTransport(options.schema, async () => {
         if (consumer.closed) throw transportClosed(system)
         const bindings = await readBindings(connection)
-        if (destination !== undefined && !bindings.has(destination)) throw missingQueue(destination, options.schema)
+        if (destination !== undefined && !bindings.has(destination))
+          throw missingQueue(destination, options.schema)
         // A standby can be read too.
         if (bindings.size > 0) await connection.store.probe()
       }),

@@ -7,7 +7,11 @@ import type { Pool } from 'pg'
 import type { ServiceConfig } from './config.ts'
 
 /** Creates the transport that the environment selects. No other code depends on the broker. */
-export function openTransport({ amqpUrl, sqsUrl, serviceBus }: ServiceConfig, pool: Pool, logger: Logger): Transport {
+export function openTransport(
+  { amqpUrl, sqsUrl, serviceBus }: ServiceConfig,
+  pool: Pool,
+  logger: Logger,
+): Transport {
   if (serviceBus !== undefined) return azureServiceBusTransport({ connectionString: serviceBus, logger })
   if (sqsUrl !== undefined) return sqsTransport({ clientOptions: awsOptions(new URL(sqsUrl)), logger })
   if (amqpUrl !== undefined) return amqpTransport({ url: amqpUrl, logger })

@@ -108,6 +108,10 @@ await describeWithServices('the tutorial', ['postgres', 'rabbitmq'], ({ postgres
       await project.add({ ...one, code })
     }
     const broker = { AMQP_URL: vhost.url }
-    await runBilling(project, { ...env, ...broker }, { work: () => run('tutorial/orders', broker), expected: 'invoiced' })
+    await runBilling(
+      project,
+      { ...env, ...broker },
+      { work: () => run('tutorial/orders', broker), expected: 'invoiced' },
+    )
   }, 300_000)
 })

@@ -132,5 +132,5 @@ await describeTransports(
       60_000,
     )
   },
-  remote,
+  remote.map((transport) => ({ ...transport, isLongOnly: false })),
 )

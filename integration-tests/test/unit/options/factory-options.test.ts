@@ -149,7 +149,10 @@ const table: Readonly<Record<string, Row>> = {
     needs: [],
     complete: { brokers: '127.0.0.1:9092' },
   }),
-  postgresTransport: row(transportPostgres.postgresTransport, { needs: [], complete: { connection: 'postgres://127.0.0.1/none' } }),
+  postgresTransport: row(transportPostgres.postgresTransport, {
+    needs: [],
+    complete: { connection: 'postgres://127.0.0.1/none' },
+  }),
   memoryTransport: row(transportMemory.memoryTransport, { needs: ['broker'], complete: { broker } }),
 }
 

@@ -5,8 +5,8 @@ import type { Settings } from '../settings.ts'
 import { json as toJson, type Terminal } from '../terminal.ts'
 
 interface MigrateOptions {
- readonly json: boolean
- readonly sql: boolean
+  readonly json: boolean
+  readonly sql: boolean
 }
 
 /** Migrates the schema to this package's version, or prints the SQL to do so. */
@@ -38,7 +38,11 @@ export function warningsTo(terminal: Terminal): Logger {
 }
 
 /** Like {@link migrate}, for any installation. */
-export async function migrateSchema(schema: SchemaManager, terminal: Terminal, { json, sql }: MigrateOptions): Promise<void> {
+export async function migrateSchema(
+  schema: SchemaManager,
+  terminal: Terminal,
+  { json, sql }: MigrateOptions,
+): Promise<void> {
   if (sql) {
     terminal.out(await schema.sql())
     return

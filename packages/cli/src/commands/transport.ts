@@ -1,9 +1,12 @@
-import { postgresTransportDefaults, type PostgresQueue, type PostgresQueues } from '@litebus/transport-postgres'
+import {
+  postgresTransportDefaults,
+  type PostgresQueue,
+  type PostgresQueues,
+} from '@litebus/transport-postgres'
 import type { Command } from 'commander'
 import { openPostgresTransport } from '../connections.ts'
 import type { Settings } from '../settings.ts'
-import { json as toJson, table, type Column, type Terminal } from '../terminal.ts'
-import { ageOf } from '../times.ts'
+import { ageOf, json as toJson, table, type Column, type Terminal } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
 import { migrateSchema, warningsTo } from './migrate.ts'
 
@@ -26,7 +29,10 @@ const columns: readonly Column<PostgresQueue>[] = [
 /** Adds the options that locate the PostgreSQL transport. */
 export function withTransportOptions(command: Command): Command {
   return command
-    .option('--transport-database <url>', 'database of the PostgreSQL transport (LITEBUS_TRANSPORT_DATABASE_URL)')
+    .option(
+      '--transport-database <url>',
+      'database of the PostgreSQL transport (LITEBUS_TRANSPORT_DATABASE_URL)',
+    )
     .option(
       '--transport-schema <name>',
       `its schema, "${postgresTransportDefaults.schema}" by default (LITEBUS_TRANSPORT_SCHEMA)`,
@@ -80,14 +86,25 @@ async function existing(queues: PostgresQueues): Promise<readonly PostgresQueue[
 }
 
 /** The name confirms it, and not the count, which keeps growing. */
-async function remove(queues: PostgresQueues, terminal: Terminal, { name, confirm, json }: Removal): Promise<void> {
+async function remove(
+  queues: PostgresQueues,
+  terminal: Terminal,
+  { name, confirm, json }: Removal,
+): Promise<void> {
   const queue = (await existing(queues)).find((one) => one.name === name)
-  if (queue === undefined) throw new UsageError(`expected the queue ${name}, found none: see litebus transport queues`)
+  if (queue === undefined)
+    throw new UsageError(`expected the queue ${name}, found none: see litebus transport queues`)
   terminal.err(table([queue], columns, terminal))
   const answer = confirm ?? (await terminal.ask(`Type ${name} to delete it with its messages: `))?.trim()
   if (answer !== name)
-    throw new UsageError(`expected ${name} to be typed, or --confirm ${name}, found neither: nothing was changed`)
+    throw new UsageError(
+      `expected ${name} to be typed, or --confirm ${name}, found neither: nothing was changed`,
+    )
   const deleted = await queues.remove(name)
-  terminal.out(json ? toJson({ queue: name, deleted }) : `Removed ${name}. Messages deleted: ${String(deleted)}.`)
-  terminal.err('Its senders report a loss within 20 seconds. Then run litebus acknowledge --service NAME for each.')
+  terminal.out(
+    json ? toJson({ queue: name, deleted }) : `Removed ${name}. Messages deleted: ${String(deleted)}.`,
+  )
+  terminal.err(
+    'Its senders report a loss within 20 seconds. Then run litebus acknowledge --service NAME for each.',
+  )
 }

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, it } from '@jest/globals'
-import { registerSuite, transportConformance } from '@litebus/conformance'
+import { registerSuite, transportConformance, type TransportBinding } from '@litebus/conformance'
 import { describeWithServices } from '../../../../integration-tests/support/services/describe-with-services.ts'
 import { postgresProfile, preparePostgresFixtures } from '../support/postgres-fixture.ts'
 
@@ -12,15 +12,17 @@ await describeWithServices('the PostgreSQL transport', ['postgres'], ({ postgres
   })
   afterAll(() => resources.disposeAsync())
 
-  for (const stress of [false, true]) {
-    registerSuite(
-      transportConformance({
-        adapter: stress ? 'postgres under stress' : 'postgres',
-        profile: postgresProfile(),
-        open: (scope) => open(scope),
-        stress,
-      }),
-      { describe, it },
-    )
+  const binding: TransportBinding = {
+    adapter: 'postgres',
+    profile: postgresProfile(),
+    open: (scope) => open(scope),
   }
+  registerSuite(transportConformance(binding), { describe, it })
+
+  const stressed = transportConformance({ ...binding, adapter: 'postgres under stress', stress: true })
+  const selected = process.env['LITEBUS_LONG'] === '1' ? /./u : /^(?:ordering|reconnect|stress):/u
+  registerSuite(
+    { ...stressed, cases: stressed.cases.filter(({ title }) => selected.test(title)) },
+    { describe, it },
+  )
 })

@@ -4,40 +4,49 @@ import { silentLogger } from '@litebus/core'
 import { textOf } from '@litebus/core/adapter'
 import pg from 'pg'
 import { startTcpProxy } from '../../../../integration-tests/support/services/tcp-proxy.ts'
-import { postgresTransport, type PostgresTransportOptions } from '../../src/index.ts'
+import { postgresTransport } from '../../src/index.ts'
 
 const maxMessageBytes = 2 ** 21
 
 /** Every queue is ordered and has a dead-letter queue. */
 export function postgresProfile(): TransportProfile {
   const queue = postgresTransport({ pool: new pg.Pool(), maxMessageBytes }).capabilitiesOf('any')
-  return { kinds: { plain: queue, ordered: queue, deadLetter: queue }, foreignPublisher: false, outlivesConnections: true }
+  return {
+    kinds: { plain: queue, ordered: queue, deadLetter: queue },
+    foreignPublisher: false,
+    outlivesConnections: true,
+  }
 }
 
 /** Migrates a database, and returns a function that opens fixtures on it. Each has its own queues and proxy. */
 export async function preparePostgresFixtures(
   owner: Scope,
   url: string,
-): Promise<(scope: Scope, options?: PostgresTransportOptions) => Promise<TransportFixture>> {
+): Promise<(scope: Scope) => Promise<TransportFixture>> {
   const pool = new pg.Pool({ connectionString: url, max: 3 })
   owner.defer(() => pool.end())
   const admin = owner.use(postgresTransport({ pool }))
   await admin.schema.migrate()
   const { hostname: host, port } = new URL(url)
-  return async (scope, options) => {
+  return async (scope) => {
     const proxy = scope.use(await startTcpProxy({ host, port: Number(port || 5432) }))
     const cut = (): Promise<void> => {
       proxy.cut()
       return Promise.resolve()
     }
     return {
-      async createDestination() {
-        const name = `queue-${randomUUID()}`
+      async createDestination(kind) {
+        const name = `${kind}-${randomUUID()}`
         await admin.queues.create(name)
         return { destination: name, source: name, deadLetterSource: `${name}.dead` }
       },
       connect: () =>
-        postgresTransport({ connection: proxy.through(url), maxMessageBytes, pollMs: 200, logger: silentLogger, ...options }),
+        postgresTransport({
+          connection: proxy.through(url),
+          maxMessageBytes,
+          pollMs: 200,
+          logger: silentLogger,
+        }),
       count: async (source) => (await admin.depthOf?.(source))?.ready ?? Number.NaN,
       // A queue and its dead-letter queue exist only together.
       async deleteSource(source) {
@@ -52,5 +61,22 @@ export async function preparePostgresFixtures(
         await admin.publisher.publish([{ destination, messageId, body, headers: Object.fromEntries(texts) }])
       },
     }
+  }
+}
+
+/** The shared tests expect that only a source of the kind `deadLetter` declares a dead-letter queue. */
+export function withPlainSources(fixture: TransportFixture): TransportFixture {
+  return {
+    ...fixture,
+    connect() {
+      const transport = fixture.connect()
+      return {
+        ...transport,
+        capabilitiesOf: (name) => ({
+          ...transport.capabilitiesOf(name),
+          ...(!name.startsWith('deadLetter') && { nativeDeadLetter: false }),
+        }),
+      }
+    },
   }
 }
