@@ -180,6 +180,9 @@ importers:
       '@litebus/transport-azure-service-bus':
         specifier: workspace:^
         version: link:../../packages/transport-azure-service-bus
+      '@litebus/transport-postgres':
+        specifier: workspace:^
+        version: link:../../packages/transport-postgres
       '@litebus/transport-sqs':
         specifier: workspace:^
         version: link:../../packages/transport-sqs

@@ -38,7 +38,7 @@ export interface Environment {
   keys: number | undefined
   /** The encryption keys that cannot be fetched. */
   readonly lostKeys: Set<string>
-  readonly connect: (service: string) => Transport | undefined
+  readonly connect: (service: string, process?: SimulatedProcess) => Transport | undefined
 }
 
 /** Where an operation runs. */
@@ -74,16 +74,16 @@ export class Instance {
   constructor(environment: Environment, release: Release) {
     const { world, services, random } = environment
     const { service, cronSeconds } = release
-    const transport = environment.connect(service)
-    this.#environment = environment
-    this.release = release
-    this.#audience = transport ? services : [service]
-    this.#next = this.#audience[(this.#audience.indexOf(service) + 1) % this.#audience.length] ?? service
     this.process = new SimulatedProcess(world.clock, () => {
       environment.journal.isCalm = false
       void transport?.close()
       void this.bus.stop()
     })
+    const transport = environment.connect(service, this.process)
+    this.#environment = environment
+    this.release = release
+    this.#audience = transport ? services : [service]
+    this.#next = this.#audience[(this.#audience.indexOf(service) + 1) % this.#audience.length] ?? service
     const schedule = {
       contract: contractOf('tick', service),
       cron: `*/${String(cronSeconds)} * * * * *`,

@@ -1,12 +1,41 @@
-import { silentLogger, type Transport } from '@litebus/core'
-import { memoryTransport, type MemoryBroker } from '@litebus/transport-memory'
-import type { History } from './history.ts'
+import { silentLogger, type Clock, type Transport } from '@litebus/core'
+import { memoryBroker, memoryTransport, type MemoryBroker } from '@litebus/transport-memory'
+import type { Command, History } from './history.ts'
+import type { SimulatedProcess } from './process.ts'
 
-export function connect(
-  kind: History['broker'],
-  broker: MemoryBroker,
-  service: string,
-): Transport | undefined {
+/** What carries messages between the services of a history. */
+export interface Broker extends AsyncDisposable {
+  readonly connect: (service: string, process?: SimulatedProcess) => Transport | undefined
+  inflict(fault: Extract<Command, { broker: unknown }>['broker']): Promise<void> | void
+  /** Those of the queues that have unacked messages. */
+  withMessages(queues: readonly string[]): Promise<string[]> | string[]
+}
+
+export function brokerInMemory(kind: History['broker'], clock: Clock): Broker {
+  const broker = memoryBroker({ clock })
+  const redeliveries = recordPublishes(broker)
+  return {
+    connect: (service) => connect(kind, broker, service),
+    inflict(fault) {
+      if (fault === 'loseAck') broker.faults.failNextSettlement({ result: 'unknown' })
+      else if (fault === 'loseConfirm') broker.faults.failNextPublish({ status: 'ambiguous', stored: true })
+      else if (fault === 'disconnect') broker.faults.dropConnections()
+      else if (fault === 'forgetBindings')
+        broker.declareExchange({ name: 'orders.events', bindings: [], dropUnrouted: true })
+      else for (const redeliver of redeliveries) redeliver()
+    },
+    withMessages: (queues) =>
+      queues.filter(
+        (queue) => broker.internals.knows(queue) && Object.values(broker.count(queue)).some(Boolean),
+      ),
+    [Symbol.asyncDispose]() {
+      broker[Symbol.dispose]()
+      return Promise.resolve()
+    },
+  }
+}
+
+function connect(kind: History['broker'], broker: MemoryBroker, service: string): Transport | undefined {
   if (kind === 'none') return undefined
   const transport = memoryTransport({ broker, logger: silentLogger }) as Required<Transport>
   if (kind === 'queues') return transport
@@ -28,7 +57,7 @@ export function connect(
 }
 
 /** Returns a growing list with one function per published message, which puts it into its queues again. */
-export function recordPublishes({ internals }: MemoryBroker): (() => void)[] {
+function recordPublishes({ internals }: MemoryBroker): (() => void)[] {
   const store = internals.store.bind(internals)
   const again: (() => void)[] = []
   internals.store = (...values) => {

@@ -2,7 +2,6 @@
 import { sendBatch } from '@litebus/bus'
 import type { Instance } from './application.ts'
 import { backlogOf, bulk, steady } from './backlogs.ts'
-import { recordPublishes } from './brokers.ts'
 import { createClients } from './clients.ts'
 import { contractOf } from './contracts.ts'
 import { canRun, type Command, type History } from './history.ts'
@@ -47,7 +46,6 @@ export function createCommands(history: History, system: System) {
     endFaults,
   } = system
   const { world, journal, gate } = environment
-  const redeliveries = recordPublishes(broker)
   const clients = createClients(system)
 
   /** Events are published right after the loss. The guarantee needs subscribers that return within a minute. */
@@ -56,7 +54,7 @@ export function createCommands(history: History, system: System) {
     journal.isCalm = false
     await endFaults()
     await world.pass(25_000)
-    broker.declareExchange({ name: 'orders.events', bindings: [], dropUnrouted: true })
+    await broker.inflict('forgetBindings')
     await execute(
       {
         on: 0,
@@ -172,12 +170,7 @@ export function createCommands(history: History, system: System) {
       )
     else if ('togglePause' in command) await service.operator.togglePause(command.togglePause)
     else if ('broker' in command) {
-      if (command.broker === 'loseAck') broker.faults.failNextSettlement({ result: 'unknown' })
-      else if (command.broker === 'loseConfirm')
-        broker.faults.failNextPublish({ status: 'ambiguous', stored: true })
-      else if (command.broker === 'disconnect') broker.faults.dropConnections()
-      else if (command.broker === 'forgetBindings') await forgetBindings(label)
-      else for (const redeliver of redeliveries) redeliver()
+      await (command.broker === 'forgetBindings' ? forgetBindings(label) : broker.inflict(command.broker))
     } else if ('deploy' in command) {
       await finishDeployment(service)
       while (service.previous) {

@@ -5,7 +5,9 @@
 import { setImmediate, setTimeout } from 'node:timers/promises'
 import { noTelemetry, silentLogger, type Clock } from '@litebus/core'
 import { postgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
+import { postgresTransport } from '@litebus/transport-postgres'
 import pg from 'pg'
+import { postgresBroker, transportSchema } from './postgres-broker.ts'
 import { backUp } from './postgres-backup.ts'
 import { createTimerQueue } from './timer-queue.ts'
 import { Wire } from './wire.ts'
@@ -22,7 +24,7 @@ const timeouts = {
 const speedBesideLocks = 20
 
 const tables = `select format('%I.%I', schemaname, tablename) from pg_tables
-  where schemaname in ('a', 'b', 'model') and tablename <> 'migration' order by tablename desc`
+  where schemaname in ('a', 'b', '${transportSchema}', 'model') and tablename not like '%migration' order by tablename desc`
 
 const connectionTo = (url: string) => ({ connectionString: url, options: `-c search_path=${searchPath}` })
 
@@ -38,12 +40,14 @@ export async function prepareDatabase(url: string, services: readonly ('a' | 'b'
   try {
     await pool.query(`create schema model; create sequence model.skipped_ms minvalue 0; ${shadows.join('')}
       create table model.row (id integer); create table model.account (id integer primary key)`)
+    await using transport = postgresTransport({ pool, schema: transportSchema })
+    await transport.schema.migrate()
     for (const schema of services) {
       await using storage = postgresStorage({ pool, schema, logger: silentLogger })
       await storage.schema.migrate()
     }
     await pool.query(`do $$ declare name text; begin
-      for name in select oid::regprocedure from pg_proc where pronamespace::regnamespace::text in ('a', 'b') and proconfig::text like '%search_path%'
+      for name in select oid::regprocedure from pg_proc where pronamespace::regnamespace::text in ('a', 'b', '${transportSchema}') and proconfig::text like '%search_path%'
       loop execute format('alter function %s set search_path = ${searchPath}', name); end loop; end $$`)
     // Otherwise the plans of a history would depend on the statistics of earlier ones.
     await pool.query(`do $$ declare name text; begin
@@ -60,7 +64,7 @@ export async function postgresWorld(url: string): Promise<World> {
   await client.query(`do $$ declare name text; begin
     for name in ${tables}
     loop execute case when pg_total_relation_size(name) > 250000 then 'truncate ' else 'delete from ' end || name; end loop;
-    for name in select format('%I.%I', schemaname, sequencename) from pg_sequences where schemaname in ('a', 'b')
+    for name in select format('%I.%I', schemaname, sequencename) from pg_sequences where schemaname in ('a', 'b', '${transportSchema}')
     loop execute format('alter sequence %s restart', name); end loop;
     perform setval('model.skipped_ms', 0); end $$`)
   const totalReads = async (): Promise<number> =>
@@ -122,6 +126,7 @@ export async function postgresWorld(url: string): Promise<World> {
     writeRow: (_, transaction, row) => query(transaction, 'insert into model.row values ($1)', [row]),
     readRows: async () => (await client.query<{ id: number }>('table model.row')).rows.map(({ id }) => id),
     sql: {
+      openBroker: () => postgresBroker({ connection: connectionTo(url), client, wire, clock }),
       lockRow: (transaction, row) =>
         query(transaction, 'insert into model.account values ($1) on conflict (id) do update set id = $1', [
           row,

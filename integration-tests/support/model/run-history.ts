@@ -1,5 +1,5 @@
 /* Plays a history as its clients, operators and bad luck would. Then it ends all faults and waits for the work to finish. */
-import { memoryBroker } from '@litebus/transport-memory'
+import { brokerInMemory } from './brokers.ts'
 import { createCommands } from './commands.ts'
 import type { History } from './history.ts'
 import { readFinalStates } from './jobs.ts'
@@ -11,7 +11,10 @@ import type { World } from './worlds.ts'
 
 /** Runs a history, and judges it. Rejects if a call never returns. */
 export async function runHistory(history: History, world: World): Promise<Verdict> {
-  using broker = memoryBroker({ clock: world.clock })
+  await using broker =
+    history.broker === 'queues' && world.sql
+      ? world.sql.openBroker()
+      : brokerInMemory(history.broker, world.clock)
   const system = createSystem(history, world, broker)
   const { journal, services, instances } = system
   const execute = createCommands(history, system)

@@ -1,9 +1,8 @@
 /* The services of a history and their running instances. */
 import type { BusStorage } from '@litebus/bus'
-import type { MemoryBroker } from '@litebus/transport-memory'
 import { seededRandom } from '../random/seeded-random.ts'
 import { Instance, type Environment } from './application.ts'
-import { connect } from './brokers.ts'
+import type { Broker } from './brokers.ts'
 import { Gate } from './gate.ts'
 import type { History, Operation } from './history.ts'
 import { Journal } from './journal.ts'
@@ -28,7 +27,7 @@ export type System = ReturnType<typeof createSystem>
 
 const patienceMs = 900_000
 
-export function createSystem(history: History, world: World, broker: MemoryBroker) {
+export function createSystem(history: History, world: World, broker: Broker) {
   const journal = new Journal()
   journal.isInstant = world.isVirtual
   const services = history.services.map((spec, index): Service => {
@@ -49,7 +48,7 @@ export function createSystem(history: History, world: World, broker: MemoryBroke
     random: seededRandom(1),
     lostKeys: new Set(),
     keys: history.keys,
-    connect: (service) => connect(history.broker, broker, service),
+    connect: broker.connect,
   }
   const instances = new Set<Instance>()
   const stops: Promise<unknown>[] = []
@@ -176,19 +175,16 @@ export function createSystem(history: History, world: World, broker: MemoryBroke
 }
 
 /** The work that a service has not finished. Messages of a removed handler may stay, and ticks continue after `endMs`. */
-async function workOf(
-  { name, storage, current }: Service,
-  broker: MemoryBroker,
-  endMs: number,
-): Promise<string[]> {
+async function workOf({ name, storage, current }: Service, broker: Broker, endMs: number): Promise<string[]> {
   const states = ['awaiting', 'leased', 'retryScheduled', 'parked'] as const
   const { records: outgoing } = await storage.outbox.query({ states, groups: ['service'] })
   const hasEvents = current.handlers.some(({ subscriber }) =>
     ['placed', 'paid'].includes(subscriber.contract),
   )
-  const queues = [`${name}.commands`, ...(hasEvents ? [`${name}.from.orders`] : [])].filter(
-    (queue) => broker.internals.knows(queue) && Object.values(broker.count(queue)).some(Boolean),
-  )
+  const queues = await broker.withMessages([
+    `${name}.commands`,
+    ...(hasEvents ? [`${name}.from.orders`] : []),
+  ])
   const timers = (await storage.timers?.countPending?.())?.has('timer') ? [`a timer of ${name}`] : []
   const { records: incoming } = await storage.inbox.query({ states, limit: 1000 })
   const isWanted = (contract: string, group = 'default'): boolean =>

@@ -4,6 +4,7 @@ import { setImmediate } from 'node:timers/promises'
 import type { BusStorage } from '@litebus/bus'
 import type { Clock } from '@litebus/core'
 import { memoryStorage, type MemoryStorage, type MemoryTransaction } from '@litebus/storage-memory'
+import type { Broker } from './brokers.ts'
 import { createTimerQueue } from './timer-queue.ts'
 import type { Link } from './wire.ts'
 
@@ -17,6 +18,7 @@ export interface World extends AsyncDisposable {
   readRows(): Promise<number[]>
   /** What only a database has. */
   readonly sql?: {
+    openBroker(): Broker
     lockRow(transaction: unknown, row: number): Promise<unknown>
     rollBack(transaction: unknown): Promise<unknown>
     /** Nothing of the service may run during the restore. */

@@ -31,7 +31,7 @@ await describeWithServices(
 
       const code =
         /## Move to a broker.*?```ts\n(.*?)```/su.exec(readPage('docs/brokers/postgresql.md'))?.[1] ?? ''
-      await project.add({ name: 'subscribe', code, runnable: true, output: undefined })
+      await project.add({ name: 'subscribe', code })
       await project.run('subscribe', { AMQP_URL: vhost.url })
 
       await sendSome()

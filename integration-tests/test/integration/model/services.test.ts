@@ -4,6 +4,7 @@ import { historiesOf, variations } from '../../../support/model/generator.ts'
 import type { History } from '../../../support/model/history.ts'
 import { ruleNames, type RuleName } from '../../../support/model/model.ts'
 import { scenarios } from '../../../support/model/scenarios/index.ts'
+import { transportFaults } from '../../../support/model/scenarios/services.ts'
 import { describeStores, timeoutMs } from '../../../support/model/suites.ts'
 import { fc } from '../../../support/random/fast-check.ts'
 
@@ -28,6 +29,17 @@ const basicRules: readonly RuleName[] = [
 ]
 
 describeStores(['a', 'b'], ({ name, run }) => {
+  it(
+    'two services keep the guarantees through the faults of their transport',
+    async () => {
+      expect(await run(transportFaults)).toMatchObject({
+        broken: [],
+        judged: expect.arrayContaining(['effects', 'order']),
+      })
+    },
+    timeoutMs,
+  )
+
   it(
     'generated histories keep the guarantees',
     async () => {

@@ -76,9 +76,9 @@ it(
     isAllowed = true
     const place = `--service billing --transport-database ${url} --queue billing.from.orders.dead`
     const { code, err } = await cli(
-      `dead-letters redrive ${place} --application app --reason fixed --confirm 3 --no-stages`,
+      `dead-letters redrive ${place} --application app --approver ops --reason fixed --confirm 3 --no-stages`,
     )
-    expect({ code, err }).toEqual({ code: 0, err: expect.any(String) })
+    expect(code === 0 ? '' : err).toBe('')
     await until(() => handled.length === 3)
     expect(handled).toEqual([1, 2, 3])
     expect((await cli('transport queues --json')).out).not.toMatch(/"deadLetters":[^0]/u)
