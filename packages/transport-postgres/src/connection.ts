@@ -24,7 +24,7 @@ const closeMs = 2000
 
 /** Connects when it is first used. */
 export function openConnection(options: ResolvedOptions): Connection {
-  const { schema, listen, ownerTimeoutMs, timeoutMs, logger, clock } = options
+  const { schema, listen, ownerTimeoutMs, timeoutMs, logger, telemetry, clock } = options
   const onLoss = new Set<() => void>()
   let ownPool: pg.Pool | undefined
   const storage = postgresStorage({
@@ -36,6 +36,7 @@ export function openConnection(options: ResolvedOptions): Connection {
     connectTimeoutMs: timeoutMs,
     statementTimeoutMs: timeoutMs,
     logger,
+    telemetry,
     clock,
   })
   ownPool?.on('error', () => {

@@ -21,6 +21,7 @@ export class HeldRows {
   readonly #connection: Connection
   readonly #onLost: () => void
   readonly #rows = new Set<HeldRow>()
+  readonly #runs = new Map<string | undefined, Set<HeldRow>>()
   #guard: LeaseGuard | undefined
   #timer: Timer | undefined
   #isRenewing = false
@@ -43,19 +44,23 @@ export class HeldRows {
 
   /** The later rows of a row's key. */
   behind(row: HeldRow): HeldRow[] {
-    const run = row.key === undefined ? [] : this.all().filter(({ key }) => key === row.key)
+    const run = [...(this.#runs.get(row.key) ?? [])]
     return run.slice(run.indexOf(row) + 1)
   }
 
   /** Starts to renew a row. */
   add(row: HeldRow): void {
     this.#rows.add(row)
+    if (row.key !== undefined) this.#runs.set(row.key, (this.#runs.get(row.key) ?? new Set()).add(row))
     if (row.guard !== this.#guard) this.#watch(row.guard)
     this.#schedule()
   }
 
   /** Stops renewing a row. False if it is not held. */
   delete(row: HeldRow): boolean {
+    const run = this.#runs.get(row.key)
+    run?.delete(row)
+    if (run?.size === 0) this.#runs.delete(row.key)
     return this.#rows.delete(row)
   }
 

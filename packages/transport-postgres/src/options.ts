@@ -1,4 +1,4 @@
-import { OptionsError, type Clock, type Logger } from '@litebus/core'
+import { OptionsError, type Clock, type Logger, type Telemetry } from '@litebus/core'
 import { defaultsOf, isolateLogger, optional, resolveOptions, type OptionShape } from '@litebus/core/adapter'
 import type { PostgresConnection, PostgresPool } from '@litebus/storage-postgres'
 
@@ -30,6 +30,8 @@ export interface PostgresTransportOptions {
   readonly unreadWarningMs?: number
   /** Where log lines go. @defaultValue warnings and errors go to the console */
   readonly logger?: Logger
+  /** That of the bus, so that an instrumentation of `pg` records no polls. @defaultValue none */
+  readonly telemetry?: Telemetry
   /** Time source for waits and local deadlines; leases use the database's clock. @defaultValue the system clock */
   readonly clock?: Clock
 }
@@ -66,6 +68,7 @@ const shape: OptionShape<PostgresTransportOptions> = {
   maxMessageBytes: optional.integer(16 * 2 ** 20, { min: 1, max: 64 * 2 ** 20 }),
   unreadWarningMs: optional.duration(900_000),
   logger: optional.logger,
+  telemetry: optional.telemetry,
   clock: optional.clock,
 }
 

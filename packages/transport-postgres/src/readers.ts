@@ -1,4 +1,4 @@
-import { noTelemetry, uuidV7 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core'
 import { errorFields, runRetentionLoop, sleep, type SubscribeRequest } from '@litebus/core/adapter'
 import type { Connection } from './connection.ts'
 
@@ -68,7 +68,7 @@ export async function countReaders({ storage }: Connection): Promise<(queue: str
 
 /** Nothing is kept, since the receiver deduplicates. */
 function deleteAckedRows(
-  { store, options: { clock, logger } }: Connection,
+  { store, options: { clock, logger, telemetry } }: Connection,
   signal: AbortSignal,
 ): Promise<void> {
   return runRetentionLoop({
@@ -81,7 +81,7 @@ function deleteAckedRows(
       if (!signal.aborted)
         logger.warn('acked messages could not be deleted; trying again', errorFields(error))
     },
-    telemetry: noTelemetry,
+    telemetry,
     signal,
     clock,
     // It starts at once, for short-lived processes.

@@ -121,6 +121,8 @@ export function createQueueSubscription(
   }
   /** Leases belong to no connection, so the deliveries stay valid. */
   const reattach = (): void => {
+    if (intake.signal.aborted) return
+    intake.abort()
     subscription.cancelled()
   }
   const detach = async (): Promise<void> => {
