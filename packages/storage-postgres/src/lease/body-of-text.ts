@@ -1,5 +1,5 @@
 import type { StoredMessage } from '@litebus/core'
-import type { Mutable } from '@litebus/core/adapter'
+import { shortLived, type Mutable } from '@litebus/core/adapter'
 
 /** When a body received as text is converted to bytes. */
 export type BodiesAre = 'madeOnDemand' | 'madeAtOnce'
@@ -21,9 +21,9 @@ export function withBody(
   if (bodies === 'madeAtOnce') {
     // Omit the text, or both forms would be retained, and copied by the garbage collector, until the message is
     // settled.
-    return { id, contractName, contractVersion, createdAt, body: Buffer.from(received, 'utf8') }
+    return shortLived({ id, contractName, contractVersion, createdAt, body: Buffer.from(received, 'utf8') })
   }
-  const message = { id, contractName, contractVersion, createdAt, text: received }
+  const message = shortLived({ id, contractName, contractVersion, createdAt, text: received })
   return Object.defineProperty(message, 'body', bodyOfText) as typeof message & { body: Uint8Array }
 }
 
