@@ -50,7 +50,7 @@ export function connectTo(
         reconnect: { initialDelayMs: 10, maxDelayMs: 200 },
       })
     case 'postgresql':
-      return postgresTransport({ connection: url, leaseMs: 6000 })
+      return postgresTransport({ connection: url, leaseMs: 3000, pollMs: 200 })
     default:
       throw new Error(`expected a broker that another process can reach, found ${system}`)
   }

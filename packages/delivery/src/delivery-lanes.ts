@@ -24,8 +24,9 @@ export function createDeliveryLanes({
   clock,
 }: DeliveryLanesOptions): DeliveryLanes {
   const { orderedStream, pausable, perMessageAck, deliveryLimit = Number.POSITIVE_INFINITY } = capabilities
+  const { pipelinedAcks = false } = capabilities
   // On other sources, a requeued message may go to another consumer, or the transport preserves its position.
-  if (orderedStream && !pausable) {
+  if (orderedStream && !pausable && !pipelinedAcks) {
     // If prefetch exceeds `maxInFlight`, a redelivery needs a free slot to be handed out: reserve one.
     const mostWaiting = prefetch > maxInFlight ? maxInFlight - 1 : Number.POSITIVE_INFINITY
     return createOrderedLanes({ deliveryLimit, mostWaiting, clock })
@@ -33,7 +34,7 @@ export function createDeliveryLanes({
   const sequencer = createKeySequencer()
   // With offset commits, a lost ack redelivers the message and all later ones in order. So the next delivery need not
   // wait for the ack's response, which on Kafka is a batched commit.
-  const goesOnUnanswered = orderedStream && (capabilities.pipelinedAcks ?? !perMessageAck)
+  const goesOnUnanswered = orderedStream && (pipelinedAcks || !perMessageAck)
   return {
     run(key, { deliveryCount = 0 }, { handle, giveBack }) {
       // Past the delivery limit a requeued message is not redelivered, so later ones need not wait for it.

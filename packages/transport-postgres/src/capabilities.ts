@@ -15,7 +15,6 @@ export function capabilitiesOf({ maxMessageBytes }: ResolvedOptions, name: strin
   return {
     ...plainQueue,
     orderedStream: isLive,
-    pausable: true,
     pipelinedAcks: true,
     nativeDeadLetter: isLive,
     deliveryCount: true,

@@ -9,7 +9,7 @@ export interface HeldRow {
   readonly guard: LeaseGuard | undefined
   /** The monotonic time until which the lease is certain to last. */
   deadline: number
-  /** Whether it went back to the queue without a settlement of its own. */
+  /** Whether it has gone back to the queue, where any reader can get it. */
   isWithdrawn: boolean
 }
 

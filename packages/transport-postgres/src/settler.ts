@@ -40,9 +40,11 @@ interface SettlerEvents {
   readonly onGivenUp: () => void
 }
 
+const idsPerQuery = 1000
+
 /** A failed batch is repeated for as long as its leases can last. They are fenced, so that is safe. */
 export function createSettler(
-  { store, options }: Connection,
+  { store, work, options }: Connection,
   { onWritten, onGivenUp }: SettlerEvents,
 ): Settler {
   const { clock, logger, leaseMs } = options
@@ -60,24 +62,42 @@ export function createSettler(
     if (record?.payload !== 'stored') return 'leaseLost'
     return store.forward(lease, [deadLetterOf(record.message, reason)])
   }
-  const write = async (batch: readonly Settlement[], ifLost: SendResult): Promise<void> => {
-    const resultOf = (result?: SettleResult): SendResult => (result === 'applied' ? 'settled' : ifLost)
+  /** An attempt without a response may have ended these leases. A row that has left its queue is not delivered again. */
+  const finishDoubtful = async (doubtful: readonly Settlement[]): Promise<void> => {
+    for (let from = 0; from < doubtful.length; from += idsPerQuery) {
+      const some = doubtful.slice(from, from + idsPerQuery)
+      const found = await work.browse(
+        store.axis,
+        { ids: some.map(({ lease }) => lease.id) },
+        { limit: idsPerQuery },
+      )
+      const queued = new Set(
+        found.flatMap(({ item: { message } }) => (message.state === 'succeeded' ? [] : message.id)),
+      )
+      for (const one of some) finish(one, queued.has(one.lease.id) ? 'unknown' : 'settled')
+    }
+  }
+  const write = async (batch: readonly Settlement[], isRepeat: boolean): Promise<void> => {
+    const record = (one: Settlement, result?: SettleResult): void => {
+      if (result === 'applied') finish(one, 'settled')
+      else if (!isRepeat) finish(one, 'revoked')
+    }
     const released = batch.filter(({ ending }) => ending.kind === 'release')
     if (released.length > 0) await store.release(released.map(({ lease }) => lease))
     for (const one of released) finish(one, 'settled')
     const ended = batch.filter(({ ending }) => ending.kind === 'accept' || ending.kind === 'return')
     const results = ended.length > 0 ? await store.settle(ended.map(outcomeOf)) : []
-    for (const [index, one] of ended.entries()) finish(one, resultOf(results[index]))
+    for (const [index, one] of ended.entries()) record(one, results[index])
     for (const one of batch)
-      if (one.ending.kind === 'discard') finish(one, resultOf(await discard(one.lease, one.ending.reason)))
+      if (one.ending.kind === 'discard') record(one, await discard(one.lease, one.ending.reason))
+    await finishDoubtful(batch.filter((one) => open.has(one)))
   }
   const writeBatch = async (): Promise<void> => {
     const deadline = clock.monotonic() + leaseMs
     for (let attempt = 1; open.size > 0; attempt += 1) {
       const isLast = closing.signal.aborted && attempt > 1
       try {
-        // A failed attempt may have ended the leases itself.
-        await write([...open], attempt === 1 ? 'revoked' : 'unknown')
+        await write([...open], attempt > 1)
         return
       } catch (error) {
         if (isLast || clock.monotonic() >= deadline) {

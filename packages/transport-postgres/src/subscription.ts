@@ -56,14 +56,12 @@ export function createQueueSubscription(
   const giveBack = (row: HeldRow, delayMs = 0): Promise<SendResult> => {
     if (row.isWithdrawn) return Promise.resolve('settled')
     withdraw([...subscription.takeUnstarted(), ...held.behind(row)])
+    row.isWithdrawn = true
     // A redrive must leave the dead letters that it has only read in their order.
     return end(row, request.holdsMany === true ? release : { kind: 'return', delayMs })
   }
   const giveBackAll = (): void => {
-    for (const row of held.all()) {
-      void giveBack(row)
-      row.isWithdrawn = true
-    }
+    for (const row of held.all()) void giveBack(row)
   }
   const revoke = (): void => {
     if (held.size === 0) return

@@ -76,8 +76,8 @@ export interface TransportCapabilities {
 /** The capabilities of an ordered source whose acks take a round trip. */
 export interface PipelinedCapabilities extends TransportCapabilities {
   /**
-   * If an ack is lost, the later messages of its key are redelivered too, so the next one need not wait for the response.
-   * @defaultValue true without `perMessageAck`
+   * If a message is requeued or its ack is lost, the later ones of its key are redelivered after it. So the next one need not
+   * wait for the response to an ack. @defaultValue false
    */
   readonly pipelinedAcks?: boolean
 }

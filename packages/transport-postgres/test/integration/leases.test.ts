@@ -19,6 +19,11 @@ beforeAll(async () => {
 })
 afterAll(() => resources.disposeAsync())
 
+function startProxy() {
+  const { hostname: host, port } = new URL(url)
+  return startTcpProxy({ host, port: Number(port || 5432) })
+}
+
 async function openQueue(name: string = randomUUID()) {
   const scope = new AsyncDisposableStack()
   const admin = scope.use(postgresTransport({ pool }))
@@ -115,8 +120,7 @@ it.each([
   'revokes the deliveries of a reader that cannot renew %s, and another takes over',
   async (_, options) => {
     await using queue = await openQueue()
-    const { hostname: host, port } = new URL(url)
-    const proxy = queue.use(await startTcpProxy({ host, port: Number(port || 5432) }))
+    const proxy = queue.use(await startProxy())
     let revocations = 0
     await queue.publish('1 2')
     const first = await queue.read(
@@ -136,6 +140,21 @@ it.each([
     expect(await (await queue.read()).acceptNext(2)).toBe('1 2')
   },
 )
+
+it('reports an ack as settled if only its response was lost', async () => {
+  await using queue = await openQueue()
+  const proxy = queue.use(await startProxy())
+  await queue.publish('1')
+  const connection = { connectionString: proxy.through(url), idleTimeoutMillis: 0 }
+  const delivery = await (await queue.read({ connection, listen: false }, { maxInFlight: 1 })).next()
+  proxy.loseAnswers()
+  const result = delivery.accept()
+  await until(async () =>
+    (await queue.admin.queues.list()).some(({ name, messages }) => name === queue.name && messages === 0),
+  )
+  proxy.cut()
+  expect(await result).toBe('settled')
+})
 
 it('keeps the order of dead letters that a redrive has read in part', async () => {
   await using queue = await openQueue()

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import type { Scope, TransportFixture, TransportProfile } from '@litebus/conformance'
 import { silentLogger } from '@litebus/core'
-import { textOf } from '@litebus/core/adapter'
+import { headerText } from '@litebus/core/adapter'
 import pg from 'pg'
 import { startTcpProxy } from '../../../../integration-tests/support/services/tcp-proxy.ts'
 import { postgresTransport } from '../../src/index.ts'
@@ -45,6 +45,8 @@ export async function preparePostgresFixtures(
           connection: proxy.through(url),
           maxMessageBytes,
           pollMs: 200,
+          // A lease whose response was cut off may have to expire, and the suite waits 15 seconds.
+          leaseMs: 8000,
           logger: silentLogger,
         }),
       count: async (source) => (await admin.depthOf?.(source))?.ready ?? Number.NaN,
@@ -57,7 +59,7 @@ export async function preparePostgresFixtures(
       disrupt: { cutConnections: cut, cancelConsumers: cut },
       // Only LiteBus writes to these queues, but the shared tests need messages without its headers.
       async publishForeign({ destination }, { body, headers, messageId = '' }) {
-        const texts = Object.entries(headers).map(([name, value]) => [name, textOf(value) ?? ''] as const)
+        const texts = Object.entries(headers).map(([name, value]) => [name, headerText(value) ?? ''] as const)
         await admin.publisher.publish([{ destination, messageId, body, headers: Object.fromEntries(texts) }])
       },
     }
