@@ -257,7 +257,7 @@ export const variations: fc.Arbitrary<History> = fc
   .map(([{ history }, ms, keys, more]) =>
     finish({
       ...history,
-      ...(keys !== undefined && { keys }),
+      ...(keys !== undefined && !history.services.some(({ fromSql }) => fromSql) && { keys }),
       commands: [{ on: 0, lag: 'wire', ms }, ...history.commands, ...more],
     }),
   )
