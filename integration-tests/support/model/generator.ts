@@ -55,7 +55,7 @@ const mixes: readonly Mix[] = [
 function operation(mix: Mix, depth: number): fc.Arbitrary<Operation> {
   const inner: fc.Arbitrary<readonly Operation[]> =
     depth === 0 ? fc.constant([]) : list(operation(mix, depth - 1), 3, 1)
-  const send = record<Omit<Send, 'tenantId'>>({
+  const send = record<Omit<Send, 'tenantId' | 'fromSql'>>({
     send: fc.constantFrom('job', 'placed', 'paid', 'command', 'newJob'),
     key: maybe(key),
     priority,
@@ -201,7 +201,7 @@ const command = (mix: Mix) =>
     [3 * mix.releases, record({ on: index, rollout: fc.constantFrom('finish', 'rollBack') })],
   )
 
-const service = record<Omit<ServiceSpec, 'visits'>>({
+const service = record<Omit<ServiceSpec, 'visits' | 'fromSql'>>({
   instances: fc.integer({ min: 1, max: 2 }),
   handlers: list(handler('placed', 'paid', 'job', 'command', 'timer'), 6),
   cronSeconds: maybe(cronSeconds, 3),
