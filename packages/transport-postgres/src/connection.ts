@@ -14,6 +14,8 @@ export interface Connection {
   readonly work: WorkStore
   /** Each is called when an idle connection of the transport's own pool breaks. */
   readonly onLoss: Set<() => void>
+  /** Host, port, database and schema. */
+  readonly address: () => string
   close(): Promise<void>
 }
 
@@ -27,8 +29,9 @@ export function openConnection(options: ResolvedOptions): Connection {
   const { schema, listen, ownerTimeoutMs, timeoutMs, logger, telemetry, clock } = options
   const onLoss = new Set<() => void>()
   let ownPool: pg.Pool | undefined
+  const pool = options.pool ?? (ownPool = openPool(options))
   const storage = postgresStorage({
-    pool: options.pool ?? (ownPool = openPool(options)),
+    pool,
     ...(listen !== undefined && { listen }),
     schema,
     tablePrefix,
@@ -49,11 +52,19 @@ export function openConnection(options: ResolvedOptions): Connection {
     store: storage.outbox as Connection['store'],
     work: (storage.operations as Required<typeof storage.operations>).work,
     onLoss,
+    address: () => JSON.stringify([...serverOf(pool), schema]),
     async close() {
       await storage.close()
       if (ownPool !== undefined) await withTimeoutOr(ownPool.end(), { clock, limitMs: closeMs }, undefined)
     },
   }
+}
+
+/** A client resolves the connection string and the environment without connecting. */
+function serverOf(pool: object): readonly unknown[] {
+  const { connectionString, host, port, database, user } = (pool as Partial<pg.Pool>).options ?? {}
+  const client = new pg.Client({ connectionString, host, port, database, user })
+  return [client.host, client.port, client.database]
 }
 
 function openPool({ connection = {}, timeoutMs }: ResolvedOptions): pg.Pool {

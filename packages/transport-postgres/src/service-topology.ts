@@ -48,6 +48,7 @@ export function serviceTopology(connection: Connection, description: ServiceDesc
   return {
     ...paths,
     resources,
+    address: connection.address,
     apply: () => asTransport(options.schema, apply),
     verify: () => asTransport(options.schema, verify),
     findings: () => [...unread, ...(store.isWorkSignalDegraded() ? [noNotifications] : [])],
