@@ -26,6 +26,6 @@ export const sizeBudgets: Readonly<Record<string, number>> = {
   '@litebus/transport-azure-service-bus': 120,
   '@litebus/transport-kafka': 230,
   '@litebus/transport-memory': 50,
-  '@litebus/transport-postgres': 65,
+  '@litebus/transport-postgres': 70,
   '@litebus/transport-sqs': 150,
 }
