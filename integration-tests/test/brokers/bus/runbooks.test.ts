@@ -201,6 +201,41 @@ await describeWithServices(
       expect(await billing.storage.inbox.statusCounts()).toMatchObject({ parked: 0 })
       expect(await world.run(doctor, env)).toMatchObject(healthy())
     }, 180_000)
+
+    test('keeps the order of every message if the queue is emptied before the replay', async () => {
+      await using world = await arrange()
+      const { start, charge } = world
+      const [lost, restored] = [await world.openDatabase(), await world.openDatabase({ isEmpty: true })]
+      const { path } = world.scope.use(await mkdtempDisposable(join(tmpdir(), 'litebus-restore-')))
+      const env = { PATH: pgDumpPath, ORDERS_DATABASE_URL: lost.url, RESTORED_DATABASE_URL: restored.url }
+      const [dump, restore, , replay] = commandsOf('docs/operations/restore.md')
+      const entry = { ...charge, receiver: `${world.prefix}orders` }
+      const handlers = [{ ...world.onCharge, contract: entry }]
+      await lost.rows('alter table charge add position serial')
+      const first = await start('orders', { handlers }, lost.url)
+      const shop = await start('shop', { sends: [entry] })
+      const send = async (...values: number[]) => {
+        for (const value of values) await shop.send(entry, { key: 'ada', value }, { orderingKey: 'ada' })
+        await until(async () => (await shop.drain()).unpublished === 0, patience)
+      }
+
+      await send(1, 2)
+      await world.run(dump, env, path)
+      await send(3, 4)
+      await until(async () => (await lost.charges()).length === 4, patience)
+      await first.stop()
+      await send(5, 6)
+      await world.run(restore, env, path)
+      const connection = world.scope.adopt(await connect(world.url), (opened) => opened.close())
+      await (await connection.createChannel()).purgeQueue(`${world.prefix}orders.commands`)
+      expect(await world.run(replay?.replace(/--newest-only \S+/u, ''))).toMatchObject({ code: 0 })
+      await send(7)
+      await start('orders', { handlers }, restored.url)
+
+      await until(async () => (await restored.charges()).length >= 7, patience)
+      const entries = await restored.rows('select value from charge order by position')
+      expect(entries.map(({ value }) => value)).toEqual([1, 2, 3, 4, 5, 6, 7])
+    }, 180_000)
   },
 )
 
