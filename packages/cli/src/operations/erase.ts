@@ -118,8 +118,11 @@ async function tellReceivers(
       cancelUnfinished: erasure.cancelUnfinished,
     }
     const known = await receiversOf(settings, sent.ids)
-    for (const service of known.length === 0 ? ['RECEIVER'] : known)
-      terminal.err(`  ${commandFor(sent, options, { ...scope, schema: undefined, service })}`)
+    const receivers = known.map((service) => ({ ...scope, schema: undefined, service }))
+    for (const receiver of receivers.length > 0
+      ? receivers
+      : [{ database: 'RECEIVER_URL', service: 'RECEIVER' }])
+      terminal.err(`  ${commandFor(sent, options, receiver)}`)
   }
 }
 
