@@ -24,6 +24,7 @@ const expectedAtRoot = new Set([
     'integration-tests',
     'packages',
     'scripts',
+    'site',
   ],
   ...['.gitattributes', '.gitignore', '.dependency-cruiser.cjs', '.prettierignore', '.prettierrc.json'],
   ...['AGENTS.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'LICENSE', 'README.md', 'SECURITY.md', 'UPGRADING.md'],
@@ -41,7 +42,7 @@ const lockFile = 'pnpm-lock.yaml'
 
 function findForbidden(file: string, text: string): readonly string[] {
   return forbidden.flatMap(([what, pattern]) => {
-    if (what === 'an address in the lock file' && file !== lockFile) return []
+    if (what === 'an address in the lock file' && !file.endsWith(lockFile)) return []
     const found = pattern.exec(text)?.[0]
     return found === undefined ? [] : [`${file} contains ${what}: ${found.trim()}`]
   })

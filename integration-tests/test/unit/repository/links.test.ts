@@ -12,11 +12,13 @@ test('a missing file or heading is reported', () => {
   expect(brokenLinks('README.md', text)).toEqual(['#absent', 'absent.md'])
 })
 
-test('every page of the manual is within two links of the README', () => {
+test('every page of the manual is within two links of its index', () => {
   const linkedFrom = (from: string): string[] => {
     const files = linksOf(from).map(({ file }) => file)
     return pages.filter((page) => files.includes(join(root, page)))
   }
-  const near = new Set(linkedFrom('README.md').flatMap((page) => [page, ...linkedFrom(page)]))
+  const near = new Set(
+    ['docs/README.md', ...linkedFrom('docs/README.md')].flatMap((page) => [page, ...linkedFrom(page)]),
+  )
   expect(pages.filter((page) => page.startsWith('docs/') && !near.has(page))).toEqual([])
 })

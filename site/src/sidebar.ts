@@ -1,0 +1,17 @@
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { DefaultTheme } from 'vitepress'
+import { pages } from './folders.ts'
+
+/** The sections of an index page, each with the links that start its list items. */
+export function sidebarOf(folder: string): DefaultTheme.SidebarItem[] {
+  const [, ...sections] = readFileSync(join(pages, folder, 'index.md'), 'utf8').split(/^## /m)
+  return sections.map((section, index) => ({
+    text: section.slice(0, section.indexOf('\n')),
+    collapsed: index > 1,
+    items: [...section.matchAll(/^- \[(.+?)\]\((.+?)\)/gm)].map(([, text = '', link = '']) => ({
+      text,
+      link: join(folder, link).replace(/(?<=\/)index\.md$/, ''),
+    })),
+  }))
+}
