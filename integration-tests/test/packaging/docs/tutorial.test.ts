@@ -12,6 +12,9 @@ import { eventually } from '../../../support/services/index.ts'
 const examples = [
   ...(await readExamples(join(root, 'README.md'), 'readme')),
   ...(await readExamples(join(root, 'docs/start/tutorial.md'), 'tutorial')),
+  ...(await readExamples(join(root, 'docs/choosing/from-bullmq.md'), 'bullmq')),
+  ...(await readExamples(join(root, 'docs/choosing/from-pg-boss.md'), 'pg-boss')),
+  ...(await readExamples(join(root, 'docs/choosing/from-an-outbox.md'), 'outbox')),
 ]
 
 function example(name: string): Example {
@@ -71,7 +74,7 @@ test.each(['README.md', 'docs/start/installation.md', 'docs/start/tutorial.md'])
 )
 
 await describeWithServices('the first programs', ['postgres'], ({ postgres }) => {
-  test.each(['readme/shop', 'tutorial/jobs'])(
+  test.each(['readme/shop', 'tutorial/jobs', 'bullmq/search', 'pg-boss/sync', 'outbox/orders'])(
     '%s prints what its page shows',
     async (name) => {
       await using project = await createExampleProject()
