@@ -23,6 +23,9 @@ const options: TypeDocOptions & PluginOptions = {
   hidePageHeader: true,
   hideBreadcrumbs: true,
   sanitizeComments: true,
+  // TypeDoc and VitePress number equal names differently, so links use anchors that TypeDoc writes.
+  useHTMLAnchors: true,
+  anchorPrefix: 'api-',
   parametersFormat: 'table',
   interfacePropertiesFormat: 'table',
   classPropertiesFormat: 'table',
