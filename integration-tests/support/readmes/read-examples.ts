@@ -1,6 +1,7 @@
+import { globSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { pages, root } from './pages.ts'
+import { pages, readPage, root } from './pages.ts'
 
 /** One block of TypeScript in a README. */
 export interface Example {
@@ -22,7 +23,10 @@ const fence = /^```(\S+)[ \t]*([^\n]*)\n([\s\S]*?)^```[ \t]*$/gm
  * `ts file=name.ts` can be imported by the other such blocks of its page, and is run by a test that provides its servers.
  */
 export async function readExamples(file: string, label: string): Promise<readonly Example[]> {
-  const text = await readFile(file, 'utf8')
+  return examplesIn(await readFile(file, 'utf8'), label)
+}
+
+function examplesIn(text: string, label: string): readonly Example[] {
   const blocks = [...text.matchAll(fence)].map(([, language = '', info = '', code = '']) => ({
     kind: `${language} ${info}`.trim(),
     code,
@@ -53,4 +57,12 @@ const needServers = ['docs/guides/transactions.md', 'docs/guides/components.md']
 export async function standaloneExamples(): Promise<readonly Example[]> {
   const examples = await examplesOf(pages.filter((page) => !needServers.includes(page)))
   return examples.filter(({ runnable }) => runnable)
+}
+
+/** The blocks under `@example` in doc comments. */
+export function commentExamples(): readonly Example[] {
+  return globSync('packages/*/src/**/*.ts', { cwd: root }).flatMap((file) => {
+    const comments = readPage(file).match(/\* @example\n[\s\S]*?\*\//g) ?? []
+    return examplesIn(comments.join('\n').replaceAll(/^ +\* ?/gm, ''), file.slice(0, -3).replaceAll('/', '-'))
+  })
 }

@@ -9,6 +9,22 @@ import { createRuntime, planBus, type Runtime } from './runtime.ts'
  * transport, messages go to its own handlers.
  *
  * @throws OptionsError naming every fault.
+ *
+ * @example
+ * ```ts
+ * import { createBus } from '@litebus/bus'
+ * import { defineContract, defineHandler } from '@litebus/core'
+ * import { postgresStorage } from '@litebus/storage-postgres'
+ *
+ * const greet = defineContract<string>({ name: 'greet', version: 1 })
+ * const bus = createBus({
+ *   service: 'shop',
+ *   storage: postgresStorage({ connection: process.env.DATABASE_URL }),
+ *   handlers: [defineHandler({ contract: greet, handle: (name) => console.log('hello', name) })],
+ * })
+ * await bus.start()
+ * await bus.send(greet, 'Ann')
+ * ```
  */
 export function createBus<TTransaction>(given: BusOptions<TTransaction>): MessageBus<TTransaction>
 /** Never chosen for a call. It keeps `ReturnType<typeof createBus>` a type that a fake can implement. */

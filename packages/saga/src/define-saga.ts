@@ -21,6 +21,32 @@ import type { Saga, SagaOptions, StepMethods } from './types.ts'
  * its messages, timeouts and business rows.
  *
  * @throws OptionsError naming every fault.
+ *
+ * @example
+ * ```ts
+ * import { defineContract } from '@litebus/core'
+ * import { defineSaga } from '@litebus/saga'
+ *
+ * const signedUp = defineContract<{ userId: string }>({ name: 'signed-up', version: 1 })
+ * const trial = defineSaga({
+ *   state: defineContract<{ active: boolean }>({ name: 'trial', version: 1 }),
+ *   timeouts: {
+ *     expire(_, saga) {
+ *       saga.complete()
+ *       return { active: false }
+ *     },
+ *   },
+ *   steps: ({ start }) => [
+ *     start(signedUp, {
+ *       key: ({ userId }) => userId,
+ *       handle(_, saga) {
+ *         saga.setTimeout('expire', { afterMs: 14 * 86_400_000 })
+ *         return { active: true }
+ *       },
+ *     }),
+ *   ],
+ * })
+ * ```
  */
 export function defineSaga<TState, TTimeout extends string = never, TTransaction = unknown>(
   options: SagaOptions<TState, TTimeout, TTransaction, StepMethods<NoInfer<TTransaction>>>,

@@ -100,6 +100,13 @@ interface Savepoints {
  * Builds the storage on PostgreSQL 15 or later. Connects when it is first used.
  *
  * @throws OptionsError that names every fault of the options.
+ *
+ * @example
+ * ```ts
+ * import { postgresStorage } from '@litebus/storage-postgres'
+ *
+ * const storage = postgresStorage({ connection: process.env.DATABASE_URL })
+ * ```
  */
 export function postgresStorage(options: PostgresStorageOptions): Required<PostgresStorage> {
   const resolved = resolvePostgresOptions(options)

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { createExampleProject, type ExampleProject } from '../../../support/readmes/example-project.ts'
 import { pages, readPage } from '../../../support/readmes/pages.ts'
-import { examplesOf, standaloneExamples } from '../../../support/readmes/read-examples.ts'
+import { commentExamples, examplesOf, standaloneExamples } from '../../../support/readmes/read-examples.ts'
 import { prismaClient, readTransactionExamples } from '../../../support/readmes/transaction-examples.ts'
 
 /** The conformance tests compare the toy broker's examples on this page with their own sources. */
@@ -10,6 +10,7 @@ const checkedElsewhere = 'docs/contributing/custom-adapters.md'
 const nestGuide = 'docs/guides/nestjs.md'
 
 const examples = [
+  ...commentExamples(),
   ...(await examplesOf(pages.filter((page) => ![checkedElsewhere, nestGuide].includes(page)))),
   ...(await examplesOf([checkedElsewhere])).filter(({ code }) => !code.includes('./toy-broker.ts')),
 ]
@@ -30,6 +31,7 @@ afterAll(async () => {
 
 test('every block of TypeScript in the documentation has strict types', async () => {
   expect(examples.length).toBeGreaterThanOrEqual(50)
+  expect(examples.map(({ name }) => name)).toContain('packages-bus-src-bus-1')
   await expect(project.check()).resolves.toBeUndefined()
 }, 150_000)
 

@@ -94,6 +94,20 @@ const maxPasses = 10_000
  * Creates a test bus, and migrates its storage.
  *
  * @throws OptionsError naming every fault.
+ *
+ * @example
+ * ```ts
+ * import { createTestBus } from '@litebus/bus/testing'
+ * import { defineContract, defineHandler } from '@litebus/core'
+ *
+ * const greet = defineContract<string>({ name: 'greet', version: 1 })
+ * const bus = await createTestBus({
+ *   handlers: [defineHandler({ contract: greet, handle: (name) => console.log('hello', name) })],
+ * })
+ * await bus.send(greet, 'Ann', { afterMs: 60_000 })
+ * await bus.advance(60_000) // runs the handler, without waiting
+ * await bus.stop()
+ * ```
  */
 export function createTestBus<TTransaction>(
   testOptions: TestBusOptions<TTransaction>,

@@ -8,6 +8,15 @@ import type { ContractWithInput, MessageContract } from './message-contract.ts'
  *
  * @throws ArgumentError listing every fault: an unknown option, or an invalid name, version, schema, upcaster or
  * serializer.
+ *
+ * @example
+ * ```ts
+ * import { defineContract } from '@litebus/core'
+ * import { z } from 'zod'
+ *
+ * const schema = z.object({ id: z.string() })
+ * const orderPlaced = defineContract({ name: 'order.placed', version: 1, stream: 'orders', schema })
+ * ```
  */
 export function defineContract<T, TInput>(
   contract: Omit<MessageContract<T>, 'schema'> & { readonly schema: StandardSchemaV1<TInput, T> },

@@ -14,6 +14,20 @@ import type { ContractReturning, JobReturn, Returning } from '../jobs/define-job
  * Declares a handler; the type of the message comes from the contract.
  *
  * @throws ArgumentError when contract or function are missing, or an option does not exist.
+ *
+ * @example
+ * ```ts
+ * import { defineContract, defineHandler } from '@litebus/core'
+ *
+ * const handler = defineHandler({
+ *   contract: defineContract<{ url: string }>({ name: 'ping', version: 1 }),
+ *   maxAttempts: 5,
+ *   async handle({ url }, { signal }) {
+ *     const response = await fetch(url, { method: 'HEAD', signal })
+ *     if (!response.ok) throw new Error(response.statusText) // retried with backoff
+ *   },
+ * })
+ * ```
  */
 export function defineHandler<T, TTransaction = unknown, TReturned = never>(
   handler: Omit<MessageHandler<T, TTransaction>, 'handle'> & {
@@ -37,6 +51,21 @@ function requireHandler(given: unknown): void {
  * Declares a handler whose effects and whose completion are one transaction of the store.
  *
  * @throws ArgumentError when contract or function are missing, or `transactional` is given as false.
+ *
+ * @example
+ * ```ts
+ * import { defineContract, handlersFor } from '@litebus/core'
+ * import { postgresStorage } from '@litebus/storage-postgres'
+ *
+ * const storage = postgresStorage({ connection: process.env.DATABASE_URL })
+ * const { defineTransactionalHandler } = handlersFor(storage) // types `transaction`
+ * const handler = defineTransactionalHandler({
+ *   contract: defineContract<{ id: string }>({ name: 'bill', version: 1 }),
+ *   async handle({ id }, { transaction }) {
+ *     await transaction.query('insert into invoices (order_id) values ($1)', [id])
+ *   },
+ * })
+ * ```
  */
 export function defineTransactionalHandler<T, TTransaction, TReturned = never>(
   handler: Omit<MessageHandler<T, TTransaction>, 'handle'> & {

@@ -32,6 +32,14 @@ export type JobReturn<TReturned> =
  * can be `void`: it is sent as `undefined`, and stored as `null`.
  *
  * @throws ArgumentError as `defineContract` does.
+ *
+ * @example
+ * ```ts
+ * import { defineHandler, defineJob } from '@litebus/core'
+ *
+ * const quote = defineJob<{ items: number }, { cents: number }>({ name: 'quote', version: 1 })
+ * const handler = defineHandler({ contract: quote, handle: ({ items }) => ({ cents: items * 250 }) })
+ * ```
  */
 export function defineJob<T, TResult = void, TInput = T, TReturned = TResult>(
   contract: Omit<MessageContract<T>, 'schema' | 'result' | 'stream' | 'movedFrom'> & {
