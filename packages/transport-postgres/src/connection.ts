@@ -5,6 +5,8 @@ import { withTimeoutOr } from '@litebus/core/internal'
 import { postgresStorage, type PostgresStorage } from '@litebus/storage-postgres'
 import type { ResolvedOptions } from './options.ts'
 
+type Location = readonly [host: string, port: number, database: string | undefined]
+
 /** The broker, which is an installation of the message store: a queue is a group, and a delivery is a lease. */
 export interface Connection {
   readonly options: ResolvedOptions
@@ -14,8 +16,7 @@ export interface Connection {
   readonly work: WorkStore
   /** Each is called when an idle connection of the transport's own pool breaks. */
   readonly onLoss: Set<() => void>
-  /** Host, port, database and schema. */
-  readonly address: () => string
+  readonly location: () => Location
   close(): Promise<void>
 }
 
@@ -52,7 +53,7 @@ export function openConnection(options: ResolvedOptions): Connection {
     store: storage.outbox as Connection['store'],
     work: (storage.operations as Required<typeof storage.operations>).work,
     onLoss,
-    address: () => JSON.stringify([...serverOf(pool), schema]),
+    location: () => locationOf(pool),
     async close() {
       await storage.close()
       if (ownPool !== undefined) await withTimeoutOr(ownPool.end(), { clock, limitMs: closeMs }, undefined)
@@ -61,7 +62,7 @@ export function openConnection(options: ResolvedOptions): Connection {
 }
 
 /** A client resolves the connection string and the environment without connecting. */
-function serverOf(pool: object): readonly unknown[] {
+function locationOf(pool: object): Location {
   const { connectionString, host, port, database, user } = (pool as Partial<pg.Pool>).options ?? {}
   const client = new pg.Client({ connectionString, host, port, database, user })
   return [client.host, client.port, client.database]

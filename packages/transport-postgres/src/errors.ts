@@ -1,5 +1,7 @@
 import { isLiteBusError, TopologyMismatchError } from '@litebus/core'
 import { brokerUnavailable } from '@litebus/core/adapter'
+import { transportCommand } from './command-line.ts'
+import type { Connection } from './connection.ts'
 
 const insufficientPrivilege = '42501'
 
@@ -9,7 +11,7 @@ export function causeOf(error: unknown): unknown {
 }
 
 /** Translates the errors of the store, which a caller would take for an outage of its own storage. */
-export async function asTransport<T>(schema: string, work: () => Promise<T>): Promise<T> {
+export async function asTransport<T>(connection: Connection, work: () => Promise<T>): Promise<T> {
   try {
     return await work()
   } catch (error) {
@@ -17,8 +19,8 @@ export async function asTransport<T>(schema: string, work: () => Promise<T>): Pr
     if (causeOf(error) !== insufficientPrivilege)
       throw brokerUnavailable('the database of the transport is unavailable', error.message, error.cause)
     throw new TopologyMismatchError(
-      `expected a role that may create, upgrade and use the schema "${schema}", found that PostgreSQL denies access; ` +
-        'run `litebus transport migrate` as a role that is to own the schema, and grant that role to the role of each service',
+      `expected a role that may create, upgrade and use the schema "${connection.options.schema}", found that PostgreSQL denies access; ` +
+        `run \`${transportCommand(connection, 'migrate')}\` as a role that is to own the schema, and grant that role to the role of each service`,
       { cause: error.cause },
     )
   }
@@ -32,8 +34,8 @@ export function missingQueue(name: string, schema: string): TopologyMismatchErro
 }
 
 /** An earlier release has created the schema. */
-export function outdatedSchema(schema: string): TopologyMismatchError {
+export function outdatedSchema(connection: Connection): TopologyMismatchError {
   return new TopologyMismatchError(
-    `expected the current version of schema "${schema}", found an earlier one; run \`litebus transport migrate\`, or set the bus option topology: 'create'`,
+    `expected the current version of schema "${connection.options.schema}", found an earlier one; run \`${transportCommand(connection, 'migrate')}\`, or set the bus option topology: 'create'`,
   )
 }

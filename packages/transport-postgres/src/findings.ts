@@ -1,4 +1,5 @@
 import type { Finding } from '@litebus/core/adapter'
+import { transportCommand } from './command-line.ts'
 import type { Connection } from './connection.ts'
 import { countReaders } from './readers.ts'
 
@@ -31,6 +32,6 @@ export async function findUnreadQueues(
       check: 'queues',
       severity: 'warning',
       problem: `The queue ${queue} in schema "${options.schema}" has messages but no reader, and grows without limit.`,
-      remedy: `Start its service, with the same database and schema in postgresTransport. If it is retired, delete the queue: litebus transport remove ${queue}`,
+      remedy: `Start its service, with the same database and schema in postgresTransport. If it is retired, delete the queue: ${transportCommand(connection, `remove ${queue}`)}`,
     }))
 }

@@ -1,5 +1,5 @@
 import { ArgumentError, InvalidOperationError } from '@litebus/core'
-import { bindingsOfQueue, isBound, readBindings } from './bindings.ts'
+import { bindingsOfQueue, isBound, readBindings, retiredBindingOf } from './bindings.ts'
 import type { Connection } from './connection.ts'
 import { asTransport } from './errors.ts'
 import { countReaders } from './readers.ts'
@@ -30,7 +30,14 @@ export interface PostgresQueues {
    */
   create(name: string): Promise<void>
   /**
+   * Deletes the messages of a queue, and returns their number. The queue and its dead letters stay.
+   *
+   * @throws InvalidOperationError if the queue has a reader.
+   */
+  purge(name: string): Promise<number>
+  /**
    * Deletes a queue with its messages and dead letters, and returns their number. If it is interrupted, call it again.
+   * The publishers of its stream report no loss.
    *
    * @throws InvalidOperationError if the queue has a reader.
    */
@@ -39,7 +46,7 @@ export interface PostgresQueues {
 
 /** Creates the administration of queues. */
 export function createQueues(connection: Connection): PostgresQueues {
-  const { storage, store, work, options } = connection
+  const { storage, store, work } = connection
   const list = async (): Promise<PostgresQueue[]> => {
     const bindings = await readBindings(connection)
     const names = [...bindings.keys()].filter((name) => isBound(bindings, name) && !isDeadQueue(name))
@@ -63,29 +70,46 @@ export function createQueues(connection: Connection): PostgresQueues {
     await storage.schema.migrate()
     await storage.subscriptions.add(bindingsOfQueue(name))
   }
+  const checkUnread = async (names: readonly string[]): Promise<void> => {
+    const readersOf = await countReaders(connection)
+    const read = names.find((name) => readersOf(name) > 0)
+    if (read !== undefined)
+      throw new InvalidOperationError(
+        `expected no reader of the queue ${read}, found one; stop its service first, and wait 30 seconds if it was killed`,
+      )
+  }
+  const empty = async (name: string): Promise<number> => {
+    const group = groupOf(name)
+    const deleted = await store.purge({ groups: [group], states: ['awaiting', 'leased', 'retryScheduled'] })
+    // A purge skips current leases, which can outlast the registration of a killed reader.
+    const left = await work.count(store.axis, { group }, 'state')
+    if (left.some(({ name: state, count }) => state === 'leased' && count > 0))
+      throw new InvalidOperationError(
+        `expected to empty the queue ${name}, found messages that a reader still holds, and deleted ${String(deleted)} others; repeat this when its leases have expired, by default in 30 seconds`,
+      )
+    return deleted
+  }
+  const purge = async (name: string): Promise<number> => {
+    checkName(name)
+    await checkUnread([name])
+    return empty(name)
+  }
   const remove = async (name: string): Promise<number> => {
     checkName(name)
-    const names = [name, deadQueueOf(name)]
-    const readersOf = await countReaders(connection)
-    if (names.some((one) => readersOf(one) > 0))
-      throw new InvalidOperationError(
-        `expected no reader of the queue ${name}, found one; stop its service first, and wait 30 seconds if it was killed`,
-      )
-    const purge = (): Promise<number> =>
-      store.purge({ groups: names.map(groupOf), states: ['awaiting', 'leased', 'retryScheduled'] })
-    // The queue stays listed until it is empty. The second purge takes what a concurrent publish has added.
-    const rows = await storage.subscriptions.list()
-    await storage.subscriptions.remove(
-      rows.filter(({ contract, group }) => group === name && contract !== name),
-    )
-    const deleted = await purge()
+    await checkUnread([name, deadQueueOf(name)])
+    const bindings = await readBindings(connection)
+    const streams = [...bindings.keys()].filter((one) => one !== name && isBound(bindings, one, name))
+    await storage.subscriptions.add(streams.map((stream) => retiredBindingOf(stream, name)))
+    // The queue stays listed until it is empty. The last purge takes what a concurrent publish has added.
+    const deleted = (await empty(name)) + (await empty(deadQueueOf(name)))
     await storage.subscriptions.remove(bindingsOfQueue(name))
-    return deleted + (await purge())
+    return deleted + (await empty(name))
   }
   return {
-    list: () => asTransport(options.schema, list),
-    create: (name) => asTransport(options.schema, () => create(name)),
-    remove: (name) => asTransport(options.schema, () => remove(name)),
+    list: () => asTransport(connection, list),
+    create: (name) => asTransport(connection, () => create(name)),
+    purge: (name) => asTransport(connection, () => purge(name)),
+    remove: (name) => asTransport(connection, () => remove(name)),
   }
 }
 

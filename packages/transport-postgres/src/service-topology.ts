@@ -1,6 +1,6 @@
 import type { Finding, ServiceDescription, ServiceTopology } from '@litebus/core/adapter'
 import { missingResource, serviceLayout, serviceNames } from '@litebus/core/internal'
-import { bindingOf, bindingsOfQueue, isBound, readBindings } from './bindings.ts'
+import { bindingOf, bindingsOfQueue, isBound, readBindings, readStream } from './bindings.ts'
 import type { Connection } from './connection.ts'
 import { asTransport, outdatedSchema } from './errors.ts'
 import { findUnreadQueues, noNotifications } from './findings.ts'
@@ -24,7 +24,7 @@ export function serviceTopology(connection: Connection, description: ServiceDesc
 
   const verify = async (): Promise<void> => {
     if (resources.length === 0) return
-    if (await isOutdated(connection)) throw outdatedSchema(options.schema)
+    if (await isOutdated(connection)) throw outdatedSchema(connection)
     const bindings = await readBindings(connection)
     for (const resource of resources) if (!bindings.has(resource.name)) throw missingResource(resource)
     for (const { name, stream } of subscriptions)
@@ -48,19 +48,17 @@ export function serviceTopology(connection: Connection, description: ServiceDesc
   return {
     ...paths,
     resources,
-    address: connection.address,
-    apply: () => asTransport(options.schema, apply),
-    verify: () => asTransport(options.schema, verify),
+    address: () => JSON.stringify([...connection.location(), options.schema]),
+    apply: () => asTransport(connection, apply),
+    verify: () => asTransport(connection, verify),
     findings: () => [...unread, ...(store.isWorkSignalDegraded() ? [noNotifications] : [])],
     inspect: (stream) =>
-      asTransport(options.schema, async () => {
+      asTransport(connection, async () => {
         // A bus inspects before it applies, so a schema that awaits its upgrade must not fail this call.
         if (await isOutdated(connection)) return undefined
-        const bound = (await readBindings(connection)).get(serviceNames.stream(stream))
-        return { exists: bound !== undefined, subscribers: bound?.length ?? 0 }
+        return readStream(connection, serviceNames.stream(stream))
       }),
-    countReaders: (source) =>
-      asTransport(options.schema, async () => (await countReaders(connection))(source)),
+    countReaders: (source) => asTransport(connection, async () => (await countReaders(connection))(source)),
   }
 }
 

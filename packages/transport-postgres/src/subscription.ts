@@ -139,7 +139,7 @@ export function createQueueSubscription(
     driver: {
       async attach(signal) {
         await detach()
-        await asTransport(schema, checkSource)
+        await asTransport(connection, checkSource)
         signal.throwIfAborted()
         await readers.join(request)
         signal.throwIfAborted()

@@ -14,7 +14,7 @@ import { createQueueSubscription } from './subscription.ts'
 
 /** A transport whose queues are in PostgreSQL. */
 export interface PostgresTransport extends Transport {
-  /** Lists, creates and removes queues. */
+  /** Lists, creates, purges and removes queues. */
   readonly queues: PostgresQueues
   /** Installs and checks the shared schema. A bus migrates it at start, unless its `topology` is `verify` or `assume`. */
   readonly schema: SchemaManager
@@ -50,7 +50,7 @@ export function postgresTransport(given: PostgresTransportOptions): PostgresTran
     schema: connection.storage.schema,
     depthOf: (queue) => depthOf(connection, queue).catch(() => undefined),
     probe: (destination) =>
-      asTransport(options.schema, async () => {
+      asTransport(connection, async () => {
         if (consumer.closed) throw transportClosed(system)
         const bindings = await readBindings(connection)
         if (destination !== undefined && !bindings.has(destination))

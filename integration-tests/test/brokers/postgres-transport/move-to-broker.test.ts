@@ -32,7 +32,7 @@ await describeWithServices(
       const code =
         /## Move to a broker.*?```ts\n(.*?)```/su.exec(readPage('docs/brokers/postgresql.md'))?.[1] ?? ''
       await project.add({ name: 'subscribe', code })
-      await project.run('subscribe', { AMQP_URL: vhost.url })
+      await project.run('subscribe', { AMQP_URL: vhost.url, SHARED_DATABASE_URL: services.url })
 
       await sendSome()
       await orders.stop()

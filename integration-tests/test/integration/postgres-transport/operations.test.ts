@@ -1,4 +1,5 @@
 import { expect, it } from '@jest/globals'
+import { defineHandler } from '@litebus/core'
 import { postgresTransport } from '@litebus/transport-postgres'
 import { orderAndBill, orders as orderCount } from '../../../support/processes/order-and-bill.ts'
 import { postgres, until } from '../../../support/services/index.ts'
@@ -51,6 +52,7 @@ it(
       ),
     )
 
+    expect((await cli('doctor --service orders')).out).not.toContain('--transport-database')
     expect(await cli(remove)).toMatchObject({ code: 2, err: expect.stringContaining('nothing was changed') })
     expect(await cli(`${confirmed} --service orders`)).toMatchObject({
       code: 0,
@@ -59,6 +61,107 @@ it(
     expect(JSON.parse((await cli('transport queues --json')).out)).toMatchObject({
       queues: [{ name: 'billing.commands', messages: 1, readers: 0 }],
     })
+  },
+  timeoutMs,
+)
+
+it(
+  'prints a command that removes a queue in another database and schema',
+  async () => {
+    await using shared = await (await postgres()).createDatabase()
+    await using services = await openServices()
+    const elsewhere = () => ({
+      transport: postgresTransport({ connection: shared.url, schema: 'queues', unreadWarningMs: 0 }),
+    })
+    await (await services.billing(elsewhere())).stop()
+    const orders = await services.orders(elsewhere())
+    await orders.publish(placed, 1)
+    await orders.drain(timeoutMs)
+    await services.orders(elsewhere())
+    const printed = async () =>
+      /litebus (transport remove .*)/u.exec((await services.cli('doctor --service orders')).out)?.[1] ?? ''
+    await until(async () => (await printed()) !== '')
+    const line = await printed()
+    expect(line).not.toContain('@')
+    expect(await services.cli(`${line} --confirm billing.from.orders`)).toMatchObject({
+      code: 0,
+      out: 'Removed billing.from.orders. Messages deleted: 1.',
+    })
+  },
+  timeoutMs,
+)
+
+it(
+  'reports no loss for a removed subscription, even the last one, but does for a dropped schema',
+  async () => {
+    await using services = await openServices()
+    const { cli, handled, warnings, pool } = services
+    const remove = async (queue: string) => {
+      expect(await cli(`transport remove ${queue} --confirm ${queue}`)).toMatchObject({ code: 0 })
+    }
+    const handlers = [defineHandler({ contract: placed, handle: () => undefined })]
+    await (await services.billing({ service: 'mail', handlers })).stop()
+    const billing = await services.billing()
+    // A publisher inspects its stream when it starts.
+    await (await services.orders()).stop()
+    await remove('mail.from.orders')
+    const orders = await services.orders()
+    const alarm = /has lost the stream|reach none/u
+    expect(warnings.join()).not.toMatch(alarm)
+    await orders.publish(placed, 1)
+    await until(() => handled.length === 1)
+
+    await billing.stop()
+    await remove('billing.from.orders')
+    await orders.publish(placed, 2)
+    await until(async () => (await orders.drain()).unpublished === 0, { timeoutMs, intervalMs: 500 })
+    const returned = await services.billing()
+    await orders.publish(placed, 3)
+    await until(() => handled.length === 2)
+    expect(handled).toEqual([1, 3])
+    await orders.stop()
+    await (await services.orders()).stop()
+    expect(warnings.join()).not.toMatch(alarm)
+
+    await returned.stop()
+    await pool.query('drop schema "litebus-transport" cascade')
+    await (await services.orders()).stop()
+    expect(warnings.join()).toMatch(alarm)
+    await services.billing()
+    warnings.length = 0
+    await services.orders()
+    expect(warnings.join()).not.toMatch(/Its events wait|have not returned/u)
+  },
+  timeoutMs,
+)
+
+it(
+  'purges the messages of one queue, and keeps its subscription and dead letters',
+  async () => {
+    await using services = await openServices()
+    const { cli, handled } = services
+    const billing = await services.billing({ ingress: { authorizeDelivery: () => false } })
+    const orders = await services.orders()
+    await orders.publish(placed, 1, { orderingKey: 'k' })
+    await until(async () => (await cli('transport queues --json')).out.includes('"deadLetters":1'))
+    const purge = 'transport purge billing.from.orders'
+    const confirmed = `${purge} --confirm billing.from.orders`
+    expect(await cli(confirmed)).toMatchObject({ code: 2, err: expect.stringContaining('stop its service') })
+    await billing.stop()
+    for (const n of [2, 3]) await orders.publish(placed, n, { orderingKey: 'k' })
+    await orders.send(charge, 4)
+    await orders.drain(timeoutMs)
+    expect(await cli(purge)).toMatchObject({ code: 2, err: expect.stringContaining('nothing was changed') })
+    expect(await cli(confirmed)).toMatchObject({
+      code: 0,
+      out: 'Purged billing.from.orders. Messages deleted: 2.',
+    })
+    expect((await cli('transport queues --json')).out).toContain('"deadLetters":1')
+
+    await orders.publish(placed, 5, { orderingKey: 'k' })
+    await orders.drain(timeoutMs)
+    await (await services.billing()).drain(timeoutMs)
+    expect(handled.toSorted()).toEqual([4, 5])
   },
   timeoutMs,
 )

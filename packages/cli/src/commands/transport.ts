@@ -7,12 +7,27 @@ import type { Command } from 'commander'
 import { openPostgresTransport } from '../connections.ts'
 import type { Settings } from '../settings.ts'
 import { ageOf, json as toJson, table, type Column, type Terminal } from '../terminal.ts'
+import { withTransportLogin } from '../transport-location.ts'
 import { UsageError } from '../usage-error.ts'
 import { migrateSchema, warningsTo } from './migrate.ts'
 
 type Act = (options: Settings, work: (settings: Settings, json: boolean) => Promise<void>) => Promise<void>
 
-interface Removal {
+const deletions = {
+  purge: {
+    description: 'delete the messages of a queue, but not its dead letters',
+    effect: 'delete its messages',
+    done: 'Purged',
+  },
+  remove: {
+    description: 'delete the queue of a retired service, with its messages',
+    effect: 'delete it with its messages',
+    done: 'Removed',
+  },
+} as const
+
+interface Deletion {
+  readonly kind: keyof typeof deletions
   readonly name: string
   readonly confirm?: string
   readonly json: boolean
@@ -49,28 +64,29 @@ export function addTransportCommands(program: Command, terminal: Terminal, act: 
     .description('list the queues of all services')
     .action(() =>
       act(parent.opts(), async (settings, json) => {
-        await using transport = openPostgresTransport(settings)
+        await using transport = openPostgresTransport(withTransportLogin(settings))
         const queues = await existing(transport.queues)
         terminal.out(json ? toJson({ queues }) : table(queues, columns, terminal))
       }),
     )
-  parent
-    .command('remove <queue>')
-    .description('delete the queue of a retired service, with its messages')
-    .option('--confirm <queue>', 'its name again, instead of typing it')
-    .action((name: string, options: Pick<Removal, 'confirm'>) =>
-      act(parent.opts(), async (settings, json) => {
-        await using transport = openPostgresTransport(settings)
-        await remove(transport.queues, terminal, { ...options, name, json })
-      }),
-    )
+  for (const kind of ['purge', 'remove'] as const)
+    parent
+      .command(`${kind} <queue>`)
+      .description(deletions[kind].description)
+      .option('--confirm <queue>', 'its name again, instead of typing it')
+      .action((name: string, options: Pick<Deletion, 'confirm'>) =>
+        act(parent.opts(), async (settings, json) => {
+          await using transport = openPostgresTransport(withTransportLogin(settings))
+          await confirmAndDelete(transport.queues, terminal, { ...options, kind, name, json })
+        }),
+      )
   parent
     .command('migrate')
     .description('bring the shared schema to the version of this program')
     .option('--sql', 'print the SQL and change nothing')
     .action(({ sql = false }: { sql?: boolean }) =>
       act(parent.opts(), async (settings, json) => {
-        await using transport = openPostgresTransport(settings, warningsTo(terminal))
+        await using transport = openPostgresTransport(withTransportLogin(settings), warningsTo(terminal))
         await migrateSchema(transport.schema, terminal, { json, sql })
       }),
     )
@@ -86,25 +102,26 @@ async function existing(queues: PostgresQueues): Promise<readonly PostgresQueue[
 }
 
 /** The name confirms it, and not the count, which keeps growing. */
-async function remove(
+async function confirmAndDelete(
   queues: PostgresQueues,
   terminal: Terminal,
-  { name, confirm, json }: Removal,
+  { kind, name, confirm, json }: Deletion,
 ): Promise<void> {
-  const queue = (await existing(queues)).find((one) => one.name === name)
+  const { effect, done } = deletions[kind]
+  const all = await existing(queues)
+  const queue = all.find((one) => one.name === name)
   if (queue === undefined)
-    throw new UsageError(`expected the queue ${name}, found none: see litebus transport queues`)
+    throw new UsageError(
+      `expected the queue ${name}, found only these: ${all.map((one) => one.name).join(', ')}`,
+    )
   terminal.err(table([queue], columns, terminal))
-  const answer = confirm ?? (await terminal.ask(`Type ${name} to delete it with its messages: `))?.trim()
+  const answer = confirm ?? (await terminal.ask(`Type ${name} to ${effect}: `))?.trim()
   if (answer !== name)
     throw new UsageError(
       `expected ${name} to be typed, or --confirm ${name}, found neither: nothing was changed`,
     )
-  const deleted = await queues.remove(name)
+  const deleted = await queues[kind](name)
   terminal.out(
-    json ? toJson({ queue: name, deleted }) : `Removed ${name}. Messages deleted: ${String(deleted)}.`,
-  )
-  terminal.err(
-    'Its senders report a loss within 20 seconds. Then run litebus acknowledge --service NAME for each.',
+    json ? toJson({ queue: name, deleted }) : `${done} ${name}. Messages deleted: ${String(deleted)}.`,
   )
 }

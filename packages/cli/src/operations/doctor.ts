@@ -1,6 +1,7 @@
 import type { Finding } from '@litebus/operations'
 import { commandLine } from '../command-line.ts'
 import { json as toJson, plain } from '../terminal.ts'
+import { withoutKnownTransport } from '../transport-location.ts'
 import { alarmCommands, findSenders } from './alarms.ts'
 import type { Invocation, Service } from './invocation.ts'
 import { commandsFor } from './remedies.ts'
@@ -14,13 +15,15 @@ export async function doctor(invocation: Invocation): Promise<boolean> {
   const senders = findings.some(({ alarm }) => alarm?.receiver !== undefined)
     ? await findSenders(invocation).catch(() => [])
     : []
-  const advised = findings.map((finding) => ({
-    ...finding,
-    remedy: invocation.inScope(finding.remedy),
-    commands: finding.alarm
-      ? alarmCommands(finding.alarm, invocation.scope, senders)
-      : commands?.get(finding),
-  }))
+  const advised = await Promise.all(
+    findings.map(async (finding) => ({
+      ...finding,
+      remedy: invocation.inScope(await withoutKnownTransport(finding.remedy, invocation.settings)),
+      commands: finding.alarm
+        ? alarmCommands(finding.alarm, invocation.scope, senders)
+        : commands?.get(finding),
+    })),
+  )
   const paragraphs = advised.map(({ severity, check, problem, remedy, commands: lines = [] }) =>
     [`${severity} (${check}): ${problem}`, ...remedy.split('\n'), ...lines]
       .map((line) => plain(line))

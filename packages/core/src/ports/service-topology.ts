@@ -44,6 +44,12 @@ export interface StreamState {
   readonly keepsEvents?: boolean
 }
 
+/** The state of a stream on a broker that records which subscriptions were removed on purpose. */
+export interface StreamStateWithRetired extends StreamState {
+  /** Their number. A subscription counts either here or in `subscribers`, so the sum falls only at a loss. */
+  readonly retired?: number
+}
+
 /** The streams, subscriptions and dead-letter queues of one service. Messages of one ordering key keep their order. */
 export interface ServiceTopology {
   /** The sources of its events. They may also deliver contracts that it has not subscribed to, which are skipped. */

@@ -168,6 +168,27 @@ it('keeps the order of dead letters that a redrive has read in part', async () =
   expect(await (await queue.read({}, { source })).acceptNext(4)).toBe('1 2 3 4')
 })
 
+it.each(['purge', 'remove'] as const)(
+  'fails a %s until the leases of a killed reader have expired',
+  async (kind) => {
+    await using queue = await openQueue()
+    const proxy = queue.use(await startProxy())
+    await queue.publish('1 2')
+    const options = { connection: proxy.through(url), listen: false, leaseMs: 600_000 } as const
+    const { next, subscription } = await queue.read(options, { maxInFlight: 1 })
+    await next()
+    proxy.refuse()
+    proxy.cut()
+    await subscription.stop({ budgetMs: 0 })
+    await pool.query('delete from transport_instance')
+    await expect(queue.admin.queues[kind](queue.name)).rejects.toThrow('a reader still holds')
+    await pool.query('update transport_outbox_queue set lease_expires_at = now() where group_name = $1', [
+      groupOf(queue.name),
+    ])
+    expect(await queue.admin.queues[kind](queue.name)).toBe(1)
+  },
+)
+
 it('deletes acked rows, and only those', async () => {
   await using queue = await openQueue()
   await queue.publish('1 2')

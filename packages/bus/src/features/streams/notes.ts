@@ -2,6 +2,7 @@ import type { StreamNotes } from '@litebus/core/adapter'
 
 /**
  * - `subscribers`: their last number, or 0 if the broker does not tell. The note itself says that the stream has existed.
+ * - `retired`: how many of them were removed on purpose.
  * - `marked`: 1 if the service has marked the stream.
  * - `routed`: 1 if an event has reached a subscriber since the last loss, and 0 if only before it.
  * - `lost`: written at a loss, with the number of subscribers before it.
@@ -13,6 +14,7 @@ import type { StreamNotes } from '@litebus/core/adapter'
  */
 export type Fact =
   | 'subscribers'
+  | 'retired'
   | 'marked'
   | 'routed'
   | 'lost'

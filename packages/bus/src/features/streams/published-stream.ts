@@ -1,5 +1,6 @@
 import type { Clock } from '@litebus/core'
-import type { Finding, StreamNotes, StreamState } from '@litebus/core/adapter'
+import type { Finding, StreamNotes } from '@litebus/core/adapter'
+import type { StreamStateWithRetired } from '@litebus/core/internal'
 import { isAcknowledged, reportMs, type Fact, type Facts } from './notes.ts'
 
 /** Longer than a subscriber needs to reconnect (30 seconds by default) and then check its subscription. */
@@ -12,7 +13,7 @@ export const recountMs = 5000
 export class PublishedStream {
   readonly name: string
   /** The result of the last inspection; undefined if the broker does not tell. */
-  state: StreamState | undefined
+  state: StreamStateWithRetired | undefined
   /** A sign of a loss in the outcome of a publish. No event is published until it is recorded. */
   symptom: 'missing' | 'unrouted' | undefined
   readonly #notes: StreamNotes
@@ -27,9 +28,9 @@ export class PublishedStream {
     this.#clock = clock
   }
 
-  /** Whether an event has reached a subscriber since the last loss. */
+  /** Whether an event has reached a subscriber since the last loss, and the next one should too. */
   get isRouted(): boolean {
-    return this.#facts.routed?.value === 1
+    return this.#facts.routed?.value === 1 && !this.#isRetired()
   }
 
   /** Milliseconds until its events should be tried again; 0 if they can be published. */
@@ -49,25 +50,31 @@ export class PublishedStream {
    * Records what has changed. `known` must be older than `state`: otherwise a stream that another instance has just
    * created would look lost.
    */
-  async compare(state: StreamState | undefined, known: Facts = {}): Promise<void> {
+  async compare(state: StreamStateWithRetired | undefined, known: Facts = {}): Promise<void> {
     const { symptom } = this
     const exists = state?.exists ?? symptom !== 'missing'
     const before = known.subscribers?.value ?? 0
-    const subscribers = state?.subscribers ?? before
+    const subscribers = accountedFor(state) ?? before
+    const retired = state?.retired ?? 0
+    const retiredBefore = known.retired?.value ?? 0
+    const isUnrouted = symptom === 'unrouted' && retired === 0
     const isUnmarked = state?.isMarked === false && known.marked?.value === 1
     const hasExisted = (known.subscribers ?? known.routed) !== undefined
-    if (hasExisted && (!exists || isUnmarked || subscribers < before || symptom === 'unrouted')) {
+    if (hasExisted && (!exists || isUnmarked || subscribers < before || isUnrouted)) {
       const awaited =
         known.lost !== undefined && known.lost.ageMs < holdMs && !isAcknowledged(known, 'lost')
           ? known.lost.value
           : 0
-      await this.note('lost', Math.max(before, awaited, known.routed?.value ?? 0))
+      // Retired subscribers do not return if their record is lost too.
+      const expected = before - Math.max(0, retiredBefore - retired)
+      await this.note('lost', Math.max(expected, awaited, known.routed?.value ?? 0))
       for (const fact of ['routed', 'unrouted'] as const)
         if (known[fact] !== undefined) await this.note(fact, 0)
       if (isUnmarked) await this.note('marked', 0)
     }
     if (state?.exists === true && subscribers !== known.subscribers?.value)
       await this.note('subscribers', subscribers)
+    if (state?.exists === true && retired !== retiredBefore) await this.note('retired', retired)
     if (state?.isMarked === true && known.marked?.value !== 1) await this.note('marked', 1)
     this.state = state
     if (this.symptom === symptom) this.symptom = undefined
@@ -82,7 +89,7 @@ export class PublishedStream {
   /** Counts an event without a subscriber. Returns false if the stream has never lost any, or on purpose. */
   countUnrouted(): boolean {
     this.#unrouted += 1
-    if (isAcknowledged(this.#facts, 'lost')) return false
+    if (this.#isRetired() || isAcknowledged(this.#facts, 'lost')) return false
     return (this.#facts.lost?.value ?? 0) > 0 || this.#facts.routed?.value === 0
   }
 
@@ -99,7 +106,7 @@ export class PublishedStream {
     const unrouted = this.#facts.unrouted?.value ?? 0
     const absent = this.#absent() ?? 0
     const isHeld = this.waitMs > 0
-    const isOpen = isHeld || absent > 0 || (unrouted > 0 && !this.isRouted)
+    const isOpen = isHeld || absent > 0 || (unrouted > 0 && !this.isRouted && !this.#isRetired())
     if (!isOpen && this.#ageOf('replayed') < this.#ageOf('lost')) return []
     const parts = [
       `The broker has lost the stream ${this.name}, or a subscription to it, within the last day.`,
@@ -119,6 +126,11 @@ export class PublishedStream {
     ]
   }
 
+  /** Whether its last subscriber was removed on purpose. */
+  #isRetired(): boolean {
+    return this.state?.subscribers === 0 && (this.state.retired ?? 0) > 0
+  }
+
   #lossAgeMs(): number {
     return isAcknowledged(this.#facts, 'lost') ? Number.POSITIVE_INFINITY : this.#ageOf('lost')
   }
@@ -129,7 +141,12 @@ export class PublishedStream {
 
   /** The subscribers that have not returned; undefined if they cannot be counted. */
   #absent(): number | undefined {
-    const present = this.state?.subscribers
+    const present = accountedFor(this.state)
     return present === undefined ? undefined : Math.max(0, (this.#facts.lost?.value ?? 0) - present)
   }
+}
+
+/** The subscriptions that exist or were removed on purpose. */
+function accountedFor(state: StreamStateWithRetired | undefined): number | undefined {
+  return state?.subscribers === undefined ? undefined : state.subscribers + (state.retired ?? 0)
 }
