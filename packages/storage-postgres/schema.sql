@@ -2315,8 +2315,7 @@ begin
     where m.seq = new.seq
   loop
     v_id := coalesce(btrim(r.members ->> 'originalId', '"'), r.id::text);
-    perform "litebus"."inbox_append_one"(coalesce((select c.id from generate_series(1, 100) g(n),
-      lateral (select overlay(overlay(left(encode(sha256(convert_to('failure ' || v_id || ' ' || r.lineage || ' ' || g.n, 'UTF8')), 'hex'), 32) placing '8' from 13) placing '8' from 17)::uuid as id) c
+    perform "litebus"."inbox_append_one"(coalesce((select c.id from (select overlay(overlay(left(encode(sha256(convert_to('failure ' || v_id || ' ' || r.lineage || ' ' || g.n, 'UTF8')), 'hex'), 32) placing '8' from 13) placing '8' from 17)::uuid as id from generate_series(1, 100) g(n)) c
       where not exists (select from "litebus"."inbox_message" t where t.id = c.id offset 0) limit 1), gen_random_uuid()),
       r.contract_version, r.contract_name,
       convert_to(jsonb_strip_nulls(jsonb_build_object(
@@ -2457,8 +2456,9 @@ begin
   if p_triggered_at is null and not p_is_unique and exists (select from "litebus"."timer" t where t.trigger_key = p_key and t.contract_name = p_contract and t.tenant = p_tenant and t.message is not null) then
     perform from "litebus"."timer" t where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant for update;
     with deleted as (delete from "litebus"."timer" t where t.trigger_key = p_key and t.contract_name = p_contract and t.tenant = p_tenant and t.message is not null returning t.*), recorded as (
-      insert into "litebus"."timer_call" (id, called_at, outcome) select message_id, clock_timestamp(), 'cancelled send ' || contract_name
-      from deleted where starts_with(coalesce(trigger_key, key), 'uniqueKey:') and fired_at is null on conflict do nothing) select count(*) > 0 into v_had_triggers from deleted;
+      insert into "litebus"."timer_call" as c (id, called_at, outcome) select distinct on (message_id) message_id, clock_timestamp(), 'cancelled send ' || contract_name
+      from deleted where starts_with(coalesce(trigger_key, key), 'uniqueKey:') and fired_at is null
+      on conflict (id) do update set called_at = excluded.called_at, outcome = excluded.outcome where c.outcome = 'reserved') select count(*) > 0 into v_had_triggers from deleted;
   end if;
   -- A statement that waits for another transaction does not see the row that this inserts; the next one does.
   loop
@@ -2470,8 +2470,7 @@ begin
       exit when not exists (select from "litebus"."timer" t where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant);
     else
       if p_id_seed is not null then
-        p_id := coalesce((select c.id from generate_series(1, 100) g(n),
-      lateral (select overlay(overlay(left(encode(sha256(convert_to(p_id_seed || ' ' || g.n, 'UTF8')), 'hex'), 32) placing '8' from 13) placing '8' from 17)::uuid as id) c
+        p_id := coalesce((select c.id from (select overlay(overlay(left(encode(sha256(convert_to(p_id_seed || ' ' || g.n, 'UTF8')), 'hex'), 32) placing '8' from 13) placing '8' from 17)::uuid as id from generate_series(1, 100) g(n)) c
       where not exists (select from "litebus"."timer_call" t where t.id = c.id offset 0) limit 1), gen_random_uuid());
         p_message := replace(v_given_message, v_given_id::text, p_id::text);
       end if;
@@ -2520,8 +2519,9 @@ begin
     where f.owner = sha256(convert_to(json_build_array(p_key, p_contract, p_tenant)::text, 'UTF8')) and not exists (select from "litebus"."instance" i where i.expires_at > clock_timestamp()
       and json_array_length(i.profile -> 'groups') > 0 and (i.profile ->> 'startsTimers') is distinct from 'true');
     if v_is_waiting then with deleted as (delete from "litebus"."timer" t where t.key = p_key and t.contract_name = p_contract and t.tenant = p_tenant returning t.*), recorded as (
-      insert into "litebus"."timer_call" (id, called_at, outcome) select message_id, clock_timestamp(), 'cancelled send ' || contract_name
-      from deleted where starts_with(coalesce(trigger_key, key), 'uniqueKey:') and fired_at is null on conflict do nothing) select count(*) > 0 into v_exists from deleted; end if;
+      insert into "litebus"."timer_call" as c (id, called_at, outcome) select distinct on (message_id) message_id, clock_timestamp(), 'cancelled send ' || contract_name
+      from deleted where starts_with(coalesce(trigger_key, key), 'uniqueKey:') and fired_at is null
+      on conflict (id) do update set called_at = excluded.called_at, outcome = excluded.outcome where c.outcome = 'reserved') select count(*) > 0 into v_exists from deleted; end if;
     v_outcome := case when v_is_waiting then 'cancelled' when v_exists then 'alreadyStarted' else 'notFound' end;
     if exists (select from "litebus"."timer" t where t.key = v_send_key) or exists (select from "litebus"."timer" t where t.trigger_key = v_send_key and (trigger_key is not null and message is not null)) then
       case "litebus"."timer_change"(v_send_key, p_contract, p_tenant, null, false, '{}')
@@ -2533,8 +2533,7 @@ begin
   else
     if v_exists then
       if p_id_seed is not null then
-        p_id := coalesce((select c.id from generate_series(1, 100) g(n),
-      lateral (select overlay(overlay(left(encode(sha256(convert_to(p_id_seed || ' ' || g.n, 'UTF8')), 'hex'), 32) placing '8' from 13) placing '8' from 17)::uuid as id) c
+        p_id := coalesce((select c.id from (select overlay(overlay(left(encode(sha256(convert_to(p_id_seed || ' ' || g.n, 'UTF8')), 'hex'), 32) placing '8' from 13) placing '8' from 17)::uuid as id from generate_series(1, 100) g(n)) c
       where not exists (select from "litebus"."timer_call" t where t.id = c.id offset 0) limit 1), gen_random_uuid());
         p_message := replace(v_given_message, v_given_id::text, p_id::text);
       end if;
@@ -2554,7 +2553,7 @@ begin
 end $function$;
 
 -- Stores a call for a unique or debounced timer, without locking that timer.
-CREATE OR REPLACE FUNCTION litebus.timer_trigger(p_key text, p_contract text, p_tenant text, p_call uuid, p_is_serialized boolean, p_due timestamp with time zone, p_id uuid, p_message text, p_body bytea, p_deadline timestamp with time zone, p_is_unique boolean, p_is_job boolean, p_is_alone boolean, p_all_merge boolean)
+CREATE OR REPLACE FUNCTION litebus.timer_trigger(p_key text, p_contract text, p_tenant text, p_call uuid, p_is_serialized boolean, p_due timestamp with time zone, p_id uuid, p_message text, p_body bytea, p_deadline timestamp with time zone, p_is_unique boolean, p_is_job boolean, p_is_alone boolean, p_all_merge boolean, p_id_seed text)
  RETURNS text
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
@@ -2568,14 +2567,28 @@ declare
   v_waiting record;
   v_outcome text;
   v_joins_id uuid;
+  v_candidate uuid;
+  v_derived_id uuid;
 begin
   if not p_all_merge then
-    return "litebus"."timer_change"(p_key, p_contract, p_tenant, p_call, p_is_serialized, '{}', p_due, p_id, p_message, p_body, p_deadline, p_is_unique);
+    return "litebus"."timer_change"(p_key, p_contract, p_tenant, p_call, p_is_serialized, '{}', p_due, p_id, p_message, p_body, p_deadline, p_is_unique,
+      p_id_seed => p_id_seed);
   end if;
   select * into v_waiting from "litebus"."timer_forecast"(p_key, p_contract, p_tenant, p_is_unique);
   v_outcome := case when found then 'rescheduled' else 'scheduled' end;
   -- Any other job could start before the caller's writes are committed.
   if p_is_unique and v_waiting.is_unique and (p_is_alone or v_waiting.is_own) then v_joins_id := v_waiting.message_id; end if;
+  if p_id_seed is not null and v_joins_id is null then
+    -- Unlike a read, an insert does not make serializable callers fail each other.
+    for v_candidate in select overlay(overlay(left(encode(sha256(convert_to(p_id_seed || ' ' || g.n, 'UTF8')), 'hex'), 32) placing '8' from 13) placing '8' from 17)::uuid as id from generate_series(1, 100) g(n) loop
+      insert into "litebus"."timer_call" (id, called_at, outcome) values (v_candidate, greatest(p_due, clock_timestamp()), 'reserved')
+      on conflict do nothing returning id into v_derived_id;
+      continue when not found;
+      p_message := replace(p_message, p_id::text, v_derived_id::text);
+      p_id := v_derived_id;
+      exit;
+    end loop;
+  end if;
   if p_call is not null then
     insert into "litebus"."timer_call" (id, called_at, message_id, outcome)
     values (p_call, clock_timestamp(), coalesce(v_joins_id, p_id), v_outcome) on conflict do nothing;
@@ -2589,7 +2602,7 @@ begin
     values ('trigger:' || gen_random_uuid(), p_key, p_contract, p_tenant, least(p_due, p_deadline), clock_timestamp(), p_message, p_body, p_id,
       p_deadline, p_is_unique, p_is_job, v_joins_id);
   end if;
-  return concat_ws(' ', v_outcome, v_joins_id || ' joined');
+  return concat_ws(' ', v_outcome, v_joins_id || ' joined', v_derived_id || ' derived');
 end $function$;
 
 -- Finds the waiting job that a trigger would join or replace.
@@ -2688,6 +2701,7 @@ declare
   v_kept record;
   v_due timestamptz;
   v_deadline timestamptz;
+  v_ids uuid[];
   v_job_ids uuid[];
   v_answer text;
   v_id uuid;
@@ -2704,17 +2718,22 @@ begin
     if v_due is null or not r.is_unique then v_kept := r; end if;
     v_due := case when r.deadline_at is null then least(v_due, r.due_at) else r.due_at end;
     v_deadline := least(v_deadline, r.deadline_at);
+    v_ids := v_ids || r.message_id;
     if r.is_unique and r.is_job then v_job_ids := v_job_ids || r.message_id; end if;
     continue when not r.is_last;
     v_answer := "litebus"."timer_change"(p_key, p_contract, p_tenant, null, false, '{}', v_due, v_kept.message_id,
       v_kept.message, v_kept.body, v_deadline, r.is_unique, p_triggered_at => v_kept.set_at);
     v_id := coalesce(nullif(split_part(v_answer, ' ', 2), '')::uuid, v_kept.message_id);
+    if v_id <> any (v_ids) then
+      delete from "litebus"."timer_call" c where c.id = any (v_ids) and c.id <> v_id and c.outcome = 'reserved';
+    end if;
     if v_id <> any (v_job_ids) then
       insert into "litebus"."timer_call" (id, called_at, message_id, outcome)
       select u.id, clock_timestamp(), v_id, 'joined' from unnest(v_job_ids) u(id) where u.id <> v_id on conflict do nothing;
     end if;
     v_due := null;
     v_deadline := null;
+    v_ids := null;
     v_job_ids := null;
   end loop;
   return v_count;
@@ -2957,8 +2976,7 @@ begin
   else
     v_outcome := jsonb_build_object('result', new.result);
   end if;
-  perform "litebus"."inbox_append_one_full"(coalesce((select c.id from generate_series(1, 100) g(n),
-      lateral (select overlay(overlay(left(encode(sha256(convert_to('job ' || m.sent_id::text || ' ' || g.n, 'UTF8')), 'hex'), 32) placing '8' from 13) placing '8' from 17)::uuid as id) c
+  perform "litebus"."inbox_append_one_full"(coalesce((select c.id from (select overlay(overlay(left(encode(sha256(convert_to('job ' || m.sent_id::text || ' ' || g.n, 'UTF8')), 'hex'), 32) placing '8' from 13) placing '8' from 17)::uuid as id from generate_series(1, 100) g(n)) c
       where not exists (select from "litebus"."inbox_message" t where t.id = c.id offset 0) limit 1), gen_random_uuid()),
     j.contract_version, 'litebus.saga:' || m.saga || ':' || j.contract_name,
     convert_to(jsonb_strip_nulls(jsonb_build_object('instanceId', m.instance_id, 'messageId', m.sent_id, 'orderingKey', j.ordering_key) || v_outcome)::text

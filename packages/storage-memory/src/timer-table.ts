@@ -44,6 +44,12 @@ export interface TimerTable {
   readonly calls: TransactionalMap<Answer & { readonly at: number }>
   /** The message ids that were derived from an `idSeed`, with their due times. */
   readonly reservedIds: TransactionalMap<{ readonly at: number }>
+  /** Gives the message of a timer with an `idSeed` an id that is neither reserved nor among `used`, and reserves it. */
+  readonly withDerivedId: (
+    timer: Timer,
+    transaction: OpenTransaction,
+    used?: ReadonlyMap<string, unknown>,
+  ) => Timer
   /** Sets a timer or, without `next`, cancels it. No other transaction may hold its lock. */
   readonly apply: (
     name: string,
@@ -129,14 +135,18 @@ export function createTimerTable(state: AxisState, clock: Clock): TimerTable {
       if (owner === name) firings.write(id, { at, isCancelled: true }, transaction)
     return found
   }
-  const withDerivedId = ({ idSeed, ...timer }: Timer, transaction: OpenTransaction): Timer => {
+  const withDerivedId: TimerTable['withDerivedId'] = ({ idSeed, ...timer }, transaction, used) => {
     if (idSeed === undefined || timer.message === undefined) return timer
-    const id = freeId({ has: (one) => reservedIds.latest(one) !== undefined }, idSeed)
+    const id = freeId(
+      { has: (one) => reservedIds.latest(one) !== undefined || used?.has(one) === true },
+      idSeed,
+    )
     reservedIds.write(id, { at: Math.max(timer.at, clock.now()) }, transaction)
     return { ...timer, message: { ...timer.message, id } }
   }
   return {
     reservedIds,
+    withDerivedId,
     timers,
     firings,
     calls: new TransactionalMap(),

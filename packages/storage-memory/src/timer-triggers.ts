@@ -37,6 +37,7 @@ export function createTriggers(table: TimerTable, transactions: Transactions, cl
     for (const { id, isJob, ...next } of log.take(name)) {
       const transaction = transactions.begin()
       const { messageId: movedTo, isJoined } = table.apply(name, next, transaction)
+      if (next.message.id !== movedTo) table.reservedIds.committed.delete(next.message.id)
       transaction.commit()
       if (isJoined && isJob && id === next.message.id && id !== movedTo)
         ended.set(id, {
@@ -52,14 +53,20 @@ export function createTriggers(table: TimerTable, transactions: Transactions, cl
     merge() {
       for (const [name] of log.committed()) if (!transactions.isLocked(name)) mergeInto(name)
     },
-    add(name, { next, message, isAlone, isJob = false, onJoin }, transaction) {
+    add(
+      name,
+      { next: { idSeed, ...next }, message: given, isAlone, isJob = false, onJoin, onDerive },
+      transaction,
+    ) {
       if (!transactions.isLocked(name)) mergeInto(name)
       const last = log.latest(name, transaction)
       const waiting = last?.trigger ?? table.waiting(name, next, transaction)
       // Any other job could start before the caller's writes are committed.
       const joins = next.isUnique === true && waiting?.isUnique === true && (isAlone || last?.isOwn === true)
+      const { message = given } = joins ? next : table.withDerivedId({ ...next, idSeed }, transaction, ended)
       const id = (joins ? waiting.id : undefined) ?? message.id
       if (joins) onJoin?.(id)
+      else if (idSeed !== undefined) onDerive?.(id)
       if (
         !joins ||
         (next.deadline ?? waiting.deadline) !== undefined ||

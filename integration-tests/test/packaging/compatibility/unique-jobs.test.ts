@@ -1,7 +1,7 @@
 import { afterAll, expect, test } from '@jest/globals'
 import { createBus } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
-import { defineContract, defineHandler, silentLogger as logger } from '@litebus/core'
+import { defineContract, defineHandler, postpone, silentLogger as logger } from '@litebus/core'
 import { postgresStorage } from '@litebus/storage-postgres'
 import { checkOutRelease, releases } from '../../../support/compatibility/release-checkout.ts'
 import { createExampleProject } from '../../../support/readmes/example-project.ts'
@@ -90,4 +90,33 @@ test('a worker of the fourth release runs the triggers that it finds, and gets l
     await bus.send(job, 'end', { uniqueKey: 'end' })
   })
   expect((await printed).trim()).toBe('latest,left,own')
+}, 120_000)
+
+test('a worker of the fourth release fires a timer that a postponed handler has set again', async () => {
+  await using database = await server.createDatabase()
+  const cause = defineContract<string>({ name: 'cause', version: 1 })
+  const receipts: string[] = []
+  const handlers = [
+    defineHandler({ contract: job, handle: () => undefined }),
+    defineHandler({
+      contract: cause,
+      async handle(_, { schedule }) {
+        const { id } = await schedule(job, String(receipts.length), { key: 'k', afterMs: hour })
+        return receipts.push(id) < 2 ? postpone({ afterMs: 2 * hour }) : undefined
+      },
+    }),
+  ]
+  {
+    await using bus = await createTestBus({
+      storage: postgresStorage({ connection: database.url }),
+      handlers,
+    })
+    await bus.send(cause, '')
+    await bus.advance(2.5 * hour)
+  }
+  const code = `${head}
+    await using bus = await createTestBus(optionsOf((text, { messageId }) => console.log(text, messageId)))
+    await bus.advance(hour)`
+  await fourth.add({ name: 'after', code })
+  expect((await fourth.run('after', { DATABASE_URL: database.url })).trim()).toBe(`1 ${String(receipts[1])}`)
 }, 120_000)

@@ -97,7 +97,7 @@ export interface NewTimer extends TimerCall, TimerRules {
   /** For a trigger: if it joins another message, `JobStore.read` reports its id as moved there. */
   readonly isJob?: boolean
   /**
-   * Lets `set` replace the random id of the message with one that repeats after a restore: the first that is not reserved, of a
+   * Lets the store replace the random id of the message with one that repeats after a restore: the first that is not reserved, of a
    * series derived from this text. That id stays reserved for 30 days after the due time, unless a call replaces or cancels
    * the timer before it fires. A store may ignore this.
    */

@@ -53,17 +53,28 @@ export function setValues(timer: NewTimer): unknown[] {
 export function triggerSql(names: Names, { isAlone }: { readonly isAlone: boolean }): GuardedText {
   return evaluate(`array_to_string(array(select ${names.fn('timer_trigger')}(c.key, c.contract, c.tenant, c."callId", c."isSerialized",
       ${dueOf('c.at', 'c.after')}, c.id, c.json, decode(c.body, 'base64'),
-      clock_timestamp() + ${ms('c."maxWaitMs"')}, c."isUnique", c."isJob", ${String(isAlone)}, ${allWorkers(names, 'mergesTriggers')})
+      clock_timestamp() + ${ms('c."maxWaitMs"')}, c."isUnique", c."isJob", ${String(isAlone)}, ${allWorkers(names, 'mergesTriggers')}, c."idSeed")
     from json_to_recordset($1::text::json) c (key text, contract text, tenant text, "callId" uuid, "isSerialized" boolean, "at" float8,
-      "after" float8, id uuid, "json" text, body text, "maxWaitMs" float8, "isUnique" boolean, "isJob" boolean)), ',', 'scheduled')`)
+      "after" float8, id uuid, "json" text, body text, "maxWaitMs" float8, "isUnique" boolean, "isJob" boolean, "idSeed" text)), ',', 'scheduled')`)
 }
 
 /** The values of {@link triggerSql}. */
 export function triggerValues(timers: readonly NewTimer[]): unknown[] {
   const calls = timers.map((timer) => {
-    const { key, callId, isSerialized, maxWaitMs, isUnique = false, isJob } = timer
+    const { key, callId, isSerialized, maxWaitMs, isUnique = false, isJob, idSeed } = timer
     const { contractName: contract, tenantId: tenant = '' } = timer.message
-    return { key, contract, tenant, callId, isSerialized, maxWaitMs, isUnique, isJob, ...encode(timer) }
+    return {
+      key,
+      contract,
+      tenant,
+      callId,
+      isSerialized,
+      maxWaitMs,
+      isUnique,
+      isJob,
+      idSeed,
+      ...encode(timer),
+    }
   })
   return [JSON.stringify(calls)]
 }

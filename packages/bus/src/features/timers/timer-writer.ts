@@ -118,18 +118,16 @@ export function createTimerWriter<TTransaction>({
       transaction,
     )
     const isOnce = from !== undefined && commitsOnce(from, transaction)
-    // No store reserves the id of a trigger, so it is derived only if the call cannot recur.
-    const derivedId =
+    const idSeed =
       from !== undefined &&
       messageId === undefined &&
       rules?.series === undefined &&
       (isOnce || (!isTrigger(rules) && !mayOutliveReservations(from, options.clock.now())))
         ? idOfTimer(from, { key, contractName: contract.name, tenantId }, transaction)
         : undefined
-    const [id, idSeed] = isTrigger(rules) ? [derivedId] : [undefined, derivedId]
     const identified = (row: NewMessage): NewMessage => {
       if (messageId !== undefined) return asUnique(row)
-      const own = withId(row, id ?? uuidV7())
+      const own = withId(row, uuidV7())
       return idSeed === undefined || isOnce ? own : asUnique(own)
     }
     let answer: Pick<TimerReceipt, 'id' | 'isRepeat'> | undefined

@@ -47,8 +47,9 @@ export const cancelledSend = 'cancelled send '
 /** A `with` clause that deletes rows `t` as `deleted`. Unique sends that had not fired then read as cancelled. */
 export function withDeleted({ timer, timerCall }: Names, condition: string): string {
   return `with deleted as (delete from ${timer} t where ${condition} returning t.*), recorded as (
-      insert into ${timerCall} (id, called_at, outcome) select message_id, clock_timestamp(), '${cancelledSend}' || contract_name
-      from deleted where ${isSent} and fired_at is null on conflict do nothing)`
+      insert into ${timerCall} as c (id, called_at, outcome) select distinct on (message_id) message_id, clock_timestamp(), '${cancelledSend}' || contract_name
+      from deleted where ${isSent} and fired_at is null
+      on conflict (id) do update set called_at = excluded.called_at, outcome = excluded.outcome where c.outcome = 'reserved')`
 }
 
 /** Null if there are no triggers. Unlike `exists`, it reads their index whatever the statistics say. */

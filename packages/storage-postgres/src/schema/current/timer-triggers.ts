@@ -4,6 +4,7 @@
  */
 import { grantFunctionLike, grantOverloadsAlike } from '../grants.ts'
 import { literal, type Names } from '../names.ts'
+import { idSeries } from './free-id.ts'
 import { isolationGuard, onePlan } from './function-parts.ts'
 import {
   areAllQueued,
@@ -64,7 +65,8 @@ function triggerFunction(names: Names): string {
   const { timer, timerCall } = names
   return `create or replace function ${names.fn('timer_trigger')}(
   p_key text, p_contract text, p_tenant text, p_call uuid, p_is_serialized boolean, p_due timestamptz, p_id uuid,
-  p_message text, p_body bytea, p_deadline timestamptz, p_is_unique boolean, p_is_job boolean, p_is_alone boolean, p_all_merge boolean
+  p_message text, p_body bytea, p_deadline timestamptz, p_is_unique boolean, p_is_job boolean, p_is_alone boolean, p_all_merge boolean,
+  p_id_seed text
 ) returns text
 ${settings}
 as $litebus$
@@ -72,14 +74,28 @@ declare
   v_waiting record;
   v_outcome text;
   v_joins_id uuid;
+  v_candidate uuid;
+  v_derived_id uuid;
 begin
   if not p_all_merge then
-    return ${names.fn('timer_change')}(p_key, p_contract, p_tenant, p_call, p_is_serialized, '{}', p_due, p_id, p_message, p_body, p_deadline, p_is_unique);
+    return ${names.fn('timer_change')}(p_key, p_contract, p_tenant, p_call, p_is_serialized, '{}', p_due, p_id, p_message, p_body, p_deadline, p_is_unique,
+      p_id_seed => p_id_seed);
   end if;
   select * into v_waiting from ${names.fn('timer_forecast')}(p_key, p_contract, p_tenant, p_is_unique);
   v_outcome := case when found then 'rescheduled' else 'scheduled' end;
   -- Any other job could start before the caller's writes are committed.
   if p_is_unique and v_waiting.is_unique and (p_is_alone or v_waiting.is_own) then v_joins_id := v_waiting.message_id; end if;
+  if p_id_seed is not null and v_joins_id is null then
+    -- Unlike a read, an insert does not make serializable callers fail each other.
+    for v_candidate in ${idSeries('p_id_seed')} loop
+      insert into ${timerCall} (id, called_at, outcome) values (v_candidate, greatest(p_due, clock_timestamp()), 'reserved')
+      on conflict do nothing returning id into v_derived_id;
+      continue when not found;
+      p_message := replace(p_message, p_id::text, v_derived_id::text);
+      p_id := v_derived_id;
+      exit;
+    end loop;
+  end if;
   if p_call is not null then
     insert into ${timerCall} (id, called_at, message_id, outcome)
     values (p_call, clock_timestamp(), coalesce(v_joins_id, p_id), v_outcome) on conflict do nothing;
@@ -93,7 +109,7 @@ begin
     values ('trigger:' || gen_random_uuid(), p_key, p_contract, p_tenant, least(p_due, p_deadline), clock_timestamp(), p_message, p_body, p_id,
       p_deadline, p_is_unique, p_is_job, v_joins_id);
   end if;
-  return concat_ws(' ', v_outcome, v_joins_id || ' joined');
+  return concat_ws(' ', v_outcome, v_joins_id || ' joined', v_derived_id || ' derived');
 end $litebus$`
 }
 
@@ -113,6 +129,7 @@ declare
   v_kept record;
   v_due timestamptz;
   v_deadline timestamptz;
+  v_ids uuid[];
   v_job_ids uuid[];
   v_answer text;
   v_id uuid;
@@ -129,17 +146,22 @@ begin
     if v_due is null or not r.is_unique then v_kept := r; end if;
     v_due := case when r.deadline_at is null then least(v_due, r.due_at) else r.due_at end;
     v_deadline := least(v_deadline, r.deadline_at);
+    v_ids := v_ids || r.message_id;
     if r.is_unique and r.is_job then v_job_ids := v_job_ids || r.message_id; end if;
     continue when not r.is_last;
     v_answer := ${names.fn('timer_change')}(p_key, p_contract, p_tenant, null, false, '{}', v_due, v_kept.message_id,
       v_kept.message, v_kept.body, v_deadline, r.is_unique, p_triggered_at => v_kept.set_at);
     v_id := coalesce(nullif(split_part(v_answer, ' ', 2), '')::uuid, v_kept.message_id);
+    if v_id <> any (v_ids) then
+      delete from ${timerCall} c where c.id = any (v_ids) and c.id <> v_id and c.outcome = 'reserved';
+    end if;
     if v_id <> any (v_job_ids) then
       insert into ${timerCall} (id, called_at, message_id, outcome)
       select u.id, clock_timestamp(), v_id, 'joined' from unnest(v_job_ids) u(id) where u.id <> v_id on conflict do nothing;
     end if;
     v_due := null;
     v_deadline := null;
+    v_ids := null;
     v_job_ids := null;
   end loop;
   return v_count;
