@@ -1,4 +1,5 @@
 import type { Run } from '../database/database.ts'
+import { enqueueTypes } from './current/enqueue.ts'
 import { searchIndexName } from './current/search-indexes.ts'
 import type { Migration } from './migrations.ts'
 import { literal, type Names } from './names.ts'
@@ -60,8 +61,9 @@ export function compareManifests(
 /** Whether a relation `c` has one of the names in {@link manifestArguments}. */
 export const ownNames = 'left(c.relname, length($2)) = $2 and substr(c.relname, length($2) + 1) ~ $3'
 
-/** The same for a function `p`. */
-export const ownFunctionNames = 'left(p.proname, length($2)) = $2 and substr(p.proname, length($2) + 1) ~ $4'
+/** The same for a function `p`. The application may have an `enqueue` of its own. */
+export const ownFunctionNames: string = `left(p.proname, length($2)) = $2 and substr(p.proname, length($2) + 1) ~ $4
+  and (p.proname not like '%enqueue' or pg_catalog.oidvectortypes(p.proargtypes) = '${enqueueTypes}')`
 
 const manifestSql = `
 with own as (

@@ -1,5 +1,6 @@
 import { choreTable } from './current/chore-table.ts'
 import { stopSampling } from './current/content-statistics.ts'
+import { yieldEnqueueName } from './current/enqueue.ts'
 import { currentFunctions } from './current/functions.ts'
 import { limitChangeTable } from './current/group-limits.ts'
 import { actionColumns } from './current/history-tables.ts'
@@ -137,7 +138,7 @@ export const migrations: readonly Migration[] = [
     isAdditive: true,
     relations: 'chore|limit_change',
     functions:
-      'enqueue|(inbox|outbox)_json_members|saga_(await_job|defer_report)|timer_(forecast|trigger|merge|merge_key|unblock)',
+      '(litebus_)?enqueue|(inbox|outbox)_json_members|saga_(await_job|defer_report)|timer_(forecast|trigger|merge|merge_key|unblock)',
     statements: (names) => [
       ...[names.inbox, names.outbox].flatMap((axis) => [
         `alter table ${axis.queue} add column turn_runs smallint, add column extra_runs integer, add column aborted_runs integer`,
@@ -150,6 +151,7 @@ export const migrations: readonly Migration[] = [
       ...actionColumns(names),
       ...triggerColumns(names),
       ...currentFunctions(names),
+      yieldEnqueueName(names),
       ...replaceTimerChange(names),
       ...unblockTimers(names),
       ...plainReports(names),

@@ -1,6 +1,6 @@
 import { headerBounds, sqlRequests, storeLimits } from '@litebus/core/adapter'
 import { laneIdSql, utf16Length } from '../../database/lane-id.ts'
-import { literal, type Names } from '../names.ts'
+import { literal, quote, type Names } from '../names.ts'
 import { serverStart } from './check-server.ts'
 import { sql, step } from './steps.ts'
 
@@ -9,6 +9,10 @@ const maxPayloadBytes = 4 * 1024 * 1024
 const maxContractLength = 200 - sqlRequests.prefix.length
 const group = literal(sqlRequests.group)
 const requestContract = `${literal(sqlRequests.prefix)} || contract`
+
+/** The types of the parameters, as `oidvectortypes` prints them. */
+export const enqueueTypes =
+  'text, json, integer, text, text, text, timestamp with time zone, text, json, json'
 
 /**
  * The one function that applications call. It stores a request, which a worker passes to `send` or `publish`: routes, schemas
@@ -33,8 +37,23 @@ export function enqueueFunction(names: Names): readonly string[] {
         ${appendRequest(names)}
         return v_message_id;
       end $litebus$`,
-    `revoke all on function ${names.fn('enqueue')}(text, json, integer, text, text, text, timestamptz, text, json, json) from public`,
+    `revoke all on function ${names.fn('enqueue')}(${enqueueTypes}) from public`,
   ]
+}
+
+/**
+ * Renames the new function if the application has an `enqueue` in the same schema, whose calls would become ambiguous. A later
+ * migration has to replace it under the name that it got here.
+ */
+export function yieldEnqueueName(names: Names): string {
+  return sql`
+    do $litebus$
+    begin
+      if (select count(*) from pg_catalog.pg_proc p join pg_catalog.pg_namespace n on n.oid = p.pronamespace
+        where n.nspname = ${literal(names.schemaName)} and p.proname = ${literal(`${names.prefix}enqueue`)}) > 1 then
+        alter function ${names.fn('enqueue')}(${enqueueTypes}) rename to ${quote(`${names.prefix}litebus_enqueue`)};
+      end if;
+    end $litebus$`
 }
 
 /** PostgreSQL has `uuidv7()` only from version 18. */
