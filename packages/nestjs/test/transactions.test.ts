@@ -301,3 +301,29 @@ it('runs the steps of a provided saga in transactions of the host', async () => 
   expect(await readSaga(bus, { state }, 'good')).toMatchObject({ state: true })
   expect(await readSaga(bus, { state }, 'bad')).toBeUndefined()
 })
+
+it('sends a request from SQL to a decorated handler, beside a host and requireTransaction', async () => {
+  const seen: Order[] = []
+  class Orders {
+    @OnMessage(placed)
+    handle(order: Order): void {
+      seen.push(order)
+    }
+  }
+  const { storage, start: begin } = application([Orders], {
+    options: { fromSql: [placed], requireTransaction: true },
+  })
+  await using app = await begin()
+  const body = Buffer.from('{"payload":{"id":"7"}}')
+  await storage.inbox.append([
+    {
+      id: crypto.randomUUID(),
+      group: 'litebus-sql',
+      contractName: 'litebus.sql:placed',
+      contractVersion: 1,
+      body,
+    },
+  ])
+  await getTestBus(app).runUntilIdle()
+  expect(seen).toEqual([{ id: '7' }])
+})

@@ -1,6 +1,6 @@
 import { Buffer, isUtf8 } from 'node:buffer'
-import { ArgumentError, InvalidOperationError } from '@litebus/core'
-import { createContractRegistry, type Axis } from '@litebus/core/adapter'
+import { ArgumentError, InvalidOperationError, jsonSerializer } from '@litebus/core'
+import { createContractRegistry, sqlRequests, type Axis } from '@litebus/core/adapter'
 import type { ServiceContext } from './options.ts'
 
 /** A correction may be this large, or twice the size of the stored body. */
@@ -26,16 +26,21 @@ export async function checkCorrection(
     throw new InvalidOperationError(
       `expected ${id} to be waiting or a dead letter, found it ${record?.state ?? 'missing'}: check the id, and cancel a running message first`,
     )
-  const { contractName, contractVersion, body: stored } = record.message
+  const { contractName: storedName, contractVersion, body: stored } = record.message
+  const isRequest = storedName.startsWith(sqlRequests.prefix)
+  const contractName = isRequest ? storedName.slice(sqlRequests.prefix.length) : storedName
   const limit = Math.max(mostBytes, 2 * stored.byteLength)
   if (body.byteLength > limit)
     throw new ArgumentError(
       `expected a body of at most ${String(limit)} bytes, found ${String(body.byteLength)}`,
     )
   const encrypted = await cipher.encryptLike(record.message, body)
-  const known = contracts.filter(({ name }) => name === contractName)
+  const payload = isRequest ? payloadOfRequest(body) : body
+  const known = contracts
+    .filter(({ name }) => name === contractName)
+    .map((one) => (isRequest ? { ...one, serializer: jsonSerializer } : one))
   if (known.length > 0) {
-    await createContractRegistry(known).decode(contractName, contractVersion, body)
+    await createContractRegistry(known).decode(contractName, contractVersion, payload)
     return { body: encrypted }
   }
   const fault = jsonFault(body)
@@ -47,6 +52,18 @@ export async function checkCorrection(
     body: encrypted,
     note: `Only the JSON syntax was checked. The schema of ${contractName} is checked before its handler runs.`,
   }
+}
+
+/** A request from SQL wraps its payload, which is JSON whatever the serializer of its contract. */
+function payloadOfRequest(body: Uint8Array): Uint8Array {
+  const fault = jsonFault(body)
+  const request =
+    fault === undefined ? (JSON.parse(new TextDecoder().decode(body)) as { payload?: unknown } | null) : null
+  if (request?.payload === undefined)
+    throw new ArgumentError(
+      `expected a request from SQL with the member payload, found ${fault ?? 'none'}: start from the stored body, and change only that member`,
+    )
+  return Buffer.from(JSON.stringify(request.payload))
 }
 
 /** The message of the parser is not passed on, since it quotes the payload. */

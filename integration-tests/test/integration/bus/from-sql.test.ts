@@ -274,3 +274,49 @@ it('refuses a contract that the bus does not send, and a bus that encrypts', () 
   const encryption = { keys: { k: randomBytes(32) }, currentKey: 'k', identityKey: 'k' }
   expect(() => createBus({ ...options, publishes: [placed], encryption })).toThrow('clear text')
 })
+
+it('corrects a dead request only with a valid payload in its wrapper, and then keeps the order of its key', async () => {
+  await using test = await arrange()
+  await test.start()
+  const messageId = await test.enqueue(`'placed', '{"n":"one"}', ordering_key => 'k'`)
+  await test.enqueue(`'placed', '{"n":2}', ordering_key => 'k'`)
+  await until(async () => {
+    expect(await test.rowsOf('inbox_dead')).toHaveLength(1)
+  })
+  const [{ id }] = (await test.rowsOf('inbox_message join inbox_dead using (seq)')) as [{ id: string }]
+  const { url: connection } = await test.createRole(writeGrants)
+  await using storage = postgresStorage({ connection, schema: 'litebus_billing' })
+  const operations = createServiceOperations({ storage, contracts: [placed] })
+  const correct = (body: string) =>
+    operations.act({ action: 'correct', id, body }, { actor: 'test', reason: 'typo' })
+  await expect(correct('{"n":1}')).rejects.toThrow('the member payload')
+  await expect(correct('{"payload":{"n":"1"}}')).rejects.toMatchObject({ code: 'PAYLOAD_INVALID' })
+  await correct('{"payload":{"n":1}}')
+  await storage.inbox.requeue({ ids: [id] })
+  await test.untilIdle()
+  expect(test.seen).toMatchObject([{ n: 1, context: { messageId } }, { n: 2 }])
+})
+
+it('advises fromSql for an unlisted contract, and prints only commands that work', async () => {
+  await using test = await arrange()
+  await test.start()
+  const { out } = await test.cli('show', await test.enqueue(`'typo', '{}'`))
+  expect(out).toContain('lists typo in fromSql')
+  expect(out).not.toContain('unsubscribe')
+})
+
+it('replays its messages, and not their requests, to a new group', async () => {
+  await using test = await arrange()
+  const before = await test.start()
+  await test.enqueue(`'placed', '{"n":1}'`)
+  await test.untilIdle()
+  await before.stop()
+  await test.start({ handlers: [test.handler, { ...test.handler, group: 'search' }] })
+  const cli = test.cliAs((await test.createRole(writeGrants)).url)
+  for (const group of ['search', 'litebus-sql'])
+    expect(await cli('replay', '--handler-group', group, '--from', '1h', '--reason', 'index')).toMatchObject({
+      code: 0,
+    })
+  await test.untilIdle()
+  expect(test.numbers()).toEqual([1, 1])
+})

@@ -1,3 +1,4 @@
+import { sqlRequests } from '@litebus/core/adapter'
 import type { ExplainedMessage } from '@litebus/operations'
 import { commandLine, type Flags } from '../command-line.ts'
 import { plain } from '../terminal.ts'
@@ -36,6 +37,7 @@ export async function commandsFor(
     case 'noWorker':
       return [command('workers'), change('cancel', undefined, { group })]
     case 'noHandler':
+      if (group === sqlRequests.group) return [change('cancel', id)]
       return [change('unsubscribe', contractName, { group }), change('cancel', id)]
     case 'retry':
     case 'delayed':

@@ -1,3 +1,4 @@
+import { sqlRequests } from '../../api/messages/sql-request.ts'
 import type { MessageSummary } from '../../ports/message-summary.ts'
 import type { LiveInstance } from '../../ports/operations-store.ts'
 import type { WorkItem } from '../../ports/work-store.ts'
@@ -102,7 +103,9 @@ export async function reasonOf(item: WorkItem, situation: Situation): Promise<Wa
         detail: 'noHandler',
         text: `No running instance has a handler for ${contractName} version ${String(contractVersion)}.`,
       },
-      'Deploy a release that handles it. If the handler is gone for good, unsubscribe the group from the contract, and list the contract in ignore.',
+      group === sqlRequests.group
+        ? `Deploy a release that lists ${contractName.slice(sqlRequests.prefix.length)} in fromSql, in this version or with an upcast. If the call of enqueue is wrong, correct it, and cancel its requests.`
+        : 'Deploy a release that handles it. If the handler is gone for good, unsubscribe the group from the contract, and list the contract in ignore.',
     )
   if (axis === 'outbox' && able.length > 0 && able.every((one) => lacksBroker(one, message)))
     return stalled(
