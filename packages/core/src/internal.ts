@@ -110,6 +110,7 @@ export {
 } from './api/handlers/transaction-scope.ts'
 export { NestedTransactions, type Savepoint } from './store-kit/stores/nested-transactions.ts'
 export { alignedClock, coalesce } from './util/time/shared-polling.ts'
+export { limitHalfClose, type ClosingSocket } from './util/time/half-close.ts'
 export { onNextTick, onNextTurn } from './util/time/event-loop.ts'
 export { readableVersions } from './api/contracts/readable-versions.ts'
 export {

@@ -17,7 +17,7 @@ import {
   type SubscriptionStore,
   type TimerStore,
 } from '@litebus/core/adapter'
-import { withTimeout, withTimeoutOr } from '@litebus/core/internal'
+import { limitHalfClose, withTimeout, withTimeoutOr } from '@litebus/core/internal'
 import { createInstanceRegistry } from './service/instances.ts'
 import { createRedriveAudit } from './admin/redrive-audit.ts'
 import { createDatabase, type Run } from './database/database.ts'
@@ -164,7 +164,7 @@ function openStorage(resolved: ResolvedOptions, isPlaced: boolean): Required<Pos
     listenTo === false || listenTo === undefined
       ? undefined
       : new Listener({
-          open: () => new pg.Client({ ...watched(resolved), ...clientConfig(listenTo) }),
+          open: () => openClient(listenTo, resolved),
           channel: names.channel,
           notify,
           apart: (work) => housekeeping.apart(work),
@@ -387,7 +387,20 @@ function hearIdleLosses(pool: PostgresPool): void {
 }
 
 function openPool(connection: PostgresConnection, resolved: ResolvedOptions): pg.Pool {
-  return new pg.Pool({ application_name: 'litebus', ...watched(resolved), ...clientConfig(connection) })
+  const pool = new pg.Pool({ application_name: 'litebus', ...watched(resolved), ...clientConfig(connection) })
+  return pool.on('connect', limitClose)
+}
+
+function openClient(connection: PostgresConnection, resolved: ResolvedOptions): pg.Client {
+  const client = new pg.Client({ ...watched(resolved), ...clientConfig(connection) })
+  return client.once('connect', () => {
+    limitClose(client)
+  })
+}
+
+/** The driver waits for the server to close a connection, without a limit. A native client has no socket. */
+function limitClose({ connection }: Partial<pg.Client>): void {
+  if (connection !== undefined) limitHalfClose(connection.stream)
 }
 
 /** Connect timeout and TCP keepalive, so that the driver drops connections that hang or die silently. */

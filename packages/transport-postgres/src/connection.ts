@@ -1,7 +1,7 @@
 import pg from 'pg'
 import type { MessageStore } from '@litebus/core'
 import type { WorkStore } from '@litebus/core/adapter'
-import { withTimeoutOr } from '@litebus/core/internal'
+import { limitHalfClose, withTimeoutOr } from '@litebus/core/internal'
 import { postgresStorage, type PostgresStorage } from '@litebus/storage-postgres'
 import type { ResolvedOptions } from './options.ts'
 
@@ -79,5 +79,7 @@ function openPool({ connection = {}, timeoutMs }: ResolvedOptions): pg.Pool {
     ...settings,
     // In the options of another pool, it is not enumerable.
     password: settings.password,
+  }).on('connect', (client: Partial<pg.Client>) => {
+    if (client.connection !== undefined) limitHalfClose(client.connection.stream)
   })
 }

@@ -8,8 +8,9 @@ export const noNotifications: Finding = {
   check: 'pooler',
   severity: 'warning',
   problem:
-    'The transport gets no notifications, as behind a pooler in transaction mode. Messages wait for the next poll, and after a crash for their lease to expire.',
-  remedy: 'Set listen in postgresTransport to a direct connection.',
+    'The transport gets no notifications: its listening connection is down, or goes through a pooler in transaction mode. Messages wait for the next poll, and after a crash for their lease to expire.',
+  remedy:
+    'If the database is up and has free connections, set listen in postgresTransport to a direct connection.',
 }
 
 /** Reports those of the queues that have no reader and an old message. It reads only the front of each. */

@@ -42,7 +42,7 @@ it(
     const orders = await services.orders()
     for (const n of [1, 2]) await orders.publish(placed, n, { orderingKey: 'k' })
     await orders.send(charge, 3)
-    await orders.drain()
+    await orders.drain(timeoutMs)
     await services.orders()
     expect(services.warnings.join()).not.toContain('no reader')
     await services.orders({ transport: postgresTransport({ connection: url, unreadWarningMs: 0 }) })

@@ -94,7 +94,7 @@ it('gives a second reader the same key of another tenant, however long the key i
 it('renews a lease, and revokes its delivery when the store has ended it', async () => {
   await using queue = await openQueue()
   await queue.publish('1')
-  const { next, acceptNext } = await queue.read({ leaseMs: 8000 }, { maxInFlight: 1 })
+  const { next, acceptNext } = await queue.read({ leaseMs: 20_000 }, { maxInFlight: 1 })
   const delivery = await next()
   const change = (sql: string) => pool.query(`${sql} group_name = $1`, [groupOf(queue.name)])
   await change("update transport_outbox_queue set lease_expires_at = '3000-01-01' where")

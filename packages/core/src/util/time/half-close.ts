@@ -1,0 +1,13 @@
+/** The members of a TCP or TLS socket that are needed here. Other streams have no timeout. */
+export interface ClosingSocket {
+  once(event: 'finish', listener: () => void): unknown
+  setTimeout?(timeoutMs: number, listener: () => void): unknown
+  destroy(): unknown
+}
+
+const limitMs = 5000
+
+/** Destroys a socket that this side has ended if its peer does not follow. It would keep the process running. */
+export function limitHalfClose(socket: ClosingSocket): void {
+  socket.once('finish', () => socket.setTimeout?.(limitMs, () => socket.destroy()))
+}
