@@ -57,16 +57,16 @@ export class PublishedStream {
     const subscribers = accountedFor(state) ?? before
     const retired = state?.retired ?? 0
     const retiredBefore = known.retired?.value ?? 0
+    // Retired subscribers are not missed when their record is gone, as on another broker.
+    const expected = before - Math.max(0, retiredBefore - retired)
     const isUnrouted = symptom === 'unrouted' && retired === 0
     const isUnmarked = state?.isMarked === false && known.marked?.value === 1
     const hasExisted = (known.subscribers ?? known.routed) !== undefined
-    if (hasExisted && (!exists || isUnmarked || subscribers < before || isUnrouted)) {
+    if (hasExisted && (!exists || isUnmarked || subscribers < expected || isUnrouted)) {
       const awaited =
         known.lost !== undefined && known.lost.ageMs < holdMs && !isAcknowledged(known, 'lost')
           ? known.lost.value
           : 0
-      // Retired subscribers do not return if their record is lost too.
-      const expected = before - Math.max(0, retiredBefore - retired)
       await this.note('lost', Math.max(expected, awaited, known.routed?.value ?? 0))
       for (const fact of ['routed', 'unrouted'] as const)
         if (known[fact] !== undefined) await this.note(fact, 0)

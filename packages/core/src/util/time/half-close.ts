@@ -1,7 +1,10 @@
-/** The members of a TCP or TLS socket that are needed here. Other streams have no timeout. */
+/** The members of a TCP or TLS socket that are needed here. */
 export interface ClosingSocket {
+  /** Emitted when this side has ended. */
   once(event: 'finish', listener: () => void): unknown
+  /** Missing on other streams. */
   setTimeout?(timeoutMs: number, listener: () => void): unknown
+  /** Closes it at once. */
   destroy(): unknown
 }
 
