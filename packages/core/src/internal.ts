@@ -16,8 +16,6 @@ export {
   type ServiceLayout,
   type ServiceNames,
 } from './transport-kit/deliveries/service-layout.ts'
-export type { StreamStateWithRetired } from './ports/service-topology.ts'
-export type { PipelinedCapabilities } from './ports/transport.ts'
 export { warnOfMissingInternal, type SdkInternal } from './util/logging/missing-internal.ts'
 export { createLogThrottle, type LogThrottle } from './util/logging/log-throttle.ts'
 export { warnOfUndefinedProcessorFilters } from './util/options/undefined-filters.ts'

@@ -1,5 +1,4 @@
-import type { GroupSubscription } from '@litebus/core/adapter'
-import type { StreamStateWithRetired } from '@litebus/core/internal'
+import type { GroupSubscription, StreamStateWithRetired } from '@litebus/core/adapter'
 import type { Connection } from './connection.ts'
 import { causeOf } from './errors.ts'
 import { deadQueueOf } from './rows.ts'

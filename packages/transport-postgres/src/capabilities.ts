@@ -1,5 +1,4 @@
-import { plainQueue } from '@litebus/core/adapter'
-import type { PipelinedCapabilities } from '@litebus/core/internal'
+import { plainQueue, type PipelinedCapabilities } from '@litebus/core/adapter'
 import type { ResolvedOptions } from './options.ts'
 import { isDeadQueue } from './rows.ts'
 

@@ -1,6 +1,5 @@
 import type { Clock } from '@litebus/core'
-import type { Finding, StreamNotes } from '@litebus/core/adapter'
-import type { StreamStateWithRetired } from '@litebus/core/internal'
+import type { Finding, StreamNotes, StreamStateWithRetired } from '@litebus/core/adapter'
 import { isAcknowledged, reportMs, type Fact, type Facts } from './notes.ts'
 
 /** Longer than a subscriber needs to reconnect (30 seconds by default) and then check its subscription. */
