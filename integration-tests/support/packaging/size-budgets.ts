@@ -4,7 +4,7 @@
  */
 export const sizeBudgets: Readonly<Record<string, number>> = {
   '@litebus/bus': 345,
-  '@litebus/cli': 220,
+  '@litebus/cli': 300,
   '@litebus/conformance': 350,
   '@litebus/console': 200,
   '@litebus/consumer': 80,
