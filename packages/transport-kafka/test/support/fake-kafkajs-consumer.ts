@@ -114,7 +114,7 @@ export async function joinFake(log: readonly LoggedBatch[] = [], start = 0) {
           position = Number(offset) + 1
         },
         commitOffsetsIfNecessary: () => Promise.resolve(),
-      } as never)
+      })
       if (config.eachBatchAutoResolve !== false) position = Number(lastOffset()) + 1
     }
     await new Promise((resolve) => setImmediate(resolve))
