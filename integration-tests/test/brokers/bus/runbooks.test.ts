@@ -167,6 +167,8 @@ await describeWithServices(
       const startOrders = (url: string) =>
         start('orders', { sagas: [checkout], sends: [charge], handlers }, url)
       const billing = await start('billing', { handlers: [world.onCharge] })
+      // The backup has a leased message, whose key waits in the restored service until that lease ends.
+      await lost.rows('begin; lock address in exclusive mode')
       const first = await startOrders(lost.url)
       const shop = await start('shop', { publishes: [placed, moved] })
       const traffic = world.traffic(shop, (fact) => shop.publish(placed, fact))
@@ -176,7 +178,14 @@ await describeWithServices(
         )
 
       await traffic.more(3)
+      await until(
+        async () =>
+          (await lost.rows("select from pg_locks where relation = 'address'::regclass and not granted"))
+            .length > 0,
+        patience,
+      )
       await world.run(dump, env, path)
+      await lost.rows('commit')
       await traffic.move('ada', 1)
       await traffic.more(4)
       const forgotten = due()
@@ -195,6 +204,12 @@ await describeWithServices(
 
       const sent = `select from litebus_${world.prefix}orders.outbox_done`
       await until(async () => (await restored.rows(sent)).length === due().length, patience)
+      await eventually(
+        async () => {
+          expect(await restored.addresses()).toEqual(traffic.addresses)
+        },
+        { expectation: 'the newest addresses', timeoutMs: 120_000 },
+      )
       for (const bus of [shop, orders, billing]) await bus.drain()
       expect(await main.charges()).toEqual(due().sort())
       expect(await restored.addresses()).toEqual(traffic.addresses)
