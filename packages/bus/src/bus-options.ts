@@ -25,6 +25,7 @@ import {
   type InstanceRegistry,
   type OperationsStore,
   type OptionShape,
+  type Partitions,
   type ServiceClaim,
   type ServiceProfile,
   type SubscriptionStore,
@@ -67,6 +68,8 @@ export interface BusStorage<TTransaction> extends Partial<AsyncDisposable> {
   savepoint?<T>(transaction: TTransaction, work: () => Promise<T>): Promise<T> | undefined
   /** Creates and migrates the storage's tables. */
   readonly schema?: { migrate(): Promise<unknown> }
+  /** Present if the storage consists of several. A bus then uses only their members, and closes this storage last. */
+  readonly partitions?: Partitions<BusStorage<TTransaction>>
 }
 
 /** Options of the inbox processors of a bus. */

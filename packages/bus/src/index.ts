@@ -24,3 +24,8 @@ export { scheduleRecurring } from './compat/schedule-recurring.ts'
 export { jobOf } from './compat/job-of.ts'
 export { type Job, type JobOutcome, type JobStatus } from './features/jobs/job.ts'
 export { reportProgress } from './compat/report-progress.ts'
+export {
+  partitionedStorage,
+  type PartitionedStorage,
+  type PartitionedStorageOptions,
+} from './partitions/partitioned-storage.ts'

@@ -1,0 +1,115 @@
+import { InvalidOperationError, OptionsError } from '@litebus/core'
+import { optionFaults, type Partitions, type ServiceProfile } from '@litebus/core/adapter'
+import type { BusStorage } from '../bus-options.ts'
+import { nameFaults } from '../groups.ts'
+
+/** Options of {@link partitionedStorage}. */
+export interface PartitionedStorageOptions<TTransaction> {
+  /** The storage of each partition. A name has up to 40 lower-case letters, digits and hyphens, and is permanent. */
+  readonly partitions: Readonly<Record<string, BusStorage<TTransaction>>>
+  /** The name of the partition that has cron schedules and messages without a tenant. */
+  readonly home: string
+  /** Returns the name of a tenant's partition, or undefined for an unknown tenant. It must be synchronous. */
+  readonly partitionOf: (tenantId: string) => string | undefined
+}
+
+/** Several storages as one. Reading its `inbox` or `outbox` throws: those belong to the stores in `partitions`. */
+export interface PartitionedStorage<TTransaction> extends BusStorage<TTransaction> {
+  /** The stores, and the mapping of tenants to them. */
+  readonly partitions: Partitions<BusStorage<TTransaction>>
+  /** Migrates all partitions. If one fails, the others are still migrated. */
+  readonly schema: { migrate(): Promise<unknown> }
+  /** The same partitions, each with the storage of a named service. */
+  forService(profile: ServiceProfile): PartitionedStorage<TTransaction>
+  /** Closes all partitions. */
+  [Symbol.asyncDispose](): Promise<void>
+}
+
+/**
+ * Puts several storages behind one bus. Each tenant has its messages, jobs, timers and sagas in one of them.
+ *
+ * @throws OptionsError naming every fault.
+ *
+ * @example
+ * ```ts
+ * import { partitionedStorage } from '@litebus/bus'
+ * import { postgresStorage } from '@litebus/storage-postgres'
+ *
+ * const storage = partitionedStorage({
+ *   partitions: {
+ *     eu: postgresStorage({ connection: process.env.EU_DATABASE_URL }),
+ *     us: postgresStorage({ connection: process.env.US_DATABASE_URL }),
+ *   },
+ *   home: 'eu',
+ *   partitionOf: (tenantId) => tenantId.split(':')[0],
+ * })
+ * ```
+ */
+export function partitionedStorage<TTransaction>(
+  options: PartitionedStorageOptions<TTransaction>,
+): PartitionedStorage<TTransaction> {
+  const refuse = (faults: readonly string[]): void => {
+    if (faults.length > 0) throw new OptionsError('partitionedStorage', faults)
+  }
+  refuse(
+    optionFaults('', options, { shape: { partitions: 'object', home: 'text', partitionOf: 'function' } }),
+  )
+  const { home, partitionOf } = options
+  const partitions = { stores: new Map(Object.entries(options.partitions)), home, partitionOf }
+  refuse(layoutFaults(partitions))
+  return storageOf(partitions)
+}
+
+function layoutFaults({ stores, home, partitionOf }: Partitions<unknown>): string[] {
+  const faults: string[] = []
+  const names = new Map<unknown, string>()
+  for (const [name, given] of stores) {
+    const store = given as Partial<BusStorage<unknown>> | null | undefined
+    faults.push(...nameFaults('a partition name', name))
+    if (store?.partitions !== undefined || store?.inbox === undefined)
+      faults.push(`expected a single storage as partition ${name}, found another value`)
+    else if (names.has(store))
+      faults.push(
+        `expected a storage of its own for partition ${name}, found that of ${String(names.get(store))}`,
+      )
+    names.set(store, name)
+  }
+  if (!stores.has(home))
+    faults.push(`expected home to be one of the partitions (${[...stores.keys()].join(', ')}), found ${home}`)
+  if (partitionOf.constructor.name === 'AsyncFunction')
+    faults.push(
+      'expected a synchronous partitionOf, found an async function; load the tenants into a Map, and refresh it in the background',
+    )
+  return faults
+}
+
+/** The storage of valid partitions. */
+export function storageOf<TTransaction>(
+  partitions: Partitions<BusStorage<TTransaction>>,
+): PartitionedStorage<TTransaction> {
+  const { stores } = partitions
+  const onAll = async (work: (store: BusStorage<TTransaction>) => unknown): Promise<void> => {
+    const results = await Promise.allSettled([...stores.values()].map(async (store) => await work(store)))
+    for (const result of results) if (result.status === 'rejected') throw result.reason
+  }
+  const storage: Omit<PartitionedStorage<TTransaction>, 'inbox' | 'outbox'> = {
+    partitions,
+    schema: { migrate: () => onAll((store) => store.schema?.migrate()) },
+    forService: (profile) =>
+      storageOf({
+        ...partitions,
+        stores: new Map([...stores].map(([name, store]) => [name, store.forService?.(profile) ?? store])),
+      }),
+    [Symbol.asyncDispose]: () => onAll((store) => store[Symbol.asyncDispose]?.()),
+  }
+  // Code that knows no partitions must not work on a part of the service. Not enumerable, so that a copy does not throw.
+  for (const member of ['inbox', 'outbox', 'operations'])
+    Object.defineProperty(storage, member, {
+      get() {
+        throw new InvalidOperationError(
+          `expected a single storage to read its ${member}, found a partitioned one; update the @litebus package that reads it, or use one of storage.partitions.stores`,
+        )
+      },
+    })
+  return storage as PartitionedStorage<TTransaction>
+}
