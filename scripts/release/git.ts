@@ -5,6 +5,15 @@ export function git(root: string, ...args: readonly string[]): string {
   return execFileSync('git', args, { cwd: root, encoding: 'utf8' }).trim()
 }
 
+/** The files that `git add --all` would commit: with new ones, and without deleted or ignored ones. */
+export function workingFiles(root: string): readonly string[] {
+  const list = (...flags: readonly string[]): string[] => git(root, 'ls-files', '-z', ...flags).split('\0')
+  const deleted = new Set(list('--deleted'))
+  return list('--cached', '--others', '--exclude-standard', '--deduplicate').filter(
+    (file) => file !== '' && !deleted.has(file),
+  )
+}
+
 /** The web address of the remote `origin`, without credentials; undefined if there is none, or if it is a path. */
 export function repositoryUrl(root: string): string | undefined {
   const { status, stdout } = spawnSync('git', ['remote', 'get-url', 'origin'], {

@@ -44,7 +44,7 @@ function changedFiles(root: string, { folder, manifest }: ReleasedPackage): read
   ].filter((file) => file !== '')
 }
 
-/** Names each migration that could still be edited, or has been: installed databases never see an edit. Needs a build. */
+/** Names each migration that could still be edited, or has been: installed databases never see an edit. */
 export async function unfrozenMigrations(): Promise<readonly string[]> {
   const { currentChecksums, releasedChecksums } =
     await import('../../packages/storage-postgres/test/migration-checksums.ts')
@@ -52,7 +52,7 @@ export async function unfrozenMigrations(): Promise<readonly string[]> {
     const released = releasedChecksums[version]
     if (released === checksum) return []
     return released === undefined
-      ? `expected migration ${version} to be frozen, found no checksum: move its statements to schema/released, and add \`${version}: '${checksum}',\` to packages/storage-postgres/test/migration-checksums.ts`
+      ? `expected migration ${version} to be frozen, found no checksum: add \`${version}: '${checksum}',\` to packages/storage-postgres/test/migration-checksums.ts`
       : `expected migration ${version} as it was released, found it changed: move the change to a new migration`
   })
 }

@@ -6,37 +6,46 @@ import { existsSync } from 'node:fs'
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { readChannel } from './channels.ts'
-import { refuse, tagOf, unreleasedChanges } from './guards.ts'
-import { readReleasedPackages } from './packages.ts'
+import { refuse, tagOf, unfrozenMigrations, unreleasedChanges } from './guards.ts'
+import { readReleasedPackages, type ReleasedPackage } from './packages.ts'
 import { runOrExit } from './run-or-exit.ts'
 
 const root = process.cwd()
 const changesets = join(root, '.changeset')
 const unreleased = '0.0.0'
 
-/** Names of packages that a changeset lifts to their next major version. */
-async function majorReleases(): Promise<ReadonlySet<string>> {
+/** The packages that the changesets name. */
+async function namedInChangesets(): Promise<ReadonlySet<string>> {
   const files = (await readdir(changesets)).filter((file) => file.endsWith('.md') && file !== 'README.md')
   const texts = await Promise.all(files.map((file) => readFile(join(changesets, file), 'utf8')))
   return new Set(
     texts.flatMap((text) =>
-      [...text.matchAll(/^['"]?(@litebus\/[\w-]+)['"]?: major$/gm)].map(([, name = '']) => name),
+      [...text.matchAll(/^['"]?(@litebus\/[\w-]+)['"]?: \w+$/gm)].map(([, name = '']) => name),
     ),
   )
 }
 
-/* Below 1.0.0 each minor version of core would be out of the range that the others ask for, and move all of them. */
+/** A new package starts at 1.0.0, unless a changeset gives it another version. */
 async function startAtOne(): Promise<void> {
-  const majors = await majorReleases()
+  const named = await namedInChangesets()
   const names = (await readReleasedPackages(root))
-    .filter(({ manifest }) => manifest.version === unreleased && !majors.has(manifest.name))
+    .filter(({ manifest }) => manifest.version === unreleased && !named.has(manifest.name))
     .map(({ manifest }) => manifest.name)
   if (names.length === 0) return
   const lines = names.map((name) => `'${name}': major\n`).join('')
   await writeFile(join(changesets, 'first-versions.md'), `---\n${lines}---\n\nThe first release.\n`)
 }
 
+/** The root package, which installs from git get, has the version of the bus. */
+async function versionRoot(packages: readonly ReleasedPackage[]): Promise<void> {
+  const file = join(root, 'package.json')
+  const version = packages.find(({ manifest }) => manifest.name === '@litebus/bus')?.manifest.version
+  const manifest = JSON.parse(await readFile(file, 'utf8')) as object
+  await writeFile(file, `${JSON.stringify({ ...manifest, version }, undefined, 2)}\n`)
+}
+
 const channel = readChannel(process.argv.slice(2))
+refuse(await unfrozenMigrations())
 await startAtOne()
 const snapshot = channel === 'canary' ? ['--snapshot', 'canary'] : []
 const newChangelogs = (await readReleasedPackages(root))
@@ -46,6 +55,7 @@ await runOrExit(['changeset', ['version', ...snapshot]], { cwd: root })
 // `git checkout .` would leave these, and the next train would go on from the canary.
 if (channel === 'canary') for (const file of newChangelogs) await rm(file, { force: true })
 const packages = await readReleasedPackages(root)
+await versionRoot(packages)
 const tagged = packages.filter(({ manifest }) => tagOf(root, manifest) !== undefined)
 refuse(unreleasedChanges(root, tagged))
 if (!process.argv.includes('--no-checks'))

@@ -38,8 +38,8 @@ async function tagAsCanary(planFile: string): Promise<void> {
 const channel = readChannel(process.argv.slice(2))
 const packages = await readReleasedPackages(root)
 expectVersions(channel, packages)
-await runOrExit(['tsc', ['-b']], { cwd: root })
 refuse(await unfrozenMigrations())
+await runOrExit(['tsc', ['-b']], { cwd: root })
 await runOrExit([process.execPath, ['scripts/commonjs.js']], { cwd: root })
 
 const packed = await mkdtemp(join(tmpdir(), 'litebus-train-'))

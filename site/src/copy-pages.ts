@@ -1,6 +1,6 @@
-import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, posix } from 'node:path'
+import { workingFiles } from '../../scripts/release/git.ts'
 import { pages, repository } from './folders.ts'
 
 const codeOrLink = /^```[\s\S]*?^```|\]\((?![a-z]+:|#)([^)\s#]+)(#[^)\s]*)?\)/gm
@@ -18,10 +18,7 @@ function sitePath(file: string): string {
  * never published.
  */
 export function copyPages(): void {
-  const files = execFileSync('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard'], {
-    cwd: repository,
-    encoding: 'utf8',
-  }).split('\0')
+  const files = workingFiles(repository)
   const queued = new Set(['docs/README.md'])
 
   function publish(target: string, from: string): string {

@@ -1,4 +1,5 @@
-import { appendFile, mkdir, readFile, writeFile } from 'node:fs/promises'
+import { globSync } from 'node:fs'
+import { appendFile, mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { delimiter, dirname, join } from 'node:path'
 import { currentChecksums } from '../../../packages/storage-postgres/test/migration-checksums.ts'
 import { git } from '../../../scripts/release/git.ts'
@@ -15,8 +16,6 @@ export interface ReleaseRepository {
   readonly change: (folder: string, code: string) => Promise<void>
   /** Commits an edit to a file, without a changeset. */
   readonly edit: (file: string, change: (text: string) => string) => Promise<void>
-  /** Records the checksums of all migrations. */
-  readonly freezeMigrations: () => Promise<void>
   /** Returns to the current commit when it is disposed. */
   readonly checkpoint: () => Disposable
   /** Publishes the versions as they are. */
@@ -25,13 +24,37 @@ export interface ReleaseRepository {
   readonly release: (channel: 'stable' | 'canary') => Promise<void>
 }
 
+/** The package that the first train releases as 0.1.0. */
+export const earlyPackage = '@litebus/transport-sqs'
+
+/** Copies the repository as if nothing had been released yet, with all migrations frozen. */
+export async function snapshotUnreleased(folder: string): Promise<void> {
+  await snapshotRepository(folder)
+  const replace = async (file: string, pattern: RegExp, text: string): Promise<void> =>
+    writeFile(join(folder, file), (await readFile(join(folder, file), 'utf8')).replace(pattern, text))
+  for (const file of globSync(['packages/*/CHANGELOG.md', '.changeset/*.md'], { cwd: folder }))
+    await rm(join(folder, file))
+  for (const file of globSync('packages/*/package.json', { cwd: folder }))
+    await replace(file, /"version": ".*"/, '"version": "0.0.0"')
+  await replace(
+    'packages/storage-postgres/test/migration-checksums.ts',
+    /= \{[^}]*\}/,
+    `= ${JSON.stringify(currentChecksums)}`,
+  )
+  await writeFile(
+    join(folder, '.changeset/early.md'),
+    `---\n'${earlyPackage}': minor\n---\n\nExperimental.\n`,
+  )
+  await commitAll(folder, 'Undo the releases')
+}
+
 /** Copies the repository, and installs it. */
 export async function createReleaseRepository(
   folder: string,
   registry: PackageRegistry,
 ): Promise<ReleaseRepository> {
   await mkdir(folder, { recursive: true })
-  await snapshotRepository(folder)
+  await snapshotUnreleased(folder)
   await writeFile(join(folder, '.git/info/exclude'), '.npmrc\n')
   // The remote appears in links and is never contacted. Tags need an author.
   git(folder, 'remote', 'add', 'origin', 'git@git.test:acme/litebus.git')
@@ -56,10 +79,6 @@ export async function createReleaseRepository(
   }
   return {
     edit,
-    freezeMigrations: () =>
-      edit('packages/storage-postgres/test/migration-checksums.ts', (text) =>
-        text.replace(/= \{[^}]*\}/, `= ${JSON.stringify(currentChecksums)}`),
-      ),
     checkpoint() {
       const commit = git(folder, 'rev-parse', 'HEAD')
       return {

@@ -1,6 +1,7 @@
 import { cp, mkdir } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { workingFiles } from '../../../scripts/release/git.ts'
 import { runCommand } from '../services/run-command.ts'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
@@ -10,15 +11,7 @@ const root = fileURLToPath(new URL('../../..', import.meta.url))
  * committed yet included.
  */
 export async function snapshotRepository(folder: string): Promise<void> {
-  const listed = await runCommand(
-    'git',
-    ['ls-files', '-z', '--cached', '--others', '--exclude-standard', '--deduplicate'],
-    { cwd: root },
-  )
-  const deleted = new Set(
-    (await runCommand('git', ['ls-files', '-z', '--deleted'], { cwd: root })).split('\0'),
-  )
-  for (const file of listed.split('\0').filter((name) => !deleted.has(name))) {
+  for (const file of workingFiles(root)) {
     await mkdir(dirname(join(folder, file)), { recursive: true })
     await cp(join(root, file), join(folder, file), { verbatimSymlinks: true })
   }

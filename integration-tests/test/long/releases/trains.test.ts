@@ -11,16 +11,21 @@ import {
 import { builtPackages } from '../../../support/packaging/pack-packages.ts'
 import {
   createReleaseRepository,
+  earlyPackage,
   type ReleaseRepository,
 } from '../../../support/packaging/release-repository.ts'
 import { startRegistry, type PackageRegistry } from '../../../support/packaging/start-registry.ts'
 import { trainProgram } from '../../../support/packaging/train-program.ts'
 import { readQuickStart, runQuickStart } from '../../../support/readmes/quick-start.ts'
+import { readmeExample } from '../../../support/readmes/readme-example.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 import { eventually } from '../../../support/services/index.ts'
 import { createOwnedHome, type OwnedHome } from '../../../support/services/owned-home.ts'
 
 const names = await builtPackages()
+const firstVersions = Object.fromEntries(
+  names.map((name) => [name, [name === earlyPackage ? '0.1.0' : '1.0.0']]),
+)
 const changed = '@litebus/transport-amqp'
 const used = ['core', 'inbox', 'ingress', 'outbox', 'storage-postgres', 'transport-amqp']
 const sideBySideMs = Number(process.env['LITEBUS_TRAINS_SECONDS'] ?? 600) * 1000
@@ -56,20 +61,30 @@ await describeWithServices('two release trains', ['postgres', 'rabbitmq'], (serv
     using scope = new DisposableStack()
     scope.use(repository.checkpoint())
     await repository.edit('packages/storage-postgres/test/migration-checksums.ts', (text) =>
-      text.replace(/^ {2}3: .*\n/m, ''),
+      text.replace(/"3":"\w+",/, ''),
     )
-    await expect(repository.release('stable')).rejects.toThrow('expected migration 3 to be frozen')
+    await expect(repository.release('stable')).rejects.toThrow(
+      /release:prepare.*expected migration 3 to be frozen/s,
+    )
     expect(await registry.versionsOf(changed)).toEqual([])
   }, 900_000)
 
-  test('begin with every package at 1.0.0', async () => {
-    await repository.freezeMigrations()
+  test('begin with every package at 1.0.0, unless its changeset is minor', async () => {
     await repository.release('stable')
-    expect(await versions()).toEqual(Object.fromEntries(names.map((name) => [name, ['1.0.0']])))
+    expect(await versions()).toEqual(firstVersions)
     first = await install('first')
     second = await install('second')
     expect(await runQuickStart(await readQuickStart(), first, services)).toEqual(['7'])
   }, 900_000)
+
+  test("run the README's example with only the packages that it imports, and pg", async () => {
+    const project = await createInstalledProject(
+      join(home.path, 'readme'),
+      [...readmeExample.imports, 'pg'],
+      registry.settings,
+    )
+    expect(await readmeExample.run(project, services.postgres)).toContain(readmeExample.output)
+  }, 300_000)
 
   test('ship a changelog, and links to the manual of their commit', async () => {
     const read = (file: string): Promise<string> =>
@@ -113,8 +128,7 @@ await describeWithServices('two release trains', ['postgres', 'rabbitmq'], (serv
   test('release only the adapter that changed, and only projects that update it get it', async () => {
     await repository.change('transport-amqp', "export const train = 'second' as const\n")
     await repository.release('stable')
-    const expected = names.map((name) => [name, name === changed ? ['1.0.0', '1.1.0'] : ['1.0.0']])
-    expect(await versions()).toEqual(Object.fromEntries(expected))
+    expect(await versions()).toEqual({ ...firstVersions, [changed]: ['1.0.0', '1.1.0'] })
     await second.install(`${changed}@latest`)
     const print = `import * as adapter from '${changed}'\nconsole.log('train' in adapter)\n`
     for (const project of [first, second]) await project.add('print-train', print)

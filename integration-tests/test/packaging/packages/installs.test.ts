@@ -14,6 +14,7 @@ import { memoryPlace, transportOf } from '../../../support/packaging/open-place.
 import { builtPackages, writeTarballs } from '../../../support/packaging/pack-packages.ts'
 import { snapshotRepository } from '../../../support/packaging/snapshot-repository.ts'
 import { readQuickStart, runQuickStart } from '../../../support/readmes/quick-start.ts'
+import { readmeExample } from '../../../support/readmes/readme-example.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 import { runCommand } from '../../../support/services/run-command.ts'
 import { describeTransports } from '../../../support/transports/describe-transports.ts'
@@ -78,10 +79,12 @@ await describeWithServices('the quick start', ['postgres', 'rabbitmq'], (service
     expect(await serveConsoleFrom(fromGit, 'litebus')).toEqual([consoleOutput, consoleOutput])
     const code = (await readQuickStart()).replaceAll('@litebus/', 'litebus/')
     expect(await runQuickStart(code, fromGit, services)).toEqual(['7'])
+    expect(await readmeExample.run(fromGit, services.postgres, 'litebus')).toContain(readmeExample.output)
   }, 330_000)
 
   test('runs unchanged on the tarballs of all packages', async () => {
     expect(await runQuickStart(await readQuickStart(), project, services)).toEqual(['7'])
+    expect(await readmeExample.run(project, services.postgres)).toContain(readmeExample.output)
     expect(await listDeadLetters(project)).toBe('No dead letters.\n')
   }, 60_000)
 })

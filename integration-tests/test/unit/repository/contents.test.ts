@@ -1,16 +1,11 @@
-import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, test } from '@jest/globals'
+import { workingFiles } from '../../../../scripts/release/git.ts'
 
 const root = fileURLToPath(new URL('../../../..', import.meta.url))
-const files = execFileSync('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard'], {
-  cwd: root,
-  encoding: 'utf8',
-})
-  .split('\0')
-  .filter((file) => file !== '')
+const files = workingFiles(root)
 
 /** Files and folders that a visitor finds at the root, and why nothing else is there. */
 const expectedAtRoot = new Set([
