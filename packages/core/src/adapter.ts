@@ -334,6 +334,7 @@ export {
 export { unpatched } from './util/telemetry/unpatched.ts'
 export { unrecorded, unrecordedWhile } from './util/telemetry/unrecorded.ts'
 export { type ChoreClaim, type ChoreResult, type SharedChores } from './ports/shared-chores.ts'
+export { type PartitionPlace, type PartitionRecord, type TenantRange } from './ports/partition-record.ts'
 export { type Finding, type InstanceRegistry, type ServiceInstance } from './ports/instance-registry.ts'
 export {
   type ServiceDescription,

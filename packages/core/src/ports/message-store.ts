@@ -2,6 +2,7 @@ import type { DeadLetterReader } from './dead-letter-query.ts'
 import type { Axis } from '../api/messages/message-state.ts'
 import type { NewMessage } from '../api/messages/new-message.ts'
 import type { TraceContext } from '../api/messages/trace-context.ts'
+import type { PartitionRecord } from './partition-record.ts'
 import type { SharedChores } from './shared-chores.ts'
 import type { Telemetry } from './telemetry.ts'
 import type { TimerInbox } from './timer-store.ts'
@@ -219,6 +220,8 @@ export interface MessageStore<TTransaction = unknown>
   readonly axis: Axis
   /** Periodic work that one instance does for all. @defaultValue each instance does its own */
   readonly chores?: SharedChores
+  /** Inbox only, for the whole storage. @defaultValue the storage cannot be a partition */
+  readonly partition?: PartitionRecord
   /** Inbox only. @defaultValue a bus refuses `defineJob` and `failureOf` */
   readonly jobs?: JobStore
   /** Inbox only. @defaultValue a bus refuses `sagas` */

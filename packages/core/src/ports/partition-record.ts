@@ -1,0 +1,40 @@
+/** The place of a store among the partitions of its service. */
+export interface PartitionPlace {
+  /** The partition that this store is. */
+  readonly name: string
+  /** The home partition of the service. */
+  readonly home: string
+  /** The partitions that are known to have recorded their place, this one included. */
+  readonly partitions: readonly string[]
+}
+
+/** A page of the tenants of a partition. */
+export interface TenantRange {
+  /** The last tenant of the previous page. @defaultValue the first page */
+  readonly after?: string | undefined
+  /** The most tenants to return. A shorter page is the last. */
+  readonly limit: number
+  /** Only tenants whose first write was at most this long ago. It may commit much later. @defaultValue all */
+  readonly withinMs?: number | undefined
+}
+
+/** What a store durably knows of being a partition. */
+export interface PartitionRecord {
+  /**
+   * Declares, without I/O, which partition this store is meant to be. From then on, a write of messages or timers, or
+   * `completeIn`, is refused unless its database has recorded that name: with `InvalidOperationError` in a caller's
+   * transaction, and otherwise with `StoreUnavailableError`. A write also records its tenants for which `holds` is true.
+   *
+   * Without this call, `probe` rejects on a store that is one of several partitions.
+   */
+  bind(name: string, holds: (tenantId: string) => boolean): void
+  /** The recorded place, or undefined for a store that is no partition. */
+  read(): Promise<PartitionPlace | undefined>
+  /**
+   * Records the place of a store that has none, and the tenants of its rows. If the store has this name and home already,
+   * adds to its `partitions`; if it has others, changes nothing. Returns the recorded place, with `partitions` sorted.
+   */
+  record(place: PartitionPlace): Promise<PartitionPlace>
+  /** The recorded tenants, each once, in a fixed order. */
+  tenants(range: TenantRange): Promise<readonly string[]>
+}
