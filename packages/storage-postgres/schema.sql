@@ -456,6 +456,28 @@ CREATE TABLE litebus.service (
   PRIMARY KEY (is_owner)
 );
 
+-- The place of this store among the partitions of its service. Empty in a single store.
+CREATE TABLE litebus.partition (
+  is_only boolean NOT NULL DEFAULT true,     -- Allows one row
+  name text NOT NULL,                        -- The partition that this store is
+  home text NOT NULL,                        -- The home partition
+  partitions text[] NOT NULL,                -- The partitions that have recorded their place
+  split_from text,                           -- The partition of which this is a copy, until its split has finished
+  CHECK (is_only),
+  PRIMARY KEY (is_only)
+);
+
+-- The tenants that have written to this partition.
+CREATE TABLE litebus.partition_tenant (
+  recorded_at timestamp with time zone NOT NULL DEFAULT clock_timestamp(), -- The first write
+  id uuid NOT NULL DEFAULT gen_random_uuid(), -- Lets concurrent first writes each add a row, without waiting
+  tenant text COLLATE "C" NOT NULL,          -- The tenant
+  PRIMARY KEY (tenant, id)
+);
+
+-- The tenants that were recorded lately.
+CREATE INDEX partition_tenant_age ON litebus.partition_tenant USING btree (recorded_at);
+
 -- The contracts that each handler group gets.
 CREATE TABLE litebus.subscription (
   contract_name text COLLATE "C" NOT NULL,   -- Contract name
@@ -2423,6 +2445,29 @@ begin
     end if;
   end append_request;
   return v_message_id;
+end $function$;
+
+-- Refuses a write to the wrong partition, and records its tenants.
+CREATE OR REPLACE FUNCTION litebus.partition_enter(p_name text, p_tenants text[], p_is_callers boolean)
+ RETURNS boolean
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+AS $function$
+declare
+  v_found text := (select p.name from "litebus"."partition" p where p.is_only and p.split_from is null);
+  v_tenant text;
+begin
+  if v_found is distinct from p_name then
+    raise exception using errcode = case when p_is_callers then 'LB007' else 'LB008' end,
+      message = format('the database of partition %s, found %s', p_name,
+        coalesce('that of partition ' || v_found, 'one that is not yet a partition'));
+  end if;
+  foreach v_tenant in array p_tenants loop
+    if not exists (select from "litebus"."partition_tenant" t where t.tenant = v_tenant) then
+      insert into "litebus"."partition_tenant" (tenant) values (v_tenant);
+    end if;
+  end loop;
+  return true;
 end $function$;
 
 -- Sets, joins or cancels a timer.

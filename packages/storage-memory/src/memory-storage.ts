@@ -22,6 +22,7 @@ import { createMemoryJobs } from './jobs.ts'
 import { createMemoryStore } from './memory-store.ts'
 import { createMemoryOperations } from './operations-store.ts'
 import { resolveMemoryOptions, type MemoryStorageOptions } from './options.ts'
+import { createMemoryPartition, type PartitionState } from './partition.ts'
 import { createMemoryReplays } from './replays.ts'
 import { createMemorySagas } from './sagas.ts'
 import { createMemorySubscriptions } from './subscriptions.ts'
@@ -104,7 +105,20 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
   const replays = createMemoryReplays({ axes, transactions, subscribersOf, clock: resolved.clock })
   let timers: MemoryTimers | undefined
   let workStore: WorkStore | undefined
+  const partitionState: PartitionState = {
+    transactions,
+    clock: resolved.clock,
+    tenants: new Map(),
+    rows: () => [
+      ...[axes.inbox, axes.outbox].flatMap(({ state }) =>
+        [...state.byId.values()].map(({ message }) => message),
+      ),
+      ...(timers?.pending() ?? []),
+      ...sagas.withBody(),
+    ],
+  }
   const open = (): MemoryStorage => {
+    const partition = createMemoryPartition(partitionState)
     const gate = new SuspectGate({
       patienceMs: resolved.suspectPatienceMs,
       onChange() {
@@ -118,12 +132,18 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
     const jobs = createMemoryJobs({ ...axes.inbox, options: resolved }, timers.jobs)
     workStore ??= createMemoryWork({ axes, timers, subscriptions, sagas, clock: resolved.clock })
     return {
-      inbox: { ...storeInTurn(store('inbox')), ...timers.inbox, jobs, sagas: sagas.store },
-      outbox: storeInTurn(store('outbox')),
+      inbox: {
+        ...storeInTurn(partition.guardStore(store('inbox'))),
+        ...timers.inbox,
+        jobs,
+        sagas: sagas.store,
+        partition: partition.record,
+      },
+      outbox: storeInTurn(partition.guardStore(store('outbox'))),
       dedup: createMemoryDedup({ state: keys, transactions, clock: resolved.clock }),
       instances,
       subscriptions,
-      timers: timersInTurn(timers),
+      timers: timersInTurn(partition.guardTimers(timers)),
       control,
       operations: {
         ...createMemoryOperations({ axes, instances, timers, clock: resolved.clock }),

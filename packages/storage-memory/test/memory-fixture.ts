@@ -115,6 +115,7 @@ export const memoryBusBinding: BusStorageBinding = {
     sagas: true,
     streamNotes: true,
     chores: true,
+    partitions: true,
     timers: true,
     startTimers: true,
     timerCalls: true,

@@ -10,6 +10,7 @@ import {
   type DedupStore,
   type InstanceRegistry,
   type OperationsStore,
+  type PartitionRecord,
   type RedriveAudit,
   type SchemaInfo,
   type ServiceClaim,
@@ -29,6 +30,8 @@ import { clientConfig, connectionOf, type PostgresConnection } from './connectio
 import { createControlLog } from './operations/control-log.ts'
 import { createOperationsStore } from './operations/operations-store.ts'
 import { resolvePostgresOptions, type PostgresStorageOptions, type ResolvedOptions } from './options.ts'
+import { createPartitionBinding } from './partition/binding.ts'
+import { createPartitionRecord } from './partition/record.ts'
 import { createSagaStore } from './sagas/saga-store.ts'
 import { createCitusGuard, hasCitus } from './schema/citus.ts'
 import { readInstalled, versionFault } from './schema/installed.ts'
@@ -176,6 +179,7 @@ function openStorage(resolved: ResolvedOptions, isPlaced: boolean): Required<Pos
           },
         })
   const signals = createStorageSignals({ database: housekeeping.database, names, clock, listener, notify })
+  const binding = createPartitionBinding(names)
   let checked = false
   const checkedServers = { inbox: '', outbox: '' }
   let isMigrated = false
@@ -192,9 +196,10 @@ function openStorage(resolved: ResolvedOptions, isPlaced: boolean): Required<Pos
     const [row] = await run(
       `select current_setting('default_transaction_isolation'),
         case when current_setting('transaction_read_only') = 'on' then nextval(${literal(names.dedupGeneration)}::regclass)::text end,
-        ${hasCitus} as has_citus`,
+        ${hasCitus} as has_citus, ${binding.nameSql} as partition_name`,
       [],
     )
+    binding.refuseUnbound(row?.[3])
     if (row?.[0] !== 'read committed') database.expectOtherIsolation()
     // Not awaited: `run` may be in a transaction of the application, which holds locks or the last connection.
     if (row?.[2] === 'true') void citus.found()
@@ -246,6 +251,7 @@ function openStorage(resolved: ResolvedOptions, isPlaced: boolean): Required<Pos
       lateCalls: lateCalls[axis],
       migrated: () => migrated(),
       checkedServers,
+      binding,
       distrust() {
         checked = false
       },
@@ -288,6 +294,13 @@ function openStorage(resolved: ResolvedOptions, isPlaced: boolean): Required<Pos
   const close = (): Promise<void> => (closing ??= end())
   const stores = {
     inbox: Object.assign(storeOf('inbox'), createTimerInbox(housekeeping.database, names), {
+      partition: createPartitionRecord({
+        database: housekeeping.database,
+        maintenance,
+        names,
+        binding,
+        migrated: () => migrated(),
+      }),
       sagas: createSagaStore(database, names, () => migrated()),
     }),
     outbox: storeOf('outbox'),
@@ -319,11 +332,15 @@ function openStorage(resolved: ResolvedOptions, isPlaced: boolean): Required<Pos
     forwarded.inbox.recordedBy = forwarded.outbox.recordedBy = (recorder) => {
       for (const { inbox } of [own, storage]) inbox.recordedBy?.(recorder)
     }
+    let bound: Parameters<PartitionRecord['bind']> | undefined
+    const bind: PartitionRecord['bind'] = (...given) => current.inbox.partition?.bind(...(bound = given))
+    Object.assign(forwarded.inbox.partition ?? {}, { bind })
     const closeBoth = (): Promise<void> => own.close().finally(close)
     const claim: ServiceClaim = {
       async locate() {
         if (!isPlaced && (await usesUnnamed(database, { unnamed: names, own: ownNames }, profile)))
           current = storage
+        if (bound !== undefined) bind(...bound)
       },
       async record() {
         await current.inbox.probe()
@@ -342,10 +359,11 @@ function openStorage(resolved: ResolvedOptions, isPlaced: boolean): Required<Pos
       database: housekeeping.database,
       names,
       lateCalls: lateCalls.inbox,
+      binding,
       ready,
       migrated,
       append: (run, messages) =>
-        append(ownContext({ axis: names.inbox, checkedServers }, run, messages), messages),
+        append(ownContext({ axis: names.inbox, checkedServers, binding }, run, messages), messages),
       wake: () => {
         signals.inbox.raiseAll()
       },

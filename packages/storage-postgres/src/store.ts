@@ -75,6 +75,7 @@ export interface StoreParts {
   readonly migrated: () => Promise<void>
   /** Whether the schema check has passed, so that `ready` sends no query. */
   readonly isReady: () => boolean
+  readonly binding: AppendTarget['binding']
   readonly checkedServers: AppendTarget['checkedServers']
   /** Makes `ready` check the schema again. */
   readonly distrust: () => void

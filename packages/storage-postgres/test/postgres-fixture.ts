@@ -217,6 +217,7 @@ export const postgresBusBinding: BusStorageBinding = {
     sagas: true,
     streamNotes: true,
     chores: true,
+    partitions: true,
     timers: true,
     startTimers: true,
     timerCalls: true,

@@ -4,6 +4,7 @@ import { choreCases } from './cases/chores.ts'
 import { busCompletionCases } from './cases/completion.ts'
 import { groupRetentionCases } from './cases/group-retention.ts'
 import { jobCases } from './cases/jobs.ts'
+import { partitionCases } from './cases/partitions.ts'
 import { redriveAuditCases } from './cases/redrive-audit.ts'
 import { sagaCases } from './cases/sagas.ts'
 import { scheduleCases } from './cases/schedules.ts'
@@ -26,6 +27,7 @@ export function busStorageConformance(binding: BusStorageBinding): BoundSuite {
     ...sagaCases,
     ...busServiceCases,
     ...choreCases,
+    ...partitionCases,
     ...subscriptionCases,
     ...groupRetentionCases,
     ...timerCases,

@@ -66,6 +66,8 @@ export interface BusStorageCapabilities {
   readonly groupRetention?: boolean
   /** The inbox has `chores`. @defaultValue false */
   readonly chores?: boolean
+  /** The inbox has `partition`. @defaultValue false */
+  readonly partitions?: boolean
   /** It has `forService`. @defaultValue false */
   readonly forService?: boolean
   /** It has `instances`. @defaultValue false */

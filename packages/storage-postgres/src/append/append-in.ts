@@ -9,6 +9,7 @@ import {
 import type { Database, Run } from '../database/database.ts'
 import type { LateCalls } from '../database/late-calls.ts'
 import type { PostgresTransaction } from '../database/postgres-client.ts'
+import type { PartitionBinding } from '../partition/binding.ts'
 import type { AxisNames } from '../schema/names.ts'
 import { SequenceBehindError } from '../schema/sequences.ts'
 import { append, appendNew, inFlight, planOf, type AppendContext } from './append.ts'
@@ -27,6 +28,7 @@ export interface AppendTarget extends CheckedServer {
   /** Absent: any number of rows may wait. */
   readonly pending: PendingLimit | undefined
   readonly lateCalls: LateCalls
+  readonly binding: PartitionBinding
 }
 
 const doing = 'append messages'
@@ -121,7 +123,7 @@ function contextWithin(
     axis,
     run: held.run,
     write: guardOrder(target, messages, (expression, values, how) =>
-      held.write(evaluate(expression), values, how),
+      held.write(...target.binding.guard([evaluate(expression), values], messages, 'callers'), how),
     ),
     inCommitOrder: ordering === 'commit',
     trustsNewIds: true,
@@ -142,7 +144,7 @@ function undoSql(axis: AxisNames, condition: string, furtherColumns = ''): strin
 
 /** The context of an append on one of the store's own connections. */
 export function ownContext(
-  target: CheckedServer,
+  target: CheckedServer & Pick<AppendTarget, 'binding'>,
   run: Run,
   messages: readonly NewMessage[],
   inCommitOrder = false,
@@ -150,11 +152,10 @@ export function ownContext(
   return {
     axis: target.axis,
     run,
-    write: guardOrder(
-      target,
-      messages,
-      async (expression, values) => (await run(`select ${expression}`, values))[0]?.[0] ?? '',
-    ),
+    write: guardOrder(target, messages, async (expression, given) => {
+      const [textOf, values] = target.binding.guard([evaluate(expression), given], messages, 'own')
+      return (await run(textOf('true', ''), values))[0]?.[0] ?? ''
+    }),
     inCommitOrder,
     trustsNewIds: false,
     undo: async (ids) => {

@@ -90,6 +90,18 @@ export function translateError(error: unknown, doing: string, detail = ''): unkn
     const fault = `expected the sequence of messages to be ahead of its table, found it behind, ${asAfterSwitchOver}`
     return new SequenceBehindError(fault, { cause: error })
   }
+  if (state === 'LB007') {
+    return new InvalidOperationError(
+      `expected to ${doing} in a transaction on ${String(error.message)}; roll back, and open the transaction on the tenant's database once the bus has started`,
+      { cause: error },
+    )
+  }
+  if (state === 'LB008') {
+    return new StoreUnavailableError(
+      `expected to ${doing} in ${String(error.message)}; check the connection of the partition, and start the bus first`,
+      { cause: error },
+    )
+  }
   if (state === '23505') return takenBy(error) ?? error
   const known = unavailable.find(([prefix]) => state.startsWith(prefix))
   if (known !== undefined) {

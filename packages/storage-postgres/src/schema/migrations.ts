@@ -4,6 +4,7 @@ import { yieldEnqueueName } from './current/enqueue.ts'
 import { currentFunctions } from './current/functions.ts'
 import { limitChangeTable } from './current/group-limits.ts'
 import { actionColumns } from './current/history-tables.ts'
+import { partitionTables } from './current/partition.ts'
 import { plainReports } from './current/sagas.ts'
 import { createFailureIndex } from './current/search-indexes.ts'
 import { unblockTimers } from './current/timer-dead-letters.ts'
@@ -136,9 +137,9 @@ export const migrations: readonly Migration[] = [
     marker: 'outbox_queue.turn_runs',
     name: 'turns of ordering keys, a bound on identity locks, and reports of all jobs of sagas',
     isAdditive: true,
-    relations: 'chore|limit_change',
+    relations: 'chore|limit_change|partition|partition_tenant',
     functions:
-      '(litebus_)?enqueue|(inbox|outbox)_json_members|saga_(await_job|defer_report)|timer_(forecast|trigger|merge|merge_key|unblock)',
+      '(litebus_)?enqueue|partition_enter|(inbox|outbox)_json_members|saga_(await_job|defer_report)|timer_(forecast|trigger|merge|merge_key|unblock)',
     statements: (names) => [
       ...[names.inbox, names.outbox].flatMap((axis) => [
         `alter table ${axis.queue} add column turn_runs smallint, add column extra_runs integer, add column aborted_runs integer`,
@@ -158,6 +159,7 @@ export const migrations: readonly Migration[] = [
       ...limitChangeTable(names),
       `alter table ${names.streamNote} add column actor text, add column reason text`,
       ...choreTable(names),
+      ...partitionTables(names),
       ...[names.inbox, names.outbox].map((axis) =>
         grantFunctionLike(
           `${axis.fn('renew')}(bigint[], bigint[], text, double precision)`,

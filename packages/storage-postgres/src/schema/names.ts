@@ -66,6 +66,10 @@ export interface Names {
   readonly sagaJob: string
   /** The owning service. */
   readonly service: string
+  /** The place of the store among the partitions of that service. */
+  readonly partition: string
+  /** The tenants of the partition. */
+  readonly partitionTenant: string
   /** Contracts by handler group. */
   readonly subscription: string
   /** The lineage of each subscription that there has been. */
@@ -169,6 +173,8 @@ export function namesOf(schemaName: string, prefix: string): Names {
     saga: qualify('saga'),
     sagaJob: qualify('saga_job'),
     service: qualify('service'),
+    partition: qualify('partition'),
+    partitionTenant: qualify('partition_tenant'),
     subscription: qualify('subscription'),
     lineage: qualify('lineage'),
     streamNote: qualify('stream_note'),

@@ -5,6 +5,7 @@ import type { Database, Run } from '../database/database.ts'
 import type { LateCalls } from '../database/late-calls.ts'
 import type { PostgresTransaction } from '../database/postgres-client.ts'
 import { outcomeOfTransaction } from '../database/transaction-outcome.ts'
+import type { PartitionBinding } from '../partition/binding.ts'
 import type { AxisNames } from '../schema/names.ts'
 import { settle } from './settle.ts'
 
@@ -16,6 +17,7 @@ export interface CompletionParts {
   readonly ready: (run: Run) => Promise<void>
   readonly isReady: () => boolean
   readonly lateCalls: LateCalls
+  readonly binding: PartitionBinding
 }
 
 const doing = 'complete a message'
@@ -25,20 +27,21 @@ const doing = 'complete a message'
  * is lost.
  */
 export async function completeIn(
-  { database, axis, clock, ready, isReady, lateCalls }: CompletionParts,
+  { database, axis, clock, ready, isReady, lateCalls, binding }: CompletionParts,
   lease: Lease,
   transaction: PostgresTransaction,
 ): Promise<OpenCompletion | undefined> {
   const held = holdTransaction(transaction, { doing, atOnce: isReady() })
   try {
     if (!isReady()) await ready(held.run)
-    const transactionId = await held.write(completion(axis), [
+    const values = [
       lease.sequence,
       lease.generation,
       lease.owner,
       lease.result ?? null,
       lease.movedTo ?? null,
-    ])
+    ]
+    const transactionId = await held.write(...binding.guard([completion(axis), values], [], 'callers'))
     if (transactionId === '') return undefined
     return {
       async outcome() {

@@ -5,6 +5,7 @@ import { HeldTransactionEnded, holdTransaction, type GuardedText } from '../data
 import type { Database, Run } from '../database/database.ts'
 import type { LateCalls } from '../database/late-calls.ts'
 import type { PostgresTransaction } from '../database/postgres-client.ts'
+import type { PartitionBinding, Tenanted } from '../partition/binding.ts'
 import { failureRecord } from '../schema/current/function-parts.ts'
 import { firstTrigger, isPending, standsForTimer } from '../schema/current/timer-tables.ts'
 import type { Names } from '../schema/names.ts'
@@ -20,12 +21,17 @@ import {
   triggerValues,
 } from './timer-calls.ts'
 
-type Values = unknown[] | Promise<unknown[]>
+/** The values of a statement, and the timers that it writes. */
+interface Call {
+  readonly values: unknown[]
+  readonly rows: Tenanted
+}
 
 interface TimerParts {
   readonly database: Database
   readonly names: Names
   readonly lateCalls: LateCalls
+  readonly binding: PartitionBinding
   readonly ready: (run: Run) => Promise<void>
   /** The part of `ready` that a read needs. */
   readonly migrated: () => Promise<void>
@@ -37,12 +43,18 @@ interface TimerParts {
 
 const epochOf = (time: string): string => `floor(extract(epoch from ${time}) * 1000)`
 const pruneBatch = 2000
+const setCall = (timer: NewTimer): Call => ({ values: setValues(timer), rows: [timer.message] })
+const triggerCall = (timers: readonly NewTimer[]): Call => ({
+  values: triggerValues(timers),
+  rows: timers.map(({ message }) => message),
+})
 
 /** Builds the timers and schedules of an installation. */
 export function createTimerStore({
   database,
   names,
   lateCalls,
+  binding,
   ready,
   migrated,
   append,
@@ -57,24 +69,24 @@ export function createTimerStore({
   /** Makes a call in the caller's transaction, or else through `runAlone`. */
   const call = async (
     textOf: GuardedText,
-    prepared: Values,
+    prepared: Call | Promise<Call>,
     transaction: PostgresTransaction | undefined,
-    runAlone: (values: unknown[]) => ReturnType<Run>,
+    runAlone: (call: Call) => ReturnType<Run>,
   ): Promise<string> => {
     // Avoids an unhandled rejection before the call has its turn.
     Promise.resolve(prepared).catch(() => undefined)
     const alone = async (): Promise<string> => {
-      const values = await prepared
+      const given = await prepared
       await ready(read)
-      return String((await runAlone(values))[0]?.[0])
+      return String((await runAlone(given))[0]?.[0])
     }
     if (transaction === undefined) return alone()
     const held = holdTransaction(transaction, { doing, atOnce: false })
     try {
       // Does not wait for earlier writes: the savepoint of this call may be holding them back.
-      const values = await inOrder(await held.id(), () => prepared)
+      const { values, rows } = await inOrder(await held.id(), () => prepared)
       await ready(held.run)
-      return await held.write(textOf, values)
+      return await held.write(...binding.guard([textOf, values], rows, 'callers'))
     } catch (error) {
       if (!(error instanceof HeldTransactionEnded)) throw error
       return await inOrder(error.transactionId, () =>
@@ -84,23 +96,27 @@ export function createTimerStore({
       held.release()
     }
   }
+  const writeAlone = (run: Run, statement: GuardedText, given: Call): ReturnType<Run> => {
+    const [textOf, values] = binding.guard([statement, given.values], given.rows, 'own')
+    return run(textOf('true', ''), values)
+  }
   const change = (
     textOf: GuardedText,
-    prepared: Values,
+    prepared: Call | Promise<Call>,
     transaction?: PostgresTransaction,
   ): Promise<string> =>
-    call(textOf, prepared, transaction, (values) => {
-      const [key, contractName, tenantId] = values
+    call(textOf, prepared, transaction, (given) => {
+      const [key, contractName, tenantId] = given.values
       return database.contended(
         { doing: `${doing} of ${String(contractName)}`, lock: JSON.stringify([key, contractName, tenantId]) },
-        (run) => run(textOf('true', ''), values),
+        (run) => writeAlone(run, textOf, given),
       )
     })
   const sql = {
     set: setSql(names),
     cancel: cancelSql(names),
     trigger: triggerSql(names, { isAlone: false }),
-    triggerAlone: triggerSql(names, { isAlone: true })('true', ''),
+    triggerAlone: triggerSql(names, { isAlone: true }),
   }
   const merge = async (): Promise<boolean> =>
     (await database.run('merge triggers', `select ${names.fn('timer_merge')}()::text`, []))[0]?.[0] === 'true'
@@ -124,7 +140,7 @@ export function createTimerStore({
     given: NewTimer | Promise<NewTimer>,
     transaction?: PostgresTransaction,
   ): ReturnType<TimerStore['set']> =>
-    readAnswer(await change(sql.set, andThen(given, setValues), transaction), await given)
+    readAnswer(await change(sql.set, andThen(given, setCall), transaction), await given)
 
   return {
     appliesRules: true,
@@ -132,15 +148,15 @@ export function createTimerStore({
     setWhenReady: set,
     async trigger(given, transaction) {
       // Beside an older worker, a trigger locks its timer.
-      const answers = await call(sql.trigger, andThen(given, triggerValues), transaction, (values) =>
-        database.contended({ doing }, (run) => run(sql.triggerAlone, values)),
+      const answers = await call(sql.trigger, andThen(given, triggerCall), transaction, (prepared) =>
+        database.contended({ doing }, (run) => writeAlone(run, sql.triggerAlone, prepared)),
       )
       const list = answers.split(',')
       return (await given).map((one, index) => readAnswer(String(list[index]), one))
     },
     merge,
     cancel: async (given, transaction) =>
-      (await change(sql.cancel, callValues(given), transaction)) as CancelOutcome,
+      (await change(sql.cancel, { values: callValues(given), rows: [] }, transaction)) as CancelOutcome,
     prune: async () => Number((await database.run('prune timers', pruneSql, []))[0]?.[0]) === pruneBatch,
     async countPending() {
       await migrated()

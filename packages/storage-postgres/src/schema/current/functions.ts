@@ -14,6 +14,7 @@ import { jsonMembersFunction } from './json-members.ts'
 import { leaseFunction } from './lease.ts'
 import { wakeKeyFunction } from './line.ts'
 import { endLeasesFunction } from './lost-leases.ts'
+import { enterPartitionFunction } from './partition.ts'
 import { repairFunction } from './repair.ts'
 import { sagaFunctions } from './sagas.ts'
 import {
@@ -39,6 +40,7 @@ export function currentFunctions(names: Names): readonly string[] {
     announceFailureFunction(names),
     ...sagaFunctions(names),
     ...citusFunctions(names),
+    enterPartitionFunction(names),
     ...enqueueFunction(names),
   ]
 }

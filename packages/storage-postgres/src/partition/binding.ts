@@ -1,0 +1,51 @@
+import { StoreUnavailableError } from '@litebus/core'
+import type { PartitionRecord } from '@litebus/core/adapter'
+import { textArray } from '../database/array-literal.ts'
+import type { GuardedText } from '../database/callers-transaction.ts'
+import type { Names } from '../schema/names.ts'
+
+/** A statement that writes, with its values. */
+type Write = [textOf: GuardedText, values: readonly unknown[]]
+
+/** The messages or timers of a write. */
+export type Tenanted = readonly { readonly tenantId?: string | undefined }[]
+
+/** Which partition this process takes a store for, if any. */
+export interface PartitionBinding extends Pick<PartitionRecord, 'bind'> {
+  /** Makes a write check its database and record its tenants first. That of a single store is returned unchanged. */
+  guard(write: Write, rows: Tenanted, transaction: 'callers' | 'own'): Write
+  /** SQL for the name of a store that is one of several partitions. */
+  readonly nameSql: string
+  /** @throws StoreUnavailableError if the store has such a name, and is used as a single store. */
+  refuseUnbound(name: string | null | undefined): void
+}
+
+/** Creates the binding of a store, which is unbound at first. */
+export function createPartitionBinding(names: Names): PartitionBinding {
+  let bound: Parameters<PartitionRecord['bind']> | undefined
+  return {
+    bind(...given) {
+      bound = given
+    },
+    guard(write, rows, transaction) {
+      if (bound === undefined) return write
+      const [name, holds] = bound
+      const [textOf, values] = write
+      const tenants = [...new Set(rows.map(({ tenantId = '' }) => tenantId))].filter(
+        (id) => id !== '' && holds(id),
+      )
+      const enter = `${names.fn('partition_enter')}($${String(values.length + 1)}::text, $${String(values.length + 2)}::text::text[], ${String(transaction === 'callers')})`
+      return [
+        (condition, columns) => textOf(`case when ${condition} then ${enter} else false end`, columns),
+        [...values, name, textArray(tenants)],
+      ]
+    },
+    nameSql: `(select name from ${names.partition} where cardinality(partitions) > 1)`,
+    refuseUnbound(name) {
+      if (name == null || bound !== undefined) return
+      throw new StoreUnavailableError(
+        `expected the only store of a service, found its partition ${name}; list all partitions in partitionedStorage`,
+      )
+    },
+  }
+}

@@ -1,0 +1,78 @@
+import type { PartitionPlace, PartitionRecord } from '@litebus/core/adapter'
+import { textArray } from '../database/array-literal.ts'
+import type { Database, Run } from '../database/database.ts'
+import type { Names } from '../schema/names.ts'
+import type { PartitionBinding } from './binding.ts'
+import { recordTenantsOfRows } from './tenants.ts'
+
+interface Parts {
+  readonly database: Database
+  /** The same database with a longer statement timeout. */
+  readonly maintenance: Database
+  readonly names: Names
+  readonly binding: PartitionBinding
+  readonly migrated: () => Promise<void>
+}
+
+/** Creates the record of a partition. */
+export function createPartitionRecord({
+  database,
+  maintenance,
+  names,
+  binding,
+  migrated,
+}: Parts): PartitionRecord {
+  const read: Run = async (text, values) => {
+    await migrated()
+    return database.read('read the partition', text, values)
+  }
+  const write: Run = (text, values) => database.run('record the partition', text, values)
+  // A copy stays what it was copied from until its split has finished.
+  const readPlace = async (): Promise<PartitionPlace | undefined> => {
+    const [row] = await read(
+      `select coalesce(split_from, name), home, to_json(partitions)::text from ${names.partition}`,
+      [],
+    )
+    return (
+      row && {
+        name: String(row[0]),
+        home: String(row[1]),
+        partitions: (JSON.parse(String(row[2])) as string[]).sort(),
+      }
+    )
+  }
+  return {
+    bind: binding.bind,
+    read: readPlace,
+    async record(place) {
+      const { name, home } = place
+      const partitions = [...new Set([name, ...place.partitions])]
+      const found = await readPlace()
+      if (
+        found &&
+        (found.name !== name ||
+          found.home !== home ||
+          partitions.every((one) => found.partitions.includes(one)))
+      )
+        return found
+      // An only partition also accepts the writes of a single store, which record no tenants.
+      if (found === undefined || found.partitions.length === 1) await recordTenantsOfRows(maintenance, names)
+      await write(
+        `insert into ${names.partition} as p (name, home, partitions) values ($1, $2, $3::text[])
+        on conflict (is_only) do update set partitions = array(select distinct unnest(p.partitions || excluded.partitions))
+          where p.name = excluded.name and p.home = excluded.home`,
+        [name, home, textArray(partitions)],
+      )
+      return (await readPlace()) ?? place
+    },
+    async tenants({ after = '', limit, withinMs }) {
+      const rows = await read(
+        `select distinct tenant from ${names.partitionTenant}
+        where tenant > $1 and ($3::float8 is null or recorded_at >= now() - $3::float8 * interval '1 millisecond')
+        order by tenant limit $2`,
+        [after, limit, withinMs ?? null],
+      )
+      return rows.map(([tenant]) => String(tenant))
+    },
+  }
+}

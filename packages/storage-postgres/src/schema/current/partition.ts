@@ -1,0 +1,56 @@
+import { grantFunctionLike, grantLike } from '../grants.ts'
+import type { Names } from '../names.ts'
+import { sql } from './steps.ts'
+
+/**
+ * The record of a partition; empty in a single store. A tenant is not unique, since its first transactions
+ * would then wait for each other. Each of those adds a row instead.
+ */
+export function partitionTables(names: Names): readonly string[] {
+  const { partition, partitionTenant, inbox, outbox } = names
+  return [
+    `create table ${partition} (
+  is_only boolean primary key default true check (is_only),
+  name text not null,
+  home text not null,
+  partitions text[] not null,
+  split_from text
+)`,
+    `create table ${partitionTenant} (
+  recorded_at timestamptz not null default clock_timestamp(),
+  id uuid not null default gen_random_uuid(),
+  tenant text collate "C" not null,
+  primary key (tenant, id)
+)`,
+    `create index ${names.index('partition_tenant_age')} on ${partitionTenant} (recorded_at)`,
+    // The schema check of every role reads it.
+    grantLike(names.migration, partition),
+    grantLike(names.sleeper, partition),
+    ...[inbox, outbox].map(({ message }) => grantLike(message, partitionTenant)),
+    grantFunctionLike(`${inbox.fn('check_server')}(text)`, names.fn('partition_enter')),
+  ]
+}
+
+/** Precedes each write to a partition. It raises LB007 in a caller's transaction on another database, and otherwise LB008. */
+export function enterPartitionFunction(names: Names): string {
+  return sql`
+    create or replace function ${names.fn('partition_enter')}(p_name text, p_tenants text[], p_is_callers boolean) returns boolean
+    language plpgsql volatile set enable_seqscan = off
+    as $litebus$
+    declare
+      v_found text := (select p.name from ${names.partition} p where p.is_only and p.split_from is null);
+      v_tenant text;
+    begin
+      if v_found is distinct from p_name then
+        raise exception using errcode = case when p_is_callers then 'LB007' else 'LB008' end,
+          message = format('the database of partition %s, found %s', p_name,
+            coalesce('that of partition ' || v_found, 'one that is not yet a partition'));
+      end if;
+      foreach v_tenant in array p_tenants loop
+        if not exists (select from ${names.partitionTenant} t where t.tenant = v_tenant) then
+          insert into ${names.partitionTenant} (tenant) values (v_tenant);
+        end if;
+      end loop;
+      return true;
+    end $litebus$`
+}
