@@ -199,7 +199,7 @@ export interface BusOptions<TTransaction> {
   /** Additional options for the ingress, which receives messages from the broker. */
   readonly ingress?: Omit<
     IngressOptions,
-    'transport' | 'source' | 'inbox' | 'contracts' | 'refresh' | 'service' | 'encryption'
+    'transport' | 'source' | 'inbox' | 'contracts' | 'refresh' | 'partitionOf' | 'service' | 'encryption'
   >
   /** Where log lines of all parts go. @defaultValue warnings and errors go to the console */
   readonly logger?: Logger
@@ -300,12 +300,11 @@ export type ResolvedBusOptions<TTransaction> = BusOptions<TTransaction> &
 export function readBusOptions<TTransaction>(
   given: BusOptions<TTransaction>,
 ): ResolvedBusOptions<TTransaction> {
+  const isPartitioned = (given as Partial<typeof given> | undefined)?.storage?.partitions !== undefined
   const { options, checks } = resolveOptions<typeof given, Exclude<keyof typeof given, Defaulted>>(
     'bus',
     given,
-    {
-      shape,
-    },
+    { shape: isPartitioned ? { ...shape, storage: { members: ['partitions'] } } : shape },
   )
   if (checks.faults.length > 0) throw new OptionsError('bus', checks.faults)
   const { worker, relay, ingress, encryption, clock } = options

@@ -1,8 +1,8 @@
+import { planBus } from './assembly.ts'
 import type { BusOptions } from './bus-options.ts'
 import type { LiteBus, MessageBus } from './bus-types.ts'
-import { createLifecycle } from './lifecycle/lifecycle.ts'
+import { createLifecycle, type Lifecycle } from './lifecycle/lifecycle.ts'
 import { withRunOnce } from './lifecycle/run-once.ts'
-import { createRuntime, planBus, type Runtime } from './runtime.ts'
 
 /**
  * Puts inbox, outbox, ingress and host together for a service that handles messages, sends them, or both. Without a
@@ -30,9 +30,8 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): Messag
 /** Never chosen for a call. It keeps `ReturnType<typeof createBus>` a type that a fake can implement. */
 export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBus<TTransaction>
 export function createBus<TTransaction>(given: BusOptions<TTransaction>): MessageBus<TTransaction> {
-  const runtime: Runtime<TTransaction> = createRuntime(planBus(given), {
-    findPeers: () => lifecycle.findPeers(),
-  })
-  const lifecycle = createLifecycle(runtime)
-  return { ...withRunOnce(runtime.plan, lifecycle), ...runtime.api }
+  const blueprint = planBus(given)
+  const assembly = blueprint.assemble({ findPeers: (partition) => lifecycle.findPeers(partition) })
+  const lifecycle: Lifecycle = createLifecycle(assembly)
+  return { ...withRunOnce(blueprint, lifecycle), ...assembly.api }
 }

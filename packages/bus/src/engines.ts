@@ -1,4 +1,4 @@
-import type { StoredMessage, Transport } from '@litebus/core'
+import type { Inbox, StoredMessage, Transport } from '@litebus/core'
 import {
   isolateLogger,
   shareAbsence,
@@ -9,7 +9,7 @@ import {
 } from '@litebus/core/adapter'
 import { coalesce, createLogThrottle, defaultGroup, readableVersions } from '@litebus/core/internal'
 import { createInbox, createInboxProcessor, type InboxProcessorOptions } from '@litebus/inbox'
-import { combineUnreadableHandlers, createIngress, type Ingress } from '@litebus/ingress'
+import { combineUnreadableHandlers, createIngress, type Ingress, type IngressOptions } from '@litebus/ingress'
 import { createOutboxProcessor } from '@litebus/outbox'
 import { partDefaults, pick } from './bus-options.ts'
 import { handledIn, replacementOf } from './subscriptions/forwarding.ts'
@@ -35,16 +35,21 @@ export interface Worker extends ConfiguredProcessor {
   readonly handles: readonly ContractSelector[]
 }
 
+/** Returns the same object for the same name, under which the processors of all partitions share a limit. */
+export type KeyOf = (name: string) => object
+
 /** Creates the relay of `routing`, and that of events and commands with its `publisher`, as far as the bus needs them. */
 export function createRelays<TTransaction>(
   { options, storage, routed, topology }: BusPlan<TTransaction>,
-  publisher?: TransportPublisher,
+  publisher: TransportPublisher | undefined,
+  keyOf: KeyOf | undefined,
 ): ConfiguredProcessor[] {
   const { transport, relay: more } = options
   if (transport === undefined) return []
   const common = {
     retention: partDefaults.retention,
     ...pick(options, 'clock', 'logger', 'telemetry', 'encryption'),
+    ...(keyOf && { sharedBudget: keyOf('relays') }),
     ...more,
     store: storage.outbox,
     transport,
@@ -83,25 +88,40 @@ function withPublisher(transport: Transport, publisher = transport.publisher): T
   return view
 }
 
-/** Creates one ingress per source. */
-export function createIngresses<TTransaction>(
-  plan: BusPlan<TTransaction>,
-  { groupsOf, lineageOf, isIgnored, refresh }: Subscriptions,
-  store: WriterOptions<TTransaction>['store'],
-): ReadonlyMap<string, Ingress> {
-  const { options, storage, sources, handled: contracts, topology } = plan
-  const { transport, ingress: more } = options
-  if (transport === undefined || options.sendOnly || contracts.length === 0) return new Map()
-  const events = topology?.eventSources ?? []
-  const derived = [...events, ...(topology?.commandSource === undefined ? [] : [topology.commandSource])]
-  const inbox = createInbox({
+/** Where the ingresses store their deliveries. */
+interface DeliveryTarget
+  extends Pick<IngressOptions, 'inbox' | 'partitionOf'>, Required<Pick<IngressOptions, 'probe' | 'refresh'>> {
+  readonly hasSubscriber: (contractName: string) => boolean
+  readonly isIgnored: Subscriptions['isIgnored']
+}
+
+/** Creates the writer of deliveries to one store. */
+export function createDeliveryInbox<TTransaction>(
+  { options, handled: contracts }: BusPlan<TTransaction>,
+  { groupsOf, lineageOf }: Subscriptions,
+  target: Pick<WriterOptions<TTransaction>, 'store' | 'refresh'>,
+): Inbox<never> {
+  return createInbox({
     ...pick(options, 'logger', 'telemetry', 'encryption'),
-    store,
+    ...target,
     contracts,
     allowUnknownContracts: true,
     groupsOf,
     lineageOf,
   })
+}
+
+/** Creates one ingress per source. */
+export function createIngresses<TTransaction>(
+  plan: BusPlan<TTransaction>,
+  createTarget: () => DeliveryTarget,
+): ReadonlyMap<string, Ingress> {
+  const { options, sources, handled: contracts, topology } = plan
+  const { transport, ingress: more } = options
+  if (transport === undefined || options.sendOnly || contracts.length === 0) return new Map()
+  const events = topology?.eventSources ?? []
+  const derived = [...events, ...(topology?.commandSource === undefined ? [] : [topology.commandSource])]
+  const { hasSubscriber, isIgnored, probe, ...target } = createTarget()
   const throttle = createLogThrottle(options.clock, 60_000)
   /** A worker with a filter never leases such a message, so it cannot report it. */
   const ignoreOrReport = (contractName: string): boolean => {
@@ -122,7 +142,7 @@ export function createIngresses<TTransaction>(
     createIngress({
       // Deduplicate by message id, so that a message that a relay publishes twice is accepted once, on any broker.
       identity: 'message',
-      probe: () => storage.inbox.probe(),
+      probe,
       trustTenant: derived.includes(source),
       ...(more?.holdLimitMs === undefined && { handOverMs: 10_000 }),
       ...pick(options, 'clock', 'logger', 'telemetry', 'encryption', 'maxMessageBytes'),
@@ -130,12 +150,11 @@ export function createIngresses<TTransaction>(
       ...(isShared(source) && pick(options, 'service')),
       ...more,
       storeEverything: more?.storeEverything ?? more?.onDiscard === undefined,
-      ignore: events.includes(source) ? (name) => groupsOf(name).length === 0 : ignoreOrReport,
-      refresh,
+      ignore: events.includes(source) ? (name) => !hasSubscriber(name) : ignoreOrReport,
+      ...target,
       transport,
       source,
       contracts,
-      inbox,
     })
   return new Map([...new Set([...sources, ...derived])].map((source) => [source, ingressOf(source)]))
 }
@@ -147,6 +166,7 @@ interface WorkerParts<TTransaction> {
   readonly findPeers: () => Promise<readonly ServiceInstance[]>
   readonly features: readonly Feature<TTransaction>[]
   readonly pipeline: HandleStep<TTransaction>
+  readonly keyOf: KeyOf | undefined
 }
 
 /**
@@ -155,7 +175,7 @@ interface WorkerParts<TTransaction> {
  */
 export function createWorkers<TTransaction>(
   { options, storage, groups }: BusPlan<TTransaction>,
-  { subscriptions, ingresses, findPeers, features, pipeline }: WorkerParts<TTransaction>,
+  { subscriptions, ingresses, findPeers, features, pipeline, keyOf }: WorkerParts<TTransaction>,
 ): Worker[] {
   if (options.sendOnly || options.handlers.length === 0) return []
   const unreadable = combineUnreadableHandlers(
@@ -177,7 +197,7 @@ export function createWorkers<TTransaction>(
   }
   const peers = coalesce(findPeers)
   const { control } = storage.given
-  const sharedBudget = {}
+  const sharedBudget = keyOf?.('workers') ?? {}
   const withOwnBudget = Object.entries(options.groups)
     .filter(([, { maxHeldBytes }]) => maxHeldBytes !== undefined)
     .map(([label, { storedAs = label }]) => storedAs)
@@ -191,6 +211,7 @@ export function createWorkers<TTransaction>(
       unknownContractWaitMs: partDefaults.unknownContractWaitMs,
       ...pick(options, 'clock', 'logger', 'telemetry', 'encryption', 'onError'),
       ...(control && { control }),
+      ...(keyOf && { sharedConcurrency: keyOf(`group ${name}`), sharedBudget: keyOf(`group ${name}`) }),
       ...(withOwnBudget.includes(name) ? {} : { sharedBudget }),
       ...more,
       ...(Array.isArray(more.contracts)

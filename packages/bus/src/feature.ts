@@ -10,6 +10,8 @@ import type { SendStep } from './send/steps.ts'
 export interface Feature<TTransaction> {
   /** Steps of the send pipeline. They follow the application's middleware, so they see the final transaction. */
   readonly onSend?: readonly SendStep<TTransaction>[]
+  /** The first step of the handle pipeline. It can keep a message from the middleware and the handler. */
+  readonly onAdmit?: (handler: AnyMessageHandler<TTransaction>) => AnyMessageHandler<TTransaction>
   /** A step of the handle pipeline. It wraps each handler, inside the application's middleware. */
   readonly onHandle?: (handler: AnyMessageHandler<TTransaction>) => AnyMessageHandler<TTransaction>
   /** Overrides options of a group's processor. */

@@ -12,6 +12,8 @@ export interface BusPlan<TTransaction> {
   readonly options: ResolvedBusOptions<TTransaction>
   /** The service's own storage. */
   readonly storage: CompleteStorage<TTransaction>
+  /** Its name, if it is one of several. */
+  readonly partition?: string | undefined
   readonly transactions: BusTransactions<TTransaction>
   /** All handler groups, the default one first. */
   readonly groups: readonly HandlerGroup<TTransaction>[]
@@ -33,6 +35,9 @@ export interface BusPlan<TTransaction> {
   readonly sharesSubscriptions: boolean
 }
 
+/** For the plan of a partition: its name, and what it shares with the others. */
+export type PlanShare<TTransaction> = Pick<BusPlan<TTransaction>, 'partition' | 'transactions' | 'topology'>
+
 /** What a feature requires of the options. */
 export type PlanRule = <TTransaction>(
   draft: Pick<BusPlan<TTransaction>, 'options' | 'groups' | 'handled' | 'local'>,
@@ -46,6 +51,7 @@ export type PlanRule = <TTransaction>(
 export function createPlan<TTransaction>(
   options: ResolvedBusOptions<TTransaction>,
   rules: readonly PlanRule[],
+  share?: PlanShare<TTransaction>,
 ): BusPlan<TTransaction> {
   const { service, transport, sends, publishes, handlers } = options
   const groups = readGroups(options)
@@ -81,22 +87,25 @@ export function createPlan<TTransaction>(
   const plan = { options, groups, sources, handled, subscribed, local, commands, routed, sharesSubscriptions }
   const withStorage = (profile?: ServiceProfile) => {
     const storage = completeStorage(options.storage, profile)
-    return { ...plan, storage, transactions: createTransactions(storage, options) }
+    const transactions = share?.transactions ?? createTransactions(options, () => ({ storage }))
+    return { ...plan, storage, transactions, partition: share?.partition }
   }
   if (service === undefined) return { ...withStorage(), topology: undefined }
-  const topology = transport?.topologyOf?.({
-    service,
-    publishes: valuesOf(publishes, 'stream'),
-    subscribes: subscribed.map((stream) => ({
-      stream,
-      contracts: valuesOf(
-        received.filter((contract) => contract.stream === stream || contract.movedFrom === stream),
-        'name',
-      ),
-    })),
-    sendsTo: valuesOf(commands, 'receiver'),
-    receivesCommands: handled.some(({ receiver }) => receiver === service),
-  })
+  const topology =
+    share?.topology ??
+    transport?.topologyOf?.({
+      service,
+      publishes: valuesOf(publishes, 'stream'),
+      subscribes: subscribed.map((stream) => ({
+        stream,
+        contracts: valuesOf(
+          received.filter((contract) => contract.stream === stream || contract.movedFrom === stream),
+          'name',
+        ),
+      })),
+      sendsTo: valuesOf(commands, 'receiver'),
+      receivesCommands: handled.some(({ receiver }) => receiver === service),
+    })
   const profile = {
     service,
     sources,

@@ -3,14 +3,16 @@ import type { HandlerContext, Logger, MessageSender } from '@litebus/core'
 import { isolateLogger, type ServiceInstance, type WriterOptions } from '@litebus/core/adapter'
 import { busEncryption } from '@litebus/core/internal'
 import type { Ingress } from '@litebus/ingress'
-import { readBusOptions, type BusOptions } from './bus-options.ts'
+import type { ResolvedBusOptions } from './bus-options.ts'
 import type { BusLifecycle, MessageBus } from './bus-types.ts'
 import { jobKey } from './compat/symbols.ts'
 import {
+  createDeliveryInbox,
   createIngresses,
   createRelays,
   createWorkers,
   type ConfiguredProcessor,
+  type KeyOf,
   type Worker,
 } from './engines.ts'
 import type { Feature } from './feature.ts'
@@ -25,14 +27,15 @@ import { routeWithSql, sqlRule, withSqlHandlers } from './features/sql/sql-plan.
 import { createStreams } from './features/streams/streams.ts'
 import type { TopologyWatch } from './features/streams/topology-watch.ts'
 import { createScheduler, type Scheduler } from './features/timers/scheduler.ts'
-import { createTimerWriter } from './features/timers/timer-writer.ts'
+import { createTimerWriter, type TimerWriter } from './features/timers/timer-writer.ts'
 import { createTimers } from './features/timers/timers.ts'
 import { withUniqueSends } from './features/timers/unique-sends.ts'
 import { createHandlePipeline } from './handle/pipeline.ts'
-import { createPlan, type BusPlan } from './plan.ts'
+import { createPlan, type BusPlan, type PlanShare } from './plan.ts'
 import { createSendPipeline } from './send/pipeline.ts'
 import { createRoute } from './send/route.ts'
 import { createSenders, type Senders } from './send/senders.ts'
+import type { Route, SendStep } from './send/steps.ts'
 import { createSubscriptions, type Subscriptions } from './subscriptions/subscriptions.ts'
 
 /** The components of a bus on one storage. They are connected to each other, but not started. */
@@ -44,6 +47,9 @@ export interface Runtime<TTransaction> {
   /** The inbox for writers. */
   readonly inbox: WriterOptions<TTransaction>['store']
   readonly senders: Senders<TTransaction>
+  /** The ends of the send pipeline, which write to this store. */
+  readonly route: Route<TTransaction>
+  readonly timerWriter: TimerWriter<TTransaction>
   readonly relays: readonly ConfiguredProcessor[]
   readonly ingresses: ReadonlyMap<string, Ingress>
   readonly workers: readonly Worker[]
@@ -54,58 +60,99 @@ export interface Runtime<TTransaction> {
   readonly api: Omit<MessageBus<TTransaction>, keyof BusLifecycle>
 }
 
+/** The runtimes of a bus. */
+export interface Assembly<TTransaction> extends Pick<Runtime<TTransaction>, 'api'> {
+  readonly options: ResolvedBusOptions<TTransaction>
+  /** One for each store, home first. All have the same ingresses and watch. */
+  readonly runtimes: readonly [Runtime<TTransaction>, ...Runtime<TTransaction>[]]
+  /** The send steps that choose the store of a message. */
+  readonly placement: readonly SendStep<TTransaction>[]
+}
+
+/** What connects the runtime of a partition with the others. */
+interface Siblings<TTransaction> {
+  readonly ingresses: ReadonlyMap<string, Ingress>
+  readonly streams: ReturnType<typeof createStreams<TTransaction>>
+  readonly keyOf: KeyOf
+  readonly runtimeOf: (partition: string | undefined) => Runtime<TTransaction>
+  /** Attached before the built-in features. */
+  readonly feature: Feature<TTransaction>
+}
+
 /** What the real bus and the test bus do differently. */
-interface Environment<TTransaction> {
-  /** Reads the other live instances. */
-  readonly findPeers: () => Promise<readonly ServiceInstance[]>
+export interface Environment<TTransaction> {
+  /** Reads the other live instances from one store. */
+  readonly findPeers: (partition?: string) => Promise<readonly ServiceInstance[]>
   /** Attached after the built-in features. */
-  readonly extraFeatures?: readonly Feature<TTransaction>[]
+  readonly extraFeatures?: (plan: BusPlan<TTransaction>) => readonly Feature<TTransaction>[]
   /** Without background work: runs the handlers while a caller waits for a job. */
   readonly runHandlers?: () => Promise<void>
 }
 
 /**
- * Validates the options of a bus and of its features.
+ * Plans a bus and its features on one store.
  *
  * @throws OptionsError naming every fault.
  */
-export function planBus<TTransaction>(given: BusOptions<TTransaction>): BusPlan<TTransaction> {
-  const options = withSagas(withSqlHandlers(readBusOptions(given)), () => plan)
-  const plan: BusPlan<TTransaction> = createPlan(options, [jobRule, sagaRule, sqlRule])
+export function planStore<TTransaction>(
+  given: ResolvedBusOptions<TTransaction>,
+  share?: PlanShare<TTransaction>,
+): BusPlan<TTransaction> {
+  const options = withSagas(withSqlHandlers(given), () => plan)
+  const plan: BusPlan<TTransaction> = createPlan(options, [jobRule, sagaRule, sqlRule], share)
   return plan
 }
 
 /** Creates the features, the two pipelines and the engines. */
 export function createRuntime<TTransaction>(
   plan: BusPlan<TTransaction>,
-  { findPeers, extraFeatures = [], runHandlers }: Environment<TTransaction>,
+  environment: Environment<TTransaction>,
+  siblings?: Siblings<TTransaction>,
 ): Runtime<TTransaction> {
   const { options } = plan
+  const { extraFeatures, runHandlers } = environment
+  const { keyOf, runtimeOf } = siblings ?? {}
+  const findPeers = () => environment.findPeers(plan.partition)
   const logger = isolateLogger(options.logger)
   const subscriptions = createSubscriptions(plan)
 
   const jobs = createJobs(plan, subscriptions, runHandlers)
   const { inbox, readSaga, ...sagas } = createSagas(plan)
-  const { watch, ...streams } = createStreams(plan, findPeers, logger)
+  const { watch, ...streams } = siblings?.streams ?? createStreams(plan, findPeers, logger)
   const timerWriter = createTimerWriter(plan)
   const plainRoute = routeWithSql(plan, (given) => createRoute(given, subscriptions, inbox))
   const route = withUniqueSends(plainRoute, plan, timerWriter)
-  const relays = createRelays(plan, watch?.publisher)
-  const ingresses = createIngresses(plan, subscriptions, inbox)
+  const relays = createRelays(plan, watch?.publisher, keyOf)
+  const ingresses =
+    siblings?.ingresses ??
+    createIngresses(plan, () => ({
+      inbox: createDeliveryInbox(plan, subscriptions, { store: inbox }),
+      hasSubscriber: (name) => subscriptions.groupsOf(name).length > 0,
+      isIgnored: subscriptions.isIgnored,
+      refresh: subscriptions.refresh,
+      probe: () => plan.storage.inbox.probe(),
+    }))
   const scheduler = createScheduler(plan, subscriptions, logger, ingresses)
   const features: readonly Feature<TTransaction>[] = [
+    siblings?.feature ?? {},
     createEncryption(plan, logger),
     createRetention(plan, logger),
     jobs,
     scheduler ?? {},
     sagas,
     streams,
-    ...extraFeatures,
+    ...(extraFeatures?.(plan) ?? []),
   ]
 
   const sendPipeline = createSendPipeline(plan, features)
-  const senders = createSenders(sendPipeline, route, options.clock)
-  const timersOf = createTimers(plan, sendPipeline, timerWriter)
+  const writers = { route, timerWriter }
+  const writersOf = (partition: string | undefined): typeof writers => runtimeOf?.(partition) ?? writers
+  const senders = createSenders(
+    sendPipeline,
+    (outgoing) => writersOf(outgoing.partition).route(outgoing),
+    options.clock,
+  )
+  const timersOf = createTimers(plan, sendPipeline, (partition) => writersOf(partition).timerWriter)
   const methodsOf = (from?: HandlerContext<TTransaction>): MessageSender<TTransaction> => ({
     ...senders.methodsOf(from),
     ...timersOf(from),
@@ -114,7 +161,7 @@ export function createRuntime<TTransaction>(
     ...methodsOf(context),
     reportProgress: refuseProgress,
   }))
-  const workers = createWorkers(plan, { subscriptions, ingresses, findPeers, features, pipeline })
+  const workers = createWorkers(plan, { subscriptions, ingresses, findPeers, features, pipeline, keyOf })
 
   const api = {
     ...methodsOf(),
@@ -127,5 +174,5 @@ export function createRuntime<TTransaction>(
     [busEncryption]: options.encryption,
   }
   const engines = { relays, ingresses, workers, scheduler, watch }
-  return { plan, logger, subscriptions, features, inbox, senders, jobs, api, ...engines }
+  return { plan, logger, subscriptions, features, inbox, senders, jobs, api, ...writers, ...engines }
 }

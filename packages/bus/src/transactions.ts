@@ -12,6 +12,18 @@ export interface TransactionOptions {
    * @defaultValue false, with a warning at the first savepoint
    */
   readonly independent?: boolean
+  /**
+   * With a partitioned storage, opens it in the partition of this tenant; `undefined` means home. Its messages still need
+   * their own `tenantId`.
+   * @defaultValue the partition of the surrounding transaction or handler, or else home
+   */
+  readonly tenantId?: string | undefined
+}
+
+/** The store of a transaction. */
+export interface Site<TTransaction> {
+  readonly storage: CompleteStorage<TTransaction>
+  readonly partition?: string | undefined
 }
 
 /** The transactions of a bus and of its handlers. */
@@ -28,7 +40,11 @@ export interface BusTransactions<TTransaction> {
   /** Calls `undo` if a surrounding transaction or savepoint rolls back, before the caller of `run` continues. */
   onRollback(undo: () => void): void
   /** Runs a handler in the scope of its transaction, if it has one. */
-  runHandler(transaction: TTransaction | undefined, handle: () => HandlerReturn): HandlerReturn
+  runHandler(
+    site: Site<TTransaction>,
+    transaction: TTransaction | undefined,
+    handle: () => HandlerReturn,
+  ): HandlerReturn
   /** Adds the transaction of the surrounding `run` to a message that names none, so that middleware sees it. */
   join(outgoing: OutgoingMessage<TTransaction>): OutgoingMessage<TTransaction>
   /** The innermost send middleware. Decides on the writes for which no other has supplied a transaction. */
@@ -37,6 +53,7 @@ export interface BusTransactions<TTransaction> {
 
 interface Surrounding<TTransaction> {
   readonly transaction: TTransaction
+  readonly site: Site<TTransaction>
   readonly isOfHandler: boolean
   /** The outcomes of its nested transactions. */
   readonly nested: Promise<boolean>[]
@@ -49,10 +66,13 @@ async function withNested<T>(nested: Promise<boolean>[], work: T): Promise<Await
   return result
 }
 
-/** Creates the transactions of one bus. */
+/** Creates the transactions of one bus. `siteOf` chooses the store of each, given that of the surrounding one. */
 export function createTransactions<TTransaction>(
-  storage: CompleteStorage<TTransaction>,
   { clock, logger: given, requireTransaction }: ResolvedBusOptions<TTransaction>,
+  siteOf: (
+    options: TransactionOptions | undefined,
+    outer: Site<TTransaction> | undefined,
+  ) => Site<TTransaction>,
 ): BusTransactions<TTransaction> {
   const logger = isolateLogger(given)
   const scope = createTransactionScope<Surrounding<TTransaction>>(clock, logger)
@@ -60,13 +80,14 @@ export function createTransactions<TTransaction>(
 
   const begin = <T>(
     work: (transaction: TTransaction) => Promise<T>,
+    options: TransactionOptions | undefined,
     outer?: Surrounding<TTransaction>,
-    isNestingExpected = false,
   ): Promise<T> => {
-    const opener = storage.transactions()
+    const site = siteOf(options, (options?.independent === true ? scope.origin() : outer)?.site)
+    const opener = site.storage.transactions()
     const { promise: committed, resolve } = Promise.withResolvers<boolean>()
     const enter = (transaction: TTransaction, isNested: boolean): Promise<T> => {
-      const value = { transaction, isOfHandler: false, nested: [] }
+      const value = { transaction, site, isOfHandler: false, nested: [] }
       return scope.run({ value, committed, isNested, handle: transaction }, () =>
         withNested(value.nested, work(transaction)),
       )
@@ -76,7 +97,7 @@ export function createTransactions<TTransaction>(
       logger.warn(
         'a nested bus.transaction commits on its own, because the storage has no savepoints: update the storage package',
       )
-    if (nested !== undefined && !isNestingExpected && once('nested') > 0)
+    if (nested !== undefined && options?.independent !== false && once('nested') > 0)
       logger.warn(
         'a nested bus.transaction is a savepoint: it rolls back with the outer transaction, in which its SET LOCAL and SET ROLE stay in effect; pass { independent: false } to confirm this, or { independent: true } to commit on its own',
         stackFrames(new Error('nested')),
@@ -86,25 +107,27 @@ export function createTransactions<TTransaction>(
     running.then(resolve.bind(undefined, true), resolve.bind(undefined, false))
     return running
   }
-  const run: BusTransactions<TTransaction>['run'] = async (work, options) => {
+  const run: BusTransactions<TTransaction>['run'] = async (work, argument) => {
     // As the callback of `map`, this function gets an index.
+    const options = typeof argument === 'object' ? argument : undefined
     const faults =
-      typeof options === 'object' ? optionFaults('', options, { shape: { independent: 'boolean?' } }) : []
+      options === undefined
+        ? []
+        : optionFaults('', options, { shape: { independent: 'boolean?', tenantId: 'any?' } })
     if (faults.length > 0) throw new ArgumentError(faults.join('; '))
-    const independent = options?.independent
-    return independent === true
-      ? begin(work)
-      : scope.join((outer) => begin(work, outer, independent === false))
+    return options?.independent === true
+      ? begin(work, options)
+      : scope.join((outer) => begin(work, options, outer))
   }
   return {
     run: (work, options) => toCaller(run(work, options)),
     current: () => scope.current()?.transaction,
     origin: () => scope.origin()?.transaction,
     onRollback: scope.onRollback,
-    runHandler(transaction, handle) {
+    runHandler(site, transaction, handle) {
       const committed = commitOf(transaction)
       if (transaction === undefined || committed === undefined) return handle()
-      const value = { transaction, isOfHandler: true, nested: [] }
+      const value = { transaction, site, isOfHandler: true, nested: [] }
       return scope.run({ value, committed }, () => withNested(value.nested, handle())) as HandlerReturn
     },
     join(outgoing) {
@@ -119,7 +142,8 @@ export function createTransactions<TTransaction>(
       const from = options.from as Partial<HandlerContext<TTransaction>> | undefined
       if (origin.isOfHandler && from?.transaction != null) {
         // The store admits a write that is chained to a statement of the handler, even after the handler has returned.
-        const isOpen = !scope.hasRolledBack() && storage.appender.ownsTransaction(from.transaction)
+        const isOpen =
+          !scope.hasRolledBack() && origin.site.storage.appender.ownsTransaction(from.transaction)
         return isOpen ? next() : scope.join(() => next())
       }
       if (!origin.isOfHandler || requireTransaction)

@@ -11,6 +11,7 @@ import type { Accepting, Acceptor } from './accepting.ts'
 import { createGroupCommit } from './group-commit.ts'
 import type { DeliveredItem } from './map-delivery.ts'
 import type { ResolvedIngressOptions } from './ingress-options.ts'
+import { createPartitionedAcceptor } from './partitioned-acceptor.ts'
 import { withoutOwnKey } from './row-names.ts'
 
 /** Log events of batches. */
@@ -29,6 +30,18 @@ export interface AcceptorSetup<Entry> {
 
 /** Creates an acceptor, which batches by itself unless `batch` is set. */
 export function createAcceptor<Entry extends Accepting>(setup: AcceptorSetup<Entry>): Acceptor<Entry> {
+  const { partitionOf } = setup.options
+  if (partitionOf === undefined) return createStoreAcceptor(setup)
+  return createPartitionedAcceptor(
+    ({ options }) => partitionOf(options?.tenantId),
+    (belongs) => createStoreAcceptor(setup, belongs),
+  )
+}
+
+function createStoreAcceptor<Entry extends Accepting>(
+  setup: AcceptorSetup<Entry>,
+  belongs?: (item: WriteItem) => boolean,
+): Acceptor<Entry> {
   const { options, accepted } = setup
   const writeOne = (entry: Entry): Promise<void> =>
     acceptInTime(acceptOne(options, entry.item), options).then(
@@ -43,7 +56,7 @@ export function createAcceptor<Entry extends Accepting>(setup: AcceptorSetup<Ent
     const receipts = await acceptInTime(options.inbox.acceptBatch(items), options)
     if (receipts.length < items.length) throw new RangeError('expected one receipt per message, found fewer')
   }
-  if (options.batchesByItself) return createGroupCommit({ writeAll, writeOne, accepted })
+  if (options.batchesByItself) return createGroupCommit({ writeAll, writeOne, accepted, belongs })
   const single = (entry: Entry): void => void writeOne(entry)
   return options.batch.enabled
     ? createBatchAcceptor(setup, single)

@@ -14,6 +14,8 @@ interface GroupCommitParts<Entry> {
   /** Stores one entry, and reports the result to it. */
   readonly writeOne: (entry: Entry) => Promise<void>
   readonly accepted: (entries: readonly Entry[]) => void
+  /** Whether a successor goes to the same store. @defaultValue all do */
+  readonly belongs?: ((item: WriteItem) => boolean) | undefined
 }
 
 /** Batches without a timer: the deliveries that arrive during one write go into the next. */
@@ -21,6 +23,7 @@ export function createGroupCommit<Entry extends Accepting>({
   writeAll,
   writeOne,
   accepted,
+  belongs,
 }: GroupCommitParts<Entry>): Acceptor<Entry> {
   const waiting: Entry[] = []
   /** A write runs in the async context of its first delivery, so that its statement belongs to that span. */
@@ -41,6 +44,7 @@ export function createGroupCommit<Entry extends Accepting>({
     const successors: Successor[] = []
     for (const entry of entries) {
       for (const successor of entry.successors?.() ?? []) {
+        if (belongs?.(successor.item) === false) break
         if (!fits(successor)) return { entries, successors }
         successors.push(successor)
       }

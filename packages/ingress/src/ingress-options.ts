@@ -87,6 +87,11 @@ export interface IngressOptions {
    */
   readonly refresh?: () => Promise<void> | undefined
   /**
+   * For an inbox that writes to several stores: names that of a tenant, and must not throw. Each store gets its own batches.
+   * @defaultValue none; a bus sets it for a partitioned storage
+   */
+  readonly partitionOf?: (tenantId: string | undefined) => string | undefined
+  /**
    * Determines the contract and identity of messages without LiteBus headers. Use a mapper from `@litebus/core`, such
    * as `fromCloudEvents()`, or your own function.
    * @defaultValue such messages are discarded
@@ -232,6 +237,7 @@ const shape: OptionShape<IngressOptions> = {
   service: 'text?',
   receiver: 'text?',
   refresh: 'function?',
+  partitionOf: 'function?',
   contractOf: 'function?',
   encryption: encryptionRule,
   authorizeDelivery: 'function?',
@@ -267,6 +273,7 @@ type Optional =
   | 'service'
   | 'receiver'
   | 'refresh'
+  | 'partitionOf'
   | 'authorizeDelivery'
   | 'onDiscard'
   | 'batch'

@@ -62,6 +62,12 @@ export interface ProcessorTuning {
   readonly sharedBudget?: object
   /** Maximum number of concurrent dispatches. @defaultValue 8 */
   readonly concurrency?: number
+  /**
+   * Processors that are given the same object share `concurrency`, and take turns. From a `concurrency` of 3, each leaves one
+   * slot to the others.
+   * @defaultValue not shared; a bus shares it among the partitions of a group
+   */
+  readonly sharedConcurrency?: object
   /** Duration of a lease in milliseconds. @defaultValue 60 000 */
   readonly leaseMs?: number
   /**
@@ -208,6 +214,7 @@ export const processorTuningShape: OptionShape<ProcessorTuning> = {
   batchSize: optional.integer(processorDefaults.batchSize, { min: 1, max: 10_000 }),
   maxHeldBytes: optional.integer(processorDefaults.maxHeldBytes, { min: 1 }),
   sharedBudget: 'object?',
+  sharedConcurrency: 'object?',
   concurrency: optional.integer(processorDefaults.concurrency, { min: 1, max: 10_000 }),
   leaseMs: optional.duration(processorDefaults.leaseMs, { min: 10 }),
   heartbeatMs: optional.derived(
@@ -277,6 +284,7 @@ type WithoutDefault =
   | 'encryption'
   | 'control'
   | 'sharedBudget'
+  | 'sharedConcurrency'
   | 'timeoutBudgetKey'
   | 'leaseCheckMs'
   | 'tenants'

@@ -33,6 +33,7 @@ import { createRunQueue } from './run-queue.ts'
 import { afterSuccess } from './dispatch.ts'
 import { createRunner } from './runner.ts'
 import { createSettler } from './settler.ts'
+import { createSlotShare } from './shared-slots.ts'
 import { createUnhandledPass, type LeaseExcept } from './unhandled-pass.ts'
 import { createErrorLog } from './error-log.ts'
 
@@ -154,7 +155,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   /** A limited group does not prefetch: waiting messages would hold global slots, and later start together. */
   const leasable = (): number =>
     limitsTenantRate || hasGroupLimit(limits())
-      ? limits().concurrency - runner.running - queue.startable
+      ? Math.min(limits().concurrency - runner.running, runner.freeSlots) - queue.startable
       : Infinity
   const hasRoom = (): boolean => {
     if (!bytes.hasRoom() || leasable() <= 0 || prefetch.limit() <= 0) return false
@@ -169,8 +170,21 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   })
   const unpersisted: HeldWork[] = []
   const releasesQueued = (): boolean => stopping.signal.aborted || operator.isPaused
+  const slots =
+    options.sharedConcurrency &&
+    createSlotShare(options.sharedConcurrency, {
+      clock,
+      concurrency: () => limits().concurrency,
+      hasStartable: () => queue.startable > 0,
+      onSlot() {
+        if (queue.startable > 0) runner.pump()
+        else if (awaitsRoom && mayLeaseAgain() && !isSuspended()) wakeUp.wake()
+        else slots?.unreserve()
+      },
+    })
   const runner = createRunner({
     ...options,
+    slots,
     limits,
     classifier: options.classifier,
     onError: isolateErrorListener(options.onError, options.logger),
@@ -207,6 +221,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     onRoom: () => {
       // Without the loop, a pass runs its whole batch.
       if (loop !== undefined) prefetch.watchQueue()
+      slots?.settle()
       if (awaitsRoom && hasRoom()) wakeUp.wake()
     },
   })
@@ -265,6 +280,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       else runner.pump()
       return leased
     } finally {
+      if (queue.startable === 0) slots?.unreserve()
       if (isIdle()) idle.release()
     }
   }
@@ -318,6 +334,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     prefetch.close()
     deferredPoll.cancel()
     bytes.close()
+    slots?.close()
     metrics.dispose()
     gauges.close()
     backlog.close()
@@ -368,7 +385,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       loop = runLoop({
         lease: () => unhandled?.interleave(leaseAhead, leaseUnhandled, state === 'draining') ?? leaseAhead(),
         hasRoom: () => {
-          awaitsRoom = !hasRoom()
+          awaitsRoom = !(slots?.mayLease(hasRoom) ?? hasRoom())
           return !awaitsRoom
         },
         isIdle,

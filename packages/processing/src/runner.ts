@@ -28,6 +28,7 @@ import type { RunQueue } from './run-queue.ts'
 import { formBatch, isolate, mayHaveCommitted, splitBatch, type RunningBatch } from './running-batch.ts'
 import { settlementOf } from './settlement-of.ts'
 import type { ReleaseCallback, Settler, SettleCallback } from './settler.ts'
+import type { SlotShare } from './shared-slots.ts'
 import { timeoutBudgetOf } from './timeout-budgets.ts'
 
 /** Runs queued rows, at most `concurrency` at a time, and hands their outcomes to the settler. */
@@ -62,6 +63,8 @@ export interface RunnerOptions extends DispatchOptions {
   readonly timeoutBudget: Required<TimeoutBudgetOptions> | undefined
   /** Identifies a budget that outlives this runner. */
   readonly timeoutBudgetKey?: object
+  /** Present if it shares `concurrency` with other processors. */
+  readonly slots?: SlotShare | undefined
   /** Rows to run. */
   readonly queue: RunQueue
   /** Rows that this processor holds. */
@@ -109,7 +112,7 @@ const overdueRestMs = 5000
  * releases a row without an outcome, and `leave` drops one whose lease was lost.
  */
 export function createRunner(options: RunnerOptions): Runner {
-  const { limits, queue, held, settler, clock, metrics, onDone, onRoom } = options
+  const { limits, slots, queue, held, settler, clock, metrics, onDone, onRoom } = options
   const timeouts = timeoutBudgetOf(options)
   const overdueShare = createOverdueShare(() => limits().concurrency)
   const { batches } = options.dispatcher
@@ -124,6 +127,7 @@ export function createRunner(options: RunnerOptions): Runner {
   let joined = 0
   let pumping = false
 
+  const freeSlots = (): number => slots?.free() ?? Math.max(0, limits().concurrency - running)
   const done = (work: HeldWork, result: WorkResult): void => {
     if (work.stage === 'done') return
     if (result === 'persistFailed') options.onPersistFailed(work)
@@ -304,6 +308,7 @@ export function createRunner(options: RunnerOptions): Runner {
   const finish = (work: HeldWork, outcome: DispatchOutcome): void => {
     metrics.dispatched(clock.monotonic() - work.startedAt, work.envelope.message.contractName)
     running -= 1
+    slots?.give()
     overdueShare.leave(work.envelope.message.id, work.overdue)
     conclude(work, outcome)
     pump()
@@ -324,6 +329,7 @@ export function createRunner(options: RunnerOptions): Runner {
     if (!runningBatches.delete(batch) || first.stage !== 'running') return
     metrics.dispatched(clock.monotonic() - first.startedAt, first.envelope.message.contractName)
     running -= 1
+    slots?.give()
     joined -= works.length - 1
     overdueShare.leave(first.envelope.message.id, false)
     if (outcome?.kind === 'settled') {
@@ -381,6 +387,7 @@ export function createRunner(options: RunnerOptions): Runner {
       giveBack(work, overdueRestMs)
     } else if (work.mayStore !== 'never' && work.begin(now)) {
       running += 1
+      slots?.take()
       starts += 1
       work.stage = 'running'
       work.startedAt = now
@@ -397,7 +404,7 @@ export function createRunner(options: RunnerOptions): Runner {
   }
   const startSome = (): void => {
     let started = 0
-    while (running < limits().concurrency && started < startsAtOnce) {
+    while (freeSlots() > 0 && started < startsAtOnce) {
       const work = queue.next()
       if (work === undefined) break
       start(work)
@@ -417,7 +424,7 @@ export function createRunner(options: RunnerOptions): Runner {
       return running + joined
     },
     get freeSlots() {
-      return Math.max(0, limits().concurrency - running)
+      return freeSlots()
     },
     get starts() {
       return starts

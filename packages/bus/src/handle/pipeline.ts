@@ -12,12 +12,14 @@ export type HandleStep<TTransaction> = NonNullable<Feature<TTransaction>['onHand
 
 /** The steps between the inbox processor, which has decoded a message, and its handler, the outermost first. */
 export function createHandlePipeline<TTransaction>(
-  { options, transactions }: BusPlan<TTransaction>,
+  plan: BusPlan<TTransaction>,
   features: readonly Feature<TTransaction>[],
   methodsOf: (context: HandlerContext<TTransaction>) => object,
 ): HandleStep<TTransaction> {
+  const { options, transactions } = plan
   const steps: readonly HandleStep<TTransaction>[] = [
-    around((contexts, next) => transactions.runHandler(contexts[0]?.transaction, next)),
+    ...features.flatMap(({ onAdmit }) => onAdmit ?? []),
+    around((contexts, next) => transactions.runHandler(plan, contexts[0]?.transaction, next)),
     around((contexts, next) => {
       for (const context of contexts) Object.assign(context, methodsOf(context))
       return next()
@@ -29,7 +31,7 @@ export function createHandlePipeline<TTransaction>(
 }
 
 /** Makes a step that runs around each call of a handler, whether that has one message or a batch. */
-function around<TTransaction>(
+export function around<TTransaction>(
   run: (contexts: readonly HandlerContext<TTransaction>[], next: () => HandlerReturn) => HandlerReturn,
 ): HandleStep<TTransaction> {
   return (handler) => {

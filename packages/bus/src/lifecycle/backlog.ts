@@ -1,5 +1,6 @@
 import type { MessageStore } from '@litebus/core'
 import type { BusStorage } from '../bus-options.ts'
+import type { BusPlan } from '../plan.ts'
 
 /** The stored messages of a service that are not done, including delayed ones. Dead letters do not count. */
 export interface Backlog {
@@ -13,8 +14,21 @@ export interface Backlog {
 
 const maxCountedTimers = 1000
 
-/** Counts the backlog, in the direction in which work moves, so that none is missed. */
-export async function countBacklog<TTransaction>(storage: BusStorage<TTransaction>): Promise<Backlog> {
+/** Counts the backlog of some stores. */
+export async function countBacklog<TTransaction>(plans: readonly BusPlan<TTransaction>[]): Promise<Backlog> {
+  return sumOfBacklogs(await Promise.all(plans.map(({ storage }) => countInStore(storage.given))))
+}
+
+/** Adds up the backlogs of several stores. */
+export function sumOfBacklogs(backlogs: readonly Backlog[]): Backlog {
+  return backlogs.reduce((sum, one) => ({
+    unpublished: sum.unpublished + one.unpublished,
+    unhandled: sum.unhandled + one.unhandled,
+  }))
+}
+
+/** Counts in the direction in which work moves, so that none is missed. */
+async function countInStore<TTransaction>(storage: BusStorage<TTransaction>): Promise<Backlog> {
   const pending = async (store: MessageStore<TTransaction>): Promise<number> => {
     const { awaiting, leased, retryScheduled } = await store.statusCounts()
     return awaiting + leased + retryScheduled

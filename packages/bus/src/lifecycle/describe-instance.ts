@@ -1,6 +1,6 @@
 import { hostname } from 'node:os'
 import { env, pid } from 'node:process'
-import { consoleLogger, uuidV7 } from '@litebus/core'
+import { consoleLogger } from '@litebus/core'
 import { definedOptions, isolateLogger, type Finding, type ServiceInstance } from '@litebus/core/adapter'
 import type { HostedPart } from '@litebus/host'
 import { valuesOf, type BusPlan } from '../plan.ts'
@@ -20,16 +20,19 @@ const noNotifications: Finding = {
 export function describeInstance<TTransaction>(
   { plan, features, workers, relays, ingresses }: Runtime<TTransaction>,
   monitor: Monitor,
+  id: string,
 ): () => ServiceInstance {
   const { service, version, transport, publishes, sendOnly, worker, clock } = plan.options
   const profile = definedOptions<ServiceInstance>({
-    id: uuidV7(),
+    id,
     service,
     host: hostname(),
     pid,
     version: version ?? env['npm_package_version'],
     startedAt: new Date(clock.now()).toISOString(),
-    groups: sendOnly ? [] : plan.groups.filter(({ handlers }) => handlers.length > 0).map(({ name }) => name),
+    groups: workers
+      .map(({ group }) => group)
+      .filter((group) => plan.groups.find(({ name }) => name === group)?.handlers.length !== 0),
     subscriptions: subscriptionsOf(plan),
     leases: workers.flatMap(({ group, handles }) => handles.map((selector) => ({ ...selector, group }))),
     marksReplays: true,
@@ -68,7 +71,7 @@ export function describeInstance<TTransaction>(
  */
 export function withStartLine<TTransaction>(
   part: HostedPart,
-  { options, storage }: BusPlan<TTransaction>,
+  { options, storage }: Pick<BusPlan<TTransaction>, 'options' | 'storage'>,
   queues: readonly string[],
   state: { readonly isRun?: boolean },
 ): HostedPart {

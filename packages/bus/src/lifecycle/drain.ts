@@ -1,9 +1,11 @@
 import { systemClock } from '@litebus/core'
 import { sleep } from '@litebus/core/adapter'
-import type { Runtime } from '../runtime.ts'
+import { allEnded } from '../all-ended.ts'
+import type { Assembly, Runtime } from '../runtime.ts'
 import { countDueTimers } from './backlog.ts'
 import { runChores, type Chore } from './housekeeping.ts'
 import { untilSourcesIdle } from './idle-sources.ts'
+import type { StoreParts } from './store-parts.ts'
 
 /** A due timer that does not fire is locked: briefly by another scheduler, or for long by an open transaction. */
 const lockedTimers = { maxWaits: 10, waitMs: 100 }
@@ -21,20 +23,21 @@ interface Limit {
  * Does all due work of a started bus, and returns the number of messages left on the broker. Housekeeping runs beside the
  * handlers, so that a backlog cannot use up its time.
  */
-export async function drainRuntime<TTransaction>(
-  runtime: Runtime<TTransaction>,
-  firstChores: readonly Chore[],
+export async function drainStores<TTransaction>(
+  { options: { clock, transport }, runtimes }: Assembly<TTransaction>,
+  stores: readonly StoreParts<TTransaction>[],
   limit: Limit,
 ): Promise<number> {
-  const { plan, ingresses } = runtime
-  const { clock, transport } = plan.options
+  const [{ ingresses }] = runtimes
   const [unreceived] = await Promise.all([
-    untilSourcesIdle(() => runDueWork(runtime, limit), {
+    untilSourcesIdle(() => runDueWork(runtimes, limit), {
       transport,
       ingresses,
       leftMs: limit.deadline - clock.monotonic(),
     }),
-    runChores([...firstChores, ...choresOf(runtime)], plan, limit.isOver),
+    ...stores.map(({ runtime, chores }) =>
+      runChores([...chores, ...choresOf(runtime)], runtime.plan, limit.isOver),
+    ),
   ])
   return unreceived
 }
@@ -47,25 +50,39 @@ export function choresOf<TTransaction>({ features, scheduler, plan }: Runtime<TT
 
 /** Any outcome can cause a timer or a message for another processor, so the rounds repeat until one has changed nothing. */
 async function runDueWork<TTransaction>(
-  { plan, workers, relays, scheduler, senders }: Runtime<TTransaction>,
-  { deadline, isOver, isRepeated }: Limit,
+  runtimes: readonly Runtime<TTransaction>[],
+  limit: Limit,
 ): Promise<void> {
-  const { clock } = plan.options
-  const processors = [...workers, ...relays].map(({ engine }) => engine)
   const changes = (): number =>
-    processors.reduce((sum, { outcomes = 0 }) => sum + outcomes, senders.writes.count)
-  for (let waits = 0; !isOver();) {
+    runtimes
+      .flatMap(({ workers, relays, senders }) => [
+        senders.writes.count,
+        ...[...workers, ...relays].map(({ engine }) => engine.outcomes ?? 0),
+      ])
+      .reduce((sum, count) => sum + count)
+  for (let waits = 0; !limit.isOver();) {
     const before = changes()
-    await scheduler?.drain(deadline, isRepeated)
-    const hasLockedTimers = scheduler !== undefined && (await countDueTimers(plan.storage.given, 1)) > 0
-    for (const processor of processors) {
-      const isActive = (): boolean => processor.state !== 'idle' && processor.state !== 'stopped'
-      if (isActive()) await processor.drain(Math.max(0, deadline - clock.monotonic()))
-      // A drain ends with a pause.
-      if (isActive()) processor.resume()
-    }
+    const hasLockedTimers = (await allEnded(runtimes.map((runtime) => runRound(runtime, limit)))).includes(
+      true,
+    )
     if (changes() !== before) waits = 0
     else if (hasLockedTimers && waits++ < lockedTimers.maxWaits) await sleep(systemClock, lockedTimers.waitMs)
     else return
   }
+}
+
+/** Drains the scheduler and each processor of one store once. Returns whether due timers were locked. */
+async function runRound<TTransaction>(
+  { plan, workers, relays, scheduler }: Runtime<TTransaction>,
+  { deadline, isRepeated }: Limit,
+): Promise<boolean> {
+  await scheduler?.drain(deadline, isRepeated)
+  const hasLockedTimers = scheduler !== undefined && (await countDueTimers(plan.storage.given, 1)) > 0
+  for (const { engine } of [...workers, ...relays]) {
+    const isActive = (): boolean => engine.state !== 'idle' && engine.state !== 'stopped'
+    if (isActive()) await engine.drain(Math.max(0, deadline - plan.options.clock.monotonic()))
+    // A drain ends with a pause.
+    if (isActive()) engine.resume()
+  }
+  return hasLockedTimers
 }

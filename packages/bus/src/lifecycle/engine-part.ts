@@ -1,7 +1,7 @@
 import type { Clock, Logger } from '@litebus/core'
 import type { HostedPart, StopBudget } from '@litebus/host'
 import { partDefaults } from '../bus-options.ts'
-import { deferredPart, type StartStep } from './start-step.ts'
+import { deferredPart, type Precondition } from './start-step.ts'
 
 /** Fractions of the remaining stop budget for processors without a `graceMs`. Handlers get most of it. */
 export const stopShares = { worker: 0.85, relay: 0.6 } as const
@@ -9,7 +9,7 @@ export const stopShares = { worker: 0.85, relay: 0.6 } as const
 const releaseMs = 2000
 
 /** The fields of a stop report from which the host derives its outcome. */
-interface EngineReport {
+export interface EngineReport {
   readonly graceful?: boolean
   readonly outcome?: string
   readonly unsettled?: number
@@ -29,7 +29,7 @@ interface Member {
 
 interface PartOptions {
   /** The engines start when this step is done. */
-  readonly after: StartStep | undefined
+  readonly after: Precondition | undefined
   readonly shutdownBudgetMs: number
   readonly logger: Logger
   readonly clock: Clock
@@ -79,7 +79,7 @@ export function enginePart(
       },
       async stop(budget) {
         const reports = await Promise.all(members.map((member) => stop(member, budget)))
-        return reports.length === 1 ? reports[0] : merge(reports)
+        return reports.length === 1 ? reports[0] : mergeReports(reports)
       },
     },
   )
@@ -91,7 +91,8 @@ export function enginePart(
   return [{ ...part, stopBudgetMs: Math.max(...budgets) }]
 }
 
-function merge(reports: readonly EngineReport[]): object {
+/** The report of several engines that have stopped together. */
+export function mergeReports(reports: readonly EngineReport[]): object {
   const outcomes = reports.map(
     ({ outcome, graceful }) => outcome ?? (graceful === false ? 'forced' : 'graceful'),
   )

@@ -1,24 +1,20 @@
-import { silentLogger } from '@litebus/core'
+import { silentLogger, uuidV7 } from '@litebus/core'
+import { isolateLogger } from '@litebus/core/adapter'
 import { canClearContext, withTimeoutOr } from '@litebus/core/internal'
-import { createHost, type Host, type HostedPart, type StopBudget } from '@litebus/host'
+import { createHost, type HealthReport, type Host, type HostedPart } from '@litebus/host'
 import { pick } from '../bus-options.ts'
 import type { BusLifecycle, BusStopReport } from '../bus-types.ts'
-import type { Runtime } from '../runtime.ts'
-import type { CompleteStorage } from '../storage.ts'
-import { countBacklog, type Backlog } from './backlog.ts'
-import { describeInstance, withStartLine } from './describe-instance.ts'
-import { drainRuntime } from './drain.ts'
+import type { Assembly, Environment } from '../runtime.ts'
+import { countBacklog, sumOfBacklogs } from './backlog.ts'
+import { withStartLine } from './describe-instance.ts'
+import { drainStores } from './drain.ts'
 import { enginePart, stopShares } from './engine-part.ts'
-import { createMonitor } from './monitor.ts'
-import { createServicePart, type ServicePart } from './service-part.ts'
-import { createStartStep, deferredPart, type StartStep } from './start-step.ts'
+import { partitionedHealth, together, withoutStragglers } from './partition-parts.ts'
+import { afterAll, afterAny, createStartStep } from './start-step.ts'
+import { createStoreParts, type Stages } from './store-parts.ts'
 
-/** A stop flushes the outbox for at most `flushMs` if the bus has written within `recentMs`. */
-const recentMs = 5000
-const flushMs = 1000
-
-/** The lifecycle of one runtime. */
-export interface Lifecycle extends Pick<ServicePart, 'findPeers'> {
+/** The lifecycle of one assembly. */
+export interface Lifecycle extends Pick<Environment<never>, 'findPeers'> {
   readonly methods: Omit<BusLifecycle, 'runOnce'>
   readonly isStarted: () => boolean
   /** Like `drain`, until a monotonic time. Returns the number of messages left on the broker. */
@@ -32,109 +28,112 @@ export interface Lifecycle extends Pick<ServicePart, 'findPeers'> {
  * the transport open.
  */
 export function createLifecycle<TTransaction>(
-  runtime: Runtime<TTransaction>,
+  assembly: Assembly<TTransaction>,
   { isBorrower = false }: { readonly isBorrower?: boolean } = {},
 ): Lifecycle {
-  const { plan, logger, subscriptions, features, senders } = runtime
-  const { relays, ingresses, workers, scheduler, watch } = runtime
-  const { options, storage } = plan
+  const { options, runtimes } = assembly
+  const [{ plan, features, ingresses, workers, watch }] = runtimes
   const { clock, transport, shutdownBudgetMs } = options
-  const { instances } = storage.given
-  const state: { isRun?: boolean; isStarted?: boolean; left?: Backlog | undefined } = {}
+  const logger = isolateLogger(options.logger)
+  const isPartitioned = plan.partition !== undefined
+  const state: { isRun?: boolean; isStarted?: boolean } = {}
 
-  const monitor = createMonitor(plan, () => host.health(), logger)
   if (workers.length > 0 && !canClearContext())
     logger.warn(
       'on this runtime, handlers inherit the AsyncLocalStorage values of the code that first imported LiteBus: import it at startup, not in a request',
     )
-  const service =
-    instances &&
-    createServicePart(instances, plan, { subscriptions, current: describeInstance(runtime, monitor), logger })
-  const { schema, topology } = startSteps(runtime, service)
-
-  const closeStorage = async ({ budgetMs }: StopBudget): Promise<void> => {
-    for (const { flush } of features) await flush?.(budgetMs)
-    if (isBorrower) return
-    if (senders.writes.count > 0)
-      state.left = await withTimeoutOr(
-        countBacklog(storage.given),
-        { clock, limitMs: Math.min(1000, budgetMs / 3) },
-        undefined,
-      )
-    if ((state.left?.unpublished ?? 0) > 0 && service?.hasPeers() !== true)
-      logger.warn(
-        'messages stay in the outbox until a bus runs again: in a script, call drain() before stop()',
-        { ...state.left },
-      )
-    senders.markClosed()
-    await storage.close()
-  }
-  /** Lets the relays publish what the last requests and handlers have sent, before they stop. */
-  const withLastFlush = (part: HostedPart): HostedPart => ({
-    ...part,
-    async stop(budget) {
-      if (clock.monotonic() - senders.writes.lastAt > recentMs) return part.stop?.(budget)
-      const limitMs = Math.min(flushMs, budget.graceMs / 2)
-      await Promise.allSettled(relays.map(({ engine }) => engine.drain(limitMs)))
-      return part.stop?.({ ...budget, graceMs: budget.graceMs - limitMs })
+  const instanceId = uuidV7()
+  const stores = runtimes.map((runtime, index) =>
+    createStoreParts(runtime, assembly, { instanceId, isBorrower, health: () => healthOfStore(index) }),
+  )
+  const schemas = stores.flatMap(({ schema }) => schema ?? [])
+  // Subscriptions are recorded before the broker has them, so that every instance keeps the events that then arrive.
+  const topology =
+    watch &&
+    transport &&
+    createStartStep({
+      name: 'topology',
+      resource: transport,
+      work: watch.start,
+      after: afterAny(schemas),
+      logger,
+      clock,
+    })
+  const stages = stores.map((store) => store.stages(topology))
+  const joined = (own: HostedPart[]): HostedPart[] => (isPartitioned ? together(own) : own)
+  const stage = (name: keyof Stages): HostedPart[] => joined(stages.flatMap((own) => own[name]))
+  const ingress = enginePart(
+    'ingress',
+    [...ingresses.values()].map((engine) => ({ engine })),
+    { after: afterAll([topology, ...stores.map(({ ready }) => ready)]), shutdownBudgetMs, logger, clock },
+  )
+  const handling = [...stage('handling'), ...joined(ingress)]
+  const storageParts: HostedPart[] = [
+    ...(isPartitioned && !isBorrower
+      ? [{ name: 'partitions', stop: () => options.storage[Symbol.asyncDispose]?.() }]
+      : []),
+    ...stage('storage'),
+    ...features.flatMap(({ startCheck }) => startCheck ?? []),
+  ]
+  const transportPart: HostedPart | undefined = transport && {
+    name: 'transport',
+    start: () => transport.loadClient?.(),
+    stop: () => (isBorrower ? undefined : transport.close()),
+    async probe() {
+      await transport.probe()
+      return watch?.findings().some(({ severity }) => severity === 'error') === true ? 'degraded' : undefined
     },
-  })
-  const onStorage = { after: plan.sharesSubscriptions ? schema : undefined, shutdownBudgetMs, logger, clock }
-  const onBroker = { ...onStorage, after: topology ?? onStorage.after }
-  const handling = [
-    ...enginePart('worker', workers, onStorage),
-    ...enginePart(
-      'ingress',
-      [...ingresses.values()].map((engine) => ({ engine })),
-      onBroker,
-    ),
-  ]
-  const storageParts = [
-    { name: 'storage', stop: closeStorage, probe: () => probeStorage(storage) },
-    ...features.map(({ startCheck }) => startCheck),
-    schema?.part,
-  ]
+  }
   // In start order: dependencies first.
   const parts: HostedPart[] = [
     ...storageParts,
-    service && monitor.attachTo(service.part),
-    ...features.map(({ background }) => background?.()),
-    transport && {
-      name: 'transport',
-      start: () => transport.loadClient?.(),
-      stop: () => (isBorrower ? undefined : transport.close()),
-      async probe() {
-        await transport.probe()
-        return watch?.findings().some(({ severity }) => severity === 'error') === true
-          ? 'degraded'
-          : undefined
-      },
-    },
+    ...stage('schema').map((part) =>
+      isPartitioned ? { ...part, start: () => withoutStragglers(part.start?.(), schemas, clock) } : part,
+    ),
+    ...stage('background'),
+    transportPart,
     topology?.part,
-    ...enginePart('relay', relays, onBroker).map(withLastFlush),
-    scheduler &&
-      deferredPart(onStorage, {
-        name: 'scheduler',
-        start: () => scheduler.start(),
-        stop: (budget) => scheduler.stop(budget),
-      }),
+    ...stage('sending'),
     ...handling,
   ].filter((part) => part !== undefined)
   const host: Host = createHost({
     ...pick(options, 'exitAfterMs', 'clock', 'logger'),
     parts: parts.map((part) =>
-      part === parts.at(-1) ? withStartLine(part, plan, [...ingresses.keys()], state) : part,
+      part === parts.at(-1) ? withStartLine(part, { ...plan, options }, [...ingresses.keys()], state) : part,
     ),
     shutdownBudgetMs: parts.reduce((sum, { stopBudgetMs = 0 }) => sum + stopBudgetMs, shutdownBudgetMs),
   })
   const stopping = new AbortController()
   let draining: Promise<unknown> = Promise.resolve()
   const resources: HostedPart[] = [
-    ...parts.filter((part) => storageParts.includes(part) || part.name === 'transport'),
-    { name: 'service', stop: (budget) => service?.part.stop?.(budget) },
+    ...storageParts,
+    ...stage('schema'),
+    ...(transportPart ? [transportPart] : []),
+    ...joined(
+      stores.map(({ service }) => ({ name: 'service', stop: (budget) => service?.part.stop?.(budget) })),
+    ),
   ]
   const silentHost = (own: HostedPart[]): Host =>
     createHost({ parts: own, clock, shutdownBudgetMs, logger: silentLogger })
+  const healthOf = async (own: HostedPart[]): Promise<HealthReport> =>
+    own.length === 0 ? { status: 'up', parts: [] } : silentHost(own).health()
+  const partsOfStore = (index: number): HostedPart[] =>
+    Object.values<HostedPart[]>(stages[index] ?? {}).flat()
+  /** Home also records the health of the common parts. */
+  const healthOfStore = (index: number): Promise<HealthReport> =>
+    index === 0 ? health() : healthOf(partsOfStore(index))
+  const health = async (): Promise<HealthReport> => {
+    if (!isPartitioned) return host.health()
+    const [common, ofIngress, ...partitions] = await Promise.all([
+      host.health(),
+      healthOf(ingress),
+      ...runtimes.map(async (runtime, index) => ({
+        ...(await healthOf(partsOfStore(index))),
+        name: runtime.plan.partition,
+      })),
+    ])
+    return partitionedHealth({ common, ingress: ofIngress, partitions })
+  }
   const preparation = silentHost(resources)
   const loan = silentHost(resources.map((part) => ({ ...part, start: () => undefined })))
   const stop = async (): Promise<BusStopReport> => {
@@ -142,7 +141,8 @@ export function createLifecycle<TTransaction>(
     const report = await host.stop()
     // A host that was never started stops no parts.
     if (report.parts.length === 0 && (await preparation.stop()).parts.length === 0) await loan.stop()
-    return state.left === undefined ? report : Object.assign(report, { left: state.left })
+    const counts = stores.flatMap(({ left }) => left() ?? [])
+    return counts.length < stores.length ? report : Object.assign(report, { left: sumOfBacklogs(counts) })
   }
   const start = (): Promise<void> => {
     state.isStarted = true
@@ -157,10 +157,12 @@ export function createLifecycle<TTransaction>(
         undefined,
       )
     // After an outage at start, the workers start only when the schema is ready.
-    await untilDone(Promise.all([schema?.done, service?.checked()]))
+    await untilDone(
+      Promise.all(stores.map(({ schema, service }) => Promise.all([schema?.done, service?.checked()]))),
+    )
     const isOver = (): boolean => stopping.signal.aborted || clock.monotonic() >= deadline
     const drain = (): Promise<number> =>
-      drainRuntime(runtime, monitor.chores, { deadline, isOver, isRepeated: isBorrower })
+      drainStores(assembly, stores, { deadline, isOver, isRepeated: isBorrower })
     // One at a time: the end of a drain would interrupt another.
     const drained = draining.then(async () => {
       if (topology?.isDone !== false) return drain()
@@ -174,6 +176,7 @@ export function createLifecycle<TTransaction>(
 
   const methods: Lifecycle['methods'] = {
     ...host,
+    health,
     start,
     async drain(timeoutMs = 30_000) {
       if (typeof timeoutMs !== 'number' || !(timeoutMs >= 0))
@@ -181,7 +184,10 @@ export function createLifecycle<TTransaction>(
           found: typeof timeoutMs === 'number' ? String(timeoutMs) : typeof timeoutMs,
         })
       const unreceived = await drainUntil(clock.monotonic() + timeoutMs)
-      return { ...(await countBacklog(storage.given)), ...(unreceived > 0 && { unreceived }) }
+      return {
+        ...(await countBacklog(runtimes.map((runtime) => runtime.plan))),
+        ...(unreceived > 0 && { unreceived }),
+      }
     },
     run(...given) {
       state.isRun = true
@@ -202,44 +208,9 @@ export function createLifecycle<TTransaction>(
   return {
     methods,
     drainUntil,
-    findPeers: async () => (await service?.findPeers()) ?? [],
+    findPeers: async (partition) =>
+      (await stores.find(({ runtime }) => runtime.plan.partition === partition)?.service?.findPeers()) ?? [],
     isStarted: () => state.isStarted === true || state.isRun === true,
     lend: () => loan.start(),
   }
-}
-
-/** Subscriptions are recorded before the broker has them, so that every instance keeps the events that then arrive. */
-function startSteps<TTransaction>(
-  { plan, subscriptions, watch, logger }: Runtime<TTransaction>,
-  service: ServicePart | undefined,
-): Partial<Record<'schema' | 'topology', StartStep>> {
-  const { storage, sharesSubscriptions } = plan
-  const { clock, transport, migrate } = plan.options
-  if (!sharesSubscriptions && !(migrate && storage.supports.migration)) return {}
-  const schema = createStartStep({
-    name: 'schema',
-    resource: storage.resource,
-    async work(signal) {
-      await storage.open(migrate)
-      if (!sharesSubscriptions) return
-      await subscriptions.record(signal, service?.findPeers)
-      void subscriptions.follow(signal)
-    },
-    logger,
-    clock,
-  })
-  if (watch === undefined || transport === undefined) return { schema }
-  const work = watch.start
-  return {
-    schema,
-    topology: createStartStep({ name: 'topology', resource: transport, work, after: schema, logger, clock }),
-  }
-}
-
-/** Without notifications work is still found, by polling. */
-async function probeStorage<TTransaction>({
-  inbox,
-}: CompleteStorage<TTransaction>): Promise<'degraded' | undefined> {
-  await inbox.probe()
-  return inbox.isWorkSignalDegraded() ? 'degraded' : undefined
 }

@@ -2,10 +2,10 @@
 import { ArgumentError, InvalidOperationError, StoreUnavailableError } from '@litebus/core'
 import { optional, resolveGroup } from '@litebus/core/adapter'
 import { inFreshContext, withTimeout, withTimeoutOr } from '@litebus/core/internal'
+import type { Blueprint } from '../assembly.ts'
 import type { BusLifecycle, BusStopReport, RunOnceOptions, RunOnceReport } from '../bus-types.ts'
 import type { ConfiguredProcessor } from '../engines.ts'
-import type { BusPlan } from '../plan.ts'
-import { createRuntime } from '../runtime.ts'
+import type { Runtime } from '../runtime.ts'
 import { countBacklog } from './backlog.ts'
 import { createLifecycle, type Lifecycle } from './lifecycle.ts'
 
@@ -25,10 +25,10 @@ export function readRunOnceOptions(given: RunOnceOptions = {}): Required<RunOnce
 
 /** Adds `runOnce` to the methods of a lifecycle. Its stops first end the runs in progress. */
 export function withRunOnce<TTransaction>(
-  plan: BusPlan<TTransaction>,
+  blueprint: Blueprint<TTransaction>,
   { methods, isStarted, lend }: Lifecycle,
 ): BusLifecycle {
-  const { clock } = plan.options
+  const { clock } = blueprint.options
   let current: Run | undefined
   /** Resolves when all calls so far have ended. */
   let calls: Promise<unknown> = Promise.resolve()
@@ -46,10 +46,10 @@ export function withRunOnce<TTransaction>(
     )
     let left: Awaited<Run['ended']> = { unfinished: [] }
     if (hasTurn && !isStopped) {
-      current = inFreshContext(() => startRun(plan, endsAt - reserveMs, reserveMs))
+      current = inFreshContext(() => startRun(blueprint, endsAt - reserveMs, reserveMs))
       left = await current.ended
     }
-    const backlog = await withTimeout(countBacklog(plan.storage.given), {
+    const backlog = await withTimeout(countBacklog(blueprint.plans), {
       clock,
       limitMs: Math.max(
         endsAt - clock.monotonic(),
@@ -128,28 +128,35 @@ interface Run {
 }
 
 /** Drains until a monotonic time, and then stops within `reserveMs`. */
-function startRun<TTransaction>(plan: BusPlan<TTransaction>, deadline: number, reserveMs: number): Run {
-  const { clock } = plan.options
+function startRun<TTransaction>(
+  blueprint: Blueprint<TTransaction>,
+  deadline: number,
+  reserveMs: number,
+): Run {
+  const { clock } = blueprint.options
   const options = {
-    ...plan.options,
-    shutdownBudgetMs: Math.min(plan.options.shutdownBudgetMs, reserveMs * reserveShares.stop),
+    ...blueprint.options,
+    shutdownBudgetMs: Math.min(blueprint.options.shutdownBudgetMs, reserveMs * reserveShares.stop),
   }
-  const runtime = createRuntime(
-    { ...plan, options },
-    {
-      findPeers: () => lifecycle.findPeers(),
-      // The groups of the plan outlive a run.
-      extraFeatures: [{ workerOptions: (group) => ({ timeoutBudgetKey: group }) }],
-    },
-  )
+  const { runtimes, ...assembly } = blueprint.assemble({
+    findPeers: (partition) => lifecycle.findPeers(partition),
+    // The groups of a plan outlive a run.
+    extraFeatures: () => [{ workerOptions: (group) => ({ timeoutBudgetKey: group }) }],
+  })
+  const [home, ...others] = runtimes
   // A `graceMs` would extend the stop beyond the end of the run.
   const inBudget = <T extends ConfiguredProcessor>(processor: T): T => ({
     ...processor,
     graceMs: undefined,
     abortWaitMs: undefined,
   })
+  const shortened = (runtime: Runtime<TTransaction>): Runtime<TTransaction> => ({
+    ...runtime,
+    workers: runtime.workers.map(inBudget),
+    relays: runtime.relays.map(inBudget),
+  })
   const lifecycle: Lifecycle = createLifecycle(
-    { ...runtime, workers: runtime.workers.map(inBudget), relays: runtime.relays.map(inBudget) },
+    { ...assembly, options, runtimes: [shortened(home), ...others.map(shortened)] },
     { isBorrower: true },
   )
   const { stop } = lifecycle.methods
@@ -163,10 +170,10 @@ function startRun<TTransaction>(plan: BusPlan<TTransaction>, deadline: number, r
     await stop()
     // A processor keeps the report of its stop.
     const reports = await Promise.all(
-      [...runtime.workers, ...runtime.relays].map(({ engine }) => engine.stop()),
+      runtimes.flatMap(({ workers, relays }) => [...workers, ...relays]).map(({ engine }) => engine.stop()),
     )
     if (drained?.status === 'rejected') throw drained.reason
-    const unreceived = drained?.value ?? runtime.ingresses.size
+    const unreceived = drained?.value ?? home.ingresses.size
     return {
       unfinished: reports.flatMap(({ aborted = [], unresolved }) => [...aborted, ...unresolved]),
       ...(unreceived > 0 && { unreceived }),

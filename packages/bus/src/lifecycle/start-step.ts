@@ -4,12 +4,18 @@ import { createLogThrottle } from '@litebus/core/internal'
 import type { HostedPart } from '@litebus/host'
 
 /** Work that a bus does once at start, even if its database or broker becomes available only later. */
-export interface StartStep {
+export interface StartStep extends Precondition {
   /** Its `start` resolves when the work is done, or if the resource is unavailable; it then retries in the background. */
   readonly part: HostedPart
+  /** Lets that `start` resolve now, while the work continues. */
+  readonly defer: () => void
+}
+
+/** One or more steps that something waits for. */
+export interface Precondition {
   readonly isDone: boolean
   /** Resolves when the work is done. */
-  readonly done: Promise<undefined>
+  readonly done: Promise<unknown>
   /** Throws while the work is overdue: the last refusal, if there was one. */
   probe(): void
 }
@@ -21,7 +27,7 @@ interface StartStepOptions {
   readonly resource: object
   readonly work: (signal: AbortSignal) => Promise<unknown>
   /** The step that has to be done first. */
-  readonly after?: StartStep | undefined
+  readonly after?: Precondition | undefined
   readonly logger: Logger
   readonly clock: Clock
 }
@@ -77,6 +83,7 @@ export function createStartStep({ name, resource, work, after, logger, clock }: 
       return state.isDone
     },
     done: done.promise,
+    defer,
     probe() {
       if (state.failure !== undefined) throw state.failure.error
       after?.probe()
@@ -93,6 +100,33 @@ export function createStartStep({ name, resource, work, after, logger, clock }: 
         stopping.abort()
         await retrying
       },
+    },
+  }
+}
+
+/** Done when all given steps are. */
+export function afterAll(given: readonly (Precondition | undefined)[]): Precondition {
+  const steps = given.filter((step) => step !== undefined)
+  return {
+    get isDone() {
+      return steps.every(({ isDone }) => isDone)
+    },
+    done: Promise.all(steps.map(({ done }) => done)),
+    probe() {
+      for (const step of steps) step.probe()
+    },
+  }
+}
+
+/** Done when any of the steps is. */
+export function afterAny(steps: readonly Precondition[]): Precondition {
+  return {
+    get isDone() {
+      return steps.some(({ isDone }) => isDone)
+    },
+    done: Promise.race(steps.map(({ done }) => done)),
+    probe() {
+      if (!this.isDone) for (const step of steps) step.probe()
     },
   }
 }

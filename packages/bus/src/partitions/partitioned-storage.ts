@@ -1,7 +1,10 @@
-import { InvalidOperationError, OptionsError } from '@litebus/core'
+import { InvalidOperationError, OptionsError, systemClock } from '@litebus/core'
 import { optionFaults, type Partitions, type ServiceProfile } from '@litebus/core/adapter'
+import { allEnded } from '../all-ended.ts'
 import type { BusStorage } from '../bus-options.ts'
 import { nameFaults } from '../groups.ts'
+import { createDirectory } from './directory.ts'
+import { bindLayout } from './layout.ts'
 
 /** Options of {@link partitionedStorage}. */
 export interface PartitionedStorageOptions<TTransaction> {
@@ -17,7 +20,7 @@ export interface PartitionedStorageOptions<TTransaction> {
 export interface PartitionedStorage<TTransaction> extends BusStorage<TTransaction> {
   /** The stores, and the mapping of tenants to them. */
   readonly partitions: Partitions<BusStorage<TTransaction>>
-  /** Migrates all partitions. If one fails, the others are still migrated. */
+  /** Migrates all partitions, and records their names. If one fails, the others are still migrated. */
   readonly schema: { migrate(): Promise<unknown> }
   /** The same partitions, each with the storage of a named service. */
   forService(profile: ServiceProfile): PartitionedStorage<TTransaction>
@@ -88,19 +91,22 @@ export function storageOf<TTransaction>(
   partitions: Partitions<BusStorage<TTransaction>>,
 ): PartitionedStorage<TTransaction> {
   const { stores } = partitions
-  const onAll = async (work: (store: BusStorage<TTransaction>) => unknown): Promise<void> => {
-    const results = await Promise.allSettled([...stores.values()].map(async (store) => await work(store)))
-    for (const result of results) if (result.status === 'rejected') throw result.reason
+  const migrate = async (): Promise<void> => {
+    const layout = bindLayout(stores, createDirectory(partitions), systemClock)
+    await allEnded([...stores].map(([name, { schema }]) => layout.open(name, async () => schema?.migrate())))
   }
   const storage: Omit<PartitionedStorage<TTransaction>, 'inbox' | 'outbox'> = {
     partitions,
-    schema: { migrate: () => onAll((store) => store.schema?.migrate()) },
+    lendsTransactions: [...stores.values()].every((store) => store.lendsTransactions !== false),
+    schema: { migrate },
     forService: (profile) =>
       storageOf({
         ...partitions,
         stores: new Map([...stores].map(([name, store]) => [name, store.forService?.(profile) ?? store])),
       }),
-    [Symbol.asyncDispose]: () => onAll((store) => store[Symbol.asyncDispose]?.()),
+    async [Symbol.asyncDispose]() {
+      await allEnded([...stores.values()].map(async (store) => store[Symbol.asyncDispose]?.()))
+    },
   }
   // Code that knows no partitions must not work on a part of the service. Not enumerable, so that a copy does not throw.
   for (const member of ['inbox', 'outbox', 'operations'])

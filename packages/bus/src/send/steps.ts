@@ -3,7 +3,10 @@ import type { OutgoingMessage, SendMiddleware } from '../bus-options.ts'
 import type { Slotted } from './write-rounds.ts'
 
 /** A message in the send pipeline. */
-export type Outgoing<TTransaction> = Slotted<OutgoingMessage<TTransaction>>
+export type Outgoing<TTransaction> = Slotted<OutgoingMessage<TTransaction>> & {
+  /** With a partitioned storage, set after the middleware. */
+  readonly partition?: string
+}
 
 /** Stores an outgoing message. */
 export type Write<TTransaction> = (outgoing: Outgoing<TTransaction>) => Promise<SendReceipt>

@@ -8,9 +8,9 @@ import {
 import { definedOptions } from '@litebus/core/adapter'
 import { createLogThrottle } from '@litebus/core/internal'
 import { memoryStorage } from '@litebus/storage-memory'
+import { planBus } from '../assembly.ts'
 import { createBus } from '../bus.ts'
 import type { BusOptions, BusStorage } from '../bus-options.ts'
-import { planBus } from '../runtime.ts'
 import { refuseTopic } from '../send/route.ts'
 import type { SendStep } from '../send/steps.ts'
 
@@ -47,7 +47,7 @@ export function checkAsInProduction<TTransaction>(
       telemetry: undefined,
     })
     createBus(options)
-    return planBus(options)
+    return planBus(options).plans[0]
   })
   const { commands = [], routed = [] } = plan ?? {}
   const expectLocal: ProductionChecks<TTransaction>['expectLocal'] = (call, { name }) => {

@@ -14,9 +14,11 @@ import {
   type StoredMessage,
 } from '@litebus/core'
 import { createContractRegistry, definedOptions, isolateLogger, optionFaults } from '@litebus/core/adapter'
-import { cipherOf, defaultGroup, isJob, type Cipher } from '@litebus/core/internal'
+import { cipherOf, coalesce, defaultGroup, isJob, type Cipher } from '@litebus/core/internal'
 import { createHost } from '@litebus/host'
 import { memoryStorage } from '@litebus/storage-memory'
+import { allEnded } from '../all-ended.ts'
+import { planBus } from '../assembly.ts'
 import { pick, type BusOptions, type BusStorage } from '../bus-options.ts'
 import type { LiteBus, MessageBus } from '../bus-types.ts'
 import { errorsKey, jobKey } from '../compat/symbols.ts'
@@ -25,11 +27,13 @@ import { countBacklog } from '../lifecycle/backlog.ts'
 import { choresOf } from '../lifecycle/drain.ts'
 import { runChores } from '../lifecycle/housekeeping.ts'
 import { readRunOnceOptions } from '../lifecycle/run-once.ts'
-import { createRuntime, planBus, type Runtime } from '../runtime.ts'
+import { entryOf } from '../partitions/directory.ts'
+import type { BusPlan } from '../plan.ts'
+import type { Assembly } from '../runtime.ts'
 import { normalizeDelay } from '../send/delay.ts'
 import { createRoute } from '../send/route.ts'
 import { createSenders } from '../send/senders.ts'
-import { pipelineOf } from '../send/steps.ts'
+import { pipelineOf, type SendStep } from '../send/steps.ts'
 import { decryptRecord } from './decrypt-record.ts'
 import { recordErrors, type TestHandlerError } from './handler-errors.ts'
 import { checkAsInProduction } from './production-checks.ts'
@@ -131,7 +135,7 @@ export async function createTestBus<TTransaction>(
   }
   const { storage: external } = given
   const base = external ?? (memoryStorage({ clock }) as BusStorage<unknown> as BusStorage<TTransaction>)
-  const plan = planBus(
+  const { plans, assemble } = planBus(
     definedOptions<BusOptions<TTransaction>>({
       logger: silentLogger,
       ...given,
@@ -142,43 +146,52 @@ export async function createTestBus<TTransaction>(
       sendOnly: false,
     }),
   )
+  const [plan] = plans
   const { options } = plan
-  const storage = plan.storage.given
+  const stores = plans.map(({ storage }) => storage.given)
   const logger = isolateLogger(given.logger ?? consoleLogger)
   const production = checkAsInProduction(given, { strict, logger })
   const { errors, ...errorRecorder } = recordErrors(plan, logger)
-  const record = recordSends(plan, {
+  const recording = {
     hasTransport: given.transport !== undefined,
-    groupsOf: (name) => runtime.subscriptions.groupsOf(name),
-  })
+    groupsOf: (name: string) => runtimes[0].subscriptions.groupsOf(name),
+  }
+  const recorders = new Map(plans.map((own) => [own.partition, recordSends(own, recording)]))
+  const record: SendStep<TTransaction> = (outgoing, next) =>
+    entryOf(recorders, outgoing.partition)(outgoing, next)
 
   let nextDueInMs = Number.POSITIVE_INFINITY
-  const inbox: MessageStore<TTransaction> = {
-    ...storage.inbox,
+  const watchedInbox = ({ storage: { inbox } }: BusPlan<TTransaction>): MessageStore<TTransaction> => ({
+    ...inbox,
     async lease(request) {
-      const batch = await storage.inbox.lease(request)
+      const batch = await inbox.lease(request)
       nextDueInMs = Math.min(nextDueInMs, batch.envelopes.length > 0 ? 0 : (batch.nextDueInMs ?? nextDueInMs))
       return batch
     },
-  }
-  const findPeers = () => Promise.resolve([])
-  const runtime: Runtime<TTransaction> = createRuntime(plan, {
-    findPeers,
-    runHandlers: () => runForWait(),
-    extraFeatures: [
-      { onSend: [production.step, relativeDelay(clock), record], workerOptions: () => ({ store: inbox }) },
-      errorRecorder,
-    ],
   })
-  const { subscriptions, workers, scheduler, jobs } = runtime
+  const findPeers = () => Promise.resolve([])
+  const { runtimes, api, placement }: Assembly<TTransaction> = assemble({
+    findPeers,
+    runHandlers: coalesce(() => runForWait()),
+    extraFeatures(own) {
+      const store = watchedInbox(own)
+      return [
+        { onSend: [production.step, relativeDelay(clock), record], workerOptions: () => ({ store }) },
+        errorRecorder,
+      ]
+    },
+  })
+  const workers = runtimes.flatMap((runtime) => runtime.workers)
   // A delivery passes no middleware, needs no transaction, and is not recorded.
+  const routes = new Map(
+    runtimes.map(({ plan: own, subscriptions, inbox }) => [
+      own.partition,
+      createRoute({ ...own, options: { ...own.options, requireTransaction: false } }, subscriptions, inbox),
+    ]),
+  )
   const receive = createSenders(
-    pipelineOf<TTransaction>([normalizeDelay, relativeDelay(clock)]),
-    createRoute(
-      { ...plan, options: { ...options, requireTransaction: false } },
-      subscriptions,
-      runtime.inbox,
-    ),
+    pipelineOf<TTransaction>([normalizeDelay, ...placement, relativeDelay(clock)]),
+    (outgoing) => entryOf(routes, outgoing.partition)(outgoing),
     clock,
   ).methodsOf().send
 
@@ -186,7 +199,10 @@ export async function createTestBus<TTransaction>(
   /** With `skipsBusy`, the caller may be a handler, which must not wait for its own pass. */
   const run = async (skipsBusy: boolean): Promise<void> => {
     for (let pass = 0; pass < maxPasses; pass++) {
-      nextDueInMs = (await scheduler?.pass(external === undefined ? 0 : offsetMs)) ?? Number.POSITIVE_INFINITY
+      const waits = runtimes.flatMap(
+        ({ scheduler }) => scheduler?.pass(external === undefined ? 0 : offsetMs) ?? [],
+      )
+      nextDueInMs = Math.min(...(await allEnded(waits)))
       for (const { engine } of workers) {
         if (skipsBusy && busy.has(engine)) continue
         busy.add(engine)
@@ -198,7 +214,10 @@ export async function createTestBus<TTransaction>(
       `expected the handlers to become idle, found due messages after ${String(maxPasses)} passes; do they send to each other without end?`,
     )
   }
-  const runUntilIdle = (): Promise<void> => run(false).then(() => jobs.poll())
+  const runUntilIdle = async (): Promise<void> => {
+    await run(false)
+    for (const { jobs } of runtimes) await jobs.poll()
+  }
   let runsOfWaits: Promise<unknown> = Promise.resolve()
   /** Time must not jump while a wait runs handlers: their leases would expire. */
   const settle = async (): Promise<void> => {
@@ -218,33 +237,43 @@ export async function createTestBus<TTransaction>(
   const stopHandlers = async (): Promise<void> => {
     await Promise.all(workers.map(({ engine }) => engine.stop()))
   }
+  const stopJobs = async (): Promise<void> => {
+    await allEnded(runtimes.map(({ jobs }) => jobs.stop(1000)))
+  }
+  const close = async (): Promise<void> => {
+    await api.storage[Symbol.asyncDispose]?.()
+    if (base.partitions !== undefined) await base[Symbol.asyncDispose]?.()
+  }
   const host = createHost({
     parts: [
-      { name: 'storage', stop: () => plan.storage.close() },
-      ...(plan.local.some(isJob) ? [{ name: 'jobs', stop: () => jobs.stop(1000) }] : []),
+      { name: 'storage', stop: close },
+      ...(plan.local.some(isJob) ? [{ name: 'jobs', stop: stopJobs }] : []),
       { name: 'worker', stop: stopHandlers },
     ],
     ...pick(options, 'logger'),
   })
   const cipher = cipherOf(options.encryption)
-  for (const { startCheck } of runtime.features) await startCheck?.start?.()
-  if (options.migrate) await storage.schema?.migrate()
-  await subscriptions.refresh()
-  if (plan.handled.some(isReaction)) await subscriptions.reconcile(findPeers)
+  for (const { startCheck } of runtimes[0].features) await startCheck?.start?.()
+  if (base.partitions !== undefined) await allEnded(plans.map(({ storage }) => storage.open(options.migrate)))
+  else if (options.migrate) await api.storage.schema?.migrate()
+  for (const { subscriptions } of runtimes) {
+    await subscriptions.refresh()
+    if (plan.handled.some(isReaction)) await subscriptions.reconcile(findPeers)
+  }
   await host.start()
 
   const drain: MessageBus['drain'] = async () => {
-    await runChores(choresOf(runtime), plan, () => false)
+    await runChores(runtimes.flatMap(choresOf), plan, () => false)
     await runUntilIdle()
-    return { ...(await countBacklog(storage)), unpublished: 0 }
+    return { ...(await countBacklog(plans)), unpublished: 0 }
   }
   const jobOf: MessageBus['jobOf'] = (contract, id) => {
     production.expectLocal('jobOf', contract)
-    return jobs.jobOf(contract, id)
+    return api.jobOf(contract, id)
   }
   return {
     ...host,
-    ...runtime.api,
+    ...api,
     ...{ [errorsKey]: errors, [jobKey]: jobOf },
     jobOf,
     handlerErrors: () => [...errors],
@@ -267,7 +296,7 @@ export async function createTestBus<TTransaction>(
     async advance(ms) {
       if (!Number.isFinite(ms) || ms < 0)
         throw new ArgumentError(`expected milliseconds to advance by, found ${String(ms)}`)
-      if (external !== undefined && storage.advanceTime === undefined)
+      if (external !== undefined && stores.some((storage) => storage.advanceTime === undefined))
         throw new InvalidOperationError(
           'expected a storage whose time can be advanced, found another one; omit storage to test in memory',
         )
@@ -275,15 +304,21 @@ export async function createTestBus<TTransaction>(
       for (const end = offsetMs + ms; offsetMs < end;) {
         const stepMs = Math.min(end - offsetMs, Math.ceil(nextDueInMs))
         offsetMs += stepMs
-        await storage.advanceTime?.(stepMs)
-        for (const { name, retentionMs } of options.sagas ?? [])
-          await storage.inbox.sagas?.prune(name, { retentionMs, limit: 2 ** 31 - 1 })
+        for (const storage of stores) {
+          await storage.advanceTime?.(stepMs)
+          for (const { name, retentionMs } of options.sagas ?? [])
+            await storage.inbox.sagas?.prune(name, { retentionMs, limit: 2 ** 31 - 1 })
+        }
         await settle()
       }
     },
     async sent<T>(contract: MessageContract<T>) {
       const contracts = createContractRegistry([contract])
-      const records = await readAll(cipher, storage.outbox, { contracts: [contract.name] })
+      const records = await readAll(
+        cipher,
+        stores.map(({ outbox }) => outbox),
+        { contracts: [contract.name] },
+      )
       return Promise.all(
         records.map(async ({ message }) => ({
           ...message,
@@ -293,30 +328,38 @@ export async function createTestBus<TTransaction>(
       )
     },
     async deadLetters() {
-      return (await readAll(cipher, storage.inbox, { states: ['parked'] })).map(
-        ({ message, failures, attempts }) => ({
-          contract: message.contractName,
-          group: message.group ?? defaultGroup,
-          code: failures.at(-1)?.code,
-          error: failures.at(-1)?.text,
-          attempts,
-          message,
-        }),
-      )
+      return (
+        await readAll(
+          cipher,
+          stores.map(({ inbox }) => inbox),
+          { states: ['parked'] },
+        )
+      ).map(({ message, failures, attempts }) => ({
+        contract: message.contractName,
+        group: message.group ?? defaultGroup,
+        code: failures.at(-1)?.code,
+        error: failures.at(-1)?.text,
+        attempts,
+        message,
+      }))
     },
   }
 }
 
 async function readAll(
   cipher: Cipher,
-  store: Pick<MessageStore, 'query'>,
+  stores: readonly Pick<MessageStore, 'query'>[],
   query: MessageQuery,
 ): Promise<MessageRecord[]> {
-  let page = await store.query(query)
-  const records = [...page.records]
-  while (page.next !== undefined) {
-    page = await store.query({ ...query, after: page.next })
+  const records: MessageRecord[] = []
+  for (const store of stores) {
+    let page = await store.query(query)
     records.push(...page.records)
+    while (page.next !== undefined) {
+      page = await store.query({ ...query, after: page.next })
+      records.push(...page.records)
+    }
   }
+  if (stores.length > 1) records.sort((a, b) => a.message.createdAt.getTime() - b.message.createdAt.getTime())
   return Promise.all(records.map((record) => decryptRecord(record, cipher)))
 }

@@ -19,6 +19,8 @@ export async function readSaga<TState>(
   { tenantId }: { readonly tenantId?: string | undefined } = {},
 ): Promise<SagaInstance<TState> | undefined> {
   const reader = bus as SagaReader<TState>
+  if ('partitions' in bus.storage && reader.readSaga && delegating.getStore() !== bus)
+    return delegating.run(bus, () => reader.readSaga?.(saga, key, { tenantId }))
   const { sagas } = bus.storage.inbox
   const store = sagas && encryptedSagas(sagas, cipherOf(reader[busEncryption]))
   return readSagaInstance(store, saga.state, { key, tenantId }).catch((error: unknown) => {

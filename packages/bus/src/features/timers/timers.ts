@@ -50,9 +50,9 @@ type MessageOptions<TTransaction> = Omit<ScheduleOptions<TTransaction>, keyof Ti
 
 /** Returns the timer methods of a bus or, with `from`, of a handler's context. */
 export function createTimers<TTransaction>(
-  { options, storage, local }: BusPlan<TTransaction>,
+  { options, storage, local, partition: own }: BusPlan<TTransaction>,
   pipeline: SendPipeline<TTransaction>,
-  writer: TimerWriter<TTransaction>,
+  writerOf: (partition: string | undefined) => TimerWriter<TTransaction>,
 ): (
   from?: HandlerContext<TTransaction>,
 ) => Pick<MessageSender<TTransaction>, keyof Timers | 'scheduleRecurring'> {
@@ -85,7 +85,7 @@ export function createTimers<TTransaction>(
     }
     let stored: Omit<TimerReceipt, 'id'> = { outcome: 'scheduled' }
     const write: Write<TTransaction> = async (outgoing) => {
-      const receipt = await writer.set({ ...outgoing, key, rules })
+      const receipt = await writerOf(outgoing.partition).set({ ...outgoing, key, rules })
       stored = receipt
       const isKnown = receipt.isRepeat ?? (rules?.isUnique === true && receipt.outcome === 'rescheduled')
       return { id: receipt.id, outcome: isKnown ? 'alreadySent' : 'sent' }
@@ -130,15 +130,15 @@ export function createTimers<TTransaction>(
     checkTimer(contract, key)
     let outcome: CancelOutcome = 'notFound'
     // The middleware that supplied the tenant or transaction of a timer has to supply those of its cancel too.
-    const write: Write<TTransaction> = async ({ options: final }) => {
-      outcome = await writer.cancel(contract.name, { ...final, key })
+    const write: Write<TTransaction> = async ({ options: final, partition }) => {
+      outcome = await writerOf(partition).cancel(contract.name, { ...final, key })
       return { id: key, outcome: 'sent' }
     }
     await pipeline({ kind: 'cancel', contract, message: undefined, options: rest }, () => write)
     return outcome
   }
   return (from) => {
-    if (from !== undefined) writer.expect(from)
+    if (from !== undefined) writerOf(own).expect(from)
     return {
       schedule: (contract, message, given) =>
         toCaller(schedule(contract, message, from === undefined ? given : { from, ...given })),

@@ -70,4 +70,6 @@ export interface MessageBusContext<TTransaction = any>
    * @throws InvalidOperationError outside the handler of a job.
    */
   readonly reportProgress: (progress: unknown) => void
+  /** With a partitioned storage: the name of the partition that has the message. */
+  readonly partition?: string
 }

@@ -1,0 +1,42 @@
+/* A bus has one runtime for each store: a single one, unless its storage is partitioned. */
+import { readBusOptions, type BusOptions, type ResolvedBusOptions } from './bus-options.ts'
+import { entryOf } from './partitions/directory.ts'
+import { planPartitions } from './partitions/partition-plan.ts'
+import { assemblePartitions } from './partitions/partition-runtimes.ts'
+import type { BusPlan } from './plan.ts'
+import { createRuntime, planStore, type Assembly, type Environment } from './runtime.ts'
+
+/** The validated options of a bus, from which it can be assembled more than once. */
+export interface Blueprint<TTransaction> {
+  readonly options: ResolvedBusOptions<TTransaction>
+  /** One for each store, home first. */
+  readonly plans: readonly [BusPlan<TTransaction>, ...BusPlan<TTransaction>[]]
+  readonly assemble: (environment: Environment<TTransaction>) => Assembly<TTransaction>
+}
+
+/**
+ * Validates the options of a bus and of its features.
+ *
+ * @throws OptionsError naming every fault.
+ */
+export function planBus<TTransaction>(given: BusOptions<TTransaction>): Blueprint<TTransaction> {
+  const options = readBusOptions(given)
+  const { partitions } = options.storage
+  if (partitions !== undefined) {
+    const planned = planPartitions(options, partitions)
+    return {
+      options,
+      plans: [entryOf(planned.plans, partitions.home), ...[...planned.plans.values()].slice(1)],
+      assemble: (environment) => assemblePartitions(options, planned, environment),
+    }
+  }
+  const plan = planStore(options)
+  return {
+    options,
+    plans: [plan],
+    assemble(environment) {
+      const runtime = createRuntime(plan, environment)
+      return { options, runtimes: [runtime], api: runtime.api, placement: [] }
+    },
+  }
+}

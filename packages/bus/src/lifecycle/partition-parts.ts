@@ -1,0 +1,72 @@
+/* How the parts of several partitions start, stop and report their health as those of one bus. */
+import type { Clock } from '@litebus/core'
+import type { Timer } from '@litebus/core/adapter'
+import type { HealthReport, HostedPart } from '@litebus/host'
+import { allEnded } from '../all-ended.ts'
+import { mergeReports, type EngineReport } from './engine-part.ts'
+import type { StartStep } from './start-step.ts'
+
+/** A start continues without the remaining partitions when none has become ready for this long. */
+const patienceMs = 10_000
+
+/** Joins the parts of the same name, so that they start and stop concurrently. Their probes are left out. */
+export function together(parts: readonly HostedPart[]): HostedPart[] {
+  return [...Map.groupBy(parts, ({ name }) => name)].map(([name, members]) => {
+    const { stopShare, stopBudgetMs } = members[0] ?? {}
+    return {
+      name,
+      ...(stopShare !== undefined && { stopShare }),
+      ...(stopBudgetMs !== undefined && { stopBudgetMs }),
+      start: () => Promise.all(members.map(async (part) => await part.start?.())),
+      async stop(budget) {
+        const results = await allEnded(members.map(async (part) => await part.stop?.(budget)))
+        const reports = results.filter((result): result is EngineReport => 'unresolved' in Object(result))
+        return reports.length === 0 ? undefined : mergeReports(reports)
+      },
+    }
+  })
+}
+
+/** Waits for a start, and meanwhile moves the steps that hang to the background. */
+export async function withoutStragglers(
+  starting: unknown,
+  steps: readonly StartStep[],
+  clock: Clock,
+): Promise<void> {
+  let timer: Timer | undefined
+  let isOver = false
+  const restart = (): void => {
+    timer?.cancel()
+    if (isOver) return
+    timer = clock.schedule(patienceMs, () => {
+      for (const step of steps) if (!step.isDone) step.defer()
+    })
+  }
+  for (const { done } of steps) void done.then(restart)
+  try {
+    await starting
+  } finally {
+    isOver = true
+    timer?.cancel()
+  }
+}
+
+interface Reports {
+  /** Of the parts that no partition can do without. */
+  readonly common: HealthReport
+  readonly ingress: HealthReport
+  readonly partitions: readonly (HealthReport & { readonly name: string | undefined })[]
+}
+
+/**
+ * A bus is up while any partition works: all instances share the databases, so a failed readiness probe would take the
+ * service from every tenant. The ingress pauses for a partition that is down, and then does not count.
+ */
+export function partitionedHealth({ common, ingress, partitions }: Reports): HealthReport {
+  const works = ({ parts }: HealthReport): boolean => parts.every(({ status }) => status === 'up')
+  const isUp = partitions.every(works) ? works(ingress) : partitions.some(works)
+  const named = partitions.flatMap(({ name = '', parts }) =>
+    parts.map((part) => ({ ...part, name: `${part.name}:${name}` })),
+  )
+  return { status: isUp ? common.status : 'down', parts: [...named, ...common.parts, ...ingress.parts] }
+}

@@ -1,0 +1,147 @@
+import { withTimeoutOr } from '@litebus/core/internal'
+import type { HealthReport, HostedPart, StopBudget } from '@litebus/host'
+import type { Assembly, Runtime } from '../runtime.ts'
+import type { CompleteStorage } from '../storage.ts'
+import { countBacklog, type Backlog } from './backlog.ts'
+import { describeInstance } from './describe-instance.ts'
+import { enginePart } from './engine-part.ts'
+import type { Chore } from './housekeeping.ts'
+import { createMonitor } from './monitor.ts'
+import { createServicePart, type ServicePart } from './service-part.ts'
+import { afterAll, createStartStep, deferredPart, type Precondition, type StartStep } from './start-step.ts'
+
+/** A stop flushes the outbox for at most `flushMs` if the bus has written within `recentMs`. */
+const recentMs = 5000
+const flushMs = 1000
+
+/** The parts of one store, by the stage of the start to which they belong. */
+export type Stages = Readonly<
+  Record<'storage' | 'schema' | 'background' | 'sending' | 'handling', HostedPart[]>
+>
+
+/** What a real bus runs on one store. */
+export interface StoreParts<TTransaction> {
+  readonly runtime: Runtime<TTransaction>
+  readonly service: ServicePart | undefined
+  readonly schema: StartStep | undefined
+  /** What its engines wait for. */
+  readonly ready: Precondition | undefined
+  /** The chores of its monitor. */
+  readonly chores: readonly Chore[]
+  /** The backlog, if the stop has counted it. */
+  readonly left: () => Backlog | undefined
+  /** Creates the parts. The relays wait for `topology`. */
+  readonly stages: (topology: Precondition | undefined) => Stages
+}
+
+interface Surroundings {
+  readonly instanceId: string
+  /** Whether a stop leaves the storage open. */
+  readonly isBorrower: boolean
+  readonly health: () => Promise<HealthReport>
+}
+
+/** Creates the registration, the monitor and the first start step of one runtime. */
+export function createStoreParts<TTransaction>(
+  runtime: Runtime<TTransaction>,
+  { runtimes, options: { clock, shutdownBudgetMs } }: Assembly<TTransaction>,
+  { instanceId, isBorrower, health }: Surroundings,
+): StoreParts<TTransaction> {
+  const { plan, logger, subscriptions, features, relays, workers, scheduler } = runtime
+  const { storage } = plan
+  const { instances } = storage.given
+  const monitor = createMonitor(plan, health, logger)
+  const current = describeInstance(runtime, monitor, instanceId)
+  const service = instances && createServicePart(instances, plan, { subscriptions, current, logger })
+  const schema = schemaStep(runtime, service)
+  const ready = plan.sharesSubscriptions || plan.partition !== undefined ? schema : undefined
+  /** The senders of any runtime can write to this store. */
+  const lastWriteAt = (): number => Math.max(...runtimes.map(({ senders }) => senders.writes.lastAt))
+  let left: Backlog | undefined
+
+  const closeStorage = async ({ budgetMs }: StopBudget): Promise<void> => {
+    for (const { flush } of features) await flush?.(budgetMs)
+    if (isBorrower) return
+    if (Number.isFinite(lastWriteAt()))
+      left = await withTimeoutOr(
+        countBacklog([plan]),
+        { clock, limitMs: Math.min(1000, budgetMs / 3) },
+        undefined,
+      )
+    if ((left?.unpublished ?? 0) > 0 && service?.hasPeers() !== true)
+      logger.warn(
+        'messages stay in the outbox until a bus runs again: in a script, call drain() before stop()',
+        { ...left },
+      )
+    runtime.senders.markClosed()
+    await storage.close()
+  }
+  /** Lets the relays publish what the last requests and handlers have sent, before they stop. */
+  const withLastFlush = (part: HostedPart): HostedPart => ({
+    ...part,
+    async stop(budget) {
+      if (clock.monotonic() - lastWriteAt() > recentMs) return part.stop?.(budget)
+      const limitMs = Math.min(flushMs, budget.graceMs / 2)
+      await Promise.allSettled(relays.map(({ engine }) => engine.drain(limitMs)))
+      return part.stop?.({ ...budget, graceMs: budget.graceMs - limitMs })
+    },
+  })
+  const probe = (): Promise<'degraded' | undefined> => {
+    // The database of a partition answers even if it is the wrong one.
+    if (plan.partition !== undefined) schema?.probe()
+    return probeStorage(storage)
+  }
+  const onStorage = { after: ready, shutdownBudgetMs, logger, clock }
+  const stages = (topology: Precondition | undefined): Stages => ({
+    storage: [{ name: 'storage', stop: closeStorage, probe }],
+    schema: schema ? [schema.part] : [],
+    background: [
+      service && monitor.attachTo(service.part),
+      ...features.map(({ background }) => background?.()),
+    ]
+      .filter((part) => part !== undefined)
+      // Retention must not delete from a database that may be the wrong one.
+      .map((part) => (plan.partition === undefined ? part : deferredPart(onStorage, part))),
+    sending: [
+      ...enginePart('relay', relays, { ...onStorage, after: afterAll([topology, ready]) }).map(withLastFlush),
+      scheduler &&
+        deferredPart(onStorage, {
+          name: 'scheduler',
+          start: () => scheduler.start(),
+          stop: (budget) => scheduler.stop(budget),
+        }),
+    ].filter((part) => part !== undefined),
+    handling: enginePart('worker', workers, onStorage),
+  })
+  return { runtime, service, schema, ready, chores: monitor.chores, left: () => left, stages }
+}
+
+function schemaStep<TTransaction>(
+  { plan, subscriptions, logger }: Runtime<TTransaction>,
+  service: ServicePart | undefined,
+): StartStep | undefined {
+  const { storage, sharesSubscriptions, partition } = plan
+  const { clock, migrate } = plan.options
+  if (!sharesSubscriptions && partition === undefined && !(migrate && storage.supports.migration))
+    return undefined
+  return createStartStep({
+    name: 'schema',
+    resource: storage.resource,
+    async work(signal) {
+      await storage.open(migrate)
+      if (!sharesSubscriptions) return
+      await subscriptions.record(signal, service?.findPeers)
+      void subscriptions.follow(signal)
+    },
+    logger,
+    clock,
+  })
+}
+
+/** Without notifications work is still found, by polling. */
+async function probeStorage<TTransaction>({
+  inbox,
+}: CompleteStorage<TTransaction>): Promise<'degraded' | undefined> {
+  await inbox.probe()
+  return inbox.isWorkSignalDegraded() ? 'degraded' : undefined
+}

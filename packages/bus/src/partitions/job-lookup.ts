@@ -1,0 +1,47 @@
+import type { Job } from '../features/jobs/job.ts'
+
+/** A job whose partition is unknown, given its handle in each. The partition that has it answers, even if others are down. */
+export function jobAmong<TResult>(handles: readonly Job<TResult>[]): Job<TResult> {
+  const isKnown = ({ state }: { readonly state: string }): boolean => state !== 'unknown'
+  return {
+    status: () =>
+      firstFound(
+        handles.map((job) => job.status()),
+        isKnown,
+      ),
+    cancel: () =>
+      firstFound(
+        handles.map((job) => job.cancel()),
+        (outcome) => outcome !== 'notFound',
+      ),
+    async wait(limits) {
+      const answered = new AbortController()
+      // Each handle reports invalid limits.
+      const { signal: given = answered.signal } = Object(limits) as Partial<typeof limits>
+      const signal = AbortSignal.any([answered.signal, given])
+      try {
+        return await firstFound(
+          handles.map((job) => job.wait({ ...limits, signal })),
+          isKnown,
+        )
+      } finally {
+        answered.abort()
+      }
+    },
+  }
+}
+
+/** Without a find, any failure is thrown: its partition may have the job. */
+async function firstFound<T>(answers: readonly Promise<T>[], isFound: (answer: T) => boolean): Promise<T> {
+  const found = Promise.withResolvers<T>()
+  const ended = Promise.allSettled(
+    answers.map(async (pending) => {
+      const answer = await pending
+      if (isFound(answer)) found.resolve(answer)
+    }),
+  )
+  return Promise.race([
+    found.promise,
+    ended.then(() => Promise.all(answers)).then(() => Promise.race(answers)),
+  ])
+}

@@ -1,0 +1,56 @@
+import { isLiteBusError, type Clock, type Logger } from '@litebus/core'
+import { sleep, type Finding } from '@litebus/core/adapter'
+import { inFreshContext } from '@litebus/core/internal'
+import type { Feature } from '../feature.ts'
+import type { Layout } from './layout.ts'
+
+const checkMs = 5000
+/** Covers a tenant whose first transaction stays open for a while. */
+const newTenantMs = 60_000
+const fullCheckMs = 600_000
+
+/** Reports a configuration that a store contradicts after the start, as when another release maps tenants differently. */
+export function watchLayout<TTransaction>(
+  layout: Layout,
+  name: string,
+  { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
+): Feature<TTransaction> {
+  const stopping = new AbortController()
+  let finding: Finding | undefined
+  let fullAt = clock.monotonic()
+
+  const check = async (): Promise<void> => {
+    const isFull = finding !== undefined || clock.monotonic() - fullAt > fullCheckMs
+    try {
+      await layout.recheck(name, isFull ? undefined : newTenantMs)
+      if (isFull) fullAt = clock.monotonic()
+      finding = undefined
+    } catch (error) {
+      // The worker and the relay report an unavailable store.
+      if (!isLiteBusError(error, 'OPTIONS_INVALID') || error.message === finding?.problem) return
+      const remedy = 'Give all instances the same partitions and the same mapping.'
+      finding = { check: 'schema', severity: 'error', problem: error.message, remedy }
+      logger.error('the partitions of this instance differ from the recorded ones', {
+        problem: error.message,
+      })
+    }
+  }
+  const run = async (): Promise<void> => {
+    for (;;) {
+      await sleep(clock, checkMs, stopping.signal)
+      if (stopping.signal.aborted) return
+      await check()
+    }
+  }
+  return {
+    describe: () => ({ findings: finding ? [finding] : [] }),
+    background: () => ({
+      name: 'layout',
+      start: () => void inFreshContext(run),
+      probe: () => finding && 'degraded',
+      stop() {
+        stopping.abort()
+      },
+    }),
+  }
+}

@@ -1,0 +1,140 @@
+/* Compares the configured partitions with what their stores have recorded. */
+import { isLiteBusError, OptionsError, type Clock } from '@litebus/core'
+import type { ControlLog, PartitionPlace, PartitionRecord } from '@litebus/core/adapter'
+import { withTimeoutOr } from '@litebus/core/internal'
+import type { BusStorage } from '../bus-options.ts'
+import { changedMapping, entryOf, type Directory } from './directory.ts'
+
+const pageSize = 5000
+/** Of all partitions together. A change in the mapping of any other tenant is noticed at the next full check. */
+const maxRemembered = 100_000
+/** How long one partition waits for the answers of the others. */
+const patienceMs = 5000
+
+/** The checks of one bus. Each throws an OptionsError if the configuration contradicts a store. */
+export interface Layout {
+  /** Runs `prepare`, checks the store, and records its place if it has none. Call it for all partitions at once. */
+  open(name: string, prepare: () => Promise<unknown>): Promise<void>
+  /** Checks an open store again: with `withinMs`, only the tenants that are that new. */
+  recheck(name: string, withinMs?: number): Promise<void>
+}
+
+/** Tells each store which partition it is, so that it refuses writes to another database. */
+export function bindLayout<TTransaction>(
+  stores: ReadonlyMap<string, BusStorage<TTransaction>>,
+  directory: Directory,
+  clock: Clock,
+): Layout {
+  const { home } = directory
+  const records = new Map<string, PartitionRecord>()
+  for (const [name, { inbox }] of stores) {
+    if (inbox.partition === undefined)
+      throw refusal(
+        `expected a storage that can be partition ${name}, found one without inbox.partition; update the storage package`,
+      )
+    inbox.partition.bind(name, (tenantId) => directory.find(tenantId) === name)
+    records.set(name, inbox.partition)
+  }
+  const places = new Map<string, PartitionPlace>()
+  const reachable = new Set<string>()
+  const inspections = new Map<string, Promise<unknown>>()
+  const briefly = (work: Promise<unknown>): Promise<unknown> =>
+    withTimeoutOr(
+      work.catch((error: unknown) => error),
+      { clock, limitMs: patienceMs },
+      undefined,
+    )
+
+  const adopt = (name: string, place: PartitionPlace | undefined): void => {
+    if (place === undefined) return
+    const fault = placeFault(place, { name, home, partitions: [...stores.keys()] })
+    if (fault !== undefined) throw refusal(fault)
+    places.set(name, place)
+  }
+  const checkTenants = async (name: string, withinMs?: number): Promise<void> => {
+    const remembered =
+      (withinMs === undefined ? undefined : directory.recorded.get(name)) ?? new Set<string>()
+    const share = maxRemembered / stores.size
+    let fault: string | undefined
+    let page: readonly string[] = []
+    do {
+      page = await entryOf(records, name).tenants({ after: page.at(-1), limit: pageSize, withinMs })
+      for (const tenantId of page) {
+        const mapped = directory.mapped(tenantId) ?? name
+        if (mapped !== name) fault ??= changedMapping(tenantId, name, mapped)
+        if (remembered.size < (mapped === name ? share : 2 * share)) remembered.add(tenantId)
+      }
+    } while (page.length === pageSize)
+    directory.recorded.set(name, remembered)
+    if (fault !== undefined) throw refusal(fault)
+  }
+  const inspect = async (name: string, withinMs?: number): Promise<void> => {
+    const place = await entryOf(records, name).read()
+    try {
+      adopt(name, place)
+    } finally {
+      if (places.has(name)) await checkTenants(name, withinMs)
+    }
+  }
+  /** Tells a store about the partitions that have recorded their place since. */
+  const complete = async (name: string): Promise<void> => {
+    const partitions = [...places.keys()]
+    if (partitions.some((other) => !entryOf(places, name).partitions.includes(other)))
+      adopt(name, await entryOf(records, name).record({ name, home, partitions }))
+  }
+  const join = async (name: string): Promise<void> => {
+    // A refused configuration must record nothing, or the previous one would be refused as well.
+    for (const result of await Promise.all([...inspections.values()].map(briefly)))
+      if (isLiteBusError(result, 'OPTIONS_INVALID')) throw result
+    const record = entryOf(records, name)
+    const witness = [...places.values()].find(({ partitions }) => partitions.includes(name))
+    // Another instance may have recorded it meanwhile.
+    if (witness !== undefined && (await record.read()) === undefined)
+      throw refusal(
+        `expected the database of partition ${name}, which partition ${witness.name} has recorded, found one that is no partition; correct its connection, or restore it`,
+      )
+    const [model = home] = places.has(home) ? [] : places.keys()
+    if (witness === undefined && model !== name && reachable.has(model))
+      await copyControl(entryOf(stores, model).control, entryOf(stores, name).control)
+    adopt(name, await record.record({ name, home, partitions: [name] }))
+    await checkTenants(name)
+  }
+  return {
+    async open(name, prepare) {
+      const inspection = prepare().then(async () => {
+        await inspect(name)
+        reachable.add(name)
+      })
+      inspections.set(name, inspection)
+      await inspection
+      if (!places.has(name)) await join(name)
+      await Promise.all([...places.keys()].map((other) => briefly(complete(other))))
+    },
+    async recheck(name, withinMs) {
+      await inspect(name, withinMs)
+      await complete(name)
+    },
+  }
+}
+
+function refusal(fault: string): Error {
+  return new OptionsError('partitions', [fault])
+}
+
+function placeFault(found: PartitionPlace, { name, home, partitions }: PartitionPlace): string | undefined {
+  if (found.name !== name)
+    return `expected the database of partition ${name}, found that of ${found.name}; correct its connection or, if it is a copy, run litebus partitions split`
+  if (found.home !== home)
+    return `expected home to be ${found.home}, as partition ${name} has recorded, found ${home}; restore the option`
+  const missing = found.partitions.filter((other) => !partitions.includes(other))
+  return missing.length === 0
+    ? undefined
+    : `expected all partitions that ${name} has recorded, found none named ${missing.join(' or ')}; add it to partitions`
+}
+
+/** A new partition starts under the pauses and limits that operators have set for the service. */
+async function copyControl(from: ControlLog | undefined, to: ControlLog | undefined): Promise<void> {
+  for (const pause of (await from?.pauses()) ?? []) await to?.record(pause)
+  for (const change of (await from?.limits?.current()) ?? [])
+    await to?.limits?.record(change, change.override ?? {})
+}

@@ -1,0 +1,101 @@
+import { AsyncLocalStorage } from 'node:async_hooks'
+import { InvalidOperationError, OptionsError, silentLogger, type Logger, type Telemetry } from '@litebus/core'
+import { isolateLogger, isolateTelemetry, type Partitions } from '@litebus/core/adapter'
+import type { BusStorage, ResolvedBusOptions } from '../bus-options.ts'
+import type { BusPlan } from '../plan.ts'
+import { planStore } from '../runtime.ts'
+import { createTransactions } from '../transactions.ts'
+import { createDirectory, entryOf, tenantLabel, type Directory } from './directory.ts'
+import { bindLayout, type Layout } from './layout.ts'
+import { storageOf } from './partitioned-storage.ts'
+
+/** What follows from the options of a bus on several stores. */
+export interface PartitionPlan<TTransaction> {
+  /** By partition, home first. They share their topology and their transactions. */
+  readonly plans: ReadonlyMap<string, BusPlan<TTransaction>>
+  /** The service's own stores, as `bus.storage`. */
+  readonly storage: BusStorage<TTransaction>
+  readonly directory: Directory
+  readonly layout: Layout
+  readonly sharesTransactions: boolean
+  /** The partition of the running handler. */
+  readonly handling: AsyncLocalStorage<string>
+}
+
+/**
+ * Plans each partition like a bus on its store alone.
+ *
+ * @throws OptionsError naming every fault.
+ */
+export function planPartitions<TTransaction>(
+  options: ResolvedBusOptions<TTransaction>,
+  partitions: Partitions<BusStorage<TTransaction>>,
+): PartitionPlan<TTransaction> {
+  const faults = limitFaults(options)
+  if (faults.length > 0) throw new OptionsError('bus', faults)
+  const { home, stores, sharesTransactions = false } = partitions
+  const directory = createDirectory(partitions)
+  const handling = new AsyncLocalStorage<string>()
+  const plans = new Map<string, BusPlan<TTransaction>>()
+  const transactions = createTransactions(options, (given, outer) => {
+    const isGiven = given !== undefined && 'tenantId' in given
+    const name = isGiven
+      ? directory.resolve(given.tenantId)
+      : (outer?.partition ?? handling.getStore() ?? home)
+    if (outer === undefined || given?.independent === true) return entryOf(plans, name)
+    if (outer.partition === name || sharesTransactions) return outer
+    throw new InvalidOperationError(
+      `expected a nested transaction in partition ${String(outer.partition)}, found one for ${tenantLabel(given?.tenantId)} in partition ${name}; pass independent: true to commit it on its own`,
+    )
+  })
+  for (const name of new Set([home, ...stores.keys()])) {
+    const own = {
+      ...options,
+      storage: entryOf(stores, name),
+      schedules: name === home ? options.schedules : [],
+      logger: loggerOf(name, options.logger),
+      ...(options.telemetry && { telemetry: telemetryOf(name, options.telemetry) }),
+    }
+    const plan = planStore(own, { partition: name, transactions, topology: plans.get(home)?.topology })
+    const open = (migrate: boolean): Promise<void> => layout.open(name, () => plan.storage.open(migrate))
+    plans.set(name, { ...plan, storage: { ...plan.storage, open } })
+  }
+  const ofService = new Map([...plans].map(([name, { storage }]) => [name, storage.given]))
+  const layout = bindLayout(ofService, directory, options.clock)
+  const storage = storageOf({ ...partitions, stores: ofService })
+  return { plans, storage, directory, layout, sharesTransactions, handling }
+}
+
+/** Each store counts these on its own, so they would be multiplied. */
+function limitFaults<TTransaction>({ worker, relay, groups }: ResolvedBusOptions<TTransaction>): string[] {
+  const ofGroups = Object.entries(groups).map(([name, group]) => [`groups.${name}`, group] as const)
+  return [...Object.entries({ worker, relay }), ...ofGroups].flatMap(([where, given]) =>
+    (['globalConcurrency', 'rateLimit'] as const)
+      .filter((limit) => given?.[limit] !== undefined)
+      .map(
+        (limit) =>
+          `expected no ${where}.${limit} with a partitioned storage, found one; it cannot span partitions, so use tenantLimits or concurrency`,
+      ),
+  )
+}
+
+function loggerOf(partition: string, given: Logger): Logger {
+  if (given === silentLogger) return given
+  const logger = isolateLogger(given)
+  const level =
+    (name: keyof Logger): Logger['info'] =>
+    (message, fields) => {
+      logger[name](message, { partition, ...fields })
+    }
+  return { debug: level('debug'), info: level('info'), warn: level('warn'), error: level('error') }
+}
+
+/** Counters add up, but the gauge of one partition would hide that of another. */
+function telemetryOf(partition: string, given: Telemetry): Telemetry {
+  const telemetry = isolateTelemetry(given)
+  return {
+    ...telemetry,
+    observe: (instrument, read, attributes) =>
+      telemetry.observe(instrument, read, { ...attributes, 'litebus.partition': partition }),
+  }
+}

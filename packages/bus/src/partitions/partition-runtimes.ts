@@ -1,0 +1,90 @@
+import type { Inbox } from '@litebus/core'
+import { isolateLogger } from '@litebus/core/adapter'
+import { pick, type ResolvedBusOptions } from '../bus-options.ts'
+import type { MessageBus } from '../bus-types.ts'
+import { jobKey } from '../compat/symbols.ts'
+import { createDeliveryInbox, createIngresses } from '../engines.ts'
+import { createStreams } from '../features/streams/streams.ts'
+import { createRuntime, type Assembly, type Environment, type Runtime } from '../runtime.ts'
+import { entryOf } from './directory.ts'
+import { jobAmong } from './job-lookup.ts'
+import { watchLayout } from './layout-watch.ts'
+import type { PartitionPlan } from './partition-plan.ts'
+import { placeHandlers, placeSends } from './placement.ts'
+import { createReplicas, replicatedNotes } from './replicas.ts'
+import { createRoutingInbox } from './routing-inbox.ts'
+import { createUnplacedWorker } from './unplaced.ts'
+
+/** Creates a runtime for each partition, and the ingresses, the watch and the methods that they share. */
+export function assemblePartitions<TTransaction>(
+  options: ResolvedBusOptions<TTransaction>,
+  partitions: PartitionPlan<TTransaction>,
+  environment: Environment<TTransaction>,
+): Assembly<TTransaction> {
+  const { plans, directory, layout, storage } = partitions
+  const { clock } = options
+  const runtimes = new Map<string, Runtime<TTransaction>>()
+  const inboxes = new Map<string | undefined, Inbox<never>>()
+  const inboxOf = (tenantId: string | undefined): Inbox<never> | undefined =>
+    inboxes.get(directory.find(tenantId))
+  const homePlan = entryOf(plans, directory.home)
+  const stores = [...plans.values()].map((plan) => plan.storage)
+  /** For the parts of the whole service, whose logs and gauges name no partition. */
+  const common = { ...homePlan, options: { ...homePlan.options, ...pick(options, 'logger', 'telemetry') } }
+
+  const notes = replicatedNotes(
+    createReplicas(
+      stores.flatMap(({ streams }) => streams ?? []),
+      clock,
+    ),
+  )
+  const askPartitions = createReplicas([...plans.keys()], clock)
+  const streams = createStreams(
+    { ...common, storage: { ...common.storage, streams: notes } },
+    async () => (await askPartitions(environment.findPeers))[0] ?? [],
+    isolateLogger(options.logger),
+  )
+  const ingresses = createIngresses(common, () => ({
+    inbox: createRoutingInbox(homePlan, inboxOf),
+    partitionOf: directory.find,
+    // A new subscription may be missing in a partition that was down.
+    hasSubscriber: (name) => all.some(({ subscriptions }) => subscriptions.groupsOf(name).length > 0),
+    isIgnored: (name) => all.every(({ subscriptions }) => subscriptions.isIgnored(name)),
+    refresh: () => home.subscriptions.refresh(),
+    async probe() {
+      await Promise.all(stores.map(({ inbox }) => inbox.probe()))
+    },
+  }))
+
+  const keys = new Map<string, object>()
+  const keyOf = (name: string): object => keys.get(name) ?? entryOf(keys.set(name, {}), name)
+  const placement = [placeSends(partitions)]
+  for (const [name, plan] of plans) {
+    const runtime = createRuntime(plan, environment, {
+      ingresses,
+      streams,
+      keyOf,
+      runtimeOf: (partition) => entryOf(runtimes, partition),
+      feature: {
+        ...watchLayout(layout, name, plan.options),
+        onSend: placement,
+        onAdmit: placeHandlers(partitions, name),
+      },
+    })
+    const { subscriptions, inbox, workers } = runtime
+    const more = plan === homePlan && ingresses.size > 0 ? [createUnplacedWorker(plan, inboxOf)] : []
+    runtimes.set(name, { ...runtime, workers: [...workers, ...more] })
+    if (ingresses.size > 0)
+      inboxes.set(
+        name,
+        createDeliveryInbox(plan, subscriptions, { store: inbox, refresh: subscriptions.refresh }),
+      )
+  }
+  const home: Runtime<TTransaction> = entryOf(runtimes, directory.home)
+  const all = [...runtimes.values()]
+  const jobOf: MessageBus['jobOf'] = (contract, id) => jobAmong(all.map(({ api }) => api.jobOf(contract, id)))
+  const readSaga: MessageBus['readSaga'] = async (saga, key, given) =>
+    entryOf(runtimes, directory.resolve(given?.tenantId)).api.readSaga(saga, key, given)
+  const api = { ...home.api, storage, jobOf, readSaga, [jobKey]: jobOf }
+  return { options, runtimes: [home, ...all.slice(1)], api, placement }
+}

@@ -1,0 +1,59 @@
+/* Keeps each send and each run of a handler in the partition of its tenant. */
+import { InvalidOperationError, reject, type HandlerContext, type HandlerResult } from '@litebus/core'
+import { sqlRequests } from '@litebus/core/adapter'
+import { around, type HandleStep } from '../handle/pipeline.ts'
+import type { SendStep } from '../send/steps.ts'
+import { entryOf, tenantLabel } from './directory.ts'
+import type { PartitionPlan } from './partition-plan.ts'
+import { createMappingWait } from './unplaced.ts'
+
+/** Sets the partition of a message, and refuses a transaction that another store has opened. The store checks all others. */
+export function placeSends<TTransaction>({
+  plans,
+  directory,
+  sharesTransactions,
+}: PartitionPlan<TTransaction>): SendStep<TTransaction> {
+  return (outgoing) => {
+    const { options, contract } = outgoing
+    const from = options.from as Partial<HandlerContext<TTransaction>> | undefined
+    const tenantId = options.tenantId ?? from?.tenantId
+    const partition = directory.resolve(tenantId)
+    const transaction = options.transaction ?? from?.transaction
+    if (transaction == null) return { ...outgoing, partition }
+    const owns = (name: string): boolean => entryOf(plans, name).storage.appender.ownsTransaction(transaction)
+    const other = owns(partition) ? undefined : [...plans.keys()].find(owns)
+    if (other === undefined) return { ...outgoing, partition }
+    if (sharesTransactions) return { ...outgoing, partition, options: { ...options, transaction } }
+    throw new InvalidOperationError(
+      `expected a transaction of partition ${partition} for ${contract.name} with ${tenantLabel(tenantId)}, found one of partition ${other}; pass the same tenantId to the transaction and the message, or send from a handler that is not transactional. Nothing was written`,
+    )
+  }
+}
+
+/** Tells handlers their partition, and keeps the messages of other tenants from them. */
+export function placeHandlers<TTransaction>(
+  { plans, directory, handling }: PartitionPlan<TTransaction>,
+  partition: string,
+): HandleStep<TTransaction> {
+  const waitForMapping = createMappingWait(entryOf(plans, partition).options)
+  const refusalOf = (context: HandlerContext<TTransaction>): HandlerResult => {
+    const { tenantId, contract } = context
+    const expected = directory.find(tenantId)
+    if (expected === partition) return undefined
+    if (expected !== undefined && contract.name.startsWith(sqlRequests.prefix))
+      return reject({
+        code: 'WRONG_PARTITION',
+        reason: `expected enqueue for ${tenantLabel(tenantId)} in partition ${expected}, found it in ${partition}; enqueue it there, and purge this request`,
+      })
+    // A store may have had messages without a tenant before it became a partition.
+    return tenantId === undefined ? undefined : waitForMapping(context)
+  }
+  return around((contexts, next) => {
+    for (const context of contexts) {
+      const refusal = refusalOf(context)
+      if (refusal !== undefined) return refusal
+      Object.assign(context, { partition })
+    }
+    return handling.run(partition, next)
+  })
+}
