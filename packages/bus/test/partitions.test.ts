@@ -24,7 +24,7 @@ describe('sending', () => {
     const bus = await f.start()
     await bus.send(task, 0)
     await bus.sendBatch(task, forAll(1))
-    await bus.send(task, 2, { tenantId: 'b1', uniqueKey: 'k' })
+    await bus.send(task, 2, { tenantId: 'b1', uniqueKey: 'u' })
     for (const tenantId of ['b1', 'c1']) await bus.schedule(task, 3, { key: 'k', afterMs: 1000, tenantId })
     await bus.scheduleRecurring(task, 4, { key: 'series', everyMs: 4000, tenantId: 'c1' })
     expect(await bus.cancel(task, { key: 'k', tenantId: 'b1' })).toBe('cancelled')
@@ -200,7 +200,11 @@ describe('receiving', () => {
   it('stops a tenant whose mapping changes at run time, until it is restored', async () => {
     await using f = partitionFixture()
     let partition = 'b'
-    const encryption = { keys: { k: Buffer.alloc(32, 1).toString('base64') }, currentKey: 'k' }
+    const encryption = {
+      keys: { i: Buffer.alloc(32, 2).toString('base64'), k: Buffer.alloc(32, 1).toString('base64') },
+      currentKey: 'k',
+      identityKey: 'i',
+    }
     const bus = await f.start({ partitionOf: () => partition, encryption })
     const peer = await f.startPeer({ ...publisher, encryption })
     await bus.send(task, 1, { tenantId: 't', afterMs: 8000 })
@@ -318,8 +322,7 @@ describe('concurrency', () => {
     await using f = partitionFixture()
     const bus = await f.start({
       middleware: [
-        ({ context }, next) =>
-          context.tenantId === 'b1' ? sleep(f.clock, 600_000, context.stopping) : next(),
+        (context, next) => (context.tenantId === 'b1' ? sleep(f.clock, 600_000, context.stopping) : next()),
       ],
     })
     for (const n of range(20)) await bus.send(task, n, { tenantId: 'b1' })

@@ -176,6 +176,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       clock,
       concurrency: () => limits().concurrency,
       hasStartable: () => queue.startable > 0,
+      isLeasing: () => leaseCalls.size > 0,
       onSlot() {
         if (queue.startable > 0) runner.pump()
         else if (awaitsRoom && mayLeaseAgain() && !isSuspended()) wakeUp.wake()

@@ -24,6 +24,8 @@ interface ShareOptions {
   readonly concurrency: () => number
   /** Whether it holds rows that wait only for a slot. */
   readonly hasStartable: () => boolean
+  /** Whether a lease call is in flight. */
+  readonly isLeasing: () => boolean
   /** Called when a slot has been reserved for it. */
   readonly onSlot: () => void
 }
@@ -54,7 +56,7 @@ function mostOfOne(concurrency: number): number {
 /** Joins the processors that pass the same key. */
 export function createSlotShare(
   key: object,
-  { clock, concurrency, hasStartable, onSlot }: ShareOptions,
+  { clock, concurrency, hasStartable, isLeasing, onSlot }: ShareOptions,
 ): SlotShare {
   const pool = pools.get(key) ?? { used: 0, waiting: new Set<Member>() }
   pools.set(key, pool)
@@ -111,6 +113,7 @@ export function createSlotShare(
       if (isClosed) return
       own.running -= 1
       pool.used -= 1
+      if (own.running === 0 && isLeasing() && !hasStartable()) reserve()
       const next = neediest()
       if (next !== undefined && next.running < own.running) next.grant()
     },
@@ -119,15 +122,17 @@ export function createSlotShare(
       passOn()
     },
     mayLease(hasRoom) {
+      const isBusy = own.running > 0 || hasStartable()
       // By leasing ahead, it would keep its last slot for good.
-      const mustYield = own.running <= 1 && [...waiting].some((other) => other !== own && other.running === 0)
-      const hasSlot = free() > 0 || (own.running > 0 && !mustYield)
+      const hasSlot = isBusy
+        ? own.running > 1 || ![...waiting].some((other) => other !== own && other.running === 0)
+        : free() > 0
       if (hasSlot && hasRoom()) {
-        if (own.running === 0) reserve()
+        if (!isBusy) reserve()
         return true
       }
       if (free() === 0) waiting.add(own)
-      else unreserve()
+      else if (!hasStartable()) unreserve()
       return false
     },
     close() {
