@@ -1754,7 +1754,7 @@ declare
   v_now timestamptz := clock_timestamp();
   v_gone text[] := array(select o.owner from "litebus"."owner" o where o.server_started_at = pg_postmaster_start_time() group by o.owner
     having max(coalesce(o.missed_at + o.timeout, 'infinity')) <= clock_timestamp());
-  t "litebus"."group_limit";
+  t record;
 begin
   select l.* into t from "litebus"."group_limit" l where l.axis = 'inbox' and l.group_name = p_group;
   select p_concurrency - count(*) into o_slots from "litebus"."inbox_queue" q where q.seq = any (t.leased) and not q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end;

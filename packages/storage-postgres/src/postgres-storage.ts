@@ -36,7 +36,7 @@ import { createSagaStore } from './sagas/saga-store.ts'
 import { createCitusGuard, hasCitus } from './schema/citus.ts'
 import { readInstalled, versionFault } from './schema/installed.ts'
 import { expectedVersion } from './schema/migrations.ts'
-import { literal, namesOf } from './schema/names.ts'
+import { literal, namesOf, type Relocations } from './schema/names.ts'
 import {
   createSchemaManager,
   resolveMigrateOptions,
@@ -49,7 +49,7 @@ import { runTransaction } from './database/run-transaction.ts'
 import { forwardTo } from './service/forward.ts'
 import { recordOwner, schemaOfService, usesUnnamed } from './service/ownership.ts'
 import { createSubscriptionStore } from './service/subscriptions.ts'
-import { Listener } from './signal/listener.ts'
+import { Listener, type ListenerClient } from './signal/listener.ts'
 import { OwnerSession } from './signal/owner-session.ts'
 import { createStorageSignals } from './signal/storage-signals.ts'
 import { createStore } from './store.ts'
@@ -116,10 +116,31 @@ export function postgresStorage(options: PostgresStorageOptions): Required<Postg
   return openStorage(resolved, (options.schema ?? options.tablePrefix ?? undefined) !== undefined)
 }
 
+/** Where a store is whose tables move between servers. Its pool follows them, and its schema is installed by the caller. */
+export interface Placement {
+  readonly relocations: Relocations
+  /** Creates a client for the current server, which ends when the tables move. */
+  readonly openListener: () => ListenerClient
+  /** Changes with each move. */
+  readonly epoch: () => unknown
+}
+
+/** Builds the storage of a {@link Placement}. */
+export function movableStorage(
+  options: PostgresStorageOptions,
+  placement: Placement,
+): Required<PostgresStorage> {
+  return openStorage(resolvePostgresOptions(options), true, placement)
+}
+
 /** `isPlaced`: the application has chosen the schema or the table prefix. */
-function openStorage(resolved: ResolvedOptions, isPlaced: boolean): Required<PostgresStorage> {
+function openStorage(
+  resolved: ResolvedOptions,
+  isPlaced: boolean,
+  placement?: Placement,
+): Required<PostgresStorage> {
   const { clock, logger } = resolved
-  const names = namesOf(resolved.schema, resolved.tablePrefix)
+  const names = namesOf(resolved.schema, resolved.tablePrefix, placement?.relocations)
   const { pool, ownPool } = openPools(resolved)
   const source = { ...resolved, pool }
   hearIdleLosses(pool)
@@ -167,7 +188,7 @@ function openStorage(resolved: ResolvedOptions, isPlaced: boolean): Required<Pos
     listenTo === false || listenTo === undefined
       ? undefined
       : new Listener({
-          open: () => openClient(listenTo, resolved),
+          open: placement?.openListener ?? (() => openClient(listenTo, resolved)),
           channel: names.channel,
           notify,
           apart: (work) => housekeeping.apart(work),
@@ -230,8 +251,8 @@ function openStorage(resolved: ResolvedOptions, isPlaced: boolean): Required<Pos
     outbox: createGivenUpLog({ ...resolved, telemetry, scope: 'LiteBus.Outbox' }),
   }
   const lateCalls = {
-    inbox: createLateCalls({ database, clock, logger, givenUp: givenUp.inbox }),
-    outbox: createLateCalls({ database, clock, logger, givenUp: givenUp.outbox }),
+    inbox: createLateCalls({ database, clock, logger, givenUp: givenUp.inbox, epoch: placement?.epoch }),
+    outbox: createLateCalls({ database, clock, logger, givenUp: givenUp.outbox, epoch: placement?.epoch }),
   }
   let advancedMs = 0
   const storeOf = (axis: Axis): MessageStore<PostgresTransaction> =>

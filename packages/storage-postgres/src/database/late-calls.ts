@@ -32,15 +32,19 @@ export interface LateCallParts {
   readonly clock: Clock
   readonly logger: Logger
   readonly givenUp: GivenUpLog
+  /** See `Placement.epoch`. */
+  readonly epoch?: (() => unknown) | undefined
 }
 
 /** Warns only about the first late write, since repeats usually come from the same line of application code. */
-export function createLateCalls({ database, clock, logger, givenUp }: LateCallParts): LateCalls {
+export function createLateCalls({ database, clock, logger, givenUp, epoch }: LateCallParts): LateCalls {
   let told = false
   const isCommitted: LateCalls['isCommitted'] = async ({ transactionId, isEnding }, doing, fields) => {
     if (transactionId === undefined) return false
+    const before = epoch?.()
     const status = await outcomeOfTransaction({ database, clock }, { transactionId, isEnding, doing })
-    if (status !== 'committed') return false
+    // On another server, the id is that of an unrelated transaction.
+    if (status !== 'committed' || epoch?.() !== before) return false
     if (!told)
       logger.warn('written after its transaction had committed: await writes before the commit', fields)
     told = true

@@ -41,6 +41,7 @@ const unavailable: readonly (readonly [prefix: string, meaning: string])[] = [
   ['58', 'the database has a system fault'],
   ['72000', 'the snapshot was too old'],
   ['F0', 'the configuration of the database has a fault'],
+  ['LB010', 'the partition is on another Citus node; retry in a new bus.transaction'],
   ['XX', 'the database has an internal fault'],
 ]
 
@@ -49,7 +50,7 @@ const unavailable: readonly (readonly [prefix: string, meaning: string])[] = [
  * primary after a failover.
  */
 export function endsConnection(state: string): boolean {
-  return /^(?:08...|0A000|25006|25P0[34]|57P0[1-5])$/.test(state)
+  return /^(?:08...|0A000|25006|25P0[34]|57P0[1-5]|LB010)$/.test(state)
 }
 
 /** The SQLSTATE of an error of the server, if it is one. */
@@ -99,6 +100,12 @@ export function translateError(error: unknown, doing: string, detail = ''): unkn
   if (state === 'LB008') {
     return new StoreUnavailableError(
       `expected to ${doing} in ${String(error.message)}; check the connection of the partition, and start the bus first`,
+      { cause: error },
+    )
+  }
+  if (state === 'LB011') {
+    return new InvalidOperationError(
+      `expected to ${doing} in a transaction on the Citus node of the partition, found one on another node; roll back, and use bus.transaction(work, { tenantId })`,
       { cause: error },
     )
   }
@@ -161,11 +168,11 @@ function systemCode(error: object): string {
 function takenBy(error: object): unknown {
   const { constraint } = error as { readonly constraint?: unknown }
   if (typeof constraint !== 'string') return undefined
-  if (/(?:(?:inbox|outbox)_(?:message|queue)|redrive)_pkey$/.test(constraint)) {
+  if (/(?:(?:inbox|outbox)_(?:message|queue)|redrive)_pkey(?:_\d+)?$/.test(constraint)) {
     const fault = `expected the next position in a table to be free, found it taken (${constraint}), ${asAfterSwitchOver}`
     return new SequenceBehindError(fault, { cause: error })
   }
-  return /(?:inbox|outbox)_message_id$/.test(constraint)
+  return /(?:inbox|outbox)_message_id(?:_\d+)?$/.test(constraint)
     ? new StoreUnavailableError('expected a new message id, found it taken; write the message again', {
         cause: error,
       })

@@ -4,7 +4,7 @@ import { hasGroupLimit } from '@litebus/core/internal'
 import type { Database, Row } from '../database/database.ts'
 import { storedGroup } from '../database/group-name.ts'
 import { priorityCodes } from '../database/priority.ts'
-import type { AxisNames } from '../schema/names.ts'
+import { literal, type AxisNames } from '../schema/names.ts'
 import { serverStart } from '../schema/current/check-server.ts'
 import { release } from '../settle/release.ts'
 import { decodeLeased, type DecodedLease, type RefetchBodies } from './decode-leased.ts'
@@ -91,8 +91,12 @@ export async function callLease(
   const call = { text: `${axis.fn('lease')}(${places}, true)`, values }
   const isLimited = hasGroupLimit(request)
   const source = isLimited ? withinLimits(axis, request, call) : call
+  // A table that has moved away and back is a new one, with rows that were placed by another clock.
+  const server = axis.isMovable
+    ? `${serverStart} || ':' || ${literal(axis.queue)}::regclass::oid`
+    : serverStart
   // The timeout check is on the last row, which has no sequence, so that it runs after all the function's lock waits.
-  const text = `select l.*, case when l.o_seq is null then ${serverStart} end from ${source.text} l where l.o_seq is not null or ${database.isAwaited}`
+  const text = `select l.*, case when l.o_seq is null then ${server} end from ${source.text} l where l.o_seq is not null or ${database.isAwaited}`
   const rows = await lostResponses.watch(
     owner,
     () => database.run('lease messages', text, source.values),

@@ -20,6 +20,7 @@ const notAtomic = 'so messages do not commit atomically with distributed tables'
 
 /** What is wrong with the layout of a database that has Citus. */
 async function readFault(run: Run, names: Names): Promise<Fault | undefined> {
+  if (names.isMovable) return undefined
   const [[managed, group, lowestGroup, isPrepared] = []] = await run(
     `select (select min(c.relname::text) from pg_catalog.pg_dist_partition p
         join pg_catalog.pg_class c on c.oid = p.logicalrelid join pg_catalog.pg_namespace n on n.oid = c.relnamespace
@@ -60,9 +61,14 @@ async function isInstalled(run: Run): Promise<boolean> {
   return (await run(`select ${hasCitus}`, []))[0]?.[0] === 'true'
 }
 
-/** @throws StoreUnavailableError on a Citus worker that would reject the statements of an installation. */
-export async function refuseCitusWorker(run: Run): Promise<void> {
+/** @throws StoreUnavailableError on a Citus worker that would reject an installation, or if the schema has partitions. */
+export async function refuseCitusLayout(run: Run, { schema }: Names): Promise<void> {
   if (!(await isInstalled(run))) return
+  const [layout] = await run('select pg_catalog.to_regclass($1::text)::text', [`${schema}.citus_layout`])
+  if (layout?.[0] != null)
+    throw new StoreUnavailableError(
+      `expected a single store in schema ${schema}, found the partitions of citusStorage: use that storage`,
+    )
   const [worker] = await run(
     `select groupid::text from pg_catalog.pg_dist_local_group
     where groupid <> 0 and current_setting('citus.enable_ddl_propagation') = 'on'`,

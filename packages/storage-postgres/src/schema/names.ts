@@ -4,6 +4,8 @@ import type { Axis } from '@litebus/core/adapter'
 /** Quoted, schema-qualified names of everything that one axis owns. */
 export interface AxisNames {
   readonly axis: Axis
+  /** Whether its tables can move between servers. */
+  readonly isMovable: boolean
   /** Messages as they were written. */
   readonly message: string
   /** Waiting and leased messages. */
@@ -42,6 +44,8 @@ export interface Names {
   readonly prefix: string
   /** Quoted. */
   readonly schema: string
+  /** Whether its tables can move between servers. */
+  readonly isMovable: boolean
   /** Applied migrations and their manifests. */
   readonly migration: string
   /** Idle processes that have requested notifications. */
@@ -64,6 +68,8 @@ export interface Names {
   readonly saga: string
   /** Jobs that will report to one. */
   readonly sagaJob: string
+  /** Their deferred trigger. */
+  readonly sagaReportTrigger: string
   /** The owning service. */
   readonly service: string
   /** The place of the store among the partitions of that service. */
@@ -136,12 +142,18 @@ export function literal(text: string): string {
   return escaped.includes('\\') ? ` E'${escaped.replaceAll('\\', '\\\\')}'` : `'${escaped}'`
 }
 
+/** The quoted, qualified names of the tables, sequences and deferred triggers of a movable store, by their usual names. */
+export type Relocations = ReadonlyMap<string, string>
+
 /** Builds all names of an installation. */
-export function namesOf(schemaName: string, prefix: string): Names {
+export function namesOf(schemaName: string, prefix: string, relocations?: Relocations): Names {
   const schema = quote(schemaName)
-  const qualify = (name: string): string => `${schema}.${quote(prefix + name)}`
+  const isMovable = relocations !== undefined
+  const fn = (name: string): string => `${schema}.${quote(prefix + name)}`
+  const qualify = (name: string): string => relocations?.get(name) ?? fn(name)
   const axis = (which: Axis): AxisNames => ({
     axis: which,
+    isMovable,
     message: qualify(`${which}_message`),
     queue: qualify(`${which}_queue`),
     done: qualify(`${which}_done`),
@@ -154,13 +166,14 @@ export function namesOf(schemaName: string, prefix: string): Names {
     sought: qualify(`${which}_sought`),
     lockSeed: hash(`${schemaName}\0${prefix}\0${which}\0append`).readBigInt64BE(0).toString(),
     laneLockClass: hash(`${schemaName}\0${prefix}\0${which}\0lane`).readInt32BE(0),
-    fn: (name) => qualify(`${which}_${name}`),
+    fn: (name) => fn(`${which}_${name}`),
     index: (name) => quote(`${prefix}${which}_${name}`),
   })
   return {
     schemaName,
     prefix,
     schema,
+    isMovable,
     migration: qualify('migration'),
     sleeper: qualify('sleeper'),
     chore: qualify('chore'),
@@ -168,10 +181,11 @@ export function namesOf(schemaName: string, prefix: string): Names {
     timer: qualify('timer'),
     timerFiring: qualify('timer_firing'),
     timerCall: qualify('timer_call'),
-    fn: qualify,
+    fn,
     schedule: qualify('schedule'),
     saga: qualify('saga'),
     sagaJob: qualify('saga_job'),
+    sagaReportTrigger: relocations?.get('saga_report_plain') ?? `${schema}.saga_report_plain`,
     service: qualify('service'),
     partition: qualify('partition'),
     partitionTenant: qualify('partition_tenant'),

@@ -7,7 +7,7 @@ import {
   type SchemaInfo,
 } from '@litebus/core/adapter'
 import type { Database, Run } from '../database/database.ts'
-import { refuseCitusWorker } from './citus.ts'
+import { refuseCitusLayout } from './citus.ts'
 import { keepTablesLocal } from './current/citus-marker.ts'
 import { compareManifests, readManifest, storeManifestSql } from './manifest.ts'
 import { readInstalled, versionFault } from './installed.ts'
@@ -93,7 +93,7 @@ export function createSchemaManager(
         const found = await readInstalled(run, names)
         if (found.oldest > expected)
           throw new StoreUnavailableError(String(versionFault(found, expected, names)))
-        if (found.version === 0) await refuseCitusWorker(run)
+        if (found.version === 0) await refuseCitusLayout(run, names)
         const restored = found.version === 0 ? await restoredVersion(run, names, migrations) : 0
         if (found.version + restored === 0) refuseForeign(await readManifest(run, names, migrations), names)
         // With every table locked beforehand, no statement of any migration waits for one while it blocks others.
@@ -129,8 +129,13 @@ export function createSchemaManager(
       const restored = version === 0 ? await restoredVersion(read, names, migrations) : 0
       return script(statementsFrom(migrations, { recorded: version, restored }, names))
     },
-    installationSql: () => script(statementsFrom(migrations, { recorded: 0, restored: 0 }, names)),
+    installationSql: () => installationSql(names, migrations),
   }
+}
+
+/** The script of a fresh installation. */
+export function installationSql(names: Names, migrations: readonly Migration[]): string {
+  return script(statementsFrom(migrations, { recorded: 0, restored: 0 }, names))
 }
 
 /** The version of a schema whose migration table is empty, as after restoring `pg_dump --schema-only`; otherwise 0. */

@@ -24,7 +24,7 @@ declare
     `create or replace function ${names.fn('allowance')}(${parameters}, out o_slots integer, out o_tokens double precision)
 ${head}
   v_gone text[] := ${goneOwners(shared)};
-  t ${shared.groupLimit};
+  t record;
 begin
   select l.* into t from ${shared.groupLimit} l where l.axis = '${names.axis}' and l.group_name = p_group;
   select p_concurrency - count(*) into o_slots from ${names.queue} q where q.seq = any (t.leased) and not ${isOver()};

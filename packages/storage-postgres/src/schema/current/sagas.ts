@@ -150,7 +150,7 @@ function deferReportFunction(names: Names): string {
 ${settings} security definer set search_path = pg_catalog, pg_temp
 as $litebus$
 begin
-  set constraints ${names.schema}.saga_report_plain deferred;
+  set constraints ${names.sagaReportTrigger} deferred;
   update ${names.sagaJob} j set id = j.id where j.id = (select m.id from ${names.inbox.message} m where m.seq = old.seq);
   return null;
 end $litebus$`
