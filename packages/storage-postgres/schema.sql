@@ -462,7 +462,6 @@ CREATE TABLE litebus.partition (
   name text NOT NULL,                        -- The partition that this store is
   home text NOT NULL,                        -- The home partition
   partitions text[] NOT NULL,                -- The partitions that have recorded their place
-  split_from text,                           -- The partition of which this is a copy, until its split has finished
   CHECK (is_only),
   PRIMARY KEY (is_only)
 );
@@ -2454,7 +2453,7 @@ CREATE OR REPLACE FUNCTION litebus.partition_enter(p_name text, p_tenants text[]
  SET enable_seqscan TO 'off'
 AS $function$
 declare
-  v_found text := (select p.name from "litebus"."partition" p where p.is_only and p.split_from is null);
+  v_found text := (select p.name from "litebus"."partition" p where p.is_only);
   v_tenant text;
 begin
   if v_found is distinct from p_name then

@@ -68,15 +68,20 @@ export async function installationsOf({
   return installations
 }
 
-/** Sets `schema` to the one that `service` owns or, before its first start, to its default schema. */
-export async function locateService(settings: Settings): Promise<Settings> {
-  const { service, schema, tablePrefix } = settings
-  if (service === undefined || schema !== undefined) return settings
+/** @throws UsageError unless a bus could have this name. */
+export function checkServiceName(service: string): void {
   if (!/^[a-z0-9-]{1,40}$/.test(service)) {
     throw new UsageError(
       `expected --service of 1 to 40 lower-case letters, digits and hyphens, found ${service}`,
     )
   }
+}
+
+/** Sets `schema` to the one that `service` owns or, before its first start, to its default schema. */
+export async function locateService(settings: Settings): Promise<Settings> {
+  const { service, schema, tablePrefix } = settings
+  if (service === undefined || schema !== undefined) return settings
+  checkServiceName(service)
   const owned = (await installationsOf(settings))
     .filter((one) => one.service === service)
     .map((one) => one.schema)

@@ -46,9 +46,12 @@ export function printableUrl(url: string): string {
 
 /** Repeats the connection options that were typed. */
 export function scopeOf(program: Command): Flags {
-  const { database, config, service, schema, tablePrefix, encryption } = program.opts<Flags>()
+  const { database, storage, partition, config, service, schema, tablePrefix, encryption } =
+    program.opts<Flags>()
   return {
     database: typeof database === 'string' && printableUrl(database),
+    storage,
+    partition,
     config,
     service,
     schema,
@@ -70,7 +73,7 @@ export function inScope(text: string, program: Command): string {
   )
   const options = optionsOf(scopeOf(program))
   return text.replaceAll(/.+/gu, (line) =>
-    / --(?:database|config|service|schema|table-prefix|encryption)[ =]/u.test(line)
+    / --(?:database|storage|config|service|schema|table-prefix|encryption)[ =]/u.test(line)
       ? line
       : line.replaceAll(mention, (found) => (found.startsWith("'") ? found : [found, ...options].join(' '))),
   )

@@ -1,4 +1,5 @@
 import { silentLogger, type Logger, type Transport } from '@litebus/core'
+import type { OperationsStorage } from '@litebus/operations'
 import { postgresStorage, type PostgresStorage } from '@litebus/storage-postgres'
 import { postgresTransport, type PostgresTransport } from '@litebus/transport-postgres'
 import type { Pool } from 'pg'
@@ -9,8 +10,20 @@ import { userOf, type Settings } from './settings.ts'
 import type { Terminal } from './terminal.ts'
 import { UsageError } from './usage-error.ts'
 
-/** Opens the configured storage, with its own connections or those of `pool`. */
-export function openStorage(
+/** One store, or all partitions as one. */
+export interface OpenStorage extends OperationsStorage, AsyncDisposable {
+  close(): Promise<void>
+}
+
+/** Opens the configured storage. That of a module is closed by its `Locator`. */
+export function openStorage(settings: Settings): OpenStorage {
+  if (settings.partitioned === undefined) return openDatabase(settings)
+  const close = (): Promise<void> => Promise.resolve()
+  return { ...settings.partitioned, close, [Symbol.asyncDispose]: close }
+}
+
+/** Opens the store of `database`, with its own connections or those of `pool`. */
+export function openDatabase(
   { database, schema, tablePrefix }: Settings,
   logger: Logger = silentLogger,
   pool?: Pool,

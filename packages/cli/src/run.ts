@@ -2,7 +2,7 @@ import { isLiteBusError } from '@litebus/core'
 import { paceDefaults, requestDefaults } from '@litebus/redrive'
 import { postgresStorageDefaults } from '@litebus/storage-postgres'
 import { Command, CommanderError } from 'commander'
-import { locateService, otherSchemas } from './catalog.ts'
+import { otherSchemas } from './catalog.ts'
 import { inScope } from './command-line.ts'
 import { addConsoleCommand } from './commands/console.ts'
 import { migrate } from './commands/migrate.ts'
@@ -12,10 +12,12 @@ import { addTransportCommands, withTransportOptions } from './commands/transport
 import { purge, redrive } from './dead-letters/change.ts'
 import { groups, list, show, type ShowOptions } from './dead-letters/inspect.ts'
 import { withIds, type ActOptions, type LetterOptions } from './dead-letters/options.ts'
+import { Locator } from './locator.ts'
 import { addOperationsCommands } from './operations/commands.ts'
 import { confirmed } from './operations/perform.ts'
 import { selecting } from './operations/selection.ts'
 import { atLeast, seconds, several, warnOfRepeats } from './option-parsers.ts'
+import { addPartitionCommands } from './partitions/commands.ts'
 import { readSettings, secretsOf, withoutBrokers, type Settings } from './settings.ts'
 import { inOptions, masked, withoutSecrets } from './said.ts'
 import { plain, type Terminal } from './terminal.ts'
@@ -29,7 +31,7 @@ export const exitCodes: {
   readonly failed: 1
   /** The request was invalid or cannot be carried out; nothing was changed. */
   readonly usage: 2
-  /** A change took effect only in part, `trace` could not search a service, or `doctor` found a problem. */
+  /** A change took effect only in part, a service or partition could not be read, or `doctor` found a problem. */
   readonly incomplete: 3
 } = { done: 0, failed: 1, usage: 2, incomplete: 3 }
 
@@ -58,8 +60,9 @@ export async function run(args: readonly string[], given: Terminal): Promise<num
     const { json = false, ...options } = given
     const settings = await readSettings(options, terminal)
     secrets = secretsOf(settings)
-    located = await locateService(settings)
-    if ((await work(located, json)) === false) code = exitCodes.incomplete
+    await using locator = new Locator(terminal)
+    located = await locator.locate(settings)
+    if ((await work(located, json)) === false || locator.isIncomplete) code = exitCodes.incomplete
   })
   try {
     await program.parseAsync(args, { from: 'user' })
@@ -96,6 +99,8 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
     .configureHelp({ showGlobalOptions: true })
     .showHelpAfterError('See litebus help')
     .option('--database <url>', 'PostgreSQL with inbox and outbox (LITEBUS_DATABASE_URL)')
+    .option('--storage <module>', 'use the partitioned storage that it exports (LITEBUS_STORAGE_MODULE)')
+    .option('--partition <name>', 'only the messages, timers and sagas of this partition')
     .option('--service <name>', 'use the schema of this service (LITEBUS_SERVICE)')
     .option(
       '--schema <name>',
@@ -199,6 +204,7 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
       act(withLetters(), (settings, json) => purge(settings, terminal, { ...withIds(ids, options), json })),
   )
   addReplayCommand(program, terminal, (work) => act(globals(), work))
+  addPartitionCommands(program, terminal, (work) => act(globals(), work))
   addTransportCommands(program, terminal, (options, work) => act({ ...globals(), ...options }, work))
   addConsoleCommand(program, terminal, (options, work) => act({ ...globals(), ...options }, work))
   warnOfRepeats(program, terminal)

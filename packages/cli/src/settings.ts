@@ -1,13 +1,18 @@
 import { readFile } from 'node:fs/promises'
 import { optional, resolveGroup, type OptionShape } from '@litebus/core/adapter'
 import type { OperationsOptions } from '@litebus/operations'
+import type { PartitionedStorage } from './partitions/storage.ts'
 import { UsageError } from './usage-error.ts'
 import type { Terminal } from './terminal.ts'
 
 /** Connection settings for the database and the brokers. */
-export interface Settings {
+interface GivenSettings {
   /** URL of the PostgreSQL database with the inbox and outbox. */
   readonly database?: string
+  /** Path of a module that exports a partitioned `storage`. It replaces `database`. */
+  readonly storage?: string
+  /** The one of its partitions to which a command is confined. */
+  readonly partition?: string
   /** The service whose schema is used, unless `schema` is set. */
   readonly service?: string
   /** The database schema. */
@@ -38,9 +43,16 @@ export interface Settings {
   readonly application?: readonly string[]
 }
 
+/** The settings of a running command. */
+export interface Settings extends GivenSettings {
+  /** What `storage` exports, as one view. */
+  readonly partitioned?: PartitionedStorage
+}
+
 /** The environment variable for each setting that has one. */
 const variables = {
   database: 'LITEBUS_DATABASE_URL',
+  storage: 'LITEBUS_STORAGE_MODULE',
   service: 'LITEBUS_SERVICE',
   schema: 'LITEBUS_SCHEMA',
   tablePrefix: 'LITEBUS_TABLE_PREFIX',
@@ -53,7 +65,10 @@ const variables = {
   transportSchema: 'LITEBUS_TRANSPORT_SCHEMA',
   queue: 'LITEBUS_QUEUES',
   application: 'LITEBUS_APPLICATION_USERS',
-} as const satisfies Record<Exclude<keyof Settings, 'keepsReturned' | 'maxMessageBytes'>, string>
+} as const satisfies Record<
+  Exclude<keyof GivenSettings, 'partition' | 'keepsReturned' | 'maxMessageBytes'>,
+  string
+>
 
 const textsRule = optional.that(
   optional.kind('list?', undefined),
@@ -62,8 +77,10 @@ const textsRule = optional.that(
 )
 
 /** The settings allowed in a config file. */
-const fileShape: OptionShape<Settings> = {
+const fileShape: OptionShape<GivenSettings> = {
   database: 'text?',
+  storage: 'text?',
+  partition: 'text?',
   service: 'text?',
   schema: 'text?',
   tablePrefix: 'text?',
@@ -93,7 +110,9 @@ export async function readSettings(
       return [
         [
           name,
-          fileShape[name as keyof Settings] === textsRule ? text.split(',').map((one) => one.trim()) : text,
+          fileShape[name as keyof GivenSettings] === textsRule
+            ? text.split(',').map((one) => one.trim())
+            : text,
         ],
       ]
     }),
@@ -107,11 +126,12 @@ export async function readSettings(
   return override(override(fromFile, fromEnvironment), options)
 }
 
-/** A service also overrides the schema of the weaker source, since both select the tables. */
-function override({ schema, ...weaker }: Settings, stronger: Settings): Settings {
+/** A service also overrides the schema of the weaker source, since both select the tables. So does a database with a module. */
+function override({ schema, storage, ...weaker }: Settings, stronger: Settings): Settings {
   return {
     ...weaker,
     ...(schema === undefined || stronger.service !== undefined ? {} : { schema }),
+    ...(storage === undefined || stronger.database !== undefined ? {} : { storage }),
     ...stronger,
   }
 }
@@ -135,7 +155,7 @@ async function readFileSettings(path: string): Promise<Settings> {
   if (typeof parsed !== 'object' || parsed === null || Array.isArray(parsed)) {
     throw new UsageError(`expected ${path} to be an object, found another value`)
   }
-  const { faults } = resolveGroup<Settings>('', parsed, fileShape)
+  const { faults } = resolveGroup<GivenSettings>('', parsed, fileShape)
   if (faults.length > 0) throw new UsageError(`${path}: ${faults.join('; ')}`)
   return parsed
 }

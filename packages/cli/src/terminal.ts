@@ -24,6 +24,8 @@ export interface Column<Row> {
   readonly value: (row: Row) => string | number
   /** Whether a number above 0 needs attention: it is red on a terminal. */
   readonly isAlarm?: boolean
+  /** Whether it is left out if all its cells are empty. */
+  readonly isOptional?: boolean
 }
 
 const widest = 60
@@ -37,9 +39,12 @@ export const controls: RegExp = /[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu
  */
 export function table<Row>(
   rows: readonly Row[],
-  columns: readonly Column<Row>[],
+  given: readonly Column<Row>[],
   { isInteractive, columns: room = 0 }: Pick<Terminal, 'isInteractive' | 'columns'>,
 ): string {
+  const columns = given.filter(
+    ({ isOptional, value }) => isOptional !== true || rows.some((row) => value(row) !== ''),
+  )
   const cells = rows.map((row) => columns.map(({ value }) => value(row)))
   const texts = cells.map((line) =>
     line.map((cell) => plain(String(cell), isInteractive ? widest : undefined)),

@@ -7,6 +7,7 @@ import { readForm } from './http/form.ts'
 import { handleNode } from './http/node-adapter.ts'
 import { respond } from './http/respond.ts'
 import { requireSameOrigin } from './http/same-origin.ts'
+import { isPartitioned, watchPartitions } from './partitions.ts'
 import { actions, pages } from './routes.ts'
 import { chooseService, openService } from './services.ts'
 import type { ConsoleOptions, OperationsConsole } from './types.ts'
@@ -63,7 +64,8 @@ export function createConsole<Context = unknown>(
   options: ConsoleOptions<Context>,
 ): OperationsConsole<Context> {
   const { options: resolved, checks } = resolveOptions<ConsoleOptions<Context>, never>('console', options, {
-    shape,
+    // Reading the inbox of a partitioned storage throws.
+    shape: isPartitioned(options) ? { ...shape, storage: { members: ['partitions'] } } : shape,
   })
   const faults = [...checks.faults, ...namingFaults(resolved)]
   if (faults.length > 0) throw new OptionsError('console', faults)
@@ -87,7 +89,9 @@ export function createConsole<Context = unknown>(
       const page = pages.get(name)
       if (page === undefined) throw new HttpError(404, 'This page does not exist.')
       requirePermissions(visit.access, page.needs)
-      const view = await page.render(visit)
+      const view = await watchPartitions(name === 'services' ? visit.services : [visit], () =>
+        page.render(visit),
+      )
       return respond(200, 'text/html', renderDocument(view, frame))
     } catch (error) {
       return respond(statusOf(error), 'text/html', renderDocument(errorView(error), frame))

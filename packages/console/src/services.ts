@@ -9,6 +9,7 @@ import {
 } from '@litebus/operations'
 import { accessTo, type ServiceAccess } from './http/access.ts'
 import { HttpError } from './http/errors.ts'
+import { isPartitioned, watched, type WatchedPartitions } from './partitions.ts'
 import { createRuns, type Runs } from './redrive/runs.ts'
 import { ReplayRuns } from './replay/runs.ts'
 import type { Access, ConsoleService } from './types.ts'
@@ -20,6 +21,7 @@ export interface Service {
   readonly operations: Operations
   /** The same operations, if the storage supports browsing, actions and history. */
   readonly work: (ServiceOperations & LimitOperations & RecoveryOperations) | undefined
+  readonly partitions: WatchedPartitions | undefined
   readonly runs: Runs
   readonly replays: ReplayRuns
 }
@@ -35,7 +37,8 @@ export function openService(
   given: ConsoleService,
   shared: { readonly clock: Clock; readonly logger: Logger },
 ): OpenService {
-  const { contracts = [], ...options } = { ...given, ...shared }
+  const view = isPartitioned(given) ? watched(given.storage) : undefined
+  const { contracts = [], ...options } = { ...given, ...shared, ...(view && { storage: view.storage }) }
   const open = (hideErrorTexts: boolean): Pick<Service, 'operations' | 'work'> => {
     // Validates the storage before it is read.
     const basic = createOperations({ ...options, hideErrorTexts })
@@ -46,7 +49,14 @@ export function openService(
   const withoutErrorTexts = open(true)
   // All users can follow a redrive.
   const runs = createRuns({ deadLetters: withoutErrorTexts.operations.deadLetters, ...shared })
-  return { name, ...open(false), withoutErrorTexts, runs, replays: new ReplayRuns(shared.logger) }
+  return {
+    name,
+    ...open(false),
+    withoutErrorTexts,
+    partitions: view?.partitions,
+    runs,
+    replays: new ReplayRuns(shared.logger),
+  }
 }
 
 /**

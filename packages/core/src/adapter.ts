@@ -334,7 +334,14 @@ export {
 export { unpatched } from './util/telemetry/unpatched.ts'
 export { unrecorded, unrecordedWhile } from './util/telemetry/unrecorded.ts'
 export { type ChoreClaim, type ChoreResult, type SharedChores } from './ports/shared-chores.ts'
-export { type PartitionPlace, type PartitionRecord, type TenantRange } from './ports/partition-record.ts'
+export {
+  type PartitionPlace,
+  type PartitionRecord,
+  type PartitionSplit,
+  type TenantRows,
+  type TenantRange,
+} from './ports/partition-record.ts'
+export { unplacedMessages } from './api/messages/unplaced.ts'
 export { type Finding, type InstanceRegistry, type ServiceInstance } from './ports/instance-registry.ts'
 export {
   type ServiceDescription,

@@ -14,7 +14,7 @@ interface Users {
 
 /** Creates the redrive of a storage. It looks up the users for the guard before each change. */
 export function createDeadLetters(context: Context): Pick<Operations, 'deadLetters' | 'redriveRefusal'> {
-  const { storage, store, places, credentials, audit, logger, clock } = context
+  const { storage, places, credentials, audit, logger, clock } = context
   const open = ({ principal, application }: Users): Redrive => {
     const stores = axes.map((axis) =>
       storePlace({ store: storage[axis], ...(principal === undefined ? {} : { principal }) }),
@@ -27,17 +27,13 @@ export function createDeadLetters(context: Context): Pick<Operations, 'deadLette
       clock,
     })
   }
-  const readUsers = async (): Promise<Users> => ({
-    principal: (await store.user?.()) ?? context.principal,
-    application: credentials?.application ?? (await instanceUsers(context)),
-  })
   const openToChange = async ({ groups }: RedrivePlan): Promise<Redrive> => {
     const onBroker = groups.filter(({ place }) => places.some(({ name }) => name === place))
     if (onBroker.length > 0 && credentials === undefined)
       throw new InvalidOperationError(
         "expected the application's broker user, found none: set credentials.application. Nothing of this plan was changed",
       )
-    const users = await readUsers()
+    const users = await readUsers(context)
     const refusal = onBroker.length < groups.length ? refusalOf(users) : undefined
     if (refusal !== undefined) throw new InvalidOperationError(`${refusal}. Nothing of this plan was changed`)
     return open(users)
@@ -53,7 +49,18 @@ export function createDeadLetters(context: Context): Pick<Operations, 'deadLette
       execute: async (plan, options) => (await openToChange(plan)).execute(plan, options),
       purge: async (plan, options) => (await openToChange(plan)).purge(plan, options),
     },
-    redriveRefusal: async () => refusalOf(await readUsers()),
+    redriveRefusal: async () => refusalOf(await readUsers(context)),
+  }
+}
+
+/** Each partition has its own users, and the guard must pass in all. */
+async function readUsers(context: Context): Promise<Users> {
+  const { store, credentials, partitioned } = context
+  if (partitioned !== undefined)
+    return (await partitioned.each.read(readUsers)).reduce((a, b) => (refusalOf(a) === undefined ? b : a))
+  return {
+    principal: (await store.user?.()) ?? context.principal,
+    application: credentials?.application ?? (await instanceUsers(context)),
   }
 }
 

@@ -79,7 +79,12 @@ export function createLimitOperations(context: Context): Omit<LimitOperations, '
         { ...requestShape, concurrency: 'any?', globalConcurrency: 'any?', rateLimit: 'any?' },
         request,
       )
-      await record(request, readPatch(request))
+      const patch = readPatch(request)
+      if (context.partitioned !== undefined && [patch.globalConcurrency, patch.rateLimit].some(Boolean))
+        throw new InvalidOperationError(
+          'expected a single store for globalConcurrency and rateLimit, found partitions, each of which would apply the whole limit: set concurrency instead',
+        )
+      await record(request, patch)
     },
     resetLimits: async (request) =>
       record(readShape(requestShape, request), {

@@ -1,4 +1,3 @@
-import type { StatusCounts } from '@litebus/core'
 import { isUuid, type Axis, type BlockedKey } from '@litebus/core/adapter'
 import { skipsDeadLetters } from '@litebus/core/internal'
 import { intervals, pointsOf } from './activity.ts'
@@ -8,7 +7,10 @@ import { createDeadLetters } from './dead-letters.ts'
 import { runDoctor } from './doctor.ts'
 import { explainMessage, findMessages } from './messages.ts'
 import { readOptions, type Context, type OperationsOptions } from './options.ts'
+import { readOverview } from './status.ts'
 import { readPage, type List } from './pages.ts'
+import { checkPartitions } from './partitions/checks.ts'
+import { covering } from './partitions/coverage.ts'
 import { factsOf, matches } from './selection/criteria.ts'
 import { readRequest } from './service-arguments.ts'
 import type { Operations } from './types.ts'
@@ -22,27 +24,16 @@ import { decryptPayload } from './encryption/decrypt-payload.ts'
  * @throws OptionsError naming every fault.
  */
 export function createOperations(options: OperationsOptions): Operations {
-  return operationsOf(readOptions(options))
+  return covering(readOptions(options), operationsOf)
 }
 
 /** The operations that every storage supports. */
 export function operationsOf(context: Context): Operations {
-  const { storage, store, control } = context
+  const { storage, store } = context
   const idOf = (axis: Axis, id: string): string => readArguments('message', { axis, id }).id.toLowerCase()
   return {
     ...createDeadLetters(context),
-    async overview() {
-      const instances = await store.instances()
-      /** A store does not know which groups pass their dead letters, as those of sagas do. */
-      const countsOf = async (axis: Axis): Promise<StatusCounts> => {
-        const counts = await storage[axis].statusCounts()
-        const keys = counts.keysBlocked === 0 ? [] : await store.blockedKeys(axis, { limit: 1000 })
-        const passed = keys.filter(({ item }) => skipsDeadLetters(instances, item.blockedBy))
-        return { ...counts, keysBlocked: Math.max(0, counts.keysBlocked - passed.length) }
-      }
-      const [inbox, outbox] = await Promise.all([countsOf('inbox'), countsOf('outbox')])
-      return { inbox, outbox, pauses: await control.pauses(), instances: instances.length }
-    },
+    overview: () => readOverview(context),
     activity: async (axis, windowMs) =>
       pointsOf(await store.activity(axis, readArguments('activity', { axis, windowMs }).windowMs, intervals)),
     find: (text, request) => findMessages(context, text, request),
@@ -105,6 +96,6 @@ export function operationsOf(context: Context): Operations {
       readPage(auditLists(context), readArguments('page', page), ({ at }) => -at.getTime()),
     pause: (request) => setState(context, 'paused', request),
     resume: (request) => setState(context, 'running', request),
-    doctor: () => runDoctor(context),
+    doctor: () => (context.partitioned ? checkPartitions(context.partitioned) : runDoctor(context)),
   }
 }

@@ -18,6 +18,8 @@ import { cipherOf, encryptionRule, type Cipher } from '@litebus/core/internal'
 import { memoryAudit, type Credentials, type DeadLetterPlace } from '@litebus/redrive'
 import { withReadableErrors } from './encryption/readable-errors.ts'
 import { withHiddenErrors } from './hidden-errors.ts'
+import { combine } from './partitions/combine.ts'
+import { fanOut, type FanOut, type Reach } from './partitions/fan-out.ts'
 import type { OperationsStorage } from './storage.ts'
 
 /** Options of {@link createOperations}. */
@@ -50,6 +52,17 @@ export interface Context extends OperationsOptions {
   readonly audit: RedriveAudit
   readonly cipher: Cipher
   readonly timers: OperationsStorage['timers']
+  /** Absent for a single store. */
+  readonly partitioned?: Partitioned
+}
+
+/** What the context of a partitioned storage has besides its merged ports. */
+export interface Partitioned {
+  readonly reach: Reach
+  /** The context of each partition. */
+  readonly each: FanOut<Context>
+  /** The same context, with another reach. */
+  with(change: Partial<Reach>): Context & { readonly partitioned: Partitioned }
 }
 
 /** The same for a storage that supports browsing and actions. */
@@ -77,29 +90,35 @@ export function readOptions(given: OperationsOptions): Context {
   const { options, checks } = resolveOptions<OperationsOptions, 'credentials' | 'principal' | 'encryption'>(
     'operations',
     given,
-    { shape },
+    // Reading the ports of a partitioned storage throws.
+    { shape: isPartitioned(given) ? { ...shape, storage: { members: ['partitions'] } } : shape },
   )
   if (checks.faults.length > 0) throw new OptionsError('operations', checks.faults)
   const cipher = cipherOf(options.encryption, options.clock, keyWaitMs)
-  const storage = options.hideErrorTexts
-    ? withHiddenErrors(options.storage)
-    : withReadableErrors(options.storage, cipher)
-  const { operations: store, control } = storage as Required<OperationsStorage>
-  return {
-    ...options,
-    cipher,
-    storage,
-    store,
-    control,
-    timers: storage.timers,
-    audit: options.storage.redriveAudit ?? auditInMemory(options.storage),
+  const { partitions, partitionView } = options.storage
+  const contextOf = (ports: OperationsStorage): Context => {
+    const storage = options.hideErrorTexts ? withHiddenErrors(ports) : withReadableErrors(ports, cipher)
+    const { operations: store, control } = storage as Required<OperationsStorage>
+    const audit = ports.redriveAudit ?? auditInMemory(partitions ?? ports)
+    return { ...options, cipher, storage, store, control, timers: storage.timers, audit }
   }
+  const across = (reach: Reach): ReturnType<Partitioned['with']> => ({
+    ...contextOf(combine(reach)),
+    partitioned: { reach, each: fanOut(reach, contextOf), with: (change) => across({ ...reach, ...change }) },
+  })
+  return partitions === undefined
+    ? contextOf(options.storage)
+    : across({ ...partitionView, partitions, isStrict: false })
 }
 
-const audits = new WeakMap<OperationsStorage, RedriveAudit>()
+function isPartitioned(given: Partial<OperationsOptions> | undefined): boolean {
+  return given?.storage?.partitions !== undefined
+}
+
+const audits = new WeakMap<object, RedriveAudit>()
 
 /** One for each storage, so that callers with and without error texts see the same redrives. */
-function auditInMemory(storage: OperationsStorage): RedriveAudit {
+function auditInMemory(storage: object): RedriveAudit {
   const audit = audits.get(storage) ?? memoryAudit()
   audits.set(storage, audit)
   return audit

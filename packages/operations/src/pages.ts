@@ -57,10 +57,16 @@ function decodeCursor(cursor: string, count: number): readonly (ListPosition | n
   } catch {
     // Reported below.
   }
-  throw new ArgumentError('expected after to be the cursor of the previous page, found other text')
+  throw invalidCursor()
 }
 
-function isPosition(value: unknown): value is ListPosition | null {
+/** The error for a cursor that no page has returned. */
+export function invalidCursor(): ArgumentError {
+  return new ArgumentError('expected after to be the cursor of the previous page, found other text')
+}
+
+/** Whether a part of a cursor can be passed to a store. */
+export function isPosition(value: unknown): value is ListPosition | null {
   return (
     value === null ||
     (Array.isArray(value) && value.every(isStorable) && /^-?\d{1,18}$/u.test(value[0] ?? ''))

@@ -28,6 +28,8 @@ export interface SagaSelection {
 
 /** An instance, without its state. */
 export interface SagaSummary extends SagaSelection {
+  /** In a view of several partitions, the one that has it. */
+  readonly partition?: string
   /** Where it stands. */
   readonly status: SagaStatus
   /** Version of its state. */
@@ -146,7 +148,18 @@ function summaryOf({
   version,
   correlationId,
   progress,
-}: Omit<SagaRecord, 'body'>): SagaSummary {
+  partition,
+}: Omit<SagaRecord, 'body'> & Pick<SagaSummary, 'partition'>): SagaSummary {
   const steps = progress.steps.map((step) => ({ ...step, at: new Date(step.at) }))
-  return { saga, key, tenant, status, version, correlationId, pendingJobs: progress.pendingJobs, steps }
+  return {
+    saga,
+    key,
+    tenant,
+    status,
+    version,
+    correlationId,
+    pendingJobs: progress.pendingJobs,
+    steps,
+    ...(partition !== undefined && { partition }),
+  }
 }

@@ -1,17 +1,19 @@
 import { OptionsError } from '@litebus/core'
 import { createContractRegistry, type ActionRecord, type Axis } from '@litebus/core/adapter'
-import { findStalls, readSituation } from '@litebus/core/internal'
 import { createActions } from './actions.ts'
 import { intervals } from './activity.ts'
 import { alarmList, createAlarmOperations, type AlarmEntry } from './alarms.ts'
 import { readArguments } from './arguments.ts'
 import { auditLists, replayList } from './audit.ts'
+import { createDeadLetters } from './dead-letters.ts'
 import { createErasure } from './erasure.ts'
 import { createLimitOperations, limitList, type LimitEntry, type LimitOperations } from './limits.ts'
 import { operationsOf } from './operations.ts'
-import { readOptions } from './options.ts'
+import { readOptions, type ServiceContext } from './options.ts'
 import { listGroups, listHeldKeys, listSchedules } from './overviews.ts'
 import { readPage, type List } from './pages.ts'
+import { stallsOf } from './partitions/checks.ts'
+import { covering } from './partitions/coverage.ts'
 import { createReplayOperations } from './replay/replay.ts'
 import type { RecoveryOperations, ReplayEntry } from './replay/types.ts'
 import { createSagaOperations } from './sagas.ts'
@@ -48,7 +50,15 @@ export function createServiceOperations({
     ])
   // Refuses invalid contracts now, and not during an incident.
   createContractRegistry(contracts)
-  const context = { ...base, work, contracts }
+  return covering(base, (context) =>
+    serviceOperationsOf({ ...context, work: context.store.work ?? work, contracts }),
+  )
+}
+
+function serviceOperationsOf(
+  context: ServiceContext,
+): ServiceOperations & LimitOperations & RecoveryOperations {
+  const { work } = context
   const operations = operationsOf(context)
   const axisOf = (axis: Axis): Axis => readArguments('activity', { axis }).axis
   const audited: readonly List<Audited>[] = [...auditLists(context), replayList(context)]
@@ -57,12 +67,15 @@ export function createServiceOperations({
   return {
     ...operations,
     ...createActions(context, operations),
-    ...createErasure(work, operations),
+    ...createErasure(
+      work,
+      context.partitioned ? createDeadLetters(context.partitioned.with({ only: undefined })) : operations,
+    ),
     ...createReplayOperations(context),
     ...createLimitOperations(context),
     ...createAlarmOperations(context),
     ...createSagaOperations(context),
-    stalls: async () => findStalls(work, await readSituation(context)),
+    stalls: () => stallsOf(context),
     async messages(request = {}) {
       const { axis, limit, after, ...filter } = readRequest('messages', request)
       return listMessages(context, axis, filter, { limit, after })

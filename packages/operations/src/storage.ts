@@ -2,6 +2,7 @@ import type { MessageStore } from '@litebus/core'
 import type {
   ControlLog,
   OperationsStore,
+  Partitions,
   RedriveAudit,
   SubscriptionStore,
   TimerStore,
@@ -11,7 +12,8 @@ import type { StorePlaceOptions } from '@litebus/redrive'
 /** The parts of a storage that operators use. */
 export interface OperationsStorage {
   /** The inbox. */
-  readonly inbox: StorePlaceOptions['store'] & Pick<MessageStore, 'statusCounts' | 'jobs' | 'sagas'>
+  readonly inbox: StorePlaceOptions['store'] &
+    Pick<MessageStore, 'statusCounts' | 'jobs' | 'sagas' | 'partition'>
   /** The outbox. */
   readonly outbox: OperationsStorage['inbox']
   /** Its queries; a storage without them is rejected. */
@@ -24,4 +26,19 @@ export interface OperationsStorage {
   readonly timers?: Pick<TimerStore, 'state'>
   /** The redrive audit. @defaultValue an audit in memory */
   readonly redriveAudit?: RedriveAudit
+  /** The stores of a partitioned storage, which are used instead of the members above. */
+  readonly partitions?: Partitions<OperationsStorage>
+  /** The options with which `combinePartitions` has made this storage. */
+  readonly partitionView?: PartitionView
+}
+
+/** Options of `combinePartitions`. */
+export interface PartitionView {
+  /**
+   * Reads and changes only the messages, timers and sagas of this partition. Pauses, limits, subscriptions, erasure and the
+   * list of encryption keys still cover all. @defaultValue all partitions
+   */
+  readonly only?: string | undefined
+  /** Called for each read that leaves a partition out. @defaultValue none */
+  readonly onUnavailable?: ((partition: string, error: Error) => void) | undefined
 }

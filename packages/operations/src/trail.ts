@@ -18,7 +18,7 @@ export interface Trail {
   readonly steps: readonly TrailStep[]
   /** Whether there may be more. */
   readonly isTruncated: boolean
-  /** The services that could not be searched, with the type of each error. */
+  /** The services, or partitions of them, that could not be searched, with the type of each error. */
   readonly unavailable: readonly { readonly service: string; readonly error: string }[]
 }
 
@@ -39,7 +39,13 @@ export async function followMessage(
     const searches = Object.entries(services).map(async ([service, operations]) => {
       if (errors.has(service)) return []
       try {
-        return (await operations.find(wanted, { by, limit: mostSteps + 1 })).items.map((message) => ({
+        const { items, unavailablePartitions = [] } = await operations.find(wanted, {
+          by,
+          limit: mostSteps + 1,
+        })
+        for (const name of unavailablePartitions)
+          errors.set(`${service} (partition ${name})`, 'StoreUnavailableError')
+        return items.map((message) => ({
           service,
           message,
         }))

@@ -30,6 +30,8 @@ export interface Page<T> {
   readonly items: readonly T[]
   /** Cursor of the next page; absent if the list is complete. */
   readonly next?: string
+  /** The partitions that it leaves out; absent if there are none. */
+  readonly unavailablePartitions?: readonly string[]
 }
 
 /** The activity of a store in one interval. */
@@ -56,6 +58,13 @@ export interface Overview {
   readonly pauses: readonly ControlChange[]
   /** Number of running buses. */
   readonly instances: number
+  /** For a partitioned storage, the counts of each partition that has answered, home first. */
+  readonly partitions?: readonly (Pick<Overview, Axis> & {
+    readonly name: string
+    readonly isHome: boolean
+  })[]
+  /** The partitions that it leaves out; absent if there are none. */
+  readonly unavailablePartitions?: readonly string[]
 }
 
 /** A search for messages. */

@@ -27,6 +27,8 @@ export interface DeadLetter {
   readonly deadSince?: Date
   /** Tenant of the message. */
   readonly tenantId?: string
+  /** For a service with several partitions, the one that stores it. */
+  readonly storePartition?: string
   /** Handler group of an inbox row; absent for the default group. */
   readonly handlerGroup?: string
   /** Ordering key of the message. */

@@ -109,7 +109,7 @@ function groupOf(
 }
 
 function letterOf(
-  { message, attempts, endedAt, firstFailureAt, failures, bytes }: DeadLetterRecord,
+  { message, attempts, endedAt, firstFailureAt, failures, bytes, partition }: DeadLetterRecord,
   { place, origin }: Location,
   history: boolean,
 ): DeadLetter {
@@ -125,6 +125,7 @@ function letterOf(
     bytes,
     contractVersion: message.contractVersion,
     ...definedOptions<Partial<DeadLetter>>({
+      storePartition: partition,
       handlerGroup: message.group,
       orderingKey: message.orderingKey,
       correlationId: message.correlationId,

@@ -36,6 +36,8 @@ interface Parts extends Pick<ActionLog, 'audit' | 'erasedBy'> {
   readonly timers: MemoryTimers
   readonly sagas: MemorySagas
   readonly clock: Clock
+  /** The recorded tenants of a partition. */
+  readonly tenants: Map<string, number>
 }
 
 /** Creates the erasure. */
@@ -44,17 +46,18 @@ export function createMemoryErasure({
   timers,
   sagas,
   clock,
+  tenants,
   audit,
   erasedBy,
 }: Parts): Pick<WorkStore, 'countErasable' | 'erase' | 'trailOf' | 'sagasChangedBy'> {
-  return {
+  const store: ReturnType<typeof createMemoryErasure> = {
     sagasChangedBy: (ids) =>
       sagas.withBody().filter(({ progress }) => progress.steps.some(({ messageId }) => ids.has(messageId))),
-    trailOf(selection, maxIds) {
+    trailOf(selection, maxIds, from) {
       const ids = follow(
         [axes.inbox, axes.outbox].flatMap(({ state }) => [...state.byId.values()]),
         selection,
-        erasedBy(selection),
+        from ?? erasedBy(selection),
       )
       const published = [...ids].filter((id) => {
         const row = axes.outbox.state.byId.get(id)
@@ -98,9 +101,14 @@ export function createMemoryErasure({
         if (messageIds.length > 0) audit({ ...entry, axis: state.axis, messageIds }, erasure)
         signal.raise()
       }
+      const { tenant = '', orderingKey, correlationId, ids, encryptionKey } = erasure
+      const isWhole =
+        tenants.has(tenant) && (orderingKey ?? correlationId ?? ids ?? encryptionKey) === undefined
+      if (isWhole && Object.keys(await store.countErasable({ tenant })).length === 0) tenants.delete(tenant)
       return countKinds(kinds.flat())
     },
   }
+  return store
 }
 
 /** The ids of a trail. The topic of a timer's message is its key. */

@@ -1,6 +1,7 @@
 import type { MessageStore } from '@litebus/core'
 import {
   SuspectGate,
+  unplacedMessages,
   type Axis,
   type ControlLog,
   type DedupStore,
@@ -111,7 +112,9 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
     tenants: new Map(),
     rows: () => [
       ...[axes.inbox, axes.outbox].flatMap(({ state }) =>
-        [...state.byId.values()].map(({ message }) => message),
+        [...state.byId.values()].flatMap(({ message }) =>
+          message.contractName === unplacedMessages.contract ? [] : message,
+        ),
       ),
       ...(timers?.pending() ?? []),
       ...sagas.withBody(),
@@ -130,7 +133,14 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
       createMemoryStore({ ...axes[axis], options: resolved, transactions, gate })
     timers ??= createMemoryTimers(store('inbox'), axes.inbox.state, transactions, resolved.clock)
     const jobs = createMemoryJobs({ ...axes.inbox, options: resolved }, timers.jobs)
-    workStore ??= createMemoryWork({ axes, timers, subscriptions, sagas, clock: resolved.clock })
+    workStore ??= createMemoryWork({
+      axes,
+      timers,
+      subscriptions,
+      sagas,
+      clock: resolved.clock,
+      tenants: partitionState.tenants,
+    })
     return {
       inbox: {
         ...storeInTurn(partition.guardStore(store('inbox'))),

@@ -18,10 +18,12 @@ interface Parts {
   readonly subscriptions: SubscriptionStore
   readonly sagas: MemorySagas
   readonly clock: Clock
+  /** The recorded tenants of a partition. */
+  readonly tenants: Map<string, number>
 }
 
 /** Creates the lists, changes and history for operators. */
-export function createMemoryWork({ axes, timers, subscriptions, sagas, clock }: Parts): WorkStore {
+export function createMemoryWork({ axes, timers, subscriptions, sagas, clock, tenants }: Parts): WorkStore {
   const { audit, erasedBy, ...actionLists } = createActionLog(clock)
   /** Returns the ids of the messages of a change, or undefined if its object does not exist. */
   const changeService = async (
@@ -45,7 +47,7 @@ export function createMemoryWork({ axes, timers, subscriptions, sagas, clock }: 
     return []
   }
   return {
-    ...createMemoryErasure({ axes, timers, sagas, clock, audit, erasedBy }),
+    ...createMemoryErasure({ axes, timers, sagas, clock, tenants, audit, erasedBy }),
     ...actionLists,
     async browse(axis, filter, range) {
       const { state } = axes[axis]

@@ -1,9 +1,9 @@
 import process from 'node:process'
 import type { ConsoleService, DataPermission, Permission } from '@litebus/console'
-import { postgresStorageDefaults, type PostgresStorage } from '@litebus/storage-postgres'
+import { postgresStorageDefaults } from '@litebus/storage-postgres'
 import { Option, type Command } from 'commander'
-import { locateService } from '../catalog.ts'
-import { openStorage } from '../connections.ts'
+import { openStorage, type OpenStorage } from '../connections.ts'
+import { Locator } from '../locator.ts'
 import { atLeast, several } from '../option-parsers.ts'
 import { withoutSecrets } from '../said.ts'
 import { credentialsOf, readSettings, secretsOf, type Settings } from '../settings.ts'
@@ -111,9 +111,11 @@ async function openOthers(
   const all: Settings[] = withService.map((service) => ({ ...connection, service }))
   // The environment describes the first service, and would override each file.
   for (const config of withConfig) all.push(await readSettings({ config }, { env: {}, err }))
-  const services = new Map<string, ConsoleService & { readonly storage: PostgresStorage }>()
+  const services = new Map<string, ConsoleService & { readonly storage: OpenStorage }>()
+  const locator = new Locator({ err })
   const close = async (): Promise<void> => {
     await Promise.all([...services.values()].map(({ storage }) => storage.close()))
+    await locator[Symbol.asyncDispose]()
   }
   try {
     for (const settings of all) {
@@ -122,7 +124,7 @@ async function openOthers(
         throw new UsageError(
           `expected each service once, found ${name} twice: remove one, or set "service" in its config file`,
         )
-      const storage = openStorage(await locateService(settings))
+      const storage = openStorage(await locator.locate(settings))
       services.set(name, { storage, ...credentialsOf(settings), ...(await loadEncryption(settings)) })
       await storage.control?.pauses().catch((error: unknown) => {
         err(plain(withoutSecrets(`Warning: ${name} is unavailable: ${String(error)}`, secretsOf(settings))))

@@ -1,8 +1,11 @@
 import { silentLogger, type Logger } from '@litebus/core'
+import { errorType } from '@litebus/core/adapter'
 import type { SchemaManager } from '@litebus/storage-postgres'
-import { openStorage } from '../connections.ts'
+import { openDatabase } from '../connections.ts'
+import type { PartitionedStorage } from '../partitions/storage.ts'
 import type { Settings } from '../settings.ts'
-import { json as toJson, type Terminal } from '../terminal.ts'
+import { json as toJson, plain, type Terminal } from '../terminal.ts'
+import { UsageError } from '../usage-error.ts'
 
 interface MigrateOptions {
   readonly json: boolean
@@ -14,17 +17,48 @@ export async function migrate(
   settings: Settings,
   terminal: Terminal,
   { json, sql }: MigrateOptions,
-): Promise<void> {
+): Promise<boolean | void> {
+  if (settings.partitioned !== undefined)
+    return migratePartitions(settings.partitioned, terminal, { json, sql })
   if (sql && settings.database === undefined) {
     // A storage connects on first use, so this placeholder is never contacted.
-    await using offline = openStorage({ ...settings, database: 'postgres://' })
+    await using offline = openDatabase({ ...settings, database: 'postgres://' })
     terminal.out(
       `-- No database was given: this script is for a new installation.\n${offline.schema.installationSql()}`,
     )
     return
   }
-  await using storage = openStorage(settings, warningsTo(terminal))
+  await using storage = openDatabase(settings, warningsTo(terminal))
   await migrateSchema(storage.schema, terminal, { json, sql })
+}
+
+/** Migrates each partition that answers, and returns whether all did. */
+async function migratePartitions(
+  { partitions, partitionView }: PartitionedStorage,
+  terminal: Terminal,
+  { json, sql }: MigrateOptions,
+): Promise<boolean> {
+  const stores = [...partitions.stores].filter(([name]) => name === (partitionView?.only ?? name))
+  if (sql && stores.length > 1)
+    throw new UsageError(
+      'expected --partition NAME with --sql, found none: each database gets its own script',
+    )
+  const results: object[] = []
+  let failures = 0
+  for (const [name, { schema, claim }] of stores)
+    try {
+      await claim?.locate()
+      if (sql) terminal.out(await schema.sql())
+      else if (json) results.push({ name, ...(await upgrade(schema)) })
+      else terminal.out(`Partition ${name}: ${describe(await upgrade(schema))}`)
+    } catch (error) {
+      if (stores.length === 1) throw error
+      failures += 1
+      results.push({ name, error: errorType(error) })
+      terminal.err(plain(`Partition ${name} was not migrated: ${String(error)}`))
+    }
+  if (json && !sql) terminal.out(toJson({ partitions: results }))
+  return failures === 0
 }
 
 /** A logger that prints what a migration waits for. */
@@ -47,10 +81,17 @@ export async function migrateSchema(
     terminal.out(await schema.sql())
     return
   }
-  const before = await schema.version()
-  const after = await schema.migrate()
-  if (json) terminal.out(toJson({ before: before.installed, after: after.installed }))
-  else if (before.installed === after.installed)
-    terminal.out(`The schema has version ${String(after.installed)} already.`)
-  else terminal.out(`The schema went from version ${String(before.installed)} to ${String(after.installed)}.`)
+  terminal.out((json ? toJson : describe)(await upgrade(schema)))
+}
+
+type Versions = Record<'before' | 'after', number>
+
+async function upgrade(schema: SchemaManager): Promise<Versions> {
+  return { before: (await schema.version()).installed, after: (await schema.migrate()).installed }
+}
+
+function describe({ before, after }: Versions): string {
+  return before === after
+    ? `The schema has version ${String(after)} already.`
+    : `The schema went from version ${String(before)} to ${String(after)}.`
 }

@@ -1,35 +1,35 @@
 import type { StatusCounts } from '@litebus/core'
-import { createOperations } from '@litebus/operations'
-import { openStorage } from '../connections.ts'
+import type { SchemaInfo } from '@litebus/core/adapter'
+import { createOperations, type Overview } from '@litebus/operations'
+import { openDatabase } from '../connections.ts'
+import { partitionColumn } from '../partitions/column.ts'
 import type { Settings } from '../settings.ts'
 import { ageOf, json as toJson, plain, table, type Terminal } from '../terminal.ts'
 
 interface AxisStatus extends StatusCounts {
   readonly axis: string
+  readonly partition?: string
 }
 
 const failedOf = ({ parked, cancelled = 0 }: AxisStatus): number => parked - cancelled
 
 /** Prints the counts of waiting, running and dead-lettered messages, and the pauses. */
 export async function status(settings: Settings, terminal: Terminal, json: boolean): Promise<void> {
-  await using storage = openStorage(settings)
-  const { installed, expected } = await storage.schema.version()
-  // Not `probe()`, which requires write permission.
-  const faults = installed === expected ? [] : (await storage.schema.validate()).faults
-  if (faults.length > 0) throw new Error(faults.join('; '))
-  const { inbox, outbox, pauses, instances } = await createOperations({ storage }).overview()
-  const axes: readonly AxisStatus[] = [
-    { axis: 'inbox', ...inbox },
-    { axis: 'outbox', ...outbox },
-  ]
+  const { schema, pauses, instances, partitions, unavailablePartitions, ...totals } =
+    await readStatus(settings)
+  const axes = axesOf(totals)
   if (json) {
-    terminal.out(toJson({ schema: { installed, expected }, axes, pauses, instances }))
+    terminal.out(toJson({ schema, axes, pauses, instances, partitions, unavailablePartitions }))
     return
   }
   const withCancelled = axes.filter(({ cancelled }) => cancelled !== undefined)
-  const rows = table(
-    axes,
+  const parts = (partitions ?? []).flatMap((one) =>
+    axesOf(one).map((row) => ({ ...row, partition: one.name })),
+  )
+  const rows = table<AxisStatus>(
+    partitions === undefined ? axes : [...parts, ...axes.map((row) => ({ ...row, partition: '(total)' }))],
     [
+      partitionColumn((row) => row),
       { title: '', value: ({ axis }) => axis },
       { title: 'waiting', value: ({ awaiting }) => awaiting },
       { title: 'running', value: ({ leased }) => leased },
@@ -65,4 +65,22 @@ export async function status(settings: Settings, terminal: Terminal, json: boole
   if (axes.some((axis) => failedOf(axis) > 0)) {
     terminal.err('Dead letters by cause: litebus dead-letters groups')
   }
+}
+
+async function readStatus(settings: Settings): Promise<Overview & { readonly schema?: SchemaInfo }> {
+  if (settings.partitioned !== undefined)
+    return createOperations({ storage: settings.partitioned }).overview()
+  await using storage = openDatabase(settings)
+  const { installed, expected } = await storage.schema.version()
+  // Not `probe()`, which requires write permission.
+  const faults = installed === expected ? [] : (await storage.schema.validate()).faults
+  if (faults.length > 0) throw new Error(faults.join('; '))
+  return { schema: { installed, expected }, ...(await createOperations({ storage }).overview()) }
+}
+
+function axesOf({ inbox, outbox }: Pick<Overview, 'inbox' | 'outbox'>): readonly AxisStatus[] {
+  return [
+    { axis: 'inbox', ...inbox },
+    { axis: 'outbox', ...outbox },
+  ]
 }

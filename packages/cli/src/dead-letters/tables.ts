@@ -1,5 +1,6 @@
 import { defaultGroup } from '@litebus/core/internal'
 import type { DeadLetter, DeadLetterOverview, GroupReport, PlannedGroup } from '@litebus/redrive'
+import { partitionColumn } from '../partitions/column.ts'
 import { ageOf, plain, table, type Column, type Terminal } from '../terminal.ts'
 
 /** One row per dead letter. */
@@ -9,6 +10,7 @@ export function letterTable(letters: readonly DeadLetter[], terminal: Terminal):
     [
       { title: 'message', value: ({ messageId }) => messageId },
       { title: 'place', value: ({ place }) => place },
+      partitionColumn(({ storePartition: partition }) => ({ partition })),
       { title: 'contract', value: ({ contract }) => contract },
       ...handlerGroupColumn(letters),
       { title: 'code', value: ({ failure }) => failure.code },

@@ -1,9 +1,8 @@
 import { silentLogger, type Logger, type Transport } from '@litebus/core'
 import { createServiceOperations, type ServiceOperations } from '@litebus/operations'
 import { brokerPlace, createRedrive, memoryAudit, type DeadLetterPlace, type Redrive } from '@litebus/redrive'
-import type { PostgresStorage } from '@litebus/storage-postgres'
 import { sessionOf } from '../catalog.ts'
-import { openBrokers, openStorage } from '../connections.ts'
+import { openBrokers, openStorage, type OpenStorage } from '../connections.ts'
 import { credentialsOf, type Settings } from '../settings.ts'
 import { plain, type Terminal } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
@@ -51,7 +50,7 @@ export async function openTool(
     await Promise.all([storage?.close(), ...transports.map((transport) => transport.close())])
   }
   try {
-    const { user, address } = (await sessionOf(settings.database ?? '')) ?? {}
+    const { user = await homeUserOf(settings), address } = (await sessionOf(settings.database ?? '')) ?? {}
     const principal = user === undefined ? {} : { principal: user }
     const places: DeadLetterPlace[] = []
     const withoutUser: string[] = []
@@ -115,9 +114,15 @@ export async function openTool(
   }
 }
 
-function openStorageIfNeeded(settings: Settings, changes: boolean): PostgresStorage | undefined {
-  const { database, queue = [] } = settings
-  if (database !== undefined || queue.length === 0) return openStorage(settings)
+/** The user who writes the audit of a partitioned storage. */
+async function homeUserOf({ partitioned }: Settings): Promise<string | undefined> {
+  const home = partitioned?.partitions.stores.get(partitioned.partitions.home)
+  return home?.operations?.user?.().catch(() => undefined)
+}
+
+function openStorageIfNeeded(settings: Settings, changes: boolean): OpenStorage | undefined {
+  const { database, partitioned, queue = [] } = settings
+  if ((database ?? partitioned) !== undefined || queue.length === 0) return openStorage(settings)
   if (!changes) return undefined
   throw new UsageError(
     'expected a database for the audit of this change, found none: pass --database postgres://user@host/name, and run litebus migrate once; --dry-run needs none',

@@ -7,13 +7,14 @@ import {
   type PageRequest,
 } from '@litebus/operations'
 import { dashed } from '../command-line.ts'
+import { partitionColumn } from '../partitions/column.ts'
 import { plain } from '../terminal.ts'
 import { periodOf } from '../times.ts'
 import type { SelectionOptions } from './selection.ts'
 import { fullPage, printPage, timeOf, type Invocation, type Service } from './invocation.ts'
 
 type Entry = Omit<AuditEntry, 'action'> &
-  Partial<Pick<ActionRecord, 'subject' | 'messageIds'>> & { readonly action: string }
+  Partial<Pick<ActionRecord, 'subject' | 'messageIds' | 'partition'>> & { readonly action: string }
 
 /** Ids that are listed for one redrive. */
 const mostIds = 1000
@@ -51,6 +52,7 @@ export async function audit(
         { title: 'time', value: ({ at }) => timeOf(at) },
         { title: 'action', value: ({ action }) => dashed(action) },
         { title: 'of', value: subjectOf },
+        partitionColumn((row) => row),
         { title: 'messages', value: ({ count }) => count ?? '-' },
         { title: 'by', value: ({ actor }) => actor },
         { title: 'reason', value: ({ reason }) => reason },
@@ -73,7 +75,7 @@ function subjectOf({ subject, messageIds = [], redriveId, group = 'all groups' }
 
 async function settledBy({ storage }: Service, redriveId: string): Promise<readonly string[]> {
   const ids: string[] = []
-  for await (const { step, messageId } of storage.redriveAudit.read({ redriveId }))
+  for await (const { step, messageId } of storage.redriveAudit?.read({ redriveId }) ?? [])
     if (step === 'settled' && ids.push(messageId) === mostIds) break
   return ids
 }
@@ -87,10 +89,10 @@ export async function purgeOf(
   const [last] = (await storage.operations?.work?.actions(id, { limit: 1 })) ?? []
   if (last?.item.action === 'purge') return last.item
   for (const place of ['inbox', 'outbox'])
-    for await (const { step, target, at, approver, reason } of storage.redriveAudit.read({
+    for await (const { step, target, at, approver, reason } of storage.redriveAudit?.read({
       place,
       messageIds: [id],
-    }))
+    }) ?? [])
       if (step === 'settled' && target === undefined) return { at, actor: approver, reason }
   return undefined
 }

@@ -2,6 +2,7 @@ import { historyRetentionMs } from '@litebus/core/internal'
 import type { PageRequest } from '@litebus/operations'
 import { commandLine } from '../command-line.ts'
 import { groupTable } from '../dead-letters/tables.ts'
+import { partitionColumn } from '../partitions/column.ts'
 import { ageOf } from '../terminal.ts'
 import { durationOf } from '../times.ts'
 import { UsageError } from '../usage-error.ts'
@@ -54,6 +55,7 @@ export async function failures(invocation: Invocation<SelectionOptions & PageReq
         { title: 'id', value: ({ id }) => id },
         { title: 'dead-lettered', value: ({ at }) => timeOf(at) },
         { title: 'place', value: ({ group }) => placeOf({ axis, group }) },
+        partitionColumn((row) => row),
         { title: 'contract', value: ({ contractName }) => contractName },
         { title: 'code', value: (past) => past.failures.at(-1)?.code ?? '-' },
         { title: 'error', value: (past) => past.failures.at(-1)?.text ?? '' },

@@ -1,18 +1,18 @@
 import type {
   LimitOperations,
+  OperationsStorage,
   Page,
   PageRequest,
   RecoveryOperations,
   ServiceOperations,
 } from '@litebus/operations'
-import type { PostgresStorage } from '@litebus/storage-postgres'
 import type { Flags } from '../command-line.ts'
 import type { Settings } from '../settings.ts'
 import { json as toJson, plain, table, type Column, type Terminal } from '../terminal.ts'
 
 /** An open service. */
 export interface Service {
-  readonly storage: PostgresStorage
+  readonly storage: OperationsStorage
   readonly operations: ServiceOperations & LimitOperations & RecoveryOperations
   /** The options with which a suggested command selects this service. */
   readonly scope: Flags

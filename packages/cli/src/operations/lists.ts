@@ -1,6 +1,7 @@
 import type { Page, PageRequest, ScheduleOverview } from '@litebus/operations'
 import { commandLine } from '../command-line.ts'
 import { periodOf } from '../times.ts'
+import { partitionColumn } from '../partitions/column.ts'
 import { fullPage, printPage, timeOf, type Invocation } from './invocation.ts'
 import { lastErrorOf, statusOf } from './message-columns.ts'
 import { adviceOn } from './remedies.ts'
@@ -23,6 +24,7 @@ export async function timers(invocation: Invocation<SelectionOptions & PageReque
       { title: 'contract', value: ({ contractName }) => contractName },
       { title: 'key', value: ({ key }) => key },
       { title: 'tenant', value: ({ tenantId = '-' }) => tenantId },
+      partitionColumn((row) => row),
       { title: 'repeats', value: ({ recurrence = '-' }) => recurrence },
     ],
     ifEmpty: Object.values(criteria).some((value) => value !== undefined)

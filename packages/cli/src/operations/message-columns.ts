@@ -1,4 +1,5 @@
 import { whyOf, type ExplainedMessage, type MessageSummary, type WaitReason } from '@litebus/operations'
+import { partitionColumn } from '../partitions/column.ts'
 import type { Column } from '../terminal.ts'
 import { timeOf } from './invocation.ts'
 
@@ -59,6 +60,7 @@ export function statusOf({ message, reason }: ExplainedMessage): string {
 /** The columns that follow the id and key of a message with its reason. */
 export const explainedColumns: readonly Column<ExplainedMessage>[] = [
   { title: 'tenant', value: ({ message }) => message.tenantId ?? '-' },
+  partitionColumn(({ message }) => message),
   { title: 'place', value: ({ message }) => placeOf(message) },
   { title: 'contract', value: ({ message }) => message.contractName },
   { title: 'status', value: statusOf },

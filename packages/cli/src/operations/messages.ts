@@ -1,6 +1,7 @@
 import { definedOptions } from '@litebus/core/adapter'
 import type { MessageDetails, MessagePayload, MessageSummary, PageRequest } from '@litebus/operations'
 import { commandLine, dashed } from '../command-line.ts'
+import { partitionColumn } from '../partitions/column.ts'
 import { json as toJson, plain, table, type Column, type Terminal } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
 import { lossOf, purgeOf } from './audit.ts'
@@ -17,6 +18,7 @@ interface Shown extends MessageDetails, Pick<MessagePayload, 'progress' | 'resul
 const messageColumns: readonly Column<MessageSummary>[] = [
   { title: 'id', value: ({ id }) => id },
   { title: 'stored', value: ({ createdAt }) => timeOf(createdAt) },
+  partitionColumn((row) => row),
   { title: 'place', value: placeOf },
   { title: 'contract', value: ({ contractName }) => contractName },
   { title: 'state', value: stateOf },
@@ -51,6 +53,7 @@ export async function blockedKeys(invocation: Invocation<SelectionOptions & Page
     columns: [
       { title: 'key', value: ({ blockedBy }) => blockedBy.orderingKey ?? '' },
       { title: 'tenant', value: ({ blockedBy }) => blockedBy.tenantId ?? '-' },
+      partitionColumn(({ blockedBy }) => blockedBy),
       { title: 'place', value: ({ blockedBy }) => placeOf(blockedBy) },
       { title: 'waiting', value: ({ waiting }) => waiting, isAlarm: true },
       { title: 'since', value: ({ blockedBy }) => timeOf(blockedBy.endedAt) },
@@ -132,6 +135,7 @@ function describe(
     'waits for': reason?.waitsFor?.id,
     'ordering key': message.orderingKey,
     tenant: message.tenantId,
+    partition: message.partition,
     priority: message.priority,
     "sender's id": message.sourceId,
     'correlation id': message.correlationId,

@@ -78,7 +78,10 @@ export async function perform(
 }
 
 /** Who approves a change, and why. */
-export function approvalOf(invocation: Invocation<ActionOptions>): { actor: string; reason: string } {
+export function approvalOf(invocation: Pick<Invocation<ActionOptions>, 'options' | 'terminal'>): {
+  actor: string
+  reason: string
+} {
   const { reason } = invocation.options
   if (reason === undefined)
     throw new UsageError('expected --reason, found none: it is written to the audit log')

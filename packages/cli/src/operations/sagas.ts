@@ -1,6 +1,7 @@
 import { isUtf8 } from 'node:buffer'
 import type { MessageSummary, PageRequest, SagaFilter, SagaSelection, SagaSummary } from '@litebus/operations'
 import { commandLine } from '../command-line.ts'
+import { partitionColumn } from '../partitions/column.ts'
 import { escaped, json as toJson, plain, table, type Column } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
 import { printPage, timeOf, type Invocation } from './invocation.ts'
@@ -14,6 +15,7 @@ const columns: readonly Column<SagaSummary>[] = [
   { title: 'saga', value: ({ saga }) => saga },
   { title: 'key', value: ({ key }) => key },
   { title: 'tenant', value: ({ tenant = '-' }) => tenant },
+  partitionColumn((row) => row),
   { title: 'status', value: ({ status }) => status },
   { title: 'version', value: ({ version }) => version },
   { title: 'pending jobs', value: ({ pendingJobs }) => pendingJobs },

@@ -2,10 +2,11 @@ import { silentLogger } from '@litebus/core'
 import { createServiceOperations } from '@litebus/operations'
 import { postgresStorageDefaults } from '@litebus/storage-postgres'
 import { Pool } from 'pg'
-import { installationsOf, locateService } from '../catalog.ts'
+import { installationsOf } from '../catalog.ts'
 import { printableUrl } from '../command-line.ts'
-import { openStorage } from '../connections.ts'
+import { openDatabase } from '../connections.ts'
 import { loadEncryption } from '../load-encryption.ts'
+import { Locator } from '../locator.ts'
 import { readSettings } from '../settings.ts'
 import type { Invocation, Service } from './invocation.ts'
 
@@ -32,10 +33,15 @@ async function openServices(
   closers: Closers,
 ): Promise<ReadonlyMap<string, Service>> {
   const sources = [{ settings, scope }]
+  const locator = new Locator(terminal)
+  closers.push(() => locator[Symbol.asyncDispose]())
   for (const config of configs) {
-    const other = await locateService(await readSettings({ config }, { ...terminal, env: {} }))
+    const other = await locator.locate(await readSettings({ config }, { ...terminal, env: {} }))
     // In a suggested command, the variable would override the file.
-    const database = Boolean(terminal.env['LITEBUS_DATABASE_URL']) && printableUrl(other.database ?? '')
+    const database =
+      Boolean(terminal.env['LITEBUS_DATABASE_URL']) &&
+      other.partitioned === undefined &&
+      printableUrl(other.database ?? '')
     sources.push({ settings: other, scope: { database, config } })
   }
   const services = new Map<string, Service>()
@@ -43,10 +49,27 @@ async function openServices(
   for (const source of sources) {
     const {
       database,
+      partitioned,
       tablePrefix,
       service: selected,
       schema: own = postgresStorageDefaults.schema,
     } = source.settings
+    const add = async (name: string, storage: Service['storage'], flags: Service['scope']): Promise<void> => {
+      const operations = createServiceOperations({
+        storage,
+        logger: silentLogger,
+        ...(await loadEncryption(source.settings)),
+      })
+      services.set(services.has(name) ? `${name} (${String(services.size + 1)})` : name, {
+        storage,
+        operations,
+        scope: flags,
+      })
+    }
+    if (partitioned !== undefined) {
+      await add(selected ?? own, partitioned, source.scope)
+      continue
+    }
     const pool = new Pool({ connectionString: database, max: 4, connectionTimeoutMillis: 10_000 })
     pool.on('error', () => undefined)
     closers.push(() => pool.end())
@@ -56,17 +79,9 @@ async function openServices(
       if (seen.has(location)) continue
       seen.add(location)
       const name = service ?? schema
-      const storage = openStorage({ ...source.settings, schema }, silentLogger, pool)
+      const storage = openDatabase({ ...source.settings, schema }, silentLogger, pool)
       closers.push(() => storage.close())
-      services.set(services.has(name) ? `${name} (${String(seen.size)})` : name, {
-        storage,
-        operations: createServiceOperations({
-          storage,
-          logger: silentLogger,
-          ...(await loadEncryption(source.settings)),
-        }),
-        scope: { ...source.scope, service, schema: service === undefined && schema },
-      })
+      await add(name, storage, { ...source.scope, service, schema: service === undefined && schema })
     }
   }
   return services

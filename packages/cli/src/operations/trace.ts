@@ -27,7 +27,8 @@ async function printTrail(
   )
   const failed = trail.unavailable.map(({ service, error }) => `${service} (${error})`).join(', ')
   const problem = `expected to search all services, found these unavailable: ${failed}; litebus status shows the cause`
-  if (trail.unavailable.length === services.size) throw new Error(problem)
+  if (trail.unavailable.filter(({ service }) => services.has(service)).length === services.size)
+    throw new Error(problem)
 
   const steps = await withReasons(trail.steps, services)
   if (json) terminal.out(toJson({ ...trail, steps }))
@@ -85,9 +86,13 @@ function draw(steps: readonly Step[], parent?: number, indent = ''): readonly st
     const [branch, below] =
       parent === undefined ? ['', ''] : position === children.length - 1 ? ['└─ ', '   '] : ['├─ ', '│  ']
     const status = isPublished(step) ? 'published' : statusOf(step)
-    const text = [`${service} ${placeOf(message)}`, message.contractName, status, lastErrorOf(message)].join(
-      '  ',
-    )
+    const partition = message.partition === undefined ? '' : `[${message.partition}]`
+    const text = [
+      `${service}${partition} ${placeOf(message)}`,
+      message.contractName,
+      status,
+      lastErrorOf(message),
+    ].join('  ')
     return [
       plain(`${message.id}  ${timeOf(message.createdAt)}  ${indent}${branch}${text}`).trimEnd(),
       ...draw(steps, index, indent + below),

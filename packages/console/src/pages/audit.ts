@@ -72,6 +72,7 @@ export async function auditPage(visit: Visit): Promise<View> {
                   )
                 : badge(tones[entry.action], entry.action.replace('Limits', ' limits')),
             Scope: (entry) => ('messageIds' in entry ? actionScope(entry) : entryScope(entry, visit)),
+            Partition: (entry) => ('partition' in entry ? entry.partition : undefined),
             Actor: (entry) => entry.actor,
             Reason: ({ reason }) => reason,
             When: ({ at }) => [relativeTime(at, visit), detail(formatTime(at))],

@@ -70,10 +70,14 @@ function heldCard({ items, next }: Page<HeldKey>, visit: Visit): Content {
   )
 }
 
-function keyOf({ orderingKey, axis, group, tenantId }: MessageSummary): Content {
+function keyOf({ orderingKey, axis, group, tenantId, partition }: MessageSummary): Content {
   return [
     searchLink(orderingKey),
-    detail([axis, group !== 'default' && group, tenantId].filter(Boolean).join(' · ')),
+    detail(
+      [axis, group !== 'default' && group, tenantId, partition && `partition ${partition}`]
+        .filter(Boolean)
+        .join(' · '),
+    ),
   ]
 }
 

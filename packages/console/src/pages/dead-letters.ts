@@ -83,6 +83,7 @@ export async function causePage(visit: Visit): Promise<View> {
           'Ordering key': ({ orderingKey }) => searchLink(orderingKey),
           'Correlation id': ({ correlationId }) => searchLink(correlationId),
           Tenant: ({ tenantId }) => tenantId,
+          Partition: ({ storePartition }) => storePartition,
           Error: ({ errorText }) => errorText,
           Attempts: ({ attempts }) => attempts,
           Since: ({ deadSince }) => relativeTime(deadSince, visit),

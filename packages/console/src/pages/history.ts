@@ -52,6 +52,7 @@ export async function historyPage(visit: Visit): Promise<View> {
           {
             Message: (failure) => messageLink({ ...failure, axis }),
             Group: (failure) => failure.group,
+            Partition: (failure) => failure.partition,
             Failure: lastFailure,
             'Dead-lettered': ({ at }) => [relativeTime(at, visit), detail(formatTime(at))],
           },

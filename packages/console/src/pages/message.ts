@@ -99,6 +99,7 @@ function properties({ message, reason, causedBy, job, actions = [] }: MessageDet
     Version: String(message.contractVersion),
     'Handler group': message.axis === 'inbox' ? message.group : undefined,
     Tenant: message.tenantId,
+    Partition: message.partition,
     Priority: message.priority,
     'Ordering key': searchLink(message.orderingKey),
     'Correlation id': searchLink(message.correlationId),

@@ -72,6 +72,7 @@ export async function messagesPage(visit: Visit): Promise<View> {
             State: ({ message, reason }) => [stateBadge(message, reason), reasonText(reason)],
             Group: ({ message }) => narrow('group', message.group),
             Tenant: ({ message }) => narrow('tenant', message.tenantId),
+            Partition: ({ message }) => message.partition,
             'Ordering key': ({ message }) => searchLink(message.orderingKey),
             'Last failure': ({ message }) => lastFailure(message),
             Stored: ({ message }) => relativeTime(message.createdAt, visit),

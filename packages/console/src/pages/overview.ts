@@ -2,7 +2,18 @@ import type { ActivityPoint, MessageSelection, Overview, Stall } from '@litebus/
 import { selectionUrl } from '../actions/selection.ts'
 import type { Service } from '../services.ts'
 import { activityCharts, chosenWindow, hasActivity } from '../ui/activity.ts'
-import { card, link, linkedStat, notice, stat, unavailable, urlOf } from '../ui/components.ts'
+import {
+  badge,
+  card,
+  detail,
+  link,
+  linkedStat,
+  notice,
+  stat,
+  table,
+  unavailable,
+  urlOf,
+} from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
 import { counted, formatDuration } from '../ui/format.ts'
 import { refreshMs, type View, type Visit } from '../visit.ts'
@@ -49,6 +60,7 @@ export async function overviewPage(visit: Visit): Promise<View> {
         : unavailable('The stalls', stalls.reason),
       store('Inbox', 'inbox', inbox),
       store('Outbox', 'outbox', outbox),
+      overview.status === 'fulfilled' && partitionCard(overview.value),
     ],
   }
 }
@@ -58,6 +70,27 @@ function alerts({ instances, pauses }: Overview, visit: Visit): Content {
     instances === 0 && notice('warning', 'No bus is running on this storage.'),
     pauses.map((pause) => pauseNotice(pause, visit)),
   ]
+}
+
+function partitionCard({ partitions, unavailablePartitions = [] }: Overview): Content {
+  if (partitions === undefined) return undefined
+  const rows: readonly Partial<(typeof partitions)[number]>[] = [
+    ...partitions,
+    ...unavailablePartitions.map((name) => ({ name })),
+  ]
+  const unfinished = (counts: Overview['inbox'] | undefined): number | undefined =>
+    counts && counts.awaiting + counts.leased + counts.retryScheduled
+  const failed = ({ parked, cancelled = 0 }: Overview['inbox']): number => parked - cancelled
+  return card(
+    'Partitions',
+    table(rows, '', {
+      Partition: ({ name, isHome }) => [name, isHome === true && detail('home')],
+      State: ({ inbox }) => (inbox ? badge('good', 'Available') : badge('bad', 'Unavailable')),
+      'Unfinished in inbox': ({ inbox }) => unfinished(inbox),
+      'Unfinished in outbox': ({ outbox }) => unfinished(outbox),
+      'Dead letters': ({ inbox, outbox }) => inbox && outbox && failed(inbox) + failed(outbox),
+    }),
+  )
 }
 
 /** A pause has a notice of its own. */

@@ -68,6 +68,7 @@ export async function sagasPage(visit: Visit): Promise<View> {
           link(urlOf('saga', { saga: one.saga, key: one.key, tenant: one.tenant }), tag('code', one.key)),
         Saga: ({ saga }) => saga,
         Tenant: (one) => one.tenant,
+        Partition: ({ partition }) => partition,
         Status: statusBadge,
         'Pending jobs': ({ pendingJobs }) => pendingJobs,
         'Last step': ({ steps }) => [steps.at(-1)?.name, detail(relativeTime(steps.at(-1)?.at, visit))],
@@ -98,6 +99,7 @@ export async function sagaPage(visit: Visit): Promise<View> {
         facts({
           Key: searchLink(key),
           Tenant: instance.tenant,
+          Partition: instance.partition,
           Status: statusBadge(instance),
           Version: String(instance.version),
           'Correlation id': searchLink(instance.correlationId),

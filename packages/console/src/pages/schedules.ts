@@ -107,6 +107,7 @@ export function timerTable(visit: Visit, timers: readonly PendingTimer[], whenEm
     Key: ({ key }) => tag('code', key),
     Contract: ({ contractName }) => contractName,
     Tenant: ({ tenantId }) => tenantId,
+    Partition: ({ partition }) => partition,
     Due: ({ dueAt }) => [relativeTime(dueAt, visit), detail(formatTime(dueAt))],
     'Encryption key': ({ encryptionKey }) => encryptionKey,
     Repeats: ({ recurrence }) => recurrence !== undefined && tag('code', recurrence),

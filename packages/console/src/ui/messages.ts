@@ -84,6 +84,7 @@ export function messageTable(visit: Visit, messages: readonly MessageSummary[], 
     'Ordering key': ({ orderingKey }) => searchLink(orderingKey),
     'Correlation id': ({ correlationId }) => searchLink(correlationId),
     Tenant: ({ tenantId }) => tenantId,
+    Partition: ({ partition }) => partition,
     'Last failure': lastFailure,
     Stored: ({ createdAt }) => relativeTime(createdAt, visit),
   })

@@ -34,7 +34,7 @@ export function trailCard({ steps, isTruncated, unavailable }: Trail, visit: Vis
 }
 
 function stepBox({ service, message }: TrailStep, isLast: boolean, visit: Visit): Content {
-  const { axis, id, contractName, group, state, orderingKey, createdAt } = message
+  const { axis, id, contractName, group, state, orderingKey, createdAt, partition } = message
   return serviceScope(
     service || undefined,
     tag(
@@ -45,7 +45,9 @@ function stepBox({ service, message }: TrailStep, isLast: boolean, visit: Visit)
         stateBadge(message),
       ),
       detail(
-        [axis, group !== 'default' && group, orderingKey].filter(Boolean).join(' · '),
+        [partition && `partition ${partition}`, axis, group !== 'default' && group, orderingKey]
+          .filter(Boolean)
+          .join(' · '),
         ' · ',
         relativeTime(createdAt, visit),
       ),

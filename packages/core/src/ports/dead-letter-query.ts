@@ -63,6 +63,8 @@ export interface DeadLetterCount extends DeadLetterCause {
 
 /** A dead letter whose `message.body` is left empty. */
 export interface DeadLetterRecord extends MessageRecord {
+  /** In a view of several partitions, the one that has it. */
+  readonly partition?: string
   /** Size of the stored body. */
   readonly bytes: number
 }

@@ -16,6 +16,8 @@ export interface MessageSummary {
   readonly group: string
   /** Its tenant. */
   readonly tenantId?: string
+  /** In a view of several partitions, the one that has it. */
+  readonly partition?: string
   /** Its ordering key. */
   readonly orderingKey?: string
   /** Absent for `normal`. */

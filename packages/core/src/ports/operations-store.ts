@@ -35,6 +35,8 @@ export interface PendingTimer {
   readonly key: string
   /** Its tenant. */
   readonly tenantId?: string
+  /** In a view of several partitions, the one that has it. */
+  readonly partition?: string
   /** When it fires. */
   readonly dueAt: Date
   /** For a recurring timer: its interval, or its cron expression and time zone. */

@@ -1,3 +1,5 @@
+import type { ActionNote } from './work-store.ts'
+
 /** The place of a store among the partitions of its service. */
 export interface PartitionPlace {
   /** The partition that this store is. */
@@ -31,10 +33,37 @@ export interface PartitionRecord {
   /** The recorded place, or undefined for a store that is no partition. */
   read(): Promise<PartitionPlace | undefined>
   /**
-   * Records the place of a store that has none, and the tenants of its rows. If the store has this name and home already,
+   * Records the place of a store that has none, and the tenants of its rows except `unplacedMessages`.
+   * If the store has this name and home already,
    * adds to its `partitions`; if it has others, changes nothing. Returns the recorded place, with `partitions` sorted.
    */
   record(place: PartitionPlace): Promise<PartitionPlace>
   /** The recorded tenants, each once, in a fixed order. */
   tenants(range: TenantRange): Promise<readonly string[]>
+  /** Deletes the record of a tenant, and audits that, unless it has dead letters or unfinished work. @defaultValue only erasure does */
+  forget?(tenantId: string, note: ActionNote): Promise<'forgotten' | 'notFound' | 'unfinished'>
+  /** @defaultValue the store cannot be split */
+  readonly split?: PartitionSplit
+}
+
+/** The messages, timers and sagas of some tenants. */
+export interface TenantRows {
+  /** Their number. */
+  readonly count: number
+  /** Equal in two stores that have the same rows in the same states. */
+  readonly digest: string
+}
+
+/** The steps that divide a store and a copy of it. The empty tenant stands for the rows without one, and for `unplacedMessages`. */
+export interface PartitionSplit {
+  /** Differs between a store and its copy, and is the same for all connections to one store. */
+  identity(): Promise<string>
+  /** The tenants that have rows or are recorded, in a fixed order. */
+  tenants(range: Omit<TenantRange, 'withinMs'>): Promise<readonly string[]>
+  /** Reads the rows of tenants. */
+  survey(tenants: readonly string[]): Promise<TenantRows>
+  /** Atomically deletes the rows and records of tenants, and audits that. If they have rows with another digest, returns false instead. */
+  drop(tenants: readonly string[], digest: string, note: ActionNote): Promise<boolean>
+  /** Gives a copy its own place, and deletes the schedules, history and earlier audit, which its original keeps. */
+  adopt(place: PartitionPlace, note: ActionNote): Promise<void>
 }

@@ -94,6 +94,8 @@ export interface PastFailure {
   readonly contractName: string
   /** Its handler group, or `default`. */
   readonly group: string
+  /** In a view of several partitions, the one that has it. */
+  readonly partition?: string
   /** When it became a dead letter. */
   readonly at: Date
   /** Its failed attempts. Their texts are deleted with the payload. */
@@ -134,6 +136,8 @@ export interface ActionRecord extends ActionNote {
   readonly at: Date
   /** The store of the messages. */
   readonly axis: Axis
+  /** In a view of several partitions, the one that has it. */
+  readonly partition?: string
   /** The messages that it changed. */
   readonly messageIds: readonly string[]
   /** For a whole action, the number of its messages, of which `messageIds` has at most 1000. */
@@ -189,8 +193,14 @@ export interface WorkStore {
   /**
    * Follows a selection within its tenant, starting also from what its earlier erasures have recorded. Undefined beyond
    * `maxIds`. A store without this method erases only by tenant, ordering key and correlation id.
+   *
+   * With `from`, which only a partition gets, it starts from those ids instead: the trail of another partition has led to them.
    */
-  trailOf?(selection: ErasureSelection, maxIds: number): Promise<ErasureTrail | undefined>
+  trailOf?(
+    selection: ErasureSelection,
+    maxIds: number,
+    from?: readonly string[],
+  ): Promise<ErasureTrail | undefined>
   /** The instances with a state that have one of these messages among their recorded steps. @defaultValue none */
   sagasChangedBy?(
     ids: ReadonlySet<string>,

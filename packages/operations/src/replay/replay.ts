@@ -127,7 +127,7 @@ async function run(
     }
     if (replay.isFinished || isAborted || now - progressAt >= idleTimeoutMs) return replay
     const waitsForRelay = isIdle || replay.pending - queued >= maxPending
-    const waitMs = waitsForRelay ? pollMs : startedAt + (queued * 1000) / ratePerSecond - now
+    const waitMs = Math.max(waitsForRelay ? pollMs : 0, startedAt + (queued * 1000) / ratePerSecond - now)
     if (waitMs > 0) await sleep(clock, waitMs, signal)
   }
 }

@@ -2,6 +2,7 @@ import type { ErasureCounts, TracedErasure, WorkStore } from '@litebus/core/adap
 import { countKinds } from '@litebus/core/internal'
 import type { Row, Run } from '../database/database.ts'
 import { audit } from '../operations/action-log.ts'
+import { forgetErasedTenant } from '../partition/tenants.ts'
 import { sampledColumns } from '../schema/current/content-statistics.ts'
 import type { Names } from '../schema/names.ts'
 import { failureSource, messageSource } from './messages.ts'
@@ -40,7 +41,7 @@ export function createErasure({
   }
   return {
     countErasable: (selection) => scan(selection, (source, keys) => source.find(read, keys)),
-    trailOf: (selection, maxIds) => trailOf(read, names, selection, maxIds),
+    trailOf: (selection, maxIds, from) => trailOf(read, names, selection, { maxIds, from }),
     sagasChangedBy: (ids) => sagasChangedBy(read, names, ids),
     sampledColumns: async () =>
       (await read(`select s.relation::text || '.' || s.attname from (${sampledColumns(names)}) s`, [])).map(
@@ -51,7 +52,7 @@ export function createErasure({
       await write((run) =>
         audit(run, names, { ...entry, axis: 'inbox', messageIds: [], trail: [...(erasure.trail ?? [])] }),
       )
-      return scan(erasure, (source, keys) =>
+      const erased = await scan(erasure, (source, keys) =>
         write(async (run) => {
           const rows = await source.erase(run, keys)
           const messageIds = rows.flatMap(({ kind, id = [] }) => (kind === 'remnants' ? [] : id))
@@ -59,6 +60,8 @@ export function createErasure({
           return rows
         }),
       )
+      await write((run) => forgetErasedTenant(run, names, erasure))
+      return erased
     },
   }
 }

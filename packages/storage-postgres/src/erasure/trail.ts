@@ -28,10 +28,10 @@ export async function trailOf(
   read: Run,
   names: Names,
   selection: ErasureSelection,
-  maxIds: number,
+  { maxIds, from }: { readonly maxIds: number; readonly from: readonly string[] | undefined },
 ): Promise<ErasureTrail | undefined> {
-  const ids = new Set<string>()
-  const unvisited: string[] = []
+  const ids = new Set(from)
+  const unvisited = [...ids]
   const published: string[] = []
   const select = async (query: (bind: Bind) => string): Promise<string[]> => {
     const values: unknown[] = []
@@ -57,18 +57,20 @@ export async function trailOf(
           where m.body is not null and ${equals('m.tenant', selection.tenant, bind)} and ${condition(axis, bind)}`,
       )
   }
-  await addMessages(
-    (axis, bind) => `${isIndexed(axis, selection, bind)} and ${isSelected(axis, selection, bind)}`,
-  )
-  for await (const seqs of withFormerKey(read, names.inbox, selection))
+  if (from === undefined) {
     await addMessages(
-      (_, bind) => `m.seq = any (${bind(plainArray(seqs.map(String)))}::bigint[])`,
-      [names.inbox],
+      (axis, bind) => `${isIndexed(axis, selection, bind)} and ${isSelected(axis, selection, bind)}`,
     )
-  await add(
-    (bind) =>
-      `select unnest(a.trail || a.message_ids)::text from ${names.action} a where a.erasure = ${bind(nameOf(selection))}`,
-  )
+    for await (const seqs of withFormerKey(read, names.inbox, selection))
+      await addMessages(
+        (_, bind) => `m.seq = any (${bind(plainArray(seqs.map(String)))}::bigint[])`,
+        [names.inbox],
+      )
+    await add(
+      (bind) =>
+        `select unnest(a.trail || a.message_ids)::text from ${names.action} a where a.erasure = ${bind(nameOf(selection))}`,
+    )
+  }
   while (unvisited.length > 0) {
     if (ids.size > maxIds) return undefined
     const next = plainArray(unvisited.splice(0, portion))

@@ -1,9 +1,11 @@
 import type { PartitionPlace, PartitionRecord } from '@litebus/core/adapter'
 import { textArray } from '../database/array-literal.ts'
 import type { Database, Run } from '../database/database.ts'
+import { audit } from '../operations/action-log.ts'
 import type { Names } from '../schema/names.ts'
 import type { PartitionBinding } from './binding.ts'
-import { recordTenantsOfRows } from './tenants.ts'
+import { createPartitionSplit } from './split.ts'
+import { forgetTenant, recordTenantsOfRows } from './tenants.ts'
 
 interface Parts {
   readonly database: Database
@@ -24,15 +26,11 @@ export function createPartitionRecord({
 }: Parts): PartitionRecord {
   const read: Run = async (text, values) => {
     await migrated()
-    return database.read('read the partition', text, values)
+    return database.read('read the schema', text, values)
   }
   const write: Run = (text, values) => database.run('record the partition', text, values)
-  // A copy stays what it was copied from until its split has finished.
   const readPlace = async (): Promise<PartitionPlace | undefined> => {
-    const [row] = await read(
-      `select coalesce(split_from, name), home, to_json(partitions)::text from ${names.partition}`,
-      [],
-    )
+    const [row] = await read(`select name, home, to_json(partitions)::text from ${names.partition}`, [])
     return (
       row && {
         name: String(row[0]),
@@ -44,6 +42,7 @@ export function createPartitionRecord({
   return {
     bind: binding.bind,
     read: readPlace,
+    split: createPartitionSplit(maintenance, names),
     async record(place) {
       const { name, home } = place
       const partitions = [...new Set([name, ...place.partitions])]
@@ -65,6 +64,13 @@ export function createPartitionRecord({
       )
       return (await readPlace()) ?? place
     },
+    forget: (tenantId, note) =>
+      maintenance.transaction('forget a tenant', async (run) => {
+        const outcome = await forgetTenant(run, names, tenantId)
+        if (outcome === 'forgotten')
+          await audit(run, names, { ...note, action: 'purge', axis: 'inbox', messageIds: [] })
+        return outcome
+      }),
     async tenants({ after = '', limit, withinMs }) {
       const rows = await read(
         `select distinct tenant from ${names.partitionTenant}

@@ -1,16 +1,57 @@
-import type { Database } from '../database/database.ts'
-import type { Names } from '../schema/names.ts'
+import { unplacedMessages, type ErasureSelection, type PartitionRecord } from '@litebus/core/adapter'
+import type { Database, Run } from '../database/database.ts'
+import { literal, type Names } from '../schema/names.ts'
+
+/** SQL for the tenant by which a message `m` is placed. */
+export const placingTenant: string = `case when m.contract_name = ${literal(unplacedMessages.contract)} then '' else m.tenant end`
+
+/** For each table with messages, timers or sagas, a query for its tenants. */
+export function tenantQueries({ inbox, outbox, timer, saga }: Names): readonly string[] {
+  return [
+    `select distinct ${placingTenant} from ${inbox.message} m`,
+    ...[outbox.message, timer, saga].map((table) => `select distinct tenant collate "C" from ${table}`),
+  ]
+}
 
 /** Records the tenants of the stored rows. It reads whole tables, so instances that start together take turns. */
 export async function recordTenantsOfRows(database: Database, names: Names): Promise<void> {
-  const { inbox, outbox, timer, saga, partitionTenant } = names
-  for (const table of [inbox.message, outbox.message, timer, saga])
+  const { partitionTenant } = names
+  for (const query of tenantQueries(names))
     await database.transaction('record the tenants of a partition', async (run) => {
-      await run('select pg_advisory_xact_lock(hashtextextended($1, 0))::text', [partitionTenant + table])
+      await run('select pg_advisory_xact_lock(hashtextextended($1, 0))::text', [query])
       await run(
-        `insert into ${partitionTenant} (tenant) select m.tenant from (select distinct tenant collate "C" from ${table}) m (tenant)
-        where m.tenant <> '' and not exists (select from ${partitionTenant} t where t.tenant = m.tenant)`,
+        `insert into ${partitionTenant} (tenant) (${query}) except select '' except select tenant from ${partitionTenant}`,
         [],
       )
     })
+}
+
+/** Deletes the record of a tenant without unfinished work. Its next write records it again. */
+export async function forgetTenant(
+  run: Run,
+  names: Names,
+  tenantId: string,
+): ReturnType<Required<PartitionRecord>['forget']> {
+  const recorded = `from ${names.partitionTenant} where tenant = $1`
+  if ((await run(`select null ${recorded} limit 1`, [tenantId])).length === 0) return 'notFound'
+  const unfinished = [
+    ...[names.inbox, names.outbox].flatMap(({ queue, dead, message }) =>
+      [queue, dead].map(
+        (table) => `${table} r join ${message} m on m.seq = r.seq where ${placingTenant} = $1`,
+      ),
+    ),
+    `${names.timer} where tenant = $1 and body is not null`,
+    `${names.saga} where tenant = $1 and ended_at is null`,
+  ]
+  const isIdle = unfinished.map((rows) => `not exists (select from ${rows})`).join(' and ')
+  return (await run(`delete ${recorded} and ${isIdle} returning null`, [tenantId])).length > 0
+    ? 'forgotten'
+    : 'unfinished'
+}
+
+/** The same after an erasure, if that has selected a whole tenant. */
+export async function forgetErasedTenant(run: Run, names: Names, selection: ErasureSelection): Promise<void> {
+  const { tenant, orderingKey, correlationId, ids, encryptionKey } = selection
+  if (tenant !== undefined && (orderingKey ?? correlationId ?? ids ?? encryptionKey) === undefined)
+    await forgetTenant(run, names, tenant)
 }

@@ -264,7 +264,6 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
       name: 'The partition that this store is',
       home: 'The home partition',
       partitions: 'The partitions that have recorded their place',
-      split_from: 'The partition of which this is a copy, until its split has finished',
     },
   ],
   partition_tenant: [

@@ -1,5 +1,5 @@
 import { deepStrictEqual, rejects, strictEqual } from 'node:assert/strict'
-import type { PartitionRecord } from '@litebus/core/adapter'
+import { unplacedMessages, type PartitionRecord } from '@litebus/core/adapter'
 import { aMessage } from '../../store/support.ts'
 import type { StorageUnderTest } from '../bus-storage-fixture.ts'
 import { aLease, allOf, having, hourMs, statesOf, type BusCase } from '../support.ts'
@@ -37,6 +37,7 @@ export const partitionCases: readonly BusCase[] = [
     async run(fixture) {
       const storage = having(having(fixture.storage, 'timers'), 'transaction')
       await storage.inbox.append([aMessage({ tenantId: 't1' }), aMessage()])
+      await storage.inbox.append([aMessage({ tenantId: 'kept', contractName: unplacedMessages.contract })])
       await storage.timers.set(aTimer({ message: aMessage({ tenantId: 't2' }) }))
       await becomePartition(storage)
       await storage.outbox.append(['t1', 't3', 'unknown'].map((tenantId) => aMessage({ tenantId })))

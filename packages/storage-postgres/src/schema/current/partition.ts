@@ -13,8 +13,7 @@ export function partitionTables(names: Names): readonly string[] {
   is_only boolean primary key default true check (is_only),
   name text not null,
   home text not null,
-  partitions text[] not null,
-  split_from text
+  partitions text[] not null
 )`,
     `create table ${partitionTenant} (
   recorded_at timestamptz not null default clock_timestamp(),
@@ -38,7 +37,7 @@ export function enterPartitionFunction(names: Names): string {
     language plpgsql volatile set enable_seqscan = off
     as $litebus$
     declare
-      v_found text := (select p.name from ${names.partition} p where p.is_only and p.split_from is null);
+      v_found text := (select p.name from ${names.partition} p where p.is_only);
       v_tenant text;
     begin
       if v_found is distinct from p_name then

@@ -1,0 +1,101 @@
+import { OptionsError } from '@litebus/core'
+import { optionFaults, type RedriveAudit, type RedriveRecord } from '@litebus/core/adapter'
+import type { OperationsStorage, PartitionView } from '../storage.ts'
+import { fanOut, type FanOut, type Reach } from './fan-out.ts'
+import { lowest } from './merge.ts'
+import { combineStores } from './messages.ts'
+import { combineQueries } from './queries.ts'
+import { combineReplays } from './replays.ts'
+import { combineControl, combineSubscriptions, listAt } from './service-state.ts'
+import { combineWork } from './work.ts'
+
+/**
+ * Shows a partitioned storage as one. `createOperations` and the console do so by themselves: call it to pass them options,
+ * or to get an `inbox` for `brokerPlace`.
+ *
+ * @throws OptionsError naming every fault.
+ */
+export function combinePartitions(
+  { partitions }: Pick<OperationsStorage, 'partitions'>,
+  view: PartitionView = {},
+): OperationsStorage {
+  const faults = [...optionFaults('', view, { shape: { only: 'text?', onUnavailable: 'function?' } })]
+  if (partitions === undefined) faults.push('expected a partitioned storage, found a single one')
+  else if (view.only !== undefined && !partitions.stores.has(view.only))
+    faults.push(
+      `expected one of the partitions (${[...partitions.stores.keys()].join(', ')}), found ${view.only}`,
+    )
+  if (partitions === undefined || faults.length > 0) throw new OptionsError('partitions', faults)
+  return { ...combine({ ...view, partitions, isStrict: false }), partitions, partitionView: view }
+}
+
+/** Merges the ports of the stores, so that the operations on them need not know of partitions. */
+export function combine(reach: Reach): OperationsStorage {
+  const { home, stores } = reach.partitions
+  const storages = fanOut(reach, (storage) => storage)
+  const queries = storages.to(({ operations }) => operations)
+  const audit = stores.get(home)?.redriveAudit
+  return {
+    inbox: combineStores(
+      storages.to(({ inbox }) => inbox),
+      'inbox',
+    ),
+    outbox: combineStores(
+      storages.to(({ outbox }) => outbox),
+      'outbox',
+    ),
+    control: combineControl(
+      storages.to(({ control }) => control),
+      home,
+    ),
+    subscriptions: combineSubscriptions(storages.to(({ subscriptions }) => subscriptions)),
+    operations: {
+      ...combineQueries(queries),
+      work: combineWork(
+        queries.to(({ work }) => work),
+        home,
+      ),
+      replays: combineReplays(
+        queries.to(({ replays }) => replays),
+        reach.only,
+      ),
+      ...(audit && { redrives: (range) => listAt(home, queries, (store) => store.redrives?.(range)) }),
+    },
+    timers: {
+      state: async () =>
+        (await storages.to(({ timers }) => timers).read((timers) => timers.state())).reduce((a, b) => ({
+          // By the latest clock, no stored message is from the future.
+          now: Math.max(a.now, b.now),
+          nextTimerAt: lowest([a, b], ({ nextTimerAt = Infinity }) => nextTimerAt)?.nextTimerAt,
+          schedules: [...a.schedules, ...b.schedules],
+        })),
+    },
+    ...(audit && {
+      redriveAudit: auditAt(
+        storages.to(({ redriveAudit }) => redriveAudit),
+        reach,
+      ),
+    }),
+  }
+}
+
+/** Home has the redrive audit. Dead letters can be listed without it, but not changed. */
+function auditAt(audits: FanOut<RedriveAudit>, { partitions: { home }, isStrict }: Reach): RedriveAudit {
+  const own = audits.within(home)
+  const list = async <T>(read: (audit: RedriveAudit) => Promise<T[]>): Promise<T[]> =>
+    isStrict ? (await own.all(read)).flat() : listAt(home, audits, read)
+  return {
+    async append(records) {
+      await own.all((audit) => audit.append(records))
+    },
+    async setOutcome(...given) {
+      await own.all(async (audit) => audit.setOutcome?.(...given))
+    },
+    async *read(filter): AsyncIterable<RedriveRecord> {
+      for (const audit of await list((one) => Promise.resolve([one]))) yield* audit.read(filter)
+    },
+    countRedrives: async (...given) =>
+      new Map(await list(async (audit) => [...(await audit.countRedrives(...given))])),
+    forget: async (before) => (await own.all((audit) => audit.forget(before)))[0] ?? 0,
+  }
+}

@@ -1,0 +1,98 @@
+/* Makes sure that no operation presents a part of a service as the whole. */
+import { InvalidOperationError, StoreUnavailableError } from '@litebus/core'
+import { errorType } from '@litebus/core/adapter'
+import type { Redrive } from '@litebus/redrive'
+import type { Context, Partitioned } from '../options.ts'
+import type { ServiceOperations } from '../service-types.ts'
+import type { Operations } from '../types.ts'
+
+type Method = (...given: unknown[]) => Promise<unknown>
+/** Runs a method. `call` does so on the operations that it gets. */
+type Around<T> = (name: string, call: (operations: T) => Promise<unknown>) => Promise<unknown>
+
+/** The changes that depend on what they read, and their dry runs. They reject if a partition is unavailable. */
+const strict: ReadonlySet<string> = new Set<keyof ServiceOperations | `deadLetters.${keyof Redrive}`>([
+  'preview',
+  'act',
+  'previewErasure',
+  'erase',
+  'planReplay',
+  'replay',
+  'resumeReplay',
+  'deadLetters.plan',
+  'deadLetters.execute',
+  'deadLetters.purge',
+])
+
+/** Builds the operations of a context. */
+export function covering<T extends Operations>(context: Context, build: (context: Context) => T): T {
+  const operations = build(context)
+  const around = context.partitioned
+    ? acrossPartitions(context, context.partitioned, build)
+    : onSingleStore(context, operations)
+  const wrap = <TPart extends object>(partOf: (whole: T) => TPart, prefix = ''): TPart => {
+    const methods = Object.entries(partOf(operations)).filter(([, member]) => typeof member === 'function')
+    const wrapped = methods.map(([name]): [string, Method] => [
+      name,
+      (...given) =>
+        around(prefix + name, (target) => (partOf(target)[name as keyof TPart] as Method)(...given)),
+    ])
+    return { ...partOf(operations), ...Object.fromEntries(wrapped) }
+  }
+  return { ...wrap((whole) => whole), deadLetters: wrap(({ deadLetters }) => deadLetters, 'deadLetters.') }
+}
+
+/** Each call gets a context of its own, which collects the partitions that its reads have left out. */
+function acrossPartitions<T>(
+  { logger }: Context,
+  partitioned: Partitioned,
+  build: (context: Context) => T,
+): Around<T> {
+  const report =
+    partitioned.reach.onUnavailable ??
+    ((partition, error) => {
+      logger.warn('a partition is unavailable: the result covers only the others', {
+        partition,
+        errorType: errorType(error),
+      })
+    })
+  return async (name, call) => {
+    const missing = new Set<string>()
+    const onUnavailable = (partition: string, error: Error): void => {
+      if (missing.size < missing.add(partition).size) report(partition, error)
+    }
+    const result = await call(build(partitioned.with({ isStrict: strict.has(name), onUnavailable })))
+    if (missing.size === 0) return result
+    const unavailablePartitions = [...missing].sort()
+    if (result === undefined && name === 'message')
+      throw new StoreUnavailableError(
+        `expected to search each partition for the message, found partition ${unavailablePartitions.join(', ')} unavailable. No other partition has it`,
+      )
+    const isPage = typeof result === 'object' && result !== null && 'items' in result
+    return isPage || name === 'overview' ? { ...(result as object), unavailablePartitions } : result
+  }
+}
+
+/** A store can become a partition while a console is open. */
+const recheckMs = 10_000
+
+function onSingleStore<T>({ storage, clock }: Context, operations: T): Around<T> {
+  let checkedAt = -Infinity
+  const check = async (name: string): Promise<void> => {
+    const place = await storage.inbox.partition?.read().catch((error: unknown) => {
+      // These also work on a database that is unreachable or out of date.
+      if (name === 'doctor' || name.startsWith('deadLetters.')) return null
+      throw error
+    })
+    if (place === null) return
+    if (place !== undefined && place.partitions.length > 1)
+      throw new InvalidOperationError(
+        `expected all partitions of the service (${place.partitions.join(', ')}), found only the database of partition ${place.name}: use the partitioned storage, which the CLI takes from --storage MODULE`,
+      )
+    checkedAt = clock.monotonic()
+  }
+  return async (name, call) => {
+    if (clock.monotonic() - checkedAt >= recheckMs) await check(name)
+    return call(operations)
+  }
+}

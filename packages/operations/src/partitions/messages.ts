@@ -1,0 +1,163 @@
+import { InvalidOperationError, type MessageRecord } from '@litebus/core'
+import {
+  readPurge,
+  readRequeue,
+  type Axis,
+  type DeadLetterCount,
+  type DeadLetterReader,
+  type JobStore,
+  type SagaStore,
+} from '@litebus/core/adapter'
+import { invalidCursor } from '../pages.ts'
+import type { OperationsStorage } from '../storage.ts'
+import type { FanOut } from './fan-out.ts'
+import { readMerged, timeOfId } from './lists.ts'
+import { added, addStatusCounts, earlier, labelled, later, lowest, mergeBy } from './merge.ts'
+
+type Store = OperationsStorage['inbox']
+
+/** The inboxes or the outboxes of partitions as one. */
+export function combineStores(stores: FanOut<Store>, axis: Axis): Store {
+  /** Changes one partition after another, until the limit is used up. */
+  const changeUpTo = async (
+    limit: number,
+    change: (store: Store, limit: number) => Promise<number>,
+  ): Promise<number> => {
+    let count = 0
+    for (const name of await stores.all((_, one) => Promise.resolve(one)))
+      if (count < limit)
+        await stores.within(name).all(async (store) => (count += await change(store, limit - count)))
+    return count
+  }
+  return {
+    axis,
+    ...(axis === 'inbox' && {
+      jobs: combineJobs(stores.to(({ jobs }) => jobs)),
+      sagas: combineSagas(stores.to(({ sagas }) => sagas)),
+    }),
+    deadLetters: combineDeadLetters(stores.to(({ deadLetters }) => deadLetters)),
+    get: async (id) => lowest(await stores.find((store) => store.get(id)), newestFirst),
+    // The partitions follow each other. A cursor is the name of one, and the cursor within it.
+    async query({ after = `${String(stores.names[0])}:`, ...query }, options) {
+      const [, name = '', cursor = ''] = /^([^:]*):(.*)$/su.exec(after) ?? []
+      if (!stores.names.includes(name)) throw invalidCursor()
+      const [page] = await stores
+        .within(name)
+        .all((store) => store.query({ ...query, ...(cursor !== '' && { after: cursor }) }, options))
+      const following = page?.next === undefined ? stores.names[stores.names.indexOf(name) + 1] : name
+      return {
+        records: page?.records ?? [],
+        ...(following !== undefined && { next: `${following}:${page?.next ?? ''}` }),
+      }
+    },
+    async requeue(filter, options) {
+      let requeued = 0
+      const requested = await changeUpTo(readRequeue(filter, options).limit, async (store, limit) => {
+        const result = await store.requeue(filter, { limit })
+        requeued += result.requeued
+        return result.requested
+      })
+      return { requested, requeued }
+    },
+    purge: async (filter, options) =>
+      changeUpTo(readPurge(filter, options).limit, (store, limit) =>
+        store.purge(filter, { ...options, limit }),
+      ),
+    statusCounts: async (options) =>
+      (await stores.read((store) => store.statusCounts(options))).reduce(addStatusCounts),
+  }
+}
+
+/** An id is unique only within a partition. A lookup takes the message that a search lists first. */
+function newestFirst({ message }: MessageRecord): number {
+  return -message.createdAt.getTime()
+}
+
+function combineJobs(jobs: FanOut<JobStore>): JobStore {
+  return {
+    read: async (ids) => (await jobs.read((store) => store.read(ids))).flat(),
+    cancel: async (id) => (await jobs.all((store) => store.cancel(id))).includes(true),
+    setProgress: refuseWorker,
+  }
+}
+
+function combineSagas(sagas: FanOut<SagaStore>): SagaStore {
+  const list =
+    (method: 'list' | 'listStuck'): SagaStore['list'] =>
+    (filter, range) =>
+      readMerged(sagas, range, { read: (store, part) => store[method]?.(filter, part), rank: timeOfId })
+  return {
+    async read(key) {
+      const found = await sagas.find((store, name) =>
+        store.read(key).then((record) => record && labelled(record, name)),
+      )
+      return found[0]
+    },
+    list: list('list'),
+    listStuck: list('listStuck'),
+    jobIdsOf: async (id, limit) =>
+      (await sagas.read(async (store) => store.jobIdsOf?.(id, limit) ?? [])).flat(),
+    lock: refuseWorker,
+    save: refuseWorker,
+    remove: refuseWorker,
+    findUnkeyed: refuseWorker,
+    prune: refuseWorker,
+  }
+}
+
+/** Leases and transactions belong to one partition. */
+function refuseWorker(): Promise<never> {
+  return Promise.reject(
+    new InvalidOperationError(
+      'expected the storage of one partition, found the view for operators: use one of partitions.stores',
+    ),
+  )
+}
+
+function combineDeadLetters(readers: FanOut<DeadLetterReader>): DeadLetterReader {
+  return {
+    async count(search, options) {
+      const counts = await readers.read((reader) => reader.count(search, options))
+      return mergeBy(
+        counts,
+        ({ contractName, group, category, code }) => [contractName, group, category, code],
+        addCounts,
+      ).map((count) => ({
+        ...count,
+        errors: count.errors.slice(0, options.maxErrors),
+      }))
+    },
+    async *read(search, options) {
+      const streams = await readers.read(async (reader, name) => {
+        const rest = reader.read(search, options)[Symbol.asyncIterator]()
+        return { name, rest, head: await rest.next() }
+      })
+      try {
+        for (let count = 0; count < options.limit; count += 1) {
+          const oldest = lowest(streams, ({ head }) =>
+            head.done === true ? Infinity : -newestFirst(head.value),
+          )
+          if (oldest === undefined || oldest.head.done === true) return
+          yield labelled(oldest.head.value, oldest.name)
+          oldest.head = await oldest.rest.next()
+        }
+      } finally {
+        for (const { rest } of streams) await rest.return?.()
+      }
+    },
+  }
+}
+
+function addCounts(a: DeadLetterCount, b: DeadLetterCount): DeadLetterCount {
+  const errors = mergeBy(
+    [a.errors, b.errors],
+    ({ text }) => text,
+    (one, other) => added(one, other, ['count']),
+  )
+  return {
+    ...added(a, b, ['count'], ['attempts']),
+    oldest: earlier(a.oldest, b.oldest),
+    newest: later(a.newest, b.newest),
+    errors: errors.sort((one, other) => other.count - one.count),
+  }
+}

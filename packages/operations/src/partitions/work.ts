@@ -1,0 +1,94 @@
+import type { ListPosition, MessageChange, ServiceChange, WorkItem, WorkStore } from '@litebus/core/adapter'
+import { combineErasure } from './erasure.ts'
+import type { FanOut } from './fan-out.ts'
+import { readMerged } from './lists.ts'
+import { added, labelled, largestCounts, mergeBy } from './merge.ts'
+
+const newestFirst = ({ at }: { readonly at: Date }): number => -at.getTime()
+
+function labelItem<T extends WorkItem>(item: T, partition: string): T {
+  const { message, letter, predecessor } = item
+  return {
+    ...item,
+    message: labelled(message, partition),
+    letter: letter && labelled(letter, partition),
+    predecessor: predecessor && labelled(predecessor, partition),
+  }
+}
+
+/** The lists, changes and history of partitions as one. */
+export function combineWork(stores: FanOut<WorkStore>, home: string): WorkStore {
+  const targetsOf = ({ action }: MessageChange | ServiceChange): FanOut<WorkStore> => {
+    if (action === 'runSchedule') return stores.within(home)
+    return action === 'unsubscribe' ? stores.within(undefined) : stores
+  }
+  return {
+    ...combineErasure(stores.within(undefined)),
+    browse: (axis, filter, range) =>
+      readMerged(stores, range, {
+        read: (store, part) => store.browse(axis, filter, part),
+        rank: ({ message }) => (filter.state === 'succeeded' ? -1 : 1) * message.createdAt.getTime(),
+        label: labelItem,
+      }),
+    count: async (...given) => largestCounts(await stores.read((store) => store.count(...given)), 100),
+    loads: async (axis) =>
+      mergeBy(
+        await stores.read((store) => store.loads(axis)),
+        ({ group }) => group,
+        (a, b) => ({
+          ...added(a, b, ['awaiting', 'leased', 'retryScheduled'], ['oldestAgeMs']),
+          tenants: largestCounts([a.tenants, b.tenants], 5),
+        }),
+      ),
+    heldKeys: (axis, range) =>
+      readMerged(stores, range, {
+        read: (store, part) => store.heldKeys(axis, part),
+        rank: () => 0,
+        label: labelItem,
+      }),
+    front: async (axis) =>
+      (
+        await stores.read(async (store, name) =>
+          (await store.front(axis)).map((item) => labelItem(item, name)),
+        )
+      ).flat(),
+    firedTimers: async (key) =>
+      (await stores.read((store) => store.firedTimers(key))).flat().sort().reverse().slice(0, 100),
+    preview: async (change) =>
+      (await targetsOf(change).all((store) => store.preview(change))).reduce((a, b) => a + b),
+    // The partitions follow each other. A position is the index of one, and the position within it.
+    async changeMessages(change, note, { limit, after: position }) {
+      const [index = '0', first, ...rest]: readonly string[] = position ?? []
+      const after: ListPosition | undefined = first === undefined ? undefined : [first, ...rest]
+      const [{ ids = [], next } = {}] = await stores
+        .within(String(stores.names[Number(index)]))
+        .all((store) => store.changeMessages(change, note, { limit, after }))
+      if (next !== undefined) return { ids, next: [index, ...next] }
+      return { ids, next: Number(index) + 1 < stores.names.length ? [String(Number(index) + 1)] : undefined }
+    },
+    changeService: async (change, note) =>
+      (await targetsOf(change).all((store) => store.changeService(change, note))).includes(true),
+    actions: (id, range) =>
+      readMerged(stores, range, { read: (store, part) => store.actions(id, part), rank: newestFirst }),
+    wholeActions: (range) =>
+      readMerged(stores, range, {
+        read: (store, part) => store.wholeActions?.(part) ?? store.actions(undefined, part),
+        rank: newestFirst,
+      }),
+    originalBody: async (axis, id) =>
+      (await stores.read((store) => store.originalBody(axis, id))).find(Boolean),
+    record: async (axis) => (await stores.all((store) => store.record(axis))).includes(true),
+    history: async (axis, window) =>
+      mergeBy(
+        await stores.read((store) => store.history(axis, window)),
+        ({ at }) => at,
+        (a, b) => added(a, b, ['succeeded', 'deadLettered', 'backlog'], ['oldestAgeMs']),
+      ).sort((a, b) => a.at.getTime() - b.at.getTime()),
+    throughput: async (axis) => largestCounts(await stores.read((store) => store.throughput(axis))),
+    pastFailures: (axis, id, range) =>
+      readMerged(stores, range, {
+        read: (store, part) => store.pastFailures(axis, id, part),
+        rank: newestFirst,
+      }),
+  }
+}
