@@ -1,0 +1,192 @@
+import { expect, it } from '@jest/globals'
+import { uuidV7 } from '@litebus/core'
+import { createServiceOperations } from '@litebus/operations'
+import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
+import {
+  closed,
+  manual,
+  opened,
+  openShop,
+  partitionsAt,
+  placed,
+  storeAt,
+  task,
+} from '../../../support/operations/partitioned-shop.ts'
+import { commandsOf } from '../../../support/operations/runbook.ts'
+import { eventually } from '../../../support/services/index.ts'
+import { pgDumpPath } from '../../../support/services/postgres/pg-dump-path.ts'
+
+type Shop = Awaited<ReturnType<typeof openShop>>
+type Bus = Awaited<ReturnType<Shop['start']>>
+
+const PATH = await pgDumpPath()
+const note = { actor: 'on-call', reason: 'test' }
+const refusal = (text: string, code = 2) => ({ code, err: expect.stringContaining(text) })
+const line = (pattern: RegExp): string => commandsOf(manual).find((one) => pattern.test(one)) ?? 'false'
+const sql = (shop: Shop, url: string, TEXT: string) =>
+  shop.run('psql "$URL" -c "$TEXT"', { PATH, URL: url, TEXT })
+
+async function follow(shop: Shop, patterns: readonly RegExp[], env = {}): Promise<void> {
+  for (const pattern of patterns)
+    expect(await shop.run(line(pattern), { PATH, ...env })).toEqual({
+      code: 0,
+      out: expect.anything(),
+      err: expect.anything(),
+    })
+}
+
+async function split(shop: Shop) {
+  const { count } = JSON.parse((await shop.run(`${line(/split.*dry/)} --json`)).out) as { count: number }
+  return shop.run(`${line(/split.*reason/)} --confirm ${String(count)}`)
+}
+
+/** Gives tenants a known id, a dead letter with a message behind it, a timer and a saga. The result finishes all that on another bus. */
+async function beginWork(shop: Shop, first: Bus, tenants: readonly string[]) {
+  const known = tenants.map((tenantId) => ({ tenantId, messageId: uuidV7() }))
+  for (const { tenantId, messageId } of known) {
+    await first.send(task, 'known', { tenantId, messageId })
+    for (const text of ['bad', 'behind']) await first.send(task, text, { tenantId, orderingKey: 'k' })
+    await first.schedule(task, 'timer', { tenantId, key: 't', afterMs: 3_600_000 })
+    await first.send(opened, tenantId, { tenantId })
+  }
+  const count = tenants.length
+  await eventually(
+    async () => {
+      expect(await first.storage.inbox.statusCounts()).toMatchObject({
+        awaiting: count,
+        leased: 0,
+        parked: count,
+      })
+    },
+    { expectation: 'the keys to be blocked' },
+  )
+  return async (bus: Bus): Promise<void> => {
+    const operations = createServiceOperations({ storage: bus.storage })
+    shop.failing.clear()
+    await shop.run(`litebus redrive --reason fixed --no-stages --confirm ${String(count)}`)
+    for (const { tenantId, messageId } of known) {
+      await bus.send(task, 'known', { tenantId, messageId })
+      await bus.send(closed, '', { tenantId })
+      await operations.act(
+        { action: 'moveTimer', contract: 'task', key: 't', tenant: tenantId, to: new Date() },
+        note,
+      )
+    }
+    await eventually(
+      async () => {
+        expect([...(await operations.timers()).items, ...(await operations.messages()).items]).toEqual([])
+      },
+      { expectation: 'all work to finish' },
+    )
+    for (const tenant of tenants)
+      expect(shop.handled.filter((one) => one.startsWith(tenant)).sort()).toEqual(
+        ['bad', 'behind', 'closed', 'known', 'timer'].map((text) => `${tenant} ${text}`),
+      )
+  }
+}
+
+it('goes from one store to two in rolling deployments, and keeps the work of its tenants', async () => {
+  await using shop = await openShop()
+  const single = await shop.start({ storage: storeAt(shop.urls.eu) })
+  const finish = await beginWork(shop, single, ['eu:1'])
+  const one = await shop.start({ storage: partitionsAt({ eu: shop.urls.eu }) })
+  await single.stop()
+  await (await shop.start({ storage: storeAt(shop.urls.eu) })).stop()
+  await follow(shop, [/migrate/])
+  const two = await shop.start()
+  await one.send(task, 'meanwhile', { tenantId: 'eu:2' })
+  await one.stop()
+  await two.send(task, 'new', { tenantId: 'us:1' })
+  await finish(two)
+  expect(shop.handled).toEqual(expect.arrayContaining(['eu:2 meanwhile', 'us:1 new']))
+  await follow(shop, [/doctor/, /status/, /messages/], { LITEBUS_APPLICATION_USERS: '' })
+})
+
+it('splits a store, also after mistakes and interruptions, and loses or repeats nothing', async () => {
+  await using shop = await openShop()
+  const { eu, us } = shop.urls
+  const single = await shop.start({ storage: storeAt(eu) })
+  await single.send(task, 'no tenant')
+  const finish = await beginWork(shop, single, ['eu:1', 'us:1', 'us:"2'])
+  const dryRun = (env = {}) => shop.run(line(/split.*dry/), env)
+  expect(await dryRun()).toMatchObject(refusal('expected a stopped service'))
+  await single.stop()
+  expect(await dryRun({ US_DATABASE_URL: eu })).toMatchObject(refusal('found the same database'))
+  const empty = { US_DATABASE_URL: await shop.createDatabase() }
+  await follow(shop, [/migrate/], empty)
+  expect(await dryRun(empty)).toMatchObject(refusal('found 0 that differ'))
+  await follow(shop, [/pg_dump.*eu/, /pg_restore.*eu/])
+
+  await sql(shop, us, `alter table litebus_shop.partition add constraint interrupt check (false)`)
+  expect(await split(shop)).toMatchObject(refusal('interrupt', 1))
+  await expect(shop.start()).rejects.toThrow('partition us')
+  await expect(shop.start({ storage: storeAt(eu) })).rejects.toThrow('partition eu')
+  await sql(shop, us, 'alter table litebus_shop.partition drop constraint interrupt')
+  await sql(shop, eu, `select litebus_shop.enqueue('late', '1', tenant_id => 'us:1')`)
+  expect(await dryRun()).toMatchObject(refusal('that differ'))
+  expect((await shop.run('litebus audit --partition eu')).out).toContain('split of partition us from eu')
+  await shop.run('litebus purge --partition eu --tenant us:1 --reason late --confirm 1')
+  expect(await split(shop)).toMatchObject(refusal('are split.', 0))
+  expect(await split(shop)).toMatchObject(refusal('split already', 0))
+
+  const bus = await shop.start()
+  const operations = createServiceOperations({ storage: bus.storage })
+  expect((await operations.sagas()).items.map(({ partition }) => partition).sort()).toEqual([
+    'eu',
+    'us',
+    'us',
+  ])
+  expect(await operations.counts('tenant', { state: 'succeeded' })).toContainEqual({ name: '', count: 1 })
+  expect((await operations.pastFailures('inbox')).items).toEqual([])
+  await finish(bus)
+})
+
+it('moves a tenant only once it is idle', async () => {
+  await using shop = await openShop()
+  const single = await shop.start({ storage: storeAt(shop.urls.eu) })
+  await single.schedule(task, 'timer', { tenantId: 'us:acme', key: 't', afterMs: 3_600_000 })
+  await single.stop()
+  await expect(shop.start()).rejects.toThrow('us:acme')
+  expect(await shop.run(line(/forget/))).toMatchObject(refusal('expected no unfinished work'))
+  await shop.run('litebus cancel-timer t --partition eu --reason moved --confirm 1')
+  await follow(shop, [/forget/])
+  await shop.start()
+})
+
+it('restores one partition, and repeats nothing in the other', async () => {
+  await using shop = await openShop()
+  const broker = memoryBroker()
+  const env = {
+    ORDERS_DATABASE_URL: await shop.createDatabase(),
+    RESTORED_DATABASE_URL: await shop.createDatabase(),
+  }
+  const before = await shop.start({ transport: memoryTransport({ broker }) })
+  const orders = await shop.start({
+    service: 'orders',
+    storage: storeAt(env.ORDERS_DATABASE_URL),
+    transport: memoryTransport({ broker }),
+    handlers: [],
+    sagas: [],
+    publishes: [placed],
+  })
+  const place = async (text: string, bus: Bus): Promise<void> => {
+    for (const tenantId of ['eu:1', 'us:1'])
+      await orders.publish(placed, text, { tenantId, orderingKey: 'k' })
+    await eventually(
+      async () => {
+        expect(shop.handled.filter((one) => one.endsWith(text))).toHaveLength(2)
+        expect((await createServiceOperations({ storage: bus.storage }).messages()).items).toEqual([])
+      },
+      { expectation: 'both tenants to handle the event' },
+    )
+  }
+  await place('saved', before)
+  await follow(shop, [/pg_dump.*us\.dump/])
+  await place('lost', before)
+  await before.stop()
+  await follow(shop, [/pg_restore.*us\.dump/, /replay/], env)
+  shop.urls.us = env.RESTORED_DATABASE_URL
+  shop.handled.length = 0
+  await place('next', await shop.start({ transport: memoryTransport({ broker }) }))
+  expect(shop.handled.sort()).toEqual(['eu:1 next', 'us:1 lost', 'us:1 next'])
+})
