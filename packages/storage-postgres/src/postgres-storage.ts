@@ -1,5 +1,11 @@
 import pg from 'pg'
-import { StoreUnavailableError, systemClock, type MessageStore, type Telemetry } from '@litebus/core'
+import {
+  OptionsError,
+  StoreUnavailableError,
+  systemClock,
+  type MessageStore,
+  type Telemetry,
+} from '@litebus/core'
 import {
   absenceOf,
   createGivenUpLog,
@@ -30,7 +36,7 @@ import { clientConfig, connectionOf, type PostgresConnection } from './connectio
 import { createControlLog } from './operations/control-log.ts'
 import { createOperationsStore } from './operations/operations-store.ts'
 import { resolvePostgresOptions, type PostgresStorageOptions, type ResolvedOptions } from './options.ts'
-import { createPartitionBinding } from './partition/binding.ts'
+import { createPartitionBinding, mayBePartition, UnboundPartitionError } from './partition/binding.ts'
 import { createPartitionRecord } from './partition/record.ts'
 import { createSagaStore } from './sagas/saga-store.ts'
 import { createCitusGuard, hasCitus } from './schema/citus.ts'
@@ -217,10 +223,10 @@ function openStorage(
     const [row] = await run(
       `select current_setting('default_transaction_isolation'),
         case when current_setting('transaction_read_only') = 'on' then nextval(${literal(names.dedupGeneration)}::regclass)::text end,
-        ${hasCitus} as has_citus, ${binding.nameSql} as partition_name`,
+        ${hasCitus} as has_citus, ${mayBePartition(names)} as may_be_partition`,
       [],
     )
-    binding.refuseUnbound(row?.[3])
+    if (row?.[3] === 'true') await binding.refuseUnbound(run)
     if (row?.[0] !== 'read committed') database.expectOtherIsolation()
     // Not awaited: `run` may be in a transaction of the application, which holds locks or the last connection.
     if (row?.[2] === 'true') void citus.found()
@@ -364,7 +370,10 @@ function openStorage(
         if (bound !== undefined) bind(...bound)
       },
       async record() {
-        await current.inbox.probe()
+        await current.inbox.probe().catch((error: unknown) => {
+          // A start would wait for an unavailable store.
+          throw error instanceof UnboundPartitionError ? new OptionsError('bus', [error.message]) : error
+        })
         await recordOwner(database, current === own ? ownNames : names, profile.service)
       },
     }

@@ -141,7 +141,7 @@ it('splits a store, also after mistakes and interruptions, and loses or repeats 
   await finish(bus)
 })
 
-it('moves a tenant only once it is idle', async () => {
+it('moves a tenant only once it is idle, and removes a partition only once it is empty', async () => {
   await using shop = await openShop()
   const single = await shop.start({ storage: storeAt(shop.urls.eu) })
   await single.schedule(task, 'timer', { tenantId: 'us:acme', key: 't', afterMs: 3_600_000 })
@@ -150,7 +150,15 @@ it('moves a tenant only once it is idle', async () => {
   expect(await shop.run(line(/forget/))).toMatchObject(refusal('expected no unfinished work'))
   await shop.run('litebus cancel-timer t --partition eu --reason moved --confirm 1')
   await follow(shop, [/forget/])
-  await shop.start()
+  const bus = await shop.start()
+  await bus.send(task, 'moved', { tenantId: 'us:acme' })
+  await bus.drain()
+  expect(await shop.run(line(/remove/))).toMatchObject(refusal('expected a stopped service'))
+  await bus.stop()
+  expect(await shop.run(line(/remove/))).toMatchObject(refusal('found tenant us:acme'))
+  await shop.run('litebus partitions forget us us:acme --reason gone')
+  await follow(shop, [/remove/])
+  await (await shop.start({ storage: storeAt(shop.urls.eu) })).send(task, 'alone')
 })
 
 it('restores one partition, and repeats nothing in the other', async () => {

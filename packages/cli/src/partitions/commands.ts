@@ -1,12 +1,13 @@
 import { uuidV7 } from '@litebus/core'
+import type { PartitionRecord } from '@litebus/core/adapter'
 import type { Command } from 'commander'
 import { confirmCount } from '../confirmation.ts'
 import { approvalOf, confirmed, type ActionOptions } from '../operations/perform.ts'
 import type { Settings } from '../settings.ts'
 import { json as toJson, table, type Terminal } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
-import { planSplit, storeOf } from './split.ts'
-import type { PartitionedStorage } from './storage.ts'
+import { planSplit } from './split.ts'
+import { requireStopped, storeOf, type PartitionedStorage } from './storage.ts'
 
 interface Run extends Pick<PartitionedStorage, 'partitions'> {
   readonly terminal: Terminal
@@ -20,24 +21,35 @@ export function addPartitionCommands(
   terminal: Terminal,
   withSettings: (work: (settings: Settings, json: boolean) => Promise<void>) => Promise<void>,
 ): void {
-  const action = (work: typeof split) => (first: string, second: string, options: ActionOptions) =>
+  const withRun = (options: ActionOptions, work: (run: Run) => Promise<void>): Promise<void> =>
     withSettings(async ({ partitioned }, json) => {
       if (partitioned === undefined)
         throw new UsageError('expected a partitioned storage, found none: pass --storage MODULE')
-      await work({ partitions: partitioned.partitions, terminal, json, options }, first, second)
+      await work({ partitions: partitioned.partitions, terminal, json, options })
     })
   const partitions = program.command('partitions').description('change which partition has a tenant')
   confirmed(
     partitions
       .command('split <source> <copy>')
       .description('divide the tenants between a stopped partition and a copy of its database'),
-  ).action(action(split))
-  partitions
-    .command('forget <partition> <tenant>')
-    .description('allow a tenant without unfinished work to be mapped to another partition')
-    .option('--approver <name>', 'who approves it, $USER by default')
-    .option('--reason <text>', 'the reason, for the audit log')
-    .action(action(forget))
+  ).action((source: string, copy: string, options: ActionOptions) =>
+    withRun(options, (run) => split(run, source, copy)),
+  )
+  const audited = (usage: string, description: string): Command =>
+    partitions
+      .command(usage)
+      .description(description)
+      .option('--approver <name>', 'who approves it, $USER by default')
+      .option('--reason <text>', 'the reason, for the audit log')
+  audited(
+    'forget <partition> <tenant>',
+    'allow a tenant without unfinished work to be mapped elsewhere',
+  ).action((name: string, tenant: string, options: ActionOptions) =>
+    withRun(options, (run) => forget(run, name, tenant)),
+  )
+  audited('remove <partition>', 'take a partition without tenants out of the service').action(
+    (name: string, options: ActionOptions) => withRun(options, (run) => remove(run, name)),
+  )
 }
 
 async function split(run: Run, source: string, copy: string): Promise<void> {
@@ -71,11 +83,7 @@ async function split(run: Run, source: string, copy: string): Promise<void> {
 }
 
 async function forget(run: Run, name: string, tenant: string): Promise<void> {
-  const record = storeOf(run.partitions, name).inbox.partition
-  if ((await record?.read())?.name !== name || record?.forget === undefined)
-    throw new UsageError(
-      `expected the PostgreSQL database of partition ${name}, found another store: check the module`,
-    )
+  const record = await recordOf(run, name)
   const outcome = await record.forget(tenant, { ...approvalOf(run), subject: `record of tenant ${tenant}` })
   if (outcome === 'notFound')
     throw new UsageError(
@@ -88,4 +96,45 @@ async function forget(run: Run, name: string, tenant: string): Promise<void> {
   run.terminal.out(
     run.json ? toJson({ partition: name, tenant }) : `Partition ${name} no longer has the tenant.`,
   )
+}
+
+async function remove(run: Run, name: string): Promise<void> {
+  const { partitions, terminal, json } = run
+  if (name === partitions.home) throw new UsageError(`expected another partition than home, found ${name}`)
+  const record = await recordOf(run, name)
+  await requireStopped(partitions, name)
+  const [tenant] = await record.tenants({ limit: 1 })
+  if (tenant !== undefined)
+    throw new UsageError(
+      `expected no tenants in partition ${name}, found tenant ${tenant}: release each with litebus partitions forget`,
+    )
+  const { inbox, outbox } = storeOf(partitions, name)
+  for (const store of [inbox, outbox]) {
+    const { awaiting, leased, retryScheduled, parked } = await store.statusCounts()
+    if (awaiting + leased + retryScheduled + parked > 0)
+      throw new UsageError(
+        `expected no unfinished messages in partition ${name}, found some in its ${store.axis}: let them finish, or purge them`,
+      )
+  }
+  const note = { ...approvalOf(run), subject: `partition ${name}` }
+  const others = await Promise.all(
+    [...partitions.stores.keys()].filter((one) => one !== name).map((one) => recordOf(run, one)),
+  )
+  // Its own record goes last, so that an interrupted command can be repeated.
+  for (const one of [...others, record]) await one.remove(name, note)
+  terminal.out(
+    json ? toJson({ partition: name }) : `Partition ${name} is removed. Delete it from the module.`,
+  )
+}
+
+async function recordOf(
+  { partitions }: Run,
+  name: string,
+): Promise<Required<Omit<PartitionRecord, 'split'>>> {
+  const record = storeOf(partitions, name).inbox.partition
+  if (record?.forget === undefined || record.remove === undefined || (await record.read())?.name !== name)
+    throw new UsageError(
+      `expected the PostgreSQL database of partition ${name}, found another store: check the module`,
+    )
+  return record as Required<PartitionRecord>
 }

@@ -7,7 +7,7 @@ import type {
   PartitionSplit,
 } from '@litebus/core/adapter'
 import { UsageError } from '../usage-error.ts'
-import type { PartitionStore } from './storage.ts'
+import { requireStopped, storeOf, type PartitionStore } from './storage.ts'
 
 /** Tenants per transaction. Each portion reads the tables again. */
 const portion = 50_000
@@ -37,13 +37,6 @@ interface SplitPlan {
   readonly losses: readonly Loss[]
   readonly isDone: boolean
   readonly execute: (note: ActionNote) => Promise<void>
-}
-
-/** @throws UsageError for an unknown name. */
-export function storeOf({ stores }: Partitions<PartitionStore>, name: string): PartitionStore {
-  const store = stores.get(name)
-  if (store !== undefined) return store
-  throw new UsageError(`expected one of the partitions (${[...stores.keys()].join(', ')}), found ${name}`)
 }
 
 /** Compares a store with its copy, and changes nothing. The copy is to get the tenants that are mapped to it, and nothing else. */
@@ -89,17 +82,13 @@ export async function planSplit(
 }
 
 async function openSide(partitions: Partitions<PartitionStore>, name: string): Promise<Side> {
-  const { inbox, operations } = storeOf(partitions, name)
+  const { inbox } = storeOf(partitions, name)
   const record = inbox.partition
   if (record?.split === undefined)
     throw new UsageError(
       `expected a storage that can be split as partition ${name}, found another one: use postgresStorage`,
     )
-  const [instance] = (await operations?.instances()) ?? []
-  if (instance !== undefined)
-    throw new UsageError(
-      `expected a stopped service, found an instance on ${instance.host ?? instance.id} in partition ${name}: stop it, and copy the database afterwards`,
-    )
+  await requireStopped(partitions, name)
   return { name, record, place: await record.read(), steps: record.split }
 }
 

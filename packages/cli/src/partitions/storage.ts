@@ -1,6 +1,7 @@
 import type { Partitions, ServiceClaim, ServiceProfile } from '@litebus/core/adapter'
 import type { OperationsStorage } from '@litebus/operations'
 import type { SchemaManager } from '@litebus/storage-postgres'
+import { UsageError } from '../usage-error.ts'
 
 /** One store of a partitioned storage. */
 export interface PartitionStore extends OperationsStorage, Partial<AsyncDisposable> {
@@ -12,4 +13,20 @@ export interface PartitionStore extends OperationsStorage, Partial<AsyncDisposab
 /** The view of all partitions. */
 export interface PartitionedStorage extends OperationsStorage {
   readonly partitions: Partitions<PartitionStore>
+}
+
+/** @throws UsageError for an unknown name. */
+export function storeOf({ stores }: Partitions<PartitionStore>, name: string): PartitionStore {
+  const store = stores.get(name)
+  if (store !== undefined) return store
+  throw new UsageError(`expected one of the partitions (${[...stores.keys()].join(', ')}), found ${name}`)
+}
+
+/** @throws UsageError if a bus runs on the partition. */
+export async function requireStopped(partitions: Partitions<PartitionStore>, name: string): Promise<void> {
+  const [instance] = (await storeOf(partitions, name).operations?.instances()) ?? []
+  if (instance !== undefined)
+    throw new UsageError(
+      `expected a stopped service, found an instance on ${instance.host ?? instance.id} in partition ${name}: stop it. A killed instance is listed for 45 seconds`,
+    )
 }

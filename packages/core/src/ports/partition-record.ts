@@ -42,6 +42,8 @@ export interface PartitionRecord {
   tenants(range: TenantRange): Promise<readonly string[]>
   /** Deletes the record of a tenant, and audits that, unless it has dead letters or unfinished work. @defaultValue only erasure does */
   forget?(tenantId: string, note: ActionNote): Promise<'forgotten' | 'notFound' | 'unfinished'>
+  /** Deletes a name from `partitions` or, if it is its own, the whole place, and audits that. @defaultValue partitions stay */
+  remove?(name: string, note: ActionNote): Promise<void>
   /** @defaultValue the store cannot be split */
   readonly split?: PartitionSplit
 }

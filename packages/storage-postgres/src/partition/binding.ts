@@ -2,7 +2,8 @@ import { StoreUnavailableError } from '@litebus/core'
 import type { PartitionRecord } from '@litebus/core/adapter'
 import { textArray } from '../database/array-literal.ts'
 import type { GuardedText } from '../database/callers-transaction.ts'
-import type { Names } from '../schema/names.ts'
+import type { Run } from '../database/database.ts'
+import { literal, type Names } from '../schema/names.ts'
 
 /** A statement that writes, with its values. */
 type Write = [textOf: GuardedText, values: readonly unknown[]]
@@ -10,14 +11,20 @@ type Write = [textOf: GuardedText, values: readonly unknown[]]
 /** The messages or timers of a write. */
 export type Tenanted = readonly { readonly tenantId?: string | undefined }[]
 
+/** The messages are not at fault, so an ingress holds them. */
+export class UnboundPartitionError extends StoreUnavailableError {}
+
+/** SQL for the text `false` in a store that has never been a partition. It needs no privilege on the table. */
+export function mayBePartition({ partition }: Names): string {
+  return `(pg_relation_size(${literal(partition)}::regclass) > 0)::text`
+}
+
 /** Which partition this process takes a store for, if any. */
 export interface PartitionBinding extends Pick<PartitionRecord, 'bind'> {
   /** Makes a write check its database and record its tenants first. That of a single store is returned unchanged. */
   guard(write: Write, rows: Tenanted, transaction: 'callers' | 'own'): Write
-  /** SQL for the name of a store that is one of several partitions. */
-  readonly nameSql: string
-  /** @throws StoreUnavailableError if the store has such a name, and is used as a single store. */
-  refuseUnbound(name: string | null | undefined): void
+  /** @throws UnboundPartitionError if one of several partitions is used as a single store. */
+  refuseUnbound(run: Run): Promise<void>
 }
 
 /** Creates the binding of a store, which is unbound at first. */
@@ -40,10 +47,14 @@ export function createPartitionBinding(names: Names): PartitionBinding {
         [...values, name, textArray(tenants)],
       ]
     },
-    nameSql: `(select name from ${names.partition} where cardinality(partitions) > 1)`,
-    refuseUnbound(name) {
-      if (name == null || bound !== undefined) return
-      throw new StoreUnavailableError(
+    async refuseUnbound(run) {
+      if (bound !== undefined) return
+      const [[name] = []] = await run(
+        `select name from ${names.partition} where cardinality(partitions) > 1`,
+        [],
+      )
+      if (name == null) return
+      throw new UnboundPartitionError(
         `expected the only store of a service, found its partition ${name}; list all partitions in partitionedStorage`,
       )
     },

@@ -1,10 +1,10 @@
 import type { PartitionPlace, PartitionRecord } from '@litebus/core/adapter'
 import { textArray } from '../database/array-literal.ts'
 import type { Database, Run } from '../database/database.ts'
-import { audit } from '../operations/action-log.ts'
+import { sqlStateOf } from '../database/translate-error.ts'
 import type { Names } from '../schema/names.ts'
-import type { PartitionBinding } from './binding.ts'
-import { createPartitionSplit } from './split.ts'
+import { mayBePartition, type PartitionBinding } from './binding.ts'
+import { auditRemoval, createPartitionSplit } from './split.ts'
 import { forgetTenant, recordTenantsOfRows } from './tenants.ts'
 
 interface Parts {
@@ -41,7 +41,13 @@ export function createPartitionRecord({
   }
   return {
     bind: binding.bind,
-    read: readPlace,
+    read: () =>
+      readPlace().catch(async (error: unknown) => {
+        const isDenied = error instanceof Error && sqlStateOf(error.cause) === '42501'
+        if (isDenied && (await read(`select ${mayBePartition(names)}`, []))[0]?.[0] === 'false')
+          return undefined
+        throw error
+      }),
     split: createPartitionSplit(maintenance, names),
     async record(place) {
       const { name, home } = place
@@ -67,9 +73,14 @@ export function createPartitionRecord({
     forget: (tenantId, note) =>
       maintenance.transaction('forget a tenant', async (run) => {
         const outcome = await forgetTenant(run, names, tenantId)
-        if (outcome === 'forgotten')
-          await audit(run, names, { ...note, action: 'purge', axis: 'inbox', messageIds: [] })
+        if (outcome === 'forgotten') await auditRemoval(run, names, note)
         return outcome
+      }),
+    remove: (name, note) =>
+      maintenance.transaction('remove a partition', async (run) => {
+        await run(`delete from ${names.partition} where name = $1`, [name])
+        await run(`update ${names.partition} set partitions = array_remove(partitions, $1)`, [name])
+        await auditRemoval(run, names, note)
       }),
     async tenants({ after = '', limit, withinMs }) {
       const rows = await read(

@@ -16,8 +16,6 @@ export function createPartitionSplit(database: Database, names: Names): Partitio
     const [row] = await run(surveySql(names), [textArray(tenants)])
     return { count: Number(row?.[0]), digest: String(row) }
   }
-  const record = (run: Run, note: ActionNote): Promise<void> =>
-    audit(run, names, { ...note, action: 'purge', axis: 'inbox', messageIds: [] })
   return {
     // A physical copy has the same system identifier and object ids, but not the same start time.
     identity: async () =>
@@ -46,7 +44,7 @@ export function createPartitionSplit(database: Database, names: Names): Partitio
         const found = await survey(run, tenants)
         if (found.count > 0 && found.digest !== digest) return false
         for (const text of deletions(names)) await run(text, [textArray(tenants)])
-        await record(run, note)
+        await auditRemoval(run, names, note)
         return true
       }),
     async adopt({ name, home, partitions }, note) {
@@ -62,10 +60,15 @@ export function createPartitionSplit(database: Database, names: Names): Partitio
           home,
           textArray(partitions),
         ])
-        await record(run, note)
+        await auditRemoval(run, names, note)
       })
     },
   }
+}
+
+/** Audits the removal of tenants or of a partition. It counts as a purge, since released tools know a fixed set of actions. */
+export function auditRemoval(run: Run, names: Names, note: ActionNote): Promise<void> {
+  return audit(run, names, { ...note, action: 'purge', axis: 'inbox', messageIds: [] })
 }
 
 /** Sums a hash of each row, whose text depends on no setting of the server. */

@@ -1,6 +1,7 @@
 import { unplacedMessages, type ErasureSelection, type PartitionRecord } from '@litebus/core/adapter'
 import type { Database, Run } from '../database/database.ts'
 import { literal, type Names } from '../schema/names.ts'
+import { mayBePartition } from './binding.ts'
 
 /** SQL for the tenant by which a message `m` is placed. */
 export const placingTenant: string = `case when m.contract_name = ${literal(unplacedMessages.contract)} then '' else m.tenant end`
@@ -52,6 +53,7 @@ export async function forgetTenant(
 /** The same after an erasure, if that has selected a whole tenant. */
 export async function forgetErasedTenant(run: Run, names: Names, selection: ErasureSelection): Promise<void> {
   const { tenant, orderingKey, correlationId, ids, encryptionKey } = selection
-  if (tenant !== undefined && (orderingKey ?? correlationId ?? ids ?? encryptionKey) === undefined)
+  if (tenant === undefined || (orderingKey ?? correlationId ?? ids ?? encryptionKey) !== undefined) return
+  if ((await run(`select ${mayBePartition(names)}`, []))[0]?.[0] === 'true')
     await forgetTenant(run, names, tenant)
 }
