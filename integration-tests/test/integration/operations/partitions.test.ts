@@ -188,7 +188,7 @@ it('names an unavailable partition, and reports no change as done', async () => 
 
   site.proxy.accept()
   expect((await site.run('litebus doctor')).out).toContain('Partition us: The pauses or limits differ')
-  expect(await site.run('litebus pause --reason test')).toMatchObject({ code: 0 })
+  await operations.pause(note)
   expect((await site.run('litebus doctor')).out).not.toContain('differ')
   site.proxy.stall()
   const silent = await operationsOf(site.open(site.urls))
@@ -337,4 +337,19 @@ it('needs no grant on the tables of partitions for a single store', async () => 
   expect(await operationsOf(bus.storage).erase({ tenant: 't', cancelUnfinished: true }, note)).toMatchObject({
     isComplete: true,
   })
+})
+
+it('drops no rows of a tenant that has written since they were compared', async () => {
+  await using site = await openInstallation()
+  const { inbox } = site.storage
+  const split = inbox.partition?.split
+  const append = () =>
+    inbox.append([
+      { id: uuidV7(), tenantId: 't', contractName: 'job', contractVersion: 1, body: Buffer.from('1') },
+    ])
+  await append()
+  const { digest = '' } = (await split?.survey(['t'])) ?? {}
+  await append()
+  expect(await split?.drop(['t'], digest, { ...note, subject: '' })).toBe(false)
+  expect(await inbox.statusCounts()).toMatchObject({ awaiting: 2 })
 })

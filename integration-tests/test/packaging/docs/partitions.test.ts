@@ -119,7 +119,7 @@ it('splits a store, also after mistakes and interruptions, and loses or repeats 
 
   await sql(shop, us, `alter table litebus_shop.partition add constraint interrupt check (false)`)
   expect(await split(shop)).toMatchObject(refusal('interrupt', 1))
-  await expect(shop.start()).rejects.toThrow('partition us')
+  expect(await shop.run(line(/status/))).toMatchObject(refusal('a copy needs litebus partitions split', 3))
   await expect(shop.start({ storage: storeAt(eu) })).rejects.toThrow('partition eu')
   await sql(shop, us, 'alter table litebus_shop.partition drop constraint interrupt')
   await sql(shop, eu, `select litebus_shop.enqueue('late', '1', tenant_id => 'us:1')`)

@@ -4,7 +4,7 @@ import { withTimeout } from '@litebus/core/internal'
 import type { OperationsStorage } from '../storage.ts'
 
 /** A read waits this long to learn whether a partition answers. Its own query may then take longer. */
-const probeLimitMs = 3000
+const probeLimitMs = 5000
 /** A recorded place is trusted for this long. */
 const trustMs = 1000
 
@@ -35,7 +35,7 @@ function probe(storage: OperationsStorage): Probe['place'] {
   next.place.then(
     (place) => (next.expiresAt = place === undefined ? 0 : clock.monotonic() + trustMs),
     // Otherwise each query of a page would wait for a silent server.
-    (error: unknown) => (next.expiresAt = error === late ? clock.monotonic() + 3 * probeLimitMs : 0),
+    (error: unknown) => (next.expiresAt = error === late ? clock.monotonic() + 2 * probeLimitMs : 0),
   )
   return next.place
 }
