@@ -1,17 +1,10 @@
 import { combinePartitions, type OperationsStorage } from '@litebus/operations'
-import { detail, notice } from './ui/components.ts'
-import { tag, type Content } from './ui/elements.ts'
 
 /** What the console knows of a partitioned storage. */
 export interface WatchedPartitions {
   readonly only: string | undefined
   /** Each collects the unavailable partitions for one page. */
   readonly watchers: Set<Map<string, Error>>
-}
-
-interface Service {
-  readonly name: string | undefined
-  readonly partitions: WatchedPartitions | undefined
 }
 
 /** Whether unchecked options have a partitioned storage. */
@@ -34,38 +27,4 @@ export function watched(given: OperationsStorage): {
     },
   })
   return { storage, partitions: { only, watchers } }
-}
-
-/** Renders a page, below a notice for each partition that it leaves out. */
-export async function watchPartitions<View extends { readonly content: Content }>(
-  services: readonly Service[],
-  render: () => View | Promise<View>,
-): Promise<View> {
-  const watches = services.map((service) => ({ ...service, missing: new Map<string, Error>() }))
-  for (const { partitions, missing } of watches) partitions?.watchers.add(missing)
-  try {
-    const view = await render()
-    return { ...view, content: [watches.map(noticesOf), view.content] }
-  } finally {
-    for (const { partitions, missing } of watches) partitions?.watchers.delete(missing)
-  }
-}
-
-function noticesOf({
-  name,
-  partitions,
-  missing,
-}: Service & { readonly missing: ReadonlyMap<string, Error> }): Content {
-  const ofService = name === undefined ? '' : ` of ${name}`
-  return [
-    partitions?.only !== undefined &&
-      notice('info', `Only partition ${partitions.only}${ofService} is shown.`),
-    [...missing].map(([partition, { message }]) =>
-      notice(
-        'bad',
-        tag('strong', `Partition ${partition}${ofService} is unavailable. This page leaves it out.`),
-        detail(message),
-      ),
-    ),
-  ]
 }

@@ -14,7 +14,7 @@ import {
   storeAt,
   task,
 } from '../../../support/operations/partitioned-shop.ts'
-import { eventually, startTcpProxy } from '../../../support/services/index.ts'
+import { eventually, startTcpProxy, until } from '../../../support/services/index.ts'
 
 const note = { actor: 'on-call', reason: 'test' }
 const tenants = ['eu:1', 'us:1']
@@ -352,4 +352,20 @@ it('drops no rows of a tenant that has written since they were compared', async 
   await append()
   expect(await split?.drop(['t'], digest, { ...note, subject: '' })).toBe(false)
   expect(await inbox.statusCounts()).toMatchObject({ awaiting: 2 })
+})
+
+it('refuses a change by an id that tenants of two partitions have used', async () => {
+  await using site = await openIncident()
+  const messageId = uuidV7()
+  for (const tenantId of ['eu:2', 'us:2']) await site.bus.send(task, 'bad', { tenantId, messageId })
+  await until(async () => (await site.operations.overview()).inbox.parked === 4, {
+    expectation: 'two more dead letters',
+  })
+  const purge = 'litebus dead-letters purge --tenant us:2 --reason gone --confirm 1'
+  expect((await site.run(purge)).err).toContain('found it in eu and us')
+  await expect(site.operations.act({ action: 'correct', id: messageId, body: '""' }, note)).rejects.toThrow(
+    'found it in eu and us',
+  )
+  expect(await site.run(`${purge} --partition us`)).toMatchObject({ code: 0 })
+  expect((await site.operations.find(messageId)).items).toMatchObject([{ tenantId: 'eu:2' }])
 })

@@ -4,7 +4,7 @@ import type { OperationsStorage, PartitionView } from '../storage.ts'
 import { findUnavailable } from './availability.ts'
 
 /** What to do in one partition. */
-export type Ask<TPort, T> = (port: TPort, partition: string) => Promise<T>
+type Ask<TPort, T> = (port: TPort, partition: string) => Promise<T>
 
 /** Calls one port of several partitions. Results are in a fixed order, with that of home first. */
 export interface FanOut<TPort> {

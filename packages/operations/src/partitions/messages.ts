@@ -1,4 +1,4 @@
-import { InvalidOperationError, type MessageRecord } from '@litebus/core'
+import { InvalidOperationError, type MessageFilter, type MessageRecord } from '@litebus/core'
 import {
   readPurge,
   readRequeue,
@@ -13,6 +13,7 @@ import type { OperationsStorage } from '../storage.ts'
 import type { FanOut } from './fan-out.ts'
 import { readMerged, timeOfId } from './lists.ts'
 import { added, addStatusCounts, earlier, labelled, later, lowest, mergeBy } from './merge.ts'
+import { refuseSharedIds } from './shared-ids.ts'
 
 type Store = OperationsStorage['inbox']
 
@@ -20,9 +21,15 @@ type Store = OperationsStorage['inbox']
 export function combineStores(stores: FanOut<Store>, axis: Axis): Store {
   /** Changes one partition after another, until the limit is used up. */
   const changeUpTo = async (
-    limit: number,
+    { filter, limit }: { readonly filter: MessageFilter; readonly limit: number },
     change: (store: Store, limit: number) => Promise<number>,
   ): Promise<number> => {
+    if (filter.ids !== undefined)
+      await refuseSharedIds(stores, async (store) =>
+        (await store.query({ ...filter, limit: 1000 }, { skipBodies: true })).records.map(
+          ({ message }) => message.id,
+        ),
+      )
     let count = 0
     for (const name of await stores.all((_, one) => Promise.resolve(one)))
       if (count < limit)
@@ -52,7 +59,7 @@ export function combineStores(stores: FanOut<Store>, axis: Axis): Store {
     },
     async requeue(filter, options) {
       let requeued = 0
-      const requested = await changeUpTo(readRequeue(filter, options).limit, async (store, limit) => {
+      const requested = await changeUpTo(readRequeue(filter, options), async (store, limit) => {
         const result = await store.requeue(filter, { limit })
         requeued += result.requeued
         return result.requested
@@ -60,9 +67,7 @@ export function combineStores(stores: FanOut<Store>, axis: Axis): Store {
       return { requested, requeued }
     },
     purge: async (filter, options) =>
-      changeUpTo(readPurge(filter, options).limit, (store, limit) =>
-        store.purge(filter, { ...options, limit }),
-      ),
+      changeUpTo(readPurge(filter, options), (store, limit) => store.purge(filter, { ...options, limit })),
     statusCounts: async (options) =>
       (await stores.read((store) => store.statusCounts(options))).reduce(addStatusCounts),
   }

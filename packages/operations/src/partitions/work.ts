@@ -3,6 +3,7 @@ import { combineErasure } from './erasure.ts'
 import type { FanOut } from './fan-out.ts'
 import { readMerged } from './lists.ts'
 import { added, labelled, largestCounts, mergeBy } from './merge.ts'
+import { refuseSharedIds } from './shared-ids.ts'
 
 const newestFirst = ({ at }: { readonly at: Date }): number => -at.getTime()
 
@@ -54,15 +55,24 @@ export function combineWork(stores: FanOut<WorkStore>, home: string): WorkStore 
       ).flat(),
     firedTimers: async (key) =>
       (await stores.read((store) => store.firedTimers(key))).flat().sort().reverse().slice(0, 100),
-    preview: async (change) =>
-      (await targetsOf(change).all((store) => store.preview(change))).reduce((a, b) => a + b),
+    async preview(change) {
+      if ('filter' in change && change.filter.ids !== undefined)
+        await refuseSharedIds(stores, async (store) =>
+          (await store.browse(change.axis, change.filter, { limit: 1000 })).flatMap(
+            ({ item: { message } }) =>
+              message.state === 'succeeded' && change.action !== 'purge' ? [] : message.id,
+          ),
+        )
+      return (await targetsOf(change).all((store) => store.preview(change))).reduce((a, b) => a + b)
+    },
     // The partitions follow each other. A position is the index of one, and the position within it.
     async changeMessages(change, note, { limit, after: position }) {
       const [index = '0', first, ...rest]: readonly string[] = position ?? []
       const after: ListPosition | undefined = first === undefined ? undefined : [first, ...rest]
-      const [{ ids = [], next } = {}] = await stores
+      const [changed] = await stores
         .within(String(stores.names[Number(index)]))
         .all((store) => store.changeMessages(change, note, { limit, after }))
+      const { ids, next } = changed ?? { ids: [] }
       if (next !== undefined) return { ids, next: [index, ...next] }
       return { ids, next: Number(index) + 1 < stores.names.length ? [String(Number(index) + 1)] : undefined }
     },

@@ -1,3 +1,5 @@
+import { partitionTables } from './partitions.ts'
+
 /* The comments of `schema.sql`. Its test fails if an object has none, or a comment has no object. */
 
 const axis = 'inbox or outbox'
@@ -257,23 +259,7 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
     'The service that owns this schema',
     { is_owner: 'Always true, so that there is one row at most', name: 'Service name' },
   ],
-  partition: [
-    'The place of this store among the partitions of its service. Empty in a single store',
-    {
-      is_only: 'Allows one row',
-      name: 'The partition that this store is',
-      home: 'The home partition',
-      partitions: 'The partitions that have recorded their place',
-    },
-  ],
-  partition_tenant: [
-    'The tenants that have written to this partition',
-    {
-      recorded_at: 'The first write',
-      id: 'Lets concurrent first writes each add a row, without waiting',
-      tenant: 'The tenant',
-    },
-  ],
+  ...partitionTables,
   subscription: [
     'The contracts that each handler group gets',
     {

@@ -1,0 +1,38 @@
+import type { Service } from '../services.ts'
+import type { View } from '../visit.ts'
+import { detail, notice } from './components.ts'
+import { tag, type Content } from './elements.ts'
+
+/** Renders a page, below a notice for each partition that it leaves out. */
+export async function watchPartitions(
+  services: readonly Service[],
+  render: () => View | Promise<View>,
+): Promise<View> {
+  const watches = services.map((service) => ({ ...service, missing: new Map<string, Error>() }))
+  for (const { partitions, missing } of watches) partitions?.watchers.add(missing)
+  try {
+    const view = await render()
+    return { ...view, content: [watches.map(noticesOf), view.content] }
+  } finally {
+    for (const { partitions, missing } of watches) partitions?.watchers.delete(missing)
+  }
+}
+
+function noticesOf({
+  name,
+  partitions,
+  missing,
+}: Service & { readonly missing: ReadonlyMap<string, Error> }): Content {
+  const ofService = name === undefined ? '' : ` of ${name}`
+  return [
+    partitions?.only !== undefined &&
+      notice('info', `Only partition ${partitions.only}${ofService} is shown.`),
+    [...missing].map(([partition, { message }]) =>
+      notice(
+        'bad',
+        tag('strong', `Partition ${partition}${ofService} is unavailable. This page leaves it out.`),
+        detail(message),
+      ),
+    ),
+  ]
+}
