@@ -82,6 +82,29 @@ export function describeLibrary({ name, open }: TestedLibrary, postgres: Postgre
       expect((await messages()).filter((each) => each === id)).toHaveLength(3)
     })
 
+    it('writes to a partition only in a transaction on its database', async () => {
+      await using own = postgresStorage({
+        pool: admin,
+        schema: 'partitioned',
+        listen: false,
+        logger: silentLogger,
+      })
+      await own.schema.migrate()
+      const { partition } = own.inbox
+      await partition?.record({ name: 'a', home: 'a', partitions: [] })
+      const writer = createOutbox({ store: library.storage(own).outbox, contracts })
+      const sendTo = (partitionName: string) =>
+        library.transaction(async (transaction) => {
+          partition?.bind(partitionName, () => true)
+          await writer.enqueue(placed, { id: '' }, { transaction, tenantId: `of ${partitionName}` })
+        })
+      await sendTo('a')
+      await expect(sendTo('b')).rejects.toThrow(
+        'in a transaction on the database of partition b, found that of partition a;',
+      )
+      expect(await partition?.tenants({ limit: 9 })).toEqual(['of a'])
+    })
+
     it('writes through a proxy into the transaction of the current request', async () => {
       const request = new AsyncLocalStorage<object>()
       const transaction = new Proxy(

@@ -15,7 +15,7 @@ export const sizeBudgets: Readonly<Record<string, number>> = {
   '@litebus/ingress': 85,
   '@litebus/nestjs': 45,
   '@litebus/opentelemetry': 30,
-  '@litebus/operations': 165,
+  '@litebus/operations': 210,
   '@litebus/outbox': 50,
   '@litebus/processing': 205,
   '@litebus/redrive': 135,

@@ -44,7 +44,7 @@ export interface PartitionRecord {
   forget?(tenantId: string, note: ActionNote): Promise<'forgotten' | 'notFound' | 'unfinished'>
   /** Deletes a name from `partitions` or, if it is its own, the whole place, and audits that. @defaultValue partitions stay */
   remove?(name: string, note: ActionNote): Promise<void>
-  /** @defaultValue the store cannot be split */
+  /** The steps of `litebus partitions split`. @defaultValue the store cannot be split */
   readonly split?: PartitionSplit
 }
 

@@ -93,13 +93,13 @@ export function translateError(error: unknown, doing: string, detail = ''): unkn
   }
   if (state === 'LB007') {
     return new InvalidOperationError(
-      `expected to ${doing} in a transaction on ${String(error.message)}; roll back, and open the transaction on the tenant's database once the bus has started`,
+      `expected to ${doing} in a transaction on ${partitionFault(error)}; roll back, and open the transaction on the tenant's database once the bus has started`,
       { cause: error },
     )
   }
   if (state === 'LB008') {
     return new StoreUnavailableError(
-      `expected to ${doing} in ${String(error.message)}; check the connection of the partition, and start the bus first`,
+      `expected to ${doing} in ${partitionFault(error)}; check the connection of the partition, and start the bus first`,
       { cause: error },
     )
   }
@@ -125,6 +125,15 @@ export function translateError(error: unknown, doing: string, detail = ''): unkn
     })
   }
   return error
+}
+
+/** The text of `partition_enter`. Knex puts the statement before it, and Prisma has it only in a cause. */
+function partitionFault({ message, cause }: { readonly message: unknown; readonly cause?: unknown }): string {
+  const text =
+    /the database of partition [\w-]+, found (?:that of partition [\w-]+|one that is not yet a partition)/u
+  return (
+    text.exec(`${String(message)} ${String(cause)}`)?.[0] ?? 'the database of its partition, found another'
+  )
 }
 
 /** Remedies for connection mistakes, by the error's code and message. The message itself may hold secrets. */

@@ -1,6 +1,5 @@
-import { partitionTables } from './partitions.ts'
-
 /* The comments of `schema.sql`. Its test fails if an object has none, or a comment has no object. */
+import { partitionTables } from './partitions.ts'
 
 const axis = 'inbox or outbox'
 const group = 'Handler group; empty for the default group'
