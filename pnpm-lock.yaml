@@ -293,6 +293,9 @@ importers:
       '@litebus/saga':
         specifier: workspace:^
         version: link:../packages/saga
+      '@litebus/storage-citus':
+        specifier: workspace:^
+        version: link:../packages/storage-citus
       '@litebus/storage-memory':
         specifier: workspace:^
         version: link:../packages/storage-memory
@@ -806,6 +809,25 @@ importers:
       zod:
         specifier: 4.6.7
         version: 4.6.7
+
+  packages/storage-citus:
+    dependencies:
+      '@litebus/bus':
+        specifier: workspace:^
+        version: link:../bus
+      '@litebus/core':
+        specifier: workspace:^
+        version: link:../core
+      '@litebus/storage-postgres':
+        specifier: workspace:^
+        version: link:../storage-postgres
+    devDependencies:
+      '@types/pg':
+        specifier: 8.23.1
+        version: 8.23.1
+      pg:
+        specifier: 8.23.1
+        version: 8.23.1
 
   packages/storage-memory:
     dependencies:

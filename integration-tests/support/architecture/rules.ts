@@ -84,6 +84,7 @@ export const architectureRules: ArchitectureRules = {
     'storage-adapter': adapter,
     'transport-adapter': adapter,
     'storage-transport': domain('contracts', 'storage-adapter'),
+    'partitioned-storage': domain('contracts', 'composition', 'storage-adapter'),
     'telemetry-adapter': adapter,
     'framework-adapter': domain('contracts', 'composition'),
     'test-kit': { mayDependOn: ['contracts'], builtins: [...pureBuiltins, 'node:assert/strict'] },
@@ -95,6 +96,7 @@ export const architectureRules: ArchitectureRules = {
     '@litebus/console': ['chartist', 'preact', 'preact-render-to-string'],
   },
   sdkPeers: {
+    '@litebus/storage-citus': ['pg'],
     '@litebus/storage-postgres': ['pg'],
     '@litebus/transport-amqp': ['amqplib'],
     '@litebus/transport-kafka': ['kafkajs'],

@@ -49,6 +49,7 @@ const documented: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   consumer: { ConsumerOptions: '`createConsumer`', ConsumerDedupOptions: '`dedup`' },
   'storage-postgres': { PostgresStorageOptions: '`postgresStorage`' },
   'storage-memory': { MemoryStorageOptions: '`memoryStorage`' },
+  'storage-citus': { CitusStorageOptions: '`citusStorage`' },
   'transport-postgres': { PostgresTransportOptions: '`postgresTransport`' },
   'transport-amqp': {
     AmqpTransportOptions: '`amqpTransport`',

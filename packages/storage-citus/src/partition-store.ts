@@ -1,0 +1,79 @@
+import type { BusStorage } from '@litebus/bus'
+import { StoreUnavailableError } from '@litebus/core'
+import { definedOptions, shareAbsence, type ServiceClaim, type ServiceProfile } from '@litebus/core/adapter'
+import type { PostgresStorage, PostgresStorageOptions, PostgresTransaction } from '@litebus/storage-postgres'
+import { movableStorage, schemaOfService, type Relocations } from '@litebus/storage-postgres/internal'
+import type { Cluster } from './cluster/cluster.ts'
+import { PartitionPool } from './cluster/partition-pool.ts'
+import { deferredStorage } from './deferred-storage.ts'
+import type { ResolvedOptions } from './options.ts'
+import { schemaVersion, unnamedSchema } from './schema/layout.ts'
+import { schemaOfPartition } from './schema/names.ts'
+
+type Store = BusStorage<PostgresTransaction> & AsyncDisposable & { readonly claim?: ServiceClaim }
+
+/** The storage of one partition. Closing it also closes those that `forService` has returned. */
+export function partitionStore(
+  options: ResolvedOptions,
+  clusterOf: (schema: string) => Cluster,
+  name: string,
+  profile?: ServiceProfile,
+): Store {
+  const base = options.schema ?? (profile === undefined ? unnamedSchema : schemaOfService(profile.service))
+  const cluster = clusterOf(base)
+  const schema = schemaOfPartition(base, name)
+  const pool = new PartitionPool(options, schema, () => cluster.locate(name))
+  const owned: AsyncDisposable[] = []
+  let closing: Promise<void> | undefined
+  const build = (relocations: Relocations): Required<PostgresStorage> & { readonly claim?: ServiceClaim } => {
+    const storage = movableStorage(
+      { ...storeOptions(options), pool, schema },
+      { relocations, openListener: () => pool.openListener(), epoch: () => pool.epoch },
+    )
+    return profile === undefined ? storage : { ...storage, claim: storage.forService(profile).claim }
+  }
+  const deferred = deferredStorage(build(new Map()), async () => {
+    const relocations = await cluster.open(name)
+    if (closing !== undefined) throw new StoreUnavailableError('expected an open storage, found a closed one')
+    const storage = build(relocations)
+    owned.push(storage)
+    return storage
+  })
+  const close = (): Promise<void> =>
+    (closing ??= Promise.allSettled(owned.map(async (one) => one[Symbol.asyncDispose]())).then(() =>
+      pool.end(),
+    ))
+  const { claim } = deferred
+  const store = {
+    ...deferred,
+    ...(claim && { claim: { locate: () => Promise.resolve(), record: () => claim.record() } }),
+    schema: {
+      async migrate() {
+        await cluster.install()
+        return { installed: schemaVersion, expected: schemaVersion }
+      },
+      validate: () => deferred.schema.validate(),
+      version: async () => ({
+        installed: (await cluster.isInstalled(name)) ? schemaVersion : 0,
+        expected: schemaVersion,
+      }),
+    },
+    forService(service: ServiceProfile) {
+      const own = partitionStore(options, clusterOf, name, service)
+      owned.push(own)
+      return own
+    },
+    close,
+    [Symbol.asyncDispose]: close,
+  }
+  shareAbsence(pool, [store.inbox, store.outbox, store.schema])
+  return store
+}
+
+function storeOptions(options: ResolvedOptions): PostgresStorageOptions {
+  const { maxPendingRows, ownerTimeoutMs, connectTimeoutMs, statementTimeoutMs, maintenanceTimeoutMs } =
+    options
+  const { logger, telemetry, clock } = options
+  const timeouts = { ownerTimeoutMs, connectTimeoutMs, statementTimeoutMs, maintenanceTimeoutMs }
+  return definedOptions<PostgresStorageOptions>({ ...timeouts, maxPendingRows, logger, telemetry, clock })
+}

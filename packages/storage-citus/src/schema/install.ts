@@ -1,0 +1,76 @@
+import { quote, schemaSource, type Run } from '@litebus/storage-postgres/internal'
+import type { ResolvedOptions } from '../options.ts'
+import { adoptFunction, adoptionTable, auditIdDefault } from './adoption.ts'
+import { fenced, fenceFunctions, fenceTriggers } from './fence.ts'
+import { becomeOwner, createLayout, readLayout, recordPartition } from './layout.ts'
+import { namesOf, nodeRelation, schemaOfPartition, type Partition } from './names.ts'
+import { stripStore } from './strip-store.ts'
+
+const begin = `begin isolation level read committed;
+  set local idle_in_transaction_session_timeout = '1min';
+  set local search_path = pg_catalog, pg_temp;
+  set local citus.multi_shard_modify_mode = sequential;
+  set local citus.create_object_propagation = immediate;
+  set local citus.enable_ddl_propagation = on;
+  set local citus.enable_schema_based_sharding = off;
+  set local citus.use_citus_managed_tables = off;
+  set local citus.enable_unsafe_triggers = on`
+
+/**
+ * Installs a partition in one distributed transaction, unless it exists. Its functions and triggers are created through
+ * Citus, which also gives them to nodes that are added later.
+ */
+export async function installPartition(
+  run: Run,
+  options: ResolvedOptions,
+  partition: Partition,
+): Promise<void> {
+  const { base, name } = partition
+  const schema = schemaOfPartition(base, name)
+  await run(begin, [])
+  await run(`select pg_advisory_xact_lock(hashtextextended('litebus citus ' || $1, 0))::text`, [base])
+  const layout = await readLayout(run, base, options.partitions)
+  if (layout.has(name)) {
+    await run('rollback', [])
+    return
+  }
+  if (layout.size === 0) await createLayout(run, base, options.schema !== undefined)
+  await becomeOwner(run, base)
+  await run(`create schema ${quote(schema)}`, [])
+
+  await run('set local citus.enable_ddl_propagation = off', [])
+  await run(schemaSource.installation(schema), [])
+  const { tables, triggers, nodeRelations } = await stripStore(run, partition)
+  await run(adoptionTable(quote(schema)), [])
+  await run('set local citus.enable_ddl_propagation = on', [])
+
+  const relocations = await distribute(run, schema)
+  for (const relation of nodeRelations.keys()) relocations.set(relation, nodeRelation(partition, relation))
+  const names = namesOf(schema, relocations)
+  // One by one, since Citus sends workers the whole text of a query that creates a trigger.
+  for (const text of [
+    ...fenceFunctions(names),
+    adoptFunction(names, [...nodeRelations.values()]),
+    ...auditIdDefault(names),
+    ...schemaSource.functions(schema, relocations).map((statement) => fenced(names, statement)),
+    ...triggers,
+    ...fenceTriggers(names, tables),
+  ])
+    await run(text, [])
+  await schemaSource.storeManifest(run, schema)
+  await recordPartition(run, partition, options.partitions, relocations)
+  await run('commit', [])
+}
+
+/** Distributes a schema, and returns the names of its shards. Citus also appends a shard's id to the names of its triggers. */
+async function distribute(run: Run, schema: string): Promise<Map<string, string>> {
+  await run('select citus_schema_distribute($1::text::regnamespace)::text', [quote(schema)])
+  const rows = await run(
+    `select name, format('%I.%I', $1::text, name || '_' || s.shardid)
+    from pg_dist_shard s join pg_class c on c.oid = s.logicalrelid,
+      unnest(array[c.relname::text] || case when c.relname = 'saga_job' then array['saga_report_plain'] end) name
+    where c.relnamespace = $1::text::regnamespace`,
+    [schema],
+  )
+  return new Map(rows.map(([name, shard]) => [String(name), String(shard)]))
+}

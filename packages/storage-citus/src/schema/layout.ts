@@ -1,0 +1,126 @@
+import { quote, schemaSource, type Relocations, type Run } from '@litebus/storage-postgres/internal'
+import { refuse } from '../cluster/checks.ts'
+import { tenantHash } from '../tenant-hash.ts'
+import type { Partition } from './names.ts'
+
+/**
+ * The version of the store that this package can place. Before raising it, review the new migration for state that belongs
+ * to a node (see `adoption.ts`), and add an upgrade of installed partitions.
+ */
+export const schemaVersion = 5
+/** The version of the fence and of adoption. */
+const formatVersion = 1
+
+/** The base schema of a bus without a service name. */
+export const unnamedSchema = 'litebus'
+
+/** The installed partitions, by name. */
+export type Layout = ReadonlyMap<string, Relocations>
+
+const layoutOf = (base: string): string => `${quote(base)}.citus_layout`
+
+/** Refuses a `@litebus/storage-postgres` with further migrations. */
+export function refuseOtherSchemaVersion(): void {
+  if (schemaSource.version !== schemaVersion)
+    refuse(
+      `expected a @litebus/storage-postgres of schema version ${String(schemaVersion)}, found ${String(schemaSource.version)}; update @litebus/storage-citus with it`,
+    )
+}
+
+/** Reads the layout on the coordinator, and refuses one that differs from that of this process. */
+export async function readLayout(run: Run, base: string, partitions: number): Promise<Layout> {
+  const table = await findTable(run, base, 'citus_layout')
+  if (table === undefined) return new Map()
+  // Each node creates its own sequences, which no grant on the coordinator would reach.
+  if (!table.isOwn)
+    refuse(
+      `expected the owner of schema "${base}" or a member of it, found another role; grant ${table.owner} to that role`,
+    )
+  const rows = await run(
+    `select name, relocations::text, partitions::text, concat_ws('/', schema_version, format_version, hash) from ${layoutOf(base)}`,
+    [],
+  )
+  const expected = [schemaVersion, formatVersion, tenantHash].join('/')
+  return new Map(
+    rows.map(([name, relocations, count, version]) => {
+      if (version !== expected)
+        refuse(
+          `expected partitions of version ${expected} in schema "${base}", found ${String(version)}; use the version of @litebus/storage-citus that installed them`,
+        )
+      if (Number(count) !== partitions)
+        refuse(
+          `expected partitions to be ${String(count)}, as recorded in schema "${base}", found ${String(partitions)}; the number cannot be changed`,
+        )
+      return [
+        String(name),
+        new Map(Object.entries(JSON.parse(String(relocations)) as Record<string, string>)),
+      ]
+    }),
+  )
+}
+
+/** Creates an empty layout, unless that would strand the messages of an earlier store. `isChosen`: the application has named the schema. */
+export async function createLayout(run: Run, base: string, isChosen: boolean): Promise<void> {
+  if (await findTable(run, base, 'inbox_queue'))
+    refuse(
+      `expected no store in schema "${base}", found that of postgresStorage; drain it, and rename or drop its schema`,
+    )
+  if (
+    !isChosen &&
+    ((await findTable(run, unnamedSchema, 'inbox_queue')) ??
+      (await findTable(run, unnamedSchema, 'citus_layout')))
+  )
+    refuse(
+      `expected to know whether the messages in schema "${unnamedSchema}" belong to this service, found that they may; set schema: '${unnamedSchema}' if they do, or schema: '${base}' if not`,
+    )
+  await run(`create schema if not exists ${quote(base)}`, [])
+  await run(
+    `create table ${layoutOf(base)} (
+      name text primary key,
+      partitions integer not null,
+      hash text not null,
+      schema_version integer not null,
+      format_version integer not null,
+      relocations json not null
+    )`,
+    [],
+  )
+}
+
+/** Adds a partition to the layout. */
+export async function recordPartition(
+  run: Run,
+  { base, name }: Partition,
+  partitions: number,
+  relocations: Relocations,
+): Promise<void> {
+  const names = JSON.stringify(Object.fromEntries(relocations))
+  await run(`insert into ${layoutOf(base)} values ($1, $2, $3, $4, $5, $6)`, [
+    name,
+    partitions,
+    tenantHash,
+    schemaVersion,
+    formatVersion,
+    names,
+  ])
+}
+
+/** Continues the transaction as the owner of the layout, so that all partitions have one owner. */
+export async function becomeOwner(run: Run, base: string): Promise<void> {
+  await run(
+    `select set_config('role', pg_get_userbyid(relowner), true) from pg_catalog.pg_class where oid = $1::text::regclass`,
+    [layoutOf(base)],
+  )
+}
+
+async function findTable(
+  run: Run,
+  schema: string,
+  table: string,
+): Promise<{ readonly owner: string; readonly isOwn: boolean } | undefined> {
+  const [row] = await run(
+    `select quote_ident(tableowner), pg_has_role(tableowner, 'usage')::text from pg_catalog.pg_tables where schemaname = $1 and tablename = $2`,
+    [schema, table],
+  )
+  return row && { owner: String(row[0]), isOwn: row[1] === 'true' }
+}
