@@ -7,6 +7,7 @@ import * as inbox from '@litebus/inbox'
 import * as ingress from '@litebus/ingress'
 import * as outbox from '@litebus/outbox'
 import * as processing from '@litebus/processing'
+import * as storageCitus from '@litebus/storage-citus'
 import * as storageMemory from '@litebus/storage-memory'
 import * as storagePostgres from '@litebus/storage-postgres'
 import * as transportAmqp from '@litebus/transport-amqp'
@@ -25,6 +26,7 @@ const packages: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
   ingress,
   outbox,
   processing,
+  storageCitus,
   storageMemory,
   storagePostgres,
   transportAmqp,
@@ -148,6 +150,10 @@ const table: Readonly<Record<string, Row>> = {
   kafkaTransport: row(transportKafka.kafkaTransport, {
     needs: [],
     complete: { brokers: '127.0.0.1:9092' },
+  }),
+  citusStorage: row(storageCitus.citusStorage, {
+    needs: ['partitions'],
+    complete: { connection: 'postgres://127.0.0.1/none', partitions: 2 },
   }),
   postgresTransport: row(transportPostgres.postgresTransport, {
     needs: [],

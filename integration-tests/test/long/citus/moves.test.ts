@@ -1,0 +1,130 @@
+import { afterAll, beforeAll, expect, it } from '@jest/globals'
+import { createBus } from '@litebus/bus'
+import { defineContract, defineHandler, defineTransactionalHandler, silentLogger as logger } from '@litebus/core'
+import { citusStorage } from '@litebus/storage-citus'
+import type { PostgresTransaction } from '@litebus/storage-postgres'
+import { ClusterAdmin } from '../../../support/citus/cluster-admin.ts'
+import { describeWithServices } from '../../../support/services/describe-with-services.ts'
+import { eventually, until } from '../../../support/services/eventually.ts'
+import { startTcpProxy } from '../../../support/services/tcp-proxy.ts'
+
+const contract = defineContract<string>({ name: 'placed', version: 1 })
+const elsewhere = { code: 'STORE_UNAVAILABLE', message: expect.stringContaining('another Citus node') }
+
+await describeWithServices('a partition on Citus', ['startCitus'], ({ startCitus }) => {
+  let admin: ClusterAdmin
+  beforeAll(async () => {
+    admin = new ClusterAdmin(await startCitus())
+  }, 600_000)
+  afterAll(() => admin[Symbol.asyncDispose](), 120_000)
+
+  async function open(options = admin.options(1)) {
+    const handled: string[] = []
+    const storage = citusStorage(options)
+    const bus = createBus({ storage, logger, handlers: [defineHandler({ contract, handle: (text) => void handled.push(text) })] })
+    await bus.prepare()
+    return { bus, options, handled, schema: `${options.schema}_p0`, store: storage.partitions.stores.get('p0'), [Symbol.asyncDispose]: () => bus[Symbol.asyncDispose]() }
+  }
+
+  it('makes a move wait for an open transaction, and keeps the order of a key there and back', async () => {
+    await using service = await open()
+    const { bus, schema, handled } = service
+    const source = await admin.nodeOf(schema)
+    const { moved } = await bus.transaction(async (transaction) => {
+      await bus.send(contract, '1', { transaction, orderingKey: 'k' })
+      const moving = admin.move(schema)
+      await eventually(
+        async () => {
+          expect(await admin.query(`select from pg_locks where not granted and mode = 'ExclusiveLock'`, [], source)).toHaveLength(1)
+        },
+        { expectation: 'a move that waits' },
+      )
+      return { moved: moving }
+    })
+    await moved
+    for (const text of ['2', '3']) await bus.send(contract, text, { orderingKey: 'k' })
+    await admin.move(schema, 'auto', source)
+    await bus.send(contract, '4', { orderingKey: 'k' })
+    await bus.start()
+    await until(() => handled.length === 4)
+    expect(handled).toEqual(['1', '2', '3', '4'])
+  })
+
+  it('refuses a transaction on the coordinator', async () => {
+    await using service = await open()
+    const { bus } = service
+    await using transaction = await admin.connect()
+    for (const write of [
+      () => bus.send(contract, 'a', { transaction }),
+      () => bus.schedule(contract, 'a', { transaction, key: 'k', afterMs: 0 }),
+      () => bus.cancel(contract, { transaction, key: 'k' }),
+    ]) {
+      await transaction.query('begin')
+      await expect(write()).rejects.toMatchObject({ name: 'InvalidOperationError', message: expect.stringContaining('use bus.transaction') })
+      await transaction.query('rollback')
+    }
+  })
+
+  it('refuses a snapshot from before a move, on both nodes', async () => {
+    await using service = await open()
+    const { bus, schema } = service
+    await using scope = new AsyncDisposableStack()
+    const clients = await Promise.all((await admin.workers()).map(async (node) => scope.use(await admin.connect(node))))
+    for (const client of clients) await client.query('begin isolation level repeatable read; select')
+    await admin.move(schema)
+    await bus.send(contract, 'adopts')
+    for (const transaction of clients) await expect(bus.send(contract, 'a', { transaction })).rejects.toMatchObject(elsewhere)
+  })
+
+  it('neither reads nor writes the shards that a move has left behind', async () => {
+    await using reader = await open()
+    await using writer = await open(reader.options)
+    const [{ shard } = { shard: '' }] = await admin.query<{ shard: string }>(`select relocations ->> 'dedup' as shard from ${reader.options.schema}.citus_layout`)
+    // The lock of this read keeps Citus from dropping the table.
+    await using stale = await admin.connect(await admin.nodeOf(reader.schema))
+    await stale.query(`begin; select from ${shard}`)
+    await admin.move(reader.schema)
+    const { id } = await writer.bus.send(contract, 'a')
+    expect(await reader.store?.inbox.get(id)).toBeDefined()
+    await expect(stale.query(`delete from ${shard}`)).rejects.toMatchObject({ code: 'LB010' })
+  })
+
+  it('follows the rebalancer, with the business tables in its schema', async () => {
+    await admin.dropSchemas()
+    const options = admin.options(1)
+    const table = `${options.schema}_p0.orders`
+    const handler = defineTransactionalHandler<string, PostgresTransaction>({
+      contract,
+      async handle(id, { transaction }) {
+        await transaction.query(`insert into ${table} values ($1)`, [id])
+      },
+    })
+    await using bus = createBus({ storage: citusStorage(options), logger, handlers: [handler] })
+    await bus.start()
+    await admin.query(`create table ${table} (id text primary key)`)
+    await bus.send(contract, 'before')
+    const source = await admin.nodeOf(`${options.schema}_p0`)
+    const address = [source.host, source.port]
+    await admin.query('select citus_drain_node($1, $2)', address).finally(() => admin.query(`select citus_set_node_property($1, $2, 'shouldhaveshards', true)`, address))
+    expect(await admin.nodeOf(`${options.schema}_p0`)).not.toEqual(source)
+    await eventually(() => bus.send(contract, 'after'), { expectation: 'a send on the new node' })
+    await eventually(
+      async () => {
+        expect(await admin.query(`select id from ${table}`)).toHaveLength(2)
+      },
+      { expectation: 'both rows' },
+    )
+  })
+
+  it('works without the coordinator, also after a crash of its worker', async () => {
+    const { hostname: host, port, href } = new URL(admin.urlOf())
+    await using proxy = await startTcpProxy({ host, port: Number(port || 5432) })
+    await using service = await open({ ...admin.options(1), connection: proxy.through(href) })
+    await service.bus.start()
+    proxy.refuse()
+    await admin.crash(await admin.nodeOf(service.schema))
+    await service.bus.send(contract, 'a')
+    await until(() => service.handled.length === 1)
+    expect(service.handled).toEqual(['a'])
+  })
+})
