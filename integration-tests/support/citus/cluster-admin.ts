@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { silentLogger } from '@litebus/core'
 import type { CitusStorageOptions, NodeAddress } from '@litebus/storage-citus'
@@ -71,6 +72,13 @@ export class ClusterAdmin implements AsyncDisposable {
     mode: 'auto' | 'block_writes' = 'block_writes',
     to?: NodeAddress,
   ): Promise<void> {
+    await eventually(
+      async () => {
+        await this.query('call citus_cleanup_orphaned_resources()')
+        assert.deepEqual(await this.query('select object_name from pg_dist_cleanup'), [])
+      },
+      { expectation: 'the cleanup after earlier moves', intervalMs: 500 },
+    )
     const from = await this.nodeOf(schema)
     const target =
       to ?? (await this.workers()).find(({ host, port }) => host !== from.host || port !== from.port)

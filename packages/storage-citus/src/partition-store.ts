@@ -43,10 +43,18 @@ export function partitionStore(
     (closing ??= Promise.allSettled(owned.map(async (one) => one[Symbol.asyncDispose]())).then(() =>
       pool.end(),
     ))
-  const { claim } = deferred
+  const { claim, inbox, subscriptions } = deferred
   const store = {
     ...deferred,
     ...(claim && { claim: { locate: () => Promise.resolve(), record: () => claim.record() } }),
+    subscriptions: {
+      ...subscriptions,
+      // On another node, this read would abort the transaction before the write could say what is wrong.
+      read: (transaction?: unknown) =>
+        (subscriptions as Required<typeof subscriptions>).read(
+          inbox.ownsTransaction?.(transaction ?? {}) === true ? transaction : undefined,
+        ),
+    },
     schema: {
       async migrate() {
         await cluster.install()

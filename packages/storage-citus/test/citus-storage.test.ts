@@ -22,13 +22,17 @@ describe('citusStorage', () => {
   it('fences every function that can be called to read a table', () => {
     const unfenced = schemaSource
       .functions('s', new Map())
-      .filter((text) => /create (?:or replace )?function/u.test(text) && !/returns trigger|immutable/u.test(text))
+      .filter(
+        (text) => /create (?:or replace )?function/u.test(text) && !/returns trigger|immutable/u.test(text),
+      )
       .filter((text) => !fenced(namesOf('s', new Map()), text).includes('citus_enter'))
     expect(unfenced).toEqual([])
   })
 
   it.each(['13.1-1', '14.0-1'])('refuses Citus %s', async (version) => {
-    await expect(checkCoordinator(() => Promise.resolve([[version]]))).rejects.toThrow(`expected Citus 13.2 on the server of connection, found ${version}`)
+    await expect(checkCoordinator(() => Promise.resolve([[version]]))).rejects.toThrow(
+      `expected Citus 13.2 on the server of connection, found ${version}`,
+    )
   })
 
   it.each([
@@ -37,8 +41,14 @@ describe('citusStorage', () => {
     { connectionString: 'postgres://app:p%3F@coordinator/shop?application_name=x' },
     { host: 'coordinator', user: 'app', password: 'p?', database: 'shop' },
   ])('reaches a worker with the credentials of %j', (connection) => {
-    const options = resolveCitusOptions({ connection, partitions: 1, workerAddress: ({ host, port }) => ({ host: `${host}.example`, port: port + 1 }) })
-    const { host, port, user, password, database } = new pg.Client(configOf(options, { host: 'w1', port: 5432 }))
+    const options = resolveCitusOptions({
+      connection,
+      partitions: 1,
+      workerAddress: ({ host, port }) => ({ host: `${host}.example`, port: port + 1 }),
+    })
+    const { host, port, user, password, database } = new pg.Client(
+      configOf(options, { host: 'w1', port: 5432 }),
+    )
     expect([host, port, user, password, database]).toEqual(['w1.example', 5433, 'app', 'p?', 'shop'])
   })
 })

@@ -23,130 +23,173 @@ async function expectToWork(options: CitusStorageOptions): Promise<void> {
   await bus.start()
   for (const tenantId of 'abcdef') await bus.send(contract, tenantId, { tenantId })
   await until(() => handled.size === 6)
-  for (const store of storage.partitions.stores.values()) expect(await store.operations?.diagnose?.([])).toEqual([])
+  for (const store of storage.partitions.stores.values())
+    expect(await store.operations?.diagnose?.([])).toEqual([])
 }
 
-await describeWithServices('the installation of citusStorage', ['startCitus', 'startPgbouncer'], ({ startCitus, startPgbouncer }) => {
-  let admin: ClusterAdmin
-  beforeAll(async () => {
-    admin = new ClusterAdmin(await startCitus())
-  }, 600_000)
-  afterAll(() => admin[Symbol.asyncDispose](), 120_000)
+await describeWithServices(
+  'the installation of citusStorage',
+  ['startCitus', 'startPgbouncer'],
+  ({ startCitus, startPgbouncer }) => {
+    let admin: ClusterAdmin
+    beforeAll(async () => {
+      admin = new ClusterAdmin(await startCitus())
+    }, 600_000)
+    afterAll(() => admin[Symbol.asyncDispose](), 120_000)
 
-  it('instances that start together install it once, on both workers', async () => {
-    const options = admin.options(2)
-    await Promise.all([options, options, options, options].map(migrate))
-    expect(await admin.nodeOf(`${options.schema}_p0`)).not.toEqual(await admin.nodeOf(`${options.schema}_p1`))
-    await expectToWork(options)
-  })
-
-  it('resumes after an interruption, with the same number of partitions only', async () => {
-    const options = admin.options(2)
-    await using blocker = await admin.connect()
-    await blocker.query(`begin; set local citus.enable_ddl_propagation = off; create schema ${options.schema}_p1`)
-    const failure = migrate(options).catch((error: unknown) => error)
-    await eventually(
-      async () => {
-        expect(await admin.query(`select from pg_stat_activity where wait_event = 'transactionid'`)).toHaveLength(1)
-      },
-      { expectation: 'the start of the second partition' },
-    )
-    await admin.crash()
-    expect(await failure).toMatchObject({ code: 'STORE_UNAVAILABLE' })
-    await expect(migrate({ ...options, partitions: 1 })).rejects.toThrow('expected partitions to be 2')
-    await expectToWork(options)
-  })
-
-  it('leaves nothing on any node if its last step fails', async () => {
-    const options = admin.options(2)
-    const layout = `${options.schema}.citus_layout`
-    await migrate({ ...options, partitions: 1 })
-    await admin.query(`update ${layout} set partitions = 2; alter table ${layout} add constraint planned check (name = 'p0')`)
-    await expect(migrate(options)).rejects.toThrow('planned')
-    for (const node of [undefined, ...(await admin.workers())])
-      expect(await admin.query('select from pg_namespace where nspname = $1', [`${options.schema}_p1`], node)).toEqual([])
-  })
-
-  it('refuses partitions of another version, and a single store in their place', async () => {
-    const options = admin.options(1)
-    await migrate(options)
-    await admin.query(`update ${options.schema}.citus_layout set schema_version = 6`)
-    await using bus = createBus({ storage: citusStorage(options), handlers: [defineHandler({ contract, handle: () => undefined })], migrate: false, logger })
-    await expect(bus.start()).rejects.toThrow(/expected partitions of version 5.*found 6/u)
-    await using single = postgresStorage({ connection: options.connection, schema: options.schema })
-    await expect(single.schema.migrate()).rejects.toThrow('found the partitions of citusStorage')
-  })
-
-  it('does not strand the messages of a single store', async () => {
-    const options = admin.options(1)
-    await using single = postgresStorage({ connection: options.connection, schema: options.schema })
-    await single.schema.migrate()
-    await expect(migrate(options)).rejects.toThrow('drain it')
-    await admin.query(`alter schema ${options.schema} rename to ${options.schema}_old`)
-    await expectToWork(options)
-  })
-
-  it('works for an ordinary role and its members, and refuses other roles', async () => {
-    const options = admin.options(1)
-    const [owner, member] = [`${options.schema}_owner`, `${options.schema}_member`]
-    const as = (username: string) => ({ ...options, connection: Object.assign(new URL(admin.urlOf()), { username }).href })
-    await using scope = new AsyncDisposableStack()
-    const database = new URL(admin.urlOf()).pathname.slice(1)
-    for (const role of [owner, member]) await admin.query(`create role ${role} login`)
-    await admin.query(`grant create on database "${database}" to ${owner}`)
-    scope.defer(async () => {
-      await admin.dropSchemas()
-      await admin.query(`revoke create on database "${database}" from ${owner}`)
-      await admin.query(`drop role ${member}, ${owner}`)
+    it('instances that start together install it once, on both workers', async () => {
+      const options = admin.options(2)
+      await Promise.all([options, options, options, options].map(migrate))
+      expect(await admin.nodeOf(`${options.schema}_p0`)).not.toEqual(
+        await admin.nodeOf(`${options.schema}_p1`),
+      )
+      await expectToWork(options)
     })
-    await expectToWork(as(owner))
-    await expect(migrate(as(member))).rejects.toThrow(`grant ${owner} to that role`)
-    await admin.query(`grant ${owner} to ${member}`)
-    await admin.move(`${options.schema}_p0`, 'auto')
-    await expectToWork(as(member))
-  })
 
-  it('ignores the settings that distribute new schemas and tables', async () => {
-    const options = '-c citus.enable_schema_based_sharding=on -c citus.use_citus_managed_tables=on -c default_transaction_isolation=serializable'
-    await expectToWork({ ...admin.options(1), connection: { connectionString: admin.urlOf(), options } })
-  })
+    it('resumes after an interruption, with the same number of partitions only', async () => {
+      const options = admin.options(2)
+      await using blocker = await admin.connect()
+      await blocker.query(
+        `begin; set local citus.enable_ddl_propagation = off; create schema ${options.schema}_p1`,
+      )
+      const failure = migrate(options).catch((error: unknown) => error)
+      await eventually(
+        async () => {
+          expect(
+            await admin.query(`select from pg_stat_activity where wait_event = 'transactionid'`),
+          ).toHaveLength(1)
+        },
+        { expectation: 'the start of the second partition' },
+      )
+      await admin.crash()
+      expect(await failure).toMatchObject({ code: 'STORE_UNAVAILABLE' })
+      await expect(migrate({ ...options, partitions: 1 })).rejects.toThrow('expected partitions to be 2')
+      await expectToWork(options)
+    })
 
-  it('accepts a pooler before the coordinator, but not before a worker', async () => {
-    const options = admin.options(1)
-    await using coordinator = await startPgbouncer(admin.urlOf())
-    await expectToWork({ ...options, connection: coordinator.url })
-    const worker = admin.urlOf(await admin.nodeOf(`${options.schema}_p0`))
-    await using pooler = await startPgbouncer(worker)
-    const { hostname: host, port } = new URL(pooler.url)
-    await expect(
-      migrate({ ...options, workerAddress: (listed) => (admin.urlOf(listed) === worker ? { host, port: Number(port) } : admin.cluster.workerAddress(listed)) }),
-    ).rejects.toThrow('found a pooler')
-  })
+    it('leaves nothing on any node if its last step fails', async () => {
+      const options = admin.options(2)
+      const layout = `${options.schema}.citus_layout`
+      await migrate({ ...options, partitions: 1 })
+      await admin.query(
+        `update ${layout} set partitions = 2; alter table ${layout} add constraint planned check (name = 'p0')`,
+      )
+      await expect(migrate(options)).rejects.toThrow('planned')
+      for (const node of [undefined, ...(await admin.workers())])
+        expect(
+          await admin.query('select from pg_namespace where nspname = $1', [`${options.schema}_p1`], node),
+        ).toEqual([])
+    })
 
-  it('names a worker that is unreachable, mistaken or unsafe', async () => {
-    const options = admin.options(1)
-    const [worker = { host: '', port: 0 }] = await admin.workers()
-    const address = admin.cluster.workerAddress(worker)
-    await using proxy = await startTcpProxy(address)
-    proxy.refuse()
-    const { hostname: host, port } = new URL(proxy.through(admin.urlOf(worker)))
-    const withSetting = (setting: string) => ({ connection: { connectionString: admin.urlOf(), options: `-c ${setting}` } })
-    for (const [change, fault] of [
-      [{ workerAddress: () => ({ host, port: Number(port) }) }, 'expected to reach worker'],
-      [{ workerAddress: () => address }, 'found another node at its address'],
-      [{ connection: admin.urlOf(worker) }, 'expected connection to name the coordinator'],
-      [withSetting('synchronous_commit=off'), 'expected synchronous_commit to be enabled'],
-      [withSetting('citus.enable_local_execution=off'), 'expected citus.enable_local_execution to be enabled'],
-    ] as const)
-      await expect(migrate({ ...options, ...change })).rejects.toThrow(fault)
-  })
+    it('refuses partitions of another version, and a single store in their place', async () => {
+      const options = admin.options(1)
+      await migrate(options)
+      await admin.query(`update ${options.schema}.citus_layout set schema_version = 6`)
+      await using bus = createBus({
+        storage: citusStorage(options),
+        handlers: [defineHandler({ contract, handle: () => undefined })],
+        migrate: false,
+        logger,
+      })
+      await expect(bus.start()).rejects.toThrow(/expected partitions of version 5.*found 6/u)
+      await using single = postgresStorage({ connection: options.connection, schema: options.schema })
+      await expect(single.schema.migrate()).rejects.toThrow('found the partitions of citusStorage')
+    })
 
-  it('refuses clocks that differ', async () => {
-    const options = admin.options(1)
-    await admin.query(`create schema ${options.schema}`)
-    await admin.query(`create function ${options.schema}.clock_timestamp() returns timestamptz language sql
+    it('does not strand the messages of a single store', async () => {
+      const options = admin.options(1)
+      await using single = postgresStorage({ connection: options.connection, schema: options.schema })
+      await single.schema.migrate()
+      await expect(migrate(options)).rejects.toThrow('drain it')
+      await admin.query(`alter schema ${options.schema} rename to ${options.schema}_old`)
+      await expectToWork(options)
+    })
+
+    it('works for an ordinary role and its members, and refuses other roles', async () => {
+      const options = admin.options(1)
+      const [owner, member] = [`${options.schema}_owner`, `${options.schema}_member`]
+      const as = (username: string) => ({
+        ...options,
+        connection: Object.assign(new URL(admin.urlOf()), { username }).href,
+      })
+      await using scope = new AsyncDisposableStack()
+      const database = new URL(admin.urlOf()).pathname.slice(1)
+      for (const role of [owner, member]) await admin.query(`create role ${role} login`)
+      await admin.query(`grant create on database "${database}" to ${owner}`)
+      scope.defer(async () => {
+        await admin.dropSchemas()
+        await admin.query(`revoke create on database "${database}" from ${owner}`)
+        await admin.query(`drop role ${member}, ${owner}`)
+      })
+      await expectToWork(as(owner))
+      await expect(migrate(as(member))).rejects.toThrow(`grant ${owner} to that role`)
+      await admin.query(`grant ${owner} to ${member}`)
+      await admin.move(`${options.schema}_p0`, 'auto')
+      await expectToWork(as(member))
+    })
+
+    it('ignores the settings that distribute new schemas and tables', async () => {
+      const options =
+        '-c citus.enable_schema_based_sharding=on -c citus.use_citus_managed_tables=on -c default_transaction_isolation=serializable'
+      await expectToWork({ ...admin.options(1), connection: { connectionString: admin.urlOf(), options } })
+    })
+
+    it('accepts a pooler before the coordinator, but not before a worker', async () => {
+      const options = admin.options(1)
+      await using coordinator = await startPgbouncer(admin.urlOf())
+      await expectToWork({
+        ...options,
+        connection: Object.assign(new URL(admin.urlOf()), { host: new URL(coordinator.url).host }).href,
+      })
+      const worker = admin.urlOf(await admin.nodeOf(`${options.schema}_p0`))
+      await using pooler = await startPgbouncer(worker)
+      const { hostname: host, port } = new URL(pooler.url)
+      await expect(
+        migrate({
+          ...options,
+          workerAddress: (listed) =>
+            admin.urlOf(listed) === worker
+              ? { host, port: Number(port) }
+              : admin.cluster.workerAddress(listed),
+        }),
+      ).rejects.toThrow('found a pooler')
+    })
+
+    it('names a worker that is unreachable, mistaken or unsafe', async () => {
+      const options = admin.options(1)
+      const [worker = { host: '', port: 0 }] = await admin.workers()
+      const address = admin.cluster.workerAddress(worker)
+      await using proxy = await startTcpProxy(address)
+      proxy.refuse()
+      const { hostname: host, port } = new URL(proxy.through(admin.urlOf(worker)))
+      const withSetting = (setting: string) => ({
+        connection: { connectionString: admin.urlOf(), options: `-c ${setting}` },
+      })
+      for (const [change, fault] of [
+        [{ workerAddress: () => ({ host, port: Number(port) }) }, 'expected to reach worker'],
+        [{ workerAddress: () => address }, 'found another node at its address'],
+        [{ connection: admin.urlOf(worker) }, 'expected connection to name the coordinator'],
+        [withSetting('synchronous_commit=off'), 'expected synchronous_commit to be enabled'],
+        [
+          withSetting('citus.enable_local_execution=off'),
+          'expected citus.enable_local_execution to be enabled',
+        ],
+      ] as const)
+        await expect(migrate({ ...options, ...change })).rejects.toThrow(fault)
+    })
+
+    it('refuses clocks that differ', async () => {
+      const options = admin.options(1)
+      await admin.query(`create schema ${options.schema}`)
+      await admin.query(`create function ${options.schema}.clock_timestamp() returns timestamptz language sql
       as $$ select pg_catalog.clock_timestamp() + groupid * interval '1 minute' from pg_dist_local_group $$`)
-    const connection = { connectionString: admin.urlOf(), options: `-c search_path=${options.schema},pg_catalog` }
-    await expect(migrate({ ...options, connection })).rejects.toThrow(/expected clocks within 1000 ms, found worker/u)
-  })
-})
+      const connection = {
+        connectionString: admin.urlOf(),
+        options: `-c search_path=${options.schema},pg_catalog`,
+      }
+      await expect(migrate({ ...options, connection })).rejects.toThrow(
+        /expected clocks within 1000 ms, found worker/u,
+      )
+    })
+  },
+)

@@ -1,7 +1,12 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals'
 import { createBus } from '@litebus/bus'
-import { defineContract, defineHandler, defineTransactionalHandler, silentLogger as logger } from '@litebus/core'
-import { citusStorage } from '@litebus/storage-citus'
+import {
+  defineContract,
+  defineHandler,
+  defineTransactionalHandler,
+  silentLogger as logger,
+} from '@litebus/core'
+import { citusStorage, type NodeAddress } from '@litebus/storage-citus'
 import type { PostgresTransaction } from '@litebus/storage-postgres'
 import { ClusterAdmin } from '../../../support/citus/cluster-admin.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
@@ -21,10 +26,31 @@ await describeWithServices('a partition on Citus', ['startCitus'], ({ startCitus
   async function open(options = admin.options(1)) {
     const handled: string[] = []
     const storage = citusStorage(options)
-    const bus = createBus({ storage, logger, handlers: [defineHandler({ contract, handle: (text) => void handled.push(text) })] })
+    const bus = createBus({
+      storage,
+      logger,
+      handlers: [defineHandler({ contract, handle: (text) => void handled.push(text) })],
+    })
     await bus.prepare()
-    return { bus, options, handled, schema: `${options.schema}_p0`, store: storage.partitions.stores.get('p0'), [Symbol.asyncDispose]: () => bus[Symbol.asyncDispose]() }
+    return {
+      bus,
+      options,
+      handled,
+      schema: `${options.schema}_p0`,
+      store: storage.partitions.stores.get('p0'),
+      [Symbol.asyncDispose]: () => bus[Symbol.asyncDispose](),
+    }
   }
+
+  const untilMoveWaits = (source: NodeAddress) =>
+    eventually(
+      async () => {
+        expect(
+          await admin.query(`select from pg_locks where not granted and mode = 'ExclusiveLock'`, [], source),
+        ).toHaveLength(1)
+      },
+      { expectation: 'a move that waits' },
+    )
 
   it('makes a move wait for an open transaction, and keeps the order of a key there and back', async () => {
     await using service = await open()
@@ -33,12 +59,7 @@ await describeWithServices('a partition on Citus', ['startCitus'], ({ startCitus
     const { moved } = await bus.transaction(async (transaction) => {
       await bus.send(contract, '1', { transaction, orderingKey: 'k' })
       const moving = admin.move(schema)
-      await eventually(
-        async () => {
-          expect(await admin.query(`select from pg_locks where not granted and mode = 'ExclusiveLock'`, [], source)).toHaveLength(1)
-        },
-        { expectation: 'a move that waits' },
-      )
+      await untilMoveWaits(source)
       return { moved: moving }
     })
     await moved
@@ -50,6 +71,30 @@ await describeWithServices('a partition on Citus', ['startCitus'], ({ startCitus
     expect(handled).toEqual(['1', '2', '3', '4'])
   })
 
+  it.each(['coordinator', 'source', 'target'] as const)(
+    'stays in place if the %s crashes at the end of a move',
+    async (role) => {
+      await using service = await open()
+      const { bus, schema, handled } = service
+      const source = await admin.nodeOf(schema)
+      const target = (await admin.workers()).find((node) => admin.urlOf(node) !== admin.urlOf(source))
+      await bus.send(contract, '1', { orderingKey: 'k' })
+      await using holder = await admin.connect(source)
+      await holder.query(`begin; select ${schema}.citus_enter()`)
+      const failure = admin.move(schema, 'auto').catch((error: unknown) => error)
+      await untilMoveWaits(source)
+      await admin.crash({ coordinator: undefined, source, target }[role])
+      await holder.end()
+      expect(await failure).toBeDefined()
+      await bus.send(contract, '2', { orderingKey: 'k' })
+      await admin.move(schema)
+      await bus.start()
+      await until(() => handled.length === 2)
+      expect(handled).toEqual(['1', '2'])
+    },
+    180_000,
+  )
+
   it('refuses a transaction on the coordinator', async () => {
     await using service = await open()
     const { bus } = service
@@ -60,7 +105,7 @@ await describeWithServices('a partition on Citus', ['startCitus'], ({ startCitus
       () => bus.cancel(contract, { transaction, key: 'k' }),
     ]) {
       await transaction.query('begin')
-      await expect(write()).rejects.toMatchObject({ name: 'InvalidOperationError', message: expect.stringContaining('use bus.transaction') })
+      await expect(write()).rejects.toThrow('bus.transaction(work, { tenantId })')
       await transaction.query('rollback')
     }
   })
@@ -69,17 +114,22 @@ await describeWithServices('a partition on Citus', ['startCitus'], ({ startCitus
     await using service = await open()
     const { bus, schema } = service
     await using scope = new AsyncDisposableStack()
-    const clients = await Promise.all((await admin.workers()).map(async (node) => scope.use(await admin.connect(node))))
+    const clients = await Promise.all(
+      (await admin.workers()).map(async (node) => scope.use(await admin.connect(node))),
+    )
     for (const client of clients) await client.query('begin isolation level repeatable read; select')
     await admin.move(schema)
     await bus.send(contract, 'adopts')
-    for (const transaction of clients) await expect(bus.send(contract, 'a', { transaction })).rejects.toMatchObject(elsewhere)
+    for (const transaction of clients)
+      await expect(bus.send(contract, 'a', { transaction })).rejects.toMatchObject(elsewhere)
   })
 
   it('neither reads nor writes the shards that a move has left behind', async () => {
     await using reader = await open()
     await using writer = await open(reader.options)
-    const [{ shard } = { shard: '' }] = await admin.query<{ shard: string }>(`select relocations ->> 'dedup' as shard from ${reader.options.schema}.citus_layout`)
+    const [{ shard } = { shard: '' }] = await admin.query<{ shard: string }>(
+      `select relocations ->> 'dedup' as shard from ${reader.options.schema}.citus_layout`,
+    )
     // The lock of this read keeps Citus from dropping the table.
     await using stale = await admin.connect(await admin.nodeOf(reader.schema))
     await stale.query(`begin; select from ${shard}`)
@@ -105,7 +155,9 @@ await describeWithServices('a partition on Citus', ['startCitus'], ({ startCitus
     await bus.send(contract, 'before')
     const source = await admin.nodeOf(`${options.schema}_p0`)
     const address = [source.host, source.port]
-    await admin.query('select citus_drain_node($1, $2)', address).finally(() => admin.query(`select citus_set_node_property($1, $2, 'shouldhaveshards', true)`, address))
+    await admin
+      .query('select citus_drain_node($1, $2)', address)
+      .finally(() => admin.query(`select citus_set_node_property($1, $2, 'shouldhaveshards', true)`, address))
     expect(await admin.nodeOf(`${options.schema}_p0`)).not.toEqual(source)
     await eventually(() => bus.send(contract, 'after'), { expectation: 'a send on the new node' })
     await eventually(

@@ -152,7 +152,7 @@ const table: Readonly<Record<string, Row>> = {
     complete: { brokers: '127.0.0.1:9092' },
   }),
   citusStorage: row(storageCitus.citusStorage, {
-    needs: ['partitions'],
+    needs: [],
     complete: { connection: 'postgres://127.0.0.1/none', partitions: 2 },
   }),
   postgresTransport: row(transportPostgres.postgresTransport, {
@@ -201,7 +201,7 @@ describe('the table of factories', () => {
     const factories = Object.values(packages).flatMap((exported) =>
       Object.entries(exported).flatMap(([name, value]) =>
         typeof value === 'function' &&
-        /^(create|define[A-Z]|memory|postgres|amqp|azure[A-Z]|kafka)/.test(name)
+        /^(create|define[A-Z]|memory|postgres|citus|amqp|azure[A-Z]|kafka)/.test(name)
           ? [name]
           : [],
       ),
