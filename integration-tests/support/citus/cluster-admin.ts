@@ -9,7 +9,7 @@ import type { CitusCluster } from '../services/postgres/start-citus.ts'
 /** What the administrator of a cluster does. Without a node, a method acts on the coordinator. */
 export class ClusterAdmin implements AsyncDisposable {
   readonly cluster: CitusCluster
-  readonly #prefix = `t${randomBytes(3).toString('hex')}_`
+  readonly #prefix = `litebus_t${randomBytes(3).toString('hex')}_`
   #schemas = 0
 
   constructor(cluster: CitusCluster) {

@@ -1,5 +1,5 @@
 import type { BusStorage } from '@litebus/bus'
-import { StoreUnavailableError } from '@litebus/core'
+import { InvalidOperationError, StoreUnavailableError } from '@litebus/core'
 import { definedOptions, shareAbsence, type ServiceClaim, type ServiceProfile } from '@litebus/core/adapter'
 import type { PostgresStorage, PostgresStorageOptions, PostgresTransaction } from '@litebus/storage-postgres'
 import { movableStorage, schemaOfService, type Relocations } from '@litebus/storage-postgres/internal'
@@ -60,6 +60,7 @@ export function partitionStore(
         await cluster.install()
         return { installed: schemaVersion, expected: schemaVersion }
       },
+      sql: () => Promise.reject(new InvalidOperationError('expected a storage with a migration script, found citusStorage, whose SQL depends on the ids of its shards; migrate it directly')),
       validate: () => deferred.schema.validate(),
       version: async () => ({
         installed: (await cluster.isInstalled(name)) ? schemaVersion : 0,

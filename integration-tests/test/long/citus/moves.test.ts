@@ -108,6 +108,8 @@ await describeWithServices('a partition on Citus', ['startCitus'], ({ startCitus
       await expect(write()).rejects.toThrow('bus.transaction(work, { tenantId })')
       await transaction.query('rollback')
     }
+    await expect(transaction.query(`select ${service.schema}.enqueue('placed', '1')`)).rejects.toThrow('expected the node of the partition')
+    await expect(transaction.query(`delete from ${service.schema}.timer`)).rejects.toThrow()
   })
 
   it('refuses a snapshot from before a move, on both nodes', async () => {
@@ -163,8 +165,10 @@ await describeWithServices('a partition on Citus', ['startCitus'], ({ startCitus
     await eventually(
       async () => {
         expect(await admin.query(`select id from ${table}`)).toHaveLength(2)
+        const liveOwners = `select from ${options.schema}.p0_owner where not pg_try_advisory_xact_lock_shared(session)`
+        expect(await admin.query(liveOwners, [], await admin.nodeOf(`${options.schema}_p0`))).not.toEqual([])
       },
-      { expectation: 'both rows' },
+      { expectation: 'both rows, and the listening connection on the new node' },
     )
   })
 

@@ -8,6 +8,8 @@ import { nameOf, withSession, type ClusterNode } from './connections.ts'
 const testedVersion = '13.2'
 /** A move shifts leases and due times by the difference of two clocks. */
 const maxClockSkewMs = 1000
+/** A silent worker must not delay the partitions of the others. Each connection to it is checked again. */
+const longestProbeMs = 2000
 
 /** @throws OptionsError, which ends the start of a bus instead of being retried. */
 export function refuse(fault: string): never {
@@ -63,6 +65,7 @@ export async function checkWorkers(
   )
   if (rows.length === 0)
     refuse('expected a cluster with workers, found none; call citus_add_node, or use postgresStorage')
+  const limits = unreachable === 'warn' && { connectTimeoutMs: longestProbeMs, statementTimeoutMs: longestProbeMs }
   const clocks = [await readClock(run, 'the coordinator')]
   await Promise.all(
     rows.map(async ([host, port, group, hasMetadata]) => {
@@ -74,7 +77,7 @@ export async function checkWorkers(
         )
       try {
         await withSession(
-          options,
+          { ...options, ...limits },
           { doing: `reach ${subject} (see workerAddress)`, node },
           async (onWorker, client) => {
             await checkWorker(onWorker, client, node)

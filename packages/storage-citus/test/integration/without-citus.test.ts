@@ -30,8 +30,8 @@ it('opens a store at its first call, again after a failure, and with the setting
     'use bus.transaction',
   )
   await expect(storage.inbox.probe()).rejects.toThrow('down')
-  const [audit] = await Promise.all([Array.fromAsync(storage.redriveAudit.read({})), storage.inbox.probe()])
-  expect({ audit, opens }).toEqual({ audit: [], opens: 2 })
+  const [audit] = await Promise.all([storage.redriveAudit.read({})[Symbol.asyncIterator]().next(), storage.inbox.probe()])
+  expect({ audit, opens }).toEqual({ audit: { done: true }, opens: 2 })
   expect(
     await storage.transaction((transaction) => Promise.resolve(storage.inbox.ownsTransaction?.(transaction))),
   ).toBe(true)

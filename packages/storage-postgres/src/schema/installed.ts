@@ -12,7 +12,8 @@ export interface Installed {
 /** Reads what is installed. The first version did not record which packages can work with it: only its own can. */
 export async function readInstalled(run: Run, names: Names): Promise<Installed> {
   const [there] = await run('select pg_catalog.to_regclass($1::text)::text', [names.migration])
-  if (there?.[0] == null) return { version: 0, oldest: 0 }
+  // A movable store is installed, so a missing table means that this is another server. The next statement reports that.
+  if (there?.[0] == null && !names.isMovable) return { version: 0, oldest: 0 }
   const [last] = await run(
     `select m.version::text, coalesce(pg_catalog.to_jsonb(m) ->> 'oldest', m.version::text) as oldest
     from ${names.migration} m order by m.version desc limit 1`,
