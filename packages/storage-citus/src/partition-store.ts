@@ -60,7 +60,12 @@ export function partitionStore(
         await cluster.install()
         return { installed: schemaVersion, expected: schemaVersion }
       },
-      sql: () => Promise.reject(new InvalidOperationError('expected a storage with a migration script, found citusStorage, whose SQL depends on the ids of its shards; migrate it directly')),
+      sql: () =>
+        Promise.reject(
+          new InvalidOperationError(
+            'expected a storage with a migration script, found citusStorage, whose SQL depends on the ids of its shards; migrate it directly',
+          ),
+        ),
       validate: () => deferred.schema.validate(),
       version: async () => ({
         installed: (await cluster.isInstalled(name)) ? schemaVersion : 0,

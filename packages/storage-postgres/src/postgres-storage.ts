@@ -124,6 +124,7 @@ export function postgresStorage(options: PostgresStorageOptions): Required<Postg
 
 /** Where a store is whose tables move between servers. Its pool follows them, and its schema is installed by the caller. */
 export interface Placement {
+  /** The names of its tables, which are the same on every server. */
   readonly relocations: Relocations
   /** Creates a client for the current server, which ends when the tables move. */
   readonly openListener: () => ListenerClient

@@ -131,7 +131,9 @@ await describeWithServices(
     it('ignores the settings that distribute new schemas and tables', async () => {
       const options =
         '-c citus.enable_schema_based_sharding=on -c citus.use_citus_managed_tables=on -c default_transaction_isolation=serializable'
-      await expectToWork({ ...admin.options(1), connection: { connectionString: admin.urlOf(), options } })
+      await expect(
+        expectToWork({ ...admin.options(1), connection: { connectionString: admin.urlOf(), options } }),
+      ).resolves.toBeUndefined()
     })
 
     it('accepts a pooler before the coordinator, but not before a worker', async () => {

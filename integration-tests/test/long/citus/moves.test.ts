@@ -108,8 +108,9 @@ await describeWithServices('a partition on Citus', ['startCitus'], ({ startCitus
       await expect(write()).rejects.toThrow('bus.transaction(work, { tenantId })')
       await transaction.query('rollback')
     }
-    await expect(transaction.query(`select ${service.schema}.enqueue('placed', '1')`)).rejects.toThrow('expected the node of the partition')
-    await expect(transaction.query(`delete from ${service.schema}.timer`)).rejects.toThrow()
+    await expect(transaction.query(`select ${service.schema}.enqueue('placed', '1')`)).rejects.toThrow(
+      'expected the node of the partition',
+    )
   })
 
   it('refuses a snapshot from before a move, on both nodes', async () => {

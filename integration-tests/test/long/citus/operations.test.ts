@@ -26,7 +26,10 @@ await describeWithServices('operators on Citus', ['startCitus'], ({ startCitus }
     await using home = await createOwnedHome('litebus-citus-')
     const { schema, ...options } = admin.options(2)
     const service = schema.replace('litebus_', '').replaceAll('_', '-')
-    const addresses = (await admin.workers()).map((node) => [node.host + String(node.port), admin.cluster.workerAddress(node)])
+    const addresses = (await admin.workers()).map((node) => [
+      node.host + String(node.port),
+      admin.cluster.workerAddress(node),
+    ])
     const source = `import { citusStorage } from ${JSON.stringify(join(root, 'packages/storage-citus/src/index.ts'))}
       export const storage = citusStorage({ connection: ${JSON.stringify(options.connection)}, partitions: 2,
         workerAddress: ({ host, port }) => new Map(${JSON.stringify(addresses)}).get(host + port) })`
@@ -52,7 +55,12 @@ await describeWithServices('operators on Citus', ['startCitus'], ({ startCitus }
       storage: citusStorage(options),
       transport: memoryTransport({ broker: memoryBroker() }),
       publishes: [placed],
-      handlers: [defineHandler({ contract: task, handle: () => (state.isBroken ? reject({ code: 'BAD' }) : void (state.handled += 1)) })],
+      handlers: [
+        defineHandler({
+          contract: task,
+          handle: () => (state.isBroken ? reject({ code: 'BAD' }) : void (state.handled += 1)),
+        }),
+      ],
     })
     await bus.start()
     expect(await run('doctor')).not.toMatch(/error/iu)
@@ -61,7 +69,11 @@ await describeWithServices('operators on Citus', ['startCitus'], ({ startCitus }
       await bus.schedule(task, 'later', { tenantId, key: 'k', afterMs: 600_000 })
       await bus.publish(placed, 'event', { tenantId })
     }
-    const operations = createServiceOperations({ storage: bus.storage, principal: 'on-call', credentials: { application: ['app'] } })
+    const operations = createServiceOperations({
+      storage: bus.storage,
+      principal: 'on-call',
+      credentials: { application: ['app'] },
+    })
     await eventually(
       async () => {
         expect((await operations.deadLetters.groups()).groups).toMatchObject([{ count: 2 }])
@@ -70,7 +82,8 @@ await describeWithServices('operators on Citus', ['startCitus'], ({ startCitus }
     )
     for (const command of ['status', 'find k', 'blocked-keys', 'timers', 'dead-letters list'])
       expect(new Set((await run(command)).match(/\bp[01]\b/gu)).size).toBe(2)
-    for (const command of ['groups', 'workers', 'sagas', 'history', 'failures', 'encryption-keys', 'audit']) await run(command)
+    for (const command of ['groups', 'workers', 'sagas', 'history', 'failures', 'encryption-keys', 'audit'])
+      await run(command)
 
     state.isBroken = false
     for (const partition of ['p0', 'p1']) {
@@ -78,8 +91,13 @@ await describeWithServices('operators on Citus', ['startCitus'], ({ startCitus }
       await admin.move(`${schema}_p0`)
     }
     await until(() => state.handled === 2)
-    await using web = createConsole({ storage: bus.storage, authorize: () => ({ actor: 'a', permissions: ['view'] }) })
-    expect(await (await web.fetch(new Request('http://localhost/?page=overview'))).text()).toContain('<div>p1')
+    await using web = createConsole({
+      storage: bus.storage,
+      authorize: () => ({ actor: 'a', permissions: ['view'] }),
+    })
+    expect(await (await web.fetch(new Request('http://localhost/?page=overview'))).text()).toContain(
+      '<div>p1',
+    )
     expect(await operations.replay({ ...by, streams: ['orders'] })).toMatchObject({ queued: 2 })
     await bus.drain()
     for (const tenant of tenants) await operations.erase({ tenant, cancelUnfinished: true }, by)

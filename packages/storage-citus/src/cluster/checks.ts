@@ -65,7 +65,10 @@ export async function checkWorkers(
   )
   if (rows.length === 0)
     refuse('expected a cluster with workers, found none; call citus_add_node, or use postgresStorage')
-  const limits = unreachable === 'warn' && { connectTimeoutMs: longestProbeMs, statementTimeoutMs: longestProbeMs }
+  const limits = unreachable === 'warn' && {
+    connectTimeoutMs: longestProbeMs,
+    statementTimeoutMs: longestProbeMs,
+  }
   const clocks = [await readClock(run, 'the coordinator')]
   await Promise.all(
     rows.map(async ([host, port, group, hasMetadata]) => {

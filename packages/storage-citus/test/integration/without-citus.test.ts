@@ -30,7 +30,10 @@ it('opens a store at its first call, again after a failure, and with the setting
     'use bus.transaction',
   )
   await expect(storage.inbox.probe()).rejects.toThrow('down')
-  const [audit] = await Promise.all([storage.redriveAudit.read({})[Symbol.asyncIterator]().next(), storage.inbox.probe()])
+  const [audit] = await Promise.all([
+    storage.redriveAudit.read({})[Symbol.asyncIterator]().next(),
+    storage.inbox.probe(),
+  ])
   expect({ audit, opens }).toEqual({ audit: { done: true }, opens: 2 })
   expect(
     await storage.transaction((transaction) => Promise.resolve(storage.inbox.ownsTransaction?.(transaction))),

@@ -8,6 +8,7 @@ import { installationSql } from './schema-manager.ts'
 
 /** The parts from which a movable store is installed. */
 export interface SchemaSource {
+  /** The last migration. */
   readonly version: number
   /** The script that installs an ordinary store. */
   installation(schema: string): string

@@ -6,10 +6,15 @@ import { quote } from '../schema/names.ts'
 
 /** The connection of a listener: a `Client` of `pg`. */
 export interface ListenerClient {
+  /** Opens the connection. */
   connect(): Promise<unknown>
+  /** Runs a statement. */
   query(text: string, values?: unknown[]): Promise<unknown>
+  /** Closes the connection. */
   end(): Promise<unknown>
+  /** Listens for notifications. */
   on(event: 'notification', listener: (message: { payload?: string | undefined }) => void): unknown
+  /** Listens for the loss of the connection. */
   on(event: 'error' | 'end', listener: (error?: unknown) => void): unknown
 }
 
