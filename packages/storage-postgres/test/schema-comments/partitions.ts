@@ -1,5 +1,5 @@
 /** The comments of the tables of a partition. */
-export const partitionTables = {
+export const partitionTables: Record<string, [string, Record<string, string>]> = {
   partition: [
     'The place of this store among the partitions of its service. Empty in a single store',
     {
@@ -17,4 +17,4 @@ export const partitionTables = {
       tenant: 'The tenant',
     },
   ],
-} as const
+}
