@@ -10,6 +10,7 @@ import { visitPartsOf } from './incidents/visits.ts'
 import { hasJobs, reactionsOf } from './jobs.ts'
 import type { Call, Journal, Scope, Subscriber } from './journal.ts'
 import { loanPartsOf } from './loans/saga.ts'
+import { openService, tenantOf } from './partitions.ts'
 import { SimulatedProcess } from './process.ts'
 import type { Release } from './releases.ts'
 import { sagaPartsOf } from './sagas.ts'
@@ -44,6 +45,8 @@ export interface Environment {
 /** Where an operation runs. */
 interface Place {
   readonly label: string
+  /** With partitions, the tenant of the request. It is chosen unless this member is present. */
+  readonly tenantId?: string | undefined
   readonly scope?: Scope | undefined
   readonly transaction?: unknown
   readonly context?: BusContext | undefined
@@ -96,8 +99,8 @@ export class Instance {
     this.bus = createBus({
       sagas: [...sagas, ...loans.sagas],
       service,
-      storage: this.process.connect(
-        recordLeases(world.open(service, this.process), environment.journal, world.clock),
+      storage: openService(world, service, (store) =>
+        this.process.connect(recordLeases(world.open(store, this.process), environment.journal, world.clock)),
       ),
       ...(transport && { transport }),
       publishes: [contractOf('placed', service), contractOf('paid', service), ...visits.publishes],
@@ -133,6 +136,8 @@ export class Instance {
 
   async operate(operation: Operation, place: Place): Promise<void> {
     const { gate, world } = this.#environment
+    if (world.isPartitioned && !('tenantId' in place))
+      return this.operate(operation, { ...place, tenantId: tenantOf(operation, place.label) })
     if ('transaction' in operation) {
       if (place.skipsTransactions) return this.perform(operation.transaction, place)
       if (operation.retried && !operation.parallel && !commitsInPart(operation) && this.#isFirst(place))
@@ -164,7 +169,7 @@ export class Instance {
     operation: Extract<Operation, { schedule: string } | { cancel: string }>,
     place: Place,
   ): Promise<void> {
-    const { context: caller = this.bus, round = 0, run } = place
+    const { context: caller = this.bus, round = 0, run, tenantId } = place
     const { service } = this.release
     const key = 'cancel' in operation ? operation.cancel : operation.schedule
     const timer = contractOf(key === 'series' ? 'tick' : 'timer', service)
@@ -174,7 +179,7 @@ export class Instance {
     const common = { contract: timer.name, receivers: [service], key }
     if ('cancel' in operation)
       return this.#call({ ...common, method: 'cancel' }, { ...place, label }, () =>
-        caller.cancel(timer, { key }),
+        caller.cancel(timer, { key, ...(tenantId && { tenantId }) }),
       )
     run?.set.add(key)
     const { scripts } = this.#environment
@@ -184,14 +189,14 @@ export class Instance {
       { ...common, method: 'schedule', priority, skipsOverlap },
       { ...place, label },
       async () => {
-        const { outcome, isRepeat } = await setTimer(caller, timer, operation, label)
+        const { outcome, isRepeat } = await setTimer(caller, timer, operation, label, tenantId)
         return isPerRun && isRepeat ? 'refused' : outcome
       },
     )
   }
 
   async #send(operation: Send, place: Place): Promise<void> {
-    const { send: name, key, once, batchOf, priority, tenantId } = operation
+    const { send: name, key, once, batchOf, priority, tenantId = place.tenantId } = operation
     const { service, handlers } = this.release
     if (place.isRepeat && once === undefined) return
     if (name === 'newJob' && !handlers.some(({ subscriber }) => subscriber.contract === name)) return
@@ -244,8 +249,8 @@ export class Instance {
       journal.lockCounts.push({ label: place.label, locks: await world.sql.countLocks(place.transaction) })
   }
 
-  #entry(operation: Send, { label, context }: Place) {
-    const { key, once, tenantId, priority, delay } = operation
+  #entry(operation: Send, { label, context, tenantId: inherited }: Place) {
+    const { key, once, tenantId = inherited, priority, delay } = operation
     const { scripts, journal, world } = this.#environment
     if (delay && !journal.dueMs.has(label)) journal.dueMs.set(label, world.clock.monotonic() + delayMs)
     const script = scripts.get(label) ?? { ...operation, messageId: randomUUID(), failed: new Map() }
@@ -310,7 +315,7 @@ export class Instance {
       scope.workEnd = journal.step()
     }
     try {
-      await this.bus.transaction(work, { independent })
+      await this.bus.transaction(work, { independent, tenantId: outer.tenantId })
       scope.result = 'resolved'
     } catch (error) {
       if (this.process.isAlive) scope.result = 'rejected'

@@ -8,6 +8,7 @@ import { canRun, type Command, type History } from './history.ts'
 import { runIncident } from './incidents/commands.ts'
 import { useJob } from './jobs.ts'
 import { endLoanJob, loseKey, useLoan } from './loans/commands.ts'
+import { wholeOf } from './partitions.ts'
 import { removeAgain } from './releases.ts'
 import { useSaga } from './sagas.ts'
 import type { Service, System } from './system.ts'
@@ -87,7 +88,7 @@ export function createCommands(history: History, system: System) {
       leaseCalls: journal.leaseCalls - before.calls,
       ms: world.clock.monotonic() - before.ms,
     }
-    await complete(label, bus.storage.inbox.purge({ tenants: [tenantId], states: ['awaiting'] }))
+    await complete(label, wholeOf(bus.storage).inbox.purge({ tenants: [tenantId], states: ['awaiting'] }))
   }
   const block = async (
     { on, block: request, meanwhile }: Extract<Command, { block: unknown }>,
@@ -142,8 +143,13 @@ export function createCommands(history: History, system: System) {
         if (!journal.actions.some((one) => one.action === 'purge' && one.label.startsWith(`${first}.`)))
           await request(instance.perform(operations, { label: first, isRepeat: true }))
     } else if ('conflictingTimer' in command) {
-      await request(instance.operate({ send: 'job', once: 'idempotency' }, { label }))
-      await request(instance.operate({ schedule: label, afterMs: 0 }, { label: `${label} conflict` }))
+      await request(instance.operate({ send: 'job', once: 'idempotency' }, { label, tenantId: undefined }))
+      await request(
+        instance.operate(
+          { schedule: label, afterMs: 0 },
+          { label: `${label} conflict`, tenantId: undefined },
+        ),
+      )
     } else if ('waitMs' in command) await world.pass(command.waitMs)
     else if ('restart' in command) await replace(instance)
     else if ('rotateKeys' in command) {

@@ -1,19 +1,22 @@
-import type { BusStorage } from '@litebus/bus'
 import type { ServiceOperations } from '@litebus/operations'
 import type { Journal } from './journal.ts'
+import { partitionOf, type Whole } from './partitions.ts'
 
 /** Erases an ordering key or a tenant. Unlike after a purge, its requests are still repeated, and must have no effect. */
 export async function erase(
   operations: ServiceOperations,
-  { inbox, outbox }: BusStorage<unknown>,
+  { inbox, outbox, readJob }: Whole,
   journal: Journal,
   index: number,
 ) {
   // The rules of timers and series count their runs, so their keys are left out.
-  const calls = journal.calls.filter(
-    ({ key, tenantId }) =>
-      tenantId ?? (key && journal.calls.every((other) => other.key !== key || other.method === 'send')),
-  )
+  const calls = journal.calls
+    // The tenants of other partitions have timers and sagas too, so only their keys are erased.
+    .map(({ key, tenantId }) => ({ key, tenantId: partitionOf(tenantId) === 'home' ? tenantId : undefined }))
+    .filter(
+      ({ key, tenantId }) =>
+        tenantId ?? (key && journal.calls.every((other) => other.key !== key || other.method === 'send')),
+    )
   const call = calls[index % calls.length]
   if (call === undefined) return
   const { key, tenantId } = call
@@ -41,7 +44,7 @@ export async function erase(
     if (isSelected && result?.isComplete && payload === 'stored')
       journal.errors.push('a complete erasure left a payload')
     if (payload === 'stored' || former === 'deleted') continue
-    const isCancelled = (await inbox.jobs?.read([id]))?.[0]?.state === 'cancelled'
+    const isCancelled = (await readJob(id))?.state === 'cancelled'
     const messageId = isCancelled ? (message?.originalId ?? id) : ''
     // The label of a row that was written meanwhile is gone.
     for (const label of message

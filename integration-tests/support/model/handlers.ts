@@ -16,6 +16,7 @@ import { contractOf } from './contracts.ts'
 import type { Operation } from './history.ts'
 import { hasJobs, job } from './jobs.ts'
 import { maxAttempts, type Run, type Scope, type Subscriber } from './journal.ts'
+import { partitionOf } from './partitions.ts'
 import type { Release } from './releases.ts'
 import { hasSqlState } from './errors.ts'
 
@@ -37,7 +38,7 @@ export function handlerOf(
   const handleAll = async (
     items: readonly {
       readonly message: string
-      readonly context: HandlerContext & BusContext
+      readonly context: HandlerContext & BusContext & { readonly partition?: string }
     }[],
   ): Promise<HandlerResult> => {
     const transaction = items[0]?.context.transaction
@@ -67,6 +68,8 @@ export function handlerOf(
         attempt: context.attempt,
       }
       journal.runs.push(run)
+      if (world.isPartitioned && context.partition !== partitionOf(context.tenantId))
+        journal.errors.push(`${label} ran in partition ${String(context.partition)}`)
       context.signal.addEventListener('abort', () => {
         if (instance.isStopping && run.end === Infinity) journal.isCalm = false
       })
@@ -84,6 +87,7 @@ export function handlerOf(
           transaction,
           context,
           round,
+          tenantId: world.isPartitioned ? context.tenantId : undefined,
           run: timers,
         })
       } catch (error) {

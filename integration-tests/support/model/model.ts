@@ -161,7 +161,14 @@ function* orderedPairs({ runs }: Journal, { firsts, dueTo, effectsOf, isDisplace
       }),
     )
   const paths = Map.groupBy(deliveries, ({ call, effect: { subscriber, group } }) =>
-    [call.service, call.key, call.contract.replace('paid', 'placed'), subscriber.service, group].join(),
+    [
+      call.service,
+      call.tenantId,
+      call.key,
+      call.contract.replace('paid', 'placed'),
+      subscriber.service,
+      group,
+    ].join(),
   )
   for (const path of paths.values())
     for (const a of path) for (const b of path) if (isBefore(a.call, b.call)) yield [a, b] as const

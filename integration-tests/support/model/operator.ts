@@ -5,6 +5,7 @@ import { createServiceOperations, type Action } from '@litebus/operations'
 import { erase } from './erasure.ts'
 import type { OperatorAction } from './history.ts'
 import { permanentCodes, rawRollbackCode, type Journal } from './journal.ts'
+import { timerTenant, wholeOf } from './partitions.ts'
 import type { Release } from './releases.ts'
 import type { World } from './worlds.ts'
 import { failedJob } from './jobs.ts'
@@ -20,12 +21,13 @@ const states = ['awaiting', 'leased', 'retryScheduled', 'parked'] as const
 
 export function createOperator(
   service: string,
-  storage: BusStorage<unknown>,
+  given: BusStorage<unknown>,
   journal: Journal,
-  { clock }: World,
+  { clock, isPartitioned }: World,
 ) {
+  const storage = wholeOf(given)
   const operations = createServiceOperations({
-    storage,
+    storage: given,
     clock,
     logger: silentLogger,
     encryption: decryption,
@@ -73,7 +75,7 @@ export function createOperator(
     key: string,
     label: string,
   ): Promise<void> => {
-    const timer = { contract: 'timer', key }
+    const timer = { contract: 'timer', key, ...(isPartitioned && { tenant: timerTenant }) }
     const start = journal.step()
     if (action === 'moveTimer') await attempt({ action, ...timer, to: new Date(clock.now() + 4000) })
     else if (await attempt({ action, ...timer }))
@@ -166,7 +168,7 @@ export function createOperator(
       )
       if (open) open.untilMs = clock.monotonic()
       else journal.pauses.push({ service, group, fromMs: clock.monotonic(), untilMs: Infinity })
-      await storage.control?.setDesiredState(group, open ? 'running' : 'paused')
+      await storage.setDesiredState(group, open ? 'running' : 'paused')
     },
 
     /** Records the explanations together with the facts. Nothing may run meanwhile. */

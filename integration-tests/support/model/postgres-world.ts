@@ -23,13 +23,15 @@ const timeouts = {
 /** The server detects deadlocks and times locks out in real time. While a statement waits, the clock is only this much faster. */
 const speedBesideLocks = 20
 
+/** Matches the schemas of the services, of their partitions and of the transport. */
+const schemas = `^([ab](_.*)?|${transportSchema})$`
 const tables = `select format('%I.%I', schemaname, tablename) from pg_tables
-  where schemaname in ('a', 'b', '${transportSchema}', 'model') and tablename not like '%migration' order by tablename desc`
+  where schemaname ~ '${schemas}|^model$' and tablename not like '%migration' order by tablename desc`
 
 const connectionTo = (url: string) => ({ connectionString: url, options: `-c search_path=${searchPath}` })
 
 /** Installs the clock, the application's tables and the schemas of the services in an empty database. */
-export async function prepareDatabase(url: string, services: readonly ('a' | 'b')[]): Promise<void> {
+export async function prepareDatabase(url: string, services: readonly string[]): Promise<void> {
   const shadows = ['clock_timestamp', 'now', 'statement_timestamp', 'transaction_timestamp'].map(
     (
       name,
@@ -47,7 +49,7 @@ export async function prepareDatabase(url: string, services: readonly ('a' | 'b'
       await storage.schema.migrate()
     }
     await pool.query(`do $$ declare name text; begin
-      for name in select oid::regprocedure from pg_proc where pronamespace::regnamespace::text in ('a', 'b', '${transportSchema}') and proconfig::text like '%search_path%'
+      for name in select oid::regprocedure from pg_proc where pronamespace::regnamespace::text ~ '${schemas}' and proconfig::text like '%search_path%'
       loop execute format('alter function %s set search_path = ${searchPath}', name); end loop; end $$`)
     // Otherwise the plans of a history would depend on the statistics of earlier ones.
     await pool.query(`do $$ declare name text; begin
@@ -64,7 +66,7 @@ export async function postgresWorld(url: string): Promise<World> {
   await client.query(`do $$ declare name text; begin
     for name in ${tables}
     loop execute case when pg_total_relation_size(name) > 250000 then 'truncate ' else 'delete from ' end || name; end loop;
-    for name in select format('%I.%I', schemaname, sequencename) from pg_sequences where schemaname in ('a', 'b', '${transportSchema}')
+    for name in select format('%I.%I', schemaname, sequencename) from pg_sequences where schemaname ~ '${schemas}'
     loop execute format('alter sequence %s restart', name); end loop;
     perform setval('model.skipped_ms', 0); end $$`)
   const totalReads = async (): Promise<number> =>

@@ -11,7 +11,7 @@ const transactional = new Set([
   'completeInTransaction',
   'completeBatchInTransaction',
 ])
-const synchronous = new Set(['ownsTransaction', 'isWorkSignalDegraded', 'recordedBy'])
+const synchronous = new Set(['ownsTransaction', 'isWorkSignalDegraded', 'recordedBy', 'bind'])
 
 /** Stands between a bus and its storage and clock, to delay, crash or freeze it as if it had a process of its own. */
 export class SimulatedProcess {

@@ -23,7 +23,7 @@ export async function runHistory(history: History, world: World): Promise<Verdic
     const commands = [...history.commands, { on: 0, waitMs: 2000 }, { on: 0, drain: true } as const]
     for (const [index, command] of commands.entries()) await execute(command, `#${String(index)}`)
     for (const { name, storage } of services)
-      if ((await storage.timers?.countPending?.())?.has('tick')) journal.remainingSeries.add(name)
+      if (await storage.hasTimer('tick')) journal.remainingSeries.add(name)
     await readFinalStates([...instances], journal)
     await readSagaStates(instances, journal)
     await system.complete('a query', readLoans(system))

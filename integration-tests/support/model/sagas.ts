@@ -4,6 +4,7 @@ import { defineSaga, readSaga, type LateContext, type SagaContext } from '@liteb
 import type { Environment, Instance } from './application.ts'
 import type { SagaAction } from './history.ts'
 import type { Journal, SagaMessage, SagaRun } from './journal.ts'
+import { remotePartitions } from './partitions.ts'
 import type { Release } from './releases.ts'
 
 const opened = defineContract<SagaMessage>({ name: 'opened', version: 1 })
@@ -81,6 +82,10 @@ export function sagaPartsOf(release: Release, { journal, world }: Environment) {
   return { sagas: [saga], handlers: [worker] }
 }
 
+/** With partitions, the two instances of a service are in different ones. */
+const tenantOf = ({ storage }: Instance['bus'], key: string) =>
+  storage.partitions && { tenantId: remotePartitions[key.endsWith('0') ? 0 : 1] }
+
 /** Sends messages to one of the two instances of a service. */
 export async function useSaga(
   { bus, release }: Instance,
@@ -94,11 +99,10 @@ export async function useSaga(
       action,
       label: `${action} ${String(journal.step())}`,
     }
-    await bus.send(
-      action === 'open' ? opened : noted,
-      message,
-      ['linger', 'race'].includes(action) ? { afterMs: 0 } : {},
-    )
+    await bus.send(action === 'open' ? opened : noted, message, {
+      ...tenantOf(bus, message.key),
+      ...(['linger', 'race'].includes(action) && { afterMs: 0 }),
+    })
     journal.sagaMessages.push({ ...message, step: journal.step() })
   }
 }
@@ -107,5 +111,8 @@ export async function useSaga(
 export async function readSagaStates(instances: Iterable<Instance>, journal: Journal): Promise<void> {
   for (const { bus, release } of instances)
     for (const key of release.saga ? [`${release.service}0`, `${release.service}1`] : [])
-      journal.sagaStates.set(key, (await readSaga(bus, { state: stateOf(release) }, key))?.state ?? [])
+      journal.sagaStates.set(
+        key,
+        (await readSaga(bus, { state: stateOf(release) }, key, tenantOf(bus, key)))?.state ?? [],
+      )
 }

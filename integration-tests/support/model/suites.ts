@@ -3,6 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
 import { postgres } from '../services/index.ts'
 import type { History } from './history.ts'
 import { ruleNames, type RuleName, type Verdict } from './model.ts'
+import { remotePartitions, withTenantLimits } from './partitions.ts'
 import { postgresWorld, prepareDatabase } from './postgres-world.ts'
 import { runHistory } from './run-history.ts'
 import type { Scenario } from './scenarios/scenario.ts'
@@ -14,8 +15,8 @@ export const timeoutMs = 300_000
 const needDatabase: readonly RuleName[] = ['lockTable', 'rereads', 'wakeUps', 'restores']
 const needExactTime: readonly RuleName[] = ['maxWait', 'ticks', 'pauses', 'reasons']
 
-interface Store {
-  readonly name: 'memory' | 'postgres'
+export interface Store {
+  readonly name: 'memory' | 'postgres' | 'partitions'
   /** The rules that apply to it. */
   readonly rules: readonly RuleName[]
   readonly run: (history: History) => Promise<Verdict>
@@ -32,22 +33,35 @@ export function describeStores(
       run: (history) => runHistory(history, memoryWorld()),
     })
   })
+  describePostgres('postgres', services, define)
+}
 
-  describe('on PostgreSQL', () => {
+export function describePostgres(
+  name: 'postgres' | 'partitions',
+  services: readonly string[],
+  define: (store: Store) => void,
+): void {
+  const isPartitioned = name === 'partitions'
+  const remote = isPartitioned ? remotePartitions : []
+  const schemas = services.flatMap((service) => [service, ...remote.map((one) => `${service}_${one}`)])
+  describe(isPartitioned ? 'on three partitions' : 'on PostgreSQL', () => {
     let database: AsyncDisposable & { readonly url: string }
     beforeAll(async () => {
       database = await (await postgres()).createDatabase()
-      await prepareDatabase(database.url, services)
+      await prepareDatabase(database.url, schemas)
     }, timeoutMs)
     afterAll(async () => {
       await database[Symbol.asyncDispose]()
     })
     define({
-      name: 'postgres',
+      name,
       rules: ruleNames.filter((rule) => !needExactTime.includes(rule)),
       async run(history) {
         await using world = await postgresWorld(database.url)
-        return await runHistory(history, world)
+        return await runHistory(isPartitioned ? withTenantLimits(history) : history, {
+          ...world,
+          isPartitioned,
+        })
       },
     })
   })

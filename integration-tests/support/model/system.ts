@@ -1,5 +1,4 @@
 /* The services of a history and their running instances. */
-import type { BusStorage } from '@litebus/bus'
 import { seededRandom } from '../random/seeded-random.ts'
 import { Instance, type Environment } from './application.ts'
 import type { Broker } from './brokers.ts'
@@ -7,13 +6,14 @@ import { Gate } from './gate.ts'
 import type { History, Operation } from './history.ts'
 import { Journal } from './journal.ts'
 import { createOperator, unattendedGroups } from './operator.ts'
+import { openService, wholeOf, type Whole } from './partitions.ts'
 import { createReleases, removeAgain, type Release } from './releases.ts'
 import type { World } from './worlds.ts'
 
 export interface Service {
   readonly name: string
   /** The operator's connection. */
-  readonly storage: BusStorage<unknown>
+  readonly storage: Whole
   readonly operator: ReturnType<typeof createOperator>
   readonly releases: ReturnType<typeof createReleases>
   readonly requests: Map<string, readonly Operation[]>
@@ -34,9 +34,16 @@ export function createSystem(history: History, world: World, broker: Broker) {
     const name = 'ab'.charAt(index)
     const releases = createReleases(name, journal)
     journal.limits.set(name, spec.limit)
-    const storage = world.open(name)
+    const storage = openService(world, name, (store) => world.open(store))
     const operator = createOperator(name, storage, journal, world)
-    return { name, releases, storage, operator, requests: new Map(), current: releases.first(spec) }
+    return {
+      name,
+      releases,
+      storage: wholeOf(storage),
+      operator,
+      requests: new Map(),
+      current: releases.first(spec),
+    }
   })
   const environment: Environment = {
     world,
@@ -150,7 +157,7 @@ export function createSystem(history: History, world: World, broker: Broker) {
   const close = async (): Promise<void> => {
     for (const instance of instances) await stop(instance)
     await complete('stop', Promise.all(stops))
-    for (const { storage } of services) await storage[Symbol.asyncDispose]?.()
+    for (const { storage } of services) await storage.close()
   }
   return {
     environment,
@@ -185,7 +192,7 @@ async function workOf({ name, storage, current }: Service, broker: Broker, endMs
     `${name}.commands`,
     ...(hasEvents ? [`${name}.from.orders`] : []),
   ])
-  const timers = (await storage.timers?.countPending?.())?.has('timer') ? [`a timer of ${name}`] : []
+  const timers = (await storage.hasTimer('timer')) ? [`a timer of ${name}`] : []
   const { records: incoming } = await storage.inbox.query({ states, limit: 1000 })
   const isWanted = (contract: string, group = 'default'): boolean =>
     current.handlers.some((one) => one.group === group) ||

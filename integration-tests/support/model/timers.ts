@@ -14,8 +14,9 @@ export async function setTimer(
   contract: MessageContract<string>,
   { schedule: key, afterMs, priority, skipsOverlap }: Schedule,
   label: string,
+  tenantId: string | undefined,
 ): Promise<{ outcome: string; isRepeat?: boolean }> {
-  const common = { headers: { label }, ...(priority && { priority }) }
+  const common = { headers: { label }, ...(priority && { priority }), ...(tenantId && { tenantId }) }
   if (key === 'series')
     return scheduleRecurring(caller, contract, '', {
       ...common,

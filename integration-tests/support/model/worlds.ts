@@ -12,8 +12,10 @@ export interface World extends AsyncDisposable {
   readonly clock: Clock
   /** Whether work takes no time, so that rules about time can be exact. */
   readonly isVirtual: boolean
-  /** Opens the storage of a service, as a new process does. */
-  open(service: string, link?: Link): BusStorage<unknown>
+  /** Whether each service has three stores. */
+  readonly isPartitioned?: boolean
+  /** Opens a store, as a new process does. */
+  open(store: string, link?: Link): BusStorage<unknown>
   writeRow(service: string, transaction: unknown, row: number): Promise<unknown>
   readRows(): Promise<number[]>
   /** What only a database has. */

@@ -1,6 +1,6 @@
 import type { LiteBusService } from './service.ts'
 
-/** The parts that fail while the broker is unavailable. The outbox still accepts messages then. */
+/** The parts that fail while the broker is unavailable. The outbox still accepts messages then. The name of a partition follows a colon. */
 const brokerParts = new Set(['transport', 'topology', 'relay', 'ingress'])
 
 /** The health of the bus, in the format of `@nestjs/terminus`. */
@@ -26,7 +26,8 @@ export class LiteBusHealthIndicator {
   async check(key = 'litebus'): Promise<Record<string, LiteBusHealth>> {
     const report = await this.#bus.unwrap().health()
     const failed = report.parts.filter(({ status }) => status === 'down')
-    const isBrokerOutage = failed.length > 0 && failed.every(({ name }) => brokerParts.has(name))
+    const isBrokerOutage =
+      failed.length > 0 && failed.every(({ name }) => brokerParts.has(name.replace(/:.*/u, '')))
     const states = report.parts.map(
       ({ name, status, degraded }) => [name, degraded ? 'degraded' : status] as const,
     )

@@ -5,7 +5,7 @@ import type { History } from '../../../support/model/history.ts'
 import { ruleNames, type RuleName } from '../../../support/model/model.ts'
 import { scenarios } from '../../../support/model/scenarios/index.ts'
 import { transportFaults } from '../../../support/model/scenarios/services.ts'
-import { describeStores, timeoutMs } from '../../../support/model/suites.ts'
+import { describePostgres, describeStores, timeoutMs, type Store } from '../../../support/model/suites.ts'
 import { fc } from '../../../support/random/fast-check.ts'
 
 const {
@@ -16,7 +16,11 @@ const {
 /** Without a duration, a fixed number of histories runs, and the time only limits the shrinking of a failure. */
 const durationMs = Number(minutes) * 60_000
 const limitMs = durationMs || 2 * timeoutMs
-const shortRuns = { memory: { histories: 25, commands: 30 }, postgres: { histories: 6, commands: 12 } }
+const shortRuns = {
+  memory: { histories: 25, commands: 30 },
+  postgres: { histories: 6, commands: 12 },
+  partitions: { histories: 6, commands: 12 },
+}
 /** The rules that even a short run must reach. The scenarios reach all. */
 const basicRules: readonly RuleName[] = [
   'transactions',
@@ -28,7 +32,7 @@ const basicRules: readonly RuleName[] = [
   'progress',
 ]
 
-describeStores(['a', 'b'], ({ name, run }) => {
+function defineTests({ name, run }: Store): void {
   it(
     'two services keep the guarantees through the faults of their transport',
     async () => {
@@ -50,10 +54,11 @@ describeStores(['a', 'b'], ({ name, run }) => {
         for (const rule of judged) unjudged.delete(rule)
         if (broken.length > 0) throw new Error(broken.join('\n'))
       }
+      // Scenarios count on the slots and limits of a single store.
       const inputs =
-        durationMs > 0
+        durationMs > 0 && name !== 'partitions'
           ? fc.oneof({ arbitrary: historiesOf(30), weight: 3 }, variations)
-          : historiesOf(shortRuns[name].commands)
+          : historiesOf(durationMs > 0 ? 30 : shortRuns[name].commands)
       const result = await fc.check(
         fc.asyncProperty(fc.noBias(inputs), (history) => (running = check(history))),
         {
@@ -71,7 +76,10 @@ describeStores(['a', 'b'], ({ name, run }) => {
     },
     limitMs + timeoutMs,
   )
-})
+}
+
+describeStores(['a', 'b'], defineTests)
+describePostgres('partitions', ['a', 'b'], defineTests)
 
 it('each rule has a scenario in which it must judge a case', () => {
   const judged = Object.values(scenarios)
