@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals'
 import {
+  defineBatchHandler,
   defineContract,
   defineHandler,
   defineJob,
@@ -137,8 +138,10 @@ describe('a start', () => {
     [{ groups: { default: { rateLimit: { max: 1, perMs: 1 } } } }, 'no groups.default.rateLimit'],
   ])('refuses %j, and the previous configuration still works', async (change, fault) => {
     await using f = partitionFixture()
-    await (await f.start({ sendOnly: true })).send(task, 1, { tenantId: 'b1' })
+    const sender = await f.start({ sendOnly: true })
+    await sender.send(task, 1, { tenantId: 'b1' })
     await expect(f.start(change)).rejects.toThrow(fault)
+    expect(await storeOf(sender, 'a').operations?.instances()).toHaveLength(1)
     await f.start()
     await f.clock.advance(1000)
     expect(f.handled).toEqual(['b b1 1'])
@@ -218,6 +221,19 @@ describe('receiving', () => {
     partition = 'b'
     await f.clock.advance(20_000)
     expect(f.handled.sort()).toEqual(['b t 1', 'b t 2'])
+  })
+
+  it('runs the rest of a batch in which one tenant is unknown', async () => {
+    await using f = partitionFixture()
+    const entries = ['b1', 'b2', 'b3'].map((tenantId) => ({ message: 1, options: { tenantId } }))
+    await (await f.start({ sendOnly: true })).sendBatch(task, entries)
+    const handler = defineBatchHandler<number, MemoryTransaction>({
+      contract: task,
+      handle: (items) => void f.handled.push(...items.map(({ context }) => String(context.tenantId))),
+    })
+    await f.start({ handlers: [handler], partitionOf: (tenantId) => (tenantId === 'b2' ? undefined : 'b') })
+    await f.clock.advance(500)
+    expect(f.handled.sort()).toEqual(['b1', 'b3'])
   })
 
   it('stores a delivery in home if its tenant is not trusted', async () => {

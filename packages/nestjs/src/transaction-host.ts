@@ -17,13 +17,14 @@ export function joinHost(host: TransactionHostLike): SendMiddleware<unknown> {
  *
  * @throws OptionsError if the storage cannot write in the host's transactions.
  */
-export async function checkHost(host: TransactionHostLike, storage: BusStorage<unknown>): Promise<void> {
-  const { partitions } = storage
-  if (partitions !== undefined && partitions.sharesTransactions !== true)
+export async function checkHost(
+  host: TransactionHostLike,
+  { timers, partitions }: BusStorage<unknown>,
+): Promise<void> {
+  if (partitions !== undefined)
     throw new OptionsError('LiteBusModule', [
       'expected no transactionHost with a partitioned storage, found one; it reaches only one database, so pass false, and use the transaction of each handler',
     ])
-  const { timers } = partitions?.stores.get(partitions.home) ?? storage
   if (timers === undefined) return
   const tryInHost = (): Promise<unknown> =>
     errorOf(host.withTransaction(() => timers.cancel(noTimer, host.tx)))

@@ -119,9 +119,13 @@ export function createLifecycle<TTransaction>(
     own.length === 0 ? { status: 'up', parts: [] } : silentHost(own).health()
   const partsOfStore = (index: number): HostedPart[] =>
     Object.values<HostedPart[]>(stages[index] ?? {}).flat()
-  /** Home also records the health of the common parts. */
-  const healthOfStore = (index: number): Promise<HealthReport> =>
-    index === 0 ? health() : healthOf(partsOfStore(index))
+  /** The common parts are probed for home, and the other stores record that result too. */
+  let commonParts: HealthReport['parts'] = []
+  const healthOfStore = async (index: number): Promise<HealthReport> => {
+    if (index === 0) return health()
+    const own = await healthOf(partsOfStore(index))
+    return { ...own, parts: [...own.parts, ...commonParts] }
+  }
   const health = async (): Promise<HealthReport> => {
     if (!isPartitioned) return host.health()
     const [common, ofIngress, ...partitions] = await Promise.all([
@@ -132,6 +136,7 @@ export function createLifecycle<TTransaction>(
         name: runtime.plan.partition,
       })),
     ])
+    commonParts = common.parts
     return partitionedHealth({ common, ingress: ofIngress, partitions })
   }
   const preparation = silentHost(resources)

@@ -17,7 +17,7 @@ export function together(parts: readonly HostedPart[]): HostedPart[] {
       name,
       ...(stopShare !== undefined && { stopShare }),
       ...(stopBudgetMs !== undefined && { stopBudgetMs }),
-      start: () => Promise.all(members.map(async (part) => await part.start?.())),
+      start: () => allEnded(members.map(async (part) => await part.start?.())),
       async stop(budget) {
         const results = await allEnded(members.map(async (part) => await part.stop?.(budget)))
         const reports = results.filter((result): result is EngineReport => 'unresolved' in Object(result))

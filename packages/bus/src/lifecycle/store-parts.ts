@@ -59,7 +59,10 @@ export function createStoreParts<TTransaction>(
   const lastWriteAt = (): number => Math.max(...runtimes.map(({ senders }) => senders.writes.lastAt))
   let left: Backlog | undefined
 
-  const closeStorage = async ({ budgetMs }: StopBudget): Promise<void> => {
+  const closeStorage = async (budget: StopBudget): Promise<void> => {
+    const { budgetMs } = budget
+    // The schema step has registered the instance, even if another partition then refused the start.
+    if (plan.partition !== undefined) await service?.part.stop?.({ ...budget, graceMs: budgetMs / 6 })
     for (const { flush } of features) await flush?.(budgetMs)
     if (isBorrower) return
     if (Number.isFinite(lastWriteAt()))

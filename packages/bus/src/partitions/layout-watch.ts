@@ -8,6 +8,8 @@ const checkMs = 5000
 /** Covers a tenant whose first transaction stays open for a while. */
 const newTenantMs = 60_000
 const fullCheckMs = 600_000
+/** Only a full check can show that a fault is gone. */
+const faultCheckMs = 30_000
 
 /** Reports a configuration that a store contradicts after the start, as when another release maps tenants differently. */
 export function watchLayout<TTransaction>(
@@ -20,11 +22,11 @@ export function watchLayout<TTransaction>(
   let fullAt = clock.monotonic()
 
   const check = async (): Promise<void> => {
-    const isFull = finding !== undefined || clock.monotonic() - fullAt > fullCheckMs
+    const isFull = clock.monotonic() - fullAt > (finding === undefined ? fullCheckMs : faultCheckMs)
+    if (isFull) fullAt = clock.monotonic()
     try {
       await layout.recheck(name, isFull ? undefined : newTenantMs)
-      if (isFull) fullAt = clock.monotonic()
-      finding = undefined
+      if (isFull) finding = undefined
     } catch (error) {
       // The worker and the relay report an unavailable store.
       if (!isLiteBusError(error, 'OPTIONS_INVALID') || error.message === finding?.problem) return

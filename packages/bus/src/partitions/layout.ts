@@ -129,7 +129,7 @@ function placeFault(found: PartitionPlace, { name, home, partitions }: Partition
   const missing = found.partitions.filter((other) => !partitions.includes(other))
   return missing.length === 0
     ? undefined
-    : `expected all partitions that ${name} has recorded, found none named ${missing.join(' or ')}; add it to partitions`
+    : `expected all partitions that ${name} has recorded, found none named ${missing.join(' or ')}; add it to partitions or, if it has no tenants, run litebus partitions remove`
 }
 
 /** A new partition starts under the pauses and limits that operators have set for the service. */

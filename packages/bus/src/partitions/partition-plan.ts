@@ -17,7 +17,6 @@ export interface PartitionPlan<TTransaction> {
   readonly storage: BusStorage<TTransaction>
   readonly directory: Directory
   readonly layout: Layout
-  readonly sharesTransactions: boolean
   /** The partition of the running handler. */
   readonly handling: AsyncLocalStorage<string>
 }
@@ -33,7 +32,7 @@ export function planPartitions<TTransaction>(
 ): PartitionPlan<TTransaction> {
   const faults = limitFaults(options)
   if (faults.length > 0) throw new OptionsError('bus', faults)
-  const { home, stores, sharesTransactions = false } = partitions
+  const { home, stores } = partitions
   const directory = createDirectory(partitions)
   const handling = new AsyncLocalStorage<string>()
   const plans = new Map<string, BusPlan<TTransaction>>()
@@ -43,7 +42,7 @@ export function planPartitions<TTransaction>(
       ? directory.resolve(given.tenantId)
       : (outer?.partition ?? handling.getStore() ?? home)
     if (outer === undefined || given?.independent === true) return entryOf(plans, name)
-    if (outer.partition === name || sharesTransactions) return outer
+    if (outer.partition === name) return outer
     throw new InvalidOperationError(
       `expected a nested transaction in partition ${String(outer.partition)}, found one for ${tenantLabel(given?.tenantId)} in partition ${name}; pass independent: true to commit it on its own`,
     )
@@ -63,7 +62,7 @@ export function planPartitions<TTransaction>(
   const ofService = new Map([...plans].map(([name, { storage }]) => [name, storage.given]))
   const layout = bindLayout(ofService, directory, options.clock)
   const storage = storageOf({ ...partitions, stores: ofService })
-  return { plans, storage, directory, layout, sharesTransactions, handling }
+  return { plans, storage, directory, layout, handling }
 }
 
 /** Each store counts these on its own, so they would be multiplied. */

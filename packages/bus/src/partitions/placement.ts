@@ -11,7 +11,6 @@ import { createMappingWait } from './unplaced.ts'
 export function placeSends<TTransaction>({
   plans,
   directory,
-  sharesTransactions,
 }: PartitionPlan<TTransaction>): SendStep<TTransaction> {
   return (outgoing) => {
     const { options, contract } = outgoing
@@ -23,7 +22,6 @@ export function placeSends<TTransaction>({
     const owns = (name: string): boolean => entryOf(plans, name).storage.appender.ownsTransaction(transaction)
     const other = owns(partition) ? undefined : [...plans.keys()].find(owns)
     if (other === undefined) return { ...outgoing, partition }
-    if (sharesTransactions) return { ...outgoing, partition, options: { ...options, transaction } }
     throw new InvalidOperationError(
       `expected a transaction of partition ${partition} for ${contract.name} with ${tenantLabel(tenantId)}, found one of partition ${other}; pass the same tenantId to the transaction and the message, or send from a handler that is not transactional. Nothing was written`,
     )

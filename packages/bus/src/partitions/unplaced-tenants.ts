@@ -2,7 +2,7 @@
  * A delivery must not pass the wrapped ones of its tenant, which another instance may have stored. Searching home before each
  * write would be too slow, so each wrapping increments a counter there, and a search is repeated only after a change.
  */
-import { crc32 } from 'node:zlib'
+import { createHash } from 'node:crypto'
 import { sleep } from '@litebus/core/adapter'
 import type { BusPlan } from '../plan.ts'
 import { unplacedContract, unplacedGroup } from './unplaced.ts'
@@ -24,7 +24,7 @@ export interface UnplacedTenants {
 type Counters = ReadonlyMap<string, number>
 
 function counterOf(tenantId: string): string {
-  return `wrapped-${String(crc32(tenantId) % counterCount)}`
+  return `wrapped-${String(createHash('sha256').update(tenantId).digest().readUInt8() % counterCount)}`
 }
 
 /** Creates the view of one bus, from the plan of home. */

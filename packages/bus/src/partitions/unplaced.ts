@@ -11,7 +11,7 @@ import {
   type WriteItem,
   type WriteOptions,
 } from '@litebus/core'
-import { definedOptions, deploymentDelayMs, isolateLogger } from '@litebus/core/adapter'
+import { definedOptions, deploymentDelayMs, isolateLogger, unplacedMessages } from '@litebus/core/adapter'
 import { createLogThrottle, readableVersions } from '@litebus/core/internal'
 import { createInboxProcessor } from '@litebus/inbox'
 import { pick, type ResolvedBusOptions } from '../bus-options.ts'
@@ -27,11 +27,11 @@ interface Wrapped {
 }
 
 /** The handler group of wrapped deliveries. It has no subscription, so that no publisher can write to it. */
-export const unplacedGroup = 'litebus-unplaced'
+export const unplacedGroup: string = unplacedMessages.group
 
 /** Their contract. */
 export const unplacedContract: MessageContract<Wrapped> = defineContract<Wrapped>({
-  name: 'litebus.unplaced',
+  name: unplacedMessages.contract,
   version: 1,
 })
 
@@ -105,8 +105,10 @@ export function createUnplacedWorker<TTransaction>(
       return postpone({ afterMs: outageDelayMs })
     }
   }
+  const { control } = storage.given
   const engine = createInboxProcessor({
     ...pick(options, 'clock', 'logger', 'telemetry', 'encryption', 'onError'),
+    ...(control && { control }),
     name: `inbox-${unplacedGroup}`,
     store: storage.inbox,
     group: unplacedGroup,

@@ -6,6 +6,4 @@ export interface Partitions<TStorage> {
   readonly home: string
   /** The partition of a tenant. The tenant is unknown if this throws, or returns anything but a name in `stores`. */
   readonly partitionOf: (tenantId: string) => string | undefined
-  /** Whether every store can write in a transaction of any other, as in a distributed database. @defaultValue false */
-  readonly sharesTransactions?: boolean
 }
