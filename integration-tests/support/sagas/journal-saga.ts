@@ -31,7 +31,7 @@ export function journalSaga({ after, opening, ...options }: Options = {}) {
     if (timeoutMs !== undefined) saga.setTimeout('due', { afterMs: timeoutMs })
     if (does === 'clear') saga.clearTimeout('due')
     if (does === 'complete') saga.complete()
-    if (does === 'sendJob') void saga.send(work, text)
+    if (does === 'sendJob') await saga.send(work, text)
     return (await after?.(text, saga)) === false ? reject({ code: 'PLANNED' }) : [...state, text]
   }
   return defineSaga<string[], 'due'>({
