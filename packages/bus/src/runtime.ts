@@ -1,4 +1,4 @@
-/* The composition that the real bus and the test bus share. Features are attached here, and nowhere else. */
+/* The composition that the real bus and the test bus share. Features are attached here; `partition-runtimes.ts` joins those of several stores. */
 import type { HandlerContext, Logger, MessageSender } from '@litebus/core'
 import { isolateLogger, type ServiceInstance, type WriterOptions } from '@litebus/core/adapter'
 import { busEncryption } from '@litebus/core/internal'

@@ -24,6 +24,8 @@ export interface Hold {
   readonly text: string
   /** What to do if the wait lasts. */
   readonly remedy: string
+  /** The kind of wait. @defaultValue 'saga' */
+  readonly detail?: 'saga' | 'unclaimed'
 }
 
 /** The handler will never be able to handle the message. */

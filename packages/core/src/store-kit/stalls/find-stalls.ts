@@ -76,8 +76,8 @@ async function stalledMessages(work: WorkStore, axis: Axis, situation: Situation
     const reason = await reasonOf(item, situation)
     if (reason?.remedy === undefined) continue
     const { message, count } = item
-    // Many instances of a saga wait for the same thing.
-    const subject = reason.detail === 'saga' ? reason.text : message.id
+    // Many postponed messages wait for the same thing.
+    const subject = reason.code === 'delayed' ? reason.text : message.id
     if (seen.has(subject)) continue
     seen.add(subject)
     const more = count > 1 ? ` At least ${String(count - 1)} more of this contract are waiting.` : ''

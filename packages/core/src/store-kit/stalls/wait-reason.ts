@@ -140,7 +140,7 @@ export async function reasonOf(item: WorkItem, situation: Situation): Promise<Wa
   if (hold !== undefined)
     return {
       code: 'delayed',
-      detail: 'saga',
+      detail: hold.detail ?? 'saga',
       text: hold.text,
       ...(situation.now - message.createdAt.getTime() > overdueMs && { remedy: hold.remedy }),
     }
