@@ -819,7 +819,7 @@ importers:
         specifier: workspace:^
         version: link:../core
       '@litebus/storage-postgres':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../storage-postgres
     devDependencies:
       '@types/pg':
