@@ -6,9 +6,8 @@ import {
   defineJob,
   defineTransactionalHandler,
   noTelemetry,
-  type TelemetryAttributes,
 } from '@litebus/core'
-import { sleep } from '@litebus/core/adapter'
+import { sleep, type TelemetryAttributes } from '@litebus/core/adapter'
 import { memoryStorage, type MemoryTransaction } from '@litebus/storage-memory'
 import { partitionedStorage } from '../src/index.ts'
 import { createTestBus } from '../src/testing.ts'
@@ -87,7 +86,10 @@ describe('sending', () => {
       handlers: [
         defineHandler({
           contract: task,
-          handle: (n, { send }) => bus.transaction(async () => void (await send(next, n))),
+          handle: (n, { send }) =>
+            bus.transaction(async () => {
+              await send(next, n)
+            }),
         }),
         defineTransactionalHandler<number, MemoryTransaction>({
           contract: next,
@@ -111,7 +113,9 @@ describe('sending', () => {
       handlers: [
         defineHandler({
           contract: tick,
-          handle: async (_, { sendBatch }) => void (await sendBatch(task, forAll(1))),
+          handle: async (_, { sendBatch }) => {
+            await sendBatch(task, forAll(1))
+          },
         }),
         defineHandler({ contract: task, handle: (_, { partition = '' }) => void f.handled.push(partition) }),
       ],
@@ -357,8 +361,9 @@ describe('the whole bus', () => {
       await using f = partitionFixture()
       const relay = defineHandler({
         contract: task,
-        handle: async (n, { send }) =>
-          void (await send(task, n - 1, { tenantId: tenants[n % 3] ?? '', afterMs: n === 0 ? 600_000 : 0 })),
+        handle: async (n, { send }) => {
+          await send(task, n - 1, { tenantId: tenants[n % 3] ?? '', afterMs: n === 0 ? 600_000 : 0 })
+        },
       })
       const bus = f.create({ handlers: [relay] })
       await f.finish(bus.prepare())

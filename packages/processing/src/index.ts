@@ -8,7 +8,8 @@ export {
 } from './dispatcher.ts'
 export { type PassSummary } from './held-work.ts'
 export { type ProcessorStopReport } from './end-work.ts'
-export { createProcessor, type Processor } from './processor.ts'
+export { createProcessor } from './processor.ts'
+export { type Processor } from './processor-types.ts'
 export { type ProcessorState } from './processor-metrics.ts'
 export {
   processorDefaults,

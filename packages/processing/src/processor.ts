@@ -1,5 +1,5 @@
 import { InvalidOperationError, StoreUnavailableError } from '@litebus/core'
-import { createGivenUpLog, isolateErrorListener, type ProcessorReport } from '@litebus/core/adapter'
+import { createGivenUpLog, isolateErrorListener } from '@litebus/core/adapter'
 import { hasGroupLimit, hasTenantRate, withTimeoutOr, onNextTurn } from '@litebus/core/internal'
 import { createBacklogGauge } from './backlog-gauge.ts'
 import { createBlockedKeysLog } from './blocked-keys.ts'
@@ -28,6 +28,7 @@ import { createProcessorMetrics, gaugeOf, type ProcessorState } from './processo
 import { createProgress } from './progress.ts'
 import { createQueueGauges } from './queue-gauges.ts'
 import { resolveProcessorOptions, type ProcessorOptions } from './processor-options.ts'
+import type { Processor } from './processor-types.ts'
 import { retain } from './retention.ts'
 import { createRunQueue } from './run-queue.ts'
 import { afterSuccess } from './dispatch.ts'
@@ -36,45 +37,6 @@ import { createSettler } from './settler.ts'
 import { createSlotShare } from './shared-slots.ts'
 import { createUnhandledPass, type LeaseExcept } from './unhandled-pass.ts'
 import { createErrorLog } from './error-log.ts'
-
-/** Leases messages, dispatches them and persists their outcomes. */
-export interface Processor extends AsyncDisposable {
-  /** Label of this processor. */
-  readonly name: string
-  /** Current state. */
-  readonly state: ProcessorState
-  /** The number of successes, failures and dead letters that it has stored. Each can have caused further work. */
-  readonly outcomes?: number
-  /**
-   * Health check: resolves if the processor is healthy.
-   *
-   * @throws StoreUnavailableError when leasing, renewing or settling fails, InvalidOperationError after a stop.
-   */
-  probe(): Promise<void>
-  /** What it is doing, for operators. */
-  report?(): ProcessorReport
-  /** Starts the loop; it runs until stopped. */
-  readonly start: () => void
-  /**
-   * Runs one pass without the loop, for tests and manual hosts, and resolves when every row of it is done. The first pass
-   * of a processor may run one suspect after its batch. Messages without a handler form a batch of their own.
-   *
-   * @throws InvalidOperationError while the loop runs, and after a stop.
-   */
-  processPending(): Promise<PassSummary>
-  /** Stops leasing. Resolves when all held messages are done, or earlier if a resume, drain or stop ends the pause. */
-  pause(): Promise<void>
-  /** Resumes leasing. */
-  resume(): void
-  /**
-   * Processes all due messages, then pauses. Resolves with true if none were left, and with false if `timeoutMs`
-   * elapsed or a stop, pause or resume interrupted the drain.
-   * @defaultValue 30 000
-   */
-  drain(timeoutMs?: number): Promise<boolean>
-  /** Stops: releases unstarted messages, lets handlers finish within `graceMs`, then aborts them. Idempotent. */
-  stop(options?: { readonly graceMs?: number; readonly abortWaitMs?: number }): Promise<ProcessorStopReport>
-}
 
 /** A processor that has held messages for this long without a break offers no free slots, so that slow work spreads over instances. */
 const longestBusyMs = 500
@@ -239,25 +201,13 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     },
   })
 
+  const fixedParts = { options, owner, terms, held, bytes, queue, heartbeat, watch, errorLog, onDeadLetters }
   let parkedByLeases = 0
   const lease = async (limitsNow: () => BatchLimits): Promise<LeasedPass> => {
     try {
       if (!operator.isKnown) await operator.read()
       if (isSuspended() || !mayLeaseAgain()) return emptyPass()
-      const parts = {
-        options,
-        limits: limits(),
-        owner,
-        terms,
-        held,
-        bytes,
-        queue,
-        heartbeat,
-        watch,
-        demand,
-        errorLog,
-        onDeadLetters,
-      }
+      const parts = { ...fixedParts, limits: limits(), demand }
       // No await may separate this from the claim, or several processors would count on the same bytes.
       const size = limitsNow()
       deferredPoll.cancel()

@@ -22,8 +22,7 @@ async function query(url: string, text: string): Promise<{ n: number }[]> {
   return (await client.query<{ n: number }>(text).finally(() => client.end())).rows
 }
 
-const byKey = (numbers: readonly number[]) =>
-  Object.groupBy(numbers, (n) => JSON.stringify(entries[n]?.options))
+const byKey = (numbers: readonly number[]) => Map.groupBy(numbers, (n) => JSON.stringify(entries[n]?.options))
 
 await describeWithServices('two instances on three partitions', ['rabbitmq'], ({ rabbitmq }) => {
   it('handle 10 000 keyed events once, in order and in the right database, while a server is killed and restarted', async () => {
