@@ -45,7 +45,7 @@ interface Checker {
   readonly network: Awaited<ReturnType<NonNullable<StoreFixture['disconnectable']>>> | undefined
   /** True once the first worker has run long enough to be interrupted, until the time is up. */
   readonly isInterrupting: () => boolean
-  /** False once the time is up. */
+  /** False once the time is up or, for a worker, once the producers have ended. */
   readonly isProducing: () => boolean
 }
 
@@ -84,7 +84,11 @@ export async function runChecker(fixture: StoreFixture, plan: CheckerPlan): Prom
     ),
   )
   const producers = Array.from({ length: plan.producers }, () => produce(checker))
-  const workers = stores.map((store, index) => work(checker, store, `w${String(index)}`))
+  // A transaction that is open when the time is up still commits, so the workers have to outlast the producers.
+  let hasProducers = true
+  void Promise.allSettled(producers).then(() => (hasProducers = false))
+  const forWorkers = { ...checker, isProducing: () => hasProducers }
+  const workers = stores.map((store, index) => work(forWorkers, store, `w${String(index)}`))
   const operators = plan.hasOperator === true ? [operate(checker, [...producers, ...workers])] : []
   const ended = Promise.allSettled([...producers, ...workers, ...operators])
   // Also bounded by real time: timers on a busy machine fire late, which adds up to minutes.
