@@ -291,6 +291,14 @@ it('names the unknown tenants whose messages wait', async () => {
     { expectation: 'the delivery to be kept' },
   )
   expect((await site.run('litebus messages --handler-group litebus-unplaced')).out).toContain('asia:1')
+  await eventually(
+    async () => {
+      const { items } = await site.operations.messages({ group: 'litebus-unplaced' })
+      expect(items).toMatchObject([{ reason: { code: 'delayed', detail: 'unclaimed' } }])
+    },
+    { expectation: 'the worker to report why it waits' },
+  )
+  expect(await site.run('litebus pause --reason test')).toMatchObject({ code: 0 })
   await site.operations.erase({ tenant: 'asia:1', cancelUnfinished: true }, note)
   expect(await problems()).not.toContain('asia:1')
 })

@@ -161,6 +161,27 @@ it('moves a tenant only once it is idle, and removes a partition only once it is
   await (await shop.start({ storage: storeAt(shop.urls.eu) })).send(task, 'alone')
 })
 
+it('refuses a split that moves no tenant, and leaves the single store usable', async () => {
+  await using shop = await openShop()
+  const single = await shop.start({ storage: storeAt(shop.urls.eu) })
+  await single.send(task, 'stays', { tenantId: 'eu:1' })
+  await single.stop()
+  await follow(shop, [/pg_dump.*eu/, /pg_restore.*eu/])
+  expect(await shop.run(`${line(/split.*reason/)} --confirm 1`)).toMatchObject(
+    refusal('to map a tenant to us'),
+  )
+  await shop.start({ storage: storeAt(shop.urls.eu) })
+})
+
+it('does not remove a partition that has a timer without a tenant', async () => {
+  await using shop = await openShop()
+  const single = await shop.start({ storage: storeAt(shop.urls.us) })
+  await single.schedule(task, 'timer', { key: 't', afterMs: 3_600_000 })
+  await single.stop()
+  await (await shop.start()).stop()
+  expect(await shop.run(line(/remove/))).toMatchObject(refusal('expected no timers'))
+})
+
 it('restores one partition, and repeats nothing in the other', async () => {
   await using shop = await openShop()
   const broker = memoryBroker()

@@ -94,7 +94,9 @@ async function forget(run: Run, name: string, tenant: string): Promise<void> {
       `expected no unfinished work of tenant ${tenant} in partition ${name}, found messages, dead letters, timers or sagas: let them finish, or remove them`,
     )
   run.terminal.out(
-    run.json ? toJson({ partition: name, tenant }) : `Partition ${name} no longer has the tenant.`,
+    run.json
+      ? toJson({ partition: name, tenant })
+      : `Partition ${name} no longer has the tenant. Another partition will not recognize duplicates of its earlier messages.`,
   )
 }
 
@@ -108,7 +110,9 @@ async function remove(run: Run, name: string): Promise<void> {
     throw new UsageError(
       `expected no tenants in partition ${name}, found tenant ${tenant}: release each with litebus partitions forget`,
     )
-  const { inbox, outbox } = storeOf(partitions, name)
+  const { inbox, outbox, timers } = storeOf(partitions, name)
+  if ((await timers?.state())?.nextTimerAt !== undefined)
+    throw new UsageError(`expected no timers in partition ${name}, found some: let them fire, or cancel them`)
   for (const store of [inbox, outbox]) {
     const { awaiting, leased, retryScheduled, parked } = await store.statusCounts()
     if (awaiting + leased + retryScheduled + parked > 0)

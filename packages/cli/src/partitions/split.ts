@@ -62,6 +62,11 @@ export async function planSplit(
     { from: source, to: copy, includes: moves },
   ]
   const losses = await Promise.all(handovers.map(compare))
+  // The copy is asked, because an interrupted split may have dropped these tenants from the source.
+  if ((await portionsOf({ from: copy, to: source, includes: moves }).next()).done === true)
+    throw new UsageError(
+      `expected partitionOf to map a tenant to ${copyName}, found none of those in ${sourceName}: correct the mapping, and load it before the module exports the storage. Nothing was changed`,
+    )
   return {
     losses,
     isDone: copy.place?.name === copyName && losses.every(({ rows }) => rows === 0),
@@ -113,7 +118,7 @@ async function checkSides(source: Side, copy: Side, home: string): Promise<void>
     )
 }
 
-async function* portionsOf({ from, includes }: Handover): AsyncIterable<readonly string[]> {
+async function* portionsOf({ from, includes }: Handover): AsyncGenerator<readonly string[]> {
   let page: readonly string[] = []
   do {
     page = await from.steps.tenants({ after: page.at(-1), limit: portion })
