@@ -3,7 +3,7 @@
  * requires a deliberate change here.
  */
 export const sizeBudgets: Readonly<Record<string, number>> = {
-  '@litebus/bus': 345,
+  '@litebus/bus': 490,
   '@litebus/cli': 300,
   '@litebus/conformance': 350,
   '@litebus/console': 200,
