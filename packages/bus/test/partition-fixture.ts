@@ -12,6 +12,8 @@ import { createBus, partitionedStorage, type BusOptions, type MessageBus } from 
 
 export const task = defineContract<number>({ name: 'task', version: 1 })
 export const placed = defineContract<number>({ name: 'placed', version: 1, stream: 'orders' })
+export const tenants = ['a1', 'b1', 'c1']
+export const forAll = (message: number) => tenants.map((tenantId) => ({ message, options: { tenantId } }))
 
 interface Setup extends Partial<BusOptions<MemoryTransaction>> {
   /** The database of each partition. */

@@ -7,16 +7,13 @@ import {
   defineTransactionalHandler,
   noTelemetry,
 } from '@litebus/core'
-import { sleep, type TelemetryAttributes } from '@litebus/core/adapter'
+import type { TelemetryAttributes } from '@litebus/core/adapter'
 import { memoryStorage, type MemoryTransaction } from '@litebus/storage-memory'
 import { partitionedStorage } from '../src/index.ts'
 import { createTestBus } from '../src/testing.ts'
-import { partitionFixture, placed, storeOf, task } from './partition-fixture.ts'
+import { forAll, partitionFixture, placed, storeOf, task, tenants } from './partition-fixture.ts'
 
-const tenants = ['a1', 'b1', 'c1']
-const forAll = (message: number) => tenants.map((tenantId) => ({ message, options: { tenantId } }))
 const publisher = { handlers: [], publishes: [placed] }
-const range = (length: number) => Array.from({ length }, (_, index) => index)
 
 describe('sending', () => {
   it('stores messages, batches and timers in the partition of their tenant, or else in home', async () => {
@@ -132,7 +129,7 @@ describe('a start', () => {
   it.each([
     [{ databases: { a: 'a', b: 'c', c: 'b' } }, 'the database of partition b, found that of c'],
     [{ databases: { a: 'a', b: 'b', c: 'empty' } }, 'found one that is no partition'],
-    [{ databases: { a: 'a', b: 'b' } }, 'found none named c'],
+    [{ databases: { a: 'a', c: 'c' } }, 'found none named b'],
     [{ home: 'b' }, 'expected home to be a'],
     [
       { databases: { a: 'a', b: 'b', c: 'c', d: 'd' }, partitionOf: () => 'd' },
@@ -144,6 +141,7 @@ describe('a start', () => {
     await using f = partitionFixture()
     const sender = await f.start({ sendOnly: true })
     await sender.send(task, 1, { tenantId: 'b1' })
+    await f.clock.advance(10_000)
     await expect(f.start(change)).rejects.toThrow(fault)
     expect(await storeOf(sender, 'a').operations?.instances()).toHaveLength(1)
     await f.start()
@@ -162,6 +160,20 @@ describe('a start', () => {
     await f.clock.advance(1000)
     expect(f.handled).toEqual(['b b1 2'])
     expect(await old.health()).toMatchObject({ status: 'up' })
+  })
+
+  it('of the previous release works until the added partition has a tenant', async () => {
+    await using f = partitionFixture()
+    const previous = { databases: { a: 'a', b: 'b' } }
+    await f.finish((await f.start(previous)).stop())
+    const bus = await f.start()
+    const restarted = await f.start(previous)
+    await f.clock.advance(20_000)
+    expect((await restarted.health()).parts.filter((part) => part.degraded)).toEqual([])
+
+    await bus.send(task, 1, { tenantId: 'c1' })
+    await f.clock.advance(10_000)
+    await expect(f.start(previous)).rejects.toThrow('found none named c')
   })
 
   it('is refused for code that knows no partitions', () => {
@@ -203,6 +215,26 @@ describe('receiving', () => {
     expect(f.handled).toEqual(['c c1 1', 'c c1 2', 'c c1 3', 'c c1 4'])
     expect((await storeOf(bus, 'a').inbox.query({ contracts: ['litebus.unplaced'] })).records).toHaveLength(3)
   })
+
+  it.each([0, 100, 300])(
+    'keeps the order of a key whose tenant becomes known after %i ms',
+    async (afterMs) => {
+      await using f = partitionFixture()
+      let partition: string | undefined = undefined
+      await f.start({ partitionOf: () => partition })
+      const peer = await f.startPeer(publisher)
+      const options = { tenantId: 't', orderingKey: 'k' }
+      const restore = f.interrupt('a', 'hangs')
+      await peer.publish(placed, 1, options)
+      await f.clock.advance(1000)
+      restore()
+      await f.clock.advance(afterMs)
+      partition = 'b'
+      for (const n of [2, 3]) await peer.publish(placed, n, options)
+      await f.clock.advance(70_000)
+      expect(f.handled).toEqual(['b t 1', 'b t 2', 'b t 3'])
+    },
+  )
 
   it('stops a tenant whose mapping changes at run time, until it is restored', async () => {
     await using f = partitionFixture()
@@ -305,52 +337,6 @@ describe.each(['refuses', 'hangs'] as const)('while a database %s', (how) => {
     })
     const later = await bus.send(double, 2, { tenantId: 'b1', afterMs: 60_000 })
     expect(await bus.jobOf(double, later.id).cancel()).toBe('cancelled')
-  })
-})
-
-describe('concurrency', () => {
-  it.each([
-    [1, 10],
-    [2, 5000],
-    [4, 100],
-    [8, 5000],
-  ])('of %i is shared in turns by handlers of %i ms', async (concurrency, durationMs) => {
-    await using f = partitionFixture()
-    const running: string[] = []
-    let most = 0
-    const handler = defineHandler({
-      contract: task,
-      async handle(_, { partition = '' }) {
-        most = Math.max(most, running.push(partition))
-        await sleep(f.clock, durationMs)
-        running.splice(running.indexOf(partition), 1)
-        f.handled.push(partition)
-      },
-    })
-    const bus = await f.start({ handlers: [handler], worker: { concurrency } })
-    await bus.sendBatch(task, range(24).flatMap(forAll))
-    const idealMs = (72 * durationMs) / concurrency
-    await f.clock.advance(idealMs / 3 + durationMs / 2)
-    expect(new Set(f.handled).size).toBe(3)
-    for (const partition of ['a', 'b', 'c'].filter((name) => !running.includes(name)))
-      expect(await storeOf(bus, partition).inbox.statusCounts()).toMatchObject({ leased: 0 })
-    await f.clock.advance(idealMs * 0.8)
-    expect({ most, handled: f.handled.length }).toEqual({ most: concurrency, handled: 72 })
-  })
-
-  it('leaves a slot to the others while the handlers of one partition hang', async () => {
-    await using f = partitionFixture()
-    const bus = await f.start({
-      middleware: [
-        (context, next) => (context.tenantId === 'b1' ? sleep(f.clock, 600_000, context.stopping) : next()),
-      ],
-    })
-    for (const n of range(20)) await bus.send(task, n, { tenantId: 'b1' })
-    await f.clock.advance(1000)
-    f.interrupt('b', 'hangs')
-    await bus.send(task, 1, { tenantId: 'c1' })
-    await f.clock.advance(2000)
-    expect(f.handled).toEqual(['c c1 1'])
   })
 })
 

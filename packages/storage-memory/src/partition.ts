@@ -27,6 +27,10 @@ interface MemoryPartition {
 /** By the owner of a transaction, so that a refusal can name the partition that it found. */
 const places = new WeakMap<Transactions, PartitionPlace>()
 
+function occupiedIn({ partitions, vacant = [] }: PartitionPlace): string[] {
+  return partitions.filter((name) => !vacant.includes(name))
+}
+
 /** Creates the record of a partition. */
 export function createMemoryPartition({
   transactions,
@@ -83,14 +87,14 @@ export function createMemoryPartition({
         bound = given
       },
       read: () => Promise.resolve(places.get(transactions)),
-      record({ name, home, partitions }) {
-        const found = places.get(transactions) ?? { name, home, partitions: [] }
+      record(given) {
+        const { name, home } = given
+        const found: PartitionPlace = places.get(transactions) ?? { name, home, partitions: [] }
         if (found.name !== name || found.home !== home) return Promise.resolve(found)
-        const place = {
-          name,
-          home,
-          partitions: [...new Set([name, ...found.partitions, ...partitions])].sort(),
-        }
+        const partitions = [...new Set([name, ...found.partitions, ...given.partitions])].sort()
+        const occupied = [name, ...occupiedIn(found), ...occupiedIn(given)]
+        const vacant = partitions.filter((one) => !occupied.includes(one))
+        const place = { name, home, partitions, ...(vacant.length > 0 && { vacant }) }
         if (found.partitions.length < Math.min(2, place.partitions.length)) add(rows(), () => true)
         places.set(transactions, place)
         return Promise.resolve(place)

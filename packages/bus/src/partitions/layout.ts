@@ -76,11 +76,17 @@ export function bindLayout<TTransaction>(
       if (places.has(name)) await checkTenants(name, withinMs)
     }
   }
-  /** Tells a store about the partitions that have recorded their place since. */
+  /** Tells a store about the partitions that have recorded their place, or their first tenant, since. */
   const complete = async (name: string): Promise<void> => {
-    const partitions = [...places.keys()]
-    if (partitions.some((other) => !entryOf(places, name).partitions.includes(other)))
-      adopt(name, await entryOf(records, name).record({ name, home, partitions }))
+    const partitions = [...directory.recorded.keys()]
+    const isVacant = (other: string): boolean =>
+      other !== name && other !== home && entryOf(directory.recorded, other).size === 0
+    const known = entryOf(places, name)
+    const isNews = (other: string): boolean =>
+      !known.partitions.includes(other) || (known.vacant?.includes(other) === true && !isVacant(other))
+    if (!partitions.some(isNews)) return
+    const vacant = partitions.filter(isVacant)
+    adopt(name, await entryOf(records, name).record({ name, home, partitions, vacant }))
   }
   const join = async (name: string): Promise<void> => {
     // A refused configuration must record nothing, or the previous one would be refused as well.
@@ -126,7 +132,10 @@ function placeFault(found: PartitionPlace, { name, home, partitions }: Partition
     return `expected the database of partition ${name}, found that of ${found.name}; correct its connection or, if it is a copy, run litebus partitions split`
   if (found.home !== home)
     return `expected home to be ${found.home}, as partition ${name} has recorded, found ${home}; restore the option`
-  const missing = found.partitions.filter((other) => !partitions.includes(other))
+  // The previous release has to be able to restart while the next one adds a partition.
+  const missing = found.partitions.filter(
+    (other) => ![...partitions, ...(found.vacant ?? [])].includes(other),
+  )
   return missing.length === 0
     ? undefined
     : `expected all partitions that ${name} has recorded, found none named ${missing.join(' or ')}; add it to partitions or, if it has no tenants, run litebus partitions remove`

@@ -8,6 +8,8 @@ export interface PartitionPlace {
   readonly home: string
   /** The partitions that are known to have recorded their place, this one included. */
   readonly partitions: readonly string[]
+  /** Those of the others that have not been seen with a tenant. An instance may start without them. @defaultValue none */
+  readonly vacant?: readonly string[]
 }
 
 /** A page of the tenants of a partition. */
@@ -34,8 +36,8 @@ export interface PartitionRecord {
   read(): Promise<PartitionPlace | undefined>
   /**
    * Records the place of a store that has none, and the tenants of its rows except `unplacedMessages`.
-   * If the store has this name and home already,
-   * adds to its `partitions`; if it has others, changes nothing. Returns the recorded place, with `partitions` sorted.
+   * If the store has this name and home already, adds to its `partitions`; if it has others, changes nothing. A partition is
+   * `vacant` until a call lists it as not vacant. Returns the recorded place, with its lists sorted and without an empty `vacant`.
    */
   record(place: PartitionPlace): Promise<PartitionPlace>
   /** The recorded tenants, each once, in a fixed order. */
