@@ -104,6 +104,7 @@ export function partitionFixture() {
     handled,
     logged,
     finish,
+    connect,
     create,
     start,
     /** Starts another service, on a single store. */

@@ -162,6 +162,29 @@ describe('a start', () => {
     expect(await old.health()).toMatchObject({ status: 'up' })
   })
 
+  it.each([
+    ['a', 'b1'],
+    ['b', 'a1'],
+  ])('leaves the single store %s usable if it has tenant %s of another partition', async (name, tenantId) => {
+    await using f = partitionFixture()
+    const single = await f.start({ storage: f.connect(name), sendOnly: true })
+    await single.send(task, 1, { tenantId })
+    await expect(f.start()).rejects.toThrow(/whose messages are stored there.*litebus partitions split/u)
+    expect(await single.health()).toMatchObject({ status: 'up' })
+    for (const database of ['a', 'b', 'c'].filter((other) => other !== name))
+      expect(
+        (await f.connect(database).forService({ service: 'shop' }).inbox.partition?.read())?.partitions ?? [],
+      ).not.toContain(name)
+  })
+
+  it('records no other partition if it refuses home', async () => {
+    await using f = partitionFixture()
+    await (await f.start({ storage: f.connect('a'), sendOnly: true })).send(task, 1, { tenantId: 'b1' })
+    const bus = f.create()
+    await expect(f.finish(bus.start())).rejects.toThrow('to return a for tenant "b1"')
+    expect(await f.connect('b').forService({ service: 'shop' }).inbox.partition?.read()).toBeUndefined()
+  })
+
   it('of the previous release works until the added partition has a tenant', async () => {
     await using f = partitionFixture()
     const previous = { databases: { a: 'a', b: 'b' } }

@@ -21,7 +21,7 @@ export function tenantLabel(tenantId: string | undefined): string {
 
 /** The fault of a `partitionOf` that maps a tenant away from its data. */
 export function changedMapping(tenantId: string, holder: string, mapped: string): string {
-  return `expected partitionOf to return ${holder} for ${tenantLabel(tenantId)}, whose messages are stored there, found ${mapped}; restore the mapping or, for an idle tenant, run litebus partitions forget`
+  return `expected partitionOf to return ${holder} for ${tenantLabel(tenantId)}, whose messages are stored there, found ${mapped}; restore the mapping, or move the tenant with litebus partitions split or, if it is idle, litebus partitions forget`
 }
 
 /** Creates the directory of one bus. */

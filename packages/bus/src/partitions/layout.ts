@@ -37,6 +37,8 @@ export function bindLayout<TTransaction>(
   }
   const places = new Map<string, PartitionPlace>()
   const reachable = new Set<string>()
+  /** The partitions whose tenants have agreed with the mapping. Only these learn of each other. */
+  const accepted = new Set<string>()
   const inspections = new Map<string, Promise<unknown>>()
   const briefly = (work: Promise<unknown>): Promise<unknown> =>
     withTimeoutOr(
@@ -67,6 +69,7 @@ export function bindLayout<TTransaction>(
     } while (page.length === pageSize)
     directory.recorded.set(name, remembered)
     if (fault !== undefined) throw refusal(fault)
+    accepted.add(name)
   }
   const inspect = async (name: string, withinMs?: number): Promise<void> => {
     const place = await entryOf(records, name).read()
@@ -78,7 +81,7 @@ export function bindLayout<TTransaction>(
   }
   /** Tells a store about the partitions that have recorded their place, or their first tenant, since. */
   const complete = async (name: string): Promise<void> => {
-    const partitions = [...directory.recorded.keys()]
+    const partitions = [...accepted]
     const isVacant = (other: string): boolean =>
       other !== name && other !== home && entryOf(directory.recorded, other).size === 0
     const known = entryOf(places, name)
@@ -92,6 +95,8 @@ export function bindLayout<TTransaction>(
     // A refused configuration must record nothing, or the previous one would be refused as well.
     for (const result of await Promise.all([...inspections.values()].map(briefly)))
       if (isLiteBusError(result, 'OPTIONS_INVALID')) throw result
+    // The tenants of a former single store are known only once it has joined, and the others may be copies of it.
+    if (name !== home && reachable.has(home)) await joinOnce(home)
     const record = entryOf(records, name)
     const witness = [...places.values()].find(({ partitions }) => partitions.includes(name))
     // Another instance may have recorded it meanwhile.
@@ -105,6 +110,13 @@ export function bindLayout<TTransaction>(
     adopt(name, await record.record({ name, home, partitions: [name] }))
     await checkTenants(name)
   }
+  const joins = new Map<string, Promise<void>>()
+  const joinOnce = async (name: string): Promise<void> => {
+    if (accepted.has(name)) return
+    const joining = joins.get(name) ?? join(name).finally(() => joins.delete(name))
+    joins.set(name, joining)
+    await joining
+  }
   return {
     async open(name, prepare) {
       const inspection = prepare().then(async () => {
@@ -113,8 +125,8 @@ export function bindLayout<TTransaction>(
       })
       inspections.set(name, inspection)
       await inspection
-      if (!places.has(name)) await join(name)
-      await Promise.all([...places.keys()].map((other) => briefly(complete(other))))
+      await joinOnce(name)
+      await Promise.all([...accepted].map((other) => briefly(complete(other))))
     },
     async recheck(name, withinMs) {
       await inspect(name, withinMs)
