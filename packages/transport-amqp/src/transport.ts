@@ -29,6 +29,21 @@ import type { AmqpQueue, AmqpTopology } from './topology/topology.ts'
  * consuming. Each reconnects indefinitely after a loss.
  *
  * @throws OptionsError naming every wrong option.
+ *
+ * @example
+ * ```ts
+ * import { createBus } from '@litebus/bus'
+ * import { defineContract } from '@litebus/core'
+ * import { postgresStorage } from '@litebus/storage-postgres'
+ * import { amqpTransport } from '@litebus/transport-amqp'
+ *
+ * const bus = createBus({
+ *   service: 'orders',
+ *   storage: postgresStorage({ connection: process.env.DATABASE_URL }),
+ *   transport: amqpTransport({ url: process.env.AMQP_URL }),
+ *   publishes: [defineContract({ name: 'order.placed', version: 1, stream: 'orders' })],
+ * })
+ * ```
  */
 export function amqpTransport(given: AmqpTransportOptions): Transport {
   const options = resolveAmqpOptions(given)

@@ -19,6 +19,21 @@ import { kafkaServiceTopology } from './service-topology.ts'
  * Connects to Kafka lazily, and reconnects indefinitely after a connection loss.
  *
  * @throws OptionsError naming every wrong option.
+ *
+ * @example
+ * ```ts
+ * import { createBus } from '@litebus/bus'
+ * import { defineContract } from '@litebus/core'
+ * import { postgresStorage } from '@litebus/storage-postgres'
+ * import { kafkaTransport } from '@litebus/transport-kafka'
+ *
+ * const bus = createBus({
+ *   service: 'orders',
+ *   storage: postgresStorage({ connection: process.env.DATABASE_URL }),
+ *   transport: kafkaTransport({ brokers: 'kafka-1:9092,kafka-2:9092' }),
+ *   publishes: [defineContract({ name: 'order.placed', version: 1, stream: 'orders' })],
+ * })
+ * ```
  */
 export function kafkaTransport(given: KafkaTransportOptions): Transport {
   const options = resolveKafkaOptions(given)

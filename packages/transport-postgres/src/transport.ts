@@ -27,6 +27,21 @@ const system = 'postgresql'
  * first used.
  *
  * @throws OptionsError naming every wrong option.
+ *
+ * @example
+ * ```ts
+ * import { createBus } from '@litebus/bus'
+ * import { defineContract } from '@litebus/core'
+ * import { postgresStorage } from '@litebus/storage-postgres'
+ * import { postgresTransport } from '@litebus/transport-postgres'
+ *
+ * const bus = createBus({
+ *   service: 'orders',
+ *   storage: postgresStorage({ connection: process.env.DATABASE_URL }),
+ *   transport: postgresTransport({ connection: process.env.DATABASE_URL }),
+ *   publishes: [defineContract({ name: 'order.placed', version: 1, stream: 'orders' })],
+ * })
+ * ```
  */
 export function postgresTransport(given: PostgresTransportOptions): PostgresTransport {
   const options = resolveTransportOptions(given)

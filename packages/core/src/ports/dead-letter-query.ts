@@ -21,7 +21,7 @@ export interface DeadLetterSearch {
   readonly sourceIds?: readonly string[] | undefined
   /** Any of these contract names. */
   readonly contracts?: readonly string[] | undefined
-  /** Any of these tenants; the empty string is the unscoped partition. */
+  /** Any of these tenants; the empty string stands for no tenant. */
   readonly tenants?: readonly string[] | undefined
   /** Any of these handler groups. */
   readonly groups?: readonly string[] | undefined

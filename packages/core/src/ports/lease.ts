@@ -98,7 +98,7 @@ export interface LeaseRequest {
   readonly tenantLimits?: TenantLimits
   /** Whether the tenants of the group take turns. A lease feature. @defaultValue false */
   readonly fairTenants?: boolean
-  /** Only messages of these tenants; the empty string is the unscoped partition. @defaultValue all */
+  /** Only messages of these tenants; the empty string stands for no tenant. @defaultValue all */
   readonly tenants?: readonly string[]
   /** Only messages of these contract names. @defaultValue all */
   readonly contracts?: readonly string[]

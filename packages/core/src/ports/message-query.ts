@@ -10,7 +10,7 @@ export interface MessageFilter {
   readonly states?: readonly MessageState[]
   /** Any of these contract names. */
   readonly contracts?: readonly string[]
-  /** Any of these tenants; the empty string is the unscoped partition. */
+  /** Any of these tenants; the empty string stands for no tenant. */
   readonly tenants?: readonly string[]
   /** Any of these handler groups. Once its payload is deleted, a message counts as `default`, unless its group has its own retention. */
   readonly groups?: readonly string[]

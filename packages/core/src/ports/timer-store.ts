@@ -4,7 +4,7 @@ import type { NewMessage, Visibility } from '../api/messages/new-message.ts'
 export interface TimerKey {
   /** Contract of its message. */
   readonly contractName: string
-  /** Tenant of its message; absent means the unscoped partition. */
+  /** Tenant of its message. @defaultValue none */
   readonly tenantId?: string | undefined
   /** The business key, such as an order id. */
   readonly key: string

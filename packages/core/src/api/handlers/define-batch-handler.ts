@@ -62,6 +62,20 @@ const shape: OptionShape<BatchHandlerOptions<unknown>> = {
  * failing message runs alone; only that run counts as an attempt.
  *
  * @throws ArgumentError when contract or function are missing, or an option is not valid.
+ *
+ * @example
+ * ```ts
+ * import { defineBatchHandler, defineContract } from '@litebus/core'
+ * import type { PostgresTransaction } from '@litebus/storage-postgres'
+ *
+ * const handler = defineBatchHandler<{ url: string }, PostgresTransaction>({
+ *   contract: defineContract({ name: 'page-viewed', version: 1 }),
+ *   async handle(items, { transaction }) {
+ *     const urls = items.map(({ message }) => message.url)
+ *     await transaction.query('insert into views (url) select unnest($1::text[])', [urls])
+ *   },
+ * })
+ * ```
  */
 export function defineBatchHandler<T, TTransaction>(
   options: Omit<BatchHandlerOptions<T, TTransaction>, 'handle'> & {

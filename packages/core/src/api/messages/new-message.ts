@@ -7,7 +7,7 @@ export type Visibility = { readonly at: Date } | { readonly afterMs: number }
 /** What happens if the idempotency key is taken: the stored receipt is returned, or the write fails. */
 export type IdempotencyMode = 'returnExisting' | 'strict'
 
-/** Idempotency of one write. Keys are scoped to axis and tenant; a blank tenant is the unscoped partition. */
+/** Idempotency of one write. Keys are scoped to axis and tenant; messages without a tenant share one scope. */
 export interface Idempotency {
   /** 1 to 512 characters. */
   readonly key: string
@@ -17,7 +17,7 @@ export interface Idempotency {
 
 /** Metadata of a message, written once and never changed. */
 export interface MessageMetadata {
-  /** Tenant; absent means the unscoped partition. */
+  /** Tenant of the message. @defaultValue none */
   readonly tenantId?: string
   /** Messages of one key (within a tenant) are handled one at a time, in the order in which they were written. */
   readonly orderingKey?: string
