@@ -18,6 +18,10 @@ const loadMermaid = (): Promise<unknown> =>
     )
   }))
 
+/** On a phone, a row of boxes becomes a column, because its labels would shrink until they are illegible. */
+const fitted = (source: string): string =>
+  innerWidth < 640 ? source.replace(/^flowchart LR/, 'flowchart TB') : source
+
 /** Shows the source of a diagram until it is drawn. */
 export const MermaidDiagram = defineComponent(
   (props: { source: string }) => {
@@ -26,7 +30,7 @@ export const MermaidDiagram = defineComponent(
     async function draw(source: string, theme: string): Promise<void> {
       await loadMermaid()
       mermaid.initialize({ startOnLoad: false, theme })
-      svg.value = (await mermaid.render(`diagram-${String(drawn++)}`, source)).svg
+      svg.value = (await mermaid.render(`diagram-${String(drawn++)}`, fitted(source))).svg
     }
     onMounted(() => watchEffect(() => draw(props.source, isDark.value ? 'dark' : 'neutral')))
     return () =>
