@@ -26,6 +26,7 @@ const options: TypeDocOptions & PluginOptions = {
   // TypeDoc and VitePress number equal names differently, so links use anchors that TypeDoc writes.
   useHTMLAnchors: true,
   anchorPrefix: 'api-',
+  expandParameters: true,
   parametersFormat: 'table',
   interfacePropertiesFormat: 'table',
   classPropertiesFormat: 'table',
@@ -41,6 +42,15 @@ export async function writeApiReference(): Promise<void> {
     if (!declaration.kindOf(ReflectionKind.Module)) return
     const source = context.getSymbolFromReflection(declaration)?.valueDeclaration?.getSourceFile().fileName
     declaration.name = entryPoints.find(({ file }) => file === source)?.name ?? declaration.name
+  })
+  // The source calls options `given` until it has checked them, which means nothing to a caller.
+  typedoc.converter.on(Converter.EVENT_RESOLVE, (_, reflection) => {
+    if (
+      reflection.isParameter() &&
+      reflection.name === 'given' &&
+      /^\w+Options\b/.test(String(reflection.type))
+    )
+      reflection.name = 'options'
   })
   const project = await typedoc.convert()
   if (project !== undefined) await typedoc.generateOutputs(project)
