@@ -1,6 +1,7 @@
 import { slug } from 'github-slugger'
 import { defineConfig } from 'vitepress'
 import { pages } from '../src/folders.ts'
+import { singular, weightOf } from '../src/search.ts'
 import { sidebarOf } from '../src/sidebar.ts'
 
 export default defineConfig({
@@ -38,12 +39,8 @@ export default defineConfig({
       provider: 'local',
       options: {
         miniSearch: {
-          searchOptions: {
-            combineWith: 'AND',
-            // The manual ranks above the API reference and the pages for contributors.
-            boostDocument: (id: string) =>
-              /\/(?:api|contributing|decisions|repository)\//.test(id) ? 0.3 : 1,
-          },
+          options: { processTerm: singular },
+          searchOptions: { combineWith: 'AND', boostDocument: weightOf },
         },
       },
     },

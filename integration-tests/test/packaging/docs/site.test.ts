@@ -68,7 +68,7 @@ await describeWithServices('the documentation site', ['chromium'], (services) =>
   })
 
   test(
-    'the search finds the manual and the API reference on a phone',
+    'the search ranks the page that explains a term first, on a phone',
     async () => {
       await using page = await newPage(390)
       await page.goto(home)
@@ -76,13 +76,27 @@ await describeWithServices('the documentation site', ['chromium'], (services) =>
       await page.waitForFunction('document.querySelector("#app").__vue_app__ !== undefined')
       await page.getByRole('button', { name: 'Search' }).click()
       for (const [words, path] of Object.entries({
-        clearTimeout: 'api/saga',
+        clearTimeout: 'guides/sagas',
         'unique job': 'guides/timers',
         restore: 'operations/restore',
+        retry: 'concepts/retries',
+        createBus: 'api/bus',
       })) {
         await page.locator('#localsearch-input').fill(words)
-        await expect(page.locator(`.result[href*="${path}"]`).first().waitFor()).resolves.toBeUndefined()
+        await expect(
+          page.locator(`.results > :first-child .result[href*="${path}"]`).waitFor(),
+        ).resolves.toBeUndefined()
       }
+    },
+    timeoutMs,
+  )
+
+  test.each([1280, 1440, 1920])(
+    'the sidebar has its full width in a window of %i pixels',
+    async (width) => {
+      await using page = await newPage(width)
+      await page.goto(home)
+      expect((await page.locator('.VPSidebar').boundingBox())?.width).toBeGreaterThanOrEqual(272)
     },
     timeoutMs,
   )
