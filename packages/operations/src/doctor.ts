@@ -1,4 +1,4 @@
-import { readRetention, unplacedMessages, type Finding, type LiveInstance } from '@litebus/core/adapter'
+import { readRetention, type Finding, type LiveInstance } from '@litebus/core/adapter'
 import { findStalls, isServedBy, pauseOf, readSituation } from '@litebus/core/internal'
 import { withoutAcknowledged } from './alarms.ts'
 import { axes } from './arguments.ts'
@@ -20,7 +20,6 @@ export async function runDoctor(context: Context): Promise<readonly Finding[]> {
       ...(await checkWorkers(context, instances)),
       ...(await checkPauses(context)),
       ...(await checkProgress(context)),
-      ...(await checkUnplaced(context)),
       ...(await checkSagas(context)),
       ...(await checkReplays(context)),
       ...(await checkRetention(context, instances)),
@@ -74,21 +73,6 @@ async function checkProgress(context: Context): Promise<readonly Finding[]> {
   return stalls
     .filter(({ cause }) => cause !== 'paused' && cause !== 'noWorker')
     .map(({ problem, remedy }) => ({ check: 'workers', severity: 'error', problem, remedy }))
-}
-
-async function checkUnplaced({ store }: Context): Promise<readonly Finding[]> {
-  const { group } = unplacedMessages
-  const tenants = (await store.work?.count('inbox', { group }, 'tenant')) ?? []
-  if (tenants.length === 0) return []
-  const largest = tenants.slice(0, 5).map(({ name, count }) => `${JSON.stringify(name)} (${String(count)})`)
-  return [
-    {
-      check: 'workers',
-      severity: 'error',
-      problem: `Received messages wait for the partition of their tenant: ${largest.join(', ')}${tenants.length > 5 ? ' and more' : ''}.`,
-      remedy: `Add the tenants to partitionOf, and the messages continue by themselves. List them with litebus messages --handler-group ${group}. If a tenant is gone, erase it.`,
-    },
-  ]
 }
 
 async function checkSagas({ storage }: Context): Promise<readonly Finding[]> {

@@ -36,8 +36,9 @@ import { clientConfig, connectionOf, type PostgresConnection } from './connectio
 import { createControlLog } from './operations/control-log.ts'
 import { createOperationsStore } from './operations/operations-store.ts'
 import { resolvePostgresOptions, type PostgresStorageOptions, type ResolvedOptions } from './options.ts'
-import { createPartitionBinding, mayBePartition, UnboundPartitionError } from './partition/binding.ts'
+import { createPartitionBinding, UnboundPartitionError } from './partition/binding.ts'
 import { createPartitionRecord } from './partition/record.ts'
+import { createPartitionWatch } from './partition/watch.ts'
 import { createSagaStore } from './sagas/saga-store.ts'
 import { createCitusGuard, hasCitus } from './schema/citus.ts'
 import { readInstalled, versionFault } from './schema/installed.ts'
@@ -208,12 +209,13 @@ function openStorage(
         })
   const signals = createStorageSignals({ database: housekeeping.database, names, clock, listener, notify })
   const binding = createPartitionBinding(names)
+  const watch = createPartitionWatch(names)
   let checked = false
   const checkedServers = { inbox: '', outbox: '' }
   let isMigrated = false
   const checkVersion = async (run: Run): Promise<void> => {
     await refuseServer(run)
-    const fault = versionFault(await readInstalled(run, names), expectedVersion, names)
+    const fault = versionFault(await readInstalled(run, names, watch), expectedVersion, names)
     if (fault !== undefined) throw new StoreUnavailableError(fault)
     isMigrated = true
   }
@@ -224,10 +226,10 @@ function openStorage(
     const [row] = await run(
       `select current_setting('default_transaction_isolation'),
         case when current_setting('transaction_read_only') = 'on' then nextval(${literal(names.dedupGeneration)}::regclass)::text end,
-        ${hasCitus} as has_citus, ${mayBePartition(names)} as may_be_partition`,
+        ${hasCitus} as has_citus`,
       [],
     )
-    if (row?.[3] === 'true') await binding.refuseUnbound(run)
+    if (watch.hasSeen()) await binding.refuseUnbound(run)
     if (row?.[0] !== 'read committed') database.expectOtherIsolation()
     // Not awaited: `run` may be in a transaction of the application, which holds locks or the last connection.
     if (row?.[2] === 'true') void citus.found()
@@ -280,6 +282,7 @@ function openStorage(
       migrated: () => migrated(),
       checkedServers,
       binding,
+      watch,
       distrust() {
         checked = false
       },
@@ -327,6 +330,7 @@ function openStorage(
         maintenance,
         names,
         binding,
+        watch,
         migrated: () => migrated(),
       }),
       sagas: createSagaStore(database, names, () => migrated()),
@@ -404,8 +408,8 @@ function openStorage(
       advancedMs += ms
     },
     instances: createInstanceRegistry(housekeeping.database, names, citus.found),
-    control: createControlLog(housekeeping.database, names, migrated),
-    operations: createOperationsStore(database, names, migrated),
+    control: createControlLog(housekeeping.database, names, migrated, watch),
+    operations: createOperationsStore(database, names, migrated, watch),
     redriveAudit: createRedriveAudit(maintenance, names, migrated),
     schema,
     close,

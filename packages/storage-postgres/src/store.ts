@@ -35,6 +35,7 @@ import { leaseLimited } from './lease/lease-limited.ts'
 import { keyUseOf, leaseOrdinary, leaseSuspect } from './lease/lease.ts'
 import { ParkedMessages } from './lease/parked-messages.ts'
 import { LostResponses } from './lease/lost-responses.ts'
+import type { PartitionWatch } from './partition/watch.ts'
 import type { ResolvedOptions } from './options.ts'
 import type { AxisNames, Names } from './schema/names.ts'
 import type { SchemaManager } from './schema/schema-manager.ts'
@@ -73,6 +74,7 @@ export interface StoreParts {
   readonly ready: (run: Run) => Promise<void>
   /** The part of `ready` that a read needs. */
   readonly migrated: () => Promise<void>
+  readonly watch: PartitionWatch
   /** Whether the schema check has passed, so that `ready` sends no query. */
   readonly isReady: () => boolean
   readonly binding: AppendTarget['binding']
@@ -275,7 +277,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
         ...readMessageQuery(messageQuery),
         skipBodies: queryOptions?.skipBodies === true,
       }),
-    deadLetters: createDeadLetterReader(maintenance, axis),
+    deadLetters: createDeadLetterReader(maintenance, axis, parts.watch),
     async requeue(filter, requeueOptions) {
       const result = await requeue(administration, readRequeue(filter, requeueOptions, options.logger))
       signals.raiseAll()

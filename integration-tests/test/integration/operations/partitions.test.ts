@@ -336,17 +336,6 @@ it('checks transactions and roles in each partition, with only the grants of the
   expect(await as({ ...admin, us: application.us }).redriveRefusal()).toContain("the application's role")
 })
 
-it('needs no grant on the tables of partitions for a single store', async () => {
-  await using site = await openInstallation()
-  const { name, url } = await site.createRole(writeGrants)
-  await site.sql(`revoke all on partition, partition_tenant from ${name}`)
-  await using bus = await site.start({}, url)
-  await bus.send(job, '', { tenantId: 't' })
-  expect(await operationsOf(bus.storage).erase({ tenant: 't', cancelUnfinished: true }, note)).toMatchObject({
-    isComplete: true,
-  })
-})
-
 it('drops no rows of a tenant that has written since they were compared', async () => {
   await using site = await openInstallation()
   const { inbox } = site.storage

@@ -33,6 +33,11 @@ export interface PartitionRecord {
   /** The recorded place, or undefined for a store that is no partition. */
   read(): Promise<PartitionPlace | undefined>
   /**
+   * Like `read`, but without I/O unless the schema check or a query of an operator has seen that the store may be a partition.
+   * `checksSchema` first runs that check, if the store has not yet passed it. @defaultValue `read`
+   */
+  readIfSeen?(options: { readonly checksSchema: boolean }): Promise<PartitionPlace | undefined>
+  /**
    * Records the place of a store that has none, and the tenants of its rows except `unplacedMessages`.
    * If the store has this name and home already,
    * adds to its `partitions`; if it has others, changes nothing. Returns the recorded place, with `partitions` sorted.

@@ -1,5 +1,5 @@
 /* Progress in one partition would hide a standstill in another, so each is judged on its own. */
-import type { Finding, Stall } from '@litebus/core/adapter'
+import { unplacedMessages, type Finding, type Stall } from '@litebus/core/adapter'
 import { findStalls, readSituation } from '@litebus/core/internal'
 import { runDoctor } from '../doctor.ts'
 import type { Context, Partitioned } from '../options.ts'
@@ -31,8 +31,8 @@ export async function checkPartitions(partitioned: Partitioned): Promise<readonl
   }
   const reports = await partitioned.with({ onUnavailable }).partitioned.each.read(async (context, name) => ({
     name,
-    findings: await runDoctor(context),
-    // The findings explain why they cannot be read.
+    // The findings of `runDoctor` explain why the rest cannot be read.
+    findings: [...(await runDoctor(context)), ...(await checkUnplaced(context).catch(() => []))],
     controls: await controlsOf(context).catch(() => undefined),
   }))
   const shared = mergeBy(
@@ -46,6 +46,21 @@ export async function checkPartitions(partitioned: Partitioned): Promise<readonl
     ...shared.map(({ finding, names }) => located(finding, names)),
     ...differingControls(reports),
   ].sort((a, b) => a.severity.localeCompare(b.severity))
+}
+
+async function checkUnplaced({ store }: Context): Promise<readonly Finding[]> {
+  const { group } = unplacedMessages
+  const tenants = (await store.work?.count('inbox', { group }, 'tenant')) ?? []
+  if (tenants.length === 0) return []
+  const largest = tenants.slice(0, 5).map(({ name, count }) => `${JSON.stringify(name)} (${String(count)})`)
+  return [
+    {
+      check: 'workers',
+      severity: 'error',
+      problem: `Received messages wait for the partition of their tenant: ${largest.join(', ')}${tenants.length > 5 ? ' and more' : ''}.`,
+      remedy: `Add the tenants to partitionOf, and the messages continue by themselves. List them with litebus messages --handler-group ${group}. If a tenant is gone, erase it.`,
+    },
+  ]
 }
 
 function located<T extends { readonly problem: string }>(item: T, names: readonly string[]): T {

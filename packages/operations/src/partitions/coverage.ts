@@ -2,7 +2,9 @@
 import { InvalidOperationError, StoreUnavailableError } from '@litebus/core'
 import { errorType } from '@litebus/core/adapter'
 import type { Redrive } from '@litebus/redrive'
+import type { LimitOperations } from '../limits.ts'
 import type { Context, Partitioned } from '../options.ts'
+import type { RecoveryOperations } from '../replay/types.ts'
 import type { ServiceOperations } from '../service-types.ts'
 import type { Operations } from '../types.ts'
 
@@ -73,26 +75,29 @@ function acrossPartitions<T>(
   }
 }
 
-/** A store can become a partition while a console is open. */
-const recheckMs = 10_000
+/** The methods that change a store, and need its schema. */
+const changes: ReadonlySet<string> = new Set<
+  keyof (ServiceOperations & LimitOperations & RecoveryOperations)
+>(['act', 'erase', 'replay', 'resumeReplay', 'pause', 'resume', 'setLimits', 'resetLimits', 'acknowledge'])
 
-function onSingleStore<T>({ storage, clock }: Context, operations: T): Around<T> {
-  let checkedAt = -Infinity
-  const check = async (name: string): Promise<void> => {
-    const place = await storage.inbox.partition?.read().catch((error: unknown) => {
-      // These also work on a database that is unreachable or out of date.
-      if (name === 'doctor' || name.startsWith('deadLetters.')) return null
-      throw error
-    })
-    if (place === null) return
+/**
+ * A store can become a partition at any time, and notices that in the statements of a call. The check therefore follows
+ * each call. It costs a store that is no partition nothing, and cannot fail there.
+ */
+function onSingleStore<T>({ storage: { inbox } }: Context, operations: T): Around<T> {
+  const check = async (checksSchema: boolean): Promise<void> => {
+    const { partition: record } = inbox
+    const place = await (record?.readIfSeen?.({ checksSchema }) ?? record?.read())
     if (place !== undefined && place.partitions.length > 1)
       throw new InvalidOperationError(
         `expected all partitions of the service (${place.partitions.join(', ')}), found only the database of partition ${place.name}: use the partitioned storage, which the CLI takes from --storage MODULE`,
       )
-    checkedAt = clock.monotonic()
   }
   return async (name, call) => {
-    if (clock.monotonic() - checkedAt >= recheckMs) await check(name)
-    return call(operations)
+    // Its answer is about the role in this database, and not about the service.
+    if (name === 'redriveRefusal') return call(operations)
+    await check(changes.has(name))
+    // The refusal also explains an error, such as a message that was not found.
+    return call(operations).finally(() => check(false))
   }
 }

@@ -2,6 +2,7 @@ import type { DeadLetterCount, DeadLetterReader, ErrorCount } from '@litebus/cor
 import { defaultGroup } from '@litebus/core/internal'
 import type { Database, Row } from '../database/database.ts'
 import { withPlannerSettings } from '../database/planner-settings.ts'
+import type { PartitionWatch } from '../partition/watch.ts'
 import { groupOf } from '../schema/current/message-columns.ts'
 import type { AxisNames } from '../schema/names.ts'
 import { knownCategory, searchSql, type SearchSql } from './dead-letter-filter.ts'
@@ -17,9 +18,13 @@ const byLookup = { enable_hashjoin: 'off', enable_mergejoin: 'off', work_mem: '3
 const inOrder = { ...byLookup, enable_sort: 'off' }
 
 /** Creates the dead-letter search of one axis. */
-export function createDeadLetterReader(database: Database, axis: AxisNames): DeadLetterReader {
-  const select = withPlannerSettings(database, 'read dead letters', byLookup)
-  const walk = withPlannerSettings(database, 'read dead letters', inOrder)
+export function createDeadLetterReader(
+  database: Database,
+  axis: AxisNames,
+  watch: PartitionWatch,
+): DeadLetterReader {
+  const select = withPlannerSettings(database, 'read dead letters', byLookup, watch)
+  const walk = withPlannerSettings(database, 'read dead letters', inOrder, watch)
   return {
     async count(search, { maxErrors }) {
       const sql = searchSql(axis, search)

@@ -1,3 +1,4 @@
+import type { PartitionWatch } from '../partition/watch.ts'
 import type { Database, Run } from './database.ts'
 
 /**
@@ -8,10 +9,11 @@ export function withPlannerSettings(
   database: Database,
   doing: string,
   settings: Readonly<Record<string, string>> = {},
+  watch?: PartitionWatch,
 ): Run {
   return (text, values) =>
     database.transaction(doing, async (run) => {
-      await run('select set_config(key, value, true) from json_each_text($1::json)', [
+      await (watch?.along(run) ?? run)('select set_config(key, value, true) from json_each_text($1::json)', [
         JSON.stringify({ jit: 'off', ...settings }),
       ])
       return run(text, values)

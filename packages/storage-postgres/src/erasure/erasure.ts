@@ -2,7 +2,8 @@ import type { ErasureCounts, TracedErasure, WorkStore } from '@litebus/core/adap
 import { countKinds } from '@litebus/core/internal'
 import type { Row, Run } from '../database/database.ts'
 import { audit } from '../operations/action-log.ts'
-import { forgetErasedTenant } from '../partition/tenants.ts'
+import { forgetTenant } from '../partition/tenants.ts'
+import type { PartitionWatch } from '../partition/watch.ts'
 import { sampledColumns } from '../schema/current/content-statistics.ts'
 import type { Names } from '../schema/names.ts'
 import { failureSource, messageSource } from './messages.ts'
@@ -13,6 +14,7 @@ import { nameOf, trailOf } from './trail.ts'
 
 interface Parts {
   readonly names: Names
+  readonly watch: PartitionWatch
   readonly read: Run
   readonly write: <T>(work: (run: Run) => Promise<T>) => Promise<T>
 }
@@ -20,6 +22,7 @@ interface Parts {
 /** Creates the erasure. It reads the tables in the order in which content moves through them. */
 export function createErasure({
   names,
+  watch,
   read,
   write,
 }: Parts): Pick<WorkStore, 'countErasable' | 'erase' | 'trailOf' | 'sagasChangedBy' | 'sampledColumns'> {
@@ -60,7 +63,10 @@ export function createErasure({
           return rows
         }),
       )
-      await write((run) => forgetErasedTenant(run, names, erasure))
+      const { tenant, orderingKey, correlationId, ids, encryptionKey } = erasure
+      const isWhole = (orderingKey ?? correlationId ?? ids ?? encryptionKey) === undefined
+      if (tenant !== undefined && isWhole && watch.hasSeen())
+        await write((run) => forgetTenant(run, names, tenant))
       return erased
     },
   }

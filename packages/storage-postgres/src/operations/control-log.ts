@@ -10,6 +10,7 @@ import type {
 import { coalesce, completeControlLog, controlRetentionMs, pauseOf } from '@litebus/core/internal'
 import { milliseconds } from '../admin/query.ts'
 import type { Database, Row } from '../database/database.ts'
+import type { PartitionWatch } from '../partition/watch.ts'
 import { olderThan } from '../database/older-than.ts'
 import type { Names } from '../schema/names.ts'
 
@@ -26,6 +27,7 @@ export function createControlLog(
   database: Database,
   names: Names,
   migrated: () => Promise<void>,
+  watch: PartitionWatch,
 ): ControlLog {
   const states: Log<ControlChange> = { table: names.control, value: 'state', decode: stateChangeOf }
   const limits: Log<LimitChange> = { table: names.limitChange, value: 'override', decode: limitChangeOf }
@@ -40,7 +42,7 @@ export function createControlLog(
     await migrated()
     // The last id decides, so ids must follow commit order, also after a move to another server.
     await database.transaction('record a pause, resume or limit', async (run) => {
-      await run('select pg_advisory_xact_lock(hashtextextended($1::text, 0))::text', [table])
+      await watch.along(run)('select pg_advisory_xact_lock(hashtextextended($1::text, 0))::text', [table])
       await run(
         `with replaced as (delete from ${table} c where c.group_name = $1::text and ${olderThan('c.at', '$5')})
         insert into ${table} (id, group_name, ${value}, actor, reason)

@@ -10,6 +10,7 @@ import { milliseconds } from '../admin/query.ts'
 import type { Database, Run } from '../database/database.ts'
 import { withPlannerSettings } from '../database/planner-settings.ts'
 import { createErasure } from '../erasure/erasure.ts'
+import type { PartitionWatch } from '../partition/watch.ts'
 import { createReplayStore } from '../replay/replay-store.ts'
 import type { Names } from '../schema/names.ts'
 import { isPending, isTrigger, standsForTimer } from '../schema/current/timer-tables.ts'
@@ -27,12 +28,13 @@ export function createOperationsStore(
   database: Database,
   names: Names,
   migrated: () => Promise<void>,
+  watch: PartitionWatch,
 ): OperationsStore {
   const readWith =
     (settings: Record<string, string>): Run =>
     async (text, values) => {
       await migrated()
-      return withPlannerSettings(database, 'inspect the storage', settings)(text, values)
+      return withPlannerSettings(database, 'inspect the storage', settings, watch)(text, values)
     }
   const read = readWith({})
   const write: Write = async (work) => {
@@ -48,7 +50,7 @@ export function createOperationsStore(
       ...createBrowsing(read, readWith({ enable_sort: 'off' }), names),
       ...createActions(read, write, names),
       ...createActionLists(read, names),
-      ...createErasure({ names, read: readWith({ enable_seqscan: 'off' }), write }),
+      ...createErasure({ names, watch, read: readWith({ enable_seqscan: 'off' }), write }),
       ...createHistory(read, write, names),
       keyUses: () => readKeyUses(readWith({ enable_seqscan: 'off' }), names),
       async firedTimers(key) {
@@ -68,7 +70,7 @@ export function createOperationsStore(
     activity: (axis, windowMs, intervals) => readActivity(read, names[axis], { windowMs, intervals }),
     diagnose: (users) => diagnose(database, names, users),
     user: async () => String((await database.read('read the user', 'select current_user::text', []))[0]?.[0]),
-    replays: createReplayStore(database, names, migrated),
+    replays: createReplayStore(database, names, migrated, watch),
     async backlogs(axis) {
       const rows = await read(
         `select nullif(q.group_name, ''), count(*) filter (where coalesce(q.lease_expires_at, q.due_at, now()) <= now())::text,

@@ -3,7 +3,7 @@ import type { PartitionRecord } from '@litebus/core/adapter'
 import { textArray } from '../database/array-literal.ts'
 import type { GuardedText } from '../database/callers-transaction.ts'
 import type { Run } from '../database/database.ts'
-import { literal, type Names } from '../schema/names.ts'
+import type { Names } from '../schema/names.ts'
 
 /** A statement that writes, with its values. */
 type Write = [textOf: GuardedText, values: readonly unknown[]]
@@ -13,11 +13,6 @@ export type Tenanted = readonly { readonly tenantId?: string | undefined }[]
 
 /** The messages are not at fault, so an ingress holds them. */
 export class UnboundPartitionError extends StoreUnavailableError {}
-
-/** SQL for the text `false` in a store that has never been a partition. It needs no privilege on the table. */
-export function mayBePartition({ partition }: Names): string {
-  return `(pg_relation_size(${literal(partition)}::regclass) > 0)::text`
-}
 
 /** Which partition this process takes a store for, if any. */
 export interface PartitionBinding extends Pick<PartitionRecord, 'bind'> {

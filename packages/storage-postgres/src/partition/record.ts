@@ -3,9 +3,10 @@ import { textArray } from '../database/array-literal.ts'
 import type { Database, Run } from '../database/database.ts'
 import { sqlStateOf } from '../database/translate-error.ts'
 import type { Names } from '../schema/names.ts'
-import { mayBePartition, type PartitionBinding } from './binding.ts'
+import type { PartitionBinding } from './binding.ts'
 import { auditRemoval, createPartitionSplit } from './split.ts'
 import { forgetTenant, recordTenantsOfRows } from './tenants.ts'
+import { mayBePartition, type PartitionWatch } from './watch.ts'
 
 interface Parts {
   readonly database: Database
@@ -13,6 +14,7 @@ interface Parts {
   readonly maintenance: Database
   readonly names: Names
   readonly binding: PartitionBinding
+  readonly watch: PartitionWatch
   readonly migrated: () => Promise<void>
 }
 
@@ -22,6 +24,7 @@ export function createPartitionRecord({
   maintenance,
   names,
   binding,
+  watch,
   migrated,
 }: Parts): PartitionRecord {
   const read: Run = async (text, values) => {
@@ -39,15 +42,20 @@ export function createPartitionRecord({
       }
     )
   }
+  const readIfPermitted: PartitionRecord['read'] = () =>
+    readPlace().catch(async (error: unknown) => {
+      const isDenied = error instanceof Error && sqlStateOf(error.cause) === '42501'
+      if (isDenied && (await read(`select ${mayBePartition(names)}`, []))[0]?.[0] === 'false')
+        return undefined
+      throw error
+    })
   return {
     bind: binding.bind,
-    read: () =>
-      readPlace().catch(async (error: unknown) => {
-        const isDenied = error instanceof Error && sqlStateOf(error.cause) === '42501'
-        if (isDenied && (await read(`select ${mayBePartition(names)}`, []))[0]?.[0] === 'false')
-          return undefined
-        throw error
-      }),
+    read: readIfPermitted,
+    async readIfSeen({ checksSchema }) {
+      if (checksSchema) await migrated()
+      return watch.hasSeen() ? readIfPermitted() : undefined
+    },
     split: createPartitionSplit(maintenance, names),
     async record(place) {
       const { name, home } = place

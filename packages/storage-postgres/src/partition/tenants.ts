@@ -1,7 +1,6 @@
-import { unplacedMessages, type ErasureSelection, type PartitionRecord } from '@litebus/core/adapter'
+import { unplacedMessages, type PartitionRecord } from '@litebus/core/adapter'
 import type { Database, Run } from '../database/database.ts'
 import { literal, type Names } from '../schema/names.ts'
-import { mayBePartition } from './binding.ts'
 
 /** SQL for the tenant by which a message `m` is placed. */
 export const placingTenant: string = `case when m.contract_name = ${literal(unplacedMessages.contract)} then '' else m.tenant end`
@@ -48,12 +47,4 @@ export async function forgetTenant(
   return (await run(`delete ${recorded} and ${isIdle} returning null`, [tenantId])).length > 0
     ? 'forgotten'
     : 'unfinished'
-}
-
-/** The same after an erasure, if that has selected a whole tenant. */
-export async function forgetErasedTenant(run: Run, names: Names, selection: ErasureSelection): Promise<void> {
-  const { tenant, orderingKey, correlationId, ids, encryptionKey } = selection
-  if (tenant === undefined || (orderingKey ?? correlationId ?? ids ?? encryptionKey) !== undefined) return
-  if ((await run(`select ${mayBePartition(names)}`, []))[0]?.[0] === 'true')
-    await forgetTenant(run, names, tenant)
 }

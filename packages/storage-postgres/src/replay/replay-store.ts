@@ -2,6 +2,7 @@ import type { Replay, ReplayFilter, ReplayStep, ReplayStore } from '@litebus/cor
 import { milliseconds } from '../admin/query.ts'
 import type { Database, Row, Run } from '../database/database.ts'
 import { withPlannerSettings } from '../database/planner-settings.ts'
+import type { PartitionWatch } from '../partition/watch.ts'
 import { micros } from '../schema/current/function-parts.ts'
 import type { Names } from '../schema/names.ts'
 import { writersHaveEnded } from './open-writers.ts'
@@ -18,6 +19,7 @@ export function createReplayStore(
   database: Database,
   names: Names,
   migrated: () => Promise<void>,
+  watch: PartitionWatch,
 ): ReplayStore {
   const read: Run = (text, values) => database.read('read a replay', text, values)
   /** The filter of a replay that has messages left to examine, and their window. */
@@ -37,7 +39,7 @@ export function createReplayStore(
     hasFullFilter: true,
     async survey(filter) {
       await migrated()
-      return survey(withPlannerSettings(database, 'plan a replay'), names, filter)
+      return survey(withPlannerSettings(database, 'plan a replay', {}, watch), names, filter)
     },
     async begin({ id, actor, reason, filter }) {
       await migrated()
@@ -56,7 +58,7 @@ export function createReplayStore(
       await migrated()
       const maxPending = bounds.maxPending > 0 && (await mayQueue(id)) ? bounds.maxPending : 0
       return database.transaction('replay messages', (run) =>
-        advance(run, names, id, { ...bounds, maxPending }),
+        advance(run, names, watch, id, { ...bounds, maxPending }),
       )
     },
     async blockerOf(id) {
@@ -83,10 +85,11 @@ export function createReplayStore(
 async function advance(
   run: Run,
   names: Names,
+  watch: PartitionWatch,
   ...[id, { limit, maxPending }]: Parameters<ReplayStore['advance']>
 ): Promise<ReplayStep | undefined> {
   // Every row is read by its key, whatever the statistics say.
-  await run(
+  await watch.along(run)(
     `select set_config(name, 'off', true) from unnest('{jit,enable_seqscan,enable_bitmapscan,enable_hashjoin,enable_mergejoin}'::text[]) name`,
     [],
   )

@@ -1,4 +1,5 @@
 import type { Run } from '../database/database.ts'
+import type { PartitionWatch } from '../partition/watch.ts'
 import type { Names } from './names.ts'
 
 /** What is installed. */
@@ -10,8 +11,10 @@ export interface Installed {
 }
 
 /** Reads what is installed. The first version did not record which packages can work with it: only its own can. */
-export async function readInstalled(run: Run, names: Names): Promise<Installed> {
-  const [there] = await run('select pg_catalog.to_regclass($1::text)::text', [names.migration])
+export async function readInstalled(run: Run, names: Names, watch?: PartitionWatch): Promise<Installed> {
+  const [there] = await (watch?.along(run) ?? run)('select pg_catalog.to_regclass($1::text)::text', [
+    names.migration,
+  ])
   // A movable store is installed, so a missing table means that this is another server. The next statement reports that.
   if (there?.[0] == null && !names.isMovable) return { version: 0, oldest: 0 }
   const [last] = await run(

@@ -1,0 +1,78 @@
+import { expect, it, jest } from '@jest/globals'
+import { silentLogger, systemClock } from '@litebus/core'
+import { createServiceOperations, type OperationsStorage } from '@litebus/operations'
+import { postgresStorage } from '@litebus/storage-postgres'
+import pg from 'pg'
+import { createDatabase } from '../../../../packages/storage-postgres/src/database/database.ts'
+import { migrations } from '../../../../packages/storage-postgres/src/schema/migrations.ts'
+import { namesOf } from '../../../../packages/storage-postgres/src/schema/names.ts'
+import { createSchemaManager } from '../../../../packages/storage-postgres/src/schema/schema-manager.ts'
+import { job, openInstallation, readGrants, writeGrants } from '../../../support/operations/installation.ts'
+import { postgres } from '../../../support/services/index.ts'
+
+const schema = 'litebus_billing'
+const note = { actor: 'on-call', reason: 'test' }
+const storageAt = (connection: string) =>
+  postgresStorage({ connection, schema, listen: false, logger: silentLogger })
+const operationsOf = (storage: OperationsStorage) =>
+  createServiceOperations({ storage, credentials: { application: ['app'] }, logger: silentLogger })
+
+type Call = (operations: ReturnType<typeof operationsOf>) => Promise<unknown>
+const calls: Readonly<Record<string, Call>> = {
+  overview: (operations) => operations.overview(),
+  doctor: (operations) => operations.doctor(),
+  'dead letters': (operations) => operations.deadLetters.groups(),
+  pause: (operations) => operations.pause(note),
+  purge: (operations) => operations.act({ action: 'purge', tenant: 't' }, note),
+  erase: (operations) => operations.erase({ tenant: 't' }, note),
+  replay: (operations) => operations.replay({ ...note, streams: ['billing'] }),
+}
+
+it.each(Object.entries(calls))('issues no statement about partitions for %s', async (_, call) => {
+  await using site = await openInstallation()
+  const pool = site.scope.adopt(new pg.Pool({ connectionString: site.url }), (open) => open.end())
+  const spies: { readonly mock: { readonly calls: readonly unknown[] } }[] = []
+  pool.on('connect', (client) => spies.push(jest.spyOn(client, 'query')))
+  await using storage = postgresStorage({ pool, schema, listen: false, logger: silentLogger })
+  await call(operationsOf(storage))
+  const statements = spies.flatMap(({ mock }) => mock.calls).map((one) => JSON.stringify(one))
+  const isAboutPartitions = /from \S+"partition|"select \(pg_relation_size[^,]*",|litebus-unplaced/u
+  expect(statements).not.toEqual([])
+  expect(statements.filter((one) => isAboutPartitions.test(one))).toEqual([])
+})
+
+it.each(Object.entries(calls))('refuses %s on a store that is one of several partitions', async (_, call) => {
+  await using site = await openInstallation()
+  const earlier = operationsOf(site.scope.use(storageAt(site.url)))
+  await earlier.overview()
+  await site.storage.inbox.partition?.record({ name: 'eu', home: 'eu', partitions: ['eu', 'us'] })
+  const refusal = 'found only the database of partition eu'
+  await expect(call(operationsOf(site.scope.use(storageAt(site.url))))).rejects.toThrow(refusal)
+  expect((await site.sql('select from control union all select from action')).rows).toEqual([])
+  await expect(call(earlier)).rejects.toThrow(refusal)
+})
+
+it('still checks the role, the arguments and the installation on schema version 4', async () => {
+  await using scope = new AsyncDisposableStack()
+  const { url } = scope.use(await (await postgres()).createDatabase())
+  const pool = scope.adopt(new pg.Pool({ connectionString: url }), (open) => open.end())
+  const limits = { connectTimeoutMs: 30_000, statementTimeoutMs: 60_000 }
+  const database = createDatabase({ pool, clock: systemClock, logger: silentLogger, ...limits })
+  await createSchemaManager(database, namesOf(schema, ''), migrations.slice(0, 4)).migrate()
+  const operations = operationsOf(scope.use(storageAt(url)))
+  expect(await operations.redriveRefusal()).toBeUndefined()
+  await expect(operations.messages({ limit: 0 })).rejects.toMatchObject({ code: 'ARGUMENT_INVALID' })
+  expect(JSON.stringify(await operations.doctor())).toContain('migrate')
+})
+
+it('needs no grant on the tables of partitions', async () => {
+  await using site = await openInstallation()
+  const [writer, reader] = [await site.createRole(writeGrants), await site.createRole(readGrants)]
+  await site.sql(`revoke all on partition, partition_tenant from ${writer.name}, ${reader.name}`)
+  await using bus = await site.start({}, writer.url)
+  await bus.send(job, '', { tenantId: 't' })
+  expect(await operationsOf(site.scope.use(storageAt(reader.url))).overview()).toMatchObject({ instances: 1 })
+  expect(await operationsOf(bus.storage).erase({ tenant: 't', cancelUnfinished: true }, note)).toMatchObject({
+    isComplete: true,
+  })
+})

@@ -1,0 +1,31 @@
+import type { Run } from '../database/database.ts'
+import { literal, type Names } from '../schema/names.ts'
+
+/** SQL for the text `false` in a store that has never been a partition. It needs no privilege on the table, which may be missing. */
+export function mayBePartition({ partition }: Names): string {
+  return `coalesce(pg_relation_size(to_regclass(${literal(partition)})) > 0, false)::text`
+}
+
+/** Notices that a store has become a partition, without a statement of its own. */
+export interface PartitionWatch {
+  /** Runs a `select` that reads no table, and looks for a record in the same statement. */
+  readonly along: (run: Run) => Run
+  /** Whether it has found that the store may be a partition. */
+  readonly hasSeen: () => boolean
+}
+
+/** Creates the watch of a store, which has seen nothing at first. */
+export function createPartitionWatch(names: Names): PartitionWatch {
+  let hasSeen = false
+  return {
+    along: (run) => async (text, values) => {
+      const rows = await run(
+        `select ${mayBePartition(names)} as may_be_partition, s.* from (${text}) s`,
+        values,
+      )
+      hasSeen ||= rows[0]?.[0] === 'true'
+      return rows.map((row) => row.slice(1))
+    },
+    hasSeen: () => hasSeen,
+  }
+}
