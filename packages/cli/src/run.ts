@@ -204,7 +204,7 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
       act(withLetters(), (settings, json) => purge(settings, terminal, { ...withIds(ids, options), json })),
   )
   addReplayCommand(program, terminal, (work) => act(globals(), work))
-  addPartitionCommands(program, terminal, (work) => act(globals(), work))
+  addPartitionCommands(program, terminal, (options, work) => act({ ...globals(), ...options }, work))
   addTransportCommands(program, terminal, (options, work) => act({ ...globals(), ...options }, work))
   addConsoleCommand(program, terminal, (options, work) => act({ ...globals(), ...options }, work))
   warnOfRepeats(program, terminal)

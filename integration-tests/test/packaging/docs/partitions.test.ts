@@ -40,6 +40,23 @@ async function split(shop: Shop) {
   return shop.run(`${line(/split.*reason/)} --confirm ${String(count)}`)
 }
 
+/** Runs a change, after each attempt that the guard must stop. Only the last may reach the audit. */
+async function guarded(shop: Shop, command: string, count = 1): Promise<void> {
+  const confirmed = `${command} --confirm ${String(count)}`
+  const audit = async () => (await sql(shop, shop.urls.eu, 'table litebus_shop.action')).out
+  const before = await audit()
+  const own = `--application ${new URL(shop.urls.eu).username}`
+  expect(await shop.run(command)).toMatchObject(refusal(`expected ${String(count)} to be typed`))
+  expect(await shop.run(`${confirmed} ${own}`)).toMatchObject(refusal("found the application's role"))
+  expect(await shop.run(confirmed, { LITEBUS_APPLICATION_USERS: '' })).toMatchObject(
+    refusal('pass --application USER'),
+  )
+  expect(await shop.run(`${confirmed} ${own} --dry-run`)).toMatchObject(refusal('It would be refused', 0))
+  expect(await audit()).toBe(before)
+  expect(await shop.run(confirmed)).toMatchObject({ code: 0 })
+  expect(await audit()).toContain('on-call')
+}
+
 /** Gives tenants a known id, a dead letter with a message behind it, a timer and a saga. The result finishes all that on another bus. */
 async function beginWork(shop: Shop, first: Bus, tenants: readonly string[]) {
   const known = tenants.map((tenantId) => ({ tenantId, messageId: uuidV7() }))
@@ -149,16 +166,73 @@ it('moves a tenant only once it is idle, and removes a partition only once it is
   await expect(shop.start()).rejects.toThrow('us:acme')
   expect(await shop.run(line(/forget/))).toMatchObject(refusal('expected no unfinished work'))
   await shop.run('litebus cancel-timer t --partition eu --reason moved --confirm 1')
-  await follow(shop, [/forget/])
+  await guarded(shop, line(/forget/))
   const bus = await shop.start()
   await bus.send(task, 'moved', { tenantId: 'us:acme' })
   await bus.drain()
   expect(await shop.run(line(/remove/))).toMatchObject(refusal('expected a stopped service'))
   await bus.stop()
   expect(await shop.run(line(/remove/))).toMatchObject(refusal('found tenant us:acme'))
-  await shop.run('litebus partitions forget us us:acme --reason gone')
-  await follow(shop, [/remove/])
+  await shop.run('litebus partitions forget us us:acme --reason gone --confirm 1')
+  await guarded(shop, line(/remove/))
   await (await shop.start({ storage: storeAt(shop.urls.eu) })).send(task, 'alone')
+})
+
+it('finishes an interrupted split of a copy on which the service was started too early', async () => {
+  await using shop = await openShop()
+  const { eu, us } = shop.urls
+  const single = await shop.start({ storage: storeAt(eu) })
+  const finish = await beginWork(shop, single, ['eu:1', 'us:1'])
+  await single.stop()
+  await follow(shop, [/pg_dump.*eu/, /pg_restore.*eu/])
+  await expect(shop.start()).rejects.toThrow('expected partitionOf to return')
+  await sql(shop, us, 'alter table litebus_shop.partition add constraint interrupt check (false) not valid')
+  expect(await split(shop)).toMatchObject(refusal('interrupt', 1))
+  await expect(shop.start()).rejects.toThrow('expected the database of partition us')
+  await sql(shop, us, 'alter table litebus_shop.partition drop constraint interrupt')
+  expect(await split(shop)).toMatchObject(refusal('are split.', 0))
+  await finish(await shop.start())
+})
+
+it('guards a split, and leaves the copy no traces of the other tenants or of the former server', async () => {
+  await using shop = await openShop()
+  const single = await shop.start({ storage: storeAt(shop.urls.eu) })
+  await single.send(task, 'bad', { tenantId: 'eu:1' })
+  await single.send(task, 'moves', { tenantId: 'us:1' })
+  await single.drain()
+  await single.stop()
+  await shop.run('litebus dead-letters purge --database "$EU_DATABASE_URL" --reason gone --confirm 1')
+  // The scan position of a busy key, with a transaction id that the new server will not reach.
+  await sql(
+    shop,
+    shop.urls.eu,
+    `insert into litebus_shop.inbox_lane values ('k', 0, 0, 0, 0, 0, 1e15, now())`,
+  )
+  await follow(shop, [/pg_dump.*eu/, /pg_restore.*eu/])
+  await guarded(shop, line(/split.*reason/), 1)
+  expect(JSON.parse((await shop.run('litebus failures --json')).out)).toMatchObject({
+    items: [{ partition: 'eu' }],
+  })
+  expect((await sql(shop, shop.urls.us, 'table litebus_shop.inbox_lane')).out).toContain('(0 rows)')
+})
+
+it('replaces a partition whose database is lost', async () => {
+  await using shop = await openShop()
+  const bus = await shop.start()
+  await bus.send(task, 'before', { tenantId: 'us:1' })
+  await bus.drain()
+  const lost = line(/--lost/)
+  expect(await shop.run(lost)).toMatchObject(refusal('expected a stopped service'))
+  await bus.stop()
+  expect(await shop.run(lost)).toMatchObject(refusal('found its database'))
+  shop.urls.us = await shop.createDatabase()
+  await expect(shop.start()).rejects.toThrow('expected the database of partition us')
+  expect(await shop.run(line(/remove/))).toMatchObject(refusal('--lost'))
+  await guarded(shop, lost)
+  const next = await shop.start()
+  await next.send(task, 'after', { tenantId: 'us:1' })
+  await next.drain()
+  expect(shop.handled).toEqual(['us:1 before', 'us:1 after'])
 })
 
 it('refuses a split that moves no tenant, and leaves the single store usable', async () => {
@@ -173,13 +247,17 @@ it('refuses a split that moves no tenant, and leaves the single store usable', a
   await shop.start({ storage: storeAt(shop.urls.eu) })
 })
 
-it('does not remove a partition that has a timer without a tenant', async () => {
+it('does not remove a partition that has a timer or a saga without a tenant', async () => {
   await using shop = await openShop()
   const single = await shop.start({ storage: storeAt(shop.urls.us) })
   await single.schedule(task, 'timer', { key: 't', afterMs: 3_600_000 })
+  await single.send(opened, '')
+  await single.drain()
   await single.stop()
   await (await shop.start()).stop()
   expect(await shop.run(line(/remove/))).toMatchObject(refusal('expected no timers'))
+  await shop.run('litebus cancel-timer t --reason gone --confirm 1')
+  expect(await shop.run(line(/remove/))).toMatchObject(refusal('expected no running sagas'))
 })
 
 it('restores one partition, and repeats nothing in the other', async () => {

@@ -19,7 +19,7 @@ import { resetLimits, setLimits } from './limits.ts'
 import { schedules, timers } from './lists.ts'
 import { blockedKeys, find, show } from './messages.ts'
 import { correct, payload } from './payloads.ts'
-import { confirmed } from './perform.ts'
+import { confirmed, guarded } from './perform.ts'
 import { endSaga, sagas, showSaga } from './sagas.ts'
 import { selecting } from './selection.ts'
 import { trace } from './trace.ts'
@@ -168,10 +168,6 @@ function addActions(add: Add): void {
     action(...definition)
       .option('--contract <name>', 'its contract, if several timers have the key')
       .option('--tenant <id>', "its tenant, if several timers have the key; '' for none")
-  const guarded = (command: Command): Command =>
-    command.addOption(
-      several('--application <user>', 'user of the application; may not do this (LITEBUS_APPLICATION_USERS)'),
-    )
 
   onMessages('run-now [ids...]', 'end the delay or backoff of messages', changeMessages('runNow'))
   onMessages('cancel [ids...]', 'stop waiting or running messages, and keep them', changeMessages('cancel'))

@@ -3,7 +3,7 @@ import type { Command } from 'commander'
 import { sessionOf } from '../catalog.ts'
 import { confirmCount } from '../confirmation.ts'
 import { tellDatabase } from '../dead-letters/plans.ts'
-import { atLeast } from '../option-parsers.ts'
+import { atLeast, several } from '../option-parsers.ts'
 import { json as toJson, plain } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
 import type { Invocation } from './invocation.ts'
@@ -25,6 +25,13 @@ export function confirmed(command: Command): Command {
     .option('--approver <name>', 'who approves it, $USER by default')
     .option('--reason <text>', 'the reason, for the audit log')
     .addOption(atLeast(0, '--confirm <count>', 'confirm the count without a prompt, for scripts'))
+}
+
+/** Adds the option of a change that the application's role may not make. */
+export function guarded(command: Command): Command {
+  return command.addOption(
+    several('--application <user>', 'user of the application; may not do this (LITEBUS_APPLICATION_USERS)'),
+  )
 }
 
 const effects: Readonly<Record<Action['action'], readonly [noun: string, participle: string]>> = {

@@ -73,6 +73,8 @@ export async function planSplit(
     async execute(note) {
       // From here on, the former layout cannot start. The new one can once the copy has its name.
       const place = await source.record.record({ name: sourceName, home, partitions: [sourceName, copyName] })
+      // A start before the split has given it that name too early.
+      if (copy.place?.name === copyName) await copy.record.remove?.(copyName, note)
       for (const handover of handovers)
         for await (const tenants of portionsOf(handover)) {
           const { digest } = await handover.to.steps.survey(tenants)

@@ -1,4 +1,4 @@
-import type { Partitions, ServiceClaim, ServiceProfile } from '@litebus/core/adapter'
+import type { PartitionRecord, Partitions, ServiceClaim, ServiceProfile } from '@litebus/core/adapter'
 import type { OperationsStorage } from '@litebus/operations'
 import type { SchemaManager } from '@litebus/storage-postgres'
 import { UsageError } from '../usage-error.ts'
@@ -29,4 +29,19 @@ export async function requireStopped(partitions: Partitions<PartitionStore>, nam
     throw new UsageError(
       `expected a stopped service, found an instance on ${instance.host ?? instance.id} in partition ${name}: stop it. A killed instance is listed for 45 seconds`,
     )
+}
+
+type ChangeableRecord = PartitionRecord & Required<Pick<PartitionRecord, 'stateOf' | 'forget' | 'remove'>>
+
+/** @throws UsageError unless the store has recorded this name, and can change its record. */
+export async function recordOf(
+  partitions: Partitions<PartitionStore>,
+  name: string,
+): Promise<ChangeableRecord> {
+  const record = storeOf(partitions, name).inbox.partition
+  if (record?.stateOf && record.forget && record.remove && (await record.read())?.name === name)
+    return record as ChangeableRecord
+  throw new UsageError(
+    `expected the PostgreSQL database of partition ${name}, found another store: check the module`,
+  )
 }

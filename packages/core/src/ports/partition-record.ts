@@ -45,6 +45,8 @@ export interface PartitionRecord {
   record(place: PartitionPlace): Promise<PartitionPlace>
   /** The recorded tenants, each once, in a fixed order. */
   tenants(range: TenantRange): Promise<readonly string[]>
+  /** What `forget` would find. @defaultValue the store has no `forget` */
+  stateOf?(tenantId: string): Promise<'idle' | 'notFound' | 'unfinished'>
   /** Deletes the record of a tenant, and audits that, unless it has dead letters or unfinished work. @defaultValue only erasure does */
   forget?(tenantId: string, note: ActionNote): Promise<'forgotten' | 'notFound' | 'unfinished'>
   /** Deletes a name from `partitions` or, if it is its own, the whole place, and audits that. @defaultValue partitions stay */
@@ -71,6 +73,6 @@ export interface PartitionSplit {
   survey(tenants: readonly string[]): Promise<TenantRows>
   /** Atomically deletes the rows and records of tenants, and audits that. If they have rows with another digest, returns false instead. */
   drop(tenants: readonly string[], digest: string, note: ActionNote): Promise<boolean>
-  /** Gives a copy its own place, and deletes the schedules, history and earlier audit, which its original keeps. */
+  /** Gives a copy its own place, and deletes the schedules, history, earlier audit and failures of purged messages, which its original keeps. */
   adopt(place: PartitionPlace, note: ActionNote): Promise<void>
 }

@@ -5,7 +5,7 @@ import { sqlStateOf } from '../database/translate-error.ts'
 import type { Names } from '../schema/names.ts'
 import type { PartitionBinding } from './binding.ts'
 import { auditRemoval, createPartitionSplit } from './split.ts'
-import { forgetTenant, recordTenantsOfRows } from './tenants.ts'
+import { forgetTenant, recordTenantsOfRows, stateOfTenant } from './tenants.ts'
 import { mayBePartition, type PartitionWatch } from './watch.ts'
 
 interface Parts {
@@ -78,6 +78,8 @@ export function createPartitionRecord({
       )
       return (await readPlace()) ?? place
     },
+    stateOf: (tenantId) =>
+      stateOfTenant((text, values) => maintenance.read('read a tenant', text, values), names, tenantId),
     forget: (tenantId, note) =>
       maintenance.transaction('forget a tenant', async (run) => {
         const outcome = await forgetTenant(run, names, tenantId)

@@ -52,6 +52,15 @@ export function createPartitionSplit(database: Database, names: Names): Partitio
       await database.transaction(doing, async (run) => {
         for (const table of [names.partition, names.schedule, names.history, names.redrive])
           await run(`delete from ${table}`, [])
+        for (const { lane, failure, message } of [names.inbox, names.outbox]) {
+          // A scan position is only a shortcut. Those of the copy wait for transaction ids that its server may never reach.
+          await run(`delete from ${lane}`, [])
+          // The failures of purged messages have no tenant.
+          await run(
+            `delete from ${failure} f where not exists (select from ${message} m where m.seq = f.seq)`,
+            [],
+          )
+        }
         await run(`delete from ${names.action} where id is distinct from $1::uuid`, [note.actionId ?? null])
         // An unfinished replay continues in both stores, whose counts are added.
         await run(`update ${names.replay} set queued = 0, blocked = 0, deleted = 0`, [])

@@ -26,14 +26,8 @@ export async function recordTenantsOfRows(database: Database, names: Names): Pro
     })
 }
 
-/** Deletes the record of a tenant without unfinished work. Its next write records it again. */
-export async function forgetTenant(
-  run: Run,
-  names: Names,
-  tenantId: string,
-): ReturnType<Required<PartitionRecord>['forget']> {
-  const recorded = `from ${names.partitionTenant} where tenant = $1`
-  if ((await run(`select null ${recorded} limit 1`, [tenantId])).length === 0) return 'notFound'
+/** SQL for whether the tenant `$1` has no dead letters and no unfinished work. */
+function isIdle(names: Names): string {
   const unfinished = [
     ...[names.inbox, names.outbox].flatMap(({ queue, dead, message }) =>
       [queue, dead].map(
@@ -43,8 +37,32 @@ export async function forgetTenant(
     `${names.timer} where tenant = $1 and body is not null`,
     `${names.saga} where tenant = $1 and ended_at is null`,
   ]
-  const isIdle = unfinished.map((rows) => `not exists (select from ${rows})`).join(' and ')
-  return (await run(`delete ${recorded} and ${isIdle} returning null`, [tenantId])).length > 0
+  return unfinished.map((rows) => `not exists (select from ${rows})`).join(' and ')
+}
+
+/** Whether a tenant is recorded, and could be forgotten. */
+export async function stateOfTenant(
+  run: Run,
+  names: Names,
+  tenantId: string,
+): ReturnType<Required<PartitionRecord>['stateOf']> {
+  const [row] = await run(
+    `select (${isIdle(names)})::text from ${names.partitionTenant} where tenant = $1 limit 1`,
+    [tenantId],
+  )
+  if (row === undefined) return 'notFound'
+  return row[0] === 'true' ? 'idle' : 'unfinished'
+}
+
+/** Deletes the record of a tenant without unfinished work. Its next write records it again. */
+export async function forgetTenant(
+  run: Run,
+  names: Names,
+  tenantId: string,
+): ReturnType<Required<PartitionRecord>['forget']> {
+  const recorded = `from ${names.partitionTenant} where tenant = $1`
+  if ((await run(`select null ${recorded} limit 1`, [tenantId])).length === 0) return 'notFound'
+  return (await run(`delete ${recorded} and ${isIdle(names)} returning null`, [tenantId])).length > 0
     ? 'forgotten'
     : 'unfinished'
 }
