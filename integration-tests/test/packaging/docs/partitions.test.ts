@@ -1,6 +1,7 @@
 import { expect, it } from '@jest/globals'
-import { uuidV7 } from '@litebus/core'
+import { defineHandler, defineJob, postpone, uuidV7 } from '@litebus/core'
 import { createServiceOperations } from '@litebus/operations'
+import { defineSaga } from '@litebus/saga'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import {
   closed,
@@ -233,6 +234,30 @@ it('replaces a partition whose database is lost', async () => {
   await next.send(task, 'after', { tenantId: 'us:1' })
   await next.drain()
   expect(shop.handled).toEqual(['us:1 before', 'us:1 after'])
+})
+
+it('does not separate a saga from a job that it waits for', async () => {
+  await using shop = await openShop()
+  const job = defineJob<string>({ name: 'job', version: 1 })
+  const saga = defineSaga({
+    state: closed,
+    steps: ({ start, onJob }) => [
+      start(opened, {
+        key: () => 'all',
+        handle: (text, instance) => instance.send(job, text, { tenantId: 'us:1' }).then(() => text),
+      }),
+      onJob(job, { handle: (_, state) => state }),
+    ],
+  })
+  const handlers = [defineHandler({ contract: job, handle: () => postpone({ afterMs: 3_600_000 }) })]
+  const single = await shop.start({ storage: storeAt(shop.urls.eu), sagas: [saga], handlers })
+  await single.send(opened, '', { tenantId: 'eu:1' })
+  await single.drain()
+  await single.stop()
+  await follow(shop, [/pg_dump.*eu/, /pg_restore.*eu/])
+  expect(await shop.run(line(/split.*dry/))).toMatchObject(
+    refusal('a saga of tenant "eu:1" that waits for a job of tenant "us:1"'),
+  )
 })
 
 it('refuses a split that moves no tenant, and leaves the single store usable', async () => {

@@ -56,6 +56,12 @@ export async function planSplit(
       return false
     }
   }
+  // A job reports only within its store.
+  const [saga, job] = (await source.steps.links()).find(([one, other]) => moves(one) !== moves(other)) ?? []
+  if (saga !== undefined)
+    throw new UsageError(
+      `expected each saga to stay with its jobs, found a saga of tenant ${JSON.stringify(saga)} that waits for a job of tenant ${JSON.stringify(job)}: map both to one partition, or let the job finish and copy again. Nothing was changed`,
+    )
   // The source stays complete for as long as possible.
   const handovers: readonly Handover[] = [
     { from: copy, to: source, includes: (tenantId) => !moves(tenantId) },

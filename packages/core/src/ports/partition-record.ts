@@ -69,6 +69,8 @@ export interface PartitionSplit {
   identity(): Promise<string>
   /** The tenants that have rows or are recorded, in a fixed order. */
   tenants(range: Omit<TenantRange, 'withinMs'>): Promise<readonly string[]>
+  /** The pairs of different tenants of which the first has a saga that waits for a job of the second. */
+  links(): Promise<readonly (readonly [saga: string, job: string])[]>
   /** Reads the rows of tenants. */
   survey(tenants: readonly string[]): Promise<TenantRows>
   /** Atomically deletes the rows and records of tenants, and audits that. If they have rows with another digest, returns false instead. */

@@ -33,6 +33,14 @@ export function createPartitionSplit(database: Database, names: Names): Partitio
       )
       return rows.map(([tenant]) => String(tenant))
     },
+    async links() {
+      const rows = await read(
+        `select distinct j.tenant, m.tenant as of_job from ${names.sagaJob} j join ${names.inbox.message} m on m.id = j.id
+        where j.tenant collate "C" <> m.tenant`,
+        [],
+      )
+      return rows.map(([saga, job]) => [String(saga), String(job)])
+    },
     survey: (tenants) => survey(read, tenants),
     drop: (tenants, digest, note) =>
       database.transaction(doing, async (run) => {
