@@ -1,4 +1,4 @@
-import { expect, it, jest } from '@jest/globals'
+import { expect, it } from '@jest/globals'
 import { silentLogger, systemClock } from '@litebus/core'
 import { createServiceOperations, type OperationsStorage } from '@litebus/operations'
 import { postgresStorage } from '@litebus/storage-postgres'
@@ -31,11 +31,18 @@ const calls: Readonly<Record<string, Call>> = {
 it.each(Object.entries(calls))('issues no statement about partitions for %s', async (_, call) => {
   await using site = await openInstallation()
   const pool = site.scope.adopt(new pg.Pool({ connectionString: site.url }), (open) => open.end())
-  const spies: { readonly mock: { readonly calls: readonly unknown[] } }[] = []
-  pool.on('connect', (client) => spies.push(jest.spyOn(client, 'query')))
+  const statements: string[] = []
+  pool.on('connect', (client) => {
+    const send = client.query.bind(client) as (...given: unknown[]) => unknown
+    // The values of a statement are cleared once it has run.
+    const query = (...given: unknown[]): unknown => {
+      statements.push(JSON.stringify(given))
+      return send(...given)
+    }
+    Object.assign(client, { query })
+  })
   await using storage = postgresStorage({ pool, schema, listen: false, logger: silentLogger })
   await call(operationsOf(storage))
-  const statements = spies.flatMap(({ mock }) => mock.calls).map((one) => JSON.stringify(one))
   const isAboutPartitions = /from \S+"partition|"select \(pg_relation_size[^,]*",|litebus-unplaced/u
   expect(statements).not.toEqual([])
   expect(statements.filter((one) => isAboutPartitions.test(one))).toEqual([])
