@@ -35,6 +35,11 @@ export interface PartitionRecord {
   /** The recorded place, or undefined for a store that is no partition. */
   read(): Promise<PartitionPlace | undefined>
   /**
+   * Like `read`, but without I/O unless the schema check or a query of an operator has seen that the store may be a partition.
+   * `checksSchema` first runs that check, if the store has not yet passed it. @defaultValue `read`
+   */
+  readIfSeen?(options: { readonly checksSchema: boolean }): Promise<PartitionPlace | undefined>
+  /**
    * Records the place of a store that has none, and the tenants of its rows except `unplacedMessages`.
    * If the store has this name and home already, adds to its `partitions`; if it has others, changes nothing. A partition is
    * `vacant` until a call lists it as not vacant. Returns the recorded place, with its lists sorted and without an empty `vacant`.
@@ -42,6 +47,8 @@ export interface PartitionRecord {
   record(place: PartitionPlace): Promise<PartitionPlace>
   /** The recorded tenants, each once, in a fixed order. */
   tenants(range: TenantRange): Promise<readonly string[]>
+  /** What `forget` would find. @defaultValue the store has no `forget` */
+  stateOf?(tenantId: string): Promise<'idle' | 'notFound' | 'unfinished'>
   /** Deletes the record of a tenant, and audits that, unless it has dead letters or unfinished work. @defaultValue only erasure does */
   forget?(tenantId: string, note: ActionNote): Promise<'forgotten' | 'notFound' | 'unfinished'>
   /** Deletes a name from `partitions` or, if it is its own, the whole place, and audits that. @defaultValue partitions stay */
@@ -64,10 +71,12 @@ export interface PartitionSplit {
   identity(): Promise<string>
   /** The tenants that have rows or are recorded, in a fixed order. */
   tenants(range: Omit<TenantRange, 'withinMs'>): Promise<readonly string[]>
+  /** The pairs of different tenants of which the first has a saga that waits for a job of the second. */
+  links(): Promise<readonly (readonly [saga: string, job: string])[]>
   /** Reads the rows of tenants. */
   survey(tenants: readonly string[]): Promise<TenantRows>
   /** Atomically deletes the rows and records of tenants, and audits that. If they have rows with another digest, returns false instead. */
   drop(tenants: readonly string[], digest: string, note: ActionNote): Promise<boolean>
-  /** Gives a copy its own place, and deletes the schedules, history and earlier audit, which its original keeps. */
+  /** Gives a copy its own place, and deletes the schedules, history, earlier audit and failures of purged messages, which its original keeps. */
   adopt(place: PartitionPlace, note: ActionNote): Promise<void>
 }

@@ -1,7 +1,6 @@
-import { unplacedMessages, type ErasureSelection, type PartitionRecord } from '@litebus/core/adapter'
+import { unplacedMessages, type PartitionRecord } from '@litebus/core/adapter'
 import type { Database, Run } from '../database/database.ts'
 import { literal, type Names } from '../schema/names.ts'
-import { mayBePartition } from './binding.ts'
 
 /** SQL for the tenant by which a message `m` is placed. */
 export const placingTenant: string = `case when m.contract_name = ${literal(unplacedMessages.contract)} then '' else m.tenant end`
@@ -27,14 +26,8 @@ export async function recordTenantsOfRows(database: Database, names: Names): Pro
     })
 }
 
-/** Deletes the record of a tenant without unfinished work. Its next write records it again. */
-export async function forgetTenant(
-  run: Run,
-  names: Names,
-  tenantId: string,
-): ReturnType<Required<PartitionRecord>['forget']> {
-  const recorded = `from ${names.partitionTenant} where tenant = $1`
-  if ((await run(`select null ${recorded} limit 1`, [tenantId])).length === 0) return 'notFound'
+/** SQL for whether the tenant `$1` has no dead letters and no unfinished work. */
+function isIdle(names: Names): string {
   const unfinished = [
     ...[names.inbox, names.outbox].flatMap(({ queue, dead, message }) =>
       [queue, dead].map(
@@ -44,16 +37,32 @@ export async function forgetTenant(
     `${names.timer} where tenant = $1 and body is not null`,
     `${names.saga} where tenant = $1 and ended_at is null`,
   ]
-  const isIdle = unfinished.map((rows) => `not exists (select from ${rows})`).join(' and ')
-  return (await run(`delete ${recorded} and ${isIdle} returning null`, [tenantId])).length > 0
-    ? 'forgotten'
-    : 'unfinished'
+  return unfinished.map((rows) => `not exists (select from ${rows})`).join(' and ')
 }
 
-/** The same after an erasure, if that has selected a whole tenant. */
-export async function forgetErasedTenant(run: Run, names: Names, selection: ErasureSelection): Promise<void> {
-  const { tenant, orderingKey, correlationId, ids, encryptionKey } = selection
-  if (tenant === undefined || (orderingKey ?? correlationId ?? ids ?? encryptionKey) !== undefined) return
-  if ((await run(`select ${mayBePartition(names)}`, []))[0]?.[0] === 'true')
-    await forgetTenant(run, names, tenant)
+/** Whether a tenant is recorded, and could be forgotten. */
+export async function stateOfTenant(
+  run: Run,
+  names: Names,
+  tenantId: string,
+): ReturnType<Required<PartitionRecord>['stateOf']> {
+  const [row] = await run(
+    `select (${isIdle(names)})::text from ${names.partitionTenant} where tenant = $1 limit 1`,
+    [tenantId],
+  )
+  if (row === undefined) return 'notFound'
+  return row[0] === 'true' ? 'idle' : 'unfinished'
+}
+
+/** Deletes the record of a tenant without unfinished work. Its next write records it again. */
+export async function forgetTenant(
+  run: Run,
+  names: Names,
+  tenantId: string,
+): ReturnType<Required<PartitionRecord>['forget']> {
+  const recorded = `from ${names.partitionTenant} where tenant = $1`
+  if ((await run(`select null ${recorded} limit 1`, [tenantId])).length === 0) return 'notFound'
+  return (await run(`delete ${recorded} and ${isIdle(names)} returning null`, [tenantId])).length > 0
+    ? 'forgotten'
+    : 'unfinished'
 }
