@@ -462,6 +462,7 @@ CREATE TABLE litebus.partition (
   name text NOT NULL,                        -- The partition that this store is
   home text NOT NULL,                        -- The home partition
   partitions text[] NOT NULL,                -- The partitions that have recorded their place
+  vacant text[] NOT NULL DEFAULT '{}'::text[], -- Those of the others that have not been seen with a tenant. An instance may start without them
   CHECK (is_only),
   PRIMARY KEY (is_only)
 );

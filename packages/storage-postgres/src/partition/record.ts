@@ -30,14 +30,15 @@ export function createPartitionRecord({
   }
   const write: Run = (text, values) => database.run('record the partition', text, values)
   const readPlace = async (): Promise<PartitionPlace | undefined> => {
-    const [row] = await read(`select name, home, to_json(partitions)::text from ${names.partition}`, [])
-    return (
-      row && {
-        name: String(row[0]),
-        home: String(row[1]),
-        partitions: (JSON.parse(String(row[2])) as string[]).sort(),
-      }
+    const [row] = await read(
+      `select name, home, to_json(partitions)::text, to_json(vacant)::text from ${names.partition}`,
+      [],
     )
+    if (row === undefined) return undefined
+    const [partitions = [], vacant = []] = row
+      .slice(2)
+      .map((list) => (JSON.parse(String(list)) as string[]).sort())
+    return { name: String(row[0]), home: String(row[1]), partitions, ...(vacant.length > 0 && { vacant }) }
   }
   return {
     bind: binding.bind,
@@ -52,21 +53,24 @@ export function createPartitionRecord({
     async record(place) {
       const { name, home } = place
       const partitions = [...new Set([name, ...place.partitions])]
+      const vacant = partitions.filter((one) => one !== name && place.vacant?.includes(one) === true)
       const found = await readPlace()
-      if (
-        found &&
-        (found.name !== name ||
-          found.home !== home ||
-          partitions.every((one) => found.partitions.includes(one)))
-      )
-        return found
+      const isKnown = (one: string): boolean =>
+        found?.partitions.includes(one) === true &&
+        (vacant.includes(one) || found.vacant?.includes(one) !== true)
+      if (found && (found.name !== name || found.home !== home || partitions.every(isKnown))) return found
       // An only partition also accepts the writes of a single store, which record no tenants.
       if (found === undefined || found.partitions.length === 1) await recordTenantsOfRows(maintenance, names)
       await write(
-        `insert into ${names.partition} as p (name, home, partitions) values ($1, $2, $3::text[])
-        on conflict (is_only) do update set partitions = array(select distinct unnest(p.partitions || excluded.partitions))
+        `insert into ${names.partition} as p (name, home, partitions, vacant) values ($1, $2, $3::text[], $4::text[])
+        on conflict (is_only) do update set
+          partitions = array(select distinct unnest(p.partitions || excluded.partitions)),
+          vacant = array(
+            select unnest(p.vacant || excluded.vacant)
+            except (select unnest(p.partitions) except select unnest(p.vacant))
+            except (select unnest(excluded.partitions) except select unnest(excluded.vacant)))
           where p.name = excluded.name and p.home = excluded.home`,
-        [name, home, textArray(partitions)],
+        [name, home, textArray(partitions), textArray(vacant)],
       )
       return (await readPlace()) ?? place
     },
@@ -79,7 +83,10 @@ export function createPartitionRecord({
     remove: (name, note) =>
       maintenance.transaction('remove a partition', async (run) => {
         await run(`delete from ${names.partition} where name = $1`, [name])
-        await run(`update ${names.partition} set partitions = array_remove(partitions, $1)`, [name])
+        await run(
+          `update ${names.partition} set partitions = array_remove(partitions, $1), vacant = array_remove(vacant, $1)`,
+          [name],
+        )
         await auditRemoval(run, names, note)
       }),
     async tenants({ after = '', limit, withinMs }) {

@@ -7,6 +7,7 @@ export const partitionTables: Record<string, [string, Record<string, string>]> =
       name: 'The partition that this store is',
       home: 'The home partition',
       partitions: 'The partitions that have recorded their place',
+      vacant: 'Those of the others that have not been seen with a tenant. An instance may start without them',
     },
   ],
   partition_tenant: [

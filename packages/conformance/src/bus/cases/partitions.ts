@@ -33,6 +33,20 @@ export const partitionCases: readonly BusCase[] = [
   },
   {
     ...common,
+    title: 'list a partition as vacant only until it is recorded as not vacant',
+    async run({ storage }) {
+      const record = recordOf(storage)
+      const all = { ...place, partitions: ['a', 'b', 'c', 'd'] }
+      const added = { ...all, vacant: ['b', 'c', 'd'] }
+      await record.record(place)
+      deepStrictEqual(await record.record(added), { ...all, vacant: ['c', 'd'] })
+      await record.record({ ...place, partitions: ['c'] })
+      deepStrictEqual(await record.record(added), { ...all, vacant: ['d'] })
+      deepStrictEqual(await record.record(all), all)
+    },
+  },
+  {
+    ...common,
     title: 'record the tenants of a partition from its earlier rows and its committed writes',
     async run(fixture) {
       const storage = having(having(fixture.storage, 'timers'), 'transaction')

@@ -13,7 +13,8 @@ export function partitionTables(names: Names): readonly string[] {
   is_only boolean primary key default true check (is_only),
   name text not null,
   home text not null,
-  partitions text[] not null
+  partitions text[] not null,
+  vacant text[] not null default '{}'
 )`,
     `create table ${partitionTenant} (
   recorded_at timestamptz not null default clock_timestamp(),
