@@ -99,7 +99,7 @@ export class Instance {
     this.bus = createBus({
       sagas: [...sagas, ...loans.sagas],
       service,
-      storage: openService(world, service, (store) =>
+      storage: openService(world, release, (store) =>
         this.process.connect(recordLeases(world.open(store, this.process), environment.journal, world.clock)),
       ),
       ...(transport && { transport }),

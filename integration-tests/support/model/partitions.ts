@@ -3,12 +3,15 @@ import { crc32 } from 'node:zlib'
 import { partitionedStorage, type BusStorage } from '@litebus/bus'
 import type { MessageStore } from '@litebus/core'
 import type { History, Operation } from './history.ts'
+import type { Release } from './releases.ts'
 import type { World } from './worlds.ts'
 
 /** The rules identify a timer by its key alone, so all timers belong to this tenant. */
 export const timerTenant = 'east'
 /** The partitions besides home. Each has one tenant, of the same name. */
 export const remotePartitions = [timerTenant, 'west'] as const
+/** A partition without tenants. The first release has it, and each deployment takes it away or adds it again. */
+export const sparePartition = 'spare'
 
 export const partitionOf = (tenantId = ''): string =>
   remotePartitions.find((name) => name === tenantId) ?? 'home'
@@ -33,11 +36,12 @@ export function withTenantLimits(history: History): History {
 /** The storage of a service. `open` gets the name of each of its stores. */
 export function openService(
   { isPartitioned }: World,
-  service: string,
+  { service, lacksSpare }: Pick<Release, 'service' | 'lacksSpare'>,
   open: (store: string) => BusStorage<unknown>,
 ): BusStorage<unknown> {
   if (!isPartitioned) return open(service)
-  const remote = Object.fromEntries(remotePartitions.map((name) => [name, open(`${service}_${name}`)]))
+  const names = [...remotePartitions, ...(lacksSpare ? [] : [sparePartition])]
+  const remote = Object.fromEntries(names.map((name) => [name, open(`${service}_${name}`)]))
   return partitionedStorage({ partitions: { home: open(service), ...remote }, home: 'home', partitionOf })
 }
 

@@ -13,6 +13,8 @@ export interface Release extends Omit<ServiceSpec, 'handlers'> {
   readonly removed: readonly Placement[]
   readonly movedFrom: Readonly<Record<string, string>>
   readonly hasMovedDesk?: true
+  /** On partitions, whether it lacks the one without tenants. */
+  readonly lacksSpare?: boolean
 }
 
 /** A start of, or a rollback to, a release that removes a group also removes the handlers that a later one adds there. */
@@ -46,7 +48,8 @@ export function createReleases(service: string, journal: Journal) {
       const empty = { ...spec, service, handlers: [], removed: [], movedFrom: {} }
       return [...spec.handlers, ...missing].reduce<Release>(add, empty)
     },
-    next(release: Release, change: Change): Release {
+    next(previous: Release, change: Change): Release {
+      const release = { ...previous, lacksSpare: previous.lacksSpare !== true }
       const { handlers, removed, movedFrom } = release
       if ('add' in change) return add(release, change.add)
       if ('cronSeconds' in change) return release.cronSeconds ? { ...release, ...change } : release

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
 import { postgres } from '../services/index.ts'
 import type { History } from './history.ts'
 import { ruleNames, type RuleName, type Verdict } from './model.ts'
-import { remotePartitions, withTenantLimits } from './partitions.ts'
+import { remotePartitions, sparePartition, withTenantLimits } from './partitions.ts'
 import { postgresWorld, prepareDatabase } from './postgres-world.ts'
 import { runHistory } from './run-history.ts'
 import type { Scenario } from './scenarios/scenario.ts'
@@ -42,7 +42,7 @@ export function describePostgres(
   define: (store: Store) => void,
 ): void {
   const isPartitioned = name === 'partitions'
-  const remote = isPartitioned ? remotePartitions : []
+  const remote = isPartitioned ? [...remotePartitions, sparePartition] : []
   const schemas = services.flatMap((service) => [service, ...remote.map((one) => `${service}_${one}`)])
   describe(isPartitioned ? 'on three partitions' : 'on PostgreSQL', () => {
     let database: AsyncDisposable & { readonly url: string }

@@ -34,7 +34,7 @@ export function createSystem(history: History, world: World, broker: Broker) {
     const name = 'ab'.charAt(index)
     const releases = createReleases(name, journal)
     journal.limits.set(name, spec.limit)
-    const storage = openService(world, name, (store) => world.open(store))
+    const storage = openService(world, { service: name }, (store) => world.open(store))
     const operator = createOperator(name, storage, journal, world)
     return {
       name,
