@@ -114,6 +114,7 @@ it('goes from one store to two in rolling deployments, and keeps the work of its
   const two = await shop.start()
   await one.send(task, 'meanwhile', { tenantId: 'eu:2' })
   await one.stop()
+  await (await shop.start({ storage: partitionsAt({ eu: shop.urls.eu }) })).stop()
   await two.send(task, 'new', { tenantId: 'us:1' })
   await finish(two)
   expect(shop.handled).toEqual(expect.arrayContaining(['eu:2 meanwhile', 'us:1 new']))
