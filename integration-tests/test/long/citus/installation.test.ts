@@ -171,7 +171,6 @@ await describeWithServices(
         [{ workerAddress: () => ({ host, port: Number(port) }) }, 'expected to reach worker'],
         [{ workerAddress: () => address }, 'found another node at its address'],
         [{ connection: admin.urlOf(worker) }, 'expected connection to name the coordinator'],
-        [withSetting('synchronous_commit=off'), 'expected synchronous_commit to be enabled'],
         [
           withSetting('citus.enable_local_execution=off'),
           'expected citus.enable_local_execution to be enabled',

@@ -95,6 +95,40 @@ await describeWithServices('a partition on Citus', ['startCitus'], ({ startCitus
     180_000,
   )
 
+  // An online move waits only for the WAL that has been written, so it could miss an asynchronous commit.
+  it('has flushed a write when its commit returns, whenever synchronous_commit was turned off', async () => {
+    await using service = await open()
+    const { bus, schema } = service
+    await admin.move(schema)
+    await using observer = await admin.connect(await admin.nodeOf(schema))
+    const statements = new Map([
+      ['off', 'set local synchronous_commit = off'],
+      ['savepoint', 'savepoint s'],
+      ['rollback', 'rollback to s'],
+      ['immediate', 'set constraints all immediate'],
+    ])
+    await bus.send(contract, 'adopts')
+    const orders = [
+      'off, send',
+      'send, off',
+      'savepoint, send, rollback, send, off',
+      'send, immediate, off, send',
+      'immediate, send, off',
+    ]
+    // The server also flushes by itself, which could hide the fault in a single round.
+    for (const steps of orders.flatMap((order) => Array<string>(10).fill(order))) {
+      const written = await bus.transaction(async (transaction) => {
+        for (const text of steps.split(', ').map((step) => statements.get(step)))
+          await (text === undefined ? bus.send(contract, 'a', { transaction }) : transaction.query(text))
+        return (await observer.query<{ lsn: string }>('select pg_current_wal_insert_lsn() as lsn')).rows[0]
+      })
+      const { rows } = await observer.query('select pg_current_wal_flush_lsn() > $1 as flushed', [
+        written?.lsn,
+      ])
+      expect({ steps, rows }).toEqual({ steps, rows: [{ flushed: true }] })
+    }
+  })
+
   it('refuses a transaction on the coordinator', async () => {
     await using service = await open()
     const { bus } = service

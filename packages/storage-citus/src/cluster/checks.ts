@@ -42,8 +42,7 @@ export async function checkWorker(run: Run, client: object, node: ClusterNode): 
     refuse(`expected ${subject}, found another node at its address; check workerAddress`)
   const [[pid, disabled] = []] = await run(
     `select pg_backend_pid()::text, string_agg(name, ' and ') from unnest($1::text[]) name where current_setting(name) in ('off', '0')`,
-    // An online move waits only for the WAL that has been written, so it could miss an asynchronous commit.
-    [['citus.enable_local_execution', 'max_prepared_transactions', 'synchronous_commit']],
+    [['citus.enable_local_execution', 'max_prepared_transactions']],
   )
   if (disabled != null) refuse(`expected ${disabled} to be enabled on ${subject}, found it disabled`)
   if (pid !== String((client as { readonly processID?: unknown }).processID))

@@ -54,14 +54,12 @@ end $litebus$`,
   ]
 }
 
-/** The triggers that put each write to the given tables behind the fence. `migration` is written only through Citus. */
+/** The triggers that put each write to the given tables behind the fence. */
 export function fenceTriggers({ schema }: PartitionNames, tables: readonly string[]): readonly string[] {
-  return tables
-    .filter((table) => table !== 'migration')
-    .map(
-      (table) => `create trigger citus_fence before insert or update or delete on ${schema}."${table}"
+  return tables.map(
+    (table) => `create trigger citus_fence before insert or update or delete on ${schema}."${table}"
       execute function ${schema}.${table === 'citus_marker' ? 'citus_local' : 'citus_fence'}()`,
-    )
+  )
 }
 
 /** Makes a function of the store pass the fence before it reads. Other statements are returned unchanged. */

@@ -2,6 +2,7 @@ import { quote, schemaSource, type Run } from '@litebus/storage-postgres/interna
 import type { ResolvedOptions } from '../options.ts'
 import { adoptFunction, adoptionTable, auditIdDefault } from './adoption.ts'
 import { fenced, fenceFunctions, fenceTriggers } from './fence.ts'
+import { flushAtCommit } from './flush.ts'
 import { becomeOwner, createLayout, readLayout, recordPartition } from './layout.ts'
 import { namesOf, nodeRelation, schemaOfPartition, type Partition } from './names.ts'
 import { stripStore } from './strip-store.ts'
@@ -47,6 +48,8 @@ export async function installPartition(
   const relocations = await distribute(run, schema)
   for (const relation of nodeRelations.keys()) relocations.set(relation, nodeRelation(partition, relation))
   const names = namesOf(schema, relocations)
+  // `migration` is written only through Citus.
+  const written = tables.filter((table) => table !== 'migration')
   // One by one, since Citus sends workers the whole text of a query that creates a trigger.
   for (const text of [
     ...fenceFunctions(names),
@@ -54,7 +57,8 @@ export async function installPartition(
     ...auditIdDefault(names),
     ...schemaSource.functions(schema, relocations).map((statement) => fenced(names, statement)),
     ...triggers,
-    ...fenceTriggers(names, tables),
+    ...fenceTriggers(names, written),
+    ...flushAtCommit(names, written),
   ])
     await run(text, [])
   await schemaSource.storeManifest(run, schema)
