@@ -3,7 +3,7 @@ import type { PostgresTransaction } from '@litebus/storage-postgres'
 import { createCluster, type Cluster } from './cluster/cluster.ts'
 import { resolveCitusOptions, type CitusStorageOptions } from './options.ts'
 import { partitionStore } from './partition-store.ts'
-import { partitionNames, partitionOf } from './tenant-hash.ts'
+import { homePartition, partitionNames, partitionOf } from './tenant-hash.ts'
 
 /**
  * Experimental. Divides the tenants of a service among partitions, which Citus places on its workers and can move.
@@ -30,7 +30,7 @@ export function citusStorage(options: CitusStorageOptions): PartitionedStorage<P
     partitions: Object.fromEntries(
       partitionNames(resolved.partitions).map((name) => [name, partitionStore(resolved, clusterOf, name)]),
     ),
-    home: 'p0',
+    home: homePartition,
     partitionOf: (tenantId) => partitionOf(tenantId, resolved.partitions),
   })
 }

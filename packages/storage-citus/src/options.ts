@@ -23,6 +23,12 @@ export interface CitusStorageOptions {
    * @defaultValue `litebus_<service>`, or `litebus` without a service
    */
   readonly schema?: string
+  /**
+   * Lets the installation copy the store of `postgresStorage` in `schema` into the partitions, and rename its schema to
+   * `<schema>_single`. It has no effect afterwards.
+   * @defaultValue false
+   */
+  readonly takeOver?: boolean
   /** Maps the address of a worker in `pg_dist_node` to the one at which this process reaches it. @defaultValue the same address */
   readonly workerAddress?: (listed: NodeAddress) => NodeAddress
   /** As in `postgresStorage`, for each partition. @defaultValue no limit */
@@ -57,6 +63,7 @@ const shape: OptionShape<CitusStorageOptions> = {
     (value: unknown) => typeof value === 'string' && /^[a-z_][a-z\d_]{0,49}$/.test(value),
     'to be at most 50 lower-case letters, digits and underscores, found another value',
   ),
+  takeOver: optional.kind('boolean?', false),
   workerAddress: 'function?',
   maxPendingRows: optional.integer(undefined, { min: 1 }),
   ownerTimeoutMs: optional.duration(defaults.ownerTimeoutMs, { min: 1000 }),

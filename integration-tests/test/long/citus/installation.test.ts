@@ -100,7 +100,7 @@ await describeWithServices(
       const options = admin.options(1)
       await using single = postgresStorage({ connection: options.connection, schema: options.schema })
       await single.schema.migrate()
-      await expect(migrate(options)).rejects.toThrow('drain it')
+      await expect(migrate(options)).rejects.toThrow('set takeOver')
       await admin.query(`alter schema ${options.schema} rename to ${options.schema}_old`)
       await expectToWork(options)
     })

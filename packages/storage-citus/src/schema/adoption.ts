@@ -11,10 +11,10 @@ export const trustMs = 250
 /** Each epoch has its own range of generations, which stay exact in JavaScript for 32 767 moves. */
 const generationBits = '38'
 
-/** Creates the record of the copy that was adopted last. It moves with the partition. */
-export function adoptionTable(schema: string): string {
+/** Creates the record of the copy that was adopted last. It moves with the partition. A former store counts as an epoch. */
+export function adoptionTable(schema: string, hasFormerStore: boolean): string {
   return `create table ${schema}.citus_adoption (epoch bigint primary key, copy text not null);
-    insert into ${schema}.citus_adoption values (0, '')`
+    insert into ${schema}.citus_adoption values (${hasFormerStore ? '1' : '0'}, '')`
 }
 
 /**

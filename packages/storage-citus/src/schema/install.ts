@@ -3,9 +3,10 @@ import type { ResolvedOptions } from '../options.ts'
 import { adoptFunction, adoptionTable, auditIdDefault } from './adoption.ts'
 import { fenced, fenceFunctions, fenceTriggers } from './fence.ts'
 import { flushAtCommit } from './flush.ts'
-import { becomeOwner, createLayout, readLayout, recordPartition } from './layout.ts'
+import { becomeOwner, createLayout, readLayout, readSource, recordPartition } from './layout.ts'
 import { namesOf, nodeRelation, schemaOfPartition, type Partition } from './names.ts'
 import { stripStore } from './strip-store.ts'
+import { copyShare, refuseOtherTables, retireStore } from './take-over.ts'
 
 const begin = `begin isolation level read committed;
   set local idle_in_transaction_session_timeout = '1min';
@@ -27,22 +28,23 @@ export async function installPartition(
   partition: Partition,
 ): Promise<void> {
   const { base, name } = partition
+  const { partitions } = options
   const schema = schemaOfPartition(base, name)
   await run(begin, [])
   await run(`select pg_advisory_xact_lock(hashtextextended('litebus citus ' || $1, 0))::text`, [base])
-  const layout = await readLayout(run, base, options.partitions)
+  const layout = await readLayout(run, base, partitions)
   if (layout.has(name)) {
     await run('rollback', [])
     return
   }
-  if (layout.size === 0) await createLayout(run, base, options.schema !== undefined)
+  const source = layout.size === 0 ? await beginLayout(run, options, base) : await readSource(run, base)
   await becomeOwner(run, base)
   await run(`create schema ${quote(schema)}`, [])
 
   await run('set local citus.enable_ddl_propagation = off', [])
   await run(schemaSource.installation(schema), [])
   const { tables, triggers, nodeRelations } = await stripStore(run, partition)
-  await run(adoptionTable(quote(schema)), [])
+  await run(adoptionTable(quote(schema), source !== undefined), [])
   await run('set local citus.enable_ddl_propagation = on', [])
 
   const relocations = await distribute(run, schema)
@@ -50,6 +52,10 @@ export async function installPartition(
   const names = namesOf(schema, relocations)
   // `migration` is written only through Citus.
   const written = tables.filter((table) => table !== 'migration')
+  if (source !== undefined) {
+    await refuseOtherTables(run, source, [...tables, ...nodeRelations.keys()])
+    await copyShare(run, partition, { source, tables: written, partitions })
+  }
   // One by one, since Citus sends workers the whole text of a query that creates a trigger.
   for (const text of [
     ...fenceFunctions(names),
@@ -62,8 +68,15 @@ export async function installPartition(
   ])
     await run(text, [])
   await schemaSource.storeManifest(run, schema)
-  await recordPartition(run, partition, options.partitions, relocations)
+  await recordPartition(run, partition, { partitions, relocations, source })
   await run('commit', [])
+}
+
+/** Creates the layout, and returns the schema of the store to take over, if any. */
+async function beginLayout(run: Run, options: ResolvedOptions, base: string): Promise<string | undefined> {
+  const source = options.takeOver ? await retireStore(run, base) : undefined
+  await createLayout(run, base, options.schema !== undefined || source !== undefined)
+  return source
 }
 
 /** Distributes a schema, and returns the names of its shards. Citus also appends a shard's id to the names of its triggers. */

@@ -5,7 +5,7 @@ import type { Partition } from './names.ts'
 
 /**
  * The version of the store that this package can place. Before raising it, review the new migration for state that belongs
- * to a node (see `adoption.ts`), and add an upgrade of installed partitions.
+ * to a node (see `adoption.ts`) or to a tenant (see `take-over.ts`), and add an upgrade of installed partitions.
  */
 export const schemaVersion = 5
 /** The version of the fence and of adoption. */
@@ -63,7 +63,7 @@ export async function readLayout(run: Run, base: string, partitions: number): Pr
 export async function createLayout(run: Run, base: string, isChosen: boolean): Promise<void> {
   if (await findTable(run, base, 'inbox_queue'))
     refuse(
-      `expected no store in schema "${base}", found that of postgresStorage; drain it, and rename or drop its schema`,
+      `expected no store in schema "${base}", found that of postgresStorage; set takeOver to copy it into the partitions`,
     )
   if (
     !isChosen &&
@@ -81,27 +81,40 @@ export async function createLayout(run: Run, base: string, isChosen: boolean): P
       hash text not null,
       schema_version integer not null,
       format_version integer not null,
-      relocations json not null
+      relocations json not null,
+      source text
     )`,
     [],
   )
+}
+
+interface Installed {
+  readonly partitions: number
+  readonly relocations: Relocations
+  /** The schema of the store that was taken over. */
+  readonly source: string | undefined
+}
+
+/** The store that the installed partitions have taken over, and that the others therefore have to copy. */
+export async function readSource(run: Run, base: string): Promise<string | undefined> {
+  return (await run(`select source from ${layoutOf(base)} limit 1`, []))[0]?.[0] ?? undefined
 }
 
 /** Adds a partition to the layout. */
 export async function recordPartition(
   run: Run,
   { base, name }: Partition,
-  partitions: number,
-  relocations: Relocations,
+  { partitions, relocations, source }: Installed,
 ): Promise<void> {
   const names = JSON.stringify(Object.fromEntries(relocations))
-  await run(`insert into ${layoutOf(base)} values ($1, $2, $3, $4, $5, $6)`, [
+  await run(`insert into ${layoutOf(base)} values ($1, $2, $3, $4, $5, $6, $7)`, [
     name,
     partitions,
     tenantHash,
     schemaVersion,
     formatVersion,
     names,
+    source ?? null,
   ])
 }
 

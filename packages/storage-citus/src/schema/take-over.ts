@@ -1,0 +1,92 @@
+/*
+ * The first partition's installation retires a single store by renaming its schema. Each partition then copies its share
+ * in the transaction that installs it, before it has triggers. To the partition, that is a move: adoption does the rest.
+ */
+import { quote, schemaSource, type Run } from '@litebus/storage-postgres/internal'
+import { refuse } from '../cluster/checks.ts'
+import { homePartition, partitionOfSql } from '../tenant-hash.ts'
+import { schemaOfPartition, type Partition } from './names.ts'
+
+/** Ends all writes to the single store in `base`, once its open transactions have ended. Returns its new schema. */
+export async function retireStore(run: Run, base: string): Promise<string> {
+  const schema = quote(base)
+  const tables = (await relationsOf(run, base)).filter((table) => table !== 'citus_marker')
+  if (!tables.includes('inbox_queue'))
+    refuse(
+      `expected a store to take over in schema "${base}", found none; set schema to that of the store, which must be on the coordinator and have no tablePrefix, or omit takeOver`,
+    )
+  await run(
+    `lock table ${tables.map((table) => `${schema}.${quote(table)}`).join(', ')} in exclusive mode`,
+    [],
+  )
+  const [[version] = []] = await run(`select max(version)::text from ${schema}.migration`, [])
+  if (Number(version) !== schemaSource.version)
+    refuse(
+      `expected the store in schema "${base}" to be of version ${String(schemaSource.version)}, found ${String(version)}; migrate it with the same packages first`,
+    )
+  const [[partition] = []] = await run(`select name from ${schema}.partition`, [])
+  if (partition !== undefined)
+    refuse(
+      `expected a single store in schema "${base}", found partition ${String(partition)}; only a store without partitions can be taken over`,
+    )
+  const retired = `${base}_single`
+  await run(`alter schema ${schema} rename to ${quote(retired)}`, [])
+  return retired
+}
+
+/** Refuses to retire the tables of an application with the store. */
+export async function refuseOtherTables(run: Run, source: string, own: readonly string[]): Promise<void> {
+  const others = (await relationsOf(run, source)).filter((table) => !own.includes(table))
+  if (others.length > 0)
+    refuse(
+      `expected only the tables of LiteBus in the schema of the store to take over, found also ${others.join(', ')}; move them to another schema`,
+    )
+}
+
+/** Copies the rows of a partition from the retired store in `source`. */
+export async function copyShare(
+  run: Run,
+  { base, name }: Partition,
+  { source, tables, partitions }: Share,
+): Promise<void> {
+  const [from, to] = [quote(source), quote(schemaOfPartition(base, name))]
+  for (const table of tables) {
+    const [[columns] = []] = await run(
+      `select string_agg(quote_ident(attname), ', ') from pg_attribute
+      where attrelid = $1::text::regclass and attnum > 0 and not attisdropped`,
+      [`${to}.${quote(table)}`],
+    )
+    await run(
+      `insert into ${to}.${quote(table)} (${String(columns)}) select ${String(columns)} from ${from}.${quote(table)} r
+      where coalesce(${partitionOfSql(tenantOfRow(from, table), '$1::integer')}, $2::text) = $2::text`,
+      [partitions, name],
+    )
+  }
+  // An unfinished replay continues in all partitions, whose counts are added.
+  if (name !== homePartition) await run(`update ${to}.replay set queued = 0, blocked = 0, deleted = 0`, [])
+}
+
+interface Share {
+  readonly source: string
+  readonly tables: readonly string[]
+  readonly partitions: number
+}
+
+/** SQL for the tenant of a row `r`: empty if it belongs to home, and null if each partition needs it. A split divides rows alike. */
+function tenantOfRow(schema: string, table: string): string {
+  const [, axis] = /^(inbox|outbox)_(?:queue|done|dead|failure)$/u.exec(table) ?? []
+  if (axis !== undefined)
+    return `coalesce((select m.tenant from ${schema}.${axis}_message m where m.seq = r.seq), '')`
+  if (/^(?:(?:inbox|outbox)_(?:message|tenant)|timer|saga|saga_job)$/u.test(table)) return 'r.tenant'
+  if (table === 'timer_firing') return 'r.timer_name[3]'
+  return ['schedule', 'history', 'redrive', 'action'].includes(table) ? `''` : 'null'
+}
+
+async function relationsOf(run: Run, schema: string): Promise<string[]> {
+  const rows = await run(
+    `select c.relname::text from pg_class c join pg_namespace n on n.oid = c.relnamespace
+    where n.nspname = $1 and c.relkind in ('r', 'p') and not relation_is_a_known_shard(c.oid) order by 1`,
+    [schema],
+  )
+  return rows.map(([name]) => String(name))
+}
