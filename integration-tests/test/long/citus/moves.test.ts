@@ -147,6 +147,43 @@ await describeWithServices('a partition on Citus', ['startCitus'], ({ startCitus
     )
   })
 
+  // Citus may prepare such a transaction, and only warns if its commit fails. A later message could then overtake this one.
+  it('accepts a message from a trigger only if the transaction began on its node', async () => {
+    await using service = await open()
+    const { bus, schema, store } = service
+    await using coordinator = await admin.connect()
+    for (const text of [
+      'set citus.enable_unsafe_triggers = on',
+      `create table ${schema}.orders (id int)`,
+      `create function ${schema}.announce() returns trigger language plpgsql
+        as $$ begin perform ${schema}.enqueue('placed', '1'); return null; end $$`,
+      `create trigger announce after insert on ${schema}.orders for each row execute function ${schema}.announce()`,
+    ])
+      await coordinator.query(text)
+    const insert = `insert into ${schema}.orders values (1)`
+    await expect(coordinator.query(insert)).rejects.toThrow('found one that began on another node')
+    await bus.transaction((transaction) => transaction.query(insert))
+    expect((await store?.inbox.query({}))?.records).toHaveLength(1)
+  })
+
+  it('refuses a completion on the coordinator', async () => {
+    await using transaction = await admin.connect()
+    const failures: unknown[] = []
+    const handler = defineHandler<string, PostgresTransaction>({
+      contract,
+      async handle(_, context) {
+        await transaction.query('begin')
+        await context.completeIn(transaction).catch((error: unknown) => failures.push(error))
+        await transaction.query('rollback')
+      },
+    })
+    await using bus = createBus({ storage: citusStorage(admin.options(1)), logger, handlers: [handler] })
+    await bus.start()
+    await bus.send(contract, 'a')
+    await until(() => failures.length > 0)
+    expect(String(failures[0])).toContain('bus.transaction(work, { tenantId })')
+  })
+
   it('refuses a snapshot from before a move, on both nodes', async () => {
     await using service = await open()
     const { bus, schema } = service

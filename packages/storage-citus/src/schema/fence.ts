@@ -12,6 +12,15 @@ export const asOwner = 'language plpgsql security definer set search_path = pg_c
 
 const raiseMoved = `raise exception using errcode = 'LB010', message = 'the partition is on another node';`
 
+/**
+ * Citus prepares the part of a transaction that it has forwarded, and only warns if its commit fails. A later message could
+ * then overtake one from that part. Citus itself tells such sessions by their name.
+ */
+const refuseForwarded = `if current_setting('application_name') ^@ 'citus_internal gpid=' then
+    raise exception using errcode = 'LB011',
+      message = 'expected a transaction on the node of the partition, found one that began on another node; use bus.transaction';
+  end if;`
+
 /** Statements that keep the partition on this node until the transaction ends, or raise an error if it is elsewhere. */
 export function pinPartition({ schema, setting }: PartitionNames): string {
   return `delete from ${schema}.citus_marker;
@@ -36,6 +45,7 @@ begin
   if to_regclass(${literal(relation('owner'))}) is null then
     raise exception using errcode = 'LB011', message = 'expected the node of the partition, found another one';
   end if;
+  ${refuseForwarded}
   ${pinPartition(names)}
   perform from ${relation('citus_adoption')} a where a.copy = ${currentCopy(names)};
   if not found then ${raiseMoved} end if;
