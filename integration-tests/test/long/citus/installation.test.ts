@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, it } from '@jest/globals'
+import { afterAll, beforeAll, expect, it, jest } from '@jest/globals'
 import { createBus } from '@litebus/bus'
 import { defineContract, defineHandler, silentLogger as logger } from '@litebus/core'
 import { citusStorage, type CitusStorageOptions } from '@litebus/storage-citus'
@@ -7,6 +7,9 @@ import { ClusterAdmin } from '../../../support/citus/cluster-admin.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 import { eventually, until } from '../../../support/services/eventually.ts'
 import { startTcpProxy } from '../../../support/services/tcp-proxy.ts'
+
+// Each installation and each move takes seconds.
+jest.setTimeout(300_000)
 
 const contract = defineContract<string>({ name: 'placed', version: 1 })
 

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, it } from '@jest/globals'
+import { afterAll, beforeAll, expect, it, jest } from '@jest/globals'
 import { createBus } from '@litebus/bus'
 import {
   defineContract,
@@ -12,6 +12,9 @@ import { ClusterAdmin } from '../../../support/citus/cluster-admin.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 import { eventually, until } from '../../../support/services/eventually.ts'
 import { startTcpProxy } from '../../../support/services/tcp-proxy.ts'
+
+// Each installation and each move takes seconds.
+jest.setTimeout(300_000)
 
 const contract = defineContract<string>({ name: 'placed', version: 1 })
 const elsewhere = { code: 'STORE_UNAVAILABLE', message: expect.stringContaining('another Citus node') }
@@ -92,7 +95,6 @@ await describeWithServices('a partition on Citus', ['startCitus'], ({ startCitus
       await until(() => handled.length === 2)
       expect(handled).toEqual(['1', '2'])
     },
-    180_000,
   )
 
   // An online move waits only for the WAL that has been written, so it could miss an asynchronous commit.

@@ -138,7 +138,7 @@ await describeWithServices(
       scope.defer(stopLoad)
       const progress = async (): Promise<void> => {
         const goal = confirmed.size + 80
-        await until(() => confirmed.size >= goal)
+        await until(() => confirmed.size >= goal, { timeoutMs: 180_000 })
       }
 
       for (let round = 0; round < 10; round += 1) {
