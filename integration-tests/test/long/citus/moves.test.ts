@@ -246,6 +246,28 @@ await describeWithServices('a partition on Citus', ['startCitus'], ({ startCitus
     )
   })
 
+  it('moves to a node that was added after its installation', async () => {
+    const { spare } = admin.cluster
+    if (spare === undefined) throw new Error('expected CITUS_SPARE_NODE')
+    await admin.dropSchemas()
+    await using scope = new AsyncDisposableStack()
+    const { bus, schema, handled } = await open()
+    scope.defer(async () => {
+      await bus.stop()
+      await admin.dropSchemas()
+      await admin.query(
+        'select citus_remove_node(nodename, nodeport) from pg_dist_node where (nodename, nodeport) = ($1, $2)',
+        [spare.host, spare.port],
+      )
+    })
+    await admin.query('select citus_add_node($1, $2)', [spare.host, spare.port])
+    await admin.move(schema, 'block_writes', spare)
+    await bus.send(contract, 'a')
+    await bus.start()
+    await until(() => handled.length === 1)
+    expect(handled).toEqual(['a'])
+  })
+
   it('works without the coordinator, also after a crash of its worker', async () => {
     const { hostname: host, port, href } = new URL(admin.urlOf())
     await using proxy = await startTcpProxy({ host, port: Number(port || 5432) })

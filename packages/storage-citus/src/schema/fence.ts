@@ -5,6 +5,7 @@
  * the current placement whatever the snapshot of the transaction.
  */
 import { literal } from '@litebus/storage-postgres/internal'
+import { deferFlush } from './flush.ts'
 import type { PartitionNames } from './names.ts'
 
 /** The head of a function that runs for any role, and under any planner settings of its caller. */
@@ -59,6 +60,7 @@ end $litebus$`,
     `create function ${schema}.citus_fence() returns trigger language plpgsql as $litebus$
 begin
   ${enter(names)}
+  ${deferFlush}
   return null;
 end $litebus$`,
   ]
