@@ -13,11 +13,11 @@ import { eventually, until } from '../../../support/services/eventually.ts'
 
 const task = defineContract<string>({ name: 'task', version: 1 })
 const placed = defineContract<string>({ name: 'placed', version: 1, stream: 'orders' })
-/** Each of three partitions has one at least. */
-const tenants = [undefined, 'a', 'b', 'c', 'd', 'g', 'ünï']
+/** No tenant, and at least one in each of three partitions. */
+const tenants = ['', 'a', 'b', 'c', 'd', 'g', 'ünï']
 const never = 3_600_000
 const ofAll = (...texts: string[]): string[] =>
-  tenants.flatMap((tenant) => texts.map((text) => `${tenant ?? ''} ${text}`)).sort()
+  tenants.flatMap((tenant) => texts.map((text) => `${tenant} ${text}`)).sort()
 
 type Storage = BusStorage<PostgresTransaction> | PartitionedStorage<PostgresTransaction>
 
@@ -38,8 +38,11 @@ function openShop(storage: Storage, { broker = memoryBroker(), isBroken = false 
       defineHandler({ contract: work, handle: (text) => text.length }),
       defineHandler({
         contract: task,
-        handle: (text, context) =>
-          isBroken && text === 'dead' ? reject({ code: 'BAD' }) : note(text, context),
+        handle(text, context) {
+          if (isBroken && text === 'dead') return reject({ code: 'BAD' })
+          note(text, context)
+          return undefined
+        },
       }),
     ],
   })
@@ -104,7 +107,7 @@ await describeWithServices('the switch from one store to citusStorage', ['startC
     await migrate({ ...options, takeOver: true })
     await admin.query(`drop schema ${options.schema}_single cascade`)
     const storage = citusStorage({ ...options, takeOver: true })
-    expect(new Set(tenants.slice(1).map((id) => storage.partitions.partitionOf(String(id)))).size).toBe(3)
+    expect(new Set(tenants.slice(1).map((id) => storage.partitions.partitionOf(id))).size).toBe(3)
     await using shop = openShop(storage)
     const { bus, handled } = shop
     await bus.start()
@@ -133,7 +136,7 @@ await describeWithServices('the switch from one store to citusStorage', ['startC
       ofAll('first', 'second', 'noted', 'timer', 'unpublished', 'after the replay'),
     )
     for (const tenant of tenants)
-      expect(handled.indexOf(`${tenant ?? ''} first`)).toBeLessThan(handled.indexOf(`${tenant ?? ''} second`))
+      expect(handled.indexOf(`${tenant} first`)).toBeLessThan(handled.indexOf(`${tenant} second`))
     expect((await shop.operations().deadLetters.groups()).groups).toMatchObject([{ count: tenants.length }])
   }, 600_000)
 
