@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, it } from '@jest/globals'
+import { afterAll, beforeAll, expect, it, jest } from '@jest/globals'
 import { createBus } from '@litebus/bus'
 import { defineContract, defineHandler, silentLogger as logger } from '@litebus/core'
 import { citusStorage, type CitusStorageOptions } from '@litebus/storage-citus'
@@ -7,6 +7,9 @@ import { ClusterAdmin } from '../../../support/citus/cluster-admin.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 import { eventually, until } from '../../../support/services/eventually.ts'
 import { startTcpProxy } from '../../../support/services/tcp-proxy.ts'
+
+// Each installation and each move takes seconds.
+jest.setTimeout(300_000)
 
 const contract = defineContract<string>({ name: 'placed', version: 1 })
 
@@ -100,7 +103,7 @@ await describeWithServices(
       const options = admin.options(1)
       await using single = postgresStorage({ connection: options.connection, schema: options.schema })
       await single.schema.migrate()
-      await expect(migrate(options)).rejects.toThrow('drain it')
+      await expect(migrate(options)).rejects.toThrow('set takeOver')
       await admin.query(`alter schema ${options.schema} rename to ${options.schema}_old`)
       await expectToWork(options)
     })
@@ -171,7 +174,6 @@ await describeWithServices(
         [{ workerAddress: () => ({ host, port: Number(port) }) }, 'expected to reach worker'],
         [{ workerAddress: () => address }, 'found another node at its address'],
         [{ connection: admin.urlOf(worker) }, 'expected connection to name the coordinator'],
-        [withSetting('synchronous_commit=off'), 'expected synchronous_commit to be enabled'],
         [
           withSetting('citus.enable_local_execution=off'),
           'expected citus.enable_local_execution to be enabled',

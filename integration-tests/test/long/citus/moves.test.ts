@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, it } from '@jest/globals'
+import { afterAll, beforeAll, expect, it, jest } from '@jest/globals'
 import { createBus } from '@litebus/bus'
 import {
   defineContract,
@@ -12,6 +12,9 @@ import { ClusterAdmin } from '../../../support/citus/cluster-admin.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 import { eventually, until } from '../../../support/services/eventually.ts'
 import { startTcpProxy } from '../../../support/services/tcp-proxy.ts'
+
+// Each installation and each move takes seconds.
+jest.setTimeout(300_000)
 
 const contract = defineContract<string>({ name: 'placed', version: 1 })
 const elsewhere = { code: 'STORE_UNAVAILABLE', message: expect.stringContaining('another Citus node') }
@@ -92,8 +95,41 @@ await describeWithServices('a partition on Citus', ['startCitus'], ({ startCitus
       await until(() => handled.length === 2)
       expect(handled).toEqual(['1', '2'])
     },
-    180_000,
   )
+
+  // An online move waits only for the WAL that has been written, so it could miss an asynchronous commit.
+  it('has flushed a write when its commit returns, whenever synchronous_commit was turned off', async () => {
+    await using service = await open()
+    const { bus, schema } = service
+    await admin.move(schema)
+    await using observer = await admin.connect(await admin.nodeOf(schema))
+    const statements = new Map([
+      ['off', 'set local synchronous_commit = off'],
+      ['savepoint', 'savepoint s'],
+      ['rollback', 'rollback to s'],
+      ['immediate', 'set constraints all immediate'],
+    ])
+    await bus.send(contract, 'adopts')
+    const orders = [
+      'off, send',
+      'send, off',
+      'savepoint, send, rollback, send, off',
+      'send, immediate, off, send',
+      'immediate, send, off',
+    ]
+    // The server also flushes by itself, which could hide the fault in a single round.
+    for (const steps of orders.flatMap((order) => Array<string>(10).fill(order))) {
+      const written = await bus.transaction(async (transaction) => {
+        for (const text of steps.split(', ').map((step) => statements.get(step)))
+          await (text === undefined ? bus.send(contract, 'a', { transaction }) : transaction.query(text))
+        return (await observer.query<{ lsn: string }>('select pg_current_wal_insert_lsn() as lsn')).rows[0]
+      })
+      const { rows } = await observer.query('select pg_current_wal_flush_lsn() > $1 as flushed', [
+        written?.lsn,
+      ])
+      expect({ steps, rows }).toEqual({ steps, rows: [{ flushed: true }] })
+    }
+  })
 
   it('refuses a transaction on the coordinator', async () => {
     await using service = await open()
@@ -111,6 +147,43 @@ await describeWithServices('a partition on Citus', ['startCitus'], ({ startCitus
     await expect(transaction.query(`select ${service.schema}.enqueue('placed', '1')`)).rejects.toThrow(
       'expected the node of the partition',
     )
+  })
+
+  // Citus may prepare such a transaction, and only warns if its commit fails. A later message could then overtake this one.
+  it('accepts a message from a trigger only if the transaction began on its node', async () => {
+    await using service = await open()
+    const { bus, schema, store } = service
+    await using coordinator = await admin.connect()
+    for (const text of [
+      'set citus.enable_unsafe_triggers = on',
+      `create table ${schema}.orders (id int)`,
+      `create function ${schema}.announce() returns trigger language plpgsql
+        as $$ begin perform ${schema}.enqueue('placed', '1'); return null; end $$`,
+      `create trigger announce after insert on ${schema}.orders for each row execute function ${schema}.announce()`,
+    ])
+      await coordinator.query(text)
+    const insert = `insert into ${schema}.orders values (1)`
+    await expect(coordinator.query(insert)).rejects.toThrow('found one that began on another node')
+    await bus.transaction((transaction) => transaction.query(insert))
+    expect((await store?.inbox.query({}))?.records).toHaveLength(1)
+  })
+
+  it('refuses a completion on the coordinator', async () => {
+    await using transaction = await admin.connect()
+    const failures: unknown[] = []
+    const handler = defineHandler<string, PostgresTransaction>({
+      contract,
+      async handle(_, context) {
+        await transaction.query('begin')
+        await context.completeIn(transaction).catch((error: unknown) => failures.push(error))
+        await transaction.query('rollback')
+      },
+    })
+    await using bus = createBus({ storage: citusStorage(admin.options(1)), logger, handlers: [handler] })
+    await bus.start()
+    await bus.send(contract, 'a')
+    await until(() => failures.length > 0)
+    expect(String(failures[0])).toContain('bus.transaction(work, { tenantId })')
   })
 
   it('refuses a snapshot from before a move, on both nodes', async () => {
@@ -171,6 +244,28 @@ await describeWithServices('a partition on Citus', ['startCitus'], ({ startCitus
       },
       { expectation: 'both rows, and the listening connection on the new node' },
     )
+  })
+
+  it('moves to a node that was added after its installation', async () => {
+    const { spare } = admin.cluster
+    if (spare === undefined) throw new Error('expected CITUS_SPARE_NODE')
+    await admin.dropSchemas()
+    await using scope = new AsyncDisposableStack()
+    const { bus, schema, handled } = await open()
+    scope.defer(async () => {
+      await bus.stop()
+      await admin.dropSchemas()
+      await admin.query(
+        'select citus_remove_node(nodename, nodeport) from pg_dist_node where (nodename, nodeport) = ($1, $2)',
+        [spare.host, spare.port],
+      )
+    })
+    await admin.query('select citus_add_node($1, $2)', [spare.host, spare.port])
+    await admin.move(schema, 'block_writes', spare)
+    await bus.send(contract, 'a')
+    await bus.start()
+    await until(() => handled.length === 1)
+    expect(handled).toEqual(['a'])
   })
 
   it('works without the coordinator, also after a crash of its worker', async () => {

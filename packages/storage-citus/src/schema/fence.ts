@@ -5,12 +5,22 @@
  * the current placement whatever the snapshot of the transaction.
  */
 import { literal } from '@litebus/storage-postgres/internal'
+import { deferFlush } from './flush.ts'
 import type { PartitionNames } from './names.ts'
 
 /** The head of a function that runs for any role, and under any planner settings of its caller. */
 export const asOwner = 'language plpgsql security definer set search_path = pg_catalog, pg_temp set jit = off'
 
 const raiseMoved = `raise exception using errcode = 'LB010', message = 'the partition is on another node';`
+
+/**
+ * Citus prepares the part of a transaction that it has forwarded, and only warns if its commit fails. A later message could
+ * then overtake one from that part. Citus itself tells such sessions by their name.
+ */
+const refuseForwarded = `if current_setting('application_name') ^@ 'citus_internal gpid=' then
+    raise exception using errcode = 'LB011',
+      message = 'expected a transaction on the node of the partition, found one that began on another node; use bus.transaction';
+  end if;`
 
 /** Statements that keep the partition on this node until the transaction ends, or raise an error if it is elsewhere. */
 export function pinPartition({ schema, setting }: PartitionNames): string {
@@ -36,6 +46,7 @@ begin
   if to_regclass(${literal(relation('owner'))}) is null then
     raise exception using errcode = 'LB011', message = 'expected the node of the partition, found another one';
   end if;
+  ${refuseForwarded}
   ${pinPartition(names)}
   perform from ${relation('citus_adoption')} a where a.copy = ${currentCopy(names)};
   if not found then ${raiseMoved} end if;
@@ -49,19 +60,18 @@ end $litebus$`,
     `create function ${schema}.citus_fence() returns trigger language plpgsql as $litebus$
 begin
   ${enter(names)}
+  ${deferFlush}
   return null;
 end $litebus$`,
   ]
 }
 
-/** The triggers that put each write to the given tables behind the fence. `migration` is written only through Citus. */
+/** The triggers that put each write to the given tables behind the fence. */
 export function fenceTriggers({ schema }: PartitionNames, tables: readonly string[]): readonly string[] {
-  return tables
-    .filter((table) => table !== 'migration')
-    .map(
-      (table) => `create trigger citus_fence before insert or update or delete on ${schema}."${table}"
+  return tables.map(
+    (table) => `create trigger citus_fence before insert or update or delete on ${schema}."${table}"
       execute function ${schema}.${table === 'citus_marker' ? 'citus_local' : 'citus_fence'}()`,
-    )
+  )
 }
 
 /** Makes a function of the store pass the fence before it reads. Other statements are returned unchanged. */
