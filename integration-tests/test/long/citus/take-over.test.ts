@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals'
 import { createBus, type BusStorage, type PartitionedStorage } from '@litebus/bus'
-import { defineContract, defineHandler, reject, silentLogger as logger } from '@litebus/core'
+import { defineContract, defineHandler, postpone, reject, silentLogger as logger } from '@litebus/core'
 import { createServiceOperations } from '@litebus/operations'
+import { defineSaga } from '@litebus/saga'
 import { citusStorage, type CitusStorageOptions } from '@litebus/storage-citus'
 import { postgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
@@ -181,6 +182,36 @@ await describeWithServices('the switch from one store to citusStorage', ['startC
     await shop.bus.start()
     await shop.bus.drain()
     expect(shop.handled.toSorted()).toEqual(ofAll('waiting', 'waiting'))
+  }, 300_000)
+
+  it('does not separate a saga from a job that it waits for', async () => {
+    const options = { ...admin.options(3), takeOver: true }
+    const saga = defineSaga({
+      state: defineContract<string>({ name: 'flow', version: 1 }),
+      steps: ({ start, onJob }) => [
+        start(task, {
+          key: () => 'all',
+          async handle(text, instance) {
+            for (const tenantId of tenants) await instance.send(work, text, { tenantId })
+            return text
+          },
+        }),
+        onJob(work, { handle: (_, state) => state }),
+      ],
+    })
+    const handlers = [defineHandler({ contract: work, handle: () => postpone({ afterMs: never }) })]
+    await using bus = createBus({
+      service: 'shop',
+      storage: single(options),
+      sagas: [saga],
+      handlers,
+      logger,
+    })
+    await bus.start()
+    await bus.send(task, '', { tenantId: 'a' })
+    await bus.drain()
+    await expect(migrate(options)).rejects.toThrow('a saga of tenant "a" that waits for a job of tenant')
+    expect(await bus.send(task, 'a')).toMatchObject({ outcome: 'sent' })
   }, 300_000)
 
   it('refuses a store that it cannot take over, and leaves it working', async () => {

@@ -74,7 +74,7 @@ export async function installPartition(
 
 /** Creates the layout, and returns the schema of the store to take over, if any. */
 async function beginLayout(run: Run, options: ResolvedOptions, base: string): Promise<string | undefined> {
-  const source = options.takeOver ? await retireStore(run, base) : undefined
+  const source = options.takeOver ? await retireStore(run, base, options.partitions) : undefined
   await createLayout(run, base, options.schema !== undefined || source !== undefined)
   return source
 }

@@ -8,7 +8,7 @@ import { homePartition, partitionOfSql } from '../tenant-hash.ts'
 import { schemaOfPartition, type Partition } from './names.ts'
 
 /** Ends all writes to the single store in `base`, once its open transactions have ended. Returns its new schema. */
-export async function retireStore(run: Run, base: string): Promise<string> {
+export async function retireStore(run: Run, base: string, partitions: number): Promise<string> {
   const schema = quote(base)
   const tables = (await relationsOf(run, base)).filter((table) => table !== 'citus_marker')
   if (!tables.includes('inbox_queue'))
@@ -29,9 +29,23 @@ export async function retireStore(run: Run, base: string): Promise<string> {
     refuse(
       `expected a single store in schema "${base}", found partition ${String(partition)}; only a store without partitions can be taken over`,
     )
+  await refuseSeparatedJobs(run, schema, partitions)
   const retired = `${base}_single`
   await run(`alter schema ${schema} rename to ${quote(retired)}`, [])
   return retired
+}
+
+/** A job reports to its saga only within one store. */
+async function refuseSeparatedJobs(run: Run, schema: string, partitions: number): Promise<void> {
+  const [[saga, job] = []] = await run(
+    `select j.tenant, m.tenant as of_job from ${schema}.saga_job j join ${schema}.inbox_message m on m.id = j.id
+    where ${partitionOfSql('j.tenant', '$1::integer')} <> ${partitionOfSql('m.tenant', '$1::integer')} limit 1`,
+    [partitions],
+  )
+  if (saga !== undefined)
+    refuse(
+      `expected each saga to stay with its jobs, found a saga of tenant ${JSON.stringify(saga)} that waits for a job of tenant ${JSON.stringify(job)} in another partition; let the job finish first`,
+    )
 }
 
 /** Refuses to retire the tables of an application with the store. */
