@@ -20,7 +20,7 @@ export const sizeBudgets: Readonly<Record<string, number>> = {
   '@litebus/processing': 205,
   '@litebus/redrive': 135,
   '@litebus/saga': 50,
-  '@litebus/storage-citus': 90,
+  '@litebus/storage-citus': 80,
   '@litebus/storage-memory': 195,
   '@litebus/storage-postgres': 1020,
   '@litebus/transport-amqp': 190,
