@@ -141,7 +141,7 @@ describe('a start', () => {
     await using f = partitionFixture()
     const sender = await f.start({ sendOnly: true })
     await sender.send(task, 1, { tenantId: 'b1' })
-    await f.clock.advance(10_000)
+    await f.clock.advance(10)
     await expect(f.start(change)).rejects.toThrow(fault)
     expect(await storeOf(sender, 'a').operations?.instances()).toHaveLength(1)
     await f.start()
@@ -195,8 +195,17 @@ describe('a start', () => {
     expect((await restarted.health()).parts.filter((part) => part.degraded)).toEqual([])
 
     await bus.send(task, 1, { tenantId: 'c1' })
-    await f.clock.advance(10_000)
+    await f.clock.advance(10)
     await expect(f.start(previous)).rejects.toThrow('found none named c')
+  })
+
+  it('needs a partition to which only a short-lived sender has written', async () => {
+    await using f = partitionFixture()
+    const sender = f.create({ sendOnly: true })
+    await f.finish(sender.prepare())
+    await sender.send(task, 1, { tenantId: 'c1' })
+    await f.finish(sender.stop())
+    await expect(f.start({ databases: { a: 'a', b: 'b' } })).rejects.toThrow('found none named c')
   })
 
   it('is refused for code that knows no partitions', () => {

@@ -1,6 +1,6 @@
 import { isLiteBusError, type Clock, type Logger } from '@litebus/core'
 import { sleep, type Finding } from '@litebus/core/adapter'
-import { inFreshContext } from '@litebus/core/internal'
+import { inFreshContext, withTimeoutOr } from '@litebus/core/internal'
 import type { Feature } from '../feature.ts'
 import type { Layout } from './layout.ts'
 
@@ -46,6 +46,9 @@ export function watchLayout<TTransaction>(
   }
   return {
     describe: () => ({ findings: finding ? [finding] : [] }),
+    async flush(budgetMs) {
+      await withTimeoutOr(layout.flush(), { clock, limitMs: Math.min(1000, budgetMs / 6) }, undefined)
+    },
     background: () => ({
       name: 'layout',
       start: () => void inFreshContext(run),

@@ -1,7 +1,7 @@
 /* Compares the configured partitions with what their stores have recorded. */
 import { isLiteBusError, OptionsError, type Clock } from '@litebus/core'
 import type { ControlLog, PartitionPlace, PartitionRecord } from '@litebus/core/adapter'
-import { withTimeoutOr } from '@litebus/core/internal'
+import { inFreshContext, withTimeoutOr } from '@litebus/core/internal'
 import type { BusStorage } from '../bus-options.ts'
 import { changedMapping, entryOf, type Directory } from './directory.ts'
 
@@ -17,6 +17,8 @@ export interface Layout {
   open(name: string, prepare: () => Promise<unknown>): Promise<void>
   /** Checks an open store again: with `withinMs`, only the tenants that are that new. */
   recheck(name: string, withinMs?: number): Promise<void>
+  /** Resolves when the other stores have been told of the first write to a partition. */
+  flush(): Promise<unknown>
 }
 
 /** Tells each store which partition it is, so that it refuses writes to another database. */
@@ -32,13 +34,19 @@ export function bindLayout<TTransaction>(
       throw refusal(
         `expected a storage that can be partition ${name}, found one without inbox.partition; update the storage package`,
       )
-    inbox.partition.bind(name, (tenantId) => directory.find(tenantId) === name)
+    inbox.partition.bind(name, (tenantId) => {
+      const holds = directory.find(tenantId) === name
+      if (holds) noteWrite(name)
+      return holds
+    })
     records.set(name, inbox.partition)
   }
   const places = new Map<string, PartitionPlace>()
   const reachable = new Set<string>()
   /** The partitions whose tenants have agreed with the mapping. Only these learn of each other. */
   const accepted = new Set<string>()
+  /** The partitions to which this process has written a tenant. */
+  const written = new Set<string>()
   const inspections = new Map<string, Promise<unknown>>()
   const briefly = (work: Promise<unknown>): Promise<unknown> =>
     withTimeoutOr(
@@ -83,13 +91,25 @@ export function bindLayout<TTransaction>(
   const complete = async (name: string): Promise<void> => {
     const partitions = [...accepted]
     const isVacant = (other: string): boolean =>
-      other !== name && other !== home && entryOf(directory.recorded, other).size === 0
+      other !== name && other !== home && !written.has(other) && entryOf(directory.recorded, other).size === 0
     const known = entryOf(places, name)
     const isNews = (other: string): boolean =>
       !known.partitions.includes(other) || (known.vacant?.includes(other) === true && !isVacant(other))
     if (!partitions.some(isNews)) return
     const vacant = partitions.filter(isVacant)
     adopt(name, await entryOf(records, name).record({ name, home, partitions, vacant }))
+  }
+  const completeAll = (): Promise<unknown> =>
+    Promise.all([...accepted].map((name) => briefly(complete(name))))
+  const announcements = new Map<string, Promise<unknown>>()
+  /** The write does not wait for the other stores, which may be down. The next write or check then tells them. */
+  const noteWrite = (name: string): void => {
+    written.add(name)
+    if (announcements.has(name) || !places.values().some(({ vacant }) => vacant?.includes(name))) return
+    announcements.set(
+      name,
+      inFreshContext(completeAll).finally(() => announcements.delete(name)),
+    )
   }
   const join = async (name: string): Promise<void> => {
     // A refused configuration must record nothing, or the previous one would be refused as well.
@@ -126,12 +146,13 @@ export function bindLayout<TTransaction>(
       inspections.set(name, inspection)
       await inspection
       await joinOnce(name)
-      await Promise.all([...accepted].map((other) => briefly(complete(other))))
+      await completeAll()
     },
     async recheck(name, withinMs) {
       await inspect(name, withinMs)
       await complete(name)
     },
+    flush: () => Promise.all(announcements.values()),
   }
 }
 
