@@ -261,6 +261,18 @@ it('does not separate a saga from a job that it waits for', async () => {
   )
 })
 
+it('starts after a split without a partition that was added and rolled back', async () => {
+  await using shop = await openShop()
+  const { eu } = shop.urls
+  const single = await shop.start({ storage: storeAt(eu) })
+  await single.send(task, 'moves', { tenantId: 'us:1' })
+  await single.stop()
+  await sql(shop, eu, `insert into litebus_shop.partition values (true, 'eu', 'eu', '{eu,ap}', '{ap}')`)
+  await follow(shop, [/pg_dump.*eu/, /pg_restore.*eu/])
+  expect(await split(shop)).toMatchObject(refusal('are split.', 0))
+  expect(await (await shop.start()).health()).toMatchObject({ status: 'up' })
+})
+
 it('refuses a split that moves no tenant, and leaves the single store usable', async () => {
   await using shop = await openShop()
   const single = await shop.start({ storage: storeAt(shop.urls.eu) })

@@ -55,7 +55,7 @@ export function createPartitionSplit(database: Database, names: Names): Partitio
         await auditRemoval(run, names, note)
         return true
       }),
-    async adopt({ name, home, partitions }, note) {
+    async adopt({ name, home, partitions, vacant = [] }, note) {
       await recordTenantsOfRows(database, names)
       await database.transaction(doing, async (run) => {
         for (const table of [names.partition, names.schedule, names.history, names.redrive])
@@ -72,11 +72,10 @@ export function createPartitionSplit(database: Database, names: Names): Partitio
         await run(`delete from ${names.action} where id is distinct from $1::uuid`, [note.actionId ?? null])
         // An unfinished replay continues in both stores, whose counts are added.
         await run(`update ${names.replay} set queued = 0, blocked = 0, deleted = 0`, [])
-        await run(`insert into ${names.partition} (name, home, partitions) values ($1, $2, $3::text[])`, [
-          name,
-          home,
-          textArray(partitions),
-        ])
+        await run(
+          `insert into ${names.partition} (name, home, partitions, vacant) values ($1, $2, $3::text[], $4::text[])`,
+          [name, home, textArray(partitions), textArray(vacant)],
+        )
         await auditRemoval(run, names, note)
       })
     },
