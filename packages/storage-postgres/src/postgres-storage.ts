@@ -209,7 +209,7 @@ function openStorage(
         })
   const signals = createStorageSignals({ database: housekeeping.database, names, clock, listener, notify })
   const binding = createPartitionBinding(names)
-  const watch = createPartitionWatch(names)
+  const watch = createPartitionWatch(names, clock)
   let checked = false
   const checkedServers = { inbox: '', outbox: '' }
   let isMigrated = false

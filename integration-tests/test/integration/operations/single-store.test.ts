@@ -1,4 +1,5 @@
 import { expect, it } from '@jest/globals'
+import { manualClock } from '@litebus/conformance'
 import { silentLogger, systemClock } from '@litebus/core'
 import { createServiceOperations, type OperationsStorage } from '@litebus/operations'
 import { postgresStorage } from '@litebus/storage-postgres'
@@ -57,6 +58,33 @@ it.each(Object.entries(calls))('refuses %s on a store that is one of several par
   await expect(call(operationsOf(site.scope.use(storageAt(site.url))))).rejects.toThrow(refusal)
   expect((await site.sql('select from control union all select from action')).rows).toEqual([])
   await expect(call(earlier)).rejects.toThrow(refusal)
+})
+
+it('changes nothing through a tool that was idle while its store became a partition', async () => {
+  await using site = await openInstallation()
+  const clock = manualClock()
+  await using storage = postgresStorage({
+    connection: site.url,
+    schema,
+    listen: false,
+    logger: silentLogger,
+    clock,
+  })
+  const operations = operationsOf(storage)
+  await operations.overview()
+  await site.storage.inbox.partition?.record({ name: 'eu', home: 'eu', partitions: ['eu', 'us'] })
+  await clock.advance(10_000)
+  await expect(operations.pause(note)).rejects.toThrow('found only the database of partition eu')
+  expect((await site.sql('select from control')).rows).toEqual([])
+})
+
+it('diagnoses an only partition whose record cannot be read', async () => {
+  await using site = await openInstallation()
+  await site.storage.inbox.partition?.record({ name: 'eu', home: 'eu', partitions: ['eu'] })
+  const operations = operationsOf(site.scope.use(storageAt(site.url)))
+  await operations.overview()
+  await site.sql('alter table partition rename to gone')
+  expect(await operations.doctor()).toContainEqual(expect.objectContaining({ severity: 'error' }))
 })
 
 it('still checks the role, the arguments and the installation on schema version 4', async () => {

@@ -36,9 +36,10 @@ export interface PartitionRecord {
   read(): Promise<PartitionPlace | undefined>
   /**
    * Like `read`, but without I/O unless the schema check or a query of an operator has seen that the store may be a partition.
-   * `checksSchema` first runs that check, if the store has not yet passed it. @defaultValue `read`
+   * With `beforeChange`, it first runs that check if the store has not passed it, and looks again if it has been idle.
+   * @defaultValue `read`
    */
-  readIfSeen?(options: { readonly checksSchema: boolean }): Promise<PartitionPlace | undefined>
+  readIfSeen?(options: { readonly beforeChange: boolean }): Promise<PartitionPlace | undefined>
   /**
    * Records the place of a store that has none, and the tenants of its rows except `unplacedMessages`.
    * If the store has this name and home already, adds to its `partitions`; if it has others, changes nothing. A partition is

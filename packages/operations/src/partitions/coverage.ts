@@ -82,12 +82,17 @@ const changes: ReadonlySet<string> = new Set<
 
 /**
  * A store can become a partition at any time, and notices that in the statements of a call. The check therefore follows
- * each call. It costs a store that is no partition nothing, and cannot fail there.
+ * each call. It costs a store that is no partition nothing, except one statement before a change after idle time.
  */
 function onSingleStore<T>({ storage: { inbox } }: Context, operations: T): Around<T> {
-  const check = async (checksSchema: boolean): Promise<void> => {
+  const check = async (beforeChange: boolean): Promise<void> => {
     const { partition: record } = inbox
-    const place = await (record?.readIfSeen?.({ checksSchema }) ?? record?.read())
+    const place = await (record?.readIfSeen?.({ beforeChange }) ?? record?.read())?.catch(
+      (error: unknown) => {
+        // `doctor` has to work on an unreachable database, and a change that has committed has not failed.
+        if (beforeChange) throw error
+      },
+    )
     if (place !== undefined && place.partitions.length > 1)
       throw new InvalidOperationError(
         `expected all partitions of the service (${place.partitions.join(', ')}), found only the database of partition ${place.name}: use the partitioned storage, which the CLI takes from --storage MODULE`,

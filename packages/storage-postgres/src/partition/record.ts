@@ -53,8 +53,11 @@ export function createPartitionRecord({
   return {
     bind: binding.bind,
     read: readIfPermitted,
-    async readIfSeen({ checksSchema }) {
-      if (checksSchema) await migrated()
+    async readIfSeen({ beforeChange }) {
+      if (beforeChange) {
+        await migrated()
+        await watch.refresh(read)
+      }
       return watch.hasSeen() ? readIfPermitted() : undefined
     },
     split: createPartitionSplit(maintenance, names),

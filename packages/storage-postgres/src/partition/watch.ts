@@ -1,3 +1,4 @@
+import type { Clock } from '@litebus/core'
 import type { Run } from '../database/database.ts'
 import { literal, type Names } from '../schema/names.ts'
 
@@ -12,20 +13,30 @@ export interface PartitionWatch {
   readonly along: (run: Run) => Run
   /** Whether it has found that the store may be a partition. */
   readonly hasSeen: () => boolean
+  /** Looks with a statement of its own, unless it has looked within the last ten seconds. */
+  readonly refresh: (run: Run) => Promise<void>
 }
 
+const maxAgeMs = 10_000
+
 /** Creates the watch of a store, which has seen nothing at first. */
-export function createPartitionWatch(names: Names): PartitionWatch {
+export function createPartitionWatch(names: Names, clock: Clock): PartitionWatch {
   let hasSeen = false
+  let lookedAt = -Infinity
+  const along: PartitionWatch['along'] = (run) => async (text, values) => {
+    const rows = await run(
+      `select ${mayBePartition(names)} as may_be_partition, s.* from (${text}) s`,
+      values,
+    )
+    hasSeen ||= rows[0]?.[0] === 'true'
+    lookedAt = clock.monotonic()
+    return rows.map((row) => row.slice(1))
+  }
   return {
-    along: (run) => async (text, values) => {
-      const rows = await run(
-        `select ${mayBePartition(names)} as may_be_partition, s.* from (${text}) s`,
-        values,
-      )
-      hasSeen ||= rows[0]?.[0] === 'true'
-      return rows.map((row) => row.slice(1))
-    },
+    along,
     hasSeen: () => hasSeen,
+    async refresh(run) {
+      if (!hasSeen && clock.monotonic() - lookedAt >= maxAgeMs) await along(run)('select', [])
+    },
   }
 }
