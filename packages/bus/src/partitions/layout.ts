@@ -105,7 +105,7 @@ export function bindLayout<TTransaction>(
   /** The write does not wait for the other stores, which may be down. The next write or check then tells them. */
   const noteWrite = (name: string): void => {
     written.add(name)
-    if (announcements.has(name) || !places.values().some(({ vacant }) => vacant?.includes(name))) return
+    if (announcements.has(name) || ![...places.values()].some(({ vacant }) => vacant?.includes(name))) return
     announcements.set(
       name,
       inFreshContext(completeAll).finally(() => announcements.delete(name)),
