@@ -14,6 +14,7 @@ const maxRemembered = 10_000
 export function createDuplicateWaits(
   clock: Clock,
   givenUp: GivenUpLog,
+  random: () => number,
 ): (messageId: string, error: unknown) => DispatchOutcome {
   const waitingSince = new Map<string, number>()
   return (messageId, error) => {
@@ -24,6 +25,8 @@ export function createDuplicateWaits(
     const waitedMs = clock.monotonic() - since
     if (waitedMs >= patienceMs) throw error
     givenUp.report({ as: 'skipped', messageId, place: 'inbox', category: 'CONFLICT', code: error.code })
-    return { kind: 'unavailable', delayMs: Math.min(delayRangeMs.max, Math.max(delayRangeMs.min, waitedMs)) }
+    const longestMs = Math.min(delayRangeMs.max, Math.max(delayRangeMs.min, waitedMs))
+    // Without jitter, messages that send the same follow-up would collide again, and only one would finish each time.
+    return { kind: 'unavailable', delayMs: Math.round((longestMs * (1 + random())) / 2) }
   }
 }

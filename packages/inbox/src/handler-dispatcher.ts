@@ -41,6 +41,8 @@ export interface HandlerDispatcherOptions<TTransaction, TRow extends DecodedMess
   readonly steps: DispatchSteps<TRow>
   /** Time source. */
   readonly clock: Clock
+  /** Random number source, uniform in [0, 1). @defaultValue Math.random */
+  readonly random?: (() => number) | undefined
   /** Logs messages that are skipped because no transaction is available. */
   readonly givenUp: GivenUpLog
   /** Logs paused shared commits, and errors that occur after a handler has called `completeIn`. */
@@ -56,6 +58,7 @@ export function createHandlerDispatcher<TTransaction, TRow extends DecodedMessag
   largestBatch = 0,
   steps,
   clock,
+  random = Math.random,
   givenUp,
   logger,
   classifier,
@@ -63,7 +66,7 @@ export function createHandlerDispatcher<TTransaction, TRow extends DecodedMessag
 }: HandlerDispatcherOptions<TTransaction, TRow>): Dispatcher {
   const lines = createBoundedLines({ clock })
   const now = (): Date => new Date(clock.now())
-  const waitIfDuplicate = createDuplicateWaits(clock, givenUp)
+  const waitIfDuplicate = createDuplicateWaits(clock, givenUp, random)
   const onNoTransaction = noTransactionReporter(givenUp)
   const contextOf = (
     { handler, envelope, row, dispatch }: HandlerCall<TTransaction, TRow>,

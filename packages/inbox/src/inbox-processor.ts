@@ -158,6 +158,7 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
     store,
     largestBatch,
     clock,
+    random: options.random,
     givenUp,
     logger,
     classifier,
