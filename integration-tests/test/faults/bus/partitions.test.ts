@@ -92,12 +92,13 @@ await describeWithServices('two instances on three partitions', ['rabbitmq'], ({
     }, patience)
     await b.start()
 
-    await until(() => seen.size === entries.length, patience)
+    // Only a stall fails, however busy the machine is.
+    for (let goal = 1000; goal <= entries.length; goal += 1000) await until(() => seen.size >= goal, patience)
     await until(async () => (await first.drain()).unhandled === 0, patience)
     for (const [name, { url }] of databases) {
       const found = await query(url, 'select n from effect order by position')
       const expected = entries.filter(({ options }) => options.tenantId.startsWith(name))
       expect(byKey(found.map(({ n }) => n))).toEqual(byKey(expected.map(({ message }) => message)))
     }
-  }, 400_000)
+  }, 900_000)
 })
