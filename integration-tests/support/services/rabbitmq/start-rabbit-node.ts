@@ -96,7 +96,8 @@ async function startNode(
     ...server,
     url,
     port,
-    ctl: (command) => runCommand(binaries.ctl, ['-n', node, ...command], { env, cwd: home.path }),
+    ctl: (command) =>
+      runCommand(binaries.ctl, ['-n', node, ...command], { env, cwd: home.path, timeoutMs: 180_000 }),
     [Symbol.asyncDispose]: () => home[Symbol.asyncDispose](),
   }
 }
