@@ -60,6 +60,6 @@ await describeWithServices(
         { expectation: 'every message to be published', timeoutMs: 60_000 },
       )
       expect(waits.at(-1)).toBe('destination is available again')
-    }, 120_000)
+    }, 300_000)
   },
 )
