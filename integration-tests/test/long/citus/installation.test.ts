@@ -182,18 +182,39 @@ await describeWithServices(
         await expect(migrate({ ...options, ...change })).rejects.toThrow(fault)
     })
 
-    it('refuses clocks that differ', async () => {
+    /** Options under which `skew` sets the clock of each worker ahead. */
+    function withOwnClocks() {
       const options = admin.options(1)
-      await admin.query(`create schema ${options.schema}`)
-      await admin.query(`create function ${options.schema}.clock_timestamp() returns timestamptz language sql
-      as $$ select pg_catalog.clock_timestamp() + groupid * interval '1 minute' from pg_dist_local_group $$`)
       const connection = {
         connectionString: admin.urlOf(),
         options: `-c search_path=${options.schema},pg_catalog`,
       }
-      await expect(migrate({ ...options, connection })).rejects.toThrow(
-        /expected clocks within 1000 ms, found worker/u,
-      )
+      const skew = async (): Promise<void> => {
+        await admin.query(`create schema if not exists ${options.schema}`)
+        await admin.query(`create function ${options.schema}.clock_timestamp() returns timestamptz language sql
+        as $$ select pg_catalog.clock_timestamp() + groupid * interval '1 minute' from pg_dist_local_group $$`)
+      }
+      return { options: { ...options, connection }, skew }
+    }
+    const skewFault = /expected clocks within 1000 ms, found worker/u
+
+    it('refuses clocks that differ', async () => {
+      const { options, skew } = withOwnClocks()
+      await skew()
+      await expect(migrate(options)).rejects.toThrow(skewFault)
+    })
+
+    it('warns of clocks that differ after a move, and goes on', async () => {
+      const { options, skew } = withOwnClocks()
+      const warn = jest.fn()
+      const storage = citusStorage({ ...options, logger: { ...logger, warn } })
+      await using bus = createBus({ storage, logger, handlers: [defineHandler({ contract, handle() {} })] })
+      await bus.prepare()
+      await skew()
+      await admin.move(`${options.schema}_p0`)
+      await bus.send(contract, 'a')
+      await until(() => warn.mock.calls.length > 0)
+      expect(JSON.stringify(warn.mock.calls)).toMatch(skewFault)
     })
   },
 )

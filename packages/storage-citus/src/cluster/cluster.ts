@@ -1,4 +1,5 @@
 import { StoreUnavailableError } from '@litebus/core'
+import { errorFields } from '@litebus/core/adapter'
 import type { Relocations } from '@litebus/storage-postgres/internal'
 import type { ResolvedOptions } from '../options.ts'
 import { installPartition } from '../schema/install.ts'
@@ -18,6 +19,8 @@ export interface Cluster {
   open(partition: string): Promise<Relocations>
   /** The current node of a partition. */
   locate(partition: string): Promise<ClusterNode>
+  /** Repeats the checks of the workers, since one may have been added. It only warns: a refusal would stop a running service. */
+  recheck(): Promise<void>
 }
 
 /** The cluster of the service whose layout is in the schema `base`. */
@@ -56,6 +59,13 @@ export function createCluster(options: ResolvedOptions, base: string): Cluster {
       if (relocations === undefined) throw missing(partition)
       return relocations
     },
+    recheck: sharedCall(() =>
+      withSession(options, { doing: 'check the workers' }, (run) => checkWorkers(run, options, 'warn')).catch(
+        (error: unknown) => {
+          options.logger.warn('the check of the Citus workers after a move has failed', errorFields(error))
+        },
+      ),
+    ),
     locate: (partition) =>
       withSession(
         options,

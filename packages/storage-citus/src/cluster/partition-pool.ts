@@ -20,6 +20,13 @@ interface Session {
   epoch?: string
 }
 
+/** What the pool needs of the coordinator. */
+interface Placement {
+  readonly locate: () => Promise<ClusterNode>
+  /** Called when the partition is found on another node. */
+  readonly onMove: () => void
+}
+
 const longestEndMs = 1000
 
 /**
@@ -38,11 +45,11 @@ export class PartitionPool implements PostgresPool {
   #listener: pg.Client | undefined
 
   /** Connects when it is first used. */
-  constructor(options: ResolvedOptions, schema: string, locate: () => Promise<ClusterNode>) {
+  constructor(options: ResolvedOptions, schema: string, { locate, onMove }: Placement) {
     this.#options = options
     this.#schema = schema
     this.#relocate = sharedCall(async () => {
-      this.#follow(await locate())
+      this.#follow(await locate(), onMove)
     })
     const current = (): Target => this.#current()
     const sessions = this.#sessions
@@ -142,13 +149,14 @@ export class PartitionPool implements PostgresPool {
     this.#confirmedAt = sentAt
   }
 
-  #follow(node: ClusterNode): void {
+  #follow(node: ClusterNode, onMove: () => void): void {
     const former = this.#node
     if (former?.group === node.group && nameOf(former) === nameOf(node)) return
     this.#node = { ...node, config: configOf(this.#options, node) }
     if (former === undefined) return
     this.#options.logger.info('a partition has moved', { schema: this.#schema, worker: nameOf(node) })
     this.#endListener()
+    onMove()
   }
 
   #endListener(): void {
