@@ -49,7 +49,7 @@ export function createRelays<TTransaction>(
   const common = {
     retention: partDefaults.retention,
     ...pick(options, 'clock', 'logger', 'telemetry', 'encryption'),
-    ...(keyOf && { sharedBudget: keyOf('relays') }),
+    ...(keyOf && { sharedBudget: keyOf('relays'), sharedPolling: keyOf('relays') }),
     ...more,
     store: storage.outbox,
     transport,
@@ -206,12 +206,13 @@ export function createWorkers<TTransaction>(
     const isDefault = name === defaultGroup
     if (!isDefault && handlers.length === 0 && !groups.some(({ movedFrom }) => movedFrom === name)) return []
     const builtIn = (isDefault && ingresses.size > 0) || handlers.length === 0 ? [unreadable] : []
+    const key = keyOf?.(`group ${name}`)
     const settings: InboxProcessorOptions<TTransaction> = {
       retention: partDefaults.retention,
       unknownContractWaitMs: partDefaults.unknownContractWaitMs,
       ...pick(options, 'clock', 'logger', 'telemetry', 'encryption', 'onError'),
       ...(control && { control }),
-      ...(keyOf && { sharedConcurrency: keyOf(`group ${name}`), sharedBudget: keyOf(`group ${name}`) }),
+      ...(key && { sharedConcurrency: key, sharedBudget: key, sharedPolling: key }),
       ...(withOwnBudget.includes(name) ? {} : { sharedBudget }),
       ...more,
       ...(Array.isArray(more.contracts)

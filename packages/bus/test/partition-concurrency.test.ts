@@ -1,8 +1,10 @@
 import { describe, expect, it } from '@jest/globals'
 import { defineHandler } from '@litebus/core'
 import { sleep } from '@litebus/core/adapter'
+import { defaultGroup } from '@litebus/core/internal'
 import { fc } from '../../../integration-tests/support/random/fast-check.ts'
-import { forAll, partitionFixture, storeOf, task } from './partition-fixture.ts'
+import { serviceGroup } from '../src/send/route.ts'
+import { forAll, partitionFixture, placed, storeOf, task, tenants } from './partition-fixture.ts'
 
 const range = (length: number) => Array.from({ length }, (_, index) => index)
 
@@ -108,5 +110,26 @@ describe('the concurrency of partitions', () => {
       }),
       { numRuns: 15 },
     )
+  })
+})
+
+describe('the polling of partitions', () => {
+  it.each([
+    { part: 'worker', method: 'send', contract: task, group: defaultGroup },
+    { part: 'relay', method: 'publish', contract: placed, group: serviceGroup },
+  ] as const)('costs a $part about the lease calls of one store', async ({ method, contract, group }) => {
+    const leasesFor = async (tenantIds: readonly string[]): Promise<number> => {
+      await using f = partitionFixture()
+      const bus = await f.start({ publishes: [placed] })
+      const requests = f.delayLeases(6)
+      for (const tenantId of range(300 / tenantIds.length).flatMap(() => tenantIds)) {
+        await bus[method](contract, 1, { tenantId })
+        await f.clock.advance(1)
+      }
+      await f.clock.advance(100)
+      expect(f.handled).toHaveLength(300)
+      return requests.filter((request) => (request.group ?? defaultGroup) === group).length
+    }
+    expect((await leasesFor(tenants)) / (await leasesFor(['b1']))).toBeLessThan(1.5)
   })
 })

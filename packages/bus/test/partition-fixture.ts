@@ -6,6 +6,7 @@ import {
   StoreUnavailableError,
   type LogFields,
 } from '@litebus/core'
+import { sleep, type LeaseRequest } from '@litebus/core/adapter'
 import { memoryStorage, type MemoryStorage, type MemoryTransaction } from '@litebus/storage-memory'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import { createBus, partitionedStorage, type BusOptions, type MessageBus } from '../src/index.ts'
@@ -32,14 +33,16 @@ const withoutIo = new Set([
   'waitForWork',
 ])
 
+type Gate = (method: string, values: readonly unknown[]) => Promise<unknown> | undefined
+
 /** Calls `gate` before each call that would reach a database. */
-function gated<T extends object>(target: T, gate: () => Promise<unknown> | undefined): T {
+function gated<T extends object>(target: T, gate: Gate): T {
   const members = Object.entries(target).map(([name, value]: [string, unknown]) => {
     if (typeof value === 'object' && value !== null) return [name, gated(value, gate)]
     if (typeof value !== 'function' || withoutIo.has(name)) return [name, value]
     const call = (values: unknown[]) => Reflect.apply(value, target, values) as object
     if (name === 'forService') return [name, (...values: unknown[]) => gated(call(values), gate)]
-    return [name, (...values: unknown[]) => gate()?.then(() => call(values)) ?? call(values)]
+    return [name, (...values: unknown[]) => gate(name, values)?.then(() => call(values)) ?? call(values)]
   })
   return { ...target, ...Object.fromEntries(members) } as T
 }
@@ -49,7 +52,7 @@ export function partitionFixture() {
   const clock = manualClock()
   const broker = memoryBroker({ clock })
   const servers = new Map<string, MemoryStorage>()
-  const gates = new Map<string, () => Promise<unknown>>()
+  const gates = new Map<string, Gate>()
   const buses: MessageBus[] = []
   /** As `partition tenant payload`. */
   const handled: string[] = []
@@ -58,7 +61,7 @@ export function partitionFixture() {
   const connect = (database: string) => {
     const server = servers.get(database) ?? memoryStorage({ clock })
     servers.set(database, server)
-    return gated(server.another(), () => gates.get(database)?.())
+    return gated(server.another(), (...call) => gates.get(database)?.(...call))
   }
   /** Lets time pass until the work has ended. */
   const finish = async <T>(work: Promise<T>): Promise<T> => {
@@ -109,6 +112,17 @@ export function partitionFixture() {
     start,
     /** Starts another service, on a single store. */
     startPeer: (setup?: Setup) => start({ service: 'peer', storage: memoryStorage({ clock }), ...setup }),
+    /** Makes each later lease call take time. Returns the growing list of their requests. */
+    delayLeases(tookMs: number) {
+      const requests: LeaseRequest[] = []
+      for (const database of servers.keys())
+        gates.set(database, async (method, [request]) => {
+          if (method !== 'lease') return
+          requests.push(request as LeaseRequest)
+          await sleep(clock, tookMs)
+        })
+      return requests
+    },
     /** Begins an outage, and returns the function that ends it. */
     interrupt(database: string, how: 'refuses' | 'hangs') {
       const ended = Promise.withResolvers<undefined>()

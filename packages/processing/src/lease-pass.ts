@@ -25,6 +25,8 @@ export interface LeasedPass {
   readonly pass: Pass
   /** The result of the lease call. */
   readonly batch: LeaseBatch
+  /** Whether the batch has fewer rows than one key may have, so that no run of a key was cut short. */
+  readonly isSmall: boolean
 }
 
 /** Options of {@link leasePass}. */
@@ -97,13 +99,14 @@ export async function leasePass<TTransaction>(
   const deadline = localDeadline(clock, leaseMs)
   const isLimited = hasGroupLimit(limits) || limits.tenantLimits !== undefined
   const hasShortRuns = onePerKey || isLimited || bytes.hasLargeQueue()
+  const maxPerKey = hasShortRuns ? 1 : demand.mostPerKey(queue.behind)
   const batch = await store.lease({
     owner,
     limit,
     maxBytes,
     leaseMs,
     maxAttempts: terms.policies.mostAttempts,
-    maxPerKey: hasShortRuns ? 1 : demand.mostPerKey(queue.behind),
+    maxPerKey,
     ...(hasShortRuns && { runsPerTurn: Math.min(options.maxPerKey, shortRunsPerTurn) }),
     ...(freeSlots !== undefined && { freeSlots }),
     onKeyDeadLetter,
@@ -142,7 +145,7 @@ export async function leasePass<TTransaction>(
     onDeadLetters({ messageId: id, category, code, fields: { contractName } })
   }
   onDeadLetters({ ...cause, count: batch.parked - parkedMessages.length })
-  return { pass, batch }
+  return { pass, batch, isSmall: batch.envelopes.length < maxPerKey }
 }
 
 /**
@@ -161,7 +164,7 @@ function abortOnRevocation({ revoked }: LeaseGuard, pass: Pass, held: HeldLeases
 
 /** The result of a lease call that was not made. */
 export function emptyPass(): LeasedPass {
-  return { pass: startPass(0, 0), batch: { envelopes: [], parked: 0, more: false } }
+  return { pass: startPass(0, 0), batch: { envelopes: [], parked: 0, more: false }, isSmall: true }
 }
 
 /** Whether nothing was due. A batch withheld by the suspect gate or a limit does not count: messages may still be due. */

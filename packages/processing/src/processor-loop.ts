@@ -2,6 +2,7 @@ import type { Clock } from '@litebus/core'
 import { backoffDelayMs, sleep, type LeaseBatch, type WorkSignal } from '@litebus/core/adapter'
 import { isEmpty, type LeasedPass } from './lease-pass.ts'
 import type { ErrorLog } from './error-log.ts'
+import type { PollingShare } from './shared-polling.ts'
 
 /** Options of {@link runLoop}. */
 export interface ProcessorLoopOptions {
@@ -11,6 +12,8 @@ export interface ProcessorLoopOptions {
   readonly hasRoom: () => boolean
   /** Whether nothing is held and nothing is being leased. */
   readonly isIdle: () => boolean
+  /** Present if other processors poll other stores for the same traffic. */
+  readonly pollingShare: PollingShare | undefined
   /** Interrupts the loop's waits. */
   readonly wakeUp: WakeUp
   /** Logs store failures. */
@@ -56,7 +59,8 @@ export async function runLoop(options: ProcessorLoopOptions): Promise<void> {
       // A poll that starts while messages are held cannot see the later messages of their keys.
       const drain = isIdle() ? drains.latest : 0
       const startedAt = clock.monotonic()
-      const { batch } = await lease()
+      const leased = await lease()
+      const { batch } = leased
       const tookMs = clock.monotonic() - startedAt
       errorLog.recovered('lease')
       faults = 0
@@ -66,18 +70,10 @@ export async function runLoop(options: ProcessorLoopOptions): Promise<void> {
         options.onDrained()
         continue
       }
-      if (
-        batch.envelopes.length === 0 &&
-        !batch.more &&
-        batch.limitedBy === undefined &&
-        !isIdle() &&
-        tookMs > 0
-      ) {
-        const restMs = Math.min(emptyPollBackoff * tookMs, pollMs)
-        // A wake-up does not interrupt this sleep; it stays pending for the next wait.
-        await sleep(clock, restMs, stopping)
-      }
-      const waitMs = waitAfter(batch, pollMs)
+      const restMs = Math.min(restAfter(leased, tookMs, options), pollMs)
+      // A wake-up does not interrupt this sleep; it stays pending for the next wait.
+      if (restMs > 0) await sleep(clock, restMs, stopping)
+      const waitMs = waitAfter(batch, pollMs, restMs)
       await wakeUp.during(stopping, (ended) =>
         // New messages cannot end the wait for a limit.
         batch.limitedBy === undefined
@@ -94,9 +90,20 @@ export async function runLoop(options: ProcessorLoopOptions): Promise<void> {
   }
 }
 
-/** The longest wait before the next poll, in milliseconds. */
-function waitAfter({ more, nextDueInMs = Infinity }: LeaseBatch, pollMs: number): number {
-  return Math.min(pollMs, more ? emptyPollDelayMs : nextDueInMs)
+/** The shortest wait before the next poll, in milliseconds. */
+function restAfter(
+  { batch, isSmall }: LeasedPass,
+  tookMs: number,
+  { isIdle, pollingShare }: ProcessorLoopOptions,
+): number {
+  if (batch.more || batch.limitedBy !== undefined) return 0
+  if (batch.envelopes.length === 0) return isIdle() ? 0 : emptyPollBackoff * tookMs
+  return isSmall ? (pollingShare?.(tookMs) ?? 0) : 0
+}
+
+/** The longest wait between the rest and the next poll, in milliseconds. */
+function waitAfter({ more, nextDueInMs = Infinity }: LeaseBatch, pollMs: number, restMs: number): number {
+  return Math.min(pollMs, more ? emptyPollDelayMs : Math.max(0, nextDueInMs - restMs))
 }
 
 /** After 20 consecutive empty polls that report `more`, the loop waits up to 10 ms between polls. */

@@ -68,6 +68,12 @@ export interface ProcessorTuning {
    * @defaultValue not shared; a bus shares it among the partitions of a group
    */
   readonly sharedConcurrency?: object
+  /**
+   * Processors that are given the same object lease less often while several of them get small batches. This saves CPU time,
+   * and delays a message by up to 50 ms.
+   * @defaultValue not shared; a bus shares it among the partitions of a group, and among their relays
+   */
+  readonly sharedPolling?: object
   /** Duration of a lease in milliseconds. @defaultValue 60 000 */
   readonly leaseMs?: number
   /**
@@ -215,6 +221,7 @@ export const processorTuningShape: OptionShape<ProcessorTuning> = {
   maxHeldBytes: optional.integer(processorDefaults.maxHeldBytes, { min: 1 }),
   sharedBudget: 'object?',
   sharedConcurrency: 'object?',
+  sharedPolling: 'object?',
   concurrency: optional.integer(processorDefaults.concurrency, { min: 1, max: 10_000 }),
   leaseMs: optional.duration(processorDefaults.leaseMs, { min: 10 }),
   heartbeatMs: optional.derived(
@@ -285,6 +292,7 @@ type WithoutDefault =
   | 'control'
   | 'sharedBudget'
   | 'sharedConcurrency'
+  | 'sharedPolling'
   | 'timeoutBudgetKey'
   | 'leaseCheckMs'
   | 'tenants'

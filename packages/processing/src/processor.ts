@@ -34,6 +34,7 @@ import { createRunQueue } from './run-queue.ts'
 import { afterSuccess } from './dispatch.ts'
 import { createRunner } from './runner.ts'
 import { createSettler } from './settler.ts'
+import { createPollingShare } from './shared-polling.ts'
 import { createSlotShare } from './shared-slots.ts'
 import { createUnhandledPass, type LeaseExcept } from './unhandled-pass.ts'
 import { createErrorLog } from './error-log.ts'
@@ -340,6 +341,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
           return !awaitsRoom
         },
         isIdle,
+        pollingShare: options.sharedPolling && createPollingShare(options.sharedPolling, clock),
         wakeUp,
         errorLog,
         store,
