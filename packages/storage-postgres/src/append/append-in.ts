@@ -12,7 +12,7 @@ import type { PostgresTransaction } from '../database/postgres-client.ts'
 import type { PartitionBinding } from '../partition/binding.ts'
 import type { AxisNames } from '../schema/names.ts'
 import { SequenceBehindError } from '../schema/sequences.ts'
-import { append, appendNew, inFlight, planOf, type AppendContext } from './append.ts'
+import { append, appendNew, inFlight, planOf, takesLock, type AppendContext } from './append.ts'
 import { guardOrder, type CheckedServer } from './guard-order.ts'
 import type { PendingLimit } from './pending-limit.ts'
 
@@ -100,7 +100,10 @@ async function appendWithin(
   } catch (error) {
     const batch = await messages
     if (error instanceof HeldTransactionUnknown)
-      throw inFlight('', { slots: [...batch.keys()], messages: batch })
+      throw inFlight(
+        batch,
+        [...batch.keys()].filter((slot) => takesLock(batch[slot])),
+      )
     if (!(error instanceof HeldTransactionEnded)) throw error
     return await target.lateCalls.finish(error, {
       doing,

@@ -55,7 +55,7 @@ export function planOf(messages: readonly NewMessage[]): 'oneStatement' | 'oneSt
 
 /**
  * Writes the messages in one statement if all are new, the usual case. Returns `undefined` and writes nothing if one
- * conflicts with a stored message or another in the batch.
+ * conflicts with a stored message or another in the batch, or is locked.
  */
 export async function appendNew(
   { axis, write, inCommitOrder }: Pick<AppendContext, 'axis' | 'write' | 'inCommitOrder'>,
@@ -64,9 +64,7 @@ export async function appendNew(
   assertStorable(messages)
   const { values } = appendCall(messages, { inCommitOrder })
   const answer = await write(...sqlOf(axis, { name: 'append_new', values }))
-  if (answer === answers.needsTransaction || answer === answers.mustWait) return undefined
-  const slots = messages.map((_, slot) => slot)
-  if (answer.startsWith(answers.lockedByOthers)) throw inFlight(answer.slice(1), { slots, messages })
+  if (Object.values(answers).some((sign) => answer.startsWith(sign))) return undefined
   const createdAt = new Date(Number(answer))
   return messages.map((message) => ({ status: 'inserted', receipt: receiptOf(message, createdAt) }))
 }
@@ -180,7 +178,8 @@ interface Progress {
 }
 
 /** Inserts the new messages among the given slots, and returns their ids. */
-async function insert({ context, messages, results }: Progress, slots: readonly number[]): Promise<string[]> {
+async function insert(progress: Progress, slots: readonly number[]): Promise<string[]> {
+  const { context, messages, results } = progress
   const { axis, write } = context
   const batch = slots.map((slot) => messages[slot]).filter((message) => message !== undefined)
   const [only] = batch
@@ -189,7 +188,7 @@ async function insert({ context, messages, results }: Progress, slots: readonly 
   let answer = await write(...sqlOf(axis, first))
   if (answer === answers.mustWait)
     answer = await write(...sqlOf(axis, appendCall(batch, { ...context, waits: true })))
-  if (answer.startsWith(answers.lockedByOthers)) throw inFlight(answer.slice(1), { slots, messages })
+  if (answer.startsWith(answers.lockedByOthers)) return insertBeside(progress, slots, answer.slice(1))
   const [created, list] = answer.split(':')
   const createdAt = new Date(Number(created))
   const places = list === undefined ? undefined : new Set(list.split(',').filter(Boolean).map(Number))
@@ -201,6 +200,31 @@ async function insert({ context, messages, results }: Progress, slots: readonly 
     written.push(message.id)
   }
   return written
+}
+
+/**
+ * Continues after other transactions were found to hold locks. One that repeats a committed message holds its lock too,
+ * so only a slot that is not stored is in flight. `positions` are 1-based; without any, each lock may be the one.
+ */
+async function insertBeside(
+  progress: Progress,
+  slots: readonly number[],
+  positions: string,
+): Promise<string[]> {
+  const { messages, results } = progress
+  const places = new Set(positions.split(',').map((position) => Number(position) - 1))
+  const locked = slots.filter((slot, place) =>
+    positions === '' ? takesLock(messages[slot]) : places.has(place),
+  )
+  const unstored = await resolveTaken(progress, locked)
+  if (unstored.length > 0 || locked.length === 0) throw inFlight(messages, unstored)
+  const rest = slots.filter((slot) => results[slot] === undefined)
+  return rest.length === 0 ? [] : insert(progress, rest)
+}
+
+/** Whether writing the message locks an id or a key. */
+export function takesLock(message: NewMessage | undefined): boolean {
+  return message !== undefined && locksOf(message) > 0
 }
 
 function sqlOf(axis: AxisNames, { name, values }: AppendCall): Parameters<Write> {
@@ -229,7 +253,7 @@ async function resolveTaken(
     const decision = decideSlot(message, meet(known.byId.get(message.id), message), byKey(known, message))
     if (decision.kind === 'existing') {
       const dependency = written.dependencyOn(decision.receipt.id)
-      if (dependency === 'later') throw inFlight('1', { slots: [slot], messages })
+      if (dependency === 'later') throw inFlight(messages, [slot])
       if (dependency !== undefined)
         return dependency.then(() => open.filter((one) => results[one] === undefined))
       results[slot] = { status: 'existing', receipt: decision.receipt }
@@ -251,15 +275,11 @@ function byKey(known: KnownMessages, message: NewMessage): ReturnType<typeof mee
   return meet(known.byKey.get(keyScopeOf(tenantId, idempotency.key)), message)
 }
 
-/** `taken` lists 1-based positions in the call. If it is empty, any message that takes a lock may be the conflict. */
-export function inFlight(
-  taken: string,
-  { slots, messages }: { readonly slots: readonly number[]; readonly messages: readonly NewMessage[] },
-): DuplicateInFlightError {
-  const places = new Set(taken.split(',').map((place) => Number(place) - 1))
-  const conflicting = slots.flatMap((index, place): ConflictingSlot[] => {
+/** The error for slots that another transaction may be writing. */
+export function inFlight(messages: readonly NewMessage[], slots: readonly number[]): DuplicateInFlightError {
+  const conflicting = slots.flatMap((index): ConflictingSlot[] => {
     const message = messages[index]
-    if (message === undefined || !(taken === '' ? locksOf(message) > 0 : places.has(place))) return []
+    if (message === undefined) return []
     return [{ index, id: message.id, on: message.idempotency === undefined ? 'id' : 'key' }]
   })
   return new DuplicateInFlightError(

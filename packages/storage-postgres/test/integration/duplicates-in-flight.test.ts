@@ -70,6 +70,37 @@ it('refuses an id that was given and is being written elsewhere at once, whateve
   expect(await two.write(message())).toBe('inserted')
 })
 
+it.each<[string, (scope: string) => NewMessage]>([
+  ['key', (scope) => keyed(scope, 0)],
+  ['id', (id) => message({ id })],
+])('reports a committed %s as existing while an open transaction repeats it', async (_, repeatOf) => {
+  await using one = await openCaller()
+  await using two = await openCaller()
+  const [committed, open] = [uuidV7(), uuidV7()]
+  const statusesOf = async (...messages: NewMessage[]) =>
+    (await storage.inbox.append(messages)).map(({ status }) => status)
+  expect(await statusesOf(repeatOf(committed))).toEqual(['inserted'])
+  expect(await one.write(repeatOf(committed), repeatOf(open))).toBe('existing')
+
+  expect(await two.write(repeatOf(committed))).toBe('existing')
+  expect(await two.write(message(), repeatOf(committed))).toBe('inserted')
+  expect(await two.write(repeatOf(committed), ...manyKeyed(committed).slice(1))).toBe('existing')
+  expect(await statusesOf(repeatOf(committed))).toEqual(['existing'])
+  expect(await statusesOf(message(), repeatOf(committed), message())).toEqual([
+    'inserted',
+    'existing',
+    'inserted',
+  ])
+
+  expect(await two.write({ ...repeatOf(committed), contractName: 'b' })).toBe('IDEMPOTENCY_CONFLICT')
+  const unwritten = message()
+  await expect(statusesOf(unwritten, repeatOf(committed), repeatOf(open))).rejects.toMatchObject({
+    code: inFlight,
+    slots: [{ index: 2 }],
+  })
+  expect(await storage.inbox.get(unwritten.id)).toBeUndefined()
+})
+
 it('refuses a key that a large batch is writing, and writes what the batch does not hold', async () => {
   await using large = await openCaller()
   await using small = await openCaller()
