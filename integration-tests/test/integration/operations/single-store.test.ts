@@ -1,7 +1,8 @@
 import { expect, it } from '@jest/globals'
 import { manualClock } from '@litebus/conformance'
-import { silentLogger, systemClock } from '@litebus/core'
+import { silentLogger, systemClock, uuidV7 } from '@litebus/core'
 import { createServiceOperations, type OperationsStorage } from '@litebus/operations'
+import type { RedrivePlan } from '@litebus/redrive'
 import { postgresStorage } from '@litebus/storage-postgres'
 import pg from 'pg'
 import { createDatabase } from '../../../../packages/storage-postgres/src/database/database.ts'
@@ -60,8 +61,21 @@ it.each(Object.entries(calls))('refuses %s on a store that is one of several par
   await expect(call(earlier)).rejects.toThrow(refusal)
 })
 
-it('changes nothing through a tool that was idle while its store became a partition', async () => {
+type Change = (operations: ReturnType<typeof operationsOf>, plan: RedrivePlan) => Promise<unknown>
+const approval = { approver: 'lead', reason: 'test', expiresAt: new Date(4e12), scope: ['inbox' as const] }
+
+it.each<[string, Change]>([
+  ['pause', (operations) => operations.pause(note)],
+  ['purge', ({ deadLetters }, plan) => deadLetters.purge(plan, { approval })],
+  ['redrive', ({ deadLetters }, plan) => deadLetters.execute(plan, { approval })],
+])('does not %s through a tool that was idle while its store became a partition', async (name, change) => {
   await using site = await openInstallation()
+  const { inbox } = site.storage
+  await inbox.append([{ id: uuidV7(), contractName: 'job', contractVersion: 1, body: Buffer.from('{}') }])
+  const { envelopes } = await inbox.lease({ owner: 'o', limit: 1, leaseMs: 60_000, maxAttempts: 3 })
+  await inbox.settle(
+    envelopes.map(({ lease }) => ({ kind: 'deadLetter', lease, category: 'UNKNOWN', code: 'BAD' })),
+  )
   const clock = manualClock()
   await using storage = postgresStorage({
     connection: site.url,
@@ -71,11 +85,21 @@ it('changes nothing through a tool that was idle while its store became a partit
     clock,
   })
   const operations = operationsOf(storage)
-  await operations.overview()
-  await site.storage.inbox.partition?.record({ name: 'eu', home: 'eu', partitions: ['eu', 'us'] })
+  const plan = await operations.deadLetters.plan({ forPurge: name === 'purge' })
+  await inbox.partition?.record({ name: 'eu', home: 'eu', partitions: ['eu', 'us'] })
   await clock.advance(10_000)
-  await expect(operations.pause(note)).rejects.toThrow('found only the database of partition eu')
+  await expect(change(operations, plan)).rejects.toThrow('found only the database of partition eu')
   expect((await site.sql('select from control')).rows).toEqual([])
+  expect(await inbox.statusCounts()).toMatchObject({ parked: 1 })
+})
+
+it('answers nothing for a partition whose record cannot be read', async () => {
+  await using site = await openInstallation()
+  await site.storage.inbox.partition?.record({ name: 'eu', home: 'eu', partitions: ['eu', 'us'] })
+  const operations = operationsOf(site.scope.use(storageAt(site.url)))
+  await expect(operations.overview()).rejects.toThrow('found only the database of partition eu')
+  await site.sql('alter table partition rename column home to gone')
+  await expect(operations.overview()).rejects.toThrow('read the schema')
 })
 
 it('diagnoses an only partition whose record cannot be read', async () => {
