@@ -22,10 +22,7 @@ export function partitionStore(
   const base = options.schema ?? (profile === undefined ? unnamedSchema : schemaOfService(profile.service))
   const cluster = clusterOf(base)
   const schema = schemaOfPartition(base, name)
-  const pool = new PartitionPool(options, schema, {
-    locate: () => cluster.locate(name),
-    onMove: () => void cluster.recheck(),
-  })
+  const pool = new PartitionPool(options, schema, () => cluster.locate(name))
   const owned: AsyncDisposable[] = []
   let closing: Promise<void> | undefined
   const build = (relocations: Relocations): Required<PostgresStorage> & { readonly claim?: ServiceClaim } => {

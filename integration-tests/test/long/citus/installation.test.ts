@@ -213,7 +213,6 @@ await describeWithServices(
       await skew()
       await admin.move(`${options.schema}_p0`)
       await bus.send(contract, 'a')
-      await until(() => warn.mock.calls.length > 0)
       expect(JSON.stringify(warn.mock.calls)).toMatch(skewFault)
     })
   },

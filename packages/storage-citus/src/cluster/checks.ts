@@ -98,6 +98,17 @@ export async function checkWorkers(
   refuseSkew(clocks)
 }
 
+/** For the time after a move, which may be to a new worker. It only warns, since a refusal would stop a running service. */
+export async function recheckWorkers(run: Run, options: ResolvedOptions): Promise<void> {
+  await checkWorkers(run, options, 'warn').catch((error: unknown) => {
+    const text =
+      error instanceof OptionsError
+        ? 'the Citus cluster no longer meets the requirements: the next start will be refused'
+        : 'the Citus workers could not be checked after a move'
+    options.logger.warn(text, errorFields(error))
+  })
+}
+
 /** The bounds of a node's clock, relative to the monotonic clock of this process. */
 interface ClockOffset {
   readonly subject: string

@@ -1,5 +1,4 @@
 import { StoreUnavailableError } from '@litebus/core'
-import { errorFields } from '@litebus/core/adapter'
 import type { Relocations } from '@litebus/storage-postgres/internal'
 import type { ResolvedOptions } from '../options.ts'
 import { installPartition } from '../schema/install.ts'
@@ -7,7 +6,7 @@ import { readLayout, refuseOtherSchemaVersion, type Layout } from '../schema/lay
 import { schemaOfPartition } from '../schema/names.ts'
 import { sharedCall } from '../shared-call.ts'
 import { partitionNames } from '../tenant-hash.ts'
-import { checkCoordinator, checkWorkers } from './checks.ts'
+import { checkCoordinator, checkWorkers, recheckWorkers } from './checks.ts'
 import { withSession, type ClusterNode } from './connections.ts'
 
 /** What the partitions of a service ask of the coordinator. No connection to it stays open. */
@@ -19,14 +18,13 @@ export interface Cluster {
   open(partition: string): Promise<Relocations>
   /** The current node of a partition. */
   locate(partition: string): Promise<ClusterNode>
-  /** Repeats the checks of the workers, since one may have been added. It only warns: a refusal would stop a running service. */
-  recheck(): Promise<void>
 }
 
 /** The cluster of the service whose layout is in the schema `base`. */
 export function createCluster(options: ResolvedOptions, base: string): Cluster {
   refuseOtherSchemaVersion()
   let complete: Layout | undefined
+  const lastGroups = new Map<string, string>()
   const read = sharedCall(
     async () =>
       complete ??
@@ -59,13 +57,6 @@ export function createCluster(options: ResolvedOptions, base: string): Cluster {
       if (relocations === undefined) throw missing(partition)
       return relocations
     },
-    recheck: sharedCall(() =>
-      withSession(options, { doing: 'check the workers' }, (run) => checkWorkers(run, options, 'warn')).catch(
-        (error: unknown) => {
-          options.logger.warn('the check of the Citus workers after a move has failed', errorFields(error))
-        },
-      ),
-    ),
     locate: (partition) =>
       withSession(
         options,
@@ -78,7 +69,11 @@ export function createCluster(options: ResolvedOptions, base: string): Cluster {
             [`${schemaOfPartition(base, partition)}.citus_marker`],
           )
           if (row === undefined) throw missing(partition)
-          return { host: String(row[0]), port: Number(row[1]), group: String(row[2]) }
+          const group = String(row[2])
+          const hasMoved = (lastGroups.get(partition) ?? group) !== group
+          lastGroups.set(partition, group)
+          if (hasMoved) await recheckWorkers(run, options)
+          return { host: String(row[0]), port: Number(row[1]), group }
         },
       ),
   }

@@ -20,13 +20,6 @@ interface Session {
   epoch?: string
 }
 
-/** What the pool needs of the coordinator. */
-interface Placement {
-  readonly locate: () => Promise<ClusterNode>
-  /** Called when the partition is found on another node. */
-  readonly onMove: () => void
-}
-
 const longestEndMs = 1000
 
 /**
@@ -45,11 +38,11 @@ export class PartitionPool implements PostgresPool {
   #listener: pg.Client | undefined
 
   /** Connects when it is first used. */
-  constructor(options: ResolvedOptions, schema: string, { locate, onMove }: Placement) {
+  constructor(options: ResolvedOptions, schema: string, locate: () => Promise<ClusterNode>) {
     this.#options = options
     this.#schema = schema
     this.#relocate = sharedCall(async () => {
-      this.#follow(await locate(), onMove)
+      this.#follow(await locate())
     })
     const current = (): Target => this.#current()
     const sessions = this.#sessions
@@ -149,14 +142,13 @@ export class PartitionPool implements PostgresPool {
     this.#confirmedAt = sentAt
   }
 
-  #follow(node: ClusterNode, onMove: () => void): void {
+  #follow(node: ClusterNode): void {
     const former = this.#node
     if (former?.group === node.group && nameOf(former) === nameOf(node)) return
     this.#node = { ...node, config: configOf(this.#options, node) }
     if (former === undefined) return
     this.#options.logger.info('a partition has moved', { schema: this.#schema, worker: nameOf(node) })
     this.#endListener()
-    onMove()
   }
 
   #endListener(): void {
