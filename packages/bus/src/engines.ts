@@ -49,18 +49,22 @@ export function createRelays<TTransaction>(
   const common = {
     retention: partDefaults.retention,
     ...pick(options, 'clock', 'logger', 'telemetry', 'encryption'),
-    ...(keyOf && { sharedBudget: keyOf('relays'), sharedPolling: keyOf('relays') }),
+    ...(keyOf && { sharedBudget: keyOf('relays') }),
     ...more,
     store: storage.outbox,
     transport,
   }
+  const pollingOf = (group: string) => keyOf && { sharedPolling: keyOf(`relay ${group}`) }
   const engines: Processor[] = []
   // A service keeps both relays, for the rows that its earlier releases have left.
   if (routed.length > 0 || topology !== undefined)
-    engines.push(createOutboxProcessor({ ...common, ...pick(options, 'routing') }))
+    engines.push(
+      createOutboxProcessor({ ...pollingOf(defaultGroup), ...common, ...pick(options, 'routing') }),
+    )
   if (topology !== undefined) {
     engines.push(
       createOutboxProcessor({
+        ...pollingOf(serviceGroup),
         ...common,
         name: `${more?.name ?? 'outbox'}-${serviceGroup}`,
         retention: false,

@@ -25,8 +25,6 @@ export interface LeasedPass {
   readonly pass: Pass
   /** The result of the lease call. */
   readonly batch: LeaseBatch
-  /** Whether the batch has fewer rows than one key may have, so that no run of a key was cut short. */
-  readonly isSmall: boolean
 }
 
 /** Options of {@link leasePass}. */
@@ -99,14 +97,13 @@ export async function leasePass<TTransaction>(
   const deadline = localDeadline(clock, leaseMs)
   const isLimited = hasGroupLimit(limits) || limits.tenantLimits !== undefined
   const hasShortRuns = onePerKey || isLimited || bytes.hasLargeQueue()
-  const maxPerKey = hasShortRuns ? 1 : demand.mostPerKey(queue.behind)
   const batch = await store.lease({
     owner,
     limit,
     maxBytes,
     leaseMs,
     maxAttempts: terms.policies.mostAttempts,
-    maxPerKey,
+    maxPerKey: hasShortRuns ? 1 : demand.mostPerKey(queue.behind),
     ...(hasShortRuns && { runsPerTurn: Math.min(options.maxPerKey, shortRunsPerTurn) }),
     ...(freeSlots !== undefined && { freeSlots }),
     onKeyDeadLetter,
@@ -145,7 +142,7 @@ export async function leasePass<TTransaction>(
     onDeadLetters({ messageId: id, category, code, fields: { contractName } })
   }
   onDeadLetters({ ...cause, count: batch.parked - parkedMessages.length })
-  return { pass, batch, isSmall: batch.envelopes.length < maxPerKey }
+  return { pass, batch }
 }
 
 /**
@@ -164,7 +161,7 @@ function abortOnRevocation({ revoked }: LeaseGuard, pass: Pass, held: HeldLeases
 
 /** The result of a lease call that was not made. */
 export function emptyPass(): LeasedPass {
-  return { pass: startPass(0, 0), batch: { envelopes: [], parked: 0, more: false }, isSmall: true }
+  return { pass: startPass(0, 0), batch: { envelopes: [], parked: 0, more: false } }
 }
 
 /** Whether nothing was due. A batch withheld by the suspect gate or a limit does not count: messages may still be due. */

@@ -59,8 +59,7 @@ export async function runLoop(options: ProcessorLoopOptions): Promise<void> {
       // A poll that starts while messages are held cannot see the later messages of their keys.
       const drain = isIdle() ? drains.latest : 0
       const startedAt = clock.monotonic()
-      const leased = await lease()
-      const { batch } = leased
+      const { batch } = await lease()
       const tookMs = clock.monotonic() - startedAt
       errorLog.recovered('lease')
       faults = 0
@@ -70,7 +69,7 @@ export async function runLoop(options: ProcessorLoopOptions): Promise<void> {
         options.onDrained()
         continue
       }
-      const restMs = Math.min(restAfter(leased, tookMs, options), pollMs)
+      const restMs = Math.min(restAfter(batch, tookMs, options), pollMs)
       // A wake-up does not interrupt this sleep; it stays pending for the next wait.
       if (restMs > 0) await sleep(clock, restMs, stopping)
       const waitMs = waitAfter(batch, pollMs, restMs)
@@ -92,13 +91,13 @@ export async function runLoop(options: ProcessorLoopOptions): Promise<void> {
 
 /** The shortest wait before the next poll, in milliseconds. */
 function restAfter(
-  { batch, isSmall }: LeasedPass,
+  batch: LeaseBatch,
   tookMs: number,
   { isIdle, pollingShare }: ProcessorLoopOptions,
 ): number {
   if (batch.more || batch.limitedBy !== undefined) return 0
   if (batch.envelopes.length === 0) return isIdle() ? 0 : emptyPollBackoff * tookMs
-  return isSmall ? (pollingShare?.(tookMs) ?? 0) : 0
+  return batch.keysAreCaughtUp === true ? (pollingShare?.(tookMs) ?? 0) : 0
 }
 
 /** The longest wait between the rest and the next poll, in milliseconds. */

@@ -71,7 +71,7 @@ export interface ProcessorTuning {
   /**
    * Processors that are given the same object lease less often while several of them get small batches. This saves CPU time,
    * and delays a message by up to 50 ms.
-   * @defaultValue not shared; a bus shares it among the partitions of a group, and among their relays
+   * @defaultValue not shared; a bus shares it among the partitions of a group or relay
    */
   readonly sharedPolling?: object
   /** Duration of a lease in milliseconds. @defaultValue 60 000 */

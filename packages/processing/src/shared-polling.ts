@@ -1,9 +1,9 @@
 import type { Clock } from '@litebus/core'
 
-/** Called after a small batch with the duration of its lease call. Returns how long to rest before the next one. */
+/** Called after a small batch, one that left no backlog, with the duration of its lease call. Returns how long to rest before the next one. */
 export type PollingShare = (tookMs: number) => number
 
-/** The longest delay that a message has from a rest. */
+/** A message that arrives during a rest waits for its end. */
 const longestRestMs = 50
 /** How long a processor counts as busy after a small batch. */
 const busyMs = 100

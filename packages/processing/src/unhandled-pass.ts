@@ -1,5 +1,5 @@
 import type { Clock, StoredMessage } from '@litebus/core'
-import type { ContractSelector, LeaseBatch } from '@litebus/core/adapter'
+import type { ContractSelector } from '@litebus/core/adapter'
 import type { Dispatcher } from './dispatcher.ts'
 import { emptyPass, isEmpty, type LeasedPass } from './lease-pass.ts'
 
@@ -111,17 +111,19 @@ export function createUnhandledPass({
     next,
     async interleave(ordinary, lease, isDraining) {
       hadTurn = !hadTurn && released === undefined && isDue()
-      if (hadTurn) return amended(await next(lease), { more: true })
-      const leased = await ordinary()
-      const { batch } = leased
+      if (hadTurn) {
+        const { pass, batch } = await next(lease)
+        return { pass, batch: { ...batch, more: true } }
+      }
+      const { pass, batch } = await ordinary()
       hasBacklog = batch.more && batch.envelopes.length > 0
-      if (released !== undefined) return leased
+      if (released !== undefined) return { pass, batch }
       if (isDraining && isEmpty(batch)) return next(lease)
       const now = clock.monotonic()
-      if (isDue()) return amended(leased, { more: true })
+      if (isDue()) return { pass, batch: { ...batch, more: true } }
       // Otherwise a regular poll is early enough.
-      if (now - resolvedAt > pollMs) return leased
-      return amended(leased, { nextDueInMs: Math.min(batch.nextDueInMs ?? Infinity, dueAt - now) })
+      if (now - resolvedAt > pollMs) return { pass, batch }
+      return { pass, batch: { ...batch, nextDueInMs: Math.min(batch.nextDueInMs ?? Infinity, dueAt - now) } }
     },
     waits({ id, contractName, contractVersion }, delayMs) {
       if (
@@ -139,8 +141,4 @@ export function createUnhandledPass({
 
 function versionOf({ contractName, contractVersion }: StoredMessage): string {
   return `${String(contractVersion)}:${contractName}`
-}
-
-function amended(leased: LeasedPass, change: Partial<LeaseBatch>): LeasedPass {
-  return { ...leased, batch: { ...leased.batch, ...change } }
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals'
 import { manualClock } from '@litebus/conformance'
-import { sleep, type LeaseBatch } from '@litebus/core/adapter'
+import { sleep } from '@litebus/core/adapter'
 import type { MemoryTransaction } from '@litebus/storage-memory'
 import type { ProcessorOptions } from '../src/index.ts'
 import { benchOn, succeed } from './arrange.ts'
@@ -13,7 +13,7 @@ function fleet() {
   const join = (
     tookMs: number,
     options: Partial<ProcessorOptions<MemoryTransaction>> = {},
-    change: Partial<LeaseBatch> = {},
+    change: object = {},
   ) => {
     const { storage, processor, add, seen } = benchOn(clock)
     /** The time between the end of each lease call and the start of the next. */
@@ -76,22 +76,31 @@ describe('a processor with sharedPolling', () => {
   })
 
   it.each([
-    ['without keys', undefined, {}],
-    ['of one key', 'k', { maxPerKey: 5 }],
-    ['of one key, leased one at a time', 'k', { maxAttempts: 1 }],
-  ])('works off a backlog %s as fast as alone', async (_, key, options) => {
+    ['without keys', undefined, false, {}],
+    ['of one key', 'k', false, {}],
+    ['of one key, among new messages', 'k', true, {}],
+    ['of one key, leased one at a time', 'k', false, { maxAttempts: 1 }],
+  ])('works off a backlog %s as fast as alone', async (_, key, hasTraffic, options) => {
     const handledBeside = async (busy: number): Promise<number> => {
       await using f = fleet()
       for (let n = 0; n < busy; n += 1) f.join(4).start()
       const own = f.join(4, options)
       await own.add(...Array.from({ length: 2000 }, () => key))
-      own.start(false)
+      own.start(hasTraffic)
       await f.clock.advance(60)
       return own.seen.length
     }
     const alone = await handledBeside(0)
     expect(alone).toBeGreaterThan(3)
     expect(await handledBeside(7)).toBe(alone)
+  })
+
+  it('does not rest on a store that says nothing about its keys', async () => {
+    await using f = fleet()
+    f.join(4).start()
+    const { gaps } = f.join(4, {}, { keysAreCaughtUp: undefined }).start()
+    await f.clock.advance(100)
+    expect(gaps.at(-1)).toBe(0)
   })
 
   it('counts its rest towards the wait for a delayed message', async () => {

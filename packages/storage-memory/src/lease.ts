@@ -292,6 +292,9 @@ function batchOf(pass: Pass, envelopes: readonly LeasedEnvelope[], full: boolean
     parked: parked.length,
     ...(parked.length === 0 ? {} : { parkedMessages: parked }),
     more,
+    ...(envelopes.length > 0 && {
+      keysAreCaughtUp: [...queue.lanes.values()].every(({ rows, leased }) => rows.length <= leased.size),
+    }),
     ...(limited.length === 0 ? {} : { hasLimitedTenants: true }),
     ...(Number.isFinite(nextDueInMs) ? { nextDueInMs } : {}),
   }

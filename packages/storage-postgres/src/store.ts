@@ -267,7 +267,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       parts.ownerSession.leases(request.owner)
       if (batch.envelopes.some(({ message }) => message.startsWithLease))
         await startLeasedTimers(batch, createTimerInbox(parts.database, parts.installation))
-      return { ...batch, ...watched, guard }
+      return { ...batch, ...watched, guard, keysAreCaughtUp: keys !== 'waiting' }
     },
     // Uses the short timeout: processors call this after a settle got no response, when other connections of the pool
     // may be dead too.

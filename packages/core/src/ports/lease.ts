@@ -190,6 +190,11 @@ export interface LeaseBatch {
    * @defaultValue false
    */
   readonly isWatched?: boolean
+  /**
+   * True if no message is known to wait for its ordering key, so that putting off the next poll slows no backlog.
+   * @defaultValue false
+   */
+  readonly keysAreCaughtUp?: boolean
   /** The limit that kept this call from leasing, if messages may be due. */
   readonly limitedBy?: 'globalConcurrency' | 'rateLimit'
   /** True if due messages wait for `tenantLimits`. It may be absent while `more` is true. */

@@ -72,3 +72,22 @@ it.each([
   const { isWatched = false } = await poll()
   expect(isWatched).toBe(!hasNext)
 })
+
+it.each([
+  ['keys with one row each', ['a', 'b'], true],
+  ['a run that is cut short', ['a', 'a', 'a'], false],
+  ['a later batch, while a key has rows left', ['a', 'a', 'a', 'b'], false],
+])('tells whether keys are caught up after %s', async (_, keys, expected) => {
+  const group = `caught-up-${String(keys.length)}`
+  const clock = { ...systemClock, monotonic: () => 0 }
+  await using storage = postgresStorage({ connection: databaseUrl(), schema, clock })
+  const { inbox } = storage
+  const message = { group, contractName: 'job', contractVersion: 1, body: Buffer.from('{}') }
+  const leaseAfter = async (orderingKeys: readonly string[]) => {
+    await inbox.append(orderingKeys.map((orderingKey) => ({ ...message, id: uuidV7(), orderingKey })))
+    return inbox.lease({ group, owner: 'o', limit: 8, maxPerKey: 2, leaseMs: 600_000, maxAttempts: 3 })
+  }
+  const first = await leaseAfter(keys.slice(0, 3))
+  const last = keys.length > 3 ? await leaseAfter(keys.slice(3)) : first
+  expect(last.keysAreCaughtUp).toBe(expected)
+})
