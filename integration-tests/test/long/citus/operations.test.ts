@@ -45,7 +45,7 @@ await describeWithServices('operators on Citus', ['startCitus'], ({ startCitus }
       return text
     }
     expect(await run('migrate --sql --partition p0', 2)).toContain('migrate it directly')
-    await run('migrate')
+    expect((await run('migrate')).match(/went from version 0/gu)).toHaveLength(2)
 
     const state = { isBroken: true, handled: 0 }
     await using bus = createBus({
@@ -85,6 +85,10 @@ await describeWithServices('operators on Citus', ['startCitus'], ({ startCitus }
     for (const command of ['groups', 'workers', 'sagas', 'history', 'failures', 'encryption-keys', 'audit'])
       await run(command)
 
+    const asApplication = `--application ${new URL(admin.urlOf()).username}`
+    expect(await run(`redrive --partition p0 --reason fixed --confirm 1 ${asApplication}`, 2)).toContain(
+      'in role OWNER',
+    )
     state.isBroken = false
     for (const partition of ['p0', 'p1']) {
       await run(`redrive --partition ${partition} --reason fixed --confirm 1`)

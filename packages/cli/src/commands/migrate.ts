@@ -45,12 +45,19 @@ async function migratePartitions(
     )
   const results: object[] = []
   let failures = 0
-  for (const [name, { schema, claim }] of stores)
+  // All versions are read first, since on Citus the migration of one partition installs the others too.
+  const found = stores.map(([name, { schema, claim }]) => ({
+    name,
+    schema,
+    version: Promise.resolve(claim?.locate()).then(() => schema.version()),
+  }))
+  await Promise.allSettled(found.map(({ version }) => version))
+  for (const { name, schema, version } of found)
     try {
-      await claim?.locate()
+      const { installed } = await version
       if (sql) terminal.out(await schema.sql())
-      else if (json) results.push({ name, ...(await upgrade(schema)) })
-      else terminal.out(`Partition ${name}: ${describe(await upgrade(schema))}`)
+      else if (json) results.push({ name, ...(await upgrade(schema, installed)) })
+      else terminal.out(`Partition ${name}: ${describe(await upgrade(schema, installed))}`)
     } catch (error) {
       if (stores.length === 1) throw error
       failures += 1
@@ -81,13 +88,13 @@ export async function migrateSchema(
     terminal.out(await schema.sql())
     return
   }
-  terminal.out((json ? toJson : describe)(await upgrade(schema)))
+  terminal.out((json ? toJson : describe)(await upgrade(schema, (await schema.version()).installed)))
 }
 
 type Versions = Record<'before' | 'after', number>
 
-async function upgrade(schema: SchemaManager): Promise<Versions> {
-  return { before: (await schema.version()).installed, after: (await schema.migrate()).installed }
+async function upgrade(schema: SchemaManager, before: number): Promise<Versions> {
+  return { before, after: (await schema.migrate()).installed }
 }
 
 function describe({ before, after }: Versions): string {

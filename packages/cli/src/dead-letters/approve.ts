@@ -81,7 +81,7 @@ async function applicationUsers(
  * Rejects the application's own user, or an unknown one, and prints the SQL that creates a separate role.
  */
 function refuseApplication(
-  { application = [], schema = postgresStorageDefaults.schema }: Settings,
+  { application = [], schema = postgresStorageDefaults.schema, partitioned }: Settings,
   { places, withoutUser }: Asking['tool'],
   { scope, terminal }: { readonly scope: readonly string[]; readonly terminal: Terminal },
 ): void {
@@ -93,16 +93,25 @@ function refuseApplication(
       `expected another user than the application for ${used.name}, found ${String(used.principal)}: connect to the broker as a separate user`,
     )
   }
-  const quoted = `"${schema.replaceAll('"', '""')}"`
-  terminal.err(`-- A separate role for operators who redrive:
-create role litebus_admin login password '…';
-grant usage on schema ${quoted} to litebus_admin;
-grant select, insert, update, delete on all tables in schema ${quoted} to litebus_admin;
-grant usage, select on all sequences in schema ${quoted} to litebus_admin;
-grant execute on all functions in schema ${quoted} to litebus_admin;`)
+  terminal.err(partitioned === undefined ? roleSql(schema) : partitionRoleSql)
   throw new UsageError(
     used === undefined
       ? `${noApplication}; no running instance reports it`
       : `expected another user than the application for ${used.name}, found ${String(used.principal)}: connect as an admin, see the SQL above`,
   )
 }
+
+function roleSql(schema: string): string {
+  const quoted = `"${schema.replaceAll('"', '""')}"`
+  return `-- A separate role for operators who redrive:
+create role litebus_admin login password '…';
+grant usage on schema ${quoted} to litebus_admin;
+grant select, insert, update, delete on all tables in schema ${quoted} to litebus_admin;
+grant usage, select on all sequences in schema ${quoted} to litebus_admin;
+grant execute on all functions in schema ${quoted} to litebus_admin;`
+}
+
+/** A partitioned storage does not tell its schemas, and on Citus only members of their owner may use them. */
+const partitionRoleSql = `-- A separate role for operators who redrive, on the server of each partition, or on the Citus coordinator.
+-- OWNER is the role that has installed the partitions:
+create role litebus_admin login password '…' in role OWNER;`
