@@ -182,6 +182,17 @@ await describeWithServices(
         await expect(migrate({ ...options, ...change })).rejects.toThrow(fault)
     })
 
+    it('refuses a partition without its shards, as after the restore of a dump', async () => {
+      const options = admin.options(1)
+      await migrate(options)
+      const schema = `${options.schema}_p0`
+      await admin.query(`drop schema ${schema} cascade`)
+      await admin.query(`create schema ${schema}; create table ${schema}.citus_marker ()`)
+      const fault = /expected the shards of partition p0.*physical backups/u
+      await expect(migrate(options)).rejects.toThrow(fault)
+      await expect(expectToWork(options)).rejects.toThrow(fault)
+    })
+
     /** Options under which `skew` sets the clock of each worker ahead. */
     function withOwnClocks() {
       const options = admin.options(1)

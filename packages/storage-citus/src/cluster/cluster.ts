@@ -2,7 +2,7 @@ import { StoreUnavailableError } from '@litebus/core'
 import type { Relocations } from '@litebus/storage-postgres/internal'
 import type { ResolvedOptions } from '../options.ts'
 import { installPartition } from '../schema/install.ts'
-import { readLayout, refuseOtherSchemaVersion, type Layout } from '../schema/layout.ts'
+import { readLayout, refuseLostShards, refuseOtherSchemaVersion, type Layout } from '../schema/layout.ts'
 import { schemaOfPartition } from '../schema/names.ts'
 import { sharedCall } from '../shared-call.ts'
 import { partitionNames } from '../tenant-hash.ts'
@@ -31,6 +31,7 @@ export function createCluster(options: ResolvedOptions, base: string): Cluster {
       withSession(options, { doing: 'read the layout from the coordinator' }, async (run) => {
         await checkCoordinator(run)
         const layout = await readLayout(run, base, options.partitions)
+        await refuseLostShards(run, base, layout)
         const isComplete = layout.size === options.partitions
         await checkWorkers(run, options, isComplete ? 'warn' : 'throw')
         if (isComplete) complete = layout

@@ -1,7 +1,7 @@
 import { quote, schemaSource, type Relocations, type Run } from '@litebus/storage-postgres/internal'
 import { refuse } from '../cluster/checks.ts'
 import { tenantHash } from '../tenant-hash.ts'
-import type { Partition } from './names.ts'
+import { schemaOfPartition, type Partition } from './names.ts'
 
 /**
  * The version of the store that this package can place. Before raising it, review the new migration for state that belongs
@@ -57,6 +57,22 @@ export async function readLayout(run: Run, base: string, partitions: number): Pr
       ]
     }),
   )
+}
+
+/** Refuses partitions whose recorded shards Citus does not know. A dump restores their tables as local ones. */
+export async function refuseLostShards(run: Run, base: string, layout: Layout): Promise<void> {
+  const rows = await run(
+    `select format('%I.%I', n.nspname, c.relname || '_' || s.shardid) from pg_catalog.pg_dist_shard s
+      join pg_catalog.pg_class c on c.oid = s.logicalrelid join pg_catalog.pg_namespace n on n.oid = c.relnamespace
+    where c.relname = 'citus_marker'`,
+    [],
+  )
+  const markers = new Set(rows.map(([shard]) => shard))
+  for (const [name, relocations] of layout)
+    if (!markers.has(relocations.get('citus_marker')))
+      refuse(
+        `expected the shards of partition ${name} in schema "${schemaOfPartition(base, name)}", found none, as after a drop or the restore of a dump; restore the nodes from physical backups`,
+      )
 }
 
 /** Creates an empty layout, unless that would strand the messages of an earlier store. `isChosen`: the application has named the schema. */
