@@ -1,6 +1,6 @@
 /* Makes sure that no operation presents a part of a service as the whole. */
 import { InvalidOperationError, StoreUnavailableError } from '@litebus/core'
-import { errorType, type PartitionPlace } from '@litebus/core/adapter'
+import { errorType } from '@litebus/core/adapter'
 import type { Redrive } from '@litebus/redrive'
 import type { LimitOperations } from '../limits.ts'
 import type { Context, Partitioned } from '../options.ts'
@@ -77,11 +77,17 @@ function acrossPartitions<T>(
 
 /** The methods that change a store, and need its schema. */
 const changes: ReadonlySet<string> = new Set<
-  keyof (ServiceOperations & LimitOperations & RecoveryOperations)
->(['act', 'erase', 'replay', 'resumeReplay', 'pause', 'resume', 'setLimits', 'resetLimits', 'acknowledge'])
-
-/** The changes that may concern only a broker, and then need no database. */
-const deadLetterChanges: ReadonlySet<string> = new Set<`deadLetters.${keyof Redrive}`>([
+  keyof (ServiceOperations & LimitOperations & RecoveryOperations) | `deadLetters.${keyof Redrive}`
+>([
+  'act',
+  'erase',
+  'replay',
+  'resumeReplay',
+  'pause',
+  'resume',
+  'setLimits',
+  'resetLimits',
+  'acknowledge',
   'deadLetters.execute',
   'deadLetters.purge',
 ])
@@ -91,29 +97,25 @@ const deadLetterChanges: ReadonlySet<string> = new Set<`deadLetters.${keyof Redr
  * each call. It costs a store that is no partition nothing, except one statement before a change after idle time.
  */
 function onSingleStore<T>({ storage: { inbox } }: Context, operations: T): Around<T> {
-  const { partition: record } = inbox
-  const read = async (beforeChange: boolean): Promise<PartitionPlace | undefined> =>
-    record?.readIfSeen?.({ beforeChange }) ?? record?.read()
-  const readIfReachable = (): ReturnType<typeof read> => read(false).catch(() => undefined)
-  const readBefore = (name: string): ReturnType<typeof read> => {
-    if (name === 'doctor') return readIfReachable()
-    return deadLetterChanges.has(name) ? read(true).catch(() => read(false)) : read(changes.has(name))
+  const check = async ({ beforeChange = false, mayFail = false }): Promise<void> => {
+    const { partition: record } = inbox
+    const place = await (record?.readIfSeen?.({ beforeChange }) ?? record?.read())?.catch(
+      (error: unknown) => {
+        if (!mayFail) throw error
+      },
+    )
+    if (place !== undefined && place.partitions.length > 1)
+      throw new InvalidOperationError(
+        `expected all partitions of the service (${place.partitions.join(', ')}), found only the database of partition ${place.name}: use the partitioned storage, which the CLI takes from --storage MODULE`,
+      )
   }
-  /** `doctor` has to work on an unreachable database, and a change that has committed has not failed. */
-  const readAfter = (name: string): ReturnType<typeof read> =>
-    name === 'doctor' || changes.has(name) || deadLetterChanges.has(name) ? readIfReachable() : read(false)
   return async (name, call) => {
     // Its answer is about the role in this database, and not about the service.
     if (name === 'redriveRefusal') return call(operations)
-    refusePartition(await readBefore(name))
+    // `doctor` has to work on an unreachable database, and a change that has committed has not failed.
+    const [isDoctor, isChange] = [name === 'doctor', changes.has(name)]
+    await check({ beforeChange: isChange, mayFail: isDoctor })
     // The refusal also explains an error, such as a message that was not found.
-    return call(operations).finally(() => readAfter(name).then(refusePartition))
+    return call(operations).finally(() => check({ mayFail: isDoctor || isChange }))
   }
-}
-
-function refusePartition(place: PartitionPlace | undefined): void {
-  if (place !== undefined && place.partitions.length > 1)
-    throw new InvalidOperationError(
-      `expected all partitions of the service (${place.partitions.join(', ')}), found only the database of partition ${place.name}: use the partitioned storage, which the CLI takes from --storage MODULE`,
-    )
 }
