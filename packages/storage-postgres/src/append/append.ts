@@ -212,12 +212,13 @@ async function insertBeside(
   positions: string,
 ): Promise<string[]> {
   const { messages, results } = progress
-  const places = new Set(positions.split(',').map((position) => Number(position) - 1))
-  const locked = slots.filter((slot, place) =>
-    positions === '' ? takesLock(messages[slot]) : places.has(place),
+  const locking = slots.filter((slot) => takesLock(messages[slot]))
+  const locked = new Set(
+    positions === '' ? locking : positions.split(',').map((position) => slots[Number(position) - 1]),
   )
-  const unstored = await resolveTaken(progress, locked)
-  if (unstored.length > 0 || locked.length === 0) throw inFlight(messages, unstored)
+  // All are looked up, or each attempt could meet the lock of another repeat.
+  const unstored = (await resolveTaken(progress, locking)).filter((slot) => locked.has(slot))
+  if (unstored.length > 0 || locking.length === 0) throw inFlight(messages, unstored)
   const rest = slots.filter((slot) => results[slot] === undefined)
   return rest.length === 0 ? [] : insert(progress, rest)
 }
