@@ -97,7 +97,9 @@ function restAfter(
 ): number {
   if (batch.more || batch.limitedBy !== undefined) return 0
   if (batch.envelopes.length === 0) return isIdle() ? 0 : emptyPollBackoff * tookMs
-  return batch.keysAreCaughtUp === true ? (pollingShare?.(tookMs) ?? 0) : 0
+  const isCaughtUp =
+    batch.keysAreCaughtUp === true && batch.hasLimitedTenants !== true && batch.withheld !== true
+  return isCaughtUp ? (pollingShare?.(tookMs) ?? 0) : 0
 }
 
 /** The longest wait between the rest and the next poll, in milliseconds. */

@@ -95,10 +95,14 @@ describe('a processor with sharedPolling', () => {
     expect(await handledBeside(7)).toBe(alone)
   })
 
-  it('does not rest on a store that says nothing about its keys', async () => {
+  it.each([
+    ['says nothing about its keys', { keysAreCaughtUp: undefined }],
+    ['holds messages back for tenantLimits', { hasLimitedTenants: true }],
+    ['holds messages back for a suspect', { withheld: true }],
+  ])('does not rest on a store that %s', async (_, change) => {
     await using f = fleet()
     f.join(4).start()
-    const { gaps } = f.join(4, {}, { keysAreCaughtUp: undefined }).start()
+    const { gaps } = f.join(4, {}, change).start()
     await f.clock.advance(100)
     expect(gaps.at(-1)).toBe(0)
   })
