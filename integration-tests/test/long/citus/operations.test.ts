@@ -87,7 +87,7 @@ await describeWithServices('operators on Citus', ['startCitus'], ({ startCitus }
 
     const asApplication = `--application ${new URL(admin.urlOf()).username}`
     expect(await run(`redrive --partition p0 --reason fixed --confirm 1 ${asApplication}`, 2)).toContain(
-      'in role OWNER',
+      'grant OWNER_OF_THE_PARTITIONS',
     )
     state.isBroken = false
     for (const partition of ['p0', 'p1']) {

@@ -111,7 +111,7 @@ grant usage, select on all sequences in schema ${quoted} to litebus_admin;
 grant execute on all functions in schema ${quoted} to litebus_admin;`
 }
 
-/** A partitioned storage does not tell its schemas, and on Citus only members of their owner may use them. */
-const partitionRoleSql = `-- A separate role for operators who redrive, on the server of each partition, or on the Citus coordinator.
--- OWNER is the role that has installed the partitions:
-create role litebus_admin login password '…' in role OWNER;`
+/** A partitioned storage does not tell its schemas. */
+const partitionRoleSql = `${roleSql('SCHEMA')}
+-- Run this in the database of each partition, with the schema of its store in place of SCHEMA.
+-- With citusStorage, replace the grants by one on the coordinator: grant OWNER_OF_THE_PARTITIONS to litebus_admin;`
