@@ -74,7 +74,7 @@ it.each<[string, Change]>([
   await inbox.append([{ id: uuidV7(), contractName: 'job', contractVersion: 1, body: Buffer.from('{}') }])
   const { envelopes } = await inbox.lease({ owner: 'o', limit: 1, leaseMs: 60_000, maxAttempts: 3 })
   await inbox.settle(
-    envelopes.map(({ lease }) => ({ kind: 'deadLetter', lease, category: 'UNKNOWN', code: 'BAD' })),
+    envelopes.map(({ lease }) => ({ kind: 'deadLettered', lease, category: 'UNKNOWN', code: 'BAD' })),
   )
   const clock = manualClock()
   await using storage = postgresStorage({
