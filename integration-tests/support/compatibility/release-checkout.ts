@@ -13,6 +13,7 @@ export const releases = {
   second: '5d27c64a403cd293511a1ab2a75c9b532118b755',
   third: 'cc33ec99e16909d8b606c628a2fe6be6005b2532',
   fourth: '63acc5911b5bba6c6d7671bd471795adc71fc927',
+  fifth: '399caadaea940e051375b4c470017e637fccc15b',
 } as const
 
 /** The packages, examples and documentation of a release, in a temporary folder. */

@@ -17,8 +17,9 @@ import { standaloneExamples, type Example } from '../../../support/readmes/read-
 const second = await checkOutRelease(releases.second)
 const third = await checkOutRelease(releases.third)
 const fourth = await checkOutRelease(releases.fourth)
+const fifth = await checkOutRelease(releases.fifth)
 afterAll(async () => {
-  for (const release of [second, third, fourth]) await release[Symbol.asyncDispose]()
+  for (const release of [second, third, fourth, fifth]) await release[Symbol.asyncDispose]()
 })
 
 const laterReleases = [
@@ -51,6 +52,16 @@ const laterReleases = [
       '{packages/*/README,docs/*/!(transactions|components|nestjs|custom-adapters)}.md',
     ),
     withServices: await releasedExamples(fourth, '{README,docs/guides/{transactions,components}}.md'),
+  },
+  {
+    name: 'fifth',
+    release: fifth,
+    entryPointCount: 38,
+    withoutServices: await releasedExamples(
+      fifth,
+      '{packages/*/README,docs/*/!(transactions|components|nestjs|custom-adapters)}.md',
+    ),
+    withServices: await releasedExamples(fifth, '{README,docs/guides/{transactions,components}}.md'),
   },
 ]
 

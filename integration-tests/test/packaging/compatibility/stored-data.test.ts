@@ -10,18 +10,23 @@ afterAll(() => resources.disposeAsync())
 
 const release = resources.use(await checkOutRelease(releases.fourth))
 const fourth = resources.use(await createExampleProject(release.folder))
+const fifth = resources.use(
+  await createExampleProject(resources.use(await checkOutRelease(releases.fifth)).folder),
+)
 const current = resources.use(await createExampleProject())
 const code = await readFile(
   new URL('../../../fixtures/released-programs/fourth-service.ts', import.meta.url),
   'utf8',
 )
-for (const project of [fourth, current]) await project.add({ name: 'service', code })
+for (const project of [fourth, fifth, current]) await project.add({ name: 'service', code })
 
 test.each([
-  ['an upgrade from', fourth, current],
-  ['a rollback to', current, fourth],
+  ['an upgrade from the fourth', fourth, current],
+  ['a rollback to the fourth', current, fourth],
+  ['an upgrade from the fifth', fifth, current],
+  ['a rollback to the fifth', current, fifth],
 ])(
-  'encrypted messages, jobs, timers and sagas continue after %s the fourth release',
+  'encrypted messages, jobs, timers and sagas continue after %s release',
   async (_, before, after) => {
     await using database = await server.createDatabase()
     const ids = await before.run('service', { DATABASE_URL: database.url })
