@@ -1,10 +1,12 @@
--- The schema after all migrations, for reading and review. To install it, use migrate() or installationSql().
+-- The current schema, for reading and review. To install it, use migrate() or installationSql().
 -- The outbox_* objects are not listed. They equal those of the inbox, without the parts for jobs, sagas and source ids.
 --
 -- The "line" is the ready queue of a group and priority, and a row's "place" is its ready time. A "run" is the rows of
 -- one ordering key in one lease. docs/contributing/leasing.md has the rules.
 --
 -- Generated: run test/integration/schema-file.test.ts with LITEBUS_UPDATE_SCHEMA=1. The comments are in test/schema-comments.
+
+-- Version 6, checksum b46548d422a87ac711423e2e1ed2cffe0fdc25fa13ee665862f0a4da68819036
 
 -- ======== 1. Sequences ========
 
@@ -277,6 +279,9 @@ CREATE UNLOGGED TABLE litebus.sleeper (
   statistics json,                           -- The cached counts
   PRIMARY KEY (id)
 ) WITH (fillfactor=50);
+
+-- Writes the contracts of all idle processors to inbox_sought.
+CREATE TRIGGER inbox_set_sought AFTER INSERT OR UPDATE ON litebus.sleeper FOR EACH ROW WHEN ((new.axis = 'inbox'::text)) EXECUTE FUNCTION litebus.inbox_set_sought();
 
 -- Keys of consumers without an inbox.
 CREATE TABLE litebus.dedup (
@@ -752,7 +757,7 @@ begin
         if not found then v_identities := 400 + 1; end if;
       end if;
       if set_config('litebus.identities', v_identities::text, true)::bigint > 400 then
-        return '?';
+        return chr(63);
       end if;
     end;
   end if;
@@ -800,7 +805,7 @@ begin
     ) select (select count(*) from m), (select bool_or(s.due_at is null) from s) into v_written, v_due;
     if v_written < array_length(p_ids, 1) then raise exception using errcode = 'LB002'; end if;
   exception when sqlstate 'LB002' then
-    return '?';
+    return chr(63);
   end;
   if v_due and pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) <> 0 then
     perform pg_notify('litebus_18213e5d618036a7', concat_ws(':', 'inbox', nullif(t.group_name, '')))
@@ -2211,7 +2216,6 @@ end $function$;
 CREATE OR REPLACE FUNCTION litebus.inbox_sleep(p_id text, p_ms double precision, p_contracts text[], p_tenants text[], p_group text DEFAULT ''::text)
  RETURNS void
  LANGUAGE plpgsql
- SECURITY DEFINER
  SET search_path TO 'pg_catalog', 'pg_temp'
 AS $function$
 begin
@@ -2220,18 +2224,26 @@ begin
       message = 'expected isolation level read committed, found ' || current_setting('transaction_isolation');
   end if;
   perform pg_advisory_xact_lock(hashtextextended('sleep', '1833036238137245910'::bigint));
-  if p_ms is null then
-    delete from "litebus"."sleeper" t where t.id = p_id;
-  else
-    insert into "litebus"."sleeper" (id, axis, expires_at, contracts, tenants, group_name)
-    values (p_id, 'inbox', clock_timestamp() + p_ms * interval '1 millisecond', p_contracts, p_tenants, p_group)
-    on conflict (id) do update
-    set expires_at = excluded.expires_at, contracts = excluded.contracts, tenants = excluded.tenants;
-  end if;
+  insert into "litebus"."sleeper" (id, axis, expires_at, contracts, tenants, group_name)
+  values (p_id, 'inbox', clock_timestamp() + coalesce(p_ms, 0) * interval '1 millisecond', p_contracts, p_tenants, p_group)
+  on conflict (id) do update
+  set expires_at = excluded.expires_at, contracts = excluded.contracts, tenants = excluded.tenants;
+  if p_ms is null then delete from "litebus"."sleeper" t where t.id = p_id; end if;
+end $function$;
+
+-- Writes the contracts of all idle processors to inbox_sought.
+CREATE OR REPLACE FUNCTION litebus.inbox_set_sought()
+ RETURNS trigger
+ LANGUAGE plpgsql
+ SECURITY DEFINER
+ SET search_path TO 'pg_catalog', 'pg_temp'
+AS $function$
+begin
   perform setval('"litebus"."inbox_sought"'::regclass, (
     select coalesce(bit_or(case when t.contracts is null then 4294967295 else
         (select bit_or((1::bigint << (hashtext(u.contract) & 31))) from unnest(t.contracts) u(contract)) end), 0)
     from "litebus"."sleeper" t where t.axis = 'inbox' and t.expires_at > clock_timestamp()));
+  return null;
 end $function$;
 
 -- Returns the JSON text of each member of an object, even with escapes that PostgreSQL rejects; null if it is not valid.
@@ -2241,8 +2253,8 @@ CREATE OR REPLACE FUNCTION litebus.inbox_json_members(p_json text)
  IMMUTABLE STRICT
 AS $function$
 begin
-  return (select coalesce(json_object_agg(e.key, replace(e.value::text, E'\\u005c', E'\\u') order by e.n), '{}')
-    from json_each(replace(p_json, E'\\u', E'\\u005c')::json) with ordinality e(key, value, n));
+  return (select coalesce(json_object_agg(e.key, replace(e.value::text, chr(92) || 'u005c', chr(92) || 'u') order by e.n), '{}')
+    from json_each(replace(p_json, chr(92) || 'u', chr(92) || 'u005c')::json) with ordinality e(key, value, n));
 exception when data_exception or program_limit_exceeded then
   return null;
 end $function$;
@@ -2397,7 +2409,7 @@ begin
       when run_at not between '1800-01-01Z' and '2150-01-01Z' then 'run_at between the years 1800 and 2150, found another time; pass null to send at once'
       when octet_length(headers::text) > 32768
         then 'headers of at most 32768 bytes, found ' || octet_length(headers::text) || '; send a reference instead'
-      when json_typeof(headers) <> 'object' or headers::jsonb @? 'strict $.* ? (@.type() != "string")'
+      when json_typeof(headers) <> 'object' or jsonb_path_match(headers::jsonb, 'strict $.*.type() != "string"', '{}', true)
         then 'headers to be an object of strings, found another value; cast each value to text'
       when options::jsonb <> '{}' then 'no options, found some; this argument is reserved for later versions'
     end;
@@ -3190,7 +3202,7 @@ begin
     ) select (select count(*) from m), (select bool_or(s.due_at is null) from s) into v_written, v_due;
     if v_written < array_length(p_ids, 1) then raise exception using errcode = 'LB002'; end if;
   exception when sqlstate 'LB002' then
-    return '?';
+    return chr(63);
   end;
   if v_due and pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) <> 0 then
     perform pg_notify('litebus_18213e5d618036a7', concat_ws(':', 'inbox', nullif(t.group_name, '')))

@@ -2,6 +2,7 @@
 const requirements = {
   unit: 'Node only',
   integration: 'Node only',
+  extended: 'the full git history',
   check: 'actionlint, for the workflows',
   brokers: 'RabbitMQ, Java 17 and Maven; for a few files kcat, amqp-tools, pika and Prometheus',
   faults: 'RabbitMQ, Java 17, Maven and PgBouncer',
@@ -12,7 +13,7 @@ export type Stage = keyof typeof requirements
 
 const allStages = Object.keys(requirements) as readonly Stage[]
 
-/** The stages that the command line names. Without any, those that need only Node. */
+/** The stages that the command line names. Without any, the quick ones, which need only Node. */
 export function readStages(args: readonly string[]): readonly Stage[] {
   const names = args.filter((arg) => arg !== '--')
   const unknown = names.filter((name) => name !== 'all' && !Object.hasOwn(requirements, name))

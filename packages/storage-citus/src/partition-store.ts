@@ -58,6 +58,7 @@ export function partitionStore(
     schema: {
       async migrate() {
         await cluster.install()
+        await cluster.upgrade(name)
         return { installed: schemaVersion, expected: schemaVersion }
       },
       sql: () =>
@@ -68,7 +69,7 @@ export function partitionStore(
         ),
       validate: () => deferred.schema.validate(),
       version: async () => ({
-        installed: (await cluster.isInstalled(name)) ? schemaVersion : 0,
+        installed: await cluster.versionOf(name),
         expected: schemaVersion,
       }),
     },

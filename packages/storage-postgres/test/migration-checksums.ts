@@ -1,25 +1,24 @@
-import { createHash } from 'node:crypto'
-import { migrations } from '../src/schema/migrations.ts'
-import { namesOf } from '../src/schema/names.ts'
+import { readFileSync } from 'node:fs'
 
 /**
- * Checksums of the statements of every released migration. Existing installations never see an edit to one, so changes
- * belong in the next migration. Add a line for each newly released migration; never edit a line.
+ * The checksum of the schema that each released version results in. Existing installations never see a change to one, so
+ * changes belong in the next version. Add a line for each newly released version; never edit a line.
  */
 export const releasedChecksums: Readonly<Record<string, string>> = {
-  1: '149cff95b2d32a756e4a570f0c1de192ff03eaa5cd075c26bbc08e88f01f28ce',
-  2: 'e678e9d3177d115e055029a28d29da36746a58e11928f2c7b56b501d5922f7f1',
-  3: 'dfdde2713254dda80b381228fd3eaf2f6d43147e010ad114f71fab0b9e77a589',
-  4: 'ba011cb2ebda1b0fb9c0348c2776be3ce20991d174d579a72f7ea6fe71efcec2',
-  5: 'd3a2956e17287aa6d741f184d30bb3cb4797dbcd9e377a9f0b86e3bb24046f01',
+  1: 'de6d492a00ac3ab078ba58b1d8f86b530dfd732274945bbac927e1aa5a5eee3b',
+  2: 'b271ebcbad8e8502ae752b78241986b8104811d2b83ba2b630ba246a8899fced',
+  3: 'e4e15547800d256ecbe0c7b0bbc6b2c3bbf53fffb4b18b51d50bbd23319aca6b',
+  4: 'eb158507e1b338f22942c715cad22b3e6694de38b4adf5895b59a632c5e94a0e',
+  5: '2ebbd75062664e02383f89a2c7c3074e0f40e4c945f90ce7ea5dc248cbe05953',
 }
 
-/** Checksums of all migrations as they are now. */
-export const currentChecksums: Readonly<Record<string, string>> = Object.fromEntries(
-  migrations.map(({ version, statements }) => [
-    version,
-    createHash('sha256')
-      .update(statements(namesOf('litebus', '')).join('\n'))
-      .digest('hex'),
-  ]),
-)
+const [, version = '', checksum = ''] =
+  /^-- Version (\d+), checksum (\w+)/mu.exec(
+    readFileSync(new URL('../schema.sql', import.meta.url), 'utf8'),
+  ) ?? []
+
+/** The same with the current version, from `schema.sql`. The test of that file compares it with an installation. */
+export const currentChecksums: Readonly<Record<string, string>> = {
+  ...releasedChecksums,
+  [version]: checksum,
+}

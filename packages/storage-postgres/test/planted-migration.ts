@@ -1,6 +1,6 @@
-import type { Migration } from '../src/schema/migrations.ts'
+import type { Migration } from '../src/schema/migration.ts'
 
-/** What the next package may bring: a column, a table, and a function. */
+/** What the next package may bring: a column and a table. */
 export const additiveAfter = (version: number): Migration => ({
   version: version + 1,
   name: 'planted',
@@ -9,6 +9,5 @@ export const additiveAfter = (version: number): Migration => ({
   statements: ({ schema, inbox }) => [
     `alter table ${inbox.done} add column extra integer`,
     `create table ${schema}.inbox_extra (n integer)`,
-    `create or replace function ${inbox.fn('append_waiting')}() returns text language sql as 'select null'`,
   ],
 })

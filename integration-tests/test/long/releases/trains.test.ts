@@ -61,10 +61,10 @@ await describeWithServices('two release trains', ['postgres', 'rabbitmq'], (serv
     using scope = new DisposableStack()
     scope.use(repository.checkpoint())
     await repository.edit('packages/storage-postgres/test/migration-checksums.ts', (text) =>
-      text.replace(/"3":"\w+",/, ''),
+      text.replace(/,"\d+":"\w+"\}/, '}'),
     )
     await expect(repository.release('stable')).rejects.toThrow(
-      /release:prepare.*expected migration 3 to be frozen/s,
+      /release:prepare.*expected migration \d+ to be frozen/s,
     )
     expect(await registry.versionsOf(changed)).toEqual([])
   }, 900_000)

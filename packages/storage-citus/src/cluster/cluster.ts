@@ -1,8 +1,15 @@
 import { StoreUnavailableError } from '@litebus/core'
 import type { Relocations } from '@litebus/storage-postgres/internal'
 import type { ResolvedOptions } from '../options.ts'
-import { installPartition } from '../schema/install.ts'
-import { readLayout, refuseLostShards, refuseOtherSchemaVersion, type Layout } from '../schema/layout.ts'
+import { installPartition, upgradePartition } from '../schema/install.ts'
+import {
+  readLayout,
+  readVersion,
+  refuseLostShards,
+  refuseOtherSchemaVersion,
+  schemaVersion,
+  type Layout,
+} from '../schema/layout.ts'
 import { schemaOfPartition } from '../schema/names.ts'
 import { sharedCall } from '../shared-call.ts'
 import { partitionNames } from '../tenant-hash.ts'
@@ -13,7 +20,10 @@ import { withSession, type ClusterNode } from './connections.ts'
 export interface Cluster {
   /** Installs the partitions that are missing. */
   install(): Promise<void>
-  isInstalled(partition: string): Promise<boolean>
+  /** Upgrades one installed partition. If it is current, only its own node has to be up. */
+  upgrade(partition: string): Promise<void>
+  /** The schema version of a partition; 0 if it is missing. */
+  versionOf(partition: string): Promise<number>
   /** Checks the cluster, and returns the names of a partition's tables, which no move changes. */
   open(partition: string): Promise<Relocations>
   /** The current node of a partition. */
@@ -42,6 +52,17 @@ export function createCluster(options: ResolvedOptions, base: string): Cluster {
     new StoreUnavailableError(
       `expected schema "${schemaOfPartition(base, partition)}", found none: migrate first, with \`schema.migrate()\` of the storage, or start the bus`,
     )
+  const open: Cluster['open'] = async (partition) => {
+    const relocations = (await read()).get(partition)
+    if (relocations === undefined) throw missing(partition)
+    return relocations
+  }
+  const versionOf: Cluster['versionOf'] = async (name) =>
+    (await read()).has(name)
+      ? withSession(options, { doing: `read the version of partition ${name}` }, (run) =>
+          readVersion(run, { base, name }),
+        )
+      : 0
   return {
     install: sharedCall(async () => {
       const layout = await read()
@@ -52,12 +73,17 @@ export function createCluster(options: ResolvedOptions, base: string): Cluster {
           (run) => installPartition(run, options, { base, name }),
         )
     }),
-    isInstalled: async (partition) => (await read()).has(partition),
-    async open(partition) {
-      const relocations = (await read()).get(partition)
-      if (relocations === undefined) throw missing(partition)
-      return relocations
+    async upgrade(name) {
+      if ((await versionOf(name)) >= schemaVersion) return
+      const relocations = await open(name)
+      await withSession(
+        options,
+        { doing: `upgrade partition ${name}`, limitMs: options.maintenanceTimeoutMs },
+        (run) => upgradePartition(run, { base, name }, relocations),
+      )
     },
+    versionOf,
+    open,
     locate: (partition) =>
       withSession(
         options,

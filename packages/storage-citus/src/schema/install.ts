@@ -1,9 +1,23 @@
-import { quote, schemaSource, type Run } from '@litebus/storage-postgres/internal'
+import {
+  movableUpgrade,
+  quote,
+  schemaSource,
+  type Relocations,
+  type Run,
+} from '@litebus/storage-postgres/internal'
 import type { ResolvedOptions } from '../options.ts'
 import { adoptFunction, adoptionTable, auditIdDefault } from './adoption.ts'
 import { fenced, fenceFunctions, fenceTriggers } from './fence.ts'
 import { flushAtCommit } from './flush.ts'
-import { becomeOwner, createLayout, readLayout, readSource, recordPartition } from './layout.ts'
+import {
+  becomeOwner,
+  createLayout,
+  readLayout,
+  readSource,
+  readVersion,
+  recordPartition,
+  schemaVersion,
+} from './layout.ts'
 import { namesOf, nodeRelation, schemaOfPartition, type Partition } from './names.ts'
 import { stripStore } from './strip-store.ts'
 import { copyShare, refuseOtherTables, retireStore } from './take-over.ts'
@@ -30,8 +44,7 @@ export async function installPartition(
   const { base, name } = partition
   const { partitions } = options
   const schema = schemaOfPartition(base, name)
-  await run(begin, [])
-  await run(`select pg_advisory_xact_lock(hashtextextended('litebus citus ' || $1, 0))::text`, [base])
+  await beginLocked(run, base)
   const layout = await readLayout(run, base, partitions)
   if (layout.has(name)) {
     await run('rollback', [])
@@ -61,15 +74,54 @@ export async function installPartition(
     ...fenceFunctions(names),
     adoptFunction(names, [...nodeRelations.values()]),
     ...auditIdDefault(names),
-    ...schemaSource.functions(schema, relocations).map((statement) => fenced(names, statement)),
+    ...fencedFunctions(schema, relocations),
     ...triggers,
     ...fenceTriggers(names, written),
     ...flushAtCommit(names, written),
   ])
     await run(text, [])
+  await revokeFromPublic(run, schema)
   await schemaSource.storeManifest(run, schema)
   await recordPartition(run, partition, { partitions, relocations, source })
   await run('commit', [])
+}
+
+/** Brings an installed partition to the current version in one distributed transaction, unless it has that version. */
+export async function upgradePartition(
+  run: Run,
+  partition: Partition,
+  relocations: Relocations,
+): Promise<void> {
+  const schema = schemaOfPartition(partition.base, partition.name)
+  await beginLocked(run, partition.base)
+  const version = await readVersion(run, partition)
+  if (version < schemaVersion) {
+    await becomeOwner(run, partition.base)
+    for (const text of movableUpgrade(schema, version, fencedFunctions(schema, relocations)))
+      await run(text, [])
+    await revokeFromPublic(run, schema)
+    await schemaSource.storeManifest(run, schema)
+  }
+  await run('commit', [])
+}
+
+async function beginLocked(run: Run, base: string): Promise<void> {
+  await run(begin, [])
+  await run(`select pg_advisory_xact_lock(hashtextextended('litebus citus ' || $1, 0))::text`, [base])
+}
+
+function fencedFunctions(schema: string, relocations: Relocations): readonly string[] {
+  const names = namesOf(schema, relocations)
+  return schemaSource.functions(schema, relocations).map((statement) => fenced(names, statement))
+}
+
+/** Takes the functions that run as their owner from PUBLIC, including those of the fence. */
+async function revokeFromPublic(run: Run, schema: string): Promise<void> {
+  const rows = await run(
+    'select oid::regprocedure::text from pg_proc where pronamespace = $1::text::regnamespace and prosecdef',
+    [quote(schema)],
+  )
+  await run(`revoke execute on function ${rows.flat().join(', ')} from public`, [])
 }
 
 /** Creates the layout, and returns the schema of the store to take over, if any. */

@@ -5,9 +5,11 @@ import { schemaOfPartition, type Partition } from './names.ts'
 
 /**
  * The version of the store that this package can place. Before raising it, review the new migration for state that belongs
- * to a node (see `adoption.ts`) or to a tenant (see `take-over.ts`), and add an upgrade of installed partitions.
+ * to a node (see `adoption.ts`) or to a tenant (see `take-over.ts`), and for new tables, which `upgradePartition` does not place.
  */
-export const schemaVersion = 5
+export const schemaVersion = 6
+/** The oldest version whose packages can use the partitions. They refuse a layout that records any other. */
+const oldestVersion = 5
 /** The version of the fence and of adoption. */
 const formatVersion = 1
 
@@ -40,7 +42,7 @@ export async function readLayout(run: Run, base: string, partitions: number): Pr
     `select name, relocations::text, partitions::text, concat_ws('/', schema_version, format_version, hash) from ${layoutOf(base)}`,
     [],
   )
-  const expected = [schemaVersion, formatVersion, tenantHash].join('/')
+  const expected = [oldestVersion, formatVersion, tenantHash].join('/')
   return new Map(
     rows.map(([name, relocations, count, version]) => {
       if (version !== expected)
@@ -57,6 +59,15 @@ export async function readLayout(run: Run, base: string, partitions: number): Pr
       ]
     }),
   )
+}
+
+/** The schema version of an installed partition, which its node has to answer. */
+export async function readVersion(run: Run, { base, name }: Partition): Promise<number> {
+  const [row] = await run(
+    `select max(version)::text from ${quote(schemaOfPartition(base, name))}.migration`,
+    [],
+  )
+  return Number(row?.[0])
 }
 
 /** Refuses partitions whose recorded shards Citus does not know. A dump restores their tables as local ones. */
@@ -127,7 +138,7 @@ export async function recordPartition(
     name,
     partitions,
     tenantHash,
-    schemaVersion,
+    oldestVersion,
     formatVersion,
     names,
     source ?? null,

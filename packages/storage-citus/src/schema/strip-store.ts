@@ -32,7 +32,7 @@ export async function stripStore(run: Run, partition: Partition): Promise<Stripp
   const relations = await run(relationsSql, [schema])
   const triggers =
     await list(`select pg_get_triggerdef(t.oid) from pg_trigger t join pg_class c on c.oid = t.tgrelid
-    where c.relnamespace = $1::text::regnamespace and not t.tgisinternal and t.tgname <> 'citus_mark'`)
+    where c.relnamespace = $1::text::regnamespace and c.relpersistence = 'p' and not t.tgisinternal and t.tgname <> 'citus_mark'`)
   const functions = await list(
     'select oid::regprocedure::text from pg_proc where pronamespace = $1::text::regnamespace',
   )

@@ -128,7 +128,7 @@ async function checkPermissions(
       where case when o.relkind = 'S' and (p = 'select' or $6::boolean) then not has_sequence_privilege(r.oid, o.oid, p) end
       union all
       select 'execute', f.proname::text from pg_catalog.pg_proc f join n on n.oid = f.pronamespace
-      where $6::boolean and starts_with(f.proname, $2) and substr(f.proname, length($2) + 1) ~ $4 and f.proname not like '%enqueue'
+      where $6::boolean and starts_with(f.proname, $2) and substr(f.proname, length($2) + 1) ~ $4 and not f.prosecdef
         and f.prorettype <> 'pg_catalog.trigger'::regtype and not has_function_privilege(r.oid, f.oid, 'execute')) m (privilege, name)
     where r.rolname = any ($5::text[]) or r.rolname = current_user and (not $6::boolean
       or exists (select from own o where o.name like '%box_queue' and has_table_privilege(r.oid, o.oid, 'insert, update')))

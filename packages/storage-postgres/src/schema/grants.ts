@@ -1,46 +1,85 @@
-import { literal } from './names.ts'
+import { ownFunctions, withManifestArguments } from './manifest.ts'
+import type { Migration } from './migration.ts'
+import { literal, type Names } from './names.ts'
+
+/** The privileges on a function, also while they are the default. The grantee 0 is PUBLIC. */
+export function privilegesOn(proc: string): string {
+  return `pg_catalog.aclexplode(coalesce(${proc}.proacl, pg_catalog.acldefault('f', ${proc}.proowner)))`
+}
+
+const grantee = `case when g.grantee = 0 then 'public' else g.grantee::regrole::text end`
+const grantExecute = `format('grant execute on function %s to %s', g.oid::regprocedure, ${grantee})`
+
+/** Executes a statement for each row `g` of a query. */
+function forEachRow(query: string, statement: string): string {
+  return `do $litebus$ declare g record; begin
+  for g in ${query}
+  loop
+    execute ${statement};
+  end loop;
+end $litebus$`
+}
 
 /** SQL that copies another table's grants to a new table. Runtime roles own nothing and need the grants immediately. */
 export function grantLike(model: string, table: string): string {
-  return grantsOf(
-    `pg_catalog.pg_class c, pg_catalog.aclexplode(c.relacl) a
+  return forEachRow(
+    `select a.grantee, a.privilege_type from pg_catalog.pg_class c, pg_catalog.aclexplode(c.relacl) a
     where c.oid = ${literal(model)}::regclass and a.grantee <> c.relowner`,
-    table,
+    `format('grant %s on %s to %s', g.privilege_type, ${literal(table)}, ${grantee})`,
   )
 }
 
-/** The same for functions, each with the types of its arguments. */
-export function grantFunctionLike(model: string, made: string): string {
-  return grantsOf(
-    `pg_catalog.pg_proc c, pg_catalog.aclexplode(c.proacl) a
-    where c.oid = ${literal(model)}::regprocedure and a.grantee <> c.proowner`,
-    `function ${made}`,
+/**
+ * Surrounds the statements of an upgrade that create functions, so that each role can do afterwards what it could before.
+ *
+ * A new function gets the grants of its predecessor of the same name. Without one, it goes to the roles that may renew leases,
+ * and if writers call it, also to them. A new `enqueue` goes to nobody. An `enqueue` that PUBLIC is about to lose goes to the
+ * roles that may use the schema.
+ */
+export function keepingGrants(
+  names: Names,
+  migrations: readonly Migration[],
+  statements: readonly string[],
+): readonly string[] {
+  const filled = (query: string): string => withManifestArguments(query, names, migrations)
+  const grants = `with own as (select p.*, n.nspacl, n.nspowner, substr(p.proname, length($2) + 1) as name,
+      p.oid = any (current_setting('litebus.former_functions')::oid[]) as is_former ${ownFunctions})
+    select f.oid, a.grantee from own f, own m, ${privilegesOn('m')} a
+    where not f.is_former and f.name not like '%enqueue' and m.is_former and a.grantee <> m.proowner and case
+      when exists (select from own o where o.is_former and o.name = f.name) then m.name = f.name
+      else (left(m.name, 5) = left(f.name, 5) or f.name !~ '^(in|out)box_')
+        and (m.name like '%box_renew' or m.name like '%box_append_one' and f.name ~ 'check_server|partition_enter') end
+    union
+    select f.oid, r.oid from own f, pg_catalog.aclexplode(coalesce(f.nspacl, pg_catalog.acldefault('n', f.nspowner))) a, pg_catalog.pg_roles r
+    where f.is_former and f.name like '%enqueue' and pg_catalog.has_function_privilege('public', f.oid, 'execute')
+      and a.privilege_type = 'USAGE' and (a.grantee = r.oid or a.grantee = 0 and not r.rolsuper and r.rolname !~ '^pg_')
+    except
+    select f.oid, a.grantee from own f, ${privilegesOn('f')} a`
+  return [
+    `do $litebus$ begin
+  perform set_config('litebus.former_functions', array(${filled(`select p.oid ${ownFunctions}`)})::text, true);
+end $litebus$`,
+    ...statements,
+    forEachRow(filled(grants), grantExecute),
+  ]
+}
+
+/** The grants that do not depend on earlier ones: any reader may call `json_members`, and any writer may prepare for Citus. */
+export function standardGrants(names: Names): readonly string[] {
+  const { inbox, outbox } = names
+  const forAll = `grant execute on function ${inbox.fn('json_members')}, ${outbox.fn('json_members')} to public`
+  if (names.isMovable) return [forAll]
+  const writers = `select distinct p.oid, a.grantee from pg_catalog.pg_proc p, pg_catalog.pg_class c, pg_catalog.aclexplode(c.relacl) a
+    where p.oid = ${literal(`${names.fn('citus_prepare')}()`)}::regprocedure and pg_catalog.has_function_privilege('public', p.oid, 'execute')
+      and c.oid in (${[inbox.message, outbox.message, names.dedup].map((table) => `${literal(table)}::regclass`).join(', ')})
+      and a.privilege_type = 'INSERT' and a.grantee <> c.relowner`
+  return [forAll, forEachRow(writers, grantExecute)]
+}
+
+/** Takes the functions that run as their owner from PUBLIC. A trigger needs no privilege to fire. */
+export function revokeFromPublic(names: Names, migrations: readonly Migration[]): string {
+  return forEachRow(
+    withManifestArguments(`select p.oid ${ownFunctions} and p.prosecdef`, names, migrations),
+    `format('revoke execute on function %s from public', g.oid::regprocedure)`,
   )
-}
-
-/** Gives the new overloads of some functions the grants of their earlier ones. */
-export function grantOverloadsAlike(functions: readonly string[]): string {
-  return `do $litebus$ declare g record; begin
-  for g in select distinct c.oid::regprocedure as signature, a.grantee
-    from unnest(array[${functions.map(literal).join(', ')}]) u(name)
-      join pg_catalog.pg_namespace n on n.nspname = (pg_catalog.parse_ident(u.name))[1]
-      join pg_catalog.pg_proc c on c.pronamespace = n.oid and c.proname = (pg_catalog.parse_ident(u.name))[2]
-      join pg_catalog.pg_proc e on e.pronamespace = n.oid and e.proname = c.proname and e.pronargs < c.pronargs,
-      pg_catalog.aclexplode(e.proacl) a
-    where a.grantee <> e.proowner
-  loop
-    execute format('grant execute on function %s to %s', g.signature,
-      case when g.grantee = 0 then 'public' else g.grantee::regrole::text end);
-  end loop;
-end $litebus$`
-}
-
-function grantsOf(source: string, object: string): string {
-  return `do $litebus$ declare g record; begin
-  for g in select a.grantee, a.privilege_type from ${source}
-  loop
-    execute format('grant %s on %s to %s', g.privilege_type, ${literal(object)},
-      case when g.grantee = 0 then 'public' else g.grantee::regrole::text end);
-  end loop;
-end $litebus$`
 }

@@ -1,6 +1,6 @@
 import type { Run } from '../database/database.ts'
 import type { PartitionWatch } from '../partition/watch.ts'
-import type { Names } from './names.ts'
+import { literal, type Names } from './names.ts'
 
 /** What is installed. */
 export interface Installed {
@@ -10,13 +10,19 @@ export interface Installed {
   readonly oldest: number
 }
 
+/**
+ * SQL that is true if the table `migration` exists. `to_regclass` would answer from the session's catalog cache, which is
+ * stale after a wait for an advisory lock. Reading the catalog also refreshes that cache.
+ */
+export function hasMigrationTable({ schemaName, prefix }: Names): string {
+  return `exists (select from pg_catalog.pg_tables where schemaname = ${literal(schemaName)} and tablename = ${literal(`${prefix}migration`)})`
+}
+
 /** Reads what is installed. The first version did not record which packages can work with it: only its own can. */
 export async function readInstalled(run: Run, names: Names, watch?: PartitionWatch): Promise<Installed> {
-  const [there] = await (watch?.along(run) ?? run)('select pg_catalog.to_regclass($1::text)::text', [
-    names.migration,
-  ])
+  const [there] = await (watch?.along(run) ?? run)(`select ${hasMigrationTable(names)}::text`, [])
   // A movable store is installed, so a missing table means that this is another server. The next statement reports that.
-  if (there?.[0] == null && !names.isMovable) return { version: 0, oldest: 0 }
+  if (there?.[0] !== 'true' && !names.isMovable) return { version: 0, oldest: 0 }
   const [last] = await run(
     `select m.version::text, coalesce(pg_catalog.to_jsonb(m) ->> 'oldest', m.version::text) as oldest
     from ${names.migration} m order by m.version desc limit 1`,

@@ -1,5 +1,5 @@
-import { ownFunctionNames, ownNames, withManifestArguments } from './manifest.ts'
-import type { Migration } from './migrations.ts'
+import { ownFunctions, ownNames, withManifestArguments } from './manifest.ts'
+import type { Migration } from './migration.ts'
 import { literal, type Names } from './names.ts'
 
 /**
@@ -32,6 +32,5 @@ const objectsOfCurrentRole = `
       and pg_catalog.pg_get_userbyid(c.relowner) = current_user
     union all
     select 'function ' || p.oid::regprocedure::text
-    from pg_catalog.pg_proc p join pg_catalog.pg_namespace n on n.oid = p.pronamespace
-    where n.nspname = $1 and ${ownFunctionNames}
+    ${ownFunctions}
       and pg_catalog.pg_get_userbyid(p.proowner) = current_user`

@@ -1,7 +1,6 @@
 import type { Run } from '../database/database.ts'
 import { enqueueTypes } from './current/enqueue.ts'
-import { searchIndexName } from './current/search-indexes.ts'
-import type { Migration } from './migrations.ts'
+import type { Migration } from './migration.ts'
 import { literal, type Names } from './names.ts'
 
 /**
@@ -17,18 +16,39 @@ export async function readManifest(
   return new Map(rows.map(([name, definition]) => [String(name), String(definition)]))
 }
 
-/** The statement that stores the manifest of the last of these migrations. It has no parameters, so it can be printed. */
-export function storeManifestSql(names: Names, migrations: readonly Migration[]): string {
-  const query = withManifestArguments(manifestSql, names, migrations)
-  return `update ${names.migration} set manifest = (
+/**
+ * The statement that stores the manifests that are missing, or all of them. Each version has its own, since a package
+ * validates only the objects that it knows. It has no parameters, so it can be printed.
+ */
+export function storeManifestsSql(
+  names: Names,
+  migrations: readonly Migration[],
+  which: 'all' | 'missing',
+): string {
+  const versions = migrations.map(({ version }, index) => {
+    const patterns = manifestArguments(names, migrations.slice(0, index + 1)).slice(2)
+    return `(${String(version)}, ${patterns.map(literal).join(', ')})`
+  })
+  const query = withValues(manifestSql, [
+    literal(names.schemaName),
+    literal(names.prefix),
+    'v.relations',
+    'v.functions',
+  ])
+  return `update ${names.migration} r set manifest = (
 select pg_catalog.json_object_agg(m.name, m.definition)::text from (${query}) m(name, definition)
-) where version = ${String(migrations.at(-1)?.version)}`
+) from (values
+  ${versions.join(',\n  ')}
+) v(version, relations, functions) where r.version = v.version${which === 'all' ? '' : ' and r.manifest is null'}`
 }
 
 /** Replaces the parameters of a query by the {@link manifestArguments}. */
 export function withManifestArguments(query: string, names: Names, migrations: readonly Migration[]): string {
-  const values = manifestArguments(names, migrations)
-  return query.replace(/\$(\d)/gu, (_, position) => literal(values[Number(position) - 1] ?? ''))
+  return withValues(query, manifestArguments(names, migrations).map(literal))
+}
+
+function withValues(query: string, values: readonly string[]): string {
+  return query.replace(/\$(\d)/gu, (_, position) => values[Number(position) - 1] ?? '')
 }
 
 /** Schema, table prefix, and the patterns of the unprefixed names of relations and functions. */
@@ -41,29 +61,19 @@ export function manifestArguments(
   return [names.schemaName, names.prefix, patternOf('relations'), patternOf('functions')]
 }
 
-/** Lists every difference between the stored manifest and the current one, except in the search indexes. */
-export function compareManifests(
-  expected: ReadonlyMap<string, string>,
-  found: ReadonlyMap<string, string>,
-): readonly string[] {
-  const faults: string[] = []
-  for (const [name, definition] of expected) {
-    if (searchIndexName.test(name)) continue
-    const actual = found.get(name)
-    if (actual === undefined) faults.push(`${name} is missing`)
-    else if (actual !== definition) faults.push(`${name}: expected ${definition}, found ${actual}`)
-  }
-  for (const name of found.keys())
-    if (!expected.has(name) && !searchIndexName.test(name)) faults.push(`${name} is not of this schema`)
-  return faults
-}
-
 /** Whether a relation `c` has one of the names in {@link manifestArguments}. */
 export const ownNames = 'left(c.relname, length($2)) = $2 and substr(c.relname, length($2) + 1) ~ $3'
 
 /** The same for a function `p`. The application may have an `enqueue` of its own. */
-export const ownFunctionNames: string = `left(p.proname, length($2)) = $2 and substr(p.proname, length($2) + 1) ~ $4
+const ownFunctionNames = `left(p.proname, length($2)) = $2 and substr(p.proname, length($2) + 1) ~ $4
   and (p.proname not like '%enqueue' or pg_catalog.oidvectortypes(p.proargtypes) = '${enqueueTypes}')`
+
+/** The `from` and `where` clauses that select those functions. */
+export const ownFunctions: string = `from pg_catalog.pg_proc p join pg_catalog.pg_namespace n on n.oid = p.pronamespace
+where n.nspname = $1 and ${ownFunctionNames}`
+
+/** The name of a function `p` in a manifest. */
+export const functionName = `'function ' || p.proname || '(' || pg_catalog.pg_get_function_identity_arguments(p.oid) || ')'`
 
 const manifestSql = `
 with own as (
@@ -95,8 +105,7 @@ union all
 select 'trigger ' || c.relname || '.' || t.tgname, pg_catalog.pg_get_triggerdef(t.oid)
 from own c join pg_catalog.pg_trigger t on t.tgrelid = c.oid where not t.tgisinternal
 union all
-select 'function ' || p.proname || '(' || pg_catalog.pg_get_function_identity_arguments(p.oid) || ')',
+select ${functionName},
   md5(p.prosrc || coalesce(array_to_string(p.proconfig, ','), ''))
-from pg_catalog.pg_proc p join pg_catalog.pg_namespace n on n.oid = p.pronamespace
-where n.nspname = $1 and ${ownFunctionNames}
+${ownFunctions}
 order by 1`

@@ -112,6 +112,8 @@ export interface Names {
   readonly channel: string
   /** Advisory lock that serialises migrations. */
   readonly migrationLock: string
+  /** Advisory lock that serialises the creation of the schema, which installations with different prefixes share. */
+  readonly schemaLock: string
   readonly inbox: AxisNames
   readonly outbox: AxisNames
 }
@@ -140,6 +142,11 @@ export function quote(identifier: string): string {
 export function literal(text: string): string {
   const escaped = text.replaceAll("'", "''")
   return escaped.includes('\\') ? ` E'${escaped.replaceAll('\\', '\\\\')}'` : `'${escaped}'`
+}
+
+/** Quotes code on lines of its own. The tag is lengthened if a name in the code contains it. */
+export function dollarQuoted(tag: string, code: string): string {
+  return code.includes(`$${tag}$`) ? dollarQuoted(`${tag}_`, code) : `$${tag}$\n${code}\n$${tag}$`
 }
 
 /** The quoted, qualified names of the tables, sequences and deferred triggers of a movable store, by their usual names. */
@@ -207,6 +214,7 @@ export function namesOf(schemaName: string, prefix: string, relocations?: Reloca
     index: (name) => quote(`${prefix}${name}`),
     channel: `litebus_${hash(`${schemaName}\0${prefix}`).toString('hex').slice(0, 16)}`,
     migrationLock: hash(`${schemaName}\0${prefix}\0migration`).readBigInt64BE(0).toString(),
+    schemaLock: hash(schemaName).readBigInt64BE(0).toString(),
     inbox: axis('inbox'),
     outbox: axis('outbox'),
   }

@@ -8,12 +8,13 @@ import {
 } from '@litebus/core/adapter'
 import type { Database, Run } from '../database/database.ts'
 import { refuseCitusLayout } from './citus.ts'
-import { keepTablesLocal } from './current/citus-marker.ts'
-import { compareManifests, readManifest, storeManifestSql } from './manifest.ts'
+import { findDrift } from './drift.ts'
+import { readManifest, storeManifestsSql } from './manifest.ts'
 import { readInstalled, versionFault } from './installed.ts'
-import { keepOwnerSql } from './keep-owner.ts'
-import { migrations as released, type Migration } from './migrations.ts'
-import { literal, type Names } from './names.ts'
+import type { Migration } from './migration.ts'
+import { lockNewSchema, migrationScript, migrationStatements } from './migration-plan.ts'
+import { migrations as released } from './migrations.ts'
+import type { Names } from './names.ts'
 import { repairSequences, sequenceFaults } from './sequences.ts'
 import { refuseServer } from './server.ts'
 import { readTables } from './table-locks.ts'
@@ -58,7 +59,7 @@ export interface SchemaManager {
    * PostgreSQL 15 or later with a database in UTF-8; nothing is touched.
    */
   migrate: (() => Promise<SchemaInfo>) & ((options?: MigrateOptions) => Promise<SchemaInfo>)
-  /** Compares what is installed with what was migrated, object by object. */
+  /** Compares the functions with those of this package, and all other objects with what was migrated. */
   validate(): Promise<SchemaValidation>
   /** The SQL that `migrate` would run now, for review or for another tool. */
   sql(): Promise<string>
@@ -89,6 +90,7 @@ export function createSchemaManager(
     migrate: (waiting = { logger: silentLogger, limitMs: 60_000 }) =>
       yieldingTransaction(database, waiting, async (run, lock) => {
         await run('select pg_advisory_xact_lock($1::bigint)', [names.migrationLock])
+        await run(`select ${lockNewSchema(names)}`, [])
         await refuseServer(run)
         const found = await readInstalled(run, names)
         if (found.oldest > expected)
@@ -99,14 +101,15 @@ export function createSchemaManager(
         // With every table locked beforehand, no statement of any migration waits for one while it blocks others.
         else if (found.version + restored < expected)
           await lock(await readTables(run, names, migrations.slice(0, found.version + restored)))
-        for (const text of statementsFrom(migrations, { recorded: found.version, restored }, names))
+        for (const text of migrationStatements(names, migrations, { recorded: found.version, restored }))
           await run(text, [])
         await keepManifests(run, names, migrations)
         await repairSequences(run, names)
         return { installed: Math.max(found.version, expected), expected }
       }),
     async validate() {
-      const fault = versionFault(await readInstalled(read, names), expected, names)
+      const installed = await readInstalled(read, names)
+      const fault = versionFault(installed, expected, names)
       if (fault !== undefined) return { valid: false, faults: [fault] }
       const [row] = await read(`select manifest from ${names.migration} where version = $1::integer`, [
         String(expected),
@@ -117,9 +120,11 @@ export function createSchemaManager(
           faults: ['the manifest is missing: migrate once to record what was installed by hand'],
         }
       }
-      const kept = JSON.parse(row[0]) as Record<string, string>
+      const manifest = JSON.parse(row[0]) as Record<string, string>
+      // A newer package has installed its own functions, and those of a movable store are rewritten.
+      const hasOwnFunctions = installed.version === expected && !names.isMovable
       const faults = [
-        ...compareManifests(new Map(Object.entries(kept)), await readManifest(read, names, migrations)),
+        ...(await findDrift(read, names, migrations, { manifest, hasOwnFunctions })),
         ...(await sequenceFaults(read, names)),
       ]
       return { valid: faults.length === 0, faults }
@@ -127,22 +132,19 @@ export function createSchemaManager(
     async sql() {
       const { version } = await readInstalled(read, names)
       const restored = version === 0 ? await restoredVersion(read, names, migrations) : 0
-      return script(statementsFrom(migrations, { recorded: version, restored }, names))
+      return migrationScript(names, migrations, { recorded: version, restored })
     },
-    installationSql: () => installationSql(names, migrations),
+    installationSql: () => migrationScript(names, migrations),
   }
-}
-
-/** The script of a fresh installation. */
-export function installationSql(names: Names, migrations: readonly Migration[]): string {
-  return script(statementsFrom(migrations, { recorded: 0, restored: 0 }, names))
 }
 
 /** The version of a schema whose migration table is empty, as after restoring `pg_dump --schema-only`; otherwise 0. */
 async function restoredVersion(run: Run, names: Names, migrations: readonly Migration[]): Promise<number> {
   const found = await readManifest(run, names, migrations)
-  const has = (column = ''): boolean => found.has(`column ${names.prefix}${column}`)
-  return has('migration.manifest') ? (migrations.findLast(({ marker }) => has(marker))?.version ?? 0) : 0
+  const has = (kind: string, name: string): boolean => found.has(`${kind} ${names.prefix}${name}`)
+  return has('column', 'migration.manifest')
+    ? (migrations.findLast(({ marker }) => marker !== undefined && has(...marker))?.version ?? 0)
+    : 0
 }
 
 function refuseForeign(found: ReadonlyMap<string, string>, names: Names): void {
@@ -157,70 +159,8 @@ function refuseForeign(found: ReadonlyMap<string, string>, names: Names): void {
   }
 }
 
-/** Migrations up to `restored` are only recorded, since their objects exist. */
-function statementsFrom(
-  migrations: readonly Migration[],
-  { recorded, restored }: { readonly recorded: number; readonly restored: number },
-  names: Names,
-): readonly string[] {
-  const pending = migrations.filter((migration) => migration.version > recorded)
-  if (pending.length === 0) return []
-  const first =
-    recorded + restored > 0
-      ? []
-      : [
-          // A role that may not create schemas can still use one that is there.
-          `do $litebus$ begin
-  if not exists (select 1 from pg_catalog.pg_namespace where nspname = ${literal(names.schemaName)}) then
-    create schema ${names.schema};
-  end if;
-end $litebus$`,
-          `create table ${names.migration} (
-  version integer primary key,
-  name text not null,
-  applied_at timestamptz not null default clock_timestamp(),
-  manifest text
-)`,
-        ]
-  return [
-    keepTablesLocal,
-    ...first,
-    ...pending.flatMap((migration) => [
-      ...(migration.version > restored ? migration.statements(names) : []),
-      recordSql(migrations, migration, names),
-    ]),
-    ...(recorded + restored > 0 ? [keepOwnerSql(names, migrations)] : []),
-    // One manifest per version, since each package validates only the objects that it knows.
-    ...migrations.map((_, index) => storeManifestSql(names, migrations.slice(0, index + 1))),
-  ]
-}
-
-function recordSql(migrations: readonly Migration[], { version, name }: Migration, names: Names): string {
-  const values = `${String(version)}, ${literal(name)}`
-  return version === 1
-    ? `insert into ${names.migration} (version, name) values (${values})`
-    : `insert into ${names.migration} (version, name, oldest) values (${values}, ${String(oldestFor(migrations, version))})`
-}
-
-/** The oldest version whose package can work with the schema of a version: the last one that was not additive. */
-function oldestFor(migrations: readonly Migration[], version: number): number {
-  const breaking = migrations.filter(
-    (migration) => migration.version <= version && migration.isAdditive !== true,
-  )
-  return breaking.at(-1)?.version ?? version
-}
-
-/** Stores the manifests that are missing, as after a script that was applied only in part. */
+/** Stores the manifests that are missing, as after a script of an earlier release that was applied only in part. */
 async function keepManifests(run: Run, names: Names, migrations: readonly Migration[]): Promise<void> {
-  for (const [index, migration] of migrations.entries()) {
-    const [missing] = await run(
-      `select 1::text from ${names.migration} where version = $1::integer and manifest is null`,
-      [String(migration.version)],
-    )
-    if (missing !== undefined) await run(storeManifestSql(names, migrations.slice(0, index + 1)), [])
-  }
-}
-
-function script(statements: readonly string[]): string {
-  return statements.map((text) => `${text};\n`).join('\n')
+  const missing = await run(`select 1::text from ${names.migration} where manifest is null`, [])
+  if (missing.length > 0) await run(storeManifestsSql(names, migrations, 'missing'), [])
 }

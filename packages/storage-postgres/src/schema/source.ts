@@ -1,10 +1,10 @@
 import type { Run } from '../database/statement.ts'
-import { citusFunctions } from './current/citus-marker.ts'
+import { enqueueFunction } from './current/enqueue.ts'
 import { currentFunctions } from './current/functions.ts'
 import { readManifest } from './manifest.ts'
+import { migrationScript, recordSql, upgradeStatements } from './migration-plan.ts'
 import { expectedVersion, migrations } from './migrations.ts'
 import { namesOf, type Relocations } from './names.ts'
-import { installationSql } from './schema-manager.ts'
 
 /** The parts from which a movable store is installed. */
 export interface SchemaSource {
@@ -21,18 +21,30 @@ export interface SchemaSource {
 /** The schema of this package. */
 export const schemaSource: SchemaSource = {
   version: expectedVersion,
-  installation: (schema) => installationSql(namesOf(schema, ''), migrations),
+  installation: (schema) => migrationScript(namesOf(schema, ''), migrations),
   functions(schema, relocations) {
     const names = namesOf(schema, '', relocations)
-    const forCoordinator = citusFunctions(names)
-    return currentFunctions(names).filter((text) => !forCoordinator.includes(text))
+    return [...currentFunctions(names), enqueueFunction(names)]
   },
   async storeManifest(run, schema) {
     const names = namesOf(schema, '')
-    const manifest = Object.fromEntries(await readManifest(run, names, migrations))
-    await run(`update ${names.migration} set manifest = $1 where version = $2`, [
-      JSON.stringify(manifest),
-      expectedVersion,
-    ])
+    // Citus cannot read the catalog in a statement that writes a distributed table.
+    for (const [index, { version }] of migrations.entries()) {
+      const manifest = Object.fromEntries(await readManifest(run, names, migrations.slice(0, index + 1)))
+      await run(`update ${names.migration} set manifest = $1 where version = $2`, [
+        JSON.stringify(manifest),
+        version,
+      ])
+    }
   },
+}
+
+/** The statements that upgrade a movable store from an earlier version, with the given functions. Tables have their usual names. */
+export function movableUpgrade(
+  schema: string,
+  from: number,
+  functions: readonly string[],
+): readonly string[] {
+  const names = namesOf(schema, '', new Map())
+  return [...upgradeStatements(names, migrations, { from, functions }), recordSql(names, migrations, from)]
 }

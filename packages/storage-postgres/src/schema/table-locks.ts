@@ -1,6 +1,6 @@
 import type { Run } from '../database/database.ts'
 import { manifestArguments, ownNames } from './manifest.ts'
-import type { Migration } from './migrations.ts'
+import type { Migration } from './migration.ts'
 import { literal, type Names } from './names.ts'
 
 /** A transaction that holds a lock on a table. */

@@ -2,6 +2,8 @@ import { afterEach, describe, expect, it } from '@jest/globals'
 import pg from 'pg'
 import { uuidV7 } from '@litebus/core'
 import { postgresStorage, type PostgresStorage } from '../../src/index.ts'
+import { namesOf } from '../../src/schema/names.ts'
+import { until } from '../../../../integration-tests/support/services/index.ts'
 import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
 
 const opened: { readonly schema: string; readonly storage: PostgresStorage }[] = []
@@ -58,11 +60,10 @@ describe('the schema manager', () => {
     expect(lease && (await storage.inbox.settle([{ kind: 'succeeded', lease }]))).toEqual(['applied'])
   })
 
-  it('keeps two prefixes of one schema apart', async () => {
+  it('installs two prefixes of one schema at once, and keeps them apart', async () => {
     const first = open(undefined, 'a_')
     const second = open(first.schema, 'b_')
-    await first.storage.schema.migrate()
-    await second.storage.schema.migrate()
+    await Promise.all([first, second].map(({ storage }) => storage.schema.migrate()))
     await first.storage.inbox.append([message])
     expect((await second.storage.inbox.lease(request)).envelopes).toEqual([])
   })
@@ -73,7 +74,7 @@ describe('the schema manager', () => {
       code: 'STORE_UNAVAILABLE',
       message: expect.stringContaining('migrate first') as unknown,
     })
-    expect(await storage.schema.version()).toEqual({ installed: 0, expected: 5 })
+    expect(await storage.schema.version()).toEqual({ installed: 0, expected: 6 })
   })
 
   it('refuses a newer schema and leaves it alone', async () => {
@@ -99,7 +100,7 @@ describe('the schema manager', () => {
         code: 'STORE_UNAVAILABLE',
         message: expect.stringContaining('encoding UTF8, found LATIN1') as unknown,
       })
-      expect(await storage.schema.version()).toEqual({ installed: 0, expected: 5 })
+      expect(await storage.schema.version()).toEqual({ installed: 0, expected: 6 })
     } finally {
       await storage.close()
       await sql(`drop database ${name}`)
@@ -131,19 +132,46 @@ describe('the schema manager', () => {
     ])
   })
 
-  it.each([1, 2, 3])(
-    'migrates a schema of version %i that was restored without its rows',
-    async (version) => {
-      const { schema, storage } = open(undefined, 'p_')
-      const parts = storage.schema.installationSql().split(/^insert into \S+"p_migration".*$/mu)
-      await sql(parts.slice(0, version).join(''))
-      expect(await storage.schema.version()).toMatchObject({ installed: 0 })
-      await (version === 2 ? sql(await storage.schema.sql()) : storage.schema.migrate())
-      expect(await storage.schema.validate()).toEqual({ valid: true, faults: [] })
-      await storage.inbox.append([message])
-      expect((await open(schema, 'p_').storage.inbox.lease(request)).envelopes).toHaveLength(1)
-    },
-  )
+  it('migrates a schema that was restored without its rows', async () => {
+    const { schema, storage } = open(undefined, 'p_')
+    await storage.schema.migrate()
+    await sql(`delete from ${schema}.p_migration`)
+    await storage.schema.migrate()
+    expect(await storage.schema.validate()).toEqual({ valid: true, faults: [] })
+  })
+
+  it('validates under any search_path', async () => {
+    const { schema, storage } = open()
+    const connection = { connectionString: databaseUrl(), options: `-c search_path=${schema}` }
+    await using inside = postgresStorage({ connection, schema, listen: false })
+    await inside.schema.migrate()
+    for (const one of [inside, storage])
+      expect(await one.schema.validate()).toEqual({ valid: true, faults: [] })
+  })
+
+  it('sees a schema that appears while it waits for the lock', async () => {
+    const { schema, storage } = open()
+    await storage.schema.migrate()
+    await sql(`alter schema ${schema} rename to ${schema}_hidden`)
+    // The connection caches that the schema is missing. A commit as small as a rename does not make the server reset that.
+    const late = open(schema).storage
+    await late.schema.version()
+    await using scope = new AsyncDisposableStack()
+    const other = scope.adopt(new pg.Client(databaseUrl()), (client) => client.end())
+    await other.connect()
+    await other.query(`begin; select pg_advisory_xact_lock(${namesOf(schema, '').migrationLock})`)
+    const migrating = late.schema.migrate()
+    await until(
+      async () =>
+        (
+          await other.query(
+            'select from pg_locks where not granted and pg_backend_pid() = any (pg_blocking_pids(pid))',
+          )
+        ).rowCount === 1,
+    )
+    await other.query(`alter schema ${schema}_hidden rename to ${schema}; commit`)
+    expect(await migrating).toEqual({ installed: 6, expected: 6 })
+  })
 
   it('prints what it would run, and accepts what was run by hand', async () => {
     const { schema, storage } = open()

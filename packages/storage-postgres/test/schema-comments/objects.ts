@@ -73,6 +73,7 @@ export const objectComments: Record<string, string> = {
   inbox_sweep_line: 'Detects dead owners, and recovers the rows behind a scan position',
   inbox_repair: 'Wakes keys whose wake-up was lost, and deletes idle positions and counters',
   inbox_sleep: 'Registers or removes an idle processor',
+  inbox_set_sought: 'Writes the contracts of all idle processors to inbox_sought',
   inbox_json_members:
     'Returns the JSON text of each member of an object, even with escapes that PostgreSQL rejects; null if it is not valid',
   inbox_wake_key: 'Returns the first remaining row of a key to the line',

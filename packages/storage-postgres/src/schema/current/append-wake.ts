@@ -28,29 +28,36 @@ export function mayWakeAny(names: AxisNames): string {
 
 /**
  * Lets a process sleep for `p_ms`, wakes it with 0, and forgets it with null. What all sleepers look for is kept in a
- * sequence, as that is read without a query; they take turns, or one of them would overwrite what another one adds. Roles
- * that only work may not set a sequence, so this does it as its owner.
+ * sequence, as that is read without a query; they take turns, or one of them would overwrite what another one adds.
+ *
+ * Roles that only work may not set a sequence, so a trigger does it as its owner, for whoever may write the table. A movable
+ * store has no such roles, and no triggers on this table.
  */
-export function sleepFunction(shared: Names, names: AxisNames): string {
-  return `create or replace function ${names.fn('sleep')}(
+export function sleepFunctions(shared: Names, names: AxisNames): readonly string[] {
+  const setSought = `
+  perform setval(${literal(names.sought)}::regclass, (
+    select coalesce(bit_or(case when t.contracts is null then 4294967295 else
+        (select bit_or(${bitOf('u.contract')}) from unnest(t.contracts) u(contract)) end), 0)
+    from ${shared.sleeper} t where t.axis = '${names.axis}' and t.expires_at > clock_timestamp()));`
+  const sleep = `create or replace function ${names.fn('sleep')}(
   p_id text, p_ms double precision, p_contracts text[], p_tenants text[], p_group text default ''
 ) returns void
-language plpgsql volatile security definer set search_path = pg_catalog, pg_temp
+language plpgsql volatile set search_path = pg_catalog, pg_temp
 as $litebus$
 begin
   ${isolationGuard}
   perform pg_advisory_xact_lock(hashtextextended('sleep', ${literal(names.lockSeed)}::bigint));
-  if p_ms is null then
-    delete from ${shared.sleeper} t where t.id = p_id;
-  else
-    insert into ${shared.sleeper} (id, axis, expires_at, contracts, tenants, group_name)
-    values (p_id, '${names.axis}', clock_timestamp() + p_ms * interval '1 millisecond', p_contracts, p_tenants, p_group)
-    on conflict (id) do update
-    set expires_at = excluded.expires_at, contracts = excluded.contracts, tenants = excluded.tenants;
-  end if;
-  perform setval(${literal(names.sought)}::regclass, (
-    select coalesce(bit_or(case when t.contracts is null then 4294967295 else
-        (select bit_or(${bitOf('u.contract')}) from unnest(t.contracts) u(contract)) end), 0)
-    from ${shared.sleeper} t where t.axis = '${names.axis}' and t.expires_at > clock_timestamp()));
+  insert into ${shared.sleeper} (id, axis, expires_at, contracts, tenants, group_name)
+  values (p_id, '${names.axis}', clock_timestamp() + coalesce(p_ms, 0) * interval '1 millisecond', p_contracts, p_tenants, p_group)
+  on conflict (id) do update
+  set expires_at = excluded.expires_at, contracts = excluded.contracts, tenants = excluded.tenants;${names.isMovable ? setSought : ''}
+  if p_ms is null then delete from ${shared.sleeper} t where t.id = p_id; end if;
 end $litebus$`
+  const trigger = `create or replace function ${names.fn('set_sought')}() returns trigger
+language plpgsql volatile security definer set search_path = pg_catalog, pg_temp
+as $litebus$
+begin${setSought}
+  return null;
+end $litebus$`
+  return names.isMovable ? [sleep] : [sleep, trigger]
 }

@@ -151,6 +151,9 @@ begin
 end $litebus$`
 }
 
+/** Knex would take the character itself for a parameter. */
+const questionMark = 'chr(63)'
+
 /**
  * The same as {@link appendFunction} for a caller who wants all of it written by this statement or nothing. Answers
  * `?` when a message met another one, or it may not take its locks: what is to be done then takes more statements, in one transaction. The
@@ -167,7 +170,7 @@ declare
   v_due boolean;
 begin
   if p_locks then
-    ${countIdentities(lockCount, `return '?';`)}
+    ${countIdentities(lockCount, `return ${questionMark};`)}
   end if;
   ${takeLocks(names)}
   v_now := ${writeTime};
@@ -178,7 +181,7 @@ begin
     ) select (select count(*) from m), (select bool_or(s.due_at is null) from s) into v_written, v_due;
     if v_written < array_length(p_ids, 1) then raise exception using errcode = 'LB002'; end if;
   exception when sqlstate 'LB002' then
-    return '?';
+    return ${questionMark};
   end;
   ${wake(shared, names)}
   return (date_part('epoch', v_now) * 1000)::bigint::text;

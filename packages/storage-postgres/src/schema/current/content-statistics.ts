@@ -1,10 +1,10 @@
 /* ANALYZE copies sample values into the catalog, where neither retention nor an erasure reaches them. */
 import { literal, type Names } from '../names.ts'
 
-/** The largest table whose indexes a migration rebuilds. */
-const maxRebuiltBytes = 16 * 1024 * 1024
+type Columns = readonly (readonly [table: string, column: string])[]
 
-function contentColumns({ inbox, outbox, timer, saga }: Names): (readonly [table: string, column: string])[] {
+/** The columns that must not be sampled. */
+export function contentColumns({ inbox, outbox, timer, saga }: Names): Columns {
   const of = (table: string, ...columns: string[]): [string, string][] =>
     columns.map((column) => [table, column])
   return [
@@ -20,8 +20,8 @@ function contentColumns({ inbox, outbox, timer, saga }: Names): (readonly [table
 }
 
 /** A query for the columns with content that have samples: `relation`, `type` and the columns of `pg_attribute`. */
-export function sampledColumns(names: Names): string {
-  const columns = contentColumns(names).map(([table, column]) => `(${literal(table)}, '${column}')`)
+export function sampledColumns(names: Names, among: Columns = contentColumns(names)): string {
+  const columns = among.map(([table, column]) => `(${literal(table)}, '${column}')`)
   return `select c.oid::regclass as relation, a.atttypid::regtype as type, a.attname, a.attnum, a.attstorage, a.attcompression
     from (values ${columns.join(', ')}) v (table_name, column_name)
       join pg_catalog.pg_class c on c.oid = pg_catalog.to_regclass(v.table_name)
@@ -29,43 +29,4 @@ export function sampledColumns(names: Names): string {
     where exists (select from pg_catalog.pg_stats s
       where s.schemaname = ${literal(names.schemaName)} and s.tablename = c.relname and s.attname = a.attname
         and (s.most_common_vals is not null or s.histogram_bounds is not null))`
-}
-
-/**
- * Stops the sampling, and removes the samples. Before PostgreSQL 18, an owner can do that only by giving a column its type
- * again. This rewrites no rows, but rebuilds indexes and fails under a view; `doctor` reports what is left for these reasons.
- */
-export function stopSampling(names: Names): readonly string[] {
-  const dependents = (catalog: string): string => `select d.objid from pg_catalog.pg_depend d
-        where d.classid = 'pg_catalog.${catalog}'::regclass and d.refobjid = r.relation and d.refobjsubid = r.attnum`
-  return [
-    ...contentColumns(names).map(
-      ([table, column]) => `alter table ${table} alter column ${column} set statistics 0`,
-    ),
-    `do $litebus$ declare r record; t record; v_restore text; begin
-  for r in ${sampledColumns(names)}
-  loop
-    if pg_catalog.has_table_privilege('pg_catalog.pg_statistic', 'delete') then
-      delete from pg_catalog.pg_statistic where starelid = r.relation and staattnum = r.attnum;
-    elsif current_setting('server_version_num')::integer >= 180000 then
-      perform pg_catalog.pg_clear_attribute_stats(${literal(names.schemaName)}, c.relname::text, r.attname::text, false)
-      from pg_catalog.pg_class c where c.oid = r.relation;
-    elsif pg_catalog.pg_table_size(r.relation) <= ${String(maxRebuiltBytes)} or not exists (${dependents('pg_class')}) then
-      begin
-        v_restore := format('alter table %s alter column %2$I set storage %3$s, alter column %2$I set compression %4$s', r.relation, r.attname,
-          case r.attstorage when 'p' then 'plain' when 'e' then 'external' when 'm' then 'main' else 'extended' end,
-          case r.attcompression when 'p' then 'pglz' when 'l' then 'lz4' else 'default' end);
-        for t in select g.oid, g.tgname from pg_catalog.pg_trigger g where g.tgname = 'saga_report' and g.oid in (${dependents('pg_trigger')})
-        loop
-          v_restore := v_restore || ';' || pg_catalog.pg_get_triggerdef(t.oid);
-          execute format('drop trigger %I on %s', t.tgname, r.relation);
-        end loop;
-        execute format('alter table %s alter column %I type %s', r.relation, r.attname, r.type);
-        execute v_restore;
-      exception when feature_not_supported or internal_error then null;
-      end;
-    end if;
-  end loop;
-end $litebus$`,
-  ]
 }

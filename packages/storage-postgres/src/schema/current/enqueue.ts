@@ -1,6 +1,6 @@
 import { headerBounds, sqlRequests, storeLimits } from '@litebus/core/adapter'
 import { laneIdSql, utf16Length } from '../../database/lane-id.ts'
-import { literal, quote, type Names } from '../names.ts'
+import { dollarQuoted, literal, type Names } from '../names.ts'
 import { serverStart } from './check-server.ts'
 import { sql, step } from './steps.ts'
 
@@ -18,42 +18,45 @@ export const enqueueTypes =
  * The one function that applications call. It stores a request, which a worker passes to `send` or `publish`: routes, schemas
  * and middleware exist only there. Triggers and grants depend on it, so no migration may drop it or change its parameters.
  */
-export function enqueueFunction(names: Names): readonly string[] {
-  return [
-    sql`
-      create or replace function ${names.fn('enqueue')}(
-        contract text, payload json, version integer default 1, ordering_key text default null, idempotency_key text default null,
-        tenant_id text default null, run_at timestamptz default null, correlation_id text default null,
-        headers json default null, options json default null
-      ) returns uuid
-      language plpgsql volatile security definer set search_path = pg_catalog, pg_temp
-      as $litebus$
-      declare
-        v_message_id uuid := ${uuidV7};
-      begin
-        ${checkArguments}
-        ${warnIfUnlisted(names)}
-        ${checkSequence(names)}
-        ${appendRequest(names)}
-        return v_message_id;
-      end $litebus$`,
-    `revoke all on function ${names.fn('enqueue')}(${enqueueTypes}) from public`,
-  ]
+export function enqueueFunction(names: Names): string {
+  return sql`
+    create or replace function ${names.fn('enqueue')}(
+      contract text, payload json, version integer default 1, ordering_key text default null, idempotency_key text default null,
+      tenant_id text default null, run_at timestamptz default null, correlation_id text default null,
+      headers json default null, options json default null
+    ) returns uuid
+    language plpgsql volatile security definer set search_path = pg_catalog, pg_temp
+    as $litebus$
+    declare
+      v_message_id uuid := ${uuidV7};
+    begin
+      ${checkArguments}
+      ${warnIfUnlisted(names)}
+      ${checkSequence(names)}
+      ${appendRequest(names)}
+      return v_message_id;
+    end $litebus$`
 }
 
 /**
- * Renames the new function if the application has an `enqueue` in the same schema, whose calls would become ambiguous. A later
- * migration has to replace it under the name that it got here.
+ * Creates or replaces that function. If the application has an `enqueue` in the same schema, whose calls would become
+ * ambiguous, a new function is named `litebus_enqueue`. An installed one keeps its name.
  */
-export function yieldEnqueueName(names: Names): string {
-  return sql`
-    do $litebus$
-    begin
-      if (select count(*) from pg_catalog.pg_proc p join pg_catalog.pg_namespace n on n.oid = p.pronamespace
-        where n.nspname = ${literal(names.schemaName)} and p.proname = ${literal(`${names.prefix}enqueue`)}) > 1 then
-        alter function ${names.fn('enqueue')}(${enqueueTypes}) rename to ${quote(`${names.prefix}litebus_enqueue`)};
-      end if;
-    end $litebus$`
+export function installEnqueue(names: Names): string {
+  const [usual, other] = [names.fn('enqueue'), names.fn('litebus_enqueue')]
+  const isInstalled = (name: string): string =>
+    `pg_catalog.to_regprocedure(${literal(`${name}(${enqueueTypes})`)}) is not null`
+  return `do ${dollarQuoted(
+    'enqueue',
+    `declare
+  v_name text := case when ${isInstalled(other)}
+    or not ${isInstalled(usual)}
+      and exists (select from pg_catalog.pg_proc where pronamespace = ${literal(names.schema)}::regnamespace and proname = ${literal(`${names.prefix}enqueue`)})
+    then ${literal(other)} else ${literal(usual)} end;
+begin
+  execute replace(${dollarQuoted('definition', enqueueFunction(names))}, ${literal(usual)}, v_name);
+end`,
+  )}`
 }
 
 /** PostgreSQL has `uuidv7()` only from version 18. */
@@ -92,7 +95,7 @@ const checkArguments = step(
       ${lengthFault('correlation_id', 1, storeLimits.keyLength)}
       when run_at not between '1800-01-01Z' and '2150-01-01Z' then 'run_at between the years 1800 and 2150, found another time; pass null to send at once'
       ${sizeFault('headers', headerBounds.maxTotalBytes)}
-      when json_typeof(headers) <> 'object' or headers::jsonb @? 'strict $.* ? (@.type() != "string")'
+      when json_typeof(headers) <> 'object' or jsonb_path_match(headers::jsonb, 'strict $.*.type() != "string"', '{}', true)
         then 'headers to be an object of strings, found another value; cast each value to text'
       when options::jsonb <> '{}' then 'no options, found some; this argument is reserved for later versions'
     end;

@@ -1,10 +1,9 @@
 import type { AxisNames, Names } from '../names.ts'
 import { appendFunction, appendNewFunction, appendWaitingFunction } from './append.ts'
 import { appendOneFunctions } from './append-one.ts'
-import { sleepFunction } from './append-wake.ts'
+import { sleepFunctions } from './append-wake.ts'
 import { checkServerFunction } from './check-server.ts'
 import { citusFunctions } from './citus-marker.ts'
-import { enqueueFunction } from './enqueue.ts'
 import { fairFrontFunction } from './fair-front.ts'
 import { groupLimitFunctions } from './group-limits.ts'
 import { restoreGroupFunction } from './group-parts.ts'
@@ -12,6 +11,7 @@ import { keepFailureFunction } from './history-tables.ts'
 import { announceFailureFunction } from './jobs.ts'
 import { jsonMembersFunction } from './json-members.ts'
 import { leaseFunction } from './lease.ts'
+import { legacyFunctions } from './legacy-functions.ts'
 import { wakeKeyFunction } from './line.ts'
 import { endLeasesFunction } from './lost-leases.ts'
 import { enterPartitionFunction } from './partition.ts'
@@ -30,29 +30,32 @@ import { unblockTimerFunction } from './timer-dead-letters.ts'
 import { timerFunctions } from './timer-functions.ts'
 import { triggerFunctions } from './timer-triggers.ts'
 
-/** Creates or replaces every function that this package uses. A replaced function keeps its privileges and triggers. */
+/** Creates or replaces every function but `enqueue`. A replaced function keeps its privileges and triggers. */
 export function currentFunctions(names: Names): readonly string[] {
+  const axes = [names.inbox, names.outbox]
   return [
-    ...[names.inbox, names.outbox].flatMap((axis) => axisFunctions(names, axis)),
+    ...axes.flatMap((axis) => axisFunctions(names, axis)),
     ...timerFunctions(names),
     ...triggerFunctions(names),
     unblockTimerFunction(names),
     announceFailureFunction(names),
     ...sagaFunctions(names),
-    ...citusFunctions(names),
     enterPartitionFunction(names),
-    ...enqueueFunction(names),
+    // A movable store has a fence of its own, and no package before version 5 opens one.
+    ...(names.isMovable
+      ? []
+      : [...citusFunctions(names), ...axes.flatMap((axis) => legacyFunctions(names, axis))]),
   ]
 }
 
 function axisFunctions(names: Names, axis: AxisNames): readonly string[] {
   return [
-    ...jsonMembersFunction(axis),
+    jsonMembersFunction(axis),
     appendFunction(names, axis),
     ...appendOneFunctions(names, axis),
     appendWaitingFunction(axis),
     appendNewFunction(names, axis),
-    sleepFunction(names, axis),
+    ...sleepFunctions(names, axis),
     checkServerFunction(axis),
     restoreGroupFunction(axis),
     wakeKeyFunction(axis),

@@ -1,5 +1,4 @@
 import { eachPriority } from '../../database/priority.ts'
-import { grantLike } from '../grants.ts'
 import { literal, type AxisNames, type Names } from '../names.ts'
 import { isolationGuard, leasingSettings, onePlan } from './function-parts.ts'
 import { isInLine, isOver, place } from './line.ts'
@@ -64,21 +63,5 @@ begin
     order by ${place} desc limit 1) r limit 1;
   return found;
 end $litebus$`,
-  ]
-}
-
-/** The limits that operators set at run time. Whoever may read or write pauses may do the same with these. */
-export function limitChangeTable(names: Names): readonly string[] {
-  return [
-    `create table ${names.limitChange} (
-  id bigint primary key,
-  at timestamptz not null default clock_timestamp(),
-  group_name text collate "C" not null,
-  override jsonb,
-  actor text not null,
-  reason text not null
-)`,
-    `create index ${names.index('limit_change_group')} on ${names.limitChange} (group_name, id)`,
-    grantLike(names.control, names.limitChange),
   ]
 }

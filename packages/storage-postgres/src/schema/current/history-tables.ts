@@ -1,4 +1,4 @@
-import type { AxisNames, Names } from '../names.ts'
+import type { AxisNames } from '../names.ts'
 import { leasingSettings } from './function-parts.ts'
 import { groupOf } from './message-columns.ts'
 
@@ -23,12 +23,4 @@ end $litebus$`
 export function forgetErrorTexts({ failure }: AxisNames, ids: string): string {
   return `update ${failure} f set failures = (
     select coalesce(jsonb_agg(e.value - 'm'), '[]') from jsonb_array_elements(f.failures) e) where f.id = any (${ids})`
-}
-
-/** Lets the audit join the batches of an action, and keep the trail of an erasure. */
-export function actionColumns(names: Names): readonly string[] {
-  return [
-    `alter table ${names.action} add column erasure text, add column trail uuid[]`,
-    `create index ${names.index('action_batches')} on ${names.action} (id, at)`,
-  ]
 }

@@ -1,35 +1,5 @@
-import { grantFunctionLike, grantLike } from '../grants.ts'
 import type { Names } from '../names.ts'
 import { sql } from './steps.ts'
-
-/**
- * The record of a partition; empty in a single store. A tenant is not unique, since its first transactions
- * would then wait for each other. Each of those adds a row instead.
- */
-export function partitionTables(names: Names): readonly string[] {
-  const { partition, partitionTenant, inbox, outbox } = names
-  return [
-    `create table ${partition} (
-  is_only boolean primary key default true check (is_only),
-  name text not null,
-  home text not null,
-  partitions text[] not null,
-  vacant text[] not null default '{}'
-)`,
-    `create table ${partitionTenant} (
-  recorded_at timestamptz not null default clock_timestamp(),
-  id uuid not null default gen_random_uuid(),
-  tenant text collate "C" not null,
-  primary key (tenant, id)
-)`,
-    `create index ${names.index('partition_tenant_age')} on ${partitionTenant} (recorded_at)`,
-    // The schema check of every role reads it.
-    grantLike(names.migration, partition),
-    grantLike(names.sleeper, partition),
-    ...[inbox, outbox].map(({ message }) => grantLike(message, partitionTenant)),
-    grantFunctionLike(`${inbox.fn('check_server')}(text)`, names.fn('partition_enter')),
-  ]
-}
 
 /** Precedes each write to a partition. It raises LB007 in a caller's transaction on another database, and otherwise LB008. */
 export function enterPartitionFunction(names: Names): string {

@@ -119,20 +119,6 @@ function markAwaited({ inbox }: Names, ids: string): string {
     where q.seq = any (array(select a.seq from ${inbox.message} a where a.id = any (${ids})))`
 }
 
-/** Reports a job that is completed like a plain message. That is known only at the commit: a result or a move follows the completion. */
-export function plainReports(names: Names): readonly string[] {
-  const { inbox, sagaJob } = names
-  return [
-    `alter table ${inbox.queue} add column is_awaited boolean`,
-    markAwaited(names, `array(select j.id from ${sagaJob} j)`),
-    `create trigger saga_await_job after insert on ${sagaJob} for each row execute function ${names.fn('saga_await_job')}()`,
-    `create trigger saga_defer_report after delete on ${inbox.queue} for each row
-  when (old.is_awaited) execute function ${names.fn('saga_defer_report')}()`,
-    `create constraint trigger saga_report_plain after update on ${sagaJob} initially deferred for each row
-  execute function ${names.fn('saga_report')}()`,
-  ]
-}
-
 /** Runs as the owner, since the role of a step need not be allowed to update the queue. */
 function awaitJobFunction(names: Names): string {
   return `create or replace function ${names.fn('saga_await_job')}() returns trigger

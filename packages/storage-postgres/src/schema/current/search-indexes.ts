@@ -41,12 +41,3 @@ function failureIndex(axis: AxisNames): readonly [name: string, definition: stri
     `on ${axis.dead} (seq) where code <> ${literal(cancelledByOperator.code)}`,
   ]
 }
-
-/** Creates that index, unless it would block a table of 64 MB or more. */
-export function createFailureIndex(axis: AxisNames): string {
-  return `do $litebus$ begin
-  if pg_catalog.pg_table_size(${literal(axis.dead)}) < 67108864 then
-    create index ${failureIndex(axis).join(' ')};
-  end if;
-end $litebus$`
-}

@@ -1,10 +1,6 @@
 import type { Names } from '../names.ts'
 import { leasingSettings } from './function-parts.ts'
 import { membersOf } from './json-members.ts'
-import { wakeUp } from './line.ts'
-
-const mayHaveTimerKey = (letter: string): string =>
-  `${letter}.blocks and strpos(${letter}.lane, 'unique:') > 0`
 
 /** True for a dead letter whose key is from `timerOrderingKey`. SQL cannot compute the UUID of a long key, so lengths decide there. */
 function hasTimerKey({ inbox }: Names, letter: string): string {
@@ -23,16 +19,4 @@ begin
   new.blocks := not ${hasTimerKey(names, 'new')};
   return new;
 end $litebus$`
-}
-
-/** Installs that trigger, and resumes the unique jobs that are blocked already. */
-export function unblockTimers(names: Names): readonly string[] {
-  const { dead, queue } = names.inbox
-  return [
-    `create trigger timer_unblock before insert on ${dead} for each row
-  when (${mayHaveTimerKey('new')}) execute function ${names.fn('timer_unblock')}()`,
-    `with freed as (update ${dead} x set blocks = false where ${mayHaveTimerKey('x')} and ${hasTimerKey(names, 'x')} returning x.lane)
-    update ${queue} q set is_anchor = true, ${wakeUp}
-    where q.seq in (select min(w.seq) from ${queue} w join freed using (lane) group by lane)`,
-  ]
 }

@@ -79,15 +79,3 @@ export function countQueued({ inbox }: Names, ids: string): string {
 export function areAllQueued(names: Names, ids: string): string {
   return `cardinality(${ids}) = ${countQueued(names, ids)}`
 }
-
-/** Adds the columns of triggers, and of series that skip overlaps. */
-export function triggerColumns(names: Names): readonly string[] {
-  return [
-    `alter table ${names.timer} add column trigger_key text collate "C", add column joins_id uuid, add column is_job boolean,
-      add column skips_overlap boolean, add column tick_ids uuid[]`,
-    `create index ${names.index('timer_triggers')} on ${names.timer} (trigger_key, contract_name, tenant, set_at) where ${isTrigger}`,
-    `create index ${names.index('timer_merging')} on ${names.timer} (${share}, trigger_key, contract_name, tenant) where ${isMergeable}`,
-    `create index ${names.index('timer_shares')} on ${names.timer} (${share}, due_at, set_at nulls first) where ${isFirable}`,
-    `alter table ${names.timerFiring} add column timer_name text[] collate "C"`,
-  ]
-}

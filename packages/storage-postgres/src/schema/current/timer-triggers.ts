@@ -2,7 +2,6 @@
  * A trigger is a call for a unique or debounced timer. It locks nothing: it inserts a row of its own into the table of
  * timers, which a scheduler merges into the timer after the commit. An older scheduler fires that row like any other.
  */
-import { grantFunctionLike, grantOverloadsAlike } from '../grants.ts'
 import { literal, type Names } from '../names.ts'
 import { idSeries } from './free-id.ts'
 import { isolationGuard, onePlan } from './function-parts.ts'
@@ -203,16 +202,4 @@ begin
   ${forEachTimer(`begin ${merge} exception when lock_not_available then null; end;`)}
   end;
 end $litebus$`
-}
-
-/** Drops two functions of version 4, whose calls reach the new ones. Whoever could execute them can execute their successors. */
-export function replaceTimerChange(names: Names): readonly string[] {
-  const former = `${names.fn('timer_change')}(text, text, text, uuid, boolean, uuid[], timestamptz, uuid, text, bytea, timestamptz, boolean, text, bigint)`
-  const added = ['forecast', 'trigger', 'merge_key', 'merge'].map((name) => names.fn(`timer_${name}`))
-  return [
-    grantFunctionLike(former, added.join(', ')),
-    grantOverloadsAlike([names.fn('timer_change'), names.fn('timer_start')]),
-    `drop function ${former}`,
-    `drop function ${names.fn('timer_start')}(uuid[])`,
-  ]
 }

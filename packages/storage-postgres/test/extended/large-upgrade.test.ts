@@ -1,11 +1,8 @@
 import { expect, it } from '@jest/globals'
-import { silentLogger, systemClock } from '@litebus/core'
 import pg from 'pg'
-import { createDatabase } from '../../src/database/database.ts'
 import { postgresStorage } from '../../src/index.ts'
-import { migrations } from '../../src/schema/migrations.ts'
 import { namesOf } from '../../src/schema/names.ts'
-import { createSchemaManager } from '../../src/schema/schema-manager.ts'
+import { migrateToRelease } from '../../../../integration-tests/support/compatibility/released-schema.ts'
 import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
 
 it('leaves the search indexes of a large table to the statements that doctor prints', async () => {
@@ -13,9 +10,7 @@ it('leaves the search indexes of a large table to the statements that doctor pri
   const schema = scope.adopt(freshSchema(), dropSchema)
   const pool = scope.adopt(new pg.Pool({ connectionString: databaseUrl() }), (opened) => opened.end())
   const names = namesOf(schema, '')
-  const limits = { connectTimeoutMs: 5000, statementTimeoutMs: 60_000 }
-  const database = createDatabase({ pool, clock: systemClock, logger: silentLogger, ...limits })
-  await createSchemaManager(database, names, migrations.slice(0, 2)).migrate()
+  await migrateToRelease(2, { pool, schema })
   await pool.query(`insert into ${names.inbox.message} (seq, id, created_at, tenant, contract_name, contract_version, body, metadata)
     select n, gen_random_uuid(), now(), '', 'a', 1, repeat('1', 1700)::bytea, '{"correlationId":"cart-' || n || '"}'
     from generate_series(1, 40000) n`)

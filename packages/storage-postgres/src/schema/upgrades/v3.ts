@@ -1,11 +1,47 @@
-import { grantFunctionLike } from '../grants.ts'
+import { grantLike } from '../grants.ts'
+import type { Migration } from '../migration.ts'
 import { literal, type AxisNames, type Names } from '../names.ts'
+
+/** The upgrade to version 3. */
+export const version3: Migration = {
+  version: 3,
+  marker: ['column', 'owner.server_started_at'],
+  name: 'services, handler groups, limits and fenced ordering keys',
+  isAdditive: true,
+  relations: 'timer|schedule|service|subscription|instance|control|group_limit',
+  functions: '(inbox|outbox)_(restore_group|lease_shares|allowance|admit|charge|may_be_due|complete)',
+  statements: (names) => [
+    lockAlteredTables(names),
+    ownerColumns(names),
+    ...sharedGroupTables(names),
+    grantLike(names.sleeper, names.groupLimit),
+    ...[names.inbox, names.outbox].flatMap((axis) => [
+      ...groupColumns(names, axis),
+      createSearchIndexes(axis),
+    ]),
+    instanceTable(names),
+    ...controlTable(names),
+    ...serviceTables(names),
+    ...timerTables(names),
+    ...[names.instance, names.control, names.service, names.subscription, names.timer, names.schedule].map(
+      (table) => grantLike(names.sleeper, table),
+    ),
+  ],
+  formerSignatures: ({ inbox, outbox }) =>
+    [inbox, outbox].flatMap((axis) => [
+      `${axis.fn('lease_ready')}(bigint, bigint, integer, integer, text, double precision, integer, boolean, boolean, boolean, text[], text[])`,
+      `${axis.fn('lease_lanes')}(text, integer, integer, integer, text, double precision, integer, text, text[], text[], text[])`,
+      `${axis.fn('lease_suspect')}(bigint, text[], text, double precision, integer, text, text[], text[])`,
+      `${axis.fn('sweep')}(bigint, bigint, bigint, bigint, bigint, text[], text[])`,
+      `${axis.fn('sleep')}(text, double precision, text[], text[])`,
+    ]),
+}
 
 /**
  * Locks all tables that the migration alters, or none. Running instances lock them in any order, so waiting for one while
  * holding another could deadlock. Each attempt waits longer, and the instances continue in between.
  */
-export function lockAlteredTables({ owner, sleeper, inbox, outbox }: Names): string {
+function lockAlteredTables({ owner, sleeper, inbox, outbox }: Names): string {
   return `do $litebus$ declare v_timeout text := current_setting('lock_timeout'); begin
   for v_attempt in 1..20 loop
     begin
@@ -22,7 +58,7 @@ end $litebus$`
 }
 
 /** The group that a sleeper waits for, and one row per limited group with its token bucket and its leased rows. */
-export function sharedGroupTables(names: Names): readonly string[] {
+function sharedGroupTables(names: Names): readonly string[] {
   return [
     `alter table ${names.sleeper} add column group_name text collate "C" not null default ''`,
     `create table ${names.groupLimit} (
@@ -40,7 +76,7 @@ export function sharedGroupTables(names: Names): readonly string[] {
  * Indexes the queue by group, tenant and contract. Constant defaults do not rewrite the table. Existing rows keep them:
  * they are in the default group, share the turn of rows without a tenant, and are candidates for every contract.
  */
-export function groupColumns({ schema }: Names, axis: AxisNames): readonly string[] {
+function groupColumns({ schema }: Names, axis: AxisNames): readonly string[] {
   const index = (name: string, definition: string): string =>
     `create index ${axis.index(name)} on ${axis.queue} ${definition}`
   return [
@@ -60,7 +96,7 @@ export function groupColumns({ schema }: Names, axis: AxisNames): readonly strin
  * Creates the search indexes. A migration blocks writes while it builds an index, so it leaves tables of 64 MiB or more to
  * `create index concurrently`.
  */
-export function createSearchIndexes(axis: AxisNames): string {
+function createSearchIndexes(axis: AxisNames): string {
   const byId = (index: string, field: string, part: string): string =>
     `create index ${axis.index(index)} on ${axis.message} ((left(split_part(split_part(metadata collate "C", '"${field}":"', ${part}), '"', 1), 100)), seq) where strpos(metadata, '"${field}":"') > 0;`
   const indexes = [
@@ -77,56 +113,12 @@ end $litebus$`
 }
 
 /** How long an owner's lock may be missing, and the run of the server in which it registered. */
-export function ownerColumns({ owner }: Names): string {
+function ownerColumns({ owner }: Names): string {
   return `alter table ${owner} add column timeout interval, add column server_started_at timestamptz`
 }
 
-/** The argument types of version 2, and those that version 3 appends. */
-const extendedFunctions: Readonly<Record<string, readonly [string, string]>> = {
-  lease_ready: [
-    'bigint, bigint, integer, integer, text, double precision, integer, boolean, boolean, boolean, text[], text[]',
-    'bigint, text, boolean',
-  ],
-  lease_lanes: [
-    'text, integer, integer, integer, text, double precision, integer, text, text[], text[], text[]',
-    'bigint, text, boolean, text, boolean',
-  ],
-  lease_suspect: ['bigint, text[], text, double precision, integer, text, text[], text[]', 'text'],
-  sweep: ['bigint, bigint, bigint, bigint, bigint, text[], text[]', 'text, boolean'],
-  sleep: ['text, double precision, text[], text[]', 'text'],
-}
-
-/**
- * Adding arguments creates new functions, which take over the privileges of the former ones. The arguments have
- * defaults, so calls of older packages resolve to the new functions, for the default group.
- */
-export function dropFormerLeaseFunctions(axis: AxisNames): readonly string[] {
-  return Object.entries(extendedFunctions).flatMap(([name, [types, added]]) => [
-    grantFunctionLike(`${axis.fn(name)}(${types})`, `${axis.fn(name)}(${types}, ${added})`),
-    `drop function ${axis.fn(name)}(${types})`,
-  ])
-}
-
-/** The functions that version 3 adds for processors. */
-export const addedFunctions: readonly string[] = [
-  'lease_shares',
-  'allowance',
-  'admit',
-  'charge',
-  'may_be_due',
-  'complete',
-]
-
-/** Grants the added functions to the roles that may renew leases. */
-export function grantAddedFunctions(axis: AxisNames): string {
-  return grantFunctionLike(
-    `${axis.fn('renew')}(bigint[], bigint[], text, double precision)`,
-    addedFunctions.map((name) => axis.fn(name)).join(', '),
-  )
-}
-
 /** The running buses. Each renews its own row, and deletes expired ones. */
-export function instanceTable({ instance }: Names): string {
+function instanceTable({ instance }: Names): string {
   return `create table ${instance} (
   id uuid primary key,
   profile json not null,
@@ -137,7 +129,7 @@ export function instanceTable({ instance }: Names): string {
 }
 
 /** Pauses and resumes. The last row of a group is its state; the empty group name stands for the whole service. */
-export function controlTable(names: Names): readonly string[] {
+function controlTable(names: Names): readonly string[] {
   return [
     `create table ${names.control} (
   id bigint primary key,
@@ -152,7 +144,7 @@ export function controlTable(names: Names): readonly string[] {
 }
 
 /** The service that owns the installation, in at most one row, and the contracts that its handler groups get. */
-export function serviceTables({ service, subscription }: Names): readonly string[] {
+function serviceTables({ service, subscription }: Names): readonly string[] {
   return [
     `create table ${service} (
   is_owner boolean primary key default true check (is_owner),
@@ -169,7 +161,7 @@ export function serviceTables({ service, subscription }: Names): readonly string
 }
 
 /** Timers and schedules. A fired timer keeps its row without a message, so that a cancel can report it. */
-export function timerTables(names: Names): readonly string[] {
+function timerTables(names: Names): readonly string[] {
   return [
     `create table ${names.timer} (
   due_at timestamptz not null,

@@ -1,11 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
 import pg from 'pg'
-import { silentLogger, systemClock, uuidV7 } from '@litebus/core'
-import { createDatabase } from '../../src/database/database.ts'
+import { uuidV7 } from '@litebus/core'
 import { postgresStorage, type PostgresStorage } from '../../src/index.ts'
-import { migrations } from '../../src/schema/migrations.ts'
-import { namesOf } from '../../src/schema/names.ts'
-import { createSchemaManager } from '../../src/schema/schema-manager.ts'
+import { migrateToRelease } from '../../../../integration-tests/support/compatibility/released-schema.ts'
 import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
 
 const schema = freshSchema()
@@ -40,9 +37,7 @@ type Name = keyof typeof states
 const ids = Object.fromEntries(Object.keys(states).map((name) => [name, uuidV7()])) as Record<Name, string>
 
 beforeAll(async () => {
-  const limits = { connectTimeoutMs: 5000, statementTimeoutMs: 60_000 }
-  const database = createDatabase({ pool, clock: systemClock, logger: silentLogger, ...limits })
-  await createSchemaManager(database, namesOf(schema, ''), migrations.slice(0, 1)).migrate()
+  await migrateToRelease(1, { pool, schema })
   await pool.query(`create role ${role}; grant usage on schema "${schema}" to ${role};
     grant select, insert, update, delete on all tables in schema "${schema}" to ${role};
     revoke execute on all functions in schema "${schema}" from public;
@@ -83,7 +78,7 @@ describe('a database of the first version', () => {
   })
 
   it('keeps every message in its state', async () => {
-    expect(await storage.schema.migrate()).toEqual({ installed: 5, expected: 5 })
+    expect(await storage.schema.migrate()).toEqual({ installed: 6, expected: 6 })
     expect(await storage.schema.validate()).toEqual({ valid: true, faults: [] })
     const { records } = await storage.inbox.query({})
     expect(Object.fromEntries(records.map(({ message, state }) => [message.contractName, state]))).toEqual({
@@ -105,7 +100,7 @@ describe('a database of the first version', () => {
   it('refuses packages of the first version', async () => {
     // They accept the schema only if its highest version is their own.
     const { rows } = await pool.query(`select max(version)::int as version from "${schema}".migration`)
-    expect(rows).toEqual([{ version: 5 }])
+    expect(rows).toEqual([{ version: 6 }])
   })
 
   it('grants the new objects, except enqueue, to the roles that had the old ones', async () => {

@@ -1,24 +1,20 @@
 import { expect, it } from '@jest/globals'
 import pg from 'pg'
-import { silentLogger, systemClock } from '@litebus/core'
-import { createDatabase } from '../../src/database/database.ts'
-import { migrations } from '../../src/schema/migrations.ts'
-import { namesOf } from '../../src/schema/names.ts'
-import { createSchemaManager } from '../../src/schema/schema-manager.ts'
+import { postgresStorage } from '../../src/index.ts'
+import { migrateToRelease } from '../../../../integration-tests/support/compatibility/released-schema.ts'
 import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
 
 it.each([
-  ['', 'litebus_enqueue'],
-  ['bus_', 'bus_enqueue'],
+  { version: 0, tablePrefix: '', isOlder: true, name: 'litebus_enqueue' },
+  { version: 4, tablePrefix: '', isOlder: false, name: 'litebus_enqueue' },
+  { version: 4, tablePrefix: 'bus_', isOlder: false, name: 'bus_enqueue' },
+  { version: 5, tablePrefix: '', isOlder: true, name: 'litebus_enqueue' },
 ])(
-  'an upgrade with the prefix %j leaves the enqueue of the application alone, and creates %s',
-  async (prefix, name) => {
+  'a migration from version $version leaves the enqueue of the application alone, and installs $name',
+  async ({ version, tablePrefix, isOlder, name }) => {
     await using scope = new AsyncDisposableStack()
     const schema = scope.adopt(freshSchema(), dropSchema)
     const pool = scope.adopt(new pg.Pool({ connectionString: databaseUrl(), max: 2 }), (open) => open.end())
-    const limits = { connectTimeoutMs: 30_000, statementTimeoutMs: 60_000 }
-    const database = createDatabase({ pool, clock: systemClock, logger: silentLogger, ...limits })
-    const names = namesOf(schema, prefix)
     const defineOwn = (answer: number) =>
       pool.query(
         `create or replace function "${schema}".enqueue(text, jsonb) returns integer language sql as 'select ${String(answer)}'`,
@@ -26,9 +22,11 @@ it.each([
     const call = async (one: string) =>
       (await pool.query(`select "${schema}".${one}('a', '{}') as answer`)).rows as unknown
 
-    await createSchemaManager(database, names, migrations.slice(0, 4)).migrate()
+    await pool.query(`create schema ${schema}`)
+    if (isOlder) await defineOwn(1)
+    if (version > 0) await migrateToRelease(version, { pool, schema, tablePrefix })
     await defineOwn(1)
-    const manager = createSchemaManager(database, names, migrations)
+    const manager = scope.use(postgresStorage({ pool, schema, tablePrefix, listen: false })).schema
     await manager.migrate()
     await defineOwn(2)
 

@@ -1,18 +1,7 @@
 import { literal, type AxisNames, type Names } from '../names.ts'
 
-/** The functions of version 3, frozen as released. The maintained definitions are in `../current`. */
-export const functionsOfVersion3 = (names: Names, axis: AxisNames): readonly string[] => [
-  `create or replace function ${axis.fn('restore_group')}() returns trigger
-language plpgsql volatile
-set enable_seqscan = off set enable_bitmapscan = off set enable_mergejoin = off set jit = off set work_mem = '32MB'
-as $litebus$
-begin
-  update ${axis.queue} q set group_name = case when starts_with(m.metadata, '{"group":"') then split_part(m.metadata, '"', 4) else '' end,
-    contract = case when q.lane is null then '' else left(m.contract_name, 100) end
-  from ${axis.message} m where q.seq = old.seq and m.seq = old.seq;
-  return null;
-end $litebus$`,
-  `create trigger restore_group after delete on ${axis.dead} for each row execute function ${axis.fn('restore_group')}()`,
+/** The functions that only packages of schema versions 2 and 3 call. */
+export const legacyFunctions = (names: Names, axis: AxisNames): readonly string[] => [
   `create or replace function ${axis.fn('append')}(p_ids uuid[], p_versions integer[], p_tenants text[], p_contracts text[], p_ordering_keys text[],
   p_keys text[], p_metadata text[], p_traces text[], p_lanes text[], p_at bigint[], p_after double precision[], p_offsets integer[],
   p_lengths integer[], p_bodies bytea, p_given boolean[], p_locks boolean, p_waits boolean, p_turns boolean) returns text
@@ -261,7 +250,7 @@ begin
     ) select (select count(*) from m), (select bool_or(s.due_at is null) from s) into v_written, v_due;
     if v_written < array_length(p_ids, 1) then raise exception using errcode = 'LB002'; end if;
   exception when sqlstate 'LB002' then
-    return '?';
+    return chr(63);
   end;
   if v_due and pg_sequence_last_value(${literal(axis.sought)}::regclass) <> 0 then
     perform pg_notify(${literal(names.channel)}, concat_ws(':', '${axis.axis}', nullif(t.group_name, '')))
@@ -271,42 +260,6 @@ begin
         and t.group_name in (select case when starts_with(u.metadata, '{"group":"') then split_part(u.metadata, '"', 4) else '' end from unnest(coalesce(p_metadata, '{null}')) u(metadata));
   end if;
   return (date_part('epoch', v_now) * 1000)::bigint::text;
-end $litebus$`,
-  `create or replace function ${axis.fn('sleep')}(
-  p_id text, p_ms double precision, p_contracts text[], p_tenants text[], p_group text default ''
-) returns void
-language plpgsql volatile security definer set search_path = pg_catalog, pg_temp
-as $litebus$
-begin
-  if current_setting('transaction_isolation') <> 'read committed' then
-    raise exception using errcode = 'LB001',
-      message = 'expected isolation level read committed, found ' || current_setting('transaction_isolation');
-  end if;
-  perform pg_advisory_xact_lock(hashtextextended('sleep', ${literal(axis.lockSeed)}::bigint));
-  if p_ms is null then
-    delete from ${names.sleeper} t where t.id = p_id;
-  else
-    insert into ${names.sleeper} (id, axis, expires_at, contracts, tenants, group_name)
-    values (p_id, '${axis.axis}', clock_timestamp() + p_ms * interval '1 millisecond', p_contracts, p_tenants, p_group)
-    on conflict (id) do update
-    set expires_at = excluded.expires_at, contracts = excluded.contracts, tenants = excluded.tenants;
-  end if;
-  perform setval(${literal(axis.sought)}::regclass, (
-    select coalesce(bit_or(case when t.contracts is null then 4294967295 else
-        (select bit_or((1::bigint << (hashtext(u.contract) & 31))) from unnest(t.contracts) u(contract)) end), 0)
-    from ${names.sleeper} t where t.axis = '${axis.axis}' and t.expires_at > clock_timestamp()));
-end $litebus$`,
-  `create or replace function ${axis.fn('check_server')}(p_server text) returns text
-language plpgsql volatile
-as $litebus$
-begin
-  if p_server = (date_part('epoch', pg_postmaster_start_time()) * 1000000)::bigint::text then return ''; end if;
-  if exists (select from ${axis.sequence} s where s.last_value + s.is_called::integer <= greatest(
-      (select max(m.seq) from ${axis.message} m),
-      (select max(greatest(l.run_to, l.safe_from - 1, l.pending_from - 1)) from ${axis.lane} l))) then
-    raise exception using errcode = 'LB004', message = 'the sequence of the ${axis.axis} is behind its table';
-  end if;
-  return (date_part('epoch', pg_postmaster_start_time()) * 1000000)::bigint::text || '@';
 end $litebus$`,
   `create or replace function ${axis.fn('lease_ready')}(
   p_from bigint, p_due_from bigint, p_due_limit integer, p_limit integer, p_owner text, p_lease_ms double precision,
@@ -950,70 +903,6 @@ begin
     'laneGoesOn', v_goes_on)::text;
   return next;
 end $litebus$`,
-  `create or replace function ${axis.fn('allowance')}(p_group text, p_concurrency integer, p_rate double precision, p_burst integer, out o_slots integer, out o_tokens double precision)
-language plpgsql volatile
-set enable_seqscan = off set enable_bitmapscan = off set enable_mergejoin = off set jit = off set work_mem = '32MB' set plan_cache_mode = force_generic_plan
-as $litebus$
-declare
-  v_now timestamptz := clock_timestamp();
-  v_gone text[] := array(select o.owner from ${names.owner} o where o.server_started_at = pg_postmaster_start_time() group by o.owner
-    having max(coalesce(o.missed_at + o.timeout, 'infinity')) <= clock_timestamp());
-  t ${names.groupLimit};
-begin
-  select l.* into t from ${names.groupLimit} l where l.axis = '${axis.axis}' and l.group_name = p_group;
-  select p_concurrency - count(*) into o_slots from ${axis.queue} q where q.seq = any (t.leased) and not q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end;
-  o_tokens := least(p_burst, t.tokens + p_rate * abs(date_part('epoch', v_now - t.counted_at)));
-end $litebus$`,
-  `create or replace function ${axis.fn('admit')}(p_group text, p_concurrency integer, p_rate double precision, p_burst integer, p_count integer) returns boolean
-language plpgsql volatile
-as $litebus$
-begin
-  if current_setting('transaction_isolation') <> 'read committed' then
-    raise exception using errcode = 'LB001',
-      message = 'expected isolation level read committed, found ' || current_setting('transaction_isolation');
-  end if;
-  if not pg_try_advisory_xact_lock(hashtextextended('limit ' || p_group, ${literal(axis.lockSeed)}::bigint)) then
-    return false;
-  end if;
-  return (select least(a.o_slots, a.o_tokens) >= p_count
-    from ${axis.fn('allowance')}(p_group, p_concurrency, p_rate, p_burst) a);
-end $litebus$`,
-  `create or replace function ${axis.fn('charge')}(p_group text, p_concurrency integer, p_rate double precision, p_burst integer, p_seqs bigint[]) returns void
-language plpgsql volatile
-set enable_seqscan = off set enable_bitmapscan = off set enable_mergejoin = off set jit = off set work_mem = '32MB' set plan_cache_mode = force_generic_plan
-as $litebus$
-declare
-  v_now timestamptz := clock_timestamp();
-  v_leased bigint[] := case when p_concurrency is null then '{}' else p_seqs end;
-begin
-  if cardinality(p_seqs) = 0 then return; end if;
-  insert into ${names.groupLimit} as t (axis, group_name, tokens, counted_at, leased)
-  values ('${axis.axis}', p_group, p_burst - cardinality(p_seqs), v_now, v_leased)
-  on conflict (axis, group_name) do update set
-    tokens = coalesce(least(p_burst, t.tokens + p_rate * abs(date_part('epoch', v_now - t.counted_at))) - cardinality(p_seqs), t.tokens),
-    counted_at = case when p_rate is null then t.counted_at else v_now end,
-    -- An expired lease stays listed while its owner can still renew it.
-    leased = array(select q.seq from ${axis.queue} q where q.seq = any (t.leased || v_leased) and q.owner is not null);
-end $litebus$`,
-  `create or replace function ${axis.fn('may_be_due')}(p_group text) returns boolean
-language plpgsql volatile
-set enable_seqscan = off set enable_bitmapscan = off set enable_mergejoin = off set jit = off set work_mem = '32MB' set plan_cache_mode = force_generic_plan
-as $litebus$
-declare
-  v_now timestamptz := clock_timestamp();
-begin
-  -- Backwards, since the dead index entries are at the front.
-  perform from ${axis.queue} q where q.group_name = p_group and q.lane is null and q.due_at is null and (q.lease_expires_at > v_now) is not true
-  order by (q.seq + 0) desc limit 1;
-  if found then return true; end if;
-  perform from ${axis.queue} q where q.group_name = p_group and q.lane is null and q.due_at is not null and q.due_at <= v_now and (q.lease_expires_at > v_now) is not true order by q.due_at desc limit 1;
-  if found then return true; end if;
-  perform from (
-    select q.due_at, q.lease_expires_at, row_number() over (order by q.lane, q.seq rows unbounded preceding) as n
-    from ${axis.queue} q where q.lane > (case when p_group = '' then '' else '@' || p_group || '|' end) and q.lane < (case when p_group = '' then '' else '@' || p_group || '|' end) || ':') q
-  where q.n = 1000 or ((q.lease_expires_at > v_now) is not true and (q.due_at > v_now) is not true) limit 1;
-  return found;
-end $litebus$`,
   `create or replace function ${axis.fn('sweep')}(
   p_from bigint, p_start bigint, p_to bigint, p_due_from bigint, p_due_to bigint, p_tenants text[], p_contracts text[],
   p_group text default '', p_fair boolean default false
@@ -1118,146 +1007,5 @@ begin
   return json_build_object(
     'low', coalesce(v_low - 1, p_to), 'dueLow', coalesce((date_part('epoch', v_due_low) * 1000000)::bigint, p_due_to),
     'full', greatest(v_ready, v_due) = 1000, 'xmin', v_xmin, 'xid', pg_current_xact_id()::text)::text;
-end $litebus$`,
-  `create or replace function ${axis.fn('settle_succeeded')}(p_seqs bigint[], p_generations bigint[], p_owner text)
-returns text
-language plpgsql volatile
-set enable_seqscan = off set enable_bitmapscan = off set enable_mergejoin = off set jit = off set work_mem = '32MB' set enable_hashjoin = off set plan_cache_mode = force_generic_plan
-as $litebus$
-declare
-  v_applied text;
-begin
-  if current_setting('transaction_isolation') <> 'read committed' then
-    raise exception using errcode = 'LB001',
-      message = 'expected isolation level read committed, found ' || current_setting('transaction_isolation');
-  end if;
-  with d as (
-    delete from ${axis.queue} q where q.seq = any (p_seqs) and q.owner = p_owner
-      and ((q.seq, q.generation) in (select u.seq, u.generation from unnest(p_seqs, p_generations) u(seq, generation))) is true returning q.seq, q.generation
-  ), i as (
-    insert into ${axis.done} (seq, ended_at) select d.seq, clock_timestamp() from d
-  ) select case when count(*) = array_length(p_seqs, 1) then '*'
-      else string_agg(d.seq || ':' || d.generation, ',') end
-    into v_applied from d;
-  return v_applied;
-end $litebus$`,
-  `create or replace function ${axis.fn('complete')}(
-  p_seqs bigint[], p_generations bigint[], p_owner text, p_is_open boolean
-) returns void
-language plpgsql volatile
-set enable_seqscan = off set jit = off set plan_cache_mode = force_generic_plan
-as $litebus$
-begin
-  if p_is_open is not true then
-    raise exception using errcode = 'LB005', message = 'expected the transaction of a handler, found that it has ended';
-  end if;
-  if cardinality(p_seqs) = 1 then
-    -- "is true" leaves the primary key as the only usable index.
-    delete from ${axis.queue} q
-    where q.seq = p_seqs[1] and (q.generation = p_generations[1] and q.owner = p_owner) is true;
-    if found then
-      insert into ${axis.done} (seq, ended_at) values (p_seqs[1], clock_timestamp());
-      return;
-    end if;
-  elsif ${axis.fn('settle_succeeded')}(p_seqs, p_generations, p_owner) = '*' then
-    return;
-  end if;
-  raise exception using errcode = 'LB006', message = 'expected a leased message, found its lease lost';
-end $litebus$`,
-  `create or replace function ${axis.fn('settle_failed')}(
-  p_seqs bigint[], p_generations bigint[], p_owner text, p_delays double precision[], p_categories text[],
-  p_codes text[], p_texts text[] default null
-) returns text
-language plpgsql volatile
-set enable_seqscan = off set enable_bitmapscan = off set enable_mergejoin = off set jit = off set work_mem = '32MB' set enable_hashjoin = off
-as $litebus$
-declare
-  v_now timestamptz;
-  v_applied text;
-begin
-  if current_setting('transaction_isolation') <> 'read committed' then
-    raise exception using errcode = 'LB001',
-      message = 'expected isolation level read committed, found ' || current_setting('transaction_isolation');
-  end if;
-  perform 1 from (select q.seq from ${axis.queue} q where q.seq = any (p_seqs) and q.owner = p_owner
-      and ((q.seq, q.generation) in (select u.seq, u.generation from unnest(p_seqs, p_generations) u(seq, generation))) is true order by q.seq for update) l;
-  v_now := clock_timestamp();
-  with l as materialized (
-    select q.tid, u.generation, u.delay, u.category, u.code, u.text
-    from unnest(p_seqs, p_generations, p_delays, p_categories, p_codes, p_texts)
-        u(seq, generation, delay, category, code, text)
-      cross join lateral (
-        -- Locked above, so its ctid is still valid.
-        select q.ctid as tid from ${axis.queue} q
-        where q.seq = u.seq and q.generation = u.generation and q.owner = p_owner offset 0) q
-  ), r as (
-    update ${axis.queue} q set lease_expires_at = null, owner = null, generation = null, losses = 0,
-      due_at = v_now + l.delay * interval '1 millisecond',
-      first_failure_at = coalesce(q.first_failure_at, v_now), failures = case when jsonb_array_length(coalesce(q.failures, '[]')) >= 20
-      then q.failures - 0 else coalesce(q.failures, '[]') end || jsonb_strip_nulls(jsonb_build_object('n', q.attempts, 'c', l.category, 'k', l.code,
-      't', (date_part('epoch', v_now) * 1000)::bigint) || jsonb_build_object('m', l.text))
-    from l where q.ctid = l.tid and l.delay is not null
-    returning q.seq, l.generation
-  ), d as (
-    delete from ${axis.queue} q using l where q.ctid = l.tid and l.delay is null
-    returning q.seq, q.lane, q.attempts, coalesce(q.first_failure_at, v_now) as first_failure_at,
-      l.category, l.code, l.generation, case when jsonb_array_length(coalesce(q.failures, '[]')) >= 20
-      then q.failures - 0 else coalesce(q.failures, '[]') end || jsonb_strip_nulls(jsonb_build_object('n', q.attempts, 'c', l.category, 'k', l.code,
-      't', (date_part('epoch', v_now) * 1000)::bigint) || jsonb_build_object('m', l.text)) as failures
-  ), i as (
-    insert into ${axis.dead} (seq, ended_at, attempts, blocks, lane, category, code, first_failure_at, failures)
-    select d.seq, v_now, d.attempts, true, d.lane, d.category, d.code, d.first_failure_at, d.failures from d
-  ) select string_agg(a.seq || ':' || a.generation, ',') into v_applied
-    from (select r.seq, r.generation from r union all select d.seq, d.generation from d) a;
-  return v_applied;
-end $litebus$`,
-  `create or replace function ${axis.fn('release')}(
-  p_seqs bigint[], p_generations bigint[], p_owner text, p_delay double precision
-) returns void
-language plpgsql volatile
-set enable_seqscan = off set enable_bitmapscan = off set enable_mergejoin = off set jit = off set work_mem = '32MB' set enable_hashjoin = off
-as $litebus$
-begin
-  if current_setting('transaction_isolation') <> 'read committed' then
-    raise exception using errcode = 'LB001',
-      message = 'expected isolation level read committed, found ' || current_setting('transaction_isolation');
-  end if;
-  with l as materialized (
-    select q.seq from ${axis.queue} q where q.seq = any (p_seqs) and q.owner = p_owner
-      and ((q.seq, q.generation) in (select u.seq, u.generation from unnest(p_seqs, p_generations) u(seq, generation))) is true order by q.seq for update
-  ) update ${axis.queue} q set lease_expires_at = null, owner = null, generation = null,
-      attempts = greatest(q.attempts - 1, 0), due_at = clock_timestamp() + p_delay * interval '1 millisecond'
-    where q.seq = any (array(select l.seq from l));
-end $litebus$`,
-  `create or replace function ${axis.fn('renew')}(
-  p_seqs bigint[], p_generations bigint[], p_owner text, p_lease_ms double precision
-) returns text
-language plpgsql volatile
-set enable_seqscan = off set enable_bitmapscan = off set enable_mergejoin = off set jit = off set work_mem = '32MB' set enable_hashjoin = off
-as $litebus$
-declare
-  v_result text;
-  v_renewed bigint[];
-begin
-  if current_setting('transaction_isolation') <> 'read committed' then
-    raise exception using errcode = 'LB001',
-      message = 'expected isolation level read committed, found ' || current_setting('transaction_isolation');
-  end if;
-  with l as materialized (
-    select q.seq from ${axis.queue} q where q.seq = any (p_seqs) and q.owner = p_owner
-      and ((q.seq, q.generation) in (select u.seq, u.generation from unnest(p_seqs, p_generations) u(seq, generation))) is true order by q.seq for update skip locked
-  ), r as (
-    update ${axis.queue} q set lease_expires_at = clock_timestamp() + p_lease_ms * interval '1 millisecond',
-      losses = case when q.lease_expires_at is null then greatest(q.losses - 1, 0) else q.losses end
-    where q.seq = any (array(select l.seq from l)) returning q.seq
-  ) select array_agg(r.seq) into v_renewed from r;
-  if array_length(v_renewed, 1) = array_length(p_seqs, 1) then return '*'; end if;
-  select string_agg(
-    case when u.seq = any (v_renewed) then 'r' when q.seq is not null then 's' else 'l' end, '' order by u.n)
-  into v_result
-  from unnest(p_seqs, p_generations) with ordinality u(seq, generation, n)
-    left join lateral (select q.seq from ${axis.queue} q
-      where q.seq = u.seq and q.generation = u.generation and q.owner = p_owner offset 0) q on true;
-  return v_result;
 end $litebus$`,
 ]

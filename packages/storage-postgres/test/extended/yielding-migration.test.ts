@@ -1,11 +1,10 @@
 import { expect, it } from '@jest/globals'
-import { silentLogger, systemClock, type LogFields } from '@litebus/core'
+import { silentLogger, type LogFields } from '@litebus/core'
 import pg from 'pg'
-import { createDatabase } from '../../src/database/database.ts'
 import { postgresStorage, type PostgresStorageOptions } from '../../src/index.ts'
 import { expectedVersion, migrations } from '../../src/schema/migrations.ts'
 import { namesOf } from '../../src/schema/names.ts'
-import { createSchemaManager } from '../../src/schema/schema-manager.ts'
+import { migrateToRelease } from '../../../../integration-tests/support/compatibility/released-schema.ts'
 import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
 
 /** An installation of an earlier version, and a current storage on it. */
@@ -13,10 +12,8 @@ async function install(scope: AsyncDisposableStack, version: number, options: Po
   const schema = scope.adopt(freshSchema(), dropSchema)
   const pool = scope.adopt(new pg.Pool({ connectionString: databaseUrl() }), (opened) => opened.end())
   const names = namesOf(schema, '')
-  const limits = { connectTimeoutMs: 5000, statementTimeoutMs: 60_000 }
-  const database = createDatabase({ pool, clock: systemClock, logger: silentLogger, ...limits })
-  const earlier = createSchemaManager(database, names, migrations.slice(0, version))
-  await earlier.migrate()
+  const startEarlier = () => migrateToRelease(version, { pool, schema })
+  await startEarlier()
   const warned = Promise.withResolvers<LogFields | undefined>()
   const logger = {
     ...silentLogger,
@@ -25,7 +22,7 @@ async function install(scope: AsyncDisposableStack, version: number, options: Po
     },
   }
   const storage = scope.use(postgresStorage({ pool, schema, listen: false, logger, ...options }))
-  return { pool, inbox: names.inbox, earlier, storage, warned: warned.promise }
+  return { pool, inbox: names.inbox, startEarlier, storage, warned: warned.promise }
 }
 
 async function startBackup(scope: AsyncDisposableStack, table: string) {
@@ -43,12 +40,12 @@ it.each(migrations.slice(0, -1))(
   'a migration from version $version names a backup, blocks nothing beside it, and completes after it',
   async ({ version }) => {
     await using scope = new AsyncDisposableStack()
-    const { pool, inbox, earlier, storage, warned } = await install(scope, version)
+    const { pool, inbox, startEarlier, storage, warned } = await install(scope, version)
     const backup = await startBackup(scope, inbox.queue)
     const migrating = storage.schema.migrate()
     expect((await warned)?.['blockedBy']).toContain(backup.name)
     // An instance of the installed version can still start.
-    await earlier.migrate()
+    await startEarlier()
     for (let write = 0; write < 50; write++)
       await pool.query(`select; lock table ${inbox.message}, ${inbox.queue} in row exclusive mode nowait`)
     await backup.finish()

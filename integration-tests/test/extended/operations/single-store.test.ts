@@ -1,14 +1,11 @@
 import { expect, it } from '@jest/globals'
 import { manualClock } from '@litebus/conformance'
-import { silentLogger, systemClock, uuidV7 } from '@litebus/core'
+import { silentLogger, uuidV7 } from '@litebus/core'
 import { createServiceOperations, type OperationsStorage } from '@litebus/operations'
 import type { RedrivePlan } from '@litebus/redrive'
 import { postgresStorage } from '@litebus/storage-postgres'
 import pg from 'pg'
-import { createDatabase } from '../../../../packages/storage-postgres/src/database/database.ts'
-import { migrations } from '../../../../packages/storage-postgres/src/schema/migrations.ts'
-import { namesOf } from '../../../../packages/storage-postgres/src/schema/names.ts'
-import { createSchemaManager } from '../../../../packages/storage-postgres/src/schema/schema-manager.ts'
+import { migrateToRelease } from '../../../support/compatibility/released-schema.ts'
 import { job, openInstallation, readGrants, writeGrants } from '../../../support/operations/installation.ts'
 import { postgres } from '../../../support/services/index.ts'
 
@@ -115,9 +112,7 @@ it('still checks the role, the arguments and the installation on schema version 
   await using scope = new AsyncDisposableStack()
   const { url } = scope.use(await (await postgres()).createDatabase())
   const pool = scope.adopt(new pg.Pool({ connectionString: url }), (open) => open.end())
-  const limits = { connectTimeoutMs: 30_000, statementTimeoutMs: 60_000 }
-  const database = createDatabase({ pool, clock: systemClock, logger: silentLogger, ...limits })
-  await createSchemaManager(database, namesOf(schema, ''), migrations.slice(0, 4)).migrate()
+  await migrateToRelease(4, { pool, schema })
   const operations = operationsOf(scope.use(storageAt(url)))
   expect(await operations.redriveRefusal()).toBeUndefined()
   await expect(operations.messages({ limit: 0 })).rejects.toMatchObject({ code: 'ARGUMENT_INVALID' })

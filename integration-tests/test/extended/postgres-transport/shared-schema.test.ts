@@ -1,10 +1,9 @@
 import { randomBytes } from 'node:crypto'
 import { expect, it } from '@jest/globals'
 import { postgresTransport } from '@litebus/transport-postgres'
-import type { Database } from '../../../../packages/storage-postgres/src/database/database.ts'
+import pg from 'pg'
 import { expectedVersion, migrations } from '../../../../packages/storage-postgres/src/schema/migrations.ts'
-import { namesOf } from '../../../../packages/storage-postgres/src/schema/names.ts'
-import { createSchemaManager } from '../../../../packages/storage-postgres/src/schema/schema-manager.ts'
+import { migrateToRelease } from '../../../support/compatibility/released-schema.ts'
 import { readPage } from '../../../support/readmes/pages.ts'
 import { until } from '../../../support/services/index.ts'
 import { openServices, placed } from '../../../support/transports/postgres-services.ts'
@@ -40,12 +39,12 @@ it('serves different roles and releases: a member of the owner upgrades it, and 
   await expect(services.orders(as('orders'))).rejects.toThrow('litebus transport migrate')
 
   await runGrantsOf('docs/brokers/postgresql.md')
-  const earlier = createSchemaManager(
-    {} as Database,
-    namesOf('litebus-transport', 'transport_'),
-    migrations.slice(0, -1),
-  )
-  await pool.query(`set local role ${prefix}litebus_transport; ${earlier.installationSql()}`)
+  const asOwner = new pg.Pool({ connectionString: url, options: `-c role=${prefix}litebus_transport` })
+  await migrateToRelease(expectedVersion - 1, {
+    pool: asOwner,
+    schema: 'litebus-transport',
+    tablePrefix: 'transport_',
+  })
   await runGrantsOf('docs/operations/postgresql.md')
   await expect(services.orders({ ...as('orders'), topology: 'verify' })).rejects.toThrow(
     'found an earlier one',

@@ -1,7 +1,29 @@
+import { grantLike } from '../grants.ts'
+import type { Migration } from '../migration.ts'
 import type { AxisNames, Names } from '../names.ts'
 
+/** The upgrade to version 2. */
+export const version2: Migration = {
+  version: 2,
+  marker: ['column', 'outbox_queue.losses'],
+  name: 'lost leases, owners that are gone, texts of errors, and what redrives did',
+  relations: 'owner|redrive',
+  functions: '(inbox|outbox)_check_server',
+  statements: (names) => [
+    ...migrationColumns(names),
+    ...ownerTable(names),
+    grantLike(names.sleeper, names.owner),
+    ...redriveTable(names),
+    ...[names.inbox, names.outbox].flatMap(lossColumns),
+  ],
+  formerSignatures: ({ inbox, outbox }) =>
+    [inbox, outbox].map(
+      (axis) => `${axis.fn('settle_failed')}(bigint[], bigint[], text, double precision[], text[], text[])`,
+    ),
+}
+
 /** Adds a column to the migration table: the oldest version whose package can work with the schema. */
-export function migrationColumns(names: Names): readonly string[] {
+function migrationColumns(names: Names): readonly string[] {
   return [`alter table ${names.migration} add column oldest integer`]
 }
 
@@ -9,7 +31,7 @@ export function migrationColumns(names: Names): readonly string[] {
  * Lease owners that have a dedicated connection, with the advisory lock that it holds. Unlogged: after a server crash
  * the table is empty, and leases expire normally.
  */
-export function ownerTable(names: Names): readonly string[] {
+function ownerTable(names: Names): readonly string[] {
   return [
     `create unlogged table ${names.owner} (
   session bigint not null,
@@ -21,7 +43,7 @@ export function ownerTable(names: Names): readonly string[] {
 }
 
 /** Replaces the `suspect` flag, which isolated a message after one lost lease, with a count of consecutive losses. */
-export function lossColumns({ queue }: AxisNames): readonly string[] {
+function lossColumns({ queue }: AxisNames): readonly string[] {
   return [
     `alter table ${queue} add column losses integer not null default 0`,
     // Existing suspects stay suspects.
@@ -31,7 +53,7 @@ export function lossColumns({ queue }: AxisNames): readonly string[] {
 }
 
 /** One row per step of each redriven dead letter. Only roles that redrive need privileges on it. */
-export function redriveTable(names: Names): readonly string[] {
+function redriveTable(names: Names): readonly string[] {
   return [
     `create table ${names.redrive} (
   id bigint generated always as identity primary key,

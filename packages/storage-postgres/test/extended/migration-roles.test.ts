@@ -1,11 +1,8 @@
 import { expect, it } from '@jest/globals'
-import { silentLogger, systemClock, uuidV7 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core'
 import pg from 'pg'
-import { createDatabase } from '../../src/database/database.ts'
 import { postgresStorage } from '../../src/index.ts'
-import { migrations } from '../../src/schema/migrations.ts'
-import { namesOf } from '../../src/schema/names.ts'
-import { createSchemaManager } from '../../src/schema/schema-manager.ts'
+import { migrateToRelease } from '../../../../integration-tests/support/compatibility/released-schema.ts'
 import { databaseUrl, freshSchema } from '../postgres-fixture.ts'
 
 it.each([
@@ -30,9 +27,7 @@ it.each([
       await root.query(`drop owned by ${admin}, "${app}" cascade; drop role ${admin}, "${app}"`)
     })
     const [pool, adminPool] = [poolOf(app), poolOf(admin)]
-    const limits = { connectTimeoutMs: 60_000, statementTimeoutMs: 60_000 }
-    const database = createDatabase({ pool, clock: systemClock, logger: silentLogger, ...limits })
-    await createSchemaManager(database, namesOf(schema, ''), migrations.slice(0, 3)).migrate()
+    await migrateToRelease(3, { pool, schema })
     if (!mayCreate) await root.query(`revoke create on schema ${schema} from "${app}"`)
     await adminPool.query(`create table ${schema}.salaries ()`)
 

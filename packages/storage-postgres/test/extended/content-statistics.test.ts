@@ -1,11 +1,7 @@
 import { expect, it } from '@jest/globals'
-import { silentLogger, systemClock } from '@litebus/core'
 import pg from 'pg'
-import { createDatabase } from '../../src/database/database.ts'
 import { postgresStorage } from '../../src/index.ts'
-import { migrations } from '../../src/schema/migrations.ts'
-import { namesOf } from '../../src/schema/names.ts'
-import { createSchemaManager } from '../../src/schema/schema-manager.ts'
+import { migrateToRelease } from '../../../../integration-tests/support/compatibility/released-schema.ts'
 import { databaseUrl, freshSchema } from '../postgres-fixture.ts'
 
 it.each(['superuser', 'nosuperuser'])(
@@ -24,9 +20,7 @@ it.each(['superuser', 'nosuperuser'])(
       await root.query(`drop owned by ${schema} cascade; drop role ${schema}`)
     })
     const pool = poolOf(schema)
-    const limits = { connectTimeoutMs: 60_000, statementTimeoutMs: 60_000 }
-    const database = createDatabase({ pool, clock: systemClock, logger: silentLogger, ...limits })
-    await createSchemaManager(database, namesOf(schema, ''), migrations.slice(0, 4)).migrate()
+    await migrateToRelease(4, { pool, schema })
     const analyze = 'analyze inbox_message, inbox_done, timer'
     await pool.query(`insert into inbox_message (seq, created_at, contract_version, id, tenant, contract_name, metadata, trace, body)
       select n, now(), 1, gen_random_uuid(), '', 'a', 'secret', 'secret', 'secret' from generate_series(1, 3) n;

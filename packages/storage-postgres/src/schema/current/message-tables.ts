@@ -1,44 +1,14 @@
-import type { AxisNames, Names } from '../names.ts'
-
-/** Tables that both axes share. */
-export function sharedTables(names: Names): readonly string[] {
-  return [
-    // Unlogged: after a crash nobody sleeps. A row expires, or dead sleepers would bring back a NOTIFY per commit.
-    // Contracts and tenants are what the sleeper looks for; null: everything.
-    `create unlogged table ${names.sleeper} (
-  id text primary key,
-  axis text not null,
-  expires_at timestamptz not null,
-  contracts text[] collate "C",
-  tenants text[] collate "C"
-) with (fillfactor = 50)`,
-    ...dedupTables(names),
-  ]
-}
-
-/** Keys of consumers without an inbox: held until `expires_at`, or completed at `ended_at`. */
-function dedupTables(names: Names): readonly string[] {
-  return [
-    `create sequence ${names.dedupGeneration} as bigint`,
-    `create table ${names.dedup} (
-  generation bigint not null,
-  expires_at timestamptz,
-  ended_at timestamptz,
-  key text collate "C" primary key
-) with (
-  fillfactor = 70,
-  autovacuum_vacuum_scale_factor = 0.02,
-  autovacuum_vacuum_insert_scale_factor = 0.05
-)`,
-    `create index ${names.index('dedup_ended')} on ${names.dedup} (coalesce(ended_at, expires_at))`,
-  ]
-}
+import type { AxisNames } from '../names.ts'
+import { hasLane } from './function-parts.ts'
+import { place, tenantOfRow } from './line.ts'
+import { searchIndexes } from './search-indexes.ts'
 
 /**
  * Tables of one axis. A message is written once; what changes lives in a narrow queue row that is deleted at the
  * end. Where the row is, is its state: queue, done or dead.
  */
-export function axisTables(names: AxisNames): readonly string[] {
+export function messageTables(names: AxisNames): readonly string[] {
+  const ofInbox = (column: string): string => (names.axis === 'inbox' ? `,\n  ${column}` : '')
   return [
     `create sequence ${names.sequence} as bigint cache 1`,
     `create sequence ${names.generation} as bigint`,
@@ -55,7 +25,13 @@ export function axisTables(names: AxisNames): readonly string[] {
   metadata text,
   trace text,
   body bytea,
-  body_digest bytea
+  body_digest bytea,
+  group_name text,
+  correlation_id text,
+  causation_id text,
+  source_id text,
+  priority smallint,
+  original_body bytea
 ) with (autovacuum_vacuum_insert_scale_factor = 0.05)`,
     // Cheaper to write and to read than the default; servers can be built without it.
     `do $litebus$ begin
@@ -74,11 +50,25 @@ end $litebus$`,
   lease_expires_at timestamptz,
   generation bigint,
   attempts integer not null default 0,
-  suspect boolean not null default false,
   lane text collate "C",
   owner text collate "C",
   first_failure_at timestamptz,
-  failures jsonb
+  failures jsonb,
+  losses integer not null default 0,
+  group_name text collate "C" not null default '',
+  tenant text collate "C",
+  contract text collate "C" not null default '',
+  queued_at timestamptz default clock_timestamp(),
+  behind_seq bigint,
+  is_asleep boolean not null default false,
+  is_anchor boolean not null default false,
+  keeps_turn boolean not null default false,
+  line_tenant text collate "C",
+  priority smallint not null default 0${ofInbox('progress text')},
+  was_released boolean,
+  turn_runs smallint,
+  extra_runs integer,
+  aborted_runs integer${ofInbox('is_awaited boolean')}
 ) with (
   fillfactor = 34,
   autovacuum_vacuum_scale_factor = 0.01,
@@ -86,15 +76,14 @@ end $litebus$`,
   autovacuum_analyze_scale_factor = 0.05,
   autovacuum_vacuum_cost_delay = 0
 )`,
-    // Null due_at means ready: such rows are found by position on the primary key and cost no further index.
-    `create index ${names.index('queue_due')} on ${names.queue} (due_at) where due_at is not null and lane is null`,
-    `create index ${names.index('queue_lane_due')} on ${names.queue} (due_at)
-  where due_at is not null and (lane is null) is false`,
-    `create index ${names.index('queue_lane')} on ${names.queue} (lane, seq) where lane is not null`,
+    ...queueIndexes(names),
     `create table ${names.done} (
   seq bigint primary key,
   ended_at timestamptz not null,
-  payload_deleted boolean not null default false
+  payload_deleted boolean not null default false,
+  result text,
+  moved_to uuid,
+  is_cancelled boolean
 ) with (autovacuum_vacuum_insert_scale_factor = 0.05)`,
     `create index ${names.index('done_payload')} on ${names.done} (ended_at) where not payload_deleted`,
     `create index ${names.index('done_identity')} on ${names.done} (ended_at) where payload_deleted`,
@@ -129,5 +118,44 @@ end $litebus$`,
   autovacuum_vacuum_threshold = 200,
   autovacuum_vacuum_cost_delay = 0
 )`,
+    `create table ${names.tenant} (
+  counted_at timestamptz not null,
+  tokens double precision,
+  refill_seconds double precision not null,
+  group_name text collate "C",
+  tenant text collate "C",
+  leased bigint[] not null,
+  primary key (group_name, tenant)
+) with (fillfactor = 50)`,
+    `create table ${names.failure} (
+  removed_at timestamptz not null default clock_timestamp(),
+  seq bigint not null,
+  ended_at timestamptz not null,
+  id uuid not null,
+  contract_name text collate "C" not null,
+  group_name text collate "C" not null,
+  code text collate "C" not null,
+  failures jsonb not null,
+  primary key (removed_at, seq)
+)`,
+    `create index ${names.index('failure_id')} on ${names.failure} (id)`,
+    ...searchIndexes(names).map((index) => `create index ${index.join(' ')}`),
   ]
+}
+
+/** Expressions such as `seq + 0` keep the planner from using one index in place of another. */
+function queueIndexes(names: AxisNames): readonly string[] {
+  return Object.entries({
+    queue_lane: '(lane, seq) where lane is not null',
+    queue_due: '(group_name, due_at) where due_at is not null and lane is null',
+    queue_lane_due: `(group_name, due_at) where due_at is not null and ${hasLane}`,
+    queue_ready: '(group_name, (seq + 0)) where due_at is null and lane is null',
+    queue_tenant: '(group_name, tenant, (seq + 0)) where due_at is null and tenant is not null',
+    queue_contract: `(contract, (lane || '')) where lane || '' is not null`,
+    queue_line: `(group_name, priority, ${place}, seq) where not is_asleep`,
+    queue_turns: `((group_name || ''), priority, ${tenantOfRow}, ${place}, seq) where not is_asleep and ${tenantOfRow} is not null`,
+  }).map(
+    ([name, definition]) =>
+      `create index ${names.index(name)} on ${names.queue} ${definition.replaceAll('q.', '')}`,
+  )
 }
