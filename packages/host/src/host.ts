@@ -85,6 +85,7 @@ export function createHost(given: HostOptions): Host {
   const started: HostedPart[] = []
   let starting: Promise<void> | undefined
   let stopped: Promise<ShutdownReport> | undefined
+  const stopping = Promise.withResolvers<undefined>()
   let hasStarted = false
   /** The part that is being started now. */
   let beginning: { readonly part: HostedPart; readonly done: Promise<unknown> } | undefined
@@ -95,9 +96,10 @@ export function createHost(given: HostOptions): Host {
       started.push(part)
       const done = startOf(part)
       beginning = { part, done }
-      await done
-      beginning = undefined
+      // A stop closes what the part is using, so its start may then hang, or fail with a misleading error.
+      await Promise.race([done, stopping.promise])
       if (stopped !== undefined) throw wasStopped()
+      beginning = undefined
       logger.debug('part started', { part: part.name })
     }
     hasStarted = true
@@ -117,9 +119,12 @@ export function createHost(given: HostOptions): Host {
   const stopStarted = (part: HostedPart, budget: StopBudget): unknown => {
     if (beginning?.part === part) {
       beginning.done
-        .then(() => part.stop?.(budget))
+        .then(
+          () => part.stop?.(budget),
+          () => undefined,
+        )
         .catch((error: unknown) => {
-          logger.warn('a part that was stopped during its start failed to start or to stop', {
+          logger.warn('a part that was stopped during its start failed to stop', {
             part: part.name,
             ...errorFields(error),
           })
@@ -150,9 +155,9 @@ export function createHost(given: HostOptions): Host {
     const startedAt = clock.monotonic()
     const deadline = startedAt + options.shutdownBudgetMs
     const reports: PartReport[] = []
-    const stopping = started.toReversed()
-    for (const [place, part] of stopping.entries()) {
-      const report = await stopPart(part, { deadline, after: stopping.slice(place + 1) })
+    const reversed = started.toReversed()
+    for (const [place, part] of reversed.entries()) {
+      const report = await stopPart(part, { deadline, after: reversed.slice(place + 1) })
       reports.push(report)
       const status = report.status === 'stopped' ? whatPartSays(report.report) : report.status
       if (status === 'graceful' || status === 'forced') logger.info('part stopped', { part: part.name })
@@ -166,6 +171,7 @@ export function createHost(given: HostOptions): Host {
     return { outcome: outcomeOf(reports), elapsedMs: clock.monotonic() - startedAt, parts: reports }
   }
   const stopOnce = (): Promise<ShutdownReport> => {
+    stopping.resolve(undefined)
     stopped ??= stop()
     return stopped
   }

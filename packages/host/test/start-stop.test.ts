@@ -74,6 +74,22 @@ describe('starting', () => {
     // The part is stopped again after its start finishes; otherwise it would keep running.
     expect(events).toEqual(['start a', 'stop a', 'stop a'])
   })
+
+  it.each(['hangs', 'fails'])(
+    'reports only the stop if the part that it interrupts then %s',
+    async (ending) => {
+      const { host, logged, part } = bench()
+      const { promise, reject } = Promise.withResolvers()
+      const stop = (): void => {
+        if (ending === 'fails') reject(new Error('the pool has ended'))
+      }
+      const subject = host([part('a', { start: () => promise, stop })])
+      const started = subject.start()
+      await subject.stop()
+      await expect(started).rejects.toThrow('the host was stopped')
+      expect(logged.map(({ message }) => message)).toEqual(['part stopped'])
+    },
+  )
 })
 
 describe('stopping', () => {

@@ -1,4 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
+import type pg from 'pg'
 import { StoreUnavailableError, type Clock, type Logger } from '@litebus/core'
 import { absenceOf } from '@litebus/core/adapter'
 import type { PostgresPool, PostgresPoolClient } from './postgres-client.ts'
@@ -21,7 +22,7 @@ export interface CheckOutOptions {
  * Checks a client out of the pool, with a timeout. The error listener is attached in the pool's callback, not after a
  * promise: a connection lost in between would emit an unhandled error and crash the process.
  *
- * @throws StoreUnavailableError on timeout; a client that arrives later is released at once.
+ * @throws StoreUnavailableError on timeout, or if the pool ends; a client that arrives later is released at once.
  */
 export function checkOut(
   pool: PostgresPool,
@@ -29,21 +30,26 @@ export function checkOut(
 ): Promise<PostgresPoolClient> {
   return new Promise((resolve, reject) => {
     let late = false
-    const timer = clock.schedule(limitMs, () => {
-      late = true
+    const waits = waitsFor(pool)
+    const endWait = (): void => {
+      timer.cancel()
       silence?.cancel()
-      reject(
-        new StoreUnavailableError(
-          `expected to ${doing}, found no connection of the pool within ${String(limitMs)} ms`,
-        ),
-      )
+      waits.delete(giveUp)
+    }
+    const giveUp = (found: string): void => {
+      late = true
+      endWait()
+      reject(new StoreUnavailableError(`expected to ${doing}, found ${found}`))
+    }
+    const timer = clock.schedule(limitMs, () => {
+      giveUp(`no connection of the pool within ${String(limitMs)} ms`)
     })
     const silence = connected.has(pool)
       ? undefined
       : absenceOf(pool, { logger, clock }).warnOfSilence(silent, { doing })
+    waits.add(giveUp)
     pool.connect((error, client) => {
-      timer.cancel()
-      silence?.cancel()
+      endWait()
       if (client !== undefined) connected.add(pool)
       if (client === undefined) reject(error ?? new Error('the pool returned no client'))
       else if (late) giveBack(client)
@@ -53,6 +59,24 @@ export function checkOut(
       }
     })
   })
+}
+
+type Waits = Set<(found: string) => void>
+const waitsByPool = new WeakMap<PostgresPool, Waits>()
+
+/** The pending check-outs. A pool of `pg` that ends never answers its queue, so they are ended with its last connection. */
+function waitsFor(pool: PostgresPool): Waits {
+  const known = waitsByPool.get(pool)
+  if (known !== undefined) return known
+  const waits: Waits = new Set()
+  waitsByPool.set(pool, waits)
+  const ofPg = pool as Partial<pg.Pool>
+  if (ofPg.ending === false)
+    ofPg.on?.('remove', () => {
+      if (ofPg.ending === true && ofPg.totalCount === 0)
+        for (const giveUp of waits) giveUp('that the pool was closed')
+    })
+  return waits
 }
 
 const silent = 'PostgreSQL does not answer yet: check its address, the network, and the size of the pool'
