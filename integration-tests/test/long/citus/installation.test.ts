@@ -4,6 +4,8 @@ import { defineContract, defineHandler, silentLogger as logger } from '@litebus/
 import { citusStorage, type CitusStorageOptions } from '@litebus/storage-citus'
 import { postgresStorage } from '@litebus/storage-postgres'
 import { ClusterAdmin } from '../../../support/citus/cluster-admin.ts'
+import { checkOutRelease, releases } from '../../../support/compatibility/release-checkout.ts'
+import { createExampleProject } from '../../../support/readmes/example-project.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 import { eventually, until } from '../../../support/services/eventually.ts'
 import { startTcpProxy } from '../../../support/services/tcp-proxy.ts'
@@ -47,6 +49,44 @@ await describeWithServices(
         await admin.nodeOf(`${options.schema}_p1`),
       )
       await expectToWork(options)
+    })
+
+    it('upgrades the partitions of the fifth release, which keeps working', async () => {
+      const options = admin.options(2)
+      const workers = await admin.workers()
+      const addresses = Object.fromEntries(
+        workers.map((node) => [node.host + String(node.port), admin.cluster.workerAddress(node)]),
+      )
+      await using release = await checkOutRelease(releases.fifth)
+      await using project = await createExampleProject(release.folder)
+      const code = `
+        import { createBus } from '@litebus/bus'
+        import { defineContract, defineHandler, silentLogger as logger } from '@litebus/core'
+        import { citusStorage } from '@litebus/storage-citus'
+        const workerAddress = ({ host, port }) => (${JSON.stringify(addresses)})[host + port]
+        const storage = citusStorage({ ...${JSON.stringify(options)}, workerAddress, logger })
+        const contract = defineContract({ name: 'placed', version: 1 })
+        const handled = []
+        await using bus = createBus({ storage, logger, handlers: [defineHandler({ contract, handle: (id) => void handled.push(id) })] })
+        await bus.start()
+        for (const tenantId of 'abcdef') await bus.send(contract, tenantId, { tenantId })
+        await bus.drain()
+        console.log(new Set(handled).size, (await storage.partitions.stores.get('p1').schema.validate()).valid)`
+      await project.add({ name: 'old', code })
+      expect(await project.run('old')).toContain('6 true')
+
+      await Promise.all([options, options].map(migrate))
+      const fresh = admin.options(1)
+      await migrate(fresh)
+      const functionsOf = `select proname, prosecdef, proacl::text, md5(regexp_replace(prosrc, '[-_]*[0-9]+', '', 'g'))
+        from pg_proc where pronamespace = $1::regnamespace order by 1`
+      for (const node of [undefined, ...workers])
+        expect(await admin.query(functionsOf, [`${options.schema}_p1`], node)).toEqual(
+          await admin.query(functionsOf, [`${fresh.schema}_p0`]),
+        )
+      await admin.move(`${options.schema}_p1`)
+      await expectToWork(options)
+      expect(await project.run('old')).toContain('6 true')
     })
 
     it('resumes after an interruption, with the same number of partitions only', async () => {

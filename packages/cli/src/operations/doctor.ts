@@ -29,10 +29,30 @@ export async function doctor(invocation: Invocation): Promise<boolean> {
       .map((line) => plain(line))
       .join('\n  '),
   )
-  terminal.out(json ? toJson({ findings: advised }) : paragraphs.join('\n\n') || 'No problems found.')
+  const enqueueCallers = await callersOfEnqueue(invocation)
+  terminal.out(
+    json ? toJson({ findings: advised, enqueueCallers }) : paragraphs.join('\n\n') || 'No problems found.',
+  )
+  if (!json && enqueueCallers.length > 0)
+    terminal.err(
+      plain(`Besides the owner and superusers, these roles can call enqueue: ${enqueueCallers.join(', ')}.`),
+    )
   if (!json && findings.length === 0 && (await operations.overview()).instances === 0)
     terminal.err('No instance is running, so the pooler, retention and queues were not checked.')
   return findings.length === 0
+}
+
+/** A grant is no problem, so it is not a finding. The findings name a store that cannot be read. */
+async function callersOfEnqueue({ storage }: Service): Promise<readonly string[]> {
+  const only = storage.partitionView?.only
+  const stores =
+    storage.partitions === undefined
+      ? [storage]
+      : [...storage.partitions.stores].flatMap(([name, store]) => (name === (only ?? name) ? store : []))
+  const lists = await Promise.all(
+    stores.map(async ({ operations }) => (await operations?.enqueueCallers?.().catch(() => [])) ?? []),
+  )
+  return [...new Set(lists.flat())]
 }
 
 /** The commands for each finding that reports a stall. */

@@ -119,4 +119,6 @@ export interface OperationsStore {
   user?(): Promise<string>
   /** Checks the schema, the server settings, and the permissions of this connection and of the application's users. */
   diagnose?(applicationUsers: readonly string[]): Promise<readonly Finding[]>
+  /** The users that can send from SQL, other than the owner and superusers; at most 1000. */
+  enqueueCallers?(): Promise<readonly string[]>
 }

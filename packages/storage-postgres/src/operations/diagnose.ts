@@ -7,6 +7,7 @@ import { manifestArguments, ownNames } from '../schema/manifest.ts'
 import { migrations } from '../schema/migrations.ts'
 import { quote, type Names } from '../schema/names.ts'
 import { createSchemaManager } from '../schema/schema-manager.ts'
+import { checkFunctionAccess } from './function-access.ts'
 
 /** Checks permissions, the schema and autovacuum. A check is left out if an earlier finding would make it fail. */
 export async function diagnose(
@@ -40,6 +41,7 @@ export async function diagnose(
     ...(await checkSamples(read, names)),
     ...(await checkRoleNames(read, applicationUsers)),
     ...(await checkPermissions(read, names, { users: applicationUsers, access: 'write' })),
+    ...(await checkFunctionAccess(read, names)),
     ...(await checkAutovacuum(read)),
   ]
 }

@@ -16,6 +16,7 @@ import type { Names } from '../schema/names.ts'
 import { isPending, isTrigger, standsForTimer } from '../schema/current/timer-tables.ts'
 import { readActivity } from './activity.ts'
 import { diagnose } from './diagnose.ts'
+import { enqueueCallers } from './function-access.ts'
 import { blockedKeys, findMessages, waitsFor } from './messages.ts'
 import { createActions, type Write } from './actions.ts'
 import { createActionLists } from './action-log.ts'
@@ -69,6 +70,8 @@ export function createOperationsStore(
     blockedKeys: (axis, range) => blockedKeys(read, names[axis], range),
     activity: (axis, windowMs, intervals) => readActivity(read, names[axis], { windowMs, intervals }),
     diagnose: (users) => diagnose(database, names, users),
+    enqueueCallers: () =>
+      enqueueCallers((text, values) => database.read('read the grants', text, values), names),
     user: async () => String((await database.read('read the user', 'select current_user::text', []))[0]?.[0]),
     replays: createReplayStore(database, names, migrated, watch),
     async backlogs(axis) {
