@@ -78,7 +78,8 @@ await describeWithServices(
       await Promise.all([options, options].map(migrate))
       const fresh = admin.options(1)
       await migrate(fresh)
-      const functionsOf = `select proname, prosecdef, proacl::text, md5(regexp_replace(prosrc, '[-_]*[0-9]+', '', 'g'))
+      // The channel, the locks and the ids of shards differ between partitions.
+      const functionsOf = `select proname, prosecdef, proacl::text, md5(regexp_replace(prosrc, 'litebus_[0-9a-f]{16}|[-_]*[0-9]+', '', 'g'))
         from pg_proc where pronamespace = $1::regnamespace order by 1`
       for (const node of [undefined, ...workers])
         expect(await admin.query(functionsOf, [`${options.schema}_p1`], node)).toEqual(
