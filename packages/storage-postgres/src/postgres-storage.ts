@@ -27,6 +27,7 @@ import {
 import { limitHalfClose, withTimeout, withTimeoutOr } from '@litebus/core/internal'
 import { createInstanceRegistry } from './service/instances.ts'
 import { createRedriveAudit } from './admin/redrive-audit.ts'
+import { hasConnected } from './database/check-out.ts'
 import { createDatabase, type Run } from './database/database.ts'
 import { createHousekeeping } from './database/housekeeping.ts'
 import { createLateCalls } from './database/late-calls.ts'
@@ -153,10 +154,11 @@ function openStorage(
   const source = { ...resolved, pool }
   hearIdleLosses(pool)
   const database = createDatabase(source)
-  const maintenance = createDatabase({ ...source, statementTimeoutMs: resolved.maintenanceTimeoutMs })
+  const patient = { ...source, statementTimeoutMs: resolved.maintenanceTimeoutMs }
+  const maintenance = createDatabase(patient)
   const housekeeping = createHousekeeping(database, resolved.telemetry)
   const closed = new AbortController()
-  const manager = createSchemaManager(maintenance, names)
+  const manager = createSchemaManager(createDatabase({ ...patient, closed: closed.signal }), names)
   const waiting = { logger, limitMs: resolved.maintenanceTimeoutMs, signal: closed.signal }
   const citus = createCitusGuard(maintenance, names, logger)
   const migrate = async (): Promise<SchemaInfo> => {
@@ -308,7 +310,7 @@ function openStorage(
     )
     if (ownPool === undefined) return
     // An unresponsive database keeps connections checked out, and they cannot be interrupted.
-    if (!isTidy) {
+    if (!isTidy || !hasConnected(pool)) {
       await withTimeoutOr(ownPool.end(), { clock, limitMs: longestTidyingMs }, undefined)
       return
     }

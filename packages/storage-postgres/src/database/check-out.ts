@@ -83,6 +83,11 @@ const silent = 'PostgreSQL does not answer yet: check its address, the network, 
 /** Pools that have connected at least once. */
 const connected = new WeakSet<PostgresPool>()
 
+/** Whether the pool has ever supplied a connection. */
+export function hasConnected(pool: PostgresPool): boolean {
+  return connected.has(pool)
+}
+
 const outside = AsyncLocalStorage.snapshot()
 
 /**

@@ -24,6 +24,8 @@ export interface ConnectionSource {
   readonly logger: Logger
   /** Explains timeouts. */
   readonly locks?: LockMonitor
+  /** Aborts when the storage is closed, and then closes the connections that are in use. */
+  readonly closed?: AbortSignal
   /** Called when a read-only connection is closed. */
   readonly onReadOnly?: () => void
 }
@@ -142,6 +144,12 @@ export async function withConnection<T>(
       throw error
     }
   }
+  let interruption: Error | undefined
+  const onClosed = (): void => {
+    interruption = new StoreUnavailableError(`expected to ${doing}, found that the storage was closed`)
+    breakOff(interruption)
+  }
+  source.closed?.addEventListener('abort', onClosed)
   try {
     return await work({
       client,
@@ -153,8 +161,9 @@ export async function withConnection<T>(
       },
     })
   } catch (error) {
-    throw translateError(error, doing, sqlStateOf(error) === '57014' ? lockWait() : '')
+    throw interruption ?? translateError(error, doing, sqlStateOf(error) === '57014' ? lockWait() : '')
   } finally {
+    source.closed?.removeEventListener('abort', onClosed)
     end()
   }
 }
