@@ -8,7 +8,6 @@ export function privilegesOn(proc: string): string {
 }
 
 const grantee = `case when g.grantee = 0 then 'public' else g.grantee::regrole::text end`
-const grantExecute = `format('grant execute on function %s to %s', g.oid::regprocedure, ${grantee})`
 
 /** Executes a statement for each row `g` of a query. */
 function forEachRow(query: string, statement: string): string {
@@ -52,7 +51,8 @@ export function keepingGrants(
     union
     select f.oid, r.oid from own f, pg_catalog.aclexplode(coalesce(f.nspacl, pg_catalog.acldefault('n', f.nspowner))) a, pg_catalog.pg_roles r
     where f.is_former and f.name like '%enqueue' and pg_catalog.has_function_privilege('public', f.oid, 'execute')
-      and a.privilege_type = 'USAGE' and (a.grantee = r.oid or a.grantee = 0 and not r.rolsuper and r.rolname !~ '^pg_')
+      and a.privilege_type = 'USAGE' and (a.grantee = r.oid or not r.rolsuper and r.rolname !~ '^pg_' and (a.grantee = 0
+        or pg_catalog.pg_has_role(r.oid, 'pg_read_all_data', 'usage') or pg_catalog.pg_has_role(r.oid, 'pg_write_all_data', 'usage')))
     except
     select f.oid, a.grantee from own f, ${privilegesOn('f')} a`
   return [
@@ -60,20 +60,40 @@ export function keepingGrants(
   perform set_config('litebus.former_functions', array(${filled(`select p.oid ${ownFunctions}`)})::text, true);
 end $litebus$`,
     ...statements,
-    forEachRow(filled(grants), grantExecute),
+    forEachRow(
+      filled(grants),
+      `format('grant execute on function %s to %s', g.oid::regprocedure, ${grantee})`,
+    ),
   ]
 }
 
-/** The grants that do not depend on earlier ones: any reader may call `json_members`, and any writer may prepare for Citus. */
-export function standardGrants(names: Names): readonly string[] {
-  const { inbox, outbox } = names
-  const forAll = `grant execute on function ${inbox.fn('json_members')}, ${outbox.fn('json_members')} to public`
-  if (names.isMovable) return [forAll]
-  const writers = `select distinct p.oid, a.grantee from pg_catalog.pg_proc p, pg_catalog.pg_class c, pg_catalog.aclexplode(c.relacl) a
-    where p.oid = ${literal(`${names.fn('citus_prepare')}()`)}::regprocedure and pg_catalog.has_function_privilege('public', p.oid, 'execute')
-      and c.oid in (${[inbox.message, outbox.message, names.dedup].map((table) => `${literal(table)}::regclass`).join(', ')})
-      and a.privilege_type = 'INSERT' and a.grantee <> c.relowner`
-  return [forAll, forEachRow(writers, grantExecute)]
+/** Any reader needs `json_members`, which reads no table. */
+export function grantToReaders({ inbox, outbox }: Names): string {
+  return `grant execute on function ${inbox.fn('json_members')}, ${outbox.fn('json_members')} to public`
+}
+
+/** Gives `citus_prepare` to the roles that write messages, if PUBLIC is about to lose it. */
+export function grantToWriters(names: Names): string {
+  const prepare = `${names.fn('citus_prepare')}()`
+  return forEachRow(
+    `${holdersOf('INSERT', [names.inbox.message, names.outbox.message, names.dedup])}
+      and pg_catalog.has_function_privilege('public', ${literal(prepare)}, 'execute')`,
+    `format('grant execute on function %s to %s', ${literal(prepare)}, ${grantee})`,
+  )
+}
+
+/** Lets the roles that lease messages read and write a table. */
+export function grantToWorkers({ inbox, outbox }: Names, table: string): string {
+  return forEachRow(
+    holdersOf('UPDATE', [inbox.queue, outbox.queue]),
+    `format('grant select, insert, update, delete on %s to %s', ${literal(table)}, ${grantee})`,
+  )
+}
+
+function holdersOf(privilege: 'INSERT' | 'UPDATE', tables: readonly string[]): string {
+  return `select distinct a.grantee from pg_catalog.pg_class c, pg_catalog.aclexplode(c.relacl) a
+    where c.oid in (${tables.map((table) => `${literal(table)}::regclass`).join(', ')})
+      and a.privilege_type = '${privilege}' and a.grantee <> c.relowner`
 }
 
 /** Takes the functions that run as their owner from PUBLIC. A trigger needs no privilege to fire. */

@@ -3,7 +3,7 @@ import { installEnqueue } from './current/enqueue.ts'
 import { currentFunctions } from './current/functions.ts'
 import { currentTables } from './current/tables.ts'
 import { triggersAfter } from './current/triggers.ts'
-import { keepingGrants, revokeFromPublic, standardGrants } from './grants.ts'
+import { grantToReaders, grantToWriters, keepingGrants, revokeFromPublic } from './grants.ts'
 import { hasMigrationTable } from './installed.ts'
 import { keepOwnerSql } from './keep-owner.ts'
 import { storeManifestsSql } from './manifest.ts'
@@ -35,7 +35,8 @@ export function migrationStatements(
           ...currentTables(names),
           ...functions,
           ...triggersAfter(0, names),
-          ...standardGrants(names),
+          grantToReaders(names),
+          grantToWriters(names),
           revokeFromPublic(names, migrations),
         ]
       : upgradeStatements(names, migrations, { from, functions })),
@@ -61,7 +62,6 @@ export function upgradeStatements(
     ...all('formerSignatures').map((signature) => `drop function if exists ${signature}`),
     ...triggersAfter(from, names),
     ...all('afterFunctions'),
-    ...standardGrants(names),
     revokeFromPublic(names, migrations),
     keepOwnerSql(names, migrations),
   ]
@@ -79,9 +79,9 @@ export function migrationScript(
 ): string {
   const statements = migrationStatements(names, migrations, origin)
   if (statements.length === 0) return ''
-  const from = String(origin.recorded)
+  const from = origin.recorded + origin.restored === 0 ? 'none' : String(origin.recorded)
   const block = `declare
-  v_installed integer := 0;
+  v_installed integer;
 begin
 perform pg_advisory_xact_lock(${names.migrationLock});
 perform ${lockNewSchema(names)};
@@ -89,8 +89,8 @@ if ${hasMigrationTable(names)} then
   v_installed := (select coalesce(max(version), 0) from ${names.migration});
 end if;
 if v_installed >= ${String(migrations.at(-1)?.version)} then return; end if;
-if v_installed <> ${from} then
-  raise exception 'expected schema % of version ${from}, found %: print the script for this database with litebus migrate --sql', ${literal(names.schema)}, v_installed;
+if coalesce(v_installed::text, 'none') <> '${from}' then
+  raise exception 'expected the version of schema % to be ${from}, found %: print the script for this database with litebus migrate --sql', ${literal(names.schema)}, coalesce(v_installed::text, 'none');
 end if;
 
 ${statements.map((text) => `${text};\n`).join('\n')}end`

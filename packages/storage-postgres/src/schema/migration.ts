@@ -24,6 +24,6 @@ export interface Migration {
   readonly statements?: (names: Names) => readonly string[]
   /** The functions to drop, with their argument types. A successor of the same name gets their grants. */
   readonly formerSignatures?: (names: Names) => readonly string[]
-  /** Changes to data that call functions. They run on the current tables. */
+  /** Changes to data and grants that need the functions. They run on the current tables. */
   readonly afterFunctions?: (names: Names) => readonly string[]
 }

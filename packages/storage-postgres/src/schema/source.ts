@@ -1,7 +1,7 @@
 import type { Run } from '../database/statement.ts'
 import { enqueueFunction } from './current/enqueue.ts'
 import { currentFunctions } from './current/functions.ts'
-import { standardGrants } from './grants.ts'
+import { grantToReaders } from './grants.ts'
 import { readManifest } from './manifest.ts'
 import { migrationScript, recordSql, upgradeStatements } from './migration-plan.ts'
 import { expectedVersion, migrations } from './migrations.ts'
@@ -25,7 +25,7 @@ export const schemaSource: SchemaSource = {
   installation: (schema) => migrationScript(namesOf(schema, ''), migrations),
   functions(schema, relocations) {
     const names = namesOf(schema, '', relocations)
-    return [...currentFunctions(names), enqueueFunction(names), ...standardGrants(names)]
+    return [...currentFunctions(names), enqueueFunction(names), grantToReaders(names)]
   },
   async storeManifest(run, schema) {
     const names = namesOf(schema, '')

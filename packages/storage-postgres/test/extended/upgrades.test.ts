@@ -27,7 +27,9 @@ async function createRole(scope: AsyncDisposableStack): Promise<string> {
   const { pool } = await open(scope)
   const role = freshSchema()
   await pool.query(`create role ${role}`)
-  return scope.adopt(role, async () => void (await pool.query(`drop role ${role}`)))
+  return scope.adopt(role, async () => {
+    await pool.query(`drop role ${role}`)
+  })
 }
 
 /** The definitions, the grants, the storage of columns, and the records of the migrations. */
@@ -109,28 +111,27 @@ it('each released upgrade still results in the tables of its release', async () 
   }
 })
 
-it.each(['the role', 'PUBLIC'])(
-  'a role keeps the enqueue that it had through PUBLIC, if %s may use the schema',
-  async (user) => {
-    await using scope = new AsyncDisposableStack()
-    // On a shared server, the grants would keep other tests from dropping their roles.
-    const { url } = scope.use(await startPostgresNode())
-    const pool = scope.adopt(new pg.Pool({ connectionString: url }), (own) => own.end())
-    const storage = scope.use(postgresStorage({ pool, listen: false }))
-    const role = 'storefront'
-    await pool.query(`create role ${role}`)
-    await migrateToRelease(5, { pool })
-    await pool.query(
-      `grant execute on function litebus.enqueue to public; grant usage on schema litebus to ${user === 'PUBLIC' ? user : role}`,
-    )
-    await storage.schema.migrate()
-    await pool.query(`set local role ${role}; select litebus.enqueue('a', '{}')`)
-    const { rows } = await pool.query(
-      `select proname from pg_proc where prosecdef and has_function_privilege('public', oid, 'execute')`,
-    )
-    expect(rows).toEqual([])
-  },
-)
+it.each([
+  'usage on schema litebus to storefront',
+  'usage on schema litebus to public',
+  'pg_read_all_data to storefront',
+])('a role keeps the enqueue that it had through PUBLIC and a grant of %s', async (access) => {
+  await using scope = new AsyncDisposableStack()
+  // On a shared server, the grants would keep other tests from dropping their roles.
+  const { url } = scope.use(await startPostgresNode())
+  const pool = scope.adopt(new pg.Pool({ connectionString: url }), (own) => own.end())
+  const storage = scope.use(postgresStorage({ pool, listen: false }))
+  const role = 'storefront'
+  await pool.query(`create role ${role}`)
+  await migrateToRelease(5, { pool })
+  await pool.query(`grant execute on function litebus.enqueue to public; grant ${access}`)
+  await storage.schema.migrate()
+  await pool.query(`set local role ${role}; select litebus.enqueue('a', '{}')`)
+  const { rows } = await pool.query(
+    `select proname from pg_proc where prosecdef and has_function_privilege('public', oid, 'execute')`,
+  )
+  expect(rows).toEqual([])
+})
 
 it('a role that may only append gets the new functions for that, and none for leases', async () => {
   await using scope = new AsyncDisposableStack()
@@ -152,4 +153,31 @@ it('a role that may only append gets the new functions for that, and none for le
     'outbox_json_members',
     'partition_enter',
   ])
+})
+
+it('a worker keeps its notifications, and PUBLIC regains nothing that was revoked', async () => {
+  await using scope = new AsyncDisposableStack()
+  const role = await createRole(scope)
+  const { pool, storage } = await open(scope)
+  await migrateToRelease(5, { pool })
+  await pool.query(`grant usage on schema litebus to ${role}; grant update on litebus.inbox_queue to ${role};
+    revoke execute on function litebus.inbox_json_members from public`)
+  await storage.schema.migrate()
+  await pool.query(`set local role ${role}; select litebus.inbox_sleep('a', null, null, null)`)
+  await expect(pool.query(`set local role ${role}; select litebus.inbox_json_members('{}')`)).rejects.toThrow(
+    'permission denied',
+  )
+})
+
+it('upgrades again after the previous release has recorded a restore without rows as its own version', async () => {
+  await using scope = new AsyncDisposableStack()
+  const { pool, storage } = await open(scope)
+  await storage.schema.migrate()
+  await pool.query('delete from litebus.migration')
+  await expect(pool.query(storage.schema.installationSql())).rejects.toThrow(
+    'print the script for this database',
+  )
+  await migrateToRelease(5, { pool })
+  await storage.schema.migrate()
+  expect(await storage.schema.validate()).toEqual(valid)
 })

@@ -57,7 +57,7 @@ function jobTriggers(names: Names): readonly Trigger[] {
 function sleeperTriggers({ inbox, outbox, sleeper }: Names): readonly Trigger[] {
   return [inbox, outbox].map((names) => [
     6,
-    `create trigger ${names.axis}_set_sought after insert or update on ${sleeper} for each row
+    `create or replace trigger ${names.axis}_set_sought after insert or update on ${sleeper} for each row
   when (new.axis = '${names.axis}') execute function ${names.fn('set_sought')}()`,
   ])
 }

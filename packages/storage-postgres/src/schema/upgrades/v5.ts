@@ -1,5 +1,5 @@
 import { sampledColumns } from '../current/content-statistics.ts'
-import { grantLike } from '../grants.ts'
+import { grantLike, grantToReaders } from '../grants.ts'
 import type { Migration } from '../migration.ts'
 import { literal, type AxisNames, type Names } from '../names.ts'
 
@@ -37,7 +37,7 @@ export const version5: Migration = {
     `${names.fn('timer_change')}(text, text, text, uuid, boolean, uuid[], timestamptz, uuid, text, bytea, timestamptz, boolean, text, bigint)`,
     `${names.fn('timer_start')}(uuid[])`,
   ],
-  afterFunctions: (names) => [resumeUniqueJobs(names.inbox)],
+  afterFunctions: (names) => [grantToReaders(names), resumeUniqueJobs(names.inbox)],
 }
 
 /** Unblocks the keys of unique jobs that have a dead letter. */

@@ -1,3 +1,4 @@
+import { grantToWorkers, grantToWriters } from '../grants.ts'
 import type { Migration } from '../migration.ts'
 
 /** The upgrade to version 6. */
@@ -5,6 +6,9 @@ export const version6: Migration = {
   version: 6,
   marker: ['trigger', 'sleeper.inbox_set_sought'],
   name: 'functions that run as their owner are not public',
+  // `sleep` wrote its table as the owner before. A movable store is used only by its owner.
+  afterFunctions: (names) =>
+    names.isMovable ? [] : [grantToWorkers(names, names.sleeper), grantToWriters(names)],
   isAdditive: true,
   functions: '(inbox|outbox)_set_sought',
 }
