@@ -6,7 +6,7 @@
 --
 -- Generated: run test/integration/schema-file.test.ts with LITEBUS_UPDATE_SCHEMA=1. The comments are in test/schema-comments.
 
--- Version 6, checksum b46548d422a87ac711423e2e1ed2cffe0fdc25fa13ee665862f0a4da68819036
+-- Version 6, checksum 062d9c338ef8c096f0250d5e748c477c6e8d7b2b097c62dd1a88c29493430716
 
 -- ======== 1. Sequences ========
 
@@ -143,6 +143,7 @@ CREATE TABLE litebus.inbox_done (
   result text,                               -- The result of a job
   moved_to uuid,                             -- Id of the copy that was forwarded to another group
   is_cancelled boolean,                      -- The application cancelled the job
+  result_version integer,                    -- Contract version of the handler that returned the result
   PRIMARY KEY (seq)
 ) WITH (autovacuum_vacuum_insert_scale_factor=0.05);
 
@@ -3031,7 +3032,7 @@ begin
     values (new.moved_to, m.sent_id, m.instance_id, m.ordering_key, m.saga, m.tenant) on conflict do nothing;
     return null;
   else
-    v_outcome := jsonb_build_object('result', new.result);
+    v_outcome := jsonb_build_object('result', new.result, 'resultVersion', new.result_version);
   end if;
   perform "litebus"."inbox_append_one_full"(coalesce((select c.id from (select overlay(overlay(left(encode(sha256(convert_to('job ' || m.sent_id::text || ' ' || g.n, 'UTF8')), 'hex'), 32) placing '8' from 13) placing '8' from 17)::uuid as id from generate_series(1, 100) g(n)) c
       where not exists (select from "litebus"."inbox_message" t where t.id = c.id offset 0) limit 1), gen_random_uuid()),

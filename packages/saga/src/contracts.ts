@@ -38,7 +38,7 @@ export function reportsOf(saga: string, job: MessageContract<unknown>): MessageC
 /** @throws PayloadError if the job's contract refuses the payload or result of a job that has succeeded. */
 export async function endOf(
   job: MessageContract<unknown>,
-  { messageId: id, message: body, result, failure }: Report,
+  { messageId: id, message: body, result, resultVersion, failure }: Report,
   sentVersion: number,
 ): Promise<JobEnd<unknown, unknown>> {
   const { message } = await createContractRegistry([job])
@@ -50,7 +50,12 @@ export async function endOf(
   if (failure !== undefined) return { id, message, state: 'failed', failure }
   if (result === undefined) return { id, message, state: 'cancelled' }
   try {
-    return { id, message, state: 'succeeded', result: await decodeResult(job, result) }
+    return {
+      id,
+      message,
+      state: 'succeeded',
+      result: await decodeResult(job, result, resultVersion ?? sentVersion),
+    }
   } catch (error) {
     if (result !== '' || !isLiteBusError(error, 'PAYLOAD_INVALID')) throw error
     return { id, message, state: 'failed', failure: { category: 'VALIDATION', code: 'RESULT_MISSING' } }

@@ -18,6 +18,9 @@ export function createMemoryJobs(
           state: row.isCancelled === true ? 'cancelled' : stateOf(row, clock.now()),
           progress: row.progress,
           result: row.result,
+          ...(row.result !== undefined && {
+            resultVersion: row.resultVersion ?? row.message.contractVersion,
+          }),
           failure: row.place === 'dead' ? row.failures.at(-1) : undefined,
           movedTo: row.movedTo,
         }))

@@ -23,6 +23,7 @@ export interface Row {
   refundedRuns?: Partial<Record<RefundedRun, number>> | undefined
   progress?: string | undefined
   result?: string | undefined
+  resultVersion?: number | undefined
   movedTo?: string | undefined
   /** Resolves when the transaction of `completeIn` has ended. */
   completing?: Promise<void> | undefined

@@ -41,10 +41,11 @@ export function succeed(
   state: AxisState,
   row: Row,
   now: number,
-  { result, movedTo }: Pick<Row, 'result' | 'movedTo'>,
+  { result, resultVersion, movedTo }: Pick<Row, 'result' | 'resultVersion' | 'movedTo'>,
 ): void {
   state.dequeue(row, 'done')
   row.result = result
+  row.resultVersion = resultVersion
   row.movedTo = movedTo
   row.endedAt = now
   state.history.countsAt(now, row.message.group).succeeded += 1

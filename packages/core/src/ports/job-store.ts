@@ -13,6 +13,8 @@ export interface JobRecord {
   readonly progress?: string | undefined
   /** The `result` of the lease that completed it. Retention deletes it with the payload. */
   readonly result?: string | undefined
+  /** The `resultVersion` of that lease, or else the version of the message. Without it, the result is not upcast. */
+  readonly resultVersion?: number | undefined
   /** The last failure of a dead letter. */
   readonly failure?: FailureRecord | undefined
   /** The first of the rows that replaced it in `forward`. */

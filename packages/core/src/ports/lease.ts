@@ -15,6 +15,8 @@ export interface Lease {
   readonly generation: string
   /** The result of a job, set by the holder. An inbox with `jobs` stores it if this lease completes the message. */
   result?: string | undefined
+  /** The contract version of the handler that returned `result`. It is stored with it. */
+  resultVersion?: number | undefined
   /** The id of a copy of the job, which readers then follow. With a `result`, a saga keeps that copy and appends it later. */
   movedTo?: string | undefined
 }

@@ -40,6 +40,7 @@ export async function completeIn(
       lease.owner,
       lease.result ?? null,
       lease.movedTo ?? null,
+      lease.resultVersion?.toString() ?? null,
     ]
     const transactionId = await held.write(...binding.guard([completion(axis), values], [], 'callers'))
     if (transactionId === '') return undefined
@@ -78,6 +79,7 @@ function completion({ queue, done }: AxisNames): GuardedText {
       delete from ${queue} q
       where q.seq = $1::bigint and q.generation = $2::bigint and q.owner = $3::text and ${condition} returning q.seq
     ), d as (
-      insert into ${done} (seq, ended_at, result, moved_to) select q.seq, clock_timestamp(), $4::text, $5::text::uuid from q
+      insert into ${done} (seq, ended_at, result, moved_to, result_version)
+      select q.seq, clock_timestamp(), $4::text, $5::text::uuid, $6::text::integer from q
     ) select case when ${condition} then coalesce((select pg_current_xact_id()::text from q), '') end${furtherColumns}`
 }

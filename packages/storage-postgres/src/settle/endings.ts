@@ -10,14 +10,15 @@ export function hasEnding({ result, movedTo }: Lease): boolean {
 export function endingsOf(leases: readonly Lease[]): string {
   const endings = leases
     .filter(hasEnding)
-    .map(({ sequence, result, movedTo }) => [sequence, { result, movedTo }])
+    .map(({ sequence, result, resultVersion, movedTo }) => [sequence, { result, resultVersion, movedTo }])
   return JSON.stringify(Object.fromEntries(endings))
 }
 
 /** The statement that follows the completion in its transaction. `endings` is an SQL expression of type text. */
 export function recordEndings({ done }: AxisNames, endings: string): string {
   return `with e as materialized (select ${endings}::jsonb as by_seq)
-    update ${done} d set (result, moved_to) = (
-      select by_seq -> d.seq::text ->> 'result', (by_seq -> d.seq::text ->> 'movedTo')::uuid from e)
+    update ${done} d set (result, moved_to, result_version) = (
+      select by_seq -> d.seq::text ->> 'result', (by_seq -> d.seq::text ->> 'movedTo')::uuid,
+        (by_seq -> d.seq::text ->> 'resultVersion')::integer from e)
     where d.seq = any (array(select jsonb_object_keys(by_seq)::bigint from e))`
 }

@@ -83,6 +83,7 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
       result: 'The result of a job',
       moved_to: 'Id of the copy that was forwarded to another group',
       is_cancelled: 'The application cancelled the job',
+      result_version: 'Contract version of the handler that returned the result',
     },
   ],
   inbox_dead: [

@@ -71,6 +71,7 @@ export function asJobHandler<TTransaction>(
         throw error
       })
       lease.result = stored('result', text)
+      lease.resultVersion = contract.version
     }
     const writeProgress = progressWriter(clock, (text) =>
       store

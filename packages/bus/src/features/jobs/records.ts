@@ -55,5 +55,12 @@ export async function statusOf(
   }
   return result === undefined
     ? { state: 'noResult' }
-    : { state: 'succeeded', result: await decodeResult(contract, await cipher.decryptText('result', result)) }
+    : {
+        state: 'succeeded',
+        result: await decodeResult(
+          contract,
+          await cipher.decryptText('result', result),
+          record.resultVersion,
+        ),
+      }
 }

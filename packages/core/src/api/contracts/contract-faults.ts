@@ -42,6 +42,7 @@ const shape: OptionShape<Contract> = {
     },
   ),
   upcast: optional.checked(optional.kind('object?', undefined), checkUpcasters),
+  upcastResult: optional.checked(optional.kind('object?', undefined), checkUpcasters),
   serializer: { members: ['contentType', 'serialize', 'deserialize'], optional: true },
 }
 

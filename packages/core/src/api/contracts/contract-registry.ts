@@ -247,7 +247,8 @@ function lift(contract: MessageContract<unknown>, from: number, payload: unknown
   return lift(contract, from + 1, upcast(contract, from, payload))
 }
 
-function upcast(contract: MessageContract<unknown>, from: number, payload: unknown): unknown {
+/** Applies one upcaster. Returns a promise only if that does. */
+export function upcast(contract: MessageContract<unknown>, from: number, payload: unknown): unknown {
   const upcaster = contract.upcast?.[from]
   if (upcaster === undefined) {
     throw new PayloadError(

@@ -37,6 +37,8 @@ export interface MessageContract<T> {
   readonly clearOnBroker?: boolean
   /** Set by `defineJob`: the Standard Schema of the handler's result, or `true`. */
   readonly result?: StandardSchemaV1 | true
+  /** For a job: upcasters of stored results, keyed by the version that they convert from. A version without one is read unchanged. */
+  readonly upcastResult?: Readonly<Record<number, Upcaster>>
 }
 
 /** A contract that also knows the input type of its schema. Senders pass the input; handlers receive the output. */

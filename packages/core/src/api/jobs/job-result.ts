@@ -1,4 +1,4 @@
-import { validate } from '../contracts/contract-registry.ts'
+import { upcast, validate } from '../contracts/contract-registry.ts'
 import type { MessageContract } from '../contracts/message-contract.ts'
 import { PayloadError } from '../errors/errors.ts'
 import { isLiteBusError } from '../errors/litebus-error.ts'
@@ -9,21 +9,28 @@ export function parseJobValue(text: string): unknown {
 }
 
 /**
- * Parses and validates a stored result.
+ * Parses, upcasts and validates a result that a handler of version `storedVersion` has returned.
  *
- * @throws PayloadError if the contract's `result` refuses it.
+ * @throws PayloadError if an upcaster fails, or the contract's `result` refuses it.
  */
 export async function decodeResult(
-  { name, version, result: schema = true }: MessageContract<unknown>,
+  { name, version, result: schema = true, upcastResult = {} }: MessageContract<unknown>,
   text: string,
+  storedVersion: number = version,
 ): Promise<unknown> {
-  if (schema === true) return parseJobValue(text)
+  const contract = { name, version, upcast: upcastResult, ...(schema !== true && { schema }) }
   try {
-    return await validate({ name, version, schema }, parseJobValue(text))
+    let result = parseJobValue(text)
+    // Integer keys are listed in ascending order.
+    for (const from of Object.keys(upcastResult).map(Number))
+      if (from >= storedVersion) result = await upcast(contract, from, result)
+    return await validate(contract, result)
   } catch (cause) {
     if (!isLiteBusError(cause, 'PAYLOAD_INVALID')) throw cause
-    throw new PayloadError(`invalid result: ${cause.message}; correct the handler or the schema in result`, {
-      cause,
-    })
+    const remedy =
+      storedVersion === version
+        ? 'correct the handler or the schema in result'
+        : `it has version ${String(storedVersion)}, so ${storedVersion < version ? 'convert it in upcastResult' : 'deploy that version here'}`
+    throw new PayloadError(`invalid result: ${cause.message}; ${remedy}`, { cause })
   }
 }

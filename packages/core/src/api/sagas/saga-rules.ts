@@ -18,6 +18,8 @@ export interface JobReport {
   readonly orderingKey?: string | undefined
   /** The stored result. */
   readonly result?: string | undefined
+  /** Its version. @defaultValue that of the job's message */
+  readonly resultVersion?: number | undefined
   /** Why it has become a dead letter. */
   readonly failure?: FinalFailure | undefined
 }

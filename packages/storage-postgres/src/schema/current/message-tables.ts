@@ -83,7 +83,8 @@ end $litebus$`,
   payload_deleted boolean not null default false,
   result text,
   moved_to uuid,
-  is_cancelled boolean
+  is_cancelled boolean,
+  result_version integer
 ) with (autovacuum_vacuum_insert_scale_factor = 0.05)`,
     `create index ${names.index('done_payload')} on ${names.done} (ended_at) where not payload_deleted`,
     `create index ${names.index('done_identity')} on ${names.done} (ended_at) where payload_deleted`,

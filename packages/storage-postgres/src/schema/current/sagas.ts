@@ -175,7 +175,7 @@ begin
     values (new.moved_to, m.sent_id, m.instance_id, m.ordering_key, m.saga, m.tenant) on conflict do nothing;
     return null;
   else
-    v_outcome := jsonb_build_object('result', new.result);
+    v_outcome := jsonb_build_object('result', new.result, 'resultVersion', new.result_version);
   end if;
   perform ${inbox.fn('append_one_full')}(${freeId(inbox.message, `'job ' || m.sent_id::text`)},
     j.contract_version, ${literal(sagaPrefix)} || m.saga || ':' || j.contract_name,

@@ -9,6 +9,8 @@ export const version6: Migration = {
   // `sleep` wrote its table as the owner before. A movable store is used only by its owner.
   afterFunctions: (names) =>
     names.isMovable ? [] : [grantToWorkers(names, names.sleeper), grantToWriters(names)],
+  statements: ({ inbox, outbox }) =>
+    [inbox, outbox].map(({ done }) => `alter table ${done} add column result_version integer`),
   isAdditive: true,
   functions: '(inbox|outbox)_set_sought',
 }
