@@ -392,6 +392,7 @@ export type {
   GroupLoad,
   HistoryPoint,
   KeyUse,
+  VersionUse,
   MessageChange,
   PastFailure,
   ServiceChange,

@@ -34,7 +34,14 @@ export {
 } from './transport-kit/publishing/publish-call.ts'
 export { collectOutcomes } from './transport-kit/publishing/publish-in-key-order.ts'
 export { withTimeout, withTimeoutOr, type Timeout } from './util/time/with-timeout.ts'
-export { ignoredNames, ignoreRule, type IgnoredContracts } from './api/contracts/ignored-contracts.ts'
+export {
+  hasVersionOf,
+  ignoredNames,
+  ignoredVersions,
+  ignoreRule,
+  type ContractVersion,
+  type IgnoredContracts,
+} from './api/contracts/ignored-contracts.ts'
 export { sourceInService } from './util/ids/deterministic-ids.ts'
 export { isPostponed, reasonOfResult } from './api/handlers/handler-result.ts'
 export { applicationHeaders, type ApplicationHeaders } from './transport-kit/wire/read-headers.ts'
@@ -87,6 +94,7 @@ export { stackFrames } from './api/errors/stack-frames.ts'
 export { findStalls, stallCauses } from './store-kit/stalls/find-stalls.ts'
 export { scheduleDigest, scheduleStateOf } from './store-kit/stalls/schedule-state.ts'
 export {
+  canComplete,
   canHandle,
   describePause,
   isServedBy,
@@ -110,6 +118,16 @@ export { NestedTransactions, type Savepoint } from './store-kit/stores/nested-tr
 export { alignedClock, coalesce } from './util/time/shared-polling.ts'
 export { limitHalfClose, type ClosingSocket } from './util/time/half-close.ts'
 export { onNextTick, onNextTurn } from './util/time/event-loop.ts'
+export { sourceContractOf } from './engine-kit/source-contract.ts'
+export {
+  channelKinds,
+  descriptionFormat,
+  uncheckedKeyword,
+  type ChannelKind,
+  type OperationFacts,
+  type ServiceFacts,
+  type UncheckedCode,
+} from './api/contracts/service-description.ts'
 export { readableVersions } from './api/contracts/readable-versions.ts'
 export {
   sagaPrefix,

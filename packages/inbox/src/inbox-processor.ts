@@ -23,7 +23,9 @@ import {
 import {
   cipherOf,
   encryptionRule,
+  hasVersionOf,
   ignoredNames,
+  ignoredVersions,
   ignoreRule,
   readableVersions,
   warnOfUndefinedProcessorFilters,
@@ -51,7 +53,7 @@ export interface InboxProcessorOptions<TTransaction> extends ProcessorTuning {
   readonly handlers: readonly AnyMessageHandler<TTransaction>[]
   /** Names the groups to which a stored message is moved if its contract has no handler here. @defaultValue none */
   readonly forwardTo?: GroupsOf
-  /** Contracts without a handler whose stored messages are completed and counted. @defaultValue none */
+  /** Contracts or versions without a handler whose stored messages are completed and counted. @defaultValue none */
   readonly ignore?: IgnoredContracts
   /**
    * Decides per message instead of `forwardTo` and `ignore`. Returns the rows that replace a message without a handler:
@@ -138,14 +140,14 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
       'expected a store that supports batch handlers, found one without completeBatchInTransaction: upgrade the storage package',
     ])
   }
+  const contracts = handlers.map(({ contract }) => contract)
+  const isIgnoredName = ignoredNames(ignore, contracts)
+  const versions = ignoredVersions(ignore, contracts)
   const onUnknownContract = createUnknownContractPolicy({
     store,
     replace: replaceUnhandled,
     forwardTo,
-    isIgnored: ignoredNames(
-      ignore,
-      handlers.map(({ contract }) => contract),
-    ),
+    isIgnored: (message) => isIgnoredName(message.contractName) || hasVersionOf(versions, message),
     waitMs: unknownContractWaitMs,
     clock,
     givenUp,
@@ -173,7 +175,7 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
       {
         ...dispatcher,
         overrides: handlerOverrides(handlers, registry),
-        handles: readableVersions(handlers.map(({ contract }) => contract)),
+        handles: readableVersions(contracts),
         ...(handledElsewhere && { handledElsewhere }),
       },
       isolateTelemetry(telemetry),

@@ -20,7 +20,7 @@ interface UnknownContractOptions {
   readonly store: Pick<MessageStore<never>, 'append' | 'forward'>
   readonly replace: ((message: StoredMessage) => Promise<readonly NewMessage[] | undefined>) | undefined
   readonly forwardTo: GroupsOf | undefined
-  readonly isIgnored: (contractName: string) => boolean
+  readonly isIgnored: (message: StoredMessage) => boolean
   /** Age at which the message becomes a dead letter, in milliseconds. */
   readonly waitMs: number
   readonly clock: Clock
@@ -38,7 +38,7 @@ const maxContracts = 1000
 
 const failure = { category: 'CONFIGURATION', code: 'CONTRACT_NOT_REGISTERED' } as const
 const remedy =
-  'deploy a handler for this contract, or list it in ignore; later messages of its ordering key wait'
+  'deploy a handler or upcaster for this version, or list its { name, version } in ignore; later messages of its ordering key wait'
 
 /**
  * Forwards messages that belong to other groups, completes ignored ones, releases the rest for an instance that knows
@@ -55,7 +55,7 @@ export function createUnknownContractPolicy(options: UnknownContractOptions): Un
   }
   const byContract = (message: StoredMessage): readonly NewMessage[] | undefined => {
     const groups = forwardTo?.(message.contractName) ?? []
-    if (groups.length === 0 && !isIgnored(message.contractName)) return undefined
+    if (groups.length === 0 && !isIgnored(message)) return undefined
     return groups.map((group) => forwardedCopy(message, { group }))
   }
   return async ({ message, lease }, error) => {

@@ -53,6 +53,15 @@ describe('the pass over messages without a handler', () => {
   const refund = { contractName: 'refund-asked' }
   const options = { logger: silentLogger, ignore: ['retired'] }
 
+  it('completes an ignored version of a handled contract', async () => {
+    const { clock, processor, row, store } = bench()
+    const ignored = await store({}, { contractVersion: 9 })
+    await using subject = processor(handlers, { ...options, ignore: [{ ...orderPlaced, version: 9 }] })
+    subject.start()
+    await clock.advance(10_000)
+    expect(await row(ignored)).toMatchObject({ state: 'succeeded' })
+  })
+
   it('samples a waiting backlog, reaches what is behind it, and dead-letters it in the end', async () => {
     const { clock, processor, row, storage, store } = bench()
     for (let n = 0; n < 500; n++) await store({}, refund)

@@ -40,6 +40,8 @@ export interface IngressOptions {
   readonly contracts: readonly MessageContract<unknown>[]
   /** Contracts outside `contracts` whose messages are acked and counted, but not stored. @defaultValue none */
   readonly ignore?: IgnoredContracts
+  /** Contract versions to which `storeEverything` always applies, such as those that the inbox processor ignores. @defaultValue none */
+  readonly storeVersions?: readonly { readonly name: string; readonly version: number }[]
   /**
    * Stores deliveries that would otherwise be discarded, except those that `authorizeDelivery` refuses. The inbox
    * processor then lets unknown contracts wait, and dead-letters invalid messages. Create the inbox with
@@ -222,6 +224,12 @@ const shape: OptionShape<IngressOptions> = {
     )
   }),
   ignore: ignoreRule,
+  storeVersions: optional.that(
+    optional.kind('list?', []),
+    (list: readonly ({ readonly version?: unknown } | undefined)[]) =>
+      list.every((one) => typeof one?.version === 'number'),
+    'to be a list of contracts',
+  ),
   storeEverything: optional.kind('boolean?', false),
   probe: 'function?',
   requeueOnFailure: optional.any(true),
@@ -343,7 +351,8 @@ export function resolveIngressOptions(given: IngressOptions): ResolvedIngressOpt
     "identity 'brokerDelivery' contradicts trustApplicationHeaders: true, which takes the id of the message",
   )
   checks.that(
-    !options.storeEverything || options.inbox.allowsUnknownContracts === true,
+    !(options.storeEverything || resolved.storeVersions.length > 0) ||
+      options.inbox.allowsUnknownContracts === true,
     'expected an inbox that stores unknown contracts for storeEverything, found one that rejects them; pass allowUnknownContracts: true to createInbox',
   )
   const { contracts: accepted } = resolved.inbox

@@ -25,6 +25,7 @@ import {
   type Mutable,
 } from '@litebus/core/adapter'
 import {
+  hasVersionOf,
   ignoredNames,
   isEncrypted,
   readForeign,
@@ -109,8 +110,9 @@ export function createDeliveryMapping(
       const storedAs = keyedBy ?? (sourceId === identity ? formerIdentity : undefined)
       const calledBySource = options.identity === 'message' ? sourceId : storableId(deliveryId ?? sourceId)
       const parts = { metadata, body: message.body, sourceId, calledBySource, storedAs }
+      const isStoredUnread = options.storeEverything || hasVersionOf(options.storeVersions, metadata)
       // The registry rejects the reserved name, under which a publisher could bypass `authorizeDelivery`.
-      if (options.storeEverything && metadata.contractName !== unreadableContract.name)
+      if (isStoredUnread && metadata.contractName !== unreadableContract.name)
         return itemOf(undefined, parts, names)
       // Its key may be missing, so the inbox processor validates it.
       if (isEncrypted(message.body)) {

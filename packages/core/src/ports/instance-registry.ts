@@ -57,6 +57,10 @@ export interface ServiceInstance {
   readonly subscriptions?: readonly GroupSubscription[]
   /** The contract versions that its workers lease, with their groups. @defaultValue all versions of `handles` in all `groups` */
   readonly leases?: readonly (ContractSelector & { readonly group: string })[]
+  /** The contract versions that its workers complete without handling. @defaultValue none */
+  readonly ignores?: readonly { readonly group: string; readonly name: string; readonly version: number }[]
+  /** For each of its jobs: the current version, then those whose results it upcasts. @defaultValue unknown */
+  readonly results?: readonly ContractSelector[]
   /** Whether it skips the messages of timers that were cancelled after they fired. @defaultValue false */
   readonly startsTimers?: boolean
   /** Whether it merges the triggers of unique and debounced timers before they fire. */

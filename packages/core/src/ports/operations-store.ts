@@ -31,6 +31,8 @@ export interface LiveInstance extends ServiceInstance {
 export interface PendingTimer {
   /** Contract of its message. */
   readonly contractName: string
+  /** Version of that contract. A store sets it only for `withVersions`. */
+  readonly contractVersion?: number
   /** Its business key. */
   readonly key: string
   /** Its tenant. */
@@ -110,7 +112,11 @@ export interface OperationsStore {
   /** The running buses, at most 1000. */
   instances(): Promise<readonly LiveInstance[]>
   /** Pending timers, earliest first; with a business key, only its timers. */
-  timers(key: string | undefined, range: ListRange): Promise<readonly Listed<PendingTimer>[]>
+  timers(
+    key: string | undefined,
+    range: ListRange,
+    withVersions?: boolean,
+  ): Promise<readonly Listed<PendingTimer>[]>
   /** Redrives and purges, newest first, if the storage has the redrive audit. */
   redrives?(range: ListRange): Promise<readonly Listed<RedriveSummary>[]>
   /** The replays of the outbox, if the storage supports them. They need write permission. */

@@ -154,6 +154,20 @@ export interface KeyUse {
   readonly count: number
 }
 
+/** Stored content of one contract version. */
+export interface VersionUse {
+  /** Its contract. */
+  readonly contractName: string
+  /** Its version. */
+  readonly contractVersion: number
+  /** `unfinished` and `deadLetters` are in the inbox. `outbox` includes the published messages that can be replayed. */
+  readonly place: 'unfinished' | 'deadLetters' | 'timers' | 'results' | 'outbox'
+  /** For `unfinished` and `deadLetters`, the handler group. */
+  readonly group?: string | undefined
+  /** The number of payloads or results. */
+  readonly count: number
+}
+
 /** Lets operators browse and change unfinished work, and keeps its history. */
 export interface WorkStore {
   /** Messages in the order in which they were stored; succeeded ones newest first. */
@@ -215,6 +229,8 @@ export interface WorkStore {
   wholeActions?(range: ListRange): Promise<readonly Listed<ActionRecord>[]>
   /** Reads all stored content. A key and place can occur several times. */
   keyUses(): AsyncIterable<KeyUse> | Iterable<KeyUse>
+  /** The stored contract versions, as partial counts. With `maxRows`, a store may stop after that many rows of each place. */
+  versionUses?(maxRows?: number): AsyncIterable<VersionUse> | Iterable<VersionUse>
   /** The body of a message before its first correction. It is deleted with the payload. */
   originalBody(axis: Axis, id: string): Promise<Uint8Array | undefined>
   /** Stores counts and a sample of the backlog, and deletes expired history. Returns whether more is left to do. */

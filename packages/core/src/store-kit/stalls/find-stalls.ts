@@ -43,6 +43,8 @@ export interface Stall {
   readonly remedy: string
   /** The message that has waited longest, of one group and contract version. */
   readonly message?: MessageSummary
+  /** For `noHandler`: whether the group handles another version of the contract, and so cannot be unsubscribed. */
+  readonly handlesOtherVersion?: boolean
   /** For `noKey`, the missing key. */
   readonly encryptionKey?: string
   /** The name of the schedule. */
@@ -86,6 +88,7 @@ async function stalledMessages(work: WorkStore, axis: Axis, situation: Situation
       problem: `The ${axis} message ${message.id} (${message.contractName}, group ${message.group}) is stalled. ${reason.text}${more}`,
       remedy: reason.remedy,
       message,
+      ...(reason.handlesOtherVersion === true && { handlesOtherVersion: true }),
       ...(reason.encryptionKey !== undefined && { encryptionKey: reason.encryptionKey }),
     })
   }

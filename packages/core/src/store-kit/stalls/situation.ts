@@ -72,6 +72,21 @@ export function canHandle(instance: ServiceInstance, group: string, name: string
   )
 }
 
+/** Whether an instance handles a contract version in a group, or ignores it. */
+export function canComplete(
+  instance: ServiceInstance,
+  group: string,
+  name: string,
+  version: number,
+): boolean {
+  return (
+    canHandle(instance, group, name, version) ||
+    (instance.ignores ?? []).some(
+      (one) => one.group === group && one.name === name && one.version === version,
+    )
+  )
+}
+
 /** The reports of the processors of a group. */
 export function processorsOf(
   instances: readonly LiveInstance[],

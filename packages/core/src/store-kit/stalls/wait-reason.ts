@@ -5,6 +5,7 @@ import type { WorkItem } from '../../ports/work-store.ts'
 import { pauseOf } from '../stores/control-log.ts'
 import { describeTenantLimits, limitOfTenant } from '../stores/tenant-limits.ts'
 import {
+  canComplete,
   canHandle,
   describePause,
   isServedBy,
@@ -29,6 +30,8 @@ export interface WaitReason {
   readonly remedy?: string
   /** For `blocked` and `behind`, the earlier message of its ordering key. */
   readonly waitsFor?: MessageSummary
+  /** For `noHandler`: whether the group handles another version of the contract, and so cannot be unsubscribed. */
+  readonly handlesOtherVersion?: boolean
   /** For `noKey`, the missing key. */
   readonly encryptionKey?: string
   /** For `running`, the instance. The times are known once it has reported them, within 15 seconds. */
@@ -94,18 +97,22 @@ export async function reasonOf(item: WorkItem, situation: Situation): Promise<Wa
       'Start the service. If its messages are no longer wanted, cancel or purge them.',
     )
   const able = serving.filter(
-    (one) => axis === 'outbox' || canHandle(one, group, contractName, contractVersion),
+    (one) => axis === 'outbox' || canComplete(one, group, contractName, contractVersion),
   )
+  const handlesOtherVersion = serving.some((one) => canHandle(one, group, contractName))
   if (serving.length > 0 && able.length === 0)
     return stalled(
       {
         code: 'noWorker',
         detail: 'noHandler',
+        ...(handlesOtherVersion && { handlesOtherVersion }),
         text: `No running instance has a handler for ${contractName} version ${String(contractVersion)}.`,
       },
       group === sqlRequests.group
         ? `Deploy a release that lists ${contractName.slice(sqlRequests.prefix.length)} in fromSql, in this version or with an upcast. If the call of enqueue is wrong, correct it, and cancel its requests.`
-        : 'Deploy a release that handles it. If the handler is gone for good, unsubscribe the group from the contract, and list the contract in ignore.',
+        : handlesOtherVersion
+          ? `Deploy a release with a handler or upcaster for this version. If the sender also sends a version that is handled, list { name: ${JSON.stringify(contractName)}, version: ${String(contractVersion)} } in ignore.`
+          : 'Deploy a release that handles it. If the handler is gone for good, unsubscribe the group from the contract, and list the contract in ignore.',
     )
   if (axis === 'outbox' && able.length > 0 && able.every((one) => lacksBroker(one, message)))
     return stalled(
