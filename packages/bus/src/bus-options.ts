@@ -153,7 +153,8 @@ export interface BusOptions<TTransaction> {
   /**
    * Contracts that arrive at `source` but that this service does not handle: they are acked and counted. A message of
    * any other contract without a handler waits in the inbox, and so do the later messages of its ordering key.
-   * A list also ends the subscriptions of its contracts; a function applies only to contracts that have none.
+   * A list also ends the subscriptions of its contracts; a function applies only to contracts that have none. If the service
+   * handles another version of a listed contract, only the listed version is ignored.
    * @defaultValue none
    */
   readonly ignore?: IgnoredContracts
@@ -199,7 +200,15 @@ export interface BusOptions<TTransaction> {
   /** Additional options for the ingress, which receives messages from the broker. */
   readonly ingress?: Omit<
     IngressOptions,
-    'transport' | 'source' | 'inbox' | 'contracts' | 'refresh' | 'partitionOf' | 'service' | 'encryption'
+    | 'transport'
+    | 'source'
+    | 'inbox'
+    | 'contracts'
+    | 'refresh'
+    | 'partitionOf'
+    | 'service'
+    | 'encryption'
+    | 'storeVersions'
   >
   /** Where log lines of all parts go. @defaultValue warnings and errors go to the console */
   readonly logger?: Logger

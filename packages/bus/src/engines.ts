@@ -7,7 +7,13 @@ import {
   type TransportPublisher,
   type WriterOptions,
 } from '@litebus/core/adapter'
-import { coalesce, createLogThrottle, defaultGroup, readableVersions } from '@litebus/core/internal'
+import {
+  coalesce,
+  createLogThrottle,
+  defaultGroup,
+  hasVersionOf,
+  readableVersions,
+} from '@litebus/core/internal'
 import { createInbox, createInboxProcessor, type InboxProcessorOptions } from '@litebus/inbox'
 import { combineUnreadableHandlers, createIngress, type Ingress, type IngressOptions } from '@litebus/ingress'
 import { createOutboxProcessor } from '@litebus/outbox'
@@ -154,6 +160,8 @@ export function createIngresses<TTransaction>(
       ...(isShared(source) && pick(options, 'service')),
       ...more,
       storeEverything: more?.storeEverything ?? more?.onDiscard === undefined,
+      // The workers decide on these, since another group or release may handle them.
+      storeVersions: plan.groups.flatMap(({ ignoredVersions }) => ignoredVersions),
       ignore: events.includes(source) ? (name) => !hasSubscriber(name) : ignoreOrReport,
       ...target,
       transport,
@@ -223,7 +231,8 @@ export function createWorkers<TTransaction>(
         ? { contracts: more.contracts.concat(builtIn.map(({ contract }) => contract.name)) }
         : {}),
       ...(isDefault ? {} : { group: name, name: `${more.name ?? 'inbox'}-${name}`, retention: false }),
-      replaceUnhandled,
+      replaceUnhandled: async (message) =>
+        hasVersionOf(group.ignoredVersions, message) ? [] : replaceUnhandled(message),
       handledElsewhere: async () => handledIn(name, await peers()),
       store: storage.inbox,
       handlers: [...handlers.map(pipeline), ...builtIn],

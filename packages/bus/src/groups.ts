@@ -1,6 +1,14 @@
-import { OptionsError, type AnyMessageHandler } from '@litebus/core'
+import { OptionsError, type AnyMessageHandler, type IgnoredContracts } from '@litebus/core'
 import { createHandlerRegistry, rangeFaults } from '@litebus/core/adapter'
-import { copyHandler, defaultGroup, handlerFaults, ignoredNames, ignoreRule } from '@litebus/core/internal'
+import {
+  copyHandler,
+  defaultGroup,
+  handlerFaults,
+  ignoredNames,
+  ignoredVersions,
+  ignoreRule,
+  type ContractVersion,
+} from '@litebus/core/internal'
 import { withoutUndefined, type ResolvedBusOptions, type WorkerOptions } from './bus-options.ts'
 
 /** One handler group of a bus. */
@@ -18,6 +26,10 @@ export interface HandlerGroup<TTransaction> {
   readonly unsubscribes: (contractName: string) => boolean
   /** Whether any `ignore` matches. A function outside the group's options applies only to deliveries without a subscription. */
   readonly ignoresDelivery: (contractName: string) => boolean
+  /** The entries of all `ignore` lists that apply to it. */
+  readonly ignoreEntries: readonly (string | { readonly name: string; readonly version?: number })[]
+  /** The versions of its contracts that it completes without handling. */
+  readonly ignoredVersions: readonly ContractVersion[]
 }
 
 /** The rule for names of services, streams and groups, which every broker and PostgreSQL can carry. */
@@ -80,6 +92,7 @@ export function readGroups<TTransaction>(
       removed,
       ignoreLists,
       explicit,
+      ownIgnore: own.ignore,
     }
   })
   for (const { name } of groups.filter(
@@ -87,14 +100,29 @@ export function readGroups<TTransaction>(
   ))
     faults.push(`expected one group stored as ${name}, found several; correct storedAs`)
   if (faults.length > 0) throw new OptionsError('bus', [...new Set(faults)])
-  return groups.map(({ removed, ignoreLists, explicit, ...group }) => {
+  const handled = bus.handlers.map(({ contract }) => contract)
+  /** An entry for one version must not end the subscriptions that other releases have in other groups. */
+  const withoutVersions = (list: IgnoredContracts): IgnoredContracts => {
+    const versions = new Set<unknown>(ignoredVersions(list, handled))
+    return typeof list === 'function' ? list : list.filter((entry) => !versions.has(entry))
+  }
+  return groups.map(({ removed, ignoreLists, explicit, ownIgnore, ...group }) => {
     if (group.handlers.length > 0) createHandlerRegistry(group.handlers)
     const contracts = group.handlers.map(({ contract }) => contract)
     const matchesAny = (lists: typeof ignoreLists) => {
-      const tests = lists.map((list) => ignoredNames(list, contracts))
+      const tests = lists.map((list) =>
+        ignoredNames(list === ownIgnore ? list : withoutVersions(list), contracts),
+      )
       return (contractName: string) => removed || tests.some((test) => test(contractName))
     }
-    return { ...group, unsubscribes: matchesAny(explicit), ignoresDelivery: matchesAny(ignoreLists) }
+    const ignoreEntries = ignoreLists.flatMap((list) => (typeof list === 'function' ? [] : list))
+    return {
+      ...group,
+      unsubscribes: matchesAny(explicit),
+      ignoresDelivery: matchesAny(ignoreLists),
+      ignoreEntries,
+      ignoredVersions: ignoredVersions(ignoreEntries, contracts),
+    }
   })
 }
 

@@ -29,3 +29,4 @@ export {
   type PartitionedStorage,
   type PartitionedStorageOptions,
 } from './partitions/partitioned-storage.ts'
+export { asyncApiOf, type AsyncApiDocument, type AsyncApiOptions } from './asyncapi/async-api-of.ts'

@@ -3,6 +3,7 @@ import type { HandlerContext, Logger, MessageSender } from '@litebus/core'
 import { isolateLogger, type ServiceInstance, type WriterOptions } from '@litebus/core/adapter'
 import { busEncryption } from '@litebus/core/internal'
 import type { Ingress } from '@litebus/ingress'
+import { planKey } from './asyncapi/async-api-of.ts'
 import type { ResolvedBusOptions } from './bus-options.ts'
 import type { BusLifecycle, MessageBus } from './bus-types.ts'
 import { jobKey } from './compat/symbols.ts'
@@ -30,6 +31,7 @@ import { createScheduler, type Scheduler } from './features/timers/scheduler.ts'
 import { createTimerWriter, type TimerWriter } from './features/timers/timer-writer.ts'
 import { createTimers } from './features/timers/timers.ts'
 import { withUniqueSends } from './features/timers/unique-sends.ts'
+import { createVersions, warnOfVersions } from './features/versions/versions.ts'
 import { createHandlePipeline } from './handle/pipeline.ts'
 import { createPlan, type BusPlan, type PlanShare } from './plan.ts'
 import { createSendPipeline } from './send/pipeline.ts'
@@ -100,6 +102,7 @@ export function planStore<TTransaction>(
 ): BusPlan<TTransaction> {
   const options = withSagas(withSqlHandlers(given), () => plan)
   const plan: BusPlan<TTransaction> = createPlan(options, [jobRule, sagaRule, sqlRule], share)
+  warnOfVersions(plan)
   return plan
 }
 
@@ -141,6 +144,7 @@ export function createRuntime<TTransaction>(
     scheduler ?? {},
     sagas,
     streams,
+    createVersions(plan),
     ...(extraFeatures?.(plan) ?? []),
   ]
 
@@ -171,6 +175,7 @@ export function createRuntime<TTransaction>(
     jobOf: jobs.jobOf,
     readSaga,
     [jobKey]: jobs.jobOf,
+    [planKey]: () => plan,
     [busEncryption]: options.encryption,
   }
   const engines = { relays, ingresses, workers, scheduler, watch }

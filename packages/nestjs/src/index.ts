@@ -1,3 +1,4 @@
+export { asyncApiOfApp } from './async-api.ts'
 export { LiteBusConsoleModule, type ConsoleLike, type LiteBusConsoleOptions } from './console-module.ts'
 export {
   HandlerGroup,

@@ -1,4 +1,4 @@
-import type { BusOptions, MessageBus } from '@litebus/bus'
+import { createBus, type BusOptions, type MessageBus } from '@litebus/bus'
 import { InvalidOperationError, OptionsError } from '@litebus/core'
 import { optionFaults } from '@litebus/core/adapter'
 import type { ModulesContainer } from '@nestjs/core'
@@ -40,20 +40,30 @@ export class BusRuntime {
     )
   }
 
-  async onModuleInit(): Promise<void> {
+  /** The bus or, before the application is initialized, one like it that never connects. */
+  async preview(): Promise<MessageBus<unknown>> {
+    return this.#bus ?? (await this.#create({ create: createBus })).bus
+  }
+
+  async #create(factory: BusFactory): Promise<{ bus: MessageBus<unknown>; options: LiteBusModuleOptions }> {
     const faults = moduleFaults(this.#options, this.#modules)
     if (faults.length > 0) throw new OptionsError('LiteBusModule', faults)
     const methods = discoverMethods(this.#modules)
     checkMethods(this.#options, methods)
-    const { autoStart = true, ...options } = this.#factory.adapt?.(this.#options) ?? this.#options
+    const { autoStart = true, ...options } = factory.adapt?.(this.#options) ?? this.#options
     this.#autoStart = autoStart
     const sagas = discoverSagas(this.#modules).concat(options.sagas ?? [])
     try {
-      this.#bus = await this.#factory.create(busOptionsOf({ ...options, sagas }, methods))
+      return { bus: await factory.create(busOptionsOf({ ...options, sagas }, methods)), options }
     } catch (error) {
       blameMethods(error, options, methods)
       throw error
     }
+  }
+
+  async onModuleInit(): Promise<void> {
+    const { bus, options } = await this.#create(this.#factory)
+    this.#bus = bus
     const { transactionHost = false } = options
     try {
       await this.#bus.prepare()

@@ -20,6 +20,7 @@ const bus = createBus({
   storage: postgresStorage({ pool, logger }),
   transport: config.publishTwice ? publishTwice(transport) : transport,
   publishes: [orderPlaced],
+  maxMessageBytes: 1024 * 1024,
   requireTransaction: true,
   relay: { leaseMs: config.leaseMs },
   shutdownBudgetMs: config.shutdownMs,

@@ -1,4 +1,4 @@
-import type { MessageBus } from '@litebus/bus'
+import { asyncApiOf, type MessageBus } from '@litebus/bus'
 import type { Logger } from '@litebus/core'
 import type { PostgresTransaction } from '@litebus/storage-postgres'
 import type { FastifyInstance } from 'fastify'
@@ -16,6 +16,10 @@ interface Service {
 
 /** Runs a bus and its HTTP server until SIGTERM or SIGINT. The exit code is 1 if the start fails or the stop times out. */
 export async function runService({ bus, app, pool, createTables, config, logger }: Service): Promise<void> {
+  if (process.argv.includes('--asyncapi')) {
+    process.stdout.write(`${JSON.stringify(asyncApiOf(bus), null, 2)}\n`)
+    return
+  }
   app.get('/health/live', () => ({ status: 'up' }))
   app.get('/health/ready', async (_request, reply) => {
     const report = await bus.health()

@@ -36,7 +36,10 @@ export function serviceRouteOf(
 }
 
 /** The largest body for a topic, or 0 for no limit. One that the broker refuses would block its key as a dead letter. */
-function maxBytesOf<TTransaction>(topic: string, { options, topology }: BusPlan<TTransaction>): number {
+export function maxBytesOf<TTransaction>(
+  topic: string,
+  { options, topology }: BusPlan<TTransaction>,
+): number {
   const { transport, maxMessageBytes = defaultMaxMessageBytes } = options
   const route = topology && serviceRouteOf({ topic, contractName: '' }, topology)
   const ofBroker = route && transport?.capabilitiesOf(route.destination).maxMessageBytes
