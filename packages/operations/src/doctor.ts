@@ -3,6 +3,7 @@ import { findStalls, isServedBy, pauseOf, readSituation } from '@litebus/core/in
 import { withoutAcknowledged } from './alarms.ts'
 import { axes } from './arguments.ts'
 import type { Context } from './options.ts'
+import { checkVersions } from './versions.ts'
 import { instanceUsers } from './workers.ts'
 
 const dayMs = 86_400_000
@@ -22,6 +23,7 @@ export async function runDoctor(context: Context): Promise<readonly Finding[]> {
       ...(await checkProgress(context)),
       ...(await checkSagas(context)),
       ...(await checkReplays(context)),
+      ...(await checkVersions(context, instances)),
       ...(await checkRetention(context, instances)),
     )
   } catch (error) {

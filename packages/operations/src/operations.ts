@@ -73,7 +73,7 @@ export function operationsOf(context: Context): Operations {
       assertListsByKey(store, page)
       const search = (wanted?: string): ReturnType<Operations['timers']> =>
         readPage(
-          [(range) => store.timers(wanted, range)],
+          [(range) => store.timers(wanted, range, true)],
           page,
           ({ dueAt }) => dueAt.getTime(),
           (timer) => matches(page, { ...timer, at: timer.dueAt, keyIds: [timer.encryptionKey] }),

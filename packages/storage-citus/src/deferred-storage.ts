@@ -11,7 +11,7 @@ type Path = readonly string[]
 const kinds: readonly (readonly [RegExp, 'query' | 'setting' | 'iterable'])[] = [
   [/(?:ownsTransaction|isWorkSignalDegraded|savepoint|schemaName)$/, 'query'],
   [/(?:recordedBy|partition\.bind)$/, 'setting'],
-  [/(?:redriveAudit\.read|deadLetters\.read|keyUses|sagasChangedBy)$/, 'iterable'],
+  [/(?:redriveAudit\.read|deadLetters\.read|keyUses|versionUses|sagasChangedBy)$/, 'iterable'],
 ]
 
 /**

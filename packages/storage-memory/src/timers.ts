@@ -30,8 +30,8 @@ export interface MemoryTimers extends TimerStore<MemoryTransaction> {
   readonly inbox: TimerInbox
   /** The pending timers as jobs. */
   readonly jobs: Pick<JobStore, 'read' | 'cancel'>
-  pending(): readonly PendingTimer[]
-  bodies(): readonly Uint8Array[]
+  pending(withVersions?: boolean): readonly PendingTimer[]
+  messages(): readonly NewMessage[]
   /** Deletes the pending timers whose message matches, and returns their names. */
   remove(matches: (message: NewMessage) => boolean, isPreview: boolean): Promise<readonly string[]>
   /** The message ids of the fired timers of a business key, latest first. */
@@ -263,13 +263,14 @@ export function createMemoryTimers(
       for (const id of expired) firings.committed.delete(id)
       return Promise.resolve(false)
     },
-    pending: () =>
+    pending: (withVersions = false) =>
       [...new Map(stored()).values()].flatMap(({ at, key, message, series }) => {
         if (key === undefined || message === undefined) return []
-        const { contractName, tenantId = '' } = message
+        const { contractName, contractVersion, tenantId = '' } = message
         const encryptionKey = keyIdOf(message.body)
         return {
           contractName,
+          ...(withVersions && { contractVersion }),
           key,
           ...(tenantId === '' ? {} : { tenantId }),
           dueAt: new Date(at),
@@ -277,7 +278,7 @@ export function createMemoryTimers(
           ...(encryptionKey !== undefined && { encryptionKey }),
         }
       }),
-    bodies: () => stored().flatMap(([, { message }]) => (message ? [message.body] : [])),
+    messages: () => stored().flatMap(([, { message }]) => message ?? []),
     async remove(matches, isPreview) {
       const isMatch = (timer: Timer | undefined): boolean =>
         timer?.message !== undefined && matches(timer.message)

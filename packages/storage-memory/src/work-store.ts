@@ -11,6 +11,7 @@ import type { MemorySagas } from './sagas.ts'
 import type { MemoryTimers } from './timers.ts'
 import type { MemoryWorkSignal } from './work-signal.ts'
 import { keyUsesOf, usesOf } from './key-uses.ts'
+import { versionUsesOf } from './version-uses.ts'
 
 interface Parts {
   readonly axes: Readonly<Record<Axis, { readonly state: AxisState; readonly signal: MemoryWorkSignal }>>
@@ -104,11 +105,15 @@ export function createMemoryWork({ axes, timers, subscriptions, sagas, clock, te
     },
     keyUses: () =>
       [
-        usesOf('timers', timers.bodies()),
+        usesOf(
+          'timers',
+          timers.messages().map(({ body }) => body),
+        ),
         sagas.keyUses(),
         keyUsesOf(axes.inbox.state),
         keyUsesOf(axes.outbox.state),
       ].flat(),
+    versionUses: () => versionUsesOf(timers.messages(), axes.inbox.state, axes.outbox.state),
     originalBody: (axis, id) => Promise.resolve(axes[axis].state.byId.get(id)?.originalBody?.slice()),
     record(axis) {
       const { state } = axes[axis]

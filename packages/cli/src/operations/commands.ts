@@ -23,6 +23,7 @@ import { confirmed, guarded } from './perform.ts'
 import { endSaga, sagas, showSaga } from './sagas.ts'
 import { selecting } from './selection.ts'
 import { trace } from './trace.ts'
+import { versions } from './versions.ts'
 import { pause, resume, workers } from './workers.ts'
 import { loadEncryption } from '../load-encryption.ts'
 import { encryptionKeys } from './encryption-keys.ts'
@@ -117,6 +118,11 @@ function addInspection(add: Add): void {
   )
   inStore(add('groups', 'show backlog, throughput, limits and largest tenants of each group', groups))
   add('workers', 'list the running instances with their health, and the handler groups', workers)
+  add(
+    'versions [contract]',
+    'count the stored versions of contracts, and show which upcasters they need',
+    versions,
+  )
   add('encryption-keys', 'list the encryption keys that stored content needs', encryptionKeys)
   selecting(
     paged(add('timers [key]', 'list pending timers, or those of one business key', timers)),

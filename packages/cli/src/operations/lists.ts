@@ -26,6 +26,7 @@ export async function timers(invocation: Invocation<SelectionOptions & PageReque
       { title: 'tenant', value: ({ tenantId = '-' }) => tenantId },
       partitionColumn((row) => row),
       { title: 'repeats', value: ({ recurrence = '-' }) => recurrence },
+      { title: 'version', value: ({ contractVersion }) => contractVersion ?? '-' },
     ],
     ifEmpty: Object.values(criteria).some((value) => value !== undefined)
       ? 'No pending timer matches.'

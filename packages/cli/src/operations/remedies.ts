@@ -38,6 +38,8 @@ export async function commandsFor(
       return [command('workers'), change('cancel', undefined, { group })]
     case 'noHandler':
       if (group === sqlRequests.group) return [change('cancel', id)]
+      if (reason.handlesOtherVersion === true)
+        return [command('versions', contractName), change('cancel', id)]
       return [change('unsubscribe', contractName, { group }), change('cancel', id)]
     case 'retry':
     case 'delayed':

@@ -64,6 +64,7 @@ export async function messagePage(visit: Visit): Promise<View> {
           tag('strong', reason.text),
           reason.remedy && tag('p', reason.remedy),
           reason.detail === 'noHandler' &&
+            reason.handlesOtherVersion !== true &&
             offer(visit, 'unsubscribe', { contract: message.contractName, group: message.group }),
           reason.waitsFor && blocker(reason.waitsFor, visit),
         ),

@@ -50,7 +50,7 @@ export function stallNotice(stall: Stall, visit: Visit): Content {
   )
 }
 
-function nextSteps({ cause, message, encryptionKey }: Stall, visit: Visit): Content[] {
+function nextSteps({ cause, message, encryptionKey, handlesOtherVersion }: Stall, visit: Visit): Content[] {
   if (message === undefined) return [button(urlOf('schedules'), 'Show schedules and timers')]
   const { axis, id, group, contractName: contract } = message
   return [
@@ -64,6 +64,6 @@ function nextSteps({ cause, message, encryptionKey }: Stall, visit: Visit): Cont
     ['paused', 'noWorker', 'noBroker', 'unclaimed'].includes(cause) &&
       button(urlOf('workers'), 'Show workers'),
     cause === 'running' && offer(visit, 'cancel', { axis, id }),
-    cause === 'noHandler' && offer(visit, 'unsubscribe', { contract, group }),
+    cause === 'noHandler' && handlesOtherVersion !== true && offer(visit, 'unsubscribe', { contract, group }),
   ]
 }

@@ -43,9 +43,9 @@ export function combineQueries(stores: FanOut<OperationsStore>): OperationsStore
       Math.max(...(await stores.read((store) => store.oldestPayloadAgeMs(axis)))),
     instances: async () =>
       mergeBy(await stores.read((store) => store.instances()), ({ id }) => id, addReports),
-    timers: (key, range) =>
+    timers: (key, range, withVersions) =>
       readMerged(stores, range, {
-        read: (store, part) => store.timers(key, part),
+        read: (store, part) => store.timers(key, part, withVersions),
         rank: ({ dueAt }) => dueAt.getTime(),
       }),
   }

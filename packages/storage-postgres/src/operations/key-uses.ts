@@ -3,16 +3,7 @@ import { keyOfBytes, keyOfMessage, keyOfOutcome, keyOfText } from '../admin/encr
 import type { Run } from '../database/database.ts'
 import { timerStages } from '../schema/current/timer-tables.ts'
 import type { AxisNames, Names } from '../schema/names.ts'
-
-/** Rows per statement, so that a large table exceeds no timeout. */
-const pageSize = 5000
-
-/** A table `m`, the columns of its primary key with their types, and a query for the key ids and places of one row. */
-interface Source {
-  readonly table: string
-  readonly key: Readonly<Record<string, string>>
-  readonly uses: string
-}
+import { countUses, type Source } from './count-uses.ts'
 
 const errorKeys = (failures: string): string =>
   `select ${keyOfText("e ->> 'm'")}, 'retained' from jsonb_array_elements(${failures}) e where e ->> 'm' is not null`
@@ -58,25 +49,5 @@ export async function* readKeyUses(read: Run, names: Names): AsyncIterable<KeyUs
     },
     ...[names.outbox, names.inbox].flatMap(sourcesOf),
   ]
-  for (const source of sources) yield* scan(read, source)
-}
-
-async function* scan(read: Run, { table, key, uses }: Source): AsyncIterable<KeyUse> {
-  const columns = Object.keys(key)
-  const each = (suffix: string): string => columns.map((name) => `m.${name}${suffix}`).join(', ')
-  const cursor = Object.values(key).map((type, index) => `$${String(index + 1)}::text::${type}`)
-  for (let after: readonly unknown[] = []; ;) {
-    const [row] = await read(
-      `with page as materialized (
-        select * from ${table} m ${after.length === 0 ? '' : `where (${each('')}) > (${cursor.join(', ')})`}
-        order by ${each('')} limit ${String(pageSize)})
-      select (select json_strip_nulls(json_agg(c))::text from (
-          select u.*, count(*) from page m, lateral (${uses}) u ("keyId", place) group by 1, 2) c), ${each('::text')}
-      from page m order by ${each(' desc')} limit 1`,
-      after,
-    )
-    if (row === undefined) return
-    yield* JSON.parse(row[0] ?? '[]') as KeyUse[]
-    after = row.slice(1)
-  }
+  for (const source of sources) yield* countUses<KeyUse>(read, source, ['keyId', 'place'])
 }

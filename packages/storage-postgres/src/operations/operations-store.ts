@@ -23,6 +23,7 @@ import { createActionLists } from './action-log.ts'
 import { createBrowsing } from './browse.ts'
 import { createHistory } from './history.ts'
 import { readKeyUses } from './key-uses.ts'
+import { readVersionUses, versionOfTimer } from './version-uses.ts'
 
 /** Creates the queries of operators. `migrated` rejects while the schema is not up to date. */
 export function createOperationsStore(
@@ -54,6 +55,7 @@ export function createOperationsStore(
       ...createErasure({ names, watch, read: readWith({ enable_seqscan: 'off' }), write }),
       ...createHistory(read, write, names),
       keyUses: () => readKeyUses(readWith({ enable_seqscan: 'off' }), names),
+      versionUses: (maxRows) => readVersionUses(readWith({ enable_seqscan: 'off' }), names, maxRows),
       async firedTimers(key) {
         const rows = await read(
           `select t.message_id::text from ${names.timer} t where t.key = $1::text and not ${isPending}
@@ -107,11 +109,11 @@ export function createOperationsStore(
         user: String(user),
       }))
     },
-    async timers(key, { limit, after }) {
+    async timers(key, { limit, after }, withVersions = false) {
       const [dueMicros = null, lastKey = '', contract = '', tenant = ''] = after ?? []
       const rows = await read(
         `select (extract(epoch from t.due_at) * 1000000)::bigint::text, t.key, t.contract_name, t.tenant,
-          case when t.fired_at is not null then t.recurrence end, t.trigger_key, ${keyOfBytes('t.body')} from ${names.timer} t
+          case when t.fired_at is not null then t.recurrence end, t.trigger_key, ${keyOfBytes('t.body')}, ${versionOfTimer('t')} from ${names.timer} t
         where ${standsForTimer(names)} and ($1::text is null or t.key = $1::text or (t.trigger_key = $1::text and ${isTrigger})) and ($2::text is null
           or (t.due_at, t.key, t.contract_name, t.tenant)
             > (timestamptz 'epoch' + ($2::text || ' microseconds')::interval, $3::text, $4::text, $5::text))
@@ -122,6 +124,7 @@ export function createOperationsStore(
         const position = row.slice(0, 4) as [dueMicros: string, key: string, contract: string, tenant: string]
         const item = definedOptions<PendingTimer>({
           contractName: position[2],
+          contractVersion: withVersions ? Number(row[7]) : undefined,
           key: row[5] ?? position[1],
           tenantId: position[3] === '' ? undefined : position[3],
           dueAt: new Date(Number(position[0]) / 1000),
