@@ -66,6 +66,7 @@ export const architectureRules: ArchitectureRules = {
       builtins: [
         ...pureBuiltins,
         'node:fs/promises',
+        'node:module',
         'node:process',
         'node:readline/promises',
         'node:url',
@@ -92,7 +93,7 @@ export const architectureRules: ArchitectureRules = {
   typeOnly: { '@litebus/core': ['@standard-schema/spec'] },
   carriedBy: {
     '@litebus/bus': ['croner'],
-    '@litebus/cli': ['amqplib', 'commander', 'kafkajs', 'pg'],
+    '@litebus/cli': ['amqplib', 'commander', 'jsoncompat', 'kafkajs', 'pg', 'yaml'],
     '@litebus/console': ['chartist', 'preact', 'preact-render-to-string'],
   },
   sdkPeers: {

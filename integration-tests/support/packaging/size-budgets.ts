@@ -4,7 +4,7 @@
  */
 export const sizeBudgets: Readonly<Record<string, number>> = {
   '@litebus/bus': 490,
-  '@litebus/cli': 300,
+  '@litebus/cli': 400,
   '@litebus/conformance': 350,
   '@litebus/console': 200,
   '@litebus/consumer': 80,

@@ -9,6 +9,7 @@ import { migrate } from './commands/migrate.ts'
 import { addReplayCommand } from './commands/replay.ts'
 import { status } from './commands/status.ts'
 import { addTransportCommands, withTransportOptions } from './commands/transport.ts'
+import { addContractsCommand } from './contracts/command.ts'
 import { purge, redrive } from './dead-letters/change.ts'
 import { groups, list, show, type ShowOptions } from './dead-letters/inspect.ts'
 import { withIds, type ActOptions, type LetterOptions } from './dead-letters/options.ts'
@@ -31,7 +32,7 @@ export const exitCodes: {
   readonly failed: 1
   /** The request was invalid or cannot be carried out; nothing was changed. */
   readonly usage: 2
-  /** A change took effect only in part, a service or partition could not be read, or `doctor` found a problem. */
+  /** A change took effect only in part, a service or partition could not be read, or `doctor` or `contracts` found a problem. */
   readonly incomplete: 3
 } = { done: 0, failed: 1, usage: 2, incomplete: 3 }
 
@@ -64,6 +65,7 @@ export async function run(args: readonly string[], given: Terminal): Promise<num
     located = await locator.locate(settings)
     if ((await work(located, json)) === false || locator.isIncomplete) code = exitCodes.incomplete
   })
+  addContractsCommand(program, terminal, () => (code = exitCodes.incomplete))
   try {
     await program.parseAsync(args, { from: 'user' })
     return code

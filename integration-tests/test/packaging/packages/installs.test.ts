@@ -1,8 +1,9 @@
-import { mkdir, mkdtemp, rm } from 'node:fs/promises'
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import { documentOf, handlerOf } from '../../../support/contracts/check-documents.ts'
 import { busProgram, entryPointsProgram } from '../../../support/packaging/installed-programs.ts'
 import { consoleProgram, consoleOutput } from '../../../support/packaging/console-program.ts'
 import {
@@ -47,6 +48,16 @@ async function serveConsoleFrom({ folder }: InstalledProject, scope: string): Pr
   ]
 }
 
+/** Runs the command that loads WebAssembly. */
+async function checkContracts({ folder }: InstalledProject): Promise<string> {
+  const file = join(folder, 'billing.json')
+  await writeFile(
+    file,
+    JSON.stringify(documentOf('billing', { handlers: [handlerOf({ name: 'bill', version: 1 })] })),
+  )
+  return runCommand(node22, [join(folder, 'node_modules/.bin/litebus'), 'contracts', file])
+}
+
 await describeWithServices('the quick start', ['postgres', 'rabbitmq'], (services) => {
   /** Runs the installed command on the oldest Node that is supported. */
   async function listDeadLetters({ folder }: InstalledProject): Promise<string> {
@@ -76,6 +87,7 @@ await describeWithServices('the quick start', ['postgres', 'rabbitmq'], (service
     await fromGit.add('load-all', names.map((name) => `import '${name}'\n`).join(''))
     await fromGit.run('load-all', {})
     expect(await listDeadLetters(fromGit)).toBe('No dead letters.\n')
+    await expect(checkContracts(fromGit)).rejects.toThrow('npm install jsoncompat')
     expect(await serveConsoleFrom(fromGit, 'litebus')).toEqual([consoleOutput, consoleOutput])
     const code = (await readQuickStart()).replaceAll('@litebus/', 'litebus/')
     expect(await runQuickStart(code, fromGit, services)).toEqual(['7'])
@@ -85,6 +97,7 @@ await describeWithServices('the quick start', ['postgres', 'rabbitmq'], (service
   test('runs unchanged on the tarballs of all packages', async () => {
     expect(await runQuickStart(await readQuickStart(), project, services)).toEqual(['7'])
     expect(await readmeExample.run(project, services.postgres)).toContain(readmeExample.output)
+    expect(await checkContracts(project)).toContain('Conflicts: 0')
     expect(await listDeadLetters(project)).toBe('No dead letters.\n')
   }, 60_000)
 })

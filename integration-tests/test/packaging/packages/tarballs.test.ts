@@ -25,7 +25,7 @@ const adapterTypes = ['@types/node', '@types/pg']
 /* Libraries that a package uses inside, none of them an SDK. A new one is a decision, and is written down here. */
 const libraries: ReadonlyMap<string, readonly string[]> = new Map([
   ['@litebus/bus', ['croner']],
-  ['@litebus/cli', ['commander']],
+  ['@litebus/cli', ['commander', 'jsoncompat', 'yaml']],
   ['@litebus/console', ['chartist', 'preact', 'preact-render-to-string']],
 ])
 

@@ -17,6 +17,8 @@ test('the root declares the dependencies of all packages, because an install fro
   }
   // A narrower range would make npm refuse the install beside an older NestJS, even if the module is not used.
   Object.assign(all.peerDependencies, { '@nestjs/common': '*', '@nestjs/core': '*' })
+  // It is large, and only `litebus contracts` needs it.
+  Object.assign(all.peerDependencies, { jsoncompat: all.dependencies['jsoncompat'] })
   // The SDKs that the CLI depends on are peers of the other packages, which users install themselves.
   const foreign = Object.entries(all.dependencies).filter(
     ([name]) => !name.startsWith('@litebus/') && !(name in all.peerDependencies),

@@ -1,0 +1,180 @@
+import {
+  checkPair,
+  checkPayload,
+  issue,
+  readerOf,
+  versionsOf,
+  type Issue,
+  type Readers,
+} from './check-pair.ts'
+import type { IsSubset } from './is-subset.ts'
+import type { Party, Service } from './read-service.ts'
+import { crossesBroker, isMessage, routesOf, subjectOf, type Routes } from './routes.ts'
+
+/** An issue with the contract and services that it concerns. */
+export interface ContractFinding extends Issue {
+  readonly contract: string
+  readonly version: number
+  readonly writer: string
+  readonly reader?: string | undefined
+  readonly group?: string | undefined
+  /** The side that is a previous release. */
+  readonly previous?: 'writer' | 'reader' | undefined
+}
+
+interface Context {
+  readonly services: readonly Service[]
+  readonly now: Routes
+  readonly before: Routes
+  readonly isSubset: IsSubset
+}
+
+/** Checks the services against each other, and against what their previous releases have written. */
+export function checkContracts(
+  services: readonly Service[],
+  previous: readonly Service[],
+  isSubset: IsSubset,
+): ContractFinding[] {
+  const [now, before] = [routesOf(services), routesOf(previous)]
+  const context = { services, now, before, isSubset }
+  const asPrevious =
+    (side: 'writer' | 'reader') =>
+    (one: ContractFinding): ContractFinding => ({ ...one, previous: side })
+  const findings = [
+    ...now.writers.flatMap((writer) => [
+      ...checkWriter(writer, now, context),
+      ...checkHandled(writer, context),
+    ]),
+    ...now.readers.flatMap((readers) => checkStream(readers, now)),
+    ...before.writers
+      .filter(crossesBroker)
+      .flatMap((writer) => checkWriter(writer, before, context))
+      .map(asPrevious('writer')),
+    ...before.readers.flatMap((readers) => checkStored(readers, context)).map(asPrevious('writer')),
+    ...now.writers.flatMap((writer) => checkRollout(writer, context)).map(asPrevious('reader')),
+  ]
+  const seen = new Set<string>()
+  return findings.filter((one) => seen.size < seen.add(JSON.stringify({ ...one, previous: undefined })).size)
+}
+
+function between(
+  writer: Party,
+  reader: Pick<Party, 'service' | 'group'> | undefined,
+  issues: readonly Issue[],
+): ContractFinding[] {
+  const names = { contract: subjectOf(writer), version: writer.version, writer: writer.service }
+  return issues.map((one) => ({ ...names, reader: reader?.service, group: reader?.group, ...one }))
+}
+
+function checkWriter(writer: Party, release: Routes, { now, isSubset }: Context): ContractFinding[] {
+  const siblings = release.writersLike(writer).filter(({ service }) => service === writer.service)
+  const sent = versionsOf(siblings)
+  return now
+    .readersOf(writer)
+    .flatMap((readers) => between(writer, readers[0], checkPair(writer, sent, readers, isSubset)))
+}
+
+function checkHandled(writer: Party, { now, services }: Context): ContractFinding[] {
+  if (writer.isEvent === true || !isMessage(writer) || now.readersOf(writer).length > 0) return []
+  if (writer.kind === 'routed')
+    return between(
+      writer,
+      undefined,
+      issue('unchecked', 'No file has a reader with a source.', 'If its reader is a bus, pass its file too.'),
+    )
+  const service = writer.address ?? writer.service
+  const remedy = services.some(({ name }) => name === service)
+    ? `Add a handler${writer.kind === 'commands' ? ' whose contract names this receiver' : ''}. If another process has it, pass its file too.`
+    : `Pass the file of ${service} too, or correct the receiver.`
+  return between(writer, { service }, issue('conflict', 'It has no handler.', remedy))
+}
+
+/** Finds a subscriber whose event is published, but only on other streams. */
+function checkStream(readers: Readers, now: Routes): ContractFinding[] {
+  const [reader] = readers
+  const publishers = now.writersLike(reader).filter(({ kind }) => kind === 'stream')
+  if (reader.kind !== 'stream' || publishers.some((one) => now.readersOf(one).includes(readers))) return []
+  return publishers.flatMap((writer) =>
+    between(
+      writer,
+      reader,
+      issue(
+        'conflict',
+        `It is published on the stream ${String(writer.address)}, and the reader subscribes to ${String(reader.address)}.`,
+        'First deploy the reader with the new stream, and the former one in movedFrom.',
+      ),
+    ),
+  )
+}
+
+/** What a previous release has read may still be in its storage. */
+function checkStored(former: Readers, { services, now, isSubset }: Context): ContractFinding[] {
+  const latest = former.reduce((a, b) => (b.version > a.version ? b : a))
+  const all = now.readersOf(isMessage(latest) ? { ...latest, kind: 'local' } : latest)
+  if (all.length === 0) return between(latest, latest, checkRemoved(latest, services))
+  const sameGroup = all.filter(([{ group }]) => group === latest.group)
+  // A reader's former schema may be wider than anything that was sent, so that of a known sender decides.
+  const hasSender = crossesBroker(latest) && now.writersLike(latest).some(crossesBroker)
+  return (sameGroup.length > 0 ? sameGroup : all).flatMap((readers) => {
+    const dropped = versionsOf(former).filter(
+      (version) => version < latest.version && !versionsOf(readers).includes(version),
+    )
+    return [
+      ...former.flatMap((old) => {
+        const reader = readerOf(old.version, readers)
+        if (reader === undefined)
+          return old === latest ? between(old, readers[0], checkPair(old, [], readers, isSubset)) : []
+        const issues = checkPayload(old, reader, isSubset)
+        return between(old, reader, hasSender ? asWarnings(issues) : issues)
+      }),
+      ...dropped.flatMap((version) =>
+        between(
+          { ...latest, version },
+          readers[0],
+          issue(
+            'warning',
+            'The upcaster or handler of this version was removed.',
+            latest.kind === 'sagas'
+              ? 'Keep it while saga instances of this version exist.'
+              : 'Confirm with litebus versions that nothing needs it.',
+          ),
+        ),
+      ),
+    ]
+  })
+}
+
+function checkRemoved(old: Party, services: readonly Service[]): Issue[] {
+  const isDeclared = services.some(
+    ({ name, ignored, removedGroups }) =>
+      name === old.service && (ignored.includes(old.contract) || removedGroups.includes(old.group ?? '')),
+  )
+  return isDeclared || !isMessage(old)
+    ? []
+    : issue(
+        'conflict',
+        'Its handler was removed, so its messages and timers would wait.',
+        'Keep the handler, or list the contract in ignore.',
+      )
+}
+
+/** While both releases run, an old instance refuses a changed payload of its own version. A newer version only waits. */
+function checkRollout(writer: Party, { before, isSubset }: Context): ContractFinding[] {
+  return before.readersOf(writer).flatMap((readers) => {
+    const reader = readerOf(writer.version, readers)
+    const remedy = 'Deploy a reader that accepts it before anything writes it.'
+    const issues = reader === undefined ? [] : asWarnings(checkPayload(writer, reader, isSubset))
+    return between(
+      writer,
+      reader,
+      issues.map((one) => ({ ...one, remedy })),
+    )
+  })
+}
+
+/** Keeps only the conflicts, as warnings. */
+function asWarnings(issues: readonly Issue[]): Issue[] {
+  return issues
+    .filter(({ severity }) => severity === 'conflict')
+    .map((one) => ({ ...one, severity: 'warning' }))
+}
