@@ -17,7 +17,7 @@ type Options = Partial<SagaOptions<string[], 'due'>> & {
   /** Runs at the end of each step. False rejects it. */
   readonly after?: (text: string, saga: SagaContext<'due'>) => unknown
   /** Further options of the start step. */
-  readonly opening?: { readonly restart: boolean }
+  readonly opening?: { readonly restart?: boolean; readonly ignoreEnded?: boolean }
 }
 
 /** A saga whose state lists its steps. */

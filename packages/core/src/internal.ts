@@ -112,6 +112,7 @@ export { limitHalfClose, type ClosingSocket } from './util/time/half-close.ts'
 export { onNextTick, onNextTurn } from './util/time/event-loop.ts'
 export { readableVersions } from './api/contracts/readable-versions.ts'
 export {
+  repeatedStart,
   sagaPrefix,
   sagaStatuses,
   storedMessageKey,

@@ -136,8 +136,9 @@ async function planOf(context: ServiceContext, request: Action): Promise<Plan> {
       return { service: { ...change, timer: { contractName, key, tenantId } }, messages: [] }
     }
     case 'endSaga': {
-      const { action, saga, key, tenant: tenantId } = request
-      return { service: { action, instance: { saga, key, tenantId } }, messages: [] }
+      const { action, saga, key, tenant: tenantId, freeKey } = request
+      const note = freeKey === true && { note: 'The next start of its key creates a new instance.' }
+      return { service: { action, instance: { saga, key, tenantId }, freeKey }, messages: [], ...note }
     }
     case 'runSchedule': {
       const { instances, schedules } = await readSituation(context)

@@ -94,7 +94,7 @@ const shapes: Readonly<
     ...page,
   },
   saga: instance,
-  endSaga: { action: text, ...instance },
+  endSaga: { action: text, ...instance, freeKey: 'boolean?' },
   approval: {
     actor: text,
     reason: text,

@@ -83,7 +83,11 @@ export type Action =
   | ({ readonly contract: string; readonly key: string; readonly tenant?: string | undefined } & (
       { readonly action: 'cancelTimer' } | { readonly action: 'moveTimer'; readonly to: Date }
     ))
-  | ({ readonly action: 'endSaga' } & SagaSelection)
+  | ({
+      readonly action: 'endSaga'
+      /** Lets the next start replace the instance, also if it is aborted already. @defaultValue false */
+      readonly freeKey?: boolean | undefined
+    } & SagaSelection)
   | { readonly action: 'runSchedule'; readonly name: string }
   | { readonly action: 'unsubscribe'; readonly contract: string; readonly group: string }
 

@@ -4,7 +4,7 @@ import { isJob } from '@litebus/core/internal'
 import { endOf, startTimeout, type Report, type Signal } from './contracts.ts'
 import { copyOf, decodeKept, encodeKept, wasKept } from './kept.ts'
 import type { Continuation, Definition, Route } from './options.ts'
-import { holdBack, Refusal } from './refusal.ts'
+import { holdBack, Refusal, RepeatedStart } from './refusal.ts'
 import type { Turn } from './turn.ts'
 
 /** How long a timeout waits for older messages that lack their business key. */
@@ -53,19 +53,21 @@ async function afterStart(
 ): Promise<HandlerResult> {
   const { record, runtime } = turn
   const hasEnded = record.status !== 'running'
-  if (hasEnded && start?.restart === true) {
+  if (hasEnded && start !== undefined && (start.restart === true || record.progress.isKeyFree === true)) {
     turn.restart()
     return begin(turn, contract.name, start, message)
   }
+  if (hasEnded && start?.ignoreEnded === true && on?.late === undefined)
+    return turn.save(`${contract.name} (skipped)`)
   if (hasEnded && on?.ignoreMissing === true && on.late === undefined) return undefined
   if (on !== undefined) return proceed(turn, contract.name, on, message)
   if (hasEnded)
-    throw new Refusal(
+    throw new RepeatedStart(
       'SAGA_ENDED',
-      `expected a new key for ${contract.name}, found its instance of saga ${runtime.name} ${record.status}; set restart in the start step, or purge this message`,
+      `expected a new key for ${contract.name}, found its instance of saga ${runtime.name} ${record.status}; set restart or ignoreEnded in the start step, or purge this message`,
     )
   if (start?.result !== undefined)
-    throw new Refusal(
+    throw new RepeatedStart(
       'SAGA_ALREADY_STARTED',
       `expected a new key for ${contract.name}, found its instance of saga ${runtime.name} running; add an on step that answers it, or purge this message`,
     )

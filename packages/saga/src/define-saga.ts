@@ -11,7 +11,7 @@ import { reportsOf, signalsOf, type Report, type Signal } from './contracts.ts'
 import { onMessage, onReport, onSignal } from './decide.ts'
 import { createKeyReader, keyOf } from './keys.ts'
 import { readDefinition } from './options.ts'
-import { holdBack, Refusal } from './refusal.ts'
+import { holdBack, Refusal, RepeatedStart } from './refusal.ts'
 import { createStateCodec } from './state.ts'
 import { Turn, type Context, type Runtime } from './turn.ts'
 import type { Saga, SagaOptions, StepMethods } from './types.ts'
@@ -78,6 +78,7 @@ function handlersOf(runtime: Runtime): AnyMessageHandler[] {
   const refuse = (error: unknown, { [storedMessageKey]: { id, createdAt } }: Context): HandlerResult => {
     if (!(error instanceof Refusal)) throw error
     const { code, message: reason, releaseWaitMs } = error
+    if (error instanceof RepeatedStart) return { ...reject({ code, reason }), isRepeatedStart: true }
     if (releaseWaitMs === undefined || clock.now() - createdAt.getTime() >= releaseWaitMs)
       return reject({ code, reason })
     runtime.warn(`a message waits for another release: ${reason}`, id)

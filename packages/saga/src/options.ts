@@ -20,6 +20,7 @@ export interface Route {
   readonly start?: Answering & {
     readonly handle: (message: unknown, saga: SagaContext<string>) => unknown
     readonly restart?: boolean
+    readonly ignoreEnded?: boolean
   }
   readonly on?: Continuation & { readonly ignoreMissing?: boolean }
 }
@@ -50,7 +51,13 @@ const shape: OptionShape<Options> = {
   maxStateBytes: optional.integer(256 * 1024, { min: 1, max: 16 * 1024 * 1024 }),
 }
 const stepShapes = {
-  start: { key: 'function', handle: 'function', restart: 'boolean?', result: 'function?' },
+  start: {
+    key: 'function',
+    handle: 'function',
+    restart: 'boolean?',
+    ignoreEnded: 'boolean?',
+    result: 'function?',
+  },
   on: {
     key: 'function',
     handle: 'function',
@@ -73,7 +80,9 @@ export function readDefinition(given: Options): Definition {
       kind !== 'onJob' || isJob(contract),
       `expected a job in ${label}, found another contract; declare it with defineJob`,
     )
-    const { result, ignoreMissing } = { ...step } as NonNullable<Route['on']>
+    const { result, ignoreMissing, ignoreEnded, restart } = { ...step } as NonNullable<
+      Route['on'] & Route['start']
+    >
     checks.that(
       result === undefined || isJob(contract),
       `expected a job for the result of ${label}, found another contract; declare it with defineJob`,
@@ -81,6 +90,10 @@ export function readDefinition(given: Options): Definition {
     checks.that(
       ignoreMissing !== true || !isJob(contract),
       `expected no ignoreMissing in ${label}, found it on a job, which would succeed without running; remove it`,
+    )
+    checks.that(
+      ignoreEnded !== true || (restart !== true && result === undefined),
+      `expected no restart or result beside ignoreEnded in ${label}, found one, which needs the step to run; remove either`,
     )
     return { ...step, kind, contract }
   }

@@ -14,6 +14,9 @@ export class Refusal extends Error {
   }
 }
 
+/** Refuses a start whose key is taken. Its instance has not failed, so no `failureOf` reaction runs. */
+export class RepeatedStart extends Refusal {}
+
 /** Postpones a message with a reason for operators. The older it is, the longer the delay. */
 export function holdBack(createdAt: Date, now: number, hold: Hold): HandlerResult {
   return { ...postpone({ afterMs: deploymentDelayMs(createdAt, now) }), hold }

@@ -207,7 +207,7 @@ export class Turn {
       body !== undefined && {
         keptCorrelationIds: [...(record.progress.keptCorrelationIds ?? []), correlationOf(this.message)],
       }
-    const { originIds } = record.progress
+    const { originIds, isKeyFree } = record.progress
     const isOrigin = record.status === 'waiting' && name !== undefined
     const progress = {
       originIds: isOrigin ? [...(kept ? (originIds ?? []) : []), this.message.id] : originIds,
@@ -215,6 +215,7 @@ export class Turn {
       pendingJobs: pendingJobs + this.#jobIds.size,
       steps,
       catchUp,
+      isKeyFree,
       ...kept,
       ...keptKeysOf({ ...record, ...change }),
     }

@@ -89,6 +89,8 @@ export interface SagaSteps<TState, TTimeout extends string, TTransaction, TMetho
       readonly handle: (message: T, saga: SagaContext<TTimeout, TTransaction> & TMethods) => NextState<TState>
       /** Replaces an instance that has ended. @defaultValue false: the message goes to `late`, or becomes a dead letter */
       readonly restart?: boolean
+      /** Skips a start whose instance has ended, unless `late` takes it. @defaultValue false: it becomes a dead letter */
+      readonly ignoreEnded?: boolean
       /** For a job: derives its result from the state that the step has returned. @defaultValue no result */
       readonly result?: (state: TState, message: T) => NoInfer<TResult>
     },

@@ -1,5 +1,11 @@
 import { definedOptions, type GroupSubscription, type NewMessage } from '@litebus/core/adapter'
-import { cancelledByOperator, defaultGroup, failureBody, failurePrefix } from '@litebus/core/internal'
+import {
+  cancelledByOperator,
+  defaultGroup,
+  failureBody,
+  failurePrefix,
+  repeatedStart,
+} from '@litebus/core/internal'
 import { append } from './append.ts'
 import type { AxisState } from './axis-state.ts'
 import { freeId } from './free-id.ts'
@@ -25,6 +31,10 @@ export function announceFailure(
   const contractName = failurePrefix + message.contractName
   const groups = new Map(subscribersOf(contractName).map(({ group, lineage = group }) => [lineage, group]))
   const last = failures.at(-1)
+  if (last?.category === repeatedStart.category && repeatedStart.codes.includes(last.code)) {
+    state.skip(row)
+    return
+  }
   if (groups.size === 0 || last === undefined || last.code === cancelledByOperator.code) return
   const { originalId: messageId = message.id, contractVersion, tenantId, trace, headers } = message
   const { category, code, text } = last

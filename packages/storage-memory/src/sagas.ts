@@ -35,8 +35,8 @@ export interface MemorySagas {
   /** Whether a key has a committed instance that has started. */
   hasStarted(key: SagaKey): boolean
   keyUses(): KeyUse[]
-  /** Ends a running instance for an operator, and returns it. */
-  end(key: SagaKey, isPreview: boolean): Promise<SagaRecord | undefined>
+  /** Ends a running instance for an operator, and returns it. `freeKey` also applies to an aborted one. */
+  end(key: SagaKey, isPreview: boolean, freeKey?: boolean): Promise<SagaRecord | undefined>
   /** The committed instances that have a body. */
   withBody(): readonly SagaRecord[]
   /** Applies an erasure to an instance. Returns its kind and the timeouts to delete, if it has changed. */
@@ -188,12 +188,13 @@ export function createMemorySagas(state: AxisState, transactions: Transactions, 
       [...instances.committed.values()]
         .flatMap(({ record }) => keysOf(record))
         .map((keyId) => ({ keyId, place: 'sagas', count: 1 })),
-    async end(key, isPreview) {
+    async end(key, isPreview, freeKey = false) {
       const transaction = transactions.begin()
       try {
         const record = await (isPreview ? store.read(key) : store.lock(key, transaction))
-        if (record?.status !== 'running') return undefined
-        if (!isPreview) await store.save({ ...record, status: 'aborted' }, [], transaction)
+        if (record?.status !== 'running' && !(freeKey && record?.status === 'aborted')) return undefined
+        const progress = { ...record.progress, ...(freeKey && { isKeyFree: freeKey }) }
+        if (!isPreview) await store.save({ ...record, status: 'aborted', progress }, [], transaction)
         transaction.commit()
         return record
       } finally {

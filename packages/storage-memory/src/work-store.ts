@@ -31,7 +31,7 @@ export function createMemoryWork({ axes, timers, subscriptions, sagas, clock, te
     isPreview: boolean,
   ): Promise<readonly string[] | undefined> => {
     if (change.action === 'endSaga') {
-      const ended = await sagas.end(change.instance, isPreview)
+      const ended = await sagas.end(change.instance, isPreview, change.freeKey)
       for (const timeout of Object.keys(ended?.progress.timeouts ?? {}))
         await timers.operate(
           { action: 'cancelTimer', timer: timerOfSaga(change.instance, timeout) },

@@ -96,9 +96,9 @@ it('runs with the documented grants, and operators find and end its instances', 
   expect(await say('show-saga', '7', '--tenant', 'a', '--state')).toMatch(
     /opened.*Timeout due: due at.*secret/u,
   )
-  expect(await say('end-saga', '7', '--tenant', 'a', '--reason', 'test', '--confirm', '1')).toContain(
-    '1 instance ended',
-  )
+  expect(
+    await say('end-saga', '7', '--free-key', '--tenant', 'a', '--reason', 'test', '--confirm', '1'),
+  ).toContain('1 instance ended')
   expect(await say('audit')).toMatch(/end.?saga/iu)
 
   const { storage } = installation

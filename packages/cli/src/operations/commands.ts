@@ -196,7 +196,10 @@ function addActions(add: Add): void {
     'a time, a delay such as 2h, or "now"',
   )
   onTimer('cancel-timer <key>', 'delete a pending timer', cancelTimer)
-  ofSaga(action('end-saga <key>', 'end a running instance without compensation', endSaga))
+  ofSaga(action('end-saga <key>', 'end a running instance without compensation', endSaga)).option(
+    '--free-key',
+    'let its key start again, also if it is aborted already',
+  )
   action('run-schedule <name>', 'send one extra message of a schedule', runSchedule)
   selecting(
     action(

@@ -87,8 +87,11 @@ export async function showSaga(invocation: OnInstance<{ readonly state?: boolean
 }
 
 /** Ends a running instance. */
-export async function endSaga(invocation: OnInstance<ActionOptions>): Promise<void> {
-  await perform(invocation, { action: 'endSaga', ...(await instanceOf(invocation)) })
+export async function endSaga(
+  invocation: OnInstance<ActionOptions & { readonly freeKey?: boolean }>,
+): Promise<void> {
+  const { freeKey } = invocation.options
+  await perform(invocation, { action: 'endSaga', ...(await instanceOf(invocation)), freeKey })
 }
 
 /** Saga and tenant are needed only if several instances share the key. */

@@ -30,6 +30,8 @@ export interface SagaProgress {
   readonly catchUp?: string | undefined
   /** While it is `waiting`: the encryption keys that its kept messages need. */
   readonly keptKeys?: readonly string[]
+  /** An operator has aborted it and freed its key, so the next start replaces it. */
+  readonly isKeyFree?: true | undefined
 }
 
 /** A stored instance. */

@@ -112,7 +112,7 @@ export type MessageChange = { readonly axis: Axis; readonly filter: WorkFilter; 
 export type ServiceChange =
   | { readonly action: 'moveTimer'; readonly timer: TimerKey; readonly to: Date }
   | { readonly action: 'cancelTimer'; readonly timer: TimerKey }
-  | { readonly action: 'endSaga'; readonly instance: SagaKey }
+  | { readonly action: 'endSaga'; readonly instance: SagaKey; readonly freeKey?: boolean | undefined }
   | { readonly action: 'runSchedule'; readonly name: string; readonly expression: string }
   | { readonly action: 'unsubscribe'; readonly contract: string; readonly group: string }
 

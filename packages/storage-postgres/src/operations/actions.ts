@@ -58,7 +58,7 @@ function serviceSql(
   change: ServiceChange,
 ): { readonly rows: string; readonly statement: string; readonly values: readonly unknown[] } {
   const { timer, schedule, subscription } = names
-  if (change.action === 'endSaga') return endSagaSql(names, change.instance)
+  if (change.action === 'endSaga') return endSagaSql(names, change.instance, change.freeKey)
   if (change.action === 'unsubscribe') {
     const rows = `from ${subscription} where contract_name = $1::text and group_name = $2::text`
     return { rows, statement: `delete ${rows} returning null`, values: [change.contract, change.group] }

@@ -165,16 +165,19 @@ function isStuck(names: Names): string {
     from (select s.tenant, s.key as ordering_key) m)`
 }
 
-/** The row of a running instance, and the statement with which an operator ends it and deletes its timers. */
+/** The row of a running instance, and the statement with which an operator ends it and deletes its timers. `freeKey` also selects an aborted one. */
 export function endSagaSql(
   { saga, timer }: Names,
   key: SagaKey,
+  freeKey = false,
 ): { readonly rows: string; readonly statement: string; readonly values: readonly unknown[] } {
-  const where = `where ${isInstance} and s.status = 'running'`
+  const where = `where ${isInstance} and s.status in ('running'${freeKey ? ", 'aborted'" : ''})`
+  const freeing = freeKey ? `, progress = (s.progress::jsonb || '{"isKeyFree": true}')::json` : ''
   return {
     rows: `from ${saga} s ${where}`,
     statement: `with ended as (
-        update ${saga} s set status = 'aborted', ended_at = clock_timestamp() ${where} returning s.progress
+        update ${saga} s set status = 'aborted', ended_at = coalesce(s.ended_at, clock_timestamp())${freeing}
+        ${where} returning s.progress
       ), timers as (
         delete from ${timer} where contract_name = '${sagaPrefix}' || $2 and tenant = $3
           and key = any (array(select json_object_keys(progress -> 'timeouts') || ':' || $1 from ended)))

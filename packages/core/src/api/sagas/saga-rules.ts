@@ -29,3 +29,12 @@ export function timerOfSaga({ saga, key, tenantId }: SagaKey, timeout: string): 
 
 /** All statuses of an instance. */
 export const sagaStatuses: readonly SagaStatus[] = ['running', 'waiting', 'completed', 'aborted']
+
+/** The failure of a start whose key is taken. The category tells it from a late message, which is `REJECTED`. */
+export const repeatedStart: {
+  readonly category: FinalFailure['category']
+  readonly codes: readonly string[]
+} = {
+  category: 'VALIDATION',
+  codes: ['SAGA_ENDED', 'SAGA_ALREADY_STARTED'],
+}

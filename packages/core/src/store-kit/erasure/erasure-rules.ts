@@ -114,13 +114,20 @@ export function erasedSaga(
     return undefined
   // Such an instance can still start, and otherwise its timeout deletes it.
   const isWaiting = status === 'waiting'
+  // The request of an instance that has lost its encryption key has to be repeated.
+  const isKeyFree = progress.isKeyFree ?? (status === 'running' && selection.encryptionKey !== undefined)
   return {
     kind: isWaiting || status === 'running' || progress.pendingJobs > 0 ? 'unfinishedSagas' : 'finishedSagas',
     record: {
       ...record,
       status: status === 'running' ? 'aborted' : status,
       body: undefined,
-      progress: { steps, timeouts: isWaiting ? progress.timeouts : {}, pendingJobs: 0 },
+      progress: {
+        steps,
+        timeouts: isWaiting ? progress.timeouts : {},
+        pendingJobs: 0,
+        ...(isKeyFree && { isKeyFree }),
+      },
     },
   }
 }

@@ -1,4 +1,4 @@
-import { defaultGroup, failurePrefix } from '@litebus/core/internal'
+import { defaultGroup, failurePrefix, repeatedStart } from '@litebus/core/internal'
 import { literal, type Names } from '../names.ts'
 import { leasingSettings } from './function-parts.ts'
 import { membersOf } from './json-members.ts'
@@ -17,6 +17,10 @@ declare
   r record;
   v_id text;
 begin
+  if new.category = ${literal(repeatedStart.category)} and new.code in (${repeatedStart.codes.map(literal).join(', ')}) then
+    update ${inbox.dead} x set blocks = false where x.seq = new.seq and new.lane is not null;
+    return null;
+  end if;
   for r in
     select s.*, m.id, m.contract_version, m.tenant, m.ordering_key, m.trace, m.body, ${groupOf('m')} as failed_in,
       ${membersOf(inbox, 'm.metadata')} as members, m.correlation_id, m.source_id,
