@@ -154,3 +154,4 @@ export {
 } from './engine-kit/encryption/envelope.ts'
 export { handlerKeyOf, withHandlerKey } from './util/ids/handler-key.ts'
 export { propertiesHeader, receivedPrefix, unreadableContract } from './api/messages/unreadable-contract.ts'
+export { setSagaCause } from './api/sagas/saga-cause.ts'

@@ -1,6 +1,6 @@
 import type { ClockContext, HandlingContext, StoredMessage, TraceContext } from '@litebus/core'
 import type { Lease, LeasedEnvelope, RegisteredHandler } from '@litebus/core/adapter'
-import { leaseKey, storedMessageKey } from '@litebus/core/internal'
+import { leaseKey, setSagaCause, storedMessageKey } from '@litebus/core/internal'
 import type { DispatchContext } from '@litebus/processing'
 import { HandlerCompletion, type CompletionTerms } from './open-completion.ts'
 
@@ -68,6 +68,7 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
     if (message.replayId !== undefined) this.replayId = message.replayId
     if (message.trace !== undefined) this.trace = message.trace
     if (transaction !== undefined) this.transaction = transaction
+    if (message.sagaInstance !== undefined) setSagaCause(this, message)
   }
 
   static {

@@ -1,6 +1,6 @@
 /* What a message, a signal and a report mean for an instance in each status. */
 import type { HandlerResult } from '@litebus/core'
-import { isJob } from '@litebus/core/internal'
+import { failurePrefix, isJob } from '@litebus/core/internal'
 import { endOf, startTimeout, type Report, type Signal } from './contracts.ts'
 import { copyOf, decodeKept, encodeKept, wasKept } from './kept.ts'
 import type { Continuation, Definition, Route } from './options.ts'
@@ -18,7 +18,7 @@ export async function onMessage(turn: Turn, route: Route, message: unknown): Pro
   if (predecessorId !== undefined)
     return holdBack(turn.message.createdAt, runtime.clock.now(), {
       text: `It waits for the older message ${predecessorId}, which was sent with the same ordering key.`,
-      remedy: `Find out why the message ${predecessorId} waits. If its encryption key is gone for good, cancel it.`,
+      remedy: `Find out why the message ${predecessorId} waits. If the release or the encryption key that it needs is gone for good, cancel it.`,
     })
   if (record.status !== 'waiting') return inOrder(turn, () => afterStart(turn, route, message))
   const kept = decodeKept(record.body)
@@ -28,6 +28,7 @@ export async function onMessage(turn: Turn, route: Route, message: unknown): Pro
     return begin(turn, contract.name, start, message)
   }
   if (on?.ignoreMissing === true) return undefined
+  if (isFormerFailure(turn)) throw senderIsGone(turn)
   if (on?.result !== undefined)
     throw new Refusal(
       'SAGA_NOT_STARTED',
@@ -59,7 +60,9 @@ async function afterStart(
   }
   if (hasEnded && start?.ignoreEnded === true && on?.late === undefined)
     return turn.save(`${contract.name} (skipped)`)
-  if (hasEnded && on?.ignoreMissing === true && on.late === undefined) return undefined
+  const isFormer = on !== undefined && isFormerFailure(turn)
+  if ((hasEnded || isFormer) && on?.ignoreMissing === true && on.late === undefined) return undefined
+  if (isFormer) throw senderIsGone(turn)
   if (on !== undefined) return proceed(turn, contract.name, on, message)
   if (hasEnded)
     throw new RepeatedStart(
@@ -120,16 +123,29 @@ export async function onReport(
   job: Definition['jobs'][number],
   report: Report,
 ): Promise<HandlerResult> {
-  if (report.instanceId !== turn.record.id)
-    throw new Refusal(
-      'SAGA_ENDED',
-      `expected the instance of saga ${turn.runtime.name} that sent the job, found it deleted or replaced; purge this message`,
-    )
+  if (report.instanceId !== turn.record.id) throw senderIsGone(turn)
   return inOrder(turn, async () => {
     const end = await endOf(job.contract, report, turn.message.contractVersion)
     turn.pendingJobs -= 1
     return proceed(turn, `${job.contract.name} ${end.state}`, job, end)
   })
+}
+
+/** Whether the message tells of the failure of something that an earlier instance of this key has caused. */
+function isFormerFailure({ message: { contractName, sagaInstance: sender }, record }: Turn): boolean {
+  return (
+    contractName.startsWith(failurePrefix) &&
+    sender?.saga === record.saga &&
+    sender.key === record.key &&
+    sender.id !== record.id
+  )
+}
+
+function senderIsGone({ runtime }: Turn): Refusal {
+  return new Refusal(
+    'SAGA_ENDED',
+    `expected the instance of saga ${runtime.name} that sent the job or command, found it deleted or replaced; compensate by hand if needed, and purge this message`,
+  )
 }
 
 /** Kept messages return to the end of the ordering key, so a message that has arrived since moves behind them. */

@@ -29,6 +29,7 @@ export function copyOf(message: StoredMessage, orderingKey: string): NewMessage 
     correlationId: correlationOf(message),
     causationId: id,
     replayId: message.replayId,
+    sagaInstance: message.sagaInstance,
     orderingKey,
     hasSagaKey: true,
     topic,

@@ -20,7 +20,14 @@ import {
   type SagaKey,
   type SagaRecord,
 } from '@litebus/core/adapter'
-import { isJob, isRetryOrReject, leaseKey, storedMessageKey, timerOfSaga } from '@litebus/core/internal'
+import {
+  isJob,
+  isRetryOrReject,
+  leaseKey,
+  setSagaCause,
+  storedMessageKey,
+  timerOfSaga,
+} from '@litebus/core/internal'
 import type { Signal } from './contracts.ts'
 import { correlationOf, keptKeysOf } from './kept.ts'
 import type { Definition } from './options.ts'
@@ -86,7 +93,7 @@ export class Turn {
     this.#inRole = inRole
   }
 
-  /** Replaces an ended instance with a blank. Its new id keeps the reports of earlier jobs out. */
+  /** Replaces an ended instance with a blank. Its new id keeps earlier reports and failures out. */
   restart(): void {
     this.record = blankOf(this.record, this.runtime, this.message)
     this.timeouts.clear()
@@ -103,6 +110,7 @@ export class Turn {
     const { runtime, record } = this
     const { messageId, tenantId, correlationId, replayId, headers, attempt, signal, now, transaction } =
       this.#context
+    setSagaCause(this.#context, { sagaInstance: { id: record.id, saga: record.saga, key: record.key } })
     const isStart = record.status === 'waiting'
     const next = { status: isStart ? 'running' : record.status, isOpen: true } as {
       status: SagaRecord['status']
@@ -225,15 +233,23 @@ export class Turn {
 
   /** The id of an older, unfinished message that may be for this instance, but lacks its key. */
   async findUnkeyed(): Promise<string | undefined> {
-    return this.runtime.inbox().sagas.findUnkeyed(this.message.id, this.#context.transaction)
+    const { message, record, runtime } = this
+    const { transaction } = this.#context
+    return (
+      runtime.findUnkeyed?.(record, message.id, transaction) ??
+      runtime.inbox().sagas.findUnkeyed(message.id, transaction)
+    )
   }
 
-  /** The id of an older, unfinished message with the same `sourceKey`, if only one of the two is stored under the business key. */
+  /** The id of an older, unfinished message with the same source key, if only one of the two is stored under the business key. */
   async findPredecessor(): Promise<string | undefined> {
     const { message, record, runtime } = this
-    if (message.sourceKey === undefined || message.sourceKey === record.key) return undefined
-    const otherKey = message.hasSagaKey === true ? message.sourceKey : record.key
-    return runtime.inbox().sagas.findPredecessor?.(message, otherKey, this.#context.transaction)
+    const { hasSagaKey = false, sourceKey = hasSagaKey ? undefined : message.orderingKey } = message
+    if (sourceKey === undefined || sourceKey === record.key) return undefined
+    const otherKey = hasSagaKey ? sourceKey : record.key
+    return runtime
+      .inbox()
+      .sagas.findPredecessor?.({ ...message, sourceKey }, otherKey, this.#context.transaction)
   }
 
   /** Lets the caller of a job wait for the copy that the instance keeps. */

@@ -34,14 +34,15 @@ function openService() {
   return { world, operations, start }
 }
 
-it('names the message for which timeouts wait, and reports them as one stall after a minute', async () => {
+it('names the message for which a timeout waits, and reports a stall after a minute', async () => {
   const { world, operations, start } = openService()
   await using bus = await start()
   const { id } = await bus.send(noted, { id: '7', text: 'a' }, { afterMs: 0, headers: { fails: 'yes' } })
   for (const key of ['7', '8']) await bus.send(opened, { id: key, text: 'start', timeoutMs: 1000 })
   await world.pass(30_000)
   const waiting = { reason: { code: 'delayed', detail: 'saga', text: expect.stringContaining(id) } }
-  expect((await operations.messages()).items).toMatchObject([{ reason: { code: 'retry' } }, waiting, waiting])
+  expect((await operations.messages()).items).toMatchObject([{ reason: { code: 'retry' } }, waiting])
+  expect(await bus.state('8')).toEqual(['start', 'due'])
   expect(await operations.stalls()).toEqual([])
   await world.pass(300_000)
   expect(await operations.stalls()).toMatchObject([{ cause: 'saga', remedy: expect.stringContaining(id) }])

@@ -43,6 +43,7 @@ export function announceFailure(
     { messageId, orderingKey: message.orderingKey, group: message.group ?? defaultGroup, attempts, failure },
     message.body,
   )
+  const { orderingKey: key, causationId = '', sagaInstance } = message
   const reactions = [...groups].map(([lineage, group]) =>
     definedOptions<NewMessage>({
       id: freeId(state.byId, `failure ${messageId} ${lineage}`),
@@ -56,13 +57,16 @@ export function announceFailure(
       lineage: lineage === group ? undefined : lineage,
       correlationId: message.correlationId ?? message.sourceId ?? messageId,
       causationId: messageId,
+      sagaInstance,
+      ...(group === sagaInstance?.saga && { orderingKey: sagaInstance.key, hasSagaKey: true }),
     }),
   )
-  const { orderingKey: key, causationId = '' } = message
-  const saga = state.byId.get(causationId)?.message.group ?? ''
+  // Older packages record no instance.
+  const saga = sagaInstance?.saga ?? state.byId.get(causationId)?.message.group ?? ''
+  const hasBusinessKey =
+    key !== undefined && (sagaInstance ? sagaInstance.key === key : sagas.hasStarted({ saga, key, tenantId }))
   // The compensation of a saga must not wait behind the failure that causes it.
-  if (key !== undefined && [...groups.values()].includes(saga) && sagas.hasStarted({ saga, key, tenantId }))
-    state.skip(row)
+  if (hasBusinessKey && [...groups.values()].includes(saga)) state.skip(row)
   const transaction = transactions.begin()
   append({ state, transactions, transaction, now, maxPendingRows: Infinity }, reactions)
   transaction.commit()

@@ -231,13 +231,36 @@ function isOpen(pass: Pass, lane: Lane): boolean {
   if ([...lane.leased].some((row) => isHeld(row, pass.now))) return false
   if (lane.letters.size === 0) return true
   const policy = pass.request.onKeyDeadLetter ?? leaseRequestDefaults.onKeyDeadLetter
-  if (policy === 'park') {
-    for (const row of lane.rows.filter((entry) => matches(pass.request, entry))) {
-      pass.state.park(row, keyParked, pass.now)
-      pass.parked.push(parkedMessage(row, keyParked))
-    }
+  if (policy === 'skip') return true
+  for (const letter of lane.letters) passToSuccessor(pass, lane, letter)
+  if (lane.letters.size === 0) return true
+  if (policy === 'park')
+    parkBehindLetter(
+      pass,
+      lane.rows.filter((row) => matches(pass.request, row)),
+    )
+  return false
+}
+
+/** A dead letter does not block a later saga instance of its key. What its own instance has queued behind it must still not run. */
+function passToSuccessor(pass: Pass, lane: Lane, letter: Row): void {
+  const { sagaInstance: sender, orderingKey } = letter.message
+  if (sender === undefined || sender.key !== orderingKey) return
+  const isOfSuccessor = ({ message: { sagaInstance: other } }: Row): boolean =>
+    other?.saga === sender.saga && other.key === sender.key && other.id > sender.id
+  if (!lane.rows.some(isOfSuccessor)) return
+  parkBehindLetter(
+    pass,
+    lane.rows.filter(({ message }) => message.sagaInstance?.id === sender.id),
+  )
+  pass.state.skip(letter)
+}
+
+function parkBehindLetter(pass: Pass, rows: readonly Row[]): void {
+  for (const row of rows) {
+    pass.state.park(row, keyParked, pass.now)
+    pass.parked.push(parkedMessage(row, keyParked))
   }
-  return policy === 'skip'
 }
 
 function parkExhausted(pass: Pass): void {

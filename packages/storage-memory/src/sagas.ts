@@ -52,6 +52,12 @@ const nameOf = ({ saga, key, tenantId = '' }: SagaKey): string =>
 const keysOf = ({ body, progress }: SagaRecord): (string | undefined)[] =>
   body ? [...new Set([keyIdOf(body), ...(progress.keptKeys ?? [])])] : []
 
+/** Whether a row lacks its business key, and was due when `own` was stored or has been tried. */
+const isUnkeyed = ({ message, dueAt, attempts, wasReleased = false }: Row, own: Row): boolean =>
+  message.hasSagaKey !== true &&
+  !message.contractName.startsWith(sagaPrefix) &&
+  (dueAt <= own.createdAt || attempts > 0 || wasReleased)
+
 /** Builds the saga instances of an inbox. */
 export function createMemorySagas(state: AxisState, transactions: Transactions, clock: Clock): MemorySagas {
   const instances = new TransactionalMap<{
@@ -98,6 +104,16 @@ export function createMemorySagas(state: AxisState, transactions: Transactions, 
         (!hasSagaKey || key === orderingKey),
     )
   }
+  const unkeyedBefore = (messageId: string): string[] => {
+    const own = state.byId.get(messageId)
+    if (own === undefined) return []
+    const isAhead = (row: Row): boolean =>
+      row.place === 'queue' &&
+      row.sequence < own.sequence &&
+      row.message.group === own.message.group &&
+      tenantOf(row) === tenantOf(own)
+    return [...state.byId].flatMap(([id, row]) => (isAhead(row) && isUnkeyed(row, own) ? id : []))
+  }
   const listWhere =
     (isWanted: (record: SagaRecord) => boolean): SagaStore['list'] =>
     (filter, range) => {
@@ -138,28 +154,20 @@ export function createMemorySagas(state: AxisState, transactions: Transactions, 
       locked(key, handle, (name, transaction) => {
         instances.write(name, undefined, transaction)
       }),
-    findUnkeyed(messageId) {
-      const own = state.byId.get(messageId)
-      const isAhead = (row: Row): boolean => {
-        if (own === undefined || row.place !== 'queue' || row.sequence >= own.sequence) return false
-        const { group, hasSagaKey = false, contractName } = row.message
-        return (
-          group === own.message.group &&
-          tenantOf(row) === tenantOf(own) &&
-          !contractName.startsWith(sagaPrefix) &&
-          (row.dueAt <= own.createdAt || row.attempts > 0 || row.wasReleased === true) &&
-          !hasSagaKey
-        )
-      }
-      return Promise.resolve([...state.byId.values()].find(isAhead)?.message.id)
-    },
+    findUnkeyed: (messageId) => Promise.resolve(unkeyedBefore(messageId)[0]),
+    listUnkeyed: (messageId) => Promise.resolve(unkeyedBefore(messageId)),
+    readPayloads: (ids) => Promise.resolve(ids.flatMap((id) => state.byId.get(id)?.message ?? [])),
     findPredecessor(message, orderingKey) {
-      const own = state.byId.get(message.id)?.sequence ?? 0
+      const own = state.byId.get(message.id)
+      if (own === undefined) return Promise.resolve(undefined)
       const lane = state.groups
         .get(message.group ?? '')
         ?.lanes.get(laneIdOf({ ...message, orderingKey }) ?? '')
       const found = lane?.rows.find(
-        (row) => row.sequence < own && row.message.sourceKey === message.sourceKey,
+        (row) =>
+          row.sequence < own.sequence &&
+          (row.message.sourceKey ?? orderingKey) === message.sourceKey &&
+          (orderingKey !== message.sourceKey || isUnkeyed(row, own)),
       )
       return Promise.resolve(found?.message.id)
     },

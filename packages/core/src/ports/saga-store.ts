@@ -1,4 +1,4 @@
-import type { StoredMessage } from '../api/messages/new-message.ts'
+import type { NewMessage, StoredMessage } from '../api/messages/new-message.ts'
 import type { Listed, ListRange } from './list-range.ts'
 
 /** Identifies an instance of a saga. */
@@ -84,9 +84,14 @@ export interface SagaStore<TTransaction = unknown> {
    * and reports, whose contracts begin with `litebus.saga:`, do not count. A store may bound its search.
    */
   findUnkeyed(messageId: string, transaction: TTransaction): Promise<string | undefined>
+  /** The ids of all such rows. @defaultValue a timeout waits for that of `findUnkeyed`, whatever its instance is */
+  listUnkeyed?(messageId: string, transaction: TTransaction): Promise<readonly string[]>
+  /** With `listUnkeyed`: the id, contract and body of those of these inbox rows that have a body. */
+  readPayloads?(messageIds: readonly string[], transaction: TTransaction): Promise<readonly NewMessage[]>
   /**
    * The id of an older, unfinished inbox row under `orderingKey` that has the group, tenant and `sourceKey` of a stored
-   * message. @defaultValue none
+   * message. A row that is still under that source key need not record it, and counts only as for `findUnkeyed`.
+   * @defaultValue none
    */
   findPredecessor?(
     message: Pick<StoredMessage, 'id' | 'group' | 'tenantId' | 'sourceKey'>,

@@ -20,6 +20,7 @@ export interface WriteOptions extends Omit<
   | 'hasSagaKey'
   | 'hasSendKey'
   | 'sourceKey'
+  | 'sagaInstance'
 > {
   /** Identity of the message, a UUID. @defaultValue a new UUIDv7, or derived from `from` */
   readonly messageId?: string

@@ -19,6 +19,7 @@ type Metadata = Pick<
   | 'hasSagaKey'
   | 'hasSendKey'
   | 'sourceKey'
+  | 'sagaInstance'
   | 'priority'
   | 'replayId'
 >
@@ -41,6 +42,7 @@ export function encodeMetadata(message: Metadata): string | null {
     priority: message.priority,
     startsWithLease: message.startsWithLease,
     hasSendKey: message.hasSendKey,
+    sagaInstance: message.sagaInstance,
     topic,
     correlationId,
     causationId,

@@ -140,6 +140,8 @@ export function storageFor<TTransaction extends object>(
           lock: async (key, transaction) => sagas.lock(key, clientOf(transaction)),
           save: async (record, jobIds, transaction) => sagas.save(record, jobIds, clientOf(transaction)),
           findUnkeyed: async (id, transaction) => sagas.findUnkeyed(id, clientOf(transaction)),
+          listUnkeyed: async (id, transaction) => sagas.listUnkeyed?.(id, clientOf(transaction)) ?? [],
+          readPayloads: async (ids, transaction) => sagas.readPayloads?.(ids, clientOf(transaction)) ?? [],
           findPredecessor: async (message, key, transaction) =>
             sagas.findPredecessor?.(message, key, clientOf(transaction)),
           suspendRole: async (transaction) => sagas.suspendRole?.(clientOf(transaction)),

@@ -16,8 +16,9 @@ import { laneIdOf, laneIdSql } from '../database/lane-id.ts'
 import { olderThan } from '../database/older-than.ts'
 import type { PostgresTransaction } from '../database/postgres-client.ts'
 import { blockingLetters, rowsOfLane } from '../schema/current/function-parts.ts'
+import { membersOf } from '../schema/current/json-members.ts'
 import { groupOf } from '../schema/current/message-columns.ts'
-import { lacksSagaKey, sagaJson } from '../schema/current/sagas.ts'
+import { isUnkeyed, lacksSagaKey, sagaJson } from '../schema/current/sagas.ts'
 import type { Names } from '../schema/names.ts'
 
 const keyArguments = '$1::text, $2::text, $3::text'
@@ -81,9 +82,24 @@ export function createSagaStore(
       const expression = `${names.fn('saga_unkeyed')}($1::text::uuid)`
       return (await call(transaction, expression, [messageId])) || undefined
     },
+    async listUnkeyed(messageId, transaction) {
+      const ids = await call(transaction, `${names.fn('saga_all_unkeyed')}($1::text::uuid)`, [messageId])
+      return ids === '' ? [] : [...new Set(ids.split(','))]
+    },
+    async readPayloads(messageIds, transaction) {
+      const json = await call(transaction, payloads(names), [plainArray(messageIds)])
+      return (JSON.parse(json) as [string, string, number, string][]).map(
+        ([id, contractName, contractVersion, body]) => ({
+          id,
+          contractName,
+          contractVersion,
+          body: Buffer.from(body, 'base64'),
+        }),
+      )
+    },
     async findPredecessor({ id, group, tenantId, sourceKey }, orderingKey, transaction) {
       const values = [id, laneIdOf(tenantId, orderingKey, group), `"sourceKey":${JSON.stringify(sourceKey)}`]
-      return (await call(transaction, predecessor(names), values)) || undefined
+      return (await call(transaction, predecessor(names, orderingKey === sourceKey), values)) || undefined
     },
     async findKept(messageIds) {
       await migrated()
@@ -132,13 +148,21 @@ export function createSagaStore(
   }
 }
 
-/** The first row of the lane `$2` that is older than the message `$1`, and has `$3` in its metadata. */
-function predecessor({ inbox }: Names): string {
-  return `coalesce((select m.id::text from ${inbox.queue} q
-    cross join lateral (select m.id, m.metadata from ${inbox.message} m where m.seq = q.seq offset 0) m
-    where ${rowsOfLane('$2::text', '0')}
-      and (q.lane, q.seq) < ($2::text, (select o.seq from ${inbox.message} o where o.id = $1::text::uuid))
-      and strpos(m.metadata, $3::text) > 0 order by q.lane, q.seq limit 1), '')`
+function payloads({ inbox }: Names): string {
+  return `(select coalesce(json_agg(json_build_array(m.id, m.contract_name, m.contract_version, encode(m.body, 'base64'))), '[]')::text
+    from ${inbox.message} m where m.id = any ($1::text::uuid[]) and m.body is not null)`
+}
+
+/** The first row of the lane `$2` that is older than the message `$1`, and has the source key that the member `$3` names. */
+function predecessor({ inbox }: Names, isSourceLane: boolean): string {
+  const isRecorded = 'strpos(m.metadata, $3::text) > 0'
+  const hasSourceKey = isSourceLane
+    ? `${isUnkeyed} and (${isRecorded} or ${membersOf(inbox, 'm.metadata')} -> 'sourceKey' is null)`
+    : isRecorded
+  return `coalesce((select (select m.id::text from ${inbox.queue} q
+      cross join lateral (select m.id, m.metadata from ${inbox.message} m where m.seq = q.seq offset 0) m
+      where ${rowsOfLane('$2::text', '0')} and (q.lane, q.seq) < ($2::text, t.seq) and ${hasSourceKey} order by q.lane, q.seq limit 1)
+    from ${inbox.message} t where t.id = $1::text::uuid), '')`
 }
 
 function keptMessages({ inbox, saga }: Names): string {

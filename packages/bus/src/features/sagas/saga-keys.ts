@@ -1,14 +1,30 @@
 import type { AnySaga } from '@litebus/core'
 import type { NewMessage } from '@litebus/core/adapter'
-import { andThen, cipherOf, isEncrypted, missingKeyOf } from '@litebus/core/internal'
+import { andThen, cipherOf } from '@litebus/core/internal'
 import type { BusPlan } from '../../plan.ts'
 import type { InboxAppender } from '../../storage.ts'
+
+/** The business key of a row, unless this process lacks its step, its contract version or its encryption key. */
+export function readKey(
+  saga: Pick<AnySaga, 'keyOf'>,
+  row: NewMessage,
+  cipher: ReturnType<typeof cipherOf>,
+): ReturnType<AnySaga['keyOf']> {
+  try {
+    const key = andThen(cipher.decryptMessage(row, 'brief'), (clear) =>
+      saga.keyOf({ ...row, body: (clear ?? row).body }),
+    )
+    return key instanceof Promise ? key.catch(() => undefined) : key
+  } catch {
+    return undefined
+  }
+}
 
 /**
  * The inbox for writers. A saga's copy of a message gets the business key as its ordering key, so that a timeout cannot pass
  * it, and a busy instance occupies one slot. A delayed message is left alone: it would block the instance.
  *
- * A message whose encryption key is unavailable stays under the ordering key of its sender. The messages of that key are then
+ * A message whose business key cannot be read stays under the ordering key of its sender. The messages of that key are then
  * stored under two, and the saga restores their order by `sourceKey`.
  */
 export function inboxWithSagaKeys<TTransaction>({
@@ -16,26 +32,12 @@ export function inboxWithSagaKeys<TTransaction>({
   storage: { appender },
 }: BusPlan<TTransaction>): InboxAppender<TTransaction> {
   const cipher = cipherOf(encryption)
-  const withSourceKey = (row: NewMessage): NewMessage =>
-    row.orderingKey === undefined ? row : { ...row, sourceKey: row.orderingKey }
-  const withKey = (row: NewMessage, key: string | undefined): NewMessage =>
-    key === undefined
-      ? row
-      : { ...(key === row.orderingKey ? row : withSourceKey(row)), orderingKey: key, hasSagaKey: true }
-  const rowFor = (saga: AnySaga<TTransaction>, row: NewMessage): NewMessage | Promise<NewMessage> => {
-    const unread = (error: unknown): NewMessage =>
-      missingKeyOf(error) === undefined ? row : withSourceKey(row)
-    try {
-      const key = isEncrypted(row.body)
-        ? andThen(cipher.decryptMessage(row, 'brief'), (clear) =>
-            saga.keyOf({ ...row, body: (clear ?? row).body }),
-          )
-        : saga.keyOf(row)
-      return key instanceof Promise ? key.then((found) => withKey(row, found), unread) : withKey(row, key)
-    } catch (error) {
-      return unread(error)
-    }
-  }
+  const rowFor = (saga: AnySaga<TTransaction>, row: NewMessage): NewMessage | Promise<NewMessage> =>
+    andThen(readKey(saga, row, cipher), (key): NewMessage => ({
+      ...row,
+      ...(row.orderingKey !== undefined && { sourceKey: row.orderingKey }),
+      ...(key !== undefined && { orderingKey: key, hasSagaKey: true }),
+    }))
   const keyed = (given: readonly NewMessage[]): NewMessage[] | Promise<NewMessage[]> => {
     const rows = given.map((row) => {
       const saga = sagas.find(({ name }) => name === row.group)

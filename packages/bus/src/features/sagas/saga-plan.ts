@@ -5,6 +5,7 @@ import type { ResolvedBusOptions } from '../../bus-options.ts'
 import type { BusPlan, PlanRule } from '../../plan.ts'
 import { capabilitiesOf, unsupported } from '../../storage.ts'
 import { createSignalMiddleware } from './signal-middleware.ts'
+import { createUnkeyedSearch } from './unkeyed.ts'
 
 /** Adds the handlers and the group of each saga. A dead letter must not hold back the timeouts of its instance. */
 export function withSagas<TTransaction>(
@@ -17,14 +18,12 @@ export function withSagas<TTransaction>(
   const { suspendRole, adapt } = createSignalMiddleware(async (transaction) =>
     plan().storage.inbox.sagas?.suspendRole?.(transaction as TTransaction),
   )
+  const inbox = () => plan().storage.inbox as ReturnType<SagaHost['inbox']>
   const host: SagaHost = {
-    inbox() {
-      const store = plan().storage.inbox as ReturnType<SagaHost['inbox']>
-      const decrypting = encryptedSagas(store.sagas, cipher)
-      // Only encryption splits the messages of a sender's key.
-      if (options.encryption === undefined) delete decrypting.findPredecessor
-      return { append: (...given) => store.append(...given), sagas: decrypting }
-    },
+    inbox: () => ({
+      append: (...given) => inbox().append(...given),
+      sagas: encryptedSagas(inbox().sagas, cipher),
+    }),
     onRollback(undo) {
       plan().transactions.onRollback(undo)
     },
@@ -38,7 +37,10 @@ export function withSagas<TTransaction>(
   const faults = supports.sagas ? [] : [unsupported('sagas')]
   for (const saga of sagas) {
     const { name } = saga
-    const own = saga.handlers(host)
+    const own = saga.handlers({
+      ...host,
+      findUnkeyed: createUnkeyedSearch(saga, () => inbox().sagas, cipher),
+    })
     if (handlers.some(({ group }) => group === name) || groups[name]?.storedAs !== undefined)
       faults.push(
         `expected group ${name} to belong to its saga alone, found other handlers or storedAs; give them another group`,

@@ -45,8 +45,14 @@ export interface MessageMetadata {
   readonly hasSagaKey?: true
   /** In the outbox: a `sendKey` has determined its id, so a restored sender may repeat it with another body. */
   readonly hasSendKey?: true
-  /** For a saga: the ordering key of its sender, if its business key differs or could not be decrypted. */
+  /** For a saga: the ordering key of its sender. */
   readonly sourceKey?: string
+  /** In the inbox: the saga instance of its tenant that has sent it, directly or through handlers. */
+  readonly sagaInstance?: {
+    readonly id: string
+    readonly saga: string
+    readonly key: string
+  }
   /** In the outbox: MIME type of the body, where its contract has a serializer of its own. */
   readonly contentType?: string
   /** In the inbox: the `lineage` of the row's subscription, unless that is the name of its group. */

@@ -4,12 +4,18 @@ import type { NewMessage } from '../messages/new-message.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { Logger } from '../../ports/logger.ts'
 import type { MessageStore } from '../../ports/message-store.ts'
-import type { SagaStore } from '../../ports/saga-store.ts'
+import type { SagaKey, SagaStore } from '../../ports/saga-store.ts'
 
 /** What a bus gives to its sagas. */
 export interface SagaHost {
   /** The service's inbox. Available once the bus is created. */
   readonly inbox: () => Required<Pick<MessageStore, 'append' | 'sagas'>>
+  /** Like that of the store, without the messages that are known to be for other instances. */
+  readonly findUnkeyed?: (
+    instance: SagaKey,
+    messageId: string,
+    transaction: unknown,
+  ) => Promise<string | undefined>
   /** Calls `undo` if a surrounding savepoint of `bus.transaction` rolls back. */
   readonly onRollback: (undo: () => void) => void
   /** That of the store. Absent if the bus has no middleware that could set a role. */

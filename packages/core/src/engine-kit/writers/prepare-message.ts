@@ -18,6 +18,7 @@ import { andThen, cipherOf } from '../encryption/cipher.ts'
 import type { EncryptionOptions } from '../encryption/encryption-options.ts'
 import { encryptedContentType, isEncrypted } from '../encryption/envelope.ts'
 import { jsonSerializer } from '../../api/contracts/json-serializer.ts'
+import { inheritSagaCause } from '../../api/sagas/saga-cause.ts'
 
 /** A writer's settings for preparing messages. */
 export interface WriterSettings {
@@ -187,6 +188,7 @@ function newMessage(
   if (contentType !== undefined) message.contentType = contentType
   if (idempotency !== undefined) message.idempotency = idempotency
   if (visibility !== undefined) message.visibility = visibility
+  if (from !== undefined) inheritSagaCause(message, from, settings.storesContentType === true)
   return message
 }
 

@@ -2,6 +2,7 @@ import type { AxisNames } from '../names.ts'
 import { blockingLetters, failureRecord, rowsOfLane, withFailure } from './function-parts.ts'
 import { isOver, place, rowsWithMessages } from './line.ts'
 import { leasedRowsOfLane } from './lost-leases.ts'
+import { sagaInstanceOf } from './sagas.ts'
 import { sql, step } from './steps.ts'
 
 /** Lanes share this many mutexes, so that a lease cannot fill the lock table of the server. */
@@ -48,7 +49,14 @@ export function examineKey(names: AxisNames): string {
       name: 'examine_key',
       purpose:
         'The row proposes its key, which is read again under its mutex. Rows that must wait leave the line.',
-      variables: ['v_slot integer', 'v_key record', 'v_window integer', 'v_locked tid[]', 'v_anchor bigint'],
+      variables: [
+        'v_slot integer',
+        'v_key record',
+        'v_window integer',
+        'v_locked tid[]',
+        'v_anchor bigint',
+        'v_sender jsonb',
+      ],
     },
     sql`
     v_slot := array_position(v_lanes, v_row.lane);
@@ -59,7 +67,7 @@ export function examineKey(names: AxisNames): string {
       v_run_from[v_slot] := null;
       ${readKey(names)}
       if v_key.running is null and v_key.is_blocked then
-        ${stopBehindLetter(names)}
+        ${names.axis === 'inbox' ? passToSuccessor(names) : stopBehindLetter(names)}
       elsif v_key.running is null and v_key.states[1] = v_leasable
         and (v_source <> 'line' or v_key.places[1] is null or v_key.places[1] <= v_row.place) then
         ${takeRun(names)}
@@ -68,7 +76,8 @@ export function examineKey(names: AxisNames): string {
       end if;
       v_anchors[v_slot] := v_anchor;
       v_behind[v_slot] := v_key.running;
-      if v_row.seq > coalesce(v_anchor, v_sleep_after[v_slot]) then
+      -- Behind the dead letter of a saga instance, a row that has just committed may be of its successor.
+      if v_row.seq > coalesce(v_anchor, v_sleep_after[v_slot]) and v_sender is null then
         -- In a backlog of many keys, each of its later rows would be met by another call.
         v_locked := array(select q.ctid from ${names.queue} q where q.ctid = any (array(
             select q.ctid from ${names.queue} q where ${rowsOfLane('v_row.lane', 'v_row.seq + 1')} order by q.lane, q.seq limit v_sleep_ahead))
@@ -246,8 +255,56 @@ function chooseAnchor({ queue }: AxisNames): string {
   )
 }
 
+/** A dead letter does not block a later saga instance of its key. What its own instance has queued behind it must still not run. */
+function passToSuccessor(names: AxisNames): string {
+  const { queue, message, dead } = names
+  const sender = `(select ${sagaInstanceOf(names)} from ${message} m where m.seq = q.seq)`
+  const isOwn = `${sender} -> 'id' = v_sender -> 'id'`
+  const rowsOfKey = `from ${queue} q where ${rowsOfLane('v_row.lane', 'v_key.seqs[1]')}`
+  return step(
+    {
+      name: 'pass_to_successor',
+      purpose: 'If a later saga instance waits, dead-letter the rows of the failed one, and open the key.',
+      variables: ['v_letter bigint'],
+    },
+    sql`
+    select d.seq, s.sender into v_letter, v_sender from ${dead} d cross join lateral (
+      select ${sagaInstanceOf(names)} as sender, m.ordering_key from ${message} m where m.seq = d.seq offset 0) s
+    where d.lane = v_row.lane and d.blocks and s.sender ->> 'key' = s.ordering_key collate "default" limit 1;
+    if v_sender is not null and exists (
+      select from (select ${sender} as sender from ${queue} q
+        where ${rowsOfLane('v_row.lane', 'v_row.seq')} order by q.lane, q.seq limit 10000) s
+      where s.sender -> 'saga' = v_sender -> 'saga' and s.sender -> 'key' = v_sender -> 'key'
+        and s.sender ->> 'id' > v_sender ->> 'id' collate "C")
+    then
+      ${parkRows(names, isOwn)}
+      update ${dead} x set blocks = false
+      where x.seq = (select d.seq from ${dead} d where d.seq = v_letter for no key update skip locked)
+        and not exists (select ${rowsOfKey} and ${isOwn});
+      v_has_dropped := v_has_dropped or found;
+      select q.seq into v_anchor from ${queue} q
+      where q.seq = (select q.seq ${rowsOfKey} order by q.lane, q.seq limit 1) for update skip locked;
+    else
+      ${stopBehindLetter(names)}
+    end if;`,
+  )
+}
+
 /** Applies `block` or `park`. Rows sleep behind a dead letter only under its lock, so that its removal cannot miss them. */
 function stopBehindLetter(names: AxisNames): string {
+  return step(
+    { name: 'stop_behind_dead_letter', purpose: 'Block the key, or dead-letter its rows.' },
+    sql`
+    if p_policy = 'block' then
+      perform from (${blockingLetters(names, 'v_row.lane')} limit 1 for key share skip locked) d;
+      if found then v_sleep_after[v_slot] := 0; end if;
+    else
+      ${parkRows(names, 'm.is_wanted')}
+    end if;`,
+  )
+}
+
+function parkRows(names: AxisNames, condition: string): string {
   const parked = failureRecord({
     attempt: 'x.attempts',
     category: `'UNKNOWN'`,
@@ -255,30 +312,21 @@ function stopBehindLetter(names: AxisNames): string {
     at: 'v_now',
   })
   return step(
-    {
-      name: 'stop_behind_dead_letter',
-      purpose: 'Block the key, or dead-letter its rows.',
-      variables: ['v_count bigint'],
-    },
+    { name: 'park_rows', purpose: 'Dead-letter waiting rows of the key.', variables: ['v_count bigint'] },
     sql`
-    if p_policy = 'block' then
-      perform from (${blockingLetters(names, 'v_row.lane')} limit 1 for key share skip locked) d;
-      if found then v_sleep_after[v_slot] := 0; end if;
-    else
-      with x as (
-        delete from ${names.queue} q where q.seq = any (array(
-          select q.seq from ${rowsWithMessages(names)}
-          where ${rowsOfLane('v_row.lane', 'v_key.seqs[1]')} and q.lease_expires_at is null and m.is_wanted
-          order by q.lane, q.seq limit 1000 for update of q skip locked))
-        returning q.seq, q.lane, q.attempts, q.first_failure_at, q.failures
-      ) insert into ${names.dead} (seq, ended_at, attempts, blocks, lane, category, code, first_failure_at, failures)
-      select x.seq, v_now, x.attempts, false, x.lane, 'UNKNOWN', 'KEY_PARKED',
-        coalesce(x.first_failure_at, v_now), ${withFailure('x.failures', parked)}
-      from x;
-      get diagnostics v_count = row_count;
-      v_parked := v_parked + v_count;
-      v_steps := v_steps + v_count;
-    end if;`,
+    with x as (
+      delete from ${names.queue} q where q.seq = any (array(
+        select q.seq from ${rowsWithMessages(names)}
+        where ${rowsOfLane('v_row.lane', 'v_key.seqs[1]')} and q.lease_expires_at is null and ${condition}
+        order by q.lane, q.seq limit 1000 for update of q skip locked))
+      returning q.seq, q.lane, q.attempts, q.first_failure_at, q.failures
+    ) insert into ${names.dead} (seq, ended_at, attempts, blocks, lane, category, code, first_failure_at, failures)
+    select x.seq, v_now, x.attempts, false, x.lane, 'UNKNOWN', 'KEY_PARKED',
+      coalesce(x.first_failure_at, v_now), ${withFailure('x.failures', parked)}
+    from x;
+    get diagnostics v_count = row_count;
+    v_parked := v_parked + v_count;
+    v_steps := v_steps + v_count;`,
   )
 }
 

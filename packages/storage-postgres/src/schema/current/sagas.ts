@@ -1,7 +1,7 @@
 import { cancelledByOperator, sagaPrefix } from '@litebus/core/internal'
 import { laneIdSql } from '../../database/lane-id.ts'
 import { priorityCodes } from '../../database/priority.ts'
-import { literal, type Names } from '../names.ts'
+import { literal, type AxisNames, type Names } from '../names.ts'
 import { leasingSettings } from './function-parts.ts'
 import { membersOf } from './json-members.ts'
 import { lineOrder, lineSettings } from './line.ts'
@@ -13,6 +13,15 @@ const settings = 'language plpgsql volatile set enable_seqscan = off'
 /** True for a message `m` without `hasSagaKey`. No header in the metadata can pass for it, since their values are strings. */
 export const lacksSagaKey = `strpos(coalesce(m.metadata, ''), '"hasSagaKey":true') = 0`
 
+/** True for a queue row `q` and its message `m` that lacks its business key, and was due when `t` was stored or has been tried. */
+export const isUnkeyed: string = `not starts_with(q.contract, ${literal(sagaPrefix)}) and ${lacksSagaKey}
+      and (q.due_at is null or q.due_at <= t.created_at or q.attempts > 0 or q.was_released)`
+
+/** The `sagaInstance` of a message `m` as `jsonb`, or null. */
+export function sagaInstanceOf(axis: AxisNames): string {
+  return `(case when strpos(m.metadata, '"sagaInstance":{') > 0 then (${membersOf(axis, 'm.metadata')} ->> 'sagaInstance')::jsonb end)`
+}
+
 /** An instance `s` as JSON text. */
 export function sagaJson({ withBody }: { readonly withBody: boolean }): string {
   return `json_build_array(s.saga, s.key, s.tenant, s.id, s.status, s.correlation_id, s.version, s.progress${withBody ? ", encode(s.body, 'base64')" : ''})::text`
@@ -22,6 +31,7 @@ export function sagaJson({ withBody }: { readonly withBody: boolean }): string {
 export function sagaFunctions(names: Names): readonly string[] {
   return [
     unkeyedFunction(names),
+    firstUnkeyedFunction(names),
     lockFunction(names),
     saveFunction(names),
     reportFunction(names),
@@ -41,7 +51,7 @@ function unkeyedFunction(names: Names): string {
       (priority) => `q.priority = ${String(priority)} and not q.is_asleep order by ${lineOrder}`,
     ),
   ].map((part) => `(select q.* from ${queue} q where q.group_name = t.group_name and ${part} limit 1000)`)
-  return `create or replace function ${names.fn('saga_unkeyed')}(p_id uuid) returns text
+  return `create or replace function ${names.fn('saga_all_unkeyed')}(p_id uuid) returns text
 ${lineSettings}
 as $litebus$
 declare
@@ -49,11 +59,18 @@ declare
 begin
   select m.seq, m.tenant, m.created_at, q.group_name into t from ${message} m
   cross join lateral (select q.group_name from ${queue} q where q.seq = m.seq offset 0) q where m.id = p_id;
-  return coalesce((select m.id::text from (${fronts.join('\n    union all ')}) q
+  return coalesce((select string_agg(m.id::text, ',') from (${fronts.join('\n    union all ')}) q
     cross join lateral (select m.id, m.tenant, m.metadata from ${message} m where m.seq = q.seq offset 0) m
-    where q.seq < t.seq and m.tenant = t.tenant and not starts_with(q.contract, ${literal(sagaPrefix)})
-      and (q.due_at is null or q.due_at <= t.created_at or q.attempts > 0 or q.was_released)
-      and ${lacksSagaKey} limit 1), '');
+    where q.seq < t.seq and m.tenant = t.tenant and ${isUnkeyed}), '');
+end $litebus$`
+}
+
+function firstUnkeyedFunction(names: Names): string {
+  return `create or replace function ${names.fn('saga_unkeyed')}(p_id uuid) returns text
+language plpgsql volatile
+as $litebus$
+begin
+  return split_part(${names.fn('saga_all_unkeyed')}(p_id), ',', 1);
 end $litebus$`
 }
 

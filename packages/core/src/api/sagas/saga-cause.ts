@@ -1,0 +1,26 @@
+import type { HandlerIdentity } from '../handlers/handler-context.ts'
+import type { MessageMetadata, NewMessage } from '../messages/new-message.ts'
+import type { Mutable } from '../../util/options/mutable.ts'
+
+const slot = Symbol.for('litebus.sagaCause')
+
+type SagaCause = Pick<MessageMetadata, 'sagaInstance'>
+
+/** Records what the sends of a handler inherit. It is kept on `sent`, which all copies of a context share. */
+export function setSagaCause({ sent }: HandlerIdentity, cause: SagaCause): void {
+  Object.defineProperty(sent, slot, { value: cause, configurable: true })
+}
+
+/** Passes that on to a message that the handler sends. */
+export function inheritSagaCause(
+  message: Mutable<NewMessage>,
+  from: HandlerIdentity,
+  isOutbound: boolean,
+): void {
+  const cause = (from.sent as { readonly [slot]?: SagaCause })[slot]
+  if (cause === undefined) return
+  const { sagaInstance } = cause
+  if (sagaInstance === undefined || message.tenantId !== from.tenantId) return
+  // In the inbox, a topic is the key of a timer or a unique job, which several instances can share.
+  if (!isOutbound && message.topic === undefined) message.sagaInstance = sagaInstance
+}

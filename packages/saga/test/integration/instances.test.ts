@@ -1,0 +1,101 @@
+import { describe, expect, it } from '@jest/globals'
+import { defineContract, defineHandler, failureOf, postpone, reject } from '@litebus/core'
+import { encryption } from '../../../../integration-tests/support/payloads/keys.ts'
+import { journalSaga, noted, opened } from '../../../../integration-tests/support/sagas/journal-saga.ts'
+import { storageKinds } from '../../../../integration-tests/support/storages/tested-storages.ts'
+import { hour, id, openSaga, working } from './open-saga.ts'
+
+const command = defineContract<string>({ name: 'command', version: 1 })
+const relayed = defineContract<string>({ name: 'relayed', version: 1 })
+const key = () => id
+
+describe.each(storageKinds)('the instances of a saga in %s', (kind) => {
+  const open = openSaga.bind(undefined, kind)
+
+  it.each([
+    ['block', 'before'],
+    ['block', 'after'],
+    ['park', 'before'],
+    ['park', 'after'],
+  ] as const)(
+    'inherit no blocked key, with %s and a failure %s the restart',
+    async (onKeyDeadLetter, when) => {
+      const ran: string[] = []
+      let isSlow = when === 'after'
+      const handler = defineHandler({
+        contract: command,
+        handle(text) {
+          if (text !== 'charge May') return void ran.push(text)
+          return isSlow ? postpone({ afterMs: hour }) : reject({ code: 'BAD' })
+        },
+      })
+      const saga = journalSaga({
+        opening: { restart: true },
+        async after(month, { send }) {
+          for (const verb of ['charge', 'ship']) await send(command, `${verb} ${month}`)
+        },
+      })
+      await using bus = await open(saga, { handlers: [working, handler], worker: { onKeyDeadLetter } })
+      for (const text of ['May', 'June']) await bus.begin({ text, does: 'complete' })
+      isSlow = false
+      await bus.advance(2 * hour)
+      expect(ran).toEqual(['charge June', 'ship June'])
+      expect(await bus.codes()).toEqual(['BAD', 'KEY_PARKED'])
+    },
+  )
+
+  it.each([
+    ['a step', command],
+    ['the handler of its command', relayed],
+  ])('hear only of their own failures, if %s has sent the message', async (_, contract) => {
+    const saga = journalSaga({
+      steps: ({ start, on }) => [
+        start(opened, {
+          key,
+          restart: true,
+          handle: ({ text }, { send }) => send(contract, text, { afterMs: hour }).then(() => []),
+        }),
+        on(noted, { key, handle: (_, state, { complete }) => (complete(), state) }),
+        on(failureOf(command), { key, handle: ({ message }, state) => [...state, message] }),
+      ],
+    })
+    await using bus = await open(saga, {
+      encryption,
+      handlers: [
+        defineHandler({
+          contract: relayed,
+          handle: async (text, { send }) => void (await send(command, text)),
+        }),
+        defineHandler({ contract: command, handle: () => reject({ code: 'BAD' }) }),
+      ],
+    })
+    await bus.begin({ text: 'May' })
+    await bus.note('end')
+    await bus.begin({ text: 'June' })
+    await bus.advance(2 * hour)
+    expect([await bus.state(), (await bus.codes()).sort()]).toEqual([['June'], ['BAD', 'BAD', 'SAGA_ENDED']])
+  })
+
+  it('hold only their own timeouts with a message that lacks its business key', async () => {
+    await using bus = await open(journalSaga(), {
+      encryption,
+      middleware: [
+        ({ contract }, next) => (contract.name === noted.name ? postpone({ afterMs: hour }) : next()),
+      ],
+    })
+    const keys = Array.from({ length: 12 }, (_, index) => `slow ${String(index)}`)
+    for (const one of keys) await bus.send(noted, { id: one, text: 'a' }, { afterMs: 0 })
+    for (const one of [...keys, id]) await bus.send(opened, { id: one, text: 'start', timeoutMs: 1000 })
+    await bus.runUntilIdle()
+    await bus.advance(2000)
+    expect(await bus.state()).toEqual(['start', 'due'])
+    for (const one of keys) expect((await bus.readSaga(journalSaga(), one))?.state).toEqual(['start'])
+  })
+
+  it('do not wait for a delayed message of the same ordering key', async () => {
+    await using bus = await open()
+    await bus.send(noted, { id, text: 'later' }, { orderingKey: 'invoice', afterMs: hour })
+    await bus.deliver(opened, { id, text: 'start' }, { orderingKey: 'invoice' })
+    expect(await bus.state()).toEqual(['start'])
+  })
+})
