@@ -104,7 +104,7 @@ export class Instance {
       ),
       ...(transport && { transport }),
       publishes: [contractOf('placed', service), contractOf('paid', service), ...visits.publishes],
-      sends: [contractOf('command', this.#next), ...visits.sends],
+      sends: [...loans.sends, contractOf('command', this.#next), ...visits.sends],
       ...(release.fromSql && { fromSql: [contractOf('job', service)] }),
       handlers: [
         ...release.handlers.map(({ subscriber, group }) => handlerOf(this, environment, subscriber, group)),

@@ -7,7 +7,7 @@ import { contractOf } from './contracts.ts'
 import { canRun, type Command, type History } from './history.ts'
 import { runIncident } from './incidents/commands.ts'
 import { useJob } from './jobs.ts'
-import { endLoanJob, loseKey, useLoan } from './loans/commands.ts'
+import { blockCompensation, endLoanJob, loseKey, useLoan } from './loans/commands.ts'
 import { wholeOf } from './partitions.ts'
 import { removeAgain } from './releases.ts'
 import { useSaga } from './sagas.ts'
@@ -161,6 +161,8 @@ export function createCommands(history: History, system: System) {
     else if ('loan' in command) await request(useLoan(instance, command.loan, command.on, system))
     else if ('endLoanJob' in command) await request(endLoanJob(instance, service, command.endLoanJob, system))
     else if ('formerRelease' in command) await start({ ...instance.release, loans: 'former' })
+    else if ('lacksLoanStep' in command) await start({ ...instance.release, lacksLoanStep: true })
+    else if ('blockCompensation' in command) await blockCompensation(instance, label, system)
     else if ('keyOutageMs' in command) await loseKey(service.name, command.keyOutageMs, label, system)
     else if ('incident' in command) await runIncident(command.incident, label, system)
     else if ('errand' in command) await request(sendErrands(instance, command.errand))

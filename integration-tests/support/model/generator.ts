@@ -192,6 +192,7 @@ const command = (mix: Mix) =>
     [10, loan],
     [2, record({ on: index, endLoanJob: fc.constantFrom('cancel', 'purge', 'operator') })],
     [mix.releases, record({ on: index, formerRelease: yes })],
+    [mix.releases, record({ on: index, lacksLoanStep: yes })],
     [2, record({ on: index, keyOutageMs: fc.constantFrom(5000, 90_000) })],
     [3, errand],
     [2, record({ on: index, shortLived: list(commandOfFunction(mix), 8, 3) })],
@@ -217,8 +218,7 @@ const service = record<Omit<ServiceSpec, 'visits' | 'fromSql'>>({
 /** Whether a command can have an effect in its system, after the earlier commands. */
 function applies(one: Command, earlier: readonly Command[], { services, broker, keys }: History): boolean {
   if (!services.some((spec) => canRun(spec, one))) return false
-  // A former release would store the deliveries without their business key.
-  if ('keyOutageMs' in one) return keys !== undefined && !earlier.some((other) => 'formerRelease' in other)
+  if ('keyOutageMs' in one) return keys !== undefined
   if ('broker' in one) return broker !== 'none'
   if ('rotateKeys' in one) return keys !== undefined
   if ('rollout' in one) return earlier.some((other) => 'deploy' in other)

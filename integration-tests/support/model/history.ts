@@ -144,6 +144,10 @@ export type Command = { readonly on: number } & (
   | { readonly endLoanJob: 'cancel' | 'purge' | 'operator' }
   /** Starts an instance from before that saga, for which its job is a plain message. */
   | { readonly formerRelease: true }
+  /** Starts an instance whose saga lacks one step, but which sends the messages for it. */
+  | { readonly lacksLoanStep: true }
+  /** The compensation of one instance of that saga is blocked while the timeout of another is due. */
+  | { readonly blockCompensation: true }
   /** That saga gets deliveries whose encryption key cannot be fetched for this long. */
   | { readonly keyOutageMs: number }
   | { readonly errand: Errand }
@@ -189,6 +193,7 @@ export const loanActions = [
   'slowJob',
   'badJob',
   'badCommand',
+  'slowBadCommand',
   'linger',
   'reject',
   'end',
@@ -238,7 +243,11 @@ export function canRun(
   { saga, jobs, loans, errands }: Omit<ServiceSpec, 'handlers'>,
   command: Command,
 ): boolean {
-  if (['loan', 'endLoanJob', 'formerRelease', 'keyOutageMs'].some((name) => name in command))
+  if (
+    ['loan', 'endLoanJob', 'formerRelease', 'lacksLoanStep', 'blockCompensation', 'keyOutageMs'].some(
+      (name) => name in command,
+    )
+  )
     return loans === 'restart' || loans === 'once'
   if ('errand' in command) return errands === true
   return 'saga' in command ? saga === true : !('job' in command) || jobs === true

@@ -13,6 +13,7 @@ export interface Release extends Omit<ServiceSpec, 'handlers'> {
   readonly removed: readonly Placement[]
   readonly movedFrom: Readonly<Record<string, string>>
   readonly hasMovedDesk?: true
+  readonly lacksLoanStep?: true
   /** On partitions, whether it lacks the one without tenants. */
   readonly lacksSpare?: boolean
 }

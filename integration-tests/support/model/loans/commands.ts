@@ -10,7 +10,7 @@ import { asked, chore, lentTo, usedIn } from './saga.ts'
 
 /** Sends messages for one of two keys. An application row tells whether each has committed. */
 export async function useLoan(
-  { bus, release: { service, loans } }: Instance,
+  { bus, release: { service, loans, lacksLoanStep } }: Instance,
   actions: readonly LoanAction[],
   index: number,
   { environment: { journal, world } }: System,
@@ -22,10 +22,35 @@ export async function useLoan(
     const contract = action === 'ask' ? asked : (action === 'start' ? lentTo : usedIn)(service)
     await bus.transaction(async (transaction) => {
       await world.writeRow(service, transaction, step)
-      const { id } = await bus.send(contract, message, { headers: { label } })
+      // A slow start gives the messages behind it the chance to overtake.
+      const options = {
+        headers: { label, ...(lacksLoanStep && { isSlow: 'yes' }) },
+        orderingKey: `client ${message.key}`,
+      }
+      const { id } = await bus.send(contract, message, options)
       journal.loans.messages.push({ ...message, service, id, step, restarts: loans === 'restart' })
     })
   }
+}
+
+/** Holds the compensating step of one instance, and lets the timeout of another become due. */
+export async function blockCompensation(
+  { bus, release }: Instance,
+  label: string,
+  system: System,
+): Promise<void> {
+  const { world, journal, gate } = system.environment
+  const begin = (action: string): Promise<void> => {
+    const key = `${label} ${action}`
+    return system.complete(key, bus.send(lentTo(release.service), { key, action, label: key }))
+  }
+  gate.close()
+  await begin('badCommand')
+  await system.until(`${label} never reached its compensation`, () => gate.arrivals > 0)
+  await begin('expire')
+  await world.pass(10_000)
+  journal.loans.bystanders.push({ label: `${label} expire timeout`, end: journal.step() })
+  gate.open('brief', 'long')
 }
 
 /** Ends the latest delayed job that nobody has tried to end. */

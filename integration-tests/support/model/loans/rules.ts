@@ -85,12 +85,31 @@ function* sagaResults(journal: Journal) {
   }
 }
 
-/** The saga hears of each failed command, and what it sends after a failure runs without an operator. */
+/** A failed command returns only to the instance that has sent it, and its compensation runs without an operator. */
 function* compensations(journal: Journal) {
-  for (const { action, label } of stepsOf(journal))
-    if (action === 'badCommand') yield judgeFate(journal, `${label} work`, 'failed')
-    else if (action === 'failed')
+  const steps = stepsOf(journal)
+  for (const { key, action, label, instance } of steps)
+    if (action === 'badCommand' || action === 'slowBadCommand')
+      yield judgeFate(
+        journal,
+        `${label} work`,
+        'failed',
+        ...(isReplacedAfter(journal, key, label) ? ['SAGA_ENDED'] : []),
+      )
+    else if (action === 'failed') {
       yield !journal.loans.work.includes(`${label} undo`) && `${label} was never compensated`
+      const sender = steps.find((one) => `${one.label} work` === label)?.instance
+      yield sender !== instance && `${label} of ${String(sender)} was compensated in ${instance}`
+    }
+}
+
+/** A blocked step does not hold the timeouts of another instance. */
+function* sagaIsolation(journal: Journal) {
+  for (const { label, end } of journal.loans.bystanders)
+    yield (
+      !stepsOf(journal).some((one) => one.label === label && one.step < end) &&
+      `${label} waited for another instance`
+    )
 }
 
 /** Each job reports its true end once, and only to the instance that has sent it. */
@@ -138,6 +157,7 @@ export const loanRules = {
   ignoredMessages,
   sagaResults,
   compensations,
+  sagaIsolation,
   reports,
   keyOutages,
   stuckSagas,

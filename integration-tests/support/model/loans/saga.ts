@@ -16,14 +16,17 @@ export const chore = defineJob<SagaMessage>({ name: 'chore', version: 1 })
 const formerChore = defineContract<SagaMessage>({ name: 'chore', version: 1 })
 const payment = defineContract<SagaMessage>({ name: 'payment', version: 1 })
 
+const badCommands = ['badCommand', 'slowBadCommand']
+
 export const loanGroups = ['loan', 'desk', 'counter']
 
 export function loanPartsOf(release: Release, environment: Environment) {
   const { loans, hasMovedDesk } = release
-  if (loans === undefined) return { sagas: [], handlers: [], groups: {} }
+  if (loans === undefined) return { sagas: [], handlers: [], sends: [], groups: {} }
   const handle = ({ action, label }: SagaMessage) => {
+    if (action === 'slowBadCommand' && isFirstRun(label, environment)) return postpone({ afterMs: 20_000 })
     environment.journal.loans.work.push(label)
-    return ['badJob', 'badCommand'].includes(action) ? reject({ code: 'DECLINED' }) : undefined
+    return ['badJob', ...badCommands].includes(action) ? reject({ code: 'DECLINED' }) : undefined
   }
   const groups: Record<string, GroupOptions<unknown>> = hasMovedDesk ? { counter: { movedFrom: 'desk' } } : {}
   return {
@@ -31,34 +34,45 @@ export function loanPartsOf(release: Release, environment: Environment) {
     handlers: [loans === 'former' ? formerChore : chore, payment].map((contract) =>
       defineHandler({ contract, group: hasMovedDesk ? 'counter' : 'desk', handle }),
     ),
+    sends: release.lacksLoanStep ? [usedIn(release.service)] : [],
     groups,
   }
 }
 
-function sagaOf({ service, loans }: Release, { journal, world, spent }: Environment) {
-  const record = async (message: SagaMessage, { transaction }: LateContext): Promise<number> => {
+function isFirstRun(label: string, { spent }: Environment): boolean {
+  return spent.size < spent.add(label).size
+}
+
+function sagaOf({ service, loans, lacksLoanStep }: Release, environment: Environment) {
+  const { journal, world, gate } = environment
+  const record = async (
+    message: SagaMessage,
+    [instance = message.label]: string[],
+    { transaction }: LateContext,
+  ): Promise<number> => {
     const step = journal.step()
-    journal.loans.steps.push({ ...message, step })
+    journal.loans.steps.push({ ...message, step, instance })
     await world.writeRow(service, transaction, step)
     return step
   }
   const undo = (message: SagaMessage) => ({ ...message, action: 'undo', label: `${message.label} undo` })
   const onFailure = async ({ message }: { message: SagaMessage }, state: string[], saga: LateContext) => {
-    await record({ ...message, action: 'failed' }, saga)
+    await gate.pass('long', saga.signal)
+    await record({ ...message, action: 'failed' }, state, saga)
     await saga.send(payment, undo(message))
     return state
   }
   const onEnd = async (end: JobEnd<SagaMessage, unknown>, state: string[], saga: LateContext) => {
     const message = end.message as SagaMessage
-    await record({ ...message, action: end.state }, saga)
+    await record({ ...message, action: end.state }, state, saga)
     if (end.state === 'failed') await saga.send(payment, undo(message), { orderingKey: 'account' })
     return state
   }
   const note = async (message: SagaMessage, state: string[], saga: LateContext) => {
-    const step = await record(message, saga)
+    const step = await record(message, state, saga)
     const { action } = message
     const label = `${message.label} work`
-    if (action === 'badCommand') await saga.send(payment, { ...message, label })
+    if (badCommands.includes(action)) await saga.send(payment, { ...message, label }, { headers: { label } })
     if (['job', 'slowJob', 'badJob'].includes(action)) {
       const options = {
         headers: { label },
@@ -73,27 +87,36 @@ function sagaOf({ service, loans }: Release, { journal, world, spent }: Environm
   const key = (message: SagaMessage) => message.key
   return defineSaga({
     state: defineContract<string[]>({ name: 'loan', version: 1 }),
-    steps: ({ start, on, onJob }) => [
-      start(lentTo(service), {
-        key,
-        restart: loans === 'restart',
-        handle: (message, saga) => note(message, [], saga),
-      }),
-      on(usedIn(service), {
-        key,
-        ignoreMissing: true,
-        handle(message, state, saga) {
-          const { action, label } = message
-          if (action === 'reject') return reject({ code: 'DECLINED' })
-          if (action === 'end') saga.complete()
-          if (action !== 'linger' || spent.has(label)) return note(message, state, saga)
-          spent.add(label)
-          return postpone({ afterMs: 20_000 })
-        },
-      }),
-      on(asked, { key, handle: note, result: (state) => state }),
-      on(failureOf(payment), { key: ({ message }) => message.key, handle: onFailure, late: onFailure }),
-      onJob(chore, { handle: onEnd, late: onEnd }),
-    ],
+    timeouts: {
+      expire: (state, saga) =>
+        note({ key: saga.key, action: 'timeout', label: `${saga.key} timeout` }, state, saga),
+    },
+    steps: ({ start, on, onJob }) =>
+      [
+        start(lentTo(service), {
+          key,
+          restart: loans === 'restart',
+          handle(message, saga) {
+            if (message.action === 'expire') saga.setTimeout('expire', { afterMs: 1000 })
+            if (saga.headers['isSlow'] && isFirstRun(message.label, environment))
+              return postpone({ afterMs: 5000 })
+            return note(message, [], saga)
+          },
+        }),
+        on(usedIn(service), {
+          key,
+          ignoreMissing: true,
+          handle(message, state, saga) {
+            const { action, label } = message
+            if (action === 'reject') return reject({ code: 'DECLINED' })
+            if (action === 'end') saga.complete()
+            if (action !== 'linger' || !isFirstRun(label, environment)) return note(message, state, saga)
+            return postpone({ afterMs: 20_000 })
+          },
+        }),
+        on(asked, { key, handle: note, result: (state) => state }),
+        on(failureOf(payment), { key: ({ message }) => message.key, handle: onFailure, late: onFailure }),
+        onJob(chore, { handle: onEnd, late: onEnd }),
+      ].filter(({ contract }) => !lacksLoanStep || contract.name !== 'used'),
   })
 }

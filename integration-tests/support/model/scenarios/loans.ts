@@ -44,6 +44,25 @@ export const loans = [
     { on, freezeMs: 30_000 },
     wait(30_000),
   ]),
+  scenario('a late failure does not reach the next instance', ['compensations'], { loans: 'restart' }, [
+    loan('start', 'slowBadCommand', 'end', 'start', 'badCommand'),
+  ]),
+  scenario(
+    'a release that lacks one step keeps the order of a saga',
+    ['ignoredMessages', 'sagaResults'],
+    { loans: 'restart' },
+    [
+      { on, lacksLoanStep: true },
+      { on: 1, loan: ['start', 'linger', 'ask', 'end', 'start', 'use', 'ask'] },
+      { on, rollout: 'finish' },
+    ],
+  ),
+  scenario(
+    'a blocked compensation holds no timeout of another instance',
+    ['sagaIsolation'],
+    { loans: 'once' },
+    [{ on, blockCompensation: true }],
+  ),
   ...variantsOfFirst(
     [90_000, 5000, 45_000].map((keyOutageMs) =>
       scenario(
