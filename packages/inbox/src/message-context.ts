@@ -68,7 +68,7 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
     if (message.replayId !== undefined) this.replayId = message.replayId
     if (message.trace !== undefined) this.trace = message.trace
     if (transaction !== undefined) this.transaction = transaction
-    if (message.sagaInstance !== undefined) setSagaCause(this, message)
+    if ((message.sagaInstance ?? message.sagaRequests) !== undefined) setSagaCause(this, message)
   }
 
   static {

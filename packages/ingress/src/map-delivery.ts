@@ -179,6 +179,7 @@ function carry(metadata: WireMetadata, options: Mutable<WriteOptions>): void {
   if (correlationId !== undefined && correlationId !== '') options.correlationId = correlationId
   if (causationId !== undefined && causationId !== '') options.causationId = causationId
   if (metadata.replayId !== undefined) options.replayId = metadata.replayId
+  if (metadata.sagaRequests !== undefined) options.sagaRequests = metadata.sagaRequests
   if (trace !== undefined) options.trace = trace
   if (Object.keys(headers).length > 0) options.headers = headers
   if (visibility !== undefined) options.visibility = visibility

@@ -150,7 +150,7 @@ function summaryOf({
   progress,
   partition,
 }: Omit<SagaRecord, 'body'> & Pick<SagaSummary, 'partition'>): SagaSummary {
-  const steps = progress.steps.map((step) => ({ ...step, at: new Date(step.at) }))
+  const steps = progress.steps.map(({ name, messageId, at }) => ({ name, messageId, at: new Date(at) }))
   return {
     saga,
     key,

@@ -5,22 +5,34 @@ import { endOf, startTimeout, type Report, type Signal } from './contracts.ts'
 import { copyOf, decodeKept, encodeKept, wasKept } from './kept.ts'
 import type { Continuation, Definition, Route } from './options.ts'
 import { holdBack, Refusal, RepeatedStart } from './refusal.ts'
+import { afterRequest, awaitedReply, holdTimeout } from './replies.ts'
 import type { Turn } from './turn.ts'
 
-/** How long a timeout waits for older messages that lack their business key. */
-const unkeyedWaitMs = 15 * 60_000
+/** How long a timeout waits for older messages that lack their business key, and for held replies. */
+const timeoutWaitMs = 15 * 60_000
 
 /** Handles a message of a `start` or an `on`. */
 export async function onMessage(turn: Turn, route: Route, message: unknown): Promise<HandlerResult> {
-  const { record, runtime } = turn
-  const { contract, start, on } = route
   const predecessorId = await turn.findPredecessor()
   if (predecessorId !== undefined)
-    return holdBack(turn.message.createdAt, runtime.clock.now(), {
+    return holdBack(turn.message.createdAt, turn.runtime.clock.now(), {
       text: `It waits for the older message ${predecessorId}, which was sent with the same ordering key.`,
       remedy: `Find out why the message ${predecessorId} waits. If the release or the encryption key that it needs is gone for good, cancel it.`,
     })
-  if (record.status !== 'waiting') return inOrder(turn, () => afterStart(turn, route, message))
+  return afterRequest(turn, route, () =>
+    turn.record.status === 'waiting'
+      ? beforeStart(turn, route, message)
+      : inOrder(turn, () => afterStart(turn, route, message)),
+  )
+}
+
+/** Handles a message for a key that has no instance yet. */
+async function beforeStart(
+  turn: Turn,
+  { contract, start, on }: Route,
+  message: unknown,
+): Promise<HandlerResult> {
+  const { record, runtime } = turn
   const kept = decodeKept(record.body)
   if (start !== undefined) {
     turn.timers.set(startTimeout, undefined)
@@ -91,7 +103,10 @@ export async function onSignal(turn: Turn, { timeout, token }: Signal): Promise<
   }
   const { createdAt } = turn.message
   const now = runtime.clock.now()
-  const unkeyedId = now - createdAt.getTime() < unkeyedWaitMs ? await turn.findUnkeyed() : undefined
+  const mayWait = now - createdAt.getTime() < timeoutWaitMs
+  const replyId = mayWait ? awaitedReply(turn) : undefined
+  if (replyId !== undefined) return holdTimeout(turn, replyId)
+  const unkeyedId = mayWait ? await turn.findUnkeyed() : undefined
   if (unkeyedId !== undefined)
     return holdBack(createdAt, now, {
       text: `This timeout waits for the older message ${unkeyedId}, which was stored without its business key.`,

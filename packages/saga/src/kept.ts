@@ -30,6 +30,7 @@ export function copyOf(message: StoredMessage, orderingKey: string): NewMessage 
     causationId: id,
     replayId: message.replayId,
     sagaInstance: message.sagaInstance,
+    sagaRequests: message.sagaRequests,
     orderingKey,
     hasSagaKey: true,
     topic,

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto'
 import type { AnySaga } from '@litebus/core'
 import { createContractRegistry, isStorableText, type DecodedMessage } from '@litebus/core/adapter'
 import type { Route } from './options.ts'
@@ -43,4 +44,9 @@ export function createKeyReader(routes: readonly Route[]): AnySaga['keyOf'] {
       return undefined
     }
   }
+}
+
+/** 16 hexadecimal digits that identify a list of names. */
+export function digestOf(...names: readonly (string | undefined)[]): string {
+  return createHash('sha256').update(JSON.stringify(names)).digest('hex').slice(0, 16)
 }

@@ -21,6 +21,7 @@ import {
   type SagaRecord,
 } from '@litebus/core/adapter'
 import {
+  encodeStep,
   isJob,
   isRetryOrReject,
   leaseKey,
@@ -30,6 +31,7 @@ import {
 } from '@litebus/core/internal'
 import type { Signal } from './contracts.ts'
 import { correlationOf, keptKeysOf } from './kept.ts'
+import { digestOf } from './keys.ts'
 import type { Definition } from './options.ts'
 import { outsideRole, type InRole } from './role.ts'
 import type { StateCodec } from './state.ts'
@@ -62,10 +64,12 @@ export class Turn {
   /** Without those that this turn sends. */
   pendingJobs: number
   catchUp: string | undefined
+  heldReplies: NonNullable<SagaRecord['progress']['heldReplies']>
   readonly #context: Context
   readonly #inRole: InRole
   readonly #jobIds = new Set<string>()
   #isRestart = false
+  #stepId: string | undefined
 
   /** Locks an instance, and lets `decide` act on it. */
   static take(
@@ -89,8 +93,15 @@ export class Turn {
     this.timeouts = new Map(record.status === 'aborted' ? [] : Object.entries(record.progress.timeouts))
     this.pendingJobs = record.progress.pendingJobs
     this.catchUp = record.progress.catchUp
+    this.heldReplies = record.progress.heldReplies?.filter(({ until }) => until > runtime.clock.now()) ?? []
     this.#context = context
     this.#inRole = inRole
+  }
+
+  /** Names the key in `sagaRequests`. Unlike the id of the instance, it is the same after a restore. */
+  get scope(): string {
+    const { saga, tenantId, key } = this.record
+    return digestOf(this.runtime.outbox?.service, saga, tenantId, key)
   }
 
   /** Replaces an ended instance with a blank. Its new id keeps earlier reports and failures out. */
@@ -110,7 +121,11 @@ export class Turn {
     const { runtime, record } = this
     const { messageId, tenantId, correlationId, replayId, headers, attempt, signal, now, transaction } =
       this.#context
-    setSagaCause(this.#context, { sagaInstance: { id: record.id, saga: record.saga, key: record.key } })
+    const origin = runtime.outbox && {
+      step: encodeStep({ scope: this.scope, stepId: messageId, at: runtime.clock.now() }),
+    }
+    const sagaInstance = { id: record.id, saga: record.saga, key: record.key, ...origin }
+    setSagaCause(this.#context, { ...this.message, sagaInstance })
     const isStart = record.status === 'waiting'
     const next = { status: isStart ? 'running' : record.status, isOpen: true } as {
       status: SagaRecord['status']
@@ -174,6 +189,7 @@ export class Turn {
       }
     })
     if (isRetryOrReject(state)) return state
+    if (origin !== undefined && writes.length > 0) this.#stepId = messageId
     if (next.status !== 'running')
       for (const timeout of [...this.timeouts.keys(), ...this.timers.keys()])
         this.timers.set(timeout, undefined)
@@ -208,7 +224,10 @@ export class Turn {
         await schedule(runtime.signals, signal, { ...due, ...timer, orderingKey: record.key })
       } else if (timeouts.delete(timeout)) await cancel(runtime.signals, timer)
     }
-    const step = name === undefined ? [] : { name, messageId: this.message.id, at: runtime.clock.now() }
+    const step =
+      name === undefined
+        ? []
+        : { name, messageId: this.message.id, at: runtime.clock.now(), stepId: this.#stepId }
     const steps = record.progress.steps.concat(step).slice(-recordedSteps)
     const { status, body } = { ...record, ...change }
     const kept = status === 'waiting' &&
@@ -224,6 +243,7 @@ export class Turn {
       steps,
       catchUp,
       isKeyFree,
+      ...(this.heldReplies.length > 0 && { heldReplies: this.heldReplies }),
       ...kept,
       ...keptKeysOf({ ...record, ...change }),
     }
@@ -252,6 +272,11 @@ export class Turn {
       .sagas.findPredecessor?.({ ...message, sourceKey }, otherKey, this.#context.transaction)
   }
 
+  /** Whether the outbox has a message. */
+  async hasSent(messageId: string): Promise<boolean> {
+    return this.runtime.inbox().sagas.hasSent?.(messageId, this.#context.transaction) ?? true
+  }
+
   /** Lets the caller of a job wait for the copy that the instance keeps. */
   referToKept(copy: NewMessage): void {
     const { [leaseKey]: lease } = this.#context
@@ -260,9 +285,10 @@ export class Turn {
     lease.result = ''
   }
 
-  /** Requeues a copy of the message in its place. The caller of a job gets the result of that copy. */
+  /** Queues a copy of the message in its place. The caller of a job gets the result of that copy. */
   async moveTo(copy: NewMessage): Promise<HandlerResult> {
-    await this.requeue([copy])
+    if (copy.orderingKey === this.record.key) await this.requeue([copy])
+    else await this.runtime.inbox().append([copy], { transaction: this.#context.transaction })
     await this.save()
     const { [leaseKey]: lease } = this.#context
     if (lease !== undefined) lease.movedTo = copy.id

@@ -134,7 +134,7 @@ export interface SagaOptions<
   }
   /** Opens the transaction of a step, for an ORM that has to do so itself. @defaultValue the storage opens it */
   readonly transaction?: (work: (transaction: TTransaction) => Promise<void>) => PromiseLike<unknown>
-  /** Milliseconds from the first early message of a key until those without a start become dead letters. @defaultValue 24 hours */
+  /** Milliseconds from the first early message of a key until those without a start become dead letters. After a restore, a reply waits this long for its request. @defaultValue 24 hours */
   readonly startWaitMs?: number
   /** Milliseconds for which an ended instance is kept. Afterwards its key can start again. @defaultValue 30 days */
   readonly retentionMs?: number

@@ -58,6 +58,7 @@ export function announceFailure(
       correlationId: message.correlationId ?? message.sourceId ?? messageId,
       causationId: messageId,
       sagaInstance,
+      sagaRequests: message.sagaRequests,
       ...(group === sagaInstance?.saga && { orderingKey: sagaInstance.key, hasSagaKey: true }),
     }),
   )

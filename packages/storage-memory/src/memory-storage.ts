@@ -92,7 +92,7 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
   const keys = new DedupState()
   const instances = createMemoryInstances(resolved.clock)
   const { subscribersOf, ...subscriptions } = createMemorySubscriptions(resolved.clock)
-  const sagas = createMemorySagas(axes.inbox.state, transactions, resolved.clock)
+  const sagas = createMemorySagas(axes.inbox.state, axes.outbox.state, transactions, resolved.clock)
   axes.inbox.state.onSuccess = sagas.report
   axes.inbox.state.onPurge = (row) => {
     sagas.report(row, resolved.clock.now())

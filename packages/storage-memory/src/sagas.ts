@@ -59,7 +59,12 @@ const isUnkeyed = ({ message, dueAt, attempts, wasReleased = false }: Row, own: 
   (dueAt <= own.createdAt || attempts > 0 || wasReleased)
 
 /** Builds the saga instances of an inbox. */
-export function createMemorySagas(state: AxisState, transactions: Transactions, clock: Clock): MemorySagas {
+export function createMemorySagas(
+  state: AxisState,
+  outbox: AxisState,
+  transactions: Transactions,
+  clock: Clock,
+): MemorySagas {
   const instances = new TransactionalMap<{
     readonly record: SagaRecord
     readonly endedAt: number | undefined
@@ -171,6 +176,7 @@ export function createMemorySagas(state: AxisState, transactions: Transactions, 
       )
       return Promise.resolve(found?.message.id)
     },
+    hasSent: (messageId) => Promise.resolve(outbox.byId.has(messageId)),
     findKept: (ids) => Promise.resolve(ids.filter((id) => isKept(state.byId.get(id)))),
     read: (key) => Promise.resolve(instances.committed.get(nameOf(key))?.record),
     list: listWhere(() => true),
@@ -244,14 +250,14 @@ export function createMemorySagas(state: AxisState, transactions: Transactions, 
       }
       if (place === 'dead') state.skip(row)
       const { saga, key, tenantId, ...ids } = job
-      const { contractName, contractVersion, correlationId, trace, headers, body } = message
+      const { contractName, contractVersion, correlationId, sagaRequests, trace, headers, body } = message
       const result = place === 'done' && isCancelled !== true ? (row.result ?? '') : undefined
       const failure =
         last === undefined || last.code === cancelledByOperator.code
           ? undefined
           : { category: last.category, code: last.code, ...(last.text !== undefined && { text: last.text }) }
       const report = definedOptions<NewMessage>({
-        ...{ contractVersion, tenantId, correlationId, trace, headers },
+        ...{ contractVersion, tenantId, correlationId, sagaRequests, trace, headers },
         id: freeId(state.byId, `job ${ids.messageId}`),
         contractName: `${sagaPrefix}${saga}:${contractName}`,
         body: failureBody(

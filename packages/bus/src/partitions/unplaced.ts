@@ -24,6 +24,7 @@ interface Wrapped {
   /** In Base64. */
   readonly body: string
   readonly identity: Pick<WriteOptions, 'messageId' | 'idempotency'>
+  readonly sagaRequests?: string | undefined
 }
 
 /** The handler group of wrapped deliveries. It has no subscription, so that no publisher can write to it. */
@@ -39,11 +40,12 @@ const outageDelayMs = 2000
 
 /** Wraps a delivery under a new id. Its partition recognizes a duplicate. */
 export function wrap({ contract: { name, version }, options = {} }: WriteItem): WriteItem {
-  const { body = new Uint8Array(), messageId, idempotency, ...metadata } = options
+  const { body = new Uint8Array(), messageId, idempotency, sagaRequests, ...metadata } = options
   const message: Wrapped = {
     contract: { name, version },
     body: Buffer.from(body).toString('base64'),
     identity: definedOptions<Wrapped['identity']>({ messageId, idempotency }),
+    sagaRequests,
   }
   return {
     contract: unplacedContract,
@@ -52,12 +54,13 @@ export function wrap({ contract: { name, version }, options = {} }: WriteItem): 
   }
 }
 
-function unwrap({ body, identity }: Wrapped, context: HandlerContext): WriteOptions {
+function unwrap({ body, identity, sagaRequests }: Wrapped, context: HandlerContext): WriteOptions {
   const { messageId, sourceId, tenantId, orderingKey, correlationId, causationId, replayId, trace, headers } =
     context
   return definedOptions<WriteOptions>({
     ...{ messageId, sourceId, tenantId, orderingKey, correlationId, causationId, replayId, trace, headers },
     ...identity,
+    sagaRequests,
     body: Buffer.from(body, 'base64'),
     bodyIsValidated: true,
   })

@@ -12,6 +12,7 @@ const ingressNames = {
   keepsFirstBody: true,
   sourceId: true,
   replayId: true,
+  sagaRequests: true,
 } as const
 
 /** An error lists only the own properties, so the options for an ingress are accepted but not suggested. */

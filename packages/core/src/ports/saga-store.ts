@@ -21,7 +21,22 @@ export interface SagaProgress {
   /** Jobs whose report has not been handled. */
   readonly pendingJobs: number
   /** The latest steps, oldest first; `at` is in milliseconds since the epoch. */
-  readonly steps: readonly { readonly name: string; readonly messageId: string; readonly at: number }[]
+  readonly steps: readonly {
+    readonly name: string
+    readonly messageId: string
+    readonly at: number
+    /** If it has sent a message on a bus with a transport: the id by which replies name it. */
+    readonly stepId?: string | undefined
+  }[]
+  /** The replies that wait for their requests: the last copy under each ordering key that names a step, and when it gives up. */
+  readonly heldReplies?:
+    | readonly {
+        readonly orderingKey: string
+        readonly stepId?: string | undefined
+        readonly messageId: string
+        readonly until: number
+      }[]
+    | undefined
   /** While it is `waiting`: those of the kept messages, by which an erasure finds them without a key. */
   readonly keptCorrelationIds?: readonly string[]
   /** For an erasure: the id of the message that started it, or until then those of the kept messages. */
@@ -98,6 +113,8 @@ export interface SagaStore<TTransaction = unknown> {
     orderingKey: string,
     transaction: TTransaction,
   ): Promise<string | undefined>
+  /** Whether the service's outbox has a message, in any state. @defaultValue true, so no reply waits for its request */
+  hasSent?(messageId: string, transaction: TTransaction): Promise<boolean>
   /**
    * Those of these inbox rows that have moved to a copy which does not exist, while their instance is `waiting`. For a row
    * without `hasSagaKey`, any instance of its group and tenant counts. @defaultValue none

@@ -20,6 +20,7 @@ type Metadata = Pick<
   | 'hasSendKey'
   | 'sourceKey'
   | 'sagaInstance'
+  | 'sagaRequests'
   | 'priority'
   | 'replayId'
 >
@@ -43,6 +44,7 @@ export function encodeMetadata(message: Metadata): string | null {
     startsWithLease: message.startsWithLease,
     hasSendKey: message.hasSendKey,
     sagaInstance: message.sagaInstance,
+    sagaRequests: message.sagaRequests,
     topic,
     correlationId,
     causationId,

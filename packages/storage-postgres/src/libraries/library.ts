@@ -144,6 +144,7 @@ export function storageFor<TTransaction extends object>(
           readPayloads: async (ids, transaction) => sagas.readPayloads?.(ids, clientOf(transaction)) ?? [],
           findPredecessor: async (message, key, transaction) =>
             sagas.findPredecessor?.(message, key, clientOf(transaction)),
+          hasSent: async (id, transaction) => sagas.hasSent?.(id, clientOf(transaction)) ?? true,
           suspendRole: async (transaction) => sagas.suspendRole?.(clientOf(transaction)),
           remove: async (key, transaction) => sagas.remove(key, clientOf(transaction)),
         },

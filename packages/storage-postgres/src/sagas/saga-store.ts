@@ -101,6 +101,10 @@ export function createSagaStore(
       const values = [id, laneIdOf(tenantId, orderingKey, group), `"sourceKey":${JSON.stringify(sourceKey)}`]
       return (await call(transaction, predecessor(names, orderingKey === sourceKey), values)) || undefined
     },
+    async hasSent(messageId, transaction) {
+      const expression = `(exists (select from ${names.outbox.message} m where m.id = $1::text::uuid))::text`
+      return (await call(transaction, expression, [messageId])) === 'true'
+    },
     async findKept(messageIds) {
       await migrated()
       return (await database.read('read sagas', keptMessages(names), [plainArray(messageIds)])).map(([id]) =>

@@ -1,5 +1,5 @@
 import { OptionsError } from '@litebus/core'
-import { isolateLogger, type SagaHost } from '@litebus/core/adapter'
+import { isolateLogger, readRetention, type SagaHost } from '@litebus/core/adapter'
 import { cipherOf, encryptedSagas } from '@litebus/core/internal'
 import type { ResolvedBusOptions } from '../../bus-options.ts'
 import type { BusPlan, PlanRule } from '../../plan.ts'
@@ -12,13 +12,17 @@ export function withSagas<TTransaction>(
   options: ResolvedBusOptions<TTransaction>,
   plan: () => BusPlan<TTransaction>,
 ): ResolvedBusOptions<TTransaction> {
-  const { sagas = [], storage, clock, sendOnly } = options
+  const { sagas = [], storage, clock, sendOnly, transport, service = '' } = options
   if (sagas.length === 0) return options
   const cipher = cipherOf(options.encryption)
   const { suspendRole, adapt } = createSignalMiddleware(async (transaction) =>
     plan().storage.inbox.sagas?.suspendRole?.(transaction as TTransaction),
   )
   const inbox = () => plan().storage.inbox as ReturnType<SagaHost['inbox']>
+  const retentionMs = (): number => {
+    const retention = options.relay?.retention
+    return readRetention(typeof retention === 'object' ? retention : {}).dedupRetentionMs
+  }
   const host: SagaHost = {
     inbox: () => ({
       append: (...given) => inbox().append(...given),
@@ -28,6 +32,7 @@ export function withSagas<TTransaction>(
       plan().transactions.onRollback(undo)
     },
     ...(options.middleware.length > 0 && { suspendRole }),
+    ...(transport && { outbox: { service, retentionMs } }),
     clock,
     logger: isolateLogger(options.logger),
   }

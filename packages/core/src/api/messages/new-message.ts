@@ -52,7 +52,11 @@ export interface MessageMetadata {
     readonly id: string
     readonly saga: string
     readonly key: string
+    /** Begins the entry in `sagaRequests`, if a follow-up leaves the service. */
+    readonly step?: string
   }
+  /** Set by LiteBus: the messages that sagas have sent through a broker, and from which this one follows. */
+  readonly sagaRequests?: string
   /** In the outbox: MIME type of the body, where its contract has a serializer of its own. */
   readonly contentType?: string
   /** In the inbox: the `lineage` of the row's subscription, unless that is the name of its group. */

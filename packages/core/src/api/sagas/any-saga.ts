@@ -20,6 +20,8 @@ export interface SagaHost {
   readonly onRollback: (undo: () => void) => void
   /** That of the store. Absent if the bus has no middleware that could set a role. */
   readonly suspendRole?: SagaStore['suspendRole']
+  /** With a transport: the name of the service, and how long its outbox keeps the id of a published message. */
+  readonly outbox?: { readonly service: string; readonly retentionMs: () => number }
   /** Time source. */
   readonly clock: Clock
   /** Where log lines go. */

@@ -27,6 +27,7 @@ export function encryptedSagas<TTransaction>(
     remove: (...given) => store.remove(...given),
     findUnkeyed: (...given) => store.findUnkeyed(...given),
     findPredecessor: async (...given) => store.findPredecessor?.(...given),
+    hasSent: async (...given) => store.hasSent?.(...given) ?? true,
     list: (...given) => store.list(...given),
     prune: (...given) => store.prune(...given),
   }

@@ -26,6 +26,7 @@ export const slotNames: Names<WriteOptions> = {
   sendKey: true,
   sourceId: true,
   replayId: true,
+  sagaRequests: true,
   tenantId: true,
   orderingKey: true,
   priority: true,

@@ -185,6 +185,7 @@ function newMessage(
   if (headers !== undefined) message.headers = headers
   if (sourceId !== undefined) message.sourceId = sourceId
   if (options.replayId !== undefined) message.replayId = options.replayId
+  if (options.sagaRequests !== undefined) message.sagaRequests = options.sagaRequests
   if (contentType !== undefined) message.contentType = contentType
   if (idempotency !== undefined) message.idempotency = idempotency
   if (visibility !== undefined) message.visibility = visibility

@@ -21,6 +21,7 @@ export function writeFaults(options: WriteOptions): readonly string[] {
     textFault('correlationId', options.correlationId),
     textFault('causationId', options.causationId),
     textFault('sourceId', options.sourceId),
+    textFault('sagaRequests', options.sagaRequests),
     textFault('sendKey', options.sendKey),
   ].filter((fault) => fault !== undefined)
   const { idempotency, body, visibility, headers, trace, from, sendKey, priority } = options

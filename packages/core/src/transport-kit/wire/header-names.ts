@@ -89,9 +89,13 @@ export const replayHeader = 'litebus-replay-id'
 /** `true` if a `sendKey` has determined the id of a message. */
 export const sendKeyHeader = 'litebus-has-send-key'
 
+/** The requests of sagas from which a message follows. */
+export const sagaRequestsHeader = 'litebus-saga-requests'
+
 const reserved: ReadonlySet<string> = new Set<string>([
   replayHeader,
   sendKeyHeader,
+  sagaRequestsHeader,
   ...Object.values(wireHeaders),
   ...Object.values(hopHeaders),
   ...Object.values(legacyHeaders).map((name) => name.toLowerCase()),

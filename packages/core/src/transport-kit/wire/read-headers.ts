@@ -5,6 +5,7 @@ import type { Visibility } from '../../api/messages/new-message.ts'
 import type { TraceContext } from '../../api/messages/trace-context.ts'
 import type { Headers, HeaderValue, InboundMessage } from '../../ports/transport-message.ts'
 import { isStorableText, storeLimits } from '../../api/messages/storable.ts'
+import { validRequests } from '../../api/sagas/saga-requests.ts'
 import { boundedSize, headerBounds } from './header-bounds.ts'
 import {
   isBrokerHeader,
@@ -12,6 +13,7 @@ import {
   isReservedHeader,
   legacyHeaders,
   replayHeader,
+  sagaRequestsHeader,
   sendKeyHeader,
   wireHeaders,
 } from './header-names.ts'
@@ -34,6 +36,8 @@ export interface WireMetadata {
   readonly causationId?: string
   /** The replay that has published it again. */
   readonly replayId?: string
+  /** The requests of sagas from which it follows. */
+  readonly sagaRequests?: string
   /** A `sendKey` has determined its id. */
   readonly hasSendKey?: true
   /** Tenant; only from trusted publishers. */
@@ -102,6 +106,7 @@ function read(message: InboundMessage, options: ReadHeadersOptions): WireMetadat
   const correlationId = id(wireHeaders.correlationId) ?? id(legacyHeaders.correlationId)
   const causationId = id(wireHeaders.causationId)
   const replayId = id(replayHeader)
+  const sagaRequests = validRequests(readLenientText(headers, sagaRequestsHeader))
   const orderingKey = id(wireHeaders.orderingKey) ?? storableId(withoutMark(message.orderingKey))
   const visibility = visibilityOf(headers, options.nowMs)
   const trace = readTrace(headers)
@@ -116,6 +121,7 @@ function read(message: InboundMessage, options: ReadHeadersOptions): WireMetadat
   if (correlationId !== undefined) metadata.correlationId = correlationId
   if (causationId !== undefined) metadata.causationId = causationId
   if (replayId !== undefined) metadata.replayId = replayId
+  if (sagaRequests !== undefined) metadata.sagaRequests = sagaRequests
   if (readLenientText(headers, sendKeyHeader) === 'true') metadata.hasSendKey = true
   if (orderingKey !== undefined) metadata.orderingKey = orderingKey
   if (visibility !== undefined && !isUnread) metadata.visibility = visibility

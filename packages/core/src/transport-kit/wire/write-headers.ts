@@ -1,6 +1,13 @@
 import type { StoredMessage } from '../../api/messages/new-message.ts'
 import { publishedName } from './addressed-name.ts'
-import { hopHeaders, isReservedHeader, replayHeader, sendKeyHeader, wireHeaders } from './header-names.ts'
+import {
+  hopHeaders,
+  isReservedHeader,
+  replayHeader,
+  sagaRequestsHeader,
+  sendKeyHeader,
+  wireHeaders,
+} from './header-names.ts'
 import { writeTrace } from './trace-header.ts'
 
 type WireMessage = Omit<StoredMessage, 'body' | 'createdAt'>
@@ -25,6 +32,7 @@ export function writeHeaders(message: WireMessage): Record<string, string> {
   write(wireHeaders.orderingKey, message.orderingKey)
   write(hopHeaders.redriveId, message.replayId)
   write(replayHeader, message.replayId)
+  write(sagaRequestsHeader, message.sagaRequests)
   if (message.hasSendKey === true) headers[sendKeyHeader] = 'true'
   writeTrace(message.trace, headers)
   return headers

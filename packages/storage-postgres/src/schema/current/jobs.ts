@@ -47,6 +47,7 @@ begin
         '"group":' || to_json(nullif(r.group_name, '${defaultGroup}'))::text,
         '"lineage":' || to_json(nullif(r.lineage, r.group_name))::text,
         case when v_saga_key is not null then '"hasSagaKey":true' end, '"sagaInstance":' || (r.members ->> 'sagaInstance'),
+        '"sagaRequests":' || (r.members ->> 'sagaRequests'),
         '"correlationId":' || coalesce(r.members ->> 'correlationId', r.members ->> 'sourceId', to_json(v_id)::text),
         '"causationId":' || to_json(v_id)::text, '"headers":' || (r.members ->> 'headers')) || '}',
       r.trace, coalesce(nullif(r.group_name, '${defaultGroup}'), ''),

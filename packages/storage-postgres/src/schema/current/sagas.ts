@@ -199,7 +199,7 @@ begin
     convert_to(jsonb_strip_nulls(jsonb_build_object('instanceId', m.instance_id, 'messageId', m.sent_id, 'orderingKey', j.ordering_key) || v_outcome)::text
       || chr(10), 'UTF8') || coalesce(j.body, ''),
     m.tenant,
-    '{' || concat_ws(',', '"group":' || to_json(m.saga)::text,
+    '{' || concat_ws(',', '"group":' || to_json(m.saga)::text, '"sagaRequests":' || (members ->> 'sagaRequests'),
       '"correlationId":' || (members ->> 'correlationId'),
       '"causationId":' || to_json(m.sent_id)::text, '"headers":' || (members ->> 'headers')) || '}',
     j.trace, m.saga, j.correlation_id, m.ordering_key, ${laneIdSql('m.saga')},
