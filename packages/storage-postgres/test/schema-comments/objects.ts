@@ -94,6 +94,8 @@ export const objectComments: Record<string, string> = {
   saga_lock: 'Locks a business key, and returns its instance',
   saga_save: 'Writes or deletes an instance, and registers its jobs',
   saga_unkeyed: 'Finds an older message without a business key, which a timeout must not overtake',
+  saga_all_unkeyed:
+    'Lists the older messages without a business key, so that a timeout can find those of its instance',
   saga_await_job: 'Sets is_awaited on the queue row of a job',
   saga_defer_report: 'Makes a job that leaves the queue report at the commit, unless it has reported by then',
   saga_report: 'Appends the report of a job for its saga',

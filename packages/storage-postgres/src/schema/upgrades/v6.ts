@@ -10,5 +10,5 @@ export const version6: Migration = {
   afterFunctions: (names) =>
     names.isMovable ? [] : [grantToWorkers(names, names.sleeper), grantToWriters(names)],
   isAdditive: true,
-  functions: '(inbox|outbox)_set_sought',
+  functions: '(inbox|outbox)_set_sought|saga_all_unkeyed',
 }
