@@ -119,7 +119,8 @@ async function restore(kind: StorageKind, before: Variant, after: Variant, isQue
         (await billing.storage[axis].query({ contracts: [name], states: ['succeeded'] })).records.length > 0,
     )
   const first = ordersOf(before)
-  const lost = await start(first.options)
+  const backup = await world.sql?.backUp('a')
+  const lost = await start({ ...first.options, ...(backup && { storage: world.open('a') }) })
   await billing.publish(placed, '7', inOrder)
   await billingHas('inbox', isQueued ? charge : book)
   if (!isQueued) {
@@ -127,6 +128,7 @@ async function restore(kind: StorageKind, before: Variant, after: Variant, isQue
     await until(async () => (await lost.readSaga(first.saga, '7'))?.state.length === 3)
   }
   await finish(lost.stop())
+  await backup?.restore()
   isBusy = false
   await billingHas('outbox', paid)
 

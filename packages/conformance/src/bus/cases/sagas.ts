@@ -126,6 +126,15 @@ export const sagaCases: readonly BusCase[] = [
           storage.transaction((transaction) => sagas.findUnkeyed(timeout.id, transaction))
         const expected = isFound ? older.id : undefined
         deepStrictEqual([change, await find()], [change, expected])
+        if (sagas.listUnkeyed !== undefined) {
+          const rows = await storage.transaction(async (transaction) =>
+            sagas.readPayloads?.((await sagas.listUnkeyed?.(timeout.id, transaction)) ?? [], transaction),
+          )
+          deepStrictEqual(
+            rows?.map(({ id, body }) => [id, [...body]]),
+            isFound ? [[older.id, [...older.body]]] : [],
+          )
+        }
         const leases = (await leaseAll(inbox, { group })).map(({ lease }) => lease)
         deepStrictEqual(await find(), expected, 'while it is leased')
         await inbox.release(leases, { delayMs: hourMs })
