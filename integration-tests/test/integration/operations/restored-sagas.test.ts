@@ -29,9 +29,10 @@ interface Variant {
   readonly sender?: 'report' | 'timeout' | 'job' | 'nothing'
   readonly amount?: number
   readonly deadlineMs?: number
+  readonly relay?: BusOptions<unknown>['relay']
 }
 
-function ordersOf({ sender = 'report', amount = 1, deadlineMs = 600_000 }: Variant) {
+function ordersOf({ sender = 'report', amount = 1, deadlineMs = 600_000, relay = {} }: Variant) {
   const request = async (state: string[], { send }: LateContext) => {
     if (sender === 'report' || sender === 'timeout') await send(charge, amount)
     return [...state, 'ready']
@@ -62,9 +63,11 @@ function ordersOf({ sender = 'report', amount = 1, deadlineMs = 600_000 }: Varia
   const handler = defineHandler({
     contract: reserve,
     transactional: true,
-    handle: async (_, { send }) => void (sender === 'job' && (await send(charge, amount))),
+    handle: async (_, { send }) => {
+      if (sender === 'job') await send(charge, amount)
+    },
   })
-  return { saga, options: { service: 'orders', sagas: [saga], sends: [charge], handlers: [handler] } }
+  return { saga, options: { service: 'orders', sagas: [saga], sends: [charge], handlers: [handler], relay } }
 }
 
 /** Runs an order, and again on an empty store. With `isQueued`, the reply is sent while the service is down. */
@@ -101,7 +104,9 @@ async function restore(kind: StorageKind, before: Variant, after: Variant, isQue
     handlers: [
       defineHandler({
         contract: charge,
-        handle: async (amount, { send }) => void (amount === 1 && (await send(book, amount))),
+        handle: async (amount, { send }) => {
+          if (amount === 1) await send(book, amount)
+        },
       }),
       defineHandler({
         contract: book,
@@ -155,6 +160,11 @@ describe.each(storageKinds)('after a restore in %s, a reply', (kind) => {
     ['runs after startWaitMs if its request is not sent again', {}, { sender: 'nothing' }],
   ])('%s', async (_, before, after) => {
     expect(await restore(kind, before, after)).toEqual(['ready', 'paid', 'rated'])
+  })
+
+  it('does not wait for a request that retention may have deleted', async () => {
+    const relay = { retention: { retentionMs: 0, dedupRetentionMs: 0 } }
+    expect(await restore(kind, {}, { relay })).toEqual(['paid', 'rated', 'ready'])
   })
 
   it('waits for its request if it was in the queue, ahead of the replay', async () => {

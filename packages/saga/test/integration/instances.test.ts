@@ -64,7 +64,9 @@ describe.each(storageKinds)('the instances of a saga in %s', (kind) => {
       handlers: [
         defineHandler({
           contract: relayed,
-          handle: async (text, { send }) => void (await send(command, text)),
+          handle: async (text, { send }) => {
+            await send(command, text)
+          },
         }),
         defineHandler({ contract: command, handle: () => reject({ code: 'BAD' }) }),
       ],
