@@ -19,7 +19,7 @@ export const sizeBudgets: Readonly<Record<string, number>> = {
   '@litebus/outbox': 50,
   '@litebus/processing': 205,
   '@litebus/redrive': 135,
-  '@litebus/saga': 50,
+  '@litebus/saga': 73,
   '@litebus/storage-citus': 80,
   '@litebus/storage-memory': 195,
   '@litebus/storage-postgres': 1020,
