@@ -130,6 +130,7 @@ export {
 } from './api/contracts/service-description.ts'
 export { readableVersions } from './api/contracts/readable-versions.ts'
 export {
+  repeatedStart,
   sagaPrefix,
   sagaStatuses,
   storedMessageKey,
@@ -171,3 +172,5 @@ export {
 } from './engine-kit/encryption/envelope.ts'
 export { handlerKeyOf, withHandlerKey } from './util/ids/handler-key.ts'
 export { propertiesHeader, receivedPrefix, unreadableContract } from './api/messages/unreadable-contract.ts'
+export { setSagaCause } from './api/sagas/saga-cause.ts'
+export { encodeStep, findRequest, type SagaRequest } from './api/sagas/saga-requests.ts'

@@ -1,26 +1,38 @@
 /* What a message, a signal and a report mean for an instance in each status. */
 import type { HandlerResult } from '@litebus/core'
-import { isJob } from '@litebus/core/internal'
+import { failurePrefix, isJob } from '@litebus/core/internal'
 import { endOf, startTimeout, type Report, type Signal } from './contracts.ts'
 import { copyOf, decodeKept, encodeKept, wasKept } from './kept.ts'
 import type { Continuation, Definition, Route } from './options.ts'
-import { holdBack, Refusal } from './refusal.ts'
+import { holdBack, Refusal, RepeatedStart } from './refusal.ts'
+import { afterRequest, awaitedReply, holdTimeout } from './replies.ts'
 import type { Turn } from './turn.ts'
 
-/** How long a timeout waits for older messages that lack their business key. */
-const unkeyedWaitMs = 15 * 60_000
+/** How long a timeout waits for older messages that lack their business key, and for held replies. */
+const timeoutWaitMs = 15 * 60_000
 
 /** Handles a message of a `start` or an `on`. */
 export async function onMessage(turn: Turn, route: Route, message: unknown): Promise<HandlerResult> {
-  const { record, runtime } = turn
-  const { contract, start, on } = route
   const predecessorId = await turn.findPredecessor()
   if (predecessorId !== undefined)
-    return holdBack(turn.message.createdAt, runtime.clock.now(), {
+    return holdBack(turn.message.createdAt, turn.runtime.clock.now(), {
       text: `It waits for the older message ${predecessorId}, which was sent with the same ordering key.`,
-      remedy: `Find out why the message ${predecessorId} waits. If its encryption key is gone for good, cancel it.`,
+      remedy: `Find out why the message ${predecessorId} waits. If the release or the encryption key that it needs is gone for good, cancel it.`,
     })
-  if (record.status !== 'waiting') return inOrder(turn, () => afterStart(turn, route, message))
+  return afterRequest(turn, route, () =>
+    turn.record.status === 'waiting'
+      ? beforeStart(turn, route, message)
+      : inOrder(turn, () => afterStart(turn, route, message)),
+  )
+}
+
+/** Handles a message for a key that has no instance yet. */
+async function beforeStart(
+  turn: Turn,
+  { contract, start, on }: Route,
+  message: unknown,
+): Promise<HandlerResult> {
+  const { record, runtime } = turn
   const kept = decodeKept(record.body)
   if (start !== undefined) {
     turn.timers.set(startTimeout, undefined)
@@ -28,6 +40,7 @@ export async function onMessage(turn: Turn, route: Route, message: unknown): Pro
     return begin(turn, contract.name, start, message)
   }
   if (on?.ignoreMissing === true) return undefined
+  if (isFormerFailure(turn)) throw senderIsGone(turn)
   if (on?.result !== undefined)
     throw new Refusal(
       'SAGA_NOT_STARTED',
@@ -53,19 +66,23 @@ async function afterStart(
 ): Promise<HandlerResult> {
   const { record, runtime } = turn
   const hasEnded = record.status !== 'running'
-  if (hasEnded && start?.restart === true) {
+  if (hasEnded && start !== undefined && (start.restart === true || record.progress.isKeyFree === true)) {
     turn.restart()
     return begin(turn, contract.name, start, message)
   }
-  if (hasEnded && on?.ignoreMissing === true && on.late === undefined) return undefined
+  if (hasEnded && start?.ignoreEnded === true && on?.late === undefined)
+    return turn.save(`${contract.name} (skipped)`)
+  const isFormer = on !== undefined && isFormerFailure(turn)
+  if ((hasEnded || isFormer) && on?.ignoreMissing === true && on.late === undefined) return undefined
+  if (isFormer) throw senderIsGone(turn)
   if (on !== undefined) return proceed(turn, contract.name, on, message)
   if (hasEnded)
-    throw new Refusal(
+    throw new RepeatedStart(
       'SAGA_ENDED',
-      `expected a new key for ${contract.name}, found its instance of saga ${runtime.name} ${record.status}; set restart in the start step, or purge this message`,
+      `expected a new key for ${contract.name}, found its instance of saga ${runtime.name} ${record.status}; set restart or ignoreEnded in the start step, or purge this message`,
     )
   if (start?.result !== undefined)
-    throw new Refusal(
+    throw new RepeatedStart(
       'SAGA_ALREADY_STARTED',
       `expected a new key for ${contract.name}, found its instance of saga ${runtime.name} running; add an on step that answers it, or purge this message`,
     )
@@ -86,7 +103,10 @@ export async function onSignal(turn: Turn, { timeout, token }: Signal): Promise<
   }
   const { createdAt } = turn.message
   const now = runtime.clock.now()
-  const unkeyedId = now - createdAt.getTime() < unkeyedWaitMs ? await turn.findUnkeyed() : undefined
+  const mayWait = now - createdAt.getTime() < timeoutWaitMs
+  const replyId = mayWait ? awaitedReply(turn) : undefined
+  if (replyId !== undefined) return holdTimeout(turn, replyId)
+  const unkeyedId = mayWait ? await turn.findUnkeyed() : undefined
   if (unkeyedId !== undefined)
     return holdBack(createdAt, now, {
       text: `This timeout waits for the older message ${unkeyedId}, which was stored without its business key.`,
@@ -118,16 +138,29 @@ export async function onReport(
   job: Definition['jobs'][number],
   report: Report,
 ): Promise<HandlerResult> {
-  if (report.instanceId !== turn.record.id)
-    throw new Refusal(
-      'SAGA_ENDED',
-      `expected the instance of saga ${turn.runtime.name} that sent the job, found it deleted or replaced; purge this message`,
-    )
+  if (report.instanceId !== turn.record.id) throw senderIsGone(turn)
   return inOrder(turn, async () => {
     const end = await endOf(job.contract, report, turn.message.contractVersion)
     turn.pendingJobs -= 1
     return proceed(turn, `${job.contract.name} ${end.state}`, job, end)
   })
+}
+
+/** Whether the message tells of the failure of something that an earlier instance of this key has caused. */
+function isFormerFailure({ message: { contractName, sagaInstance: sender }, record }: Turn): boolean {
+  return (
+    contractName.startsWith(failurePrefix) &&
+    sender?.saga === record.saga &&
+    sender.key === record.key &&
+    sender.id !== record.id
+  )
+}
+
+function senderIsGone({ runtime }: Turn): Refusal {
+  return new Refusal(
+    'SAGA_ENDED',
+    `expected the instance of saga ${runtime.name} that sent the job or command, found it deleted or replaced; compensate by hand if needed, and purge this message`,
+  )
 }
 
 /** Kept messages return to the end of the ordering key, so a message that has arrived since moves behind them. */

@@ -29,6 +29,8 @@ export function copyOf(message: StoredMessage, orderingKey: string): NewMessage 
     correlationId: correlationOf(message),
     causationId: id,
     replayId: message.replayId,
+    sagaInstance: message.sagaInstance,
+    sagaRequests: message.sagaRequests,
     orderingKey,
     hasSagaKey: true,
     topic,

@@ -89,6 +89,8 @@ export interface SagaSteps<TState, TTimeout extends string, TTransaction, TMetho
       readonly handle: (message: T, saga: SagaContext<TTimeout, TTransaction> & TMethods) => NextState<TState>
       /** Replaces an instance that has ended. @defaultValue false: the message goes to `late`, or becomes a dead letter */
       readonly restart?: boolean
+      /** Skips a start whose instance has ended, unless `late` takes it. @defaultValue false: it becomes a dead letter */
+      readonly ignoreEnded?: boolean
       /** For a job: derives its result from the state that the step has returned. @defaultValue no result */
       readonly result?: (state: TState, message: T) => NoInfer<TResult>
     },
@@ -132,7 +134,7 @@ export interface SagaOptions<
   }
   /** Opens the transaction of a step, for an ORM that has to do so itself. @defaultValue the storage opens it */
   readonly transaction?: (work: (transaction: TTransaction) => Promise<void>) => PromiseLike<unknown>
-  /** Milliseconds from the first early message of a key until those without a start become dead letters. @defaultValue 24 hours */
+  /** Milliseconds from the first early message of a key until those without a start become dead letters. After a restore, a reply waits this long for its request. @defaultValue 24 hours */
   readonly startWaitMs?: number
   /** Milliseconds for which an ended instance is kept. Afterwards its key can start again. @defaultValue 30 days */
   readonly retentionMs?: number

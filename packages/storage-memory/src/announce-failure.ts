@@ -1,5 +1,11 @@
 import { definedOptions, type GroupSubscription, type NewMessage } from '@litebus/core/adapter'
-import { cancelledByOperator, defaultGroup, failureBody, failurePrefix } from '@litebus/core/internal'
+import {
+  cancelledByOperator,
+  defaultGroup,
+  failureBody,
+  failurePrefix,
+  repeatedStart,
+} from '@litebus/core/internal'
 import { append } from './append.ts'
 import type { AxisState } from './axis-state.ts'
 import { freeId } from './free-id.ts'
@@ -25,6 +31,10 @@ export function announceFailure(
   const contractName = failurePrefix + message.contractName
   const groups = new Map(subscribersOf(contractName).map(({ group, lineage = group }) => [lineage, group]))
   const last = failures.at(-1)
+  if (last?.category === repeatedStart.category && repeatedStart.codes.includes(last.code)) {
+    state.skip(row)
+    return
+  }
   if (groups.size === 0 || last === undefined || last.code === cancelledByOperator.code) return
   const { originalId: messageId = message.id, contractVersion, tenantId, trace, headers } = message
   const { category, code, text } = last
@@ -33,6 +43,7 @@ export function announceFailure(
     { messageId, orderingKey: message.orderingKey, group: message.group ?? defaultGroup, attempts, failure },
     message.body,
   )
+  const { orderingKey: key, causationId = '', sagaInstance } = message
   const reactions = [...groups].map(([lineage, group]) =>
     definedOptions<NewMessage>({
       id: freeId(state.byId, `failure ${messageId} ${lineage}`),
@@ -46,13 +57,17 @@ export function announceFailure(
       lineage: lineage === group ? undefined : lineage,
       correlationId: message.correlationId ?? message.sourceId ?? messageId,
       causationId: messageId,
+      sagaInstance,
+      sagaRequests: message.sagaRequests,
+      ...(group === sagaInstance?.saga && { orderingKey: sagaInstance.key, hasSagaKey: true }),
     }),
   )
-  const { orderingKey: key, causationId = '' } = message
-  const saga = state.byId.get(causationId)?.message.group ?? ''
+  // Older packages record no instance.
+  const saga = sagaInstance?.saga ?? state.byId.get(causationId)?.message.group ?? ''
+  const hasBusinessKey =
+    key !== undefined && (sagaInstance ? sagaInstance.key === key : sagas.hasStarted({ saga, key, tenantId }))
   // The compensation of a saga must not wait behind the failure that causes it.
-  if (key !== undefined && [...groups.values()].includes(saga) && sagas.hasStarted({ saga, key, tenantId }))
-    state.skip(row)
+  if (hasBusinessKey && [...groups.values()].includes(saga)) state.skip(row)
   const transaction = transactions.begin()
   append({ state, transactions, transaction, now, maxPendingRows: Infinity }, reactions)
   transaction.commit()

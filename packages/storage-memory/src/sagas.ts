@@ -35,8 +35,8 @@ export interface MemorySagas {
   /** Whether a key has a committed instance that has started. */
   hasStarted(key: SagaKey): boolean
   keyUses(): KeyUse[]
-  /** Ends a running instance for an operator, and returns it. */
-  end(key: SagaKey, isPreview: boolean): Promise<SagaRecord | undefined>
+  /** Ends a running instance for an operator, and returns it. `freeKey` also applies to an aborted one. */
+  end(key: SagaKey, isPreview: boolean, freeKey?: boolean): Promise<SagaRecord | undefined>
   /** The committed instances that have a body. */
   withBody(): readonly SagaRecord[]
   /** Applies an erasure to an instance. Returns its kind and the timeouts to delete, if it has changed. */
@@ -52,8 +52,19 @@ const nameOf = ({ saga, key, tenantId = '' }: SagaKey): string =>
 const keysOf = ({ body, progress }: SagaRecord): (string | undefined)[] =>
   body ? [...new Set([keyIdOf(body), ...(progress.keptKeys ?? [])])] : []
 
+/** Whether a row lacks its business key, and was due when `own` was stored or has been tried. */
+const isUnkeyed = ({ message, dueAt, attempts, wasReleased = false }: Row, own: Row): boolean =>
+  message.hasSagaKey !== true &&
+  !message.contractName.startsWith(sagaPrefix) &&
+  (dueAt <= own.createdAt || attempts > 0 || wasReleased)
+
 /** Builds the saga instances of an inbox. */
-export function createMemorySagas(state: AxisState, transactions: Transactions, clock: Clock): MemorySagas {
+export function createMemorySagas(
+  state: AxisState,
+  outbox: AxisState,
+  transactions: Transactions,
+  clock: Clock,
+): MemorySagas {
   const instances = new TransactionalMap<{
     readonly record: SagaRecord
     readonly endedAt: number | undefined
@@ -98,6 +109,16 @@ export function createMemorySagas(state: AxisState, transactions: Transactions, 
         (!hasSagaKey || key === orderingKey),
     )
   }
+  const unkeyedBefore = (messageId: string): string[] => {
+    const own = state.byId.get(messageId)
+    if (own === undefined) return []
+    const isAhead = (row: Row): boolean =>
+      row.place === 'queue' &&
+      row.sequence < own.sequence &&
+      row.message.group === own.message.group &&
+      tenantOf(row) === tenantOf(own)
+    return [...state.byId].flatMap(([id, row]) => (isAhead(row) && isUnkeyed(row, own) ? id : []))
+  }
   const listWhere =
     (isWanted: (record: SagaRecord) => boolean): SagaStore['list'] =>
     (filter, range) => {
@@ -138,31 +159,24 @@ export function createMemorySagas(state: AxisState, transactions: Transactions, 
       locked(key, handle, (name, transaction) => {
         instances.write(name, undefined, transaction)
       }),
-    findUnkeyed(messageId) {
-      const own = state.byId.get(messageId)
-      const isAhead = (row: Row): boolean => {
-        if (own === undefined || row.place !== 'queue' || row.sequence >= own.sequence) return false
-        const { group, hasSagaKey = false, contractName } = row.message
-        return (
-          group === own.message.group &&
-          tenantOf(row) === tenantOf(own) &&
-          !contractName.startsWith(sagaPrefix) &&
-          (row.dueAt <= own.createdAt || row.attempts > 0 || row.wasReleased === true) &&
-          !hasSagaKey
-        )
-      }
-      return Promise.resolve([...state.byId.values()].find(isAhead)?.message.id)
-    },
+    findUnkeyed: (messageId) => Promise.resolve(unkeyedBefore(messageId)[0]),
+    listUnkeyed: (messageId) => Promise.resolve(unkeyedBefore(messageId)),
+    readPayloads: (ids) => Promise.resolve(ids.flatMap((id) => state.byId.get(id)?.message ?? [])),
     findPredecessor(message, orderingKey) {
-      const own = state.byId.get(message.id)?.sequence ?? 0
+      const own = state.byId.get(message.id)
+      if (own === undefined) return Promise.resolve(undefined)
       const lane = state.groups
         .get(message.group ?? '')
         ?.lanes.get(laneIdOf({ ...message, orderingKey }) ?? '')
       const found = lane?.rows.find(
-        (row) => row.sequence < own && row.message.sourceKey === message.sourceKey,
+        (row) =>
+          row.sequence < own.sequence &&
+          (row.message.sourceKey ?? orderingKey) === message.sourceKey &&
+          (orderingKey !== message.sourceKey || isUnkeyed(row, own)),
       )
       return Promise.resolve(found?.message.id)
     },
+    hasSent: (messageId) => Promise.resolve(outbox.byId.has(messageId)),
     findKept: (ids) => Promise.resolve(ids.filter((id) => isKept(state.byId.get(id)))),
     read: (key) => Promise.resolve(instances.committed.get(nameOf(key))?.record),
     list: listWhere(() => true),
@@ -188,12 +202,13 @@ export function createMemorySagas(state: AxisState, transactions: Transactions, 
       [...instances.committed.values()]
         .flatMap(({ record }) => keysOf(record))
         .map((keyId) => ({ keyId, place: 'sagas', count: 1 })),
-    async end(key, isPreview) {
+    async end(key, isPreview, freeKey = false) {
       const transaction = transactions.begin()
       try {
         const record = await (isPreview ? store.read(key) : store.lock(key, transaction))
-        if (record?.status !== 'running') return undefined
-        if (!isPreview) await store.save({ ...record, status: 'aborted' }, [], transaction)
+        if (record?.status !== 'running' && !(freeKey && record?.status === 'aborted')) return undefined
+        const progress = { ...record.progress, ...(freeKey && { isKeyFree: freeKey }) }
+        if (!isPreview) await store.save({ ...record, status: 'aborted', progress }, [], transaction)
         transaction.commit()
         return record
       } finally {
@@ -235,14 +250,14 @@ export function createMemorySagas(state: AxisState, transactions: Transactions, 
       }
       if (place === 'dead') state.skip(row)
       const { saga, key, tenantId, ...ids } = job
-      const { contractName, contractVersion, correlationId, trace, headers, body } = message
+      const { contractName, contractVersion, correlationId, sagaRequests, trace, headers, body } = message
       const result = place === 'done' && isCancelled !== true ? (row.result ?? '') : undefined
       const failure =
         last === undefined || last.code === cancelledByOperator.code
           ? undefined
           : { category: last.category, code: last.code, ...(last.text !== undefined && { text: last.text }) }
       const report = definedOptions<NewMessage>({
-        ...{ contractVersion, tenantId, correlationId, trace, headers },
+        ...{ contractVersion, tenantId, correlationId, sagaRequests, trace, headers },
         id: freeId(state.byId, `job ${ids.messageId}`),
         contractName: `${sagaPrefix}${saga}:${contractName}`,
         body: failureBody(

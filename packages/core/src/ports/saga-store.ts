@@ -1,4 +1,4 @@
-import type { StoredMessage } from '../api/messages/new-message.ts'
+import type { NewMessage, StoredMessage } from '../api/messages/new-message.ts'
 import type { Listed, ListRange } from './list-range.ts'
 
 /** Identifies an instance of a saga. */
@@ -21,7 +21,22 @@ export interface SagaProgress {
   /** Jobs whose report has not been handled. */
   readonly pendingJobs: number
   /** The latest steps, oldest first; `at` is in milliseconds since the epoch. */
-  readonly steps: readonly { readonly name: string; readonly messageId: string; readonly at: number }[]
+  readonly steps: readonly {
+    readonly name: string
+    readonly messageId: string
+    readonly at: number
+    /** If it has sent a message on a bus with a transport: the id by which replies name it. */
+    readonly stepId?: string | undefined
+  }[]
+  /** The replies that wait for their requests: the last copy under each ordering key that names a step, and when it gives up. */
+  readonly heldReplies?:
+    | readonly {
+        readonly orderingKey: string
+        readonly stepId?: string | undefined
+        readonly messageId: string
+        readonly until: number
+      }[]
+    | undefined
   /** While it is `waiting`: those of the kept messages, by which an erasure finds them without a key. */
   readonly keptCorrelationIds?: readonly string[]
   /** For an erasure: the id of the message that started it, or until then those of the kept messages. */
@@ -30,6 +45,8 @@ export interface SagaProgress {
   readonly catchUp?: string | undefined
   /** While it is `waiting`: the encryption keys that its kept messages need. */
   readonly keptKeys?: readonly string[]
+  /** An operator has aborted it and freed its key, so the next start replaces it. */
+  readonly isKeyFree?: true | undefined
 }
 
 /** A stored instance. */
@@ -82,15 +99,22 @@ export interface SagaStore<TTransaction = unknown> {
    * and reports, whose contracts begin with `litebus.saga:`, do not count. A store may bound its search.
    */
   findUnkeyed(messageId: string, transaction: TTransaction): Promise<string | undefined>
+  /** The ids of all such rows. @defaultValue a timeout waits for that of `findUnkeyed`, whatever its instance is */
+  listUnkeyed?(messageId: string, transaction: TTransaction): Promise<readonly string[]>
+  /** With `listUnkeyed`: the id, contract and body of those of these inbox rows that have a body. */
+  readPayloads?(messageIds: readonly string[], transaction: TTransaction): Promise<readonly NewMessage[]>
   /**
    * The id of an older, unfinished inbox row under `orderingKey` that has the group, tenant and `sourceKey` of a stored
-   * message. @defaultValue none
+   * message. A row that is still under that source key need not record it, and counts only as for `findUnkeyed`.
+   * @defaultValue none
    */
   findPredecessor?(
     message: Pick<StoredMessage, 'id' | 'group' | 'tenantId' | 'sourceKey'>,
     orderingKey: string,
     transaction: TTransaction,
   ): Promise<string | undefined>
+  /** Whether the service's outbox has a message, in any state. @defaultValue true, so no reply waits for its request */
+  hasSent?(messageId: string, transaction: TTransaction): Promise<boolean>
   /**
    * Those of these inbox rows that have moved to a copy which does not exist, while their instance is `waiting`. For a row
    * without `hasSagaKey`, any instance of its group and tenant counts. @defaultValue none

@@ -19,6 +19,8 @@ type Metadata = Pick<
   | 'hasSagaKey'
   | 'hasSendKey'
   | 'sourceKey'
+  | 'sagaInstance'
+  | 'sagaRequests'
   | 'priority'
   | 'replayId'
 >
@@ -41,6 +43,8 @@ export function encodeMetadata(message: Metadata): string | null {
     priority: message.priority,
     startsWithLease: message.startsWithLease,
     hasSendKey: message.hasSendKey,
+    sagaInstance: message.sagaInstance,
+    sagaRequests: message.sagaRequests,
     topic,
     correlationId,
     causationId,

@@ -140,8 +140,11 @@ export function storageFor<TTransaction extends object>(
           lock: async (key, transaction) => sagas.lock(key, clientOf(transaction)),
           save: async (record, jobIds, transaction) => sagas.save(record, jobIds, clientOf(transaction)),
           findUnkeyed: async (id, transaction) => sagas.findUnkeyed(id, clientOf(transaction)),
+          listUnkeyed: async (id, transaction) => sagas.listUnkeyed?.(id, clientOf(transaction)) ?? [],
+          readPayloads: async (ids, transaction) => sagas.readPayloads?.(ids, clientOf(transaction)) ?? [],
           findPredecessor: async (message, key, transaction) =>
             sagas.findPredecessor?.(message, key, clientOf(transaction)),
+          hasSent: async (id, transaction) => sagas.hasSent?.(id, clientOf(transaction)) ?? true,
           suspendRole: async (transaction) => sagas.suspendRole?.(clientOf(transaction)),
           remove: async (key, transaction) => sagas.remove(key, clientOf(transaction)),
         },

@@ -1,34 +1,38 @@
 import { OptionsError } from '@litebus/core'
-import { isolateLogger, type SagaHost } from '@litebus/core/adapter'
+import { isolateLogger, readRetention, type SagaHost } from '@litebus/core/adapter'
 import { cipherOf, encryptedSagas } from '@litebus/core/internal'
 import type { ResolvedBusOptions } from '../../bus-options.ts'
 import type { BusPlan, PlanRule } from '../../plan.ts'
 import { capabilitiesOf, unsupported } from '../../storage.ts'
 import { createSignalMiddleware } from './signal-middleware.ts'
+import { createUnkeyedSearch } from './unkeyed.ts'
 
 /** Adds the handlers and the group of each saga. A dead letter must not hold back the timeouts of its instance. */
 export function withSagas<TTransaction>(
   options: ResolvedBusOptions<TTransaction>,
   plan: () => BusPlan<TTransaction>,
 ): ResolvedBusOptions<TTransaction> {
-  const { sagas = [], storage, clock, sendOnly } = options
+  const { sagas = [], storage, clock, sendOnly, transport, service = '' } = options
   if (sagas.length === 0) return options
   const cipher = cipherOf(options.encryption)
   const { suspendRole, adapt } = createSignalMiddleware(async (transaction) =>
     plan().storage.inbox.sagas?.suspendRole?.(transaction as TTransaction),
   )
+  const inbox = () => plan().storage.inbox as ReturnType<SagaHost['inbox']>
+  const retentionMs = (): number => {
+    const retention = options.relay?.retention
+    return readRetention(typeof retention === 'object' ? retention : {}).dedupRetentionMs
+  }
   const host: SagaHost = {
-    inbox() {
-      const store = plan().storage.inbox as ReturnType<SagaHost['inbox']>
-      const decrypting = encryptedSagas(store.sagas, cipher)
-      // Only encryption splits the messages of a sender's key.
-      if (options.encryption === undefined) delete decrypting.findPredecessor
-      return { append: (...given) => store.append(...given), sagas: decrypting }
-    },
+    inbox: () => ({
+      append: (...given) => inbox().append(...given),
+      sagas: encryptedSagas(inbox().sagas, cipher),
+    }),
     onRollback(undo) {
       plan().transactions.onRollback(undo)
     },
     ...(options.middleware.length > 0 && { suspendRole }),
+    ...(transport && { outbox: { service, retentionMs } }),
     clock,
     logger: isolateLogger(options.logger),
   }
@@ -38,7 +42,10 @@ export function withSagas<TTransaction>(
   const faults = supports.sagas ? [] : [unsupported('sagas')]
   for (const saga of sagas) {
     const { name } = saga
-    const own = saga.handlers(host)
+    const own = saga.handlers({
+      ...host,
+      findUnkeyed: createUnkeyedSearch(saga, () => inbox().sagas, cipher),
+    })
     if (handlers.some(({ group }) => group === name) || groups[name]?.storedAs !== undefined)
       faults.push(
         `expected group ${name} to belong to its saga alone, found other handlers or storedAs; give them another group`,

@@ -18,6 +18,7 @@ import { andThen, cipherOf } from '../encryption/cipher.ts'
 import type { EncryptionOptions } from '../encryption/encryption-options.ts'
 import { encryptedContentType, isEncrypted } from '../encryption/envelope.ts'
 import { jsonSerializer } from '../../api/contracts/json-serializer.ts'
+import { inheritSagaCause } from '../../api/sagas/saga-cause.ts'
 
 /** A writer's settings for preparing messages. */
 export interface WriterSettings {
@@ -184,9 +185,11 @@ function newMessage(
   if (headers !== undefined) message.headers = headers
   if (sourceId !== undefined) message.sourceId = sourceId
   if (options.replayId !== undefined) message.replayId = options.replayId
+  if (options.sagaRequests !== undefined) message.sagaRequests = options.sagaRequests
   if (contentType !== undefined) message.contentType = contentType
   if (idempotency !== undefined) message.idempotency = idempotency
   if (visibility !== undefined) message.visibility = visibility
+  if (from !== undefined) inheritSagaCause(message, from, settings.storesContentType === true)
   return message
 }
 

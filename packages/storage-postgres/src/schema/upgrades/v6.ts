@@ -12,5 +12,5 @@ export const version6: Migration = {
   statements: ({ inbox, outbox }) =>
     [inbox, outbox].map(({ done }) => `alter table ${done} add column result_version integer`),
   isAdditive: true,
-  functions: '(inbox|outbox)_set_sought',
+  functions: '(inbox|outbox)_set_sought|saga_all_unkeyed',
 }
