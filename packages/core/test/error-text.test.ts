@@ -21,6 +21,22 @@ describe('the stored error text', () => {
     ['not prefixed with a code that is already the failure code', coded('SMTP_550'), 'no'],
     ['not prefixed with an overlong code', coded('x'.repeat(100)), 'no'],
     ['without the legacy number of a DOMException', new DOMException('late', 'TimeoutError'), 'late'],
+    [
+      'those of all errors of an aggregate',
+      new AggregateError([new Error('a:25'), new Error('b:25')]),
+      'a:25; b:25',
+    ],
+    [
+      'that of an aggregate in a cause',
+      new Error('fetch failed', { cause: new AggregateError(['a', 'b'], 'all') }),
+      'fetch failed; caused by: all: a; b',
+    ],
+    [
+      'the reason in a response body, without its other fields',
+      { status: 422, error: { message: 'unknown recipient' }, token: 'secret' },
+      'status: 422, error: unknown recipient',
+    ],
+    ['a number that was thrown', 404, '404'],
     ['a text that was thrown', 'out of stock', 'out of stock'],
     ['undefined for a value without a message', Object.freeze({ code: 5 }), undefined],
     ['undefined for an empty message', new Error(''), undefined],

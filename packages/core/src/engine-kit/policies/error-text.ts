@@ -1,6 +1,6 @@
 import { isLiteBusError } from '../../api/errors/litebus-error.ts'
 import { ownCode } from './classify-failure.ts'
-import { unwrapException } from './unwrap-exception.ts'
+import { isAggregate, unwrapException } from './unwrap-exception.ts'
 
 /** Longest text of an error that is kept, in bytes of UTF-8. */
 const errorTextBytes = 1024
@@ -10,6 +10,21 @@ const quotedJson = /, (?:\.\.\.)?"[\s\S]*"(?:\.\.\.)?(?= is not valid JSON)/u
 
 /** Bounds a chain of causes, which may be circular. */
 const maxCauses = 5
+const maxNesting = 3
+
+/** Where responses and their bodies state a reason. Other fields are not read: they may hold a request with its credentials. */
+const reasonFields = [
+  'status',
+  'statusCode',
+  'statusText',
+  'message',
+  'error',
+  'error_description',
+  'errors',
+  'reason',
+  'title',
+  'detail',
+]
 
 /**
  * The text of any thrown value and its causes, for operators: at most 1 KB, truncated at a character boundary, with the
@@ -46,11 +61,34 @@ function chainOf(error: unknown, payload: string): readonly string[] {
 }
 
 function ownText(error: unknown, payload: string): string {
-  const text: unknown = typeof error === 'object' && error !== null ? (error as Error).message : error
-  if (typeof text !== 'string') return ''
+  const text = reasonOf(error)
   const bare = payload.length > 2 ? text.replaceAll(payload, '[payload]') : text
   // Databases reject lone surrogates and NUL.
   return cut(bare.replace(quotedJson, ', the text'), errorTextBytes).toWellFormed().replaceAll('\0', '\uFFFD')
+}
+
+/** The message of a thrown value, or else its fields that name a reason; then the errors of an aggregate. */
+function reasonOf(error: unknown, depth = 0): string {
+  if (typeof error === 'string' || typeof error === 'number') return String(error)
+  if (typeof error !== 'object' || error === null || depth > maxNesting) return ''
+  const inner = (value: unknown): string => reasonOf(value, depth + 1)
+  if (Array.isArray(error)) return joined(error.slice(0, maxCauses).map(inner), '; ')
+  const fields = error as Readonly<Record<string, unknown>>
+  const { message } = fields
+  const own = typeof message === 'string' ? message : ''
+  if (isAggregate(error)) return joined([own, inner(error.errors)], ': ')
+  if (own !== '' || isLiteBusError(error)) return own
+  return joined(
+    reasonFields.map((name) => {
+      const text = inner(fields[name])
+      return text && `${name}: ${text}`
+    }),
+    ', ',
+  )
+}
+
+function joined(texts: readonly string[], separator: string): string {
+  return [...new Set(texts)].filter((text) => text !== '').join(separator)
 }
 
 /**

@@ -30,7 +30,7 @@ function innerOf(error: unknown): { readonly error: unknown } | undefined {
 }
 
 /** By name as well as by class: an aggregate may come from another realm. */
-function isAggregate(error: unknown): error is { readonly errors: readonly unknown[] } {
+export function isAggregate(error: unknown): error is { readonly errors: readonly unknown[] } {
   if (typeof error !== 'object' || error === null) return false
   if (!(error instanceof AggregateError) && (error as Error).name !== 'AggregateError') return false
   return Array.isArray((error as AggregateError).errors)
