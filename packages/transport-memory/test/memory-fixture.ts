@@ -61,6 +61,15 @@ export function openMemoryFixture(scope: Scope): TransportFixture {
       return Promise.resolve()
     },
     disrupt: {
+      refusePublishes({ source: name }) {
+        const replace = (options: Partial<MemoryQueueOptions>): void => {
+          broker.deleteQueue(name)
+          broker.declareQueue({ name, ...options })
+        }
+        replace({ capacity: 1, overflow: 'refuse' })
+        broker.put(name, { body: new Uint8Array(), headers: {} })
+        return replace.bind(undefined, {})
+      },
       cutConnections() {
         broker.faults.dropConnections()
         return Promise.resolve()
@@ -92,6 +101,7 @@ export function memoryProfile(): TransportProfile {
       routed: transport.capabilitiesOf('plain'),
       limited: transport.capabilitiesOf('limited'),
     },
+    refusingDestination: true,
     foreignPublisher: true,
   }
 }

@@ -1,13 +1,28 @@
-import { isLiteBusError, TopologyMismatchError } from '@litebus/core'
-import { brokerUnavailable } from '@litebus/core/adapter'
+import { isLiteBusError, TopologyMismatchError, type Failure } from '@litebus/core'
+import { brokerUnavailable, publishFailures } from '@litebus/core/adapter'
 import { transportCommand } from './command-line.ts'
 import type { Connection } from './connection.ts'
 
 const insufficientPrivilege = '42501'
+/** The SQLSTATEs of a session that ends, which can happen after its commit. */
+const unknownOutcomes = /^(?:08|57P|40003)/u
 
 /** The SQLSTATE or system error code behind an error of the store. */
 export function causeOf(error: unknown): unknown {
   return (error as { readonly cause?: { readonly code?: unknown } } | undefined)?.cause?.code
+}
+
+/**
+ * The failure of a statement that the server has refused and rolled back. Undefined if the statement may have committed,
+ * or if a value of one of its messages is at fault, which only publishing each alone can tell.
+ */
+export function refusalOf(error: unknown): Failure | undefined {
+  if (isLiteBusError(error) && error.code !== 'STORE_UNAVAILABLE') return undefined
+  const { code, severity } = Object(isLiteBusError(error) ? error.cause : error) as Record<string, unknown>
+  if (typeof code !== 'string' || severity === undefined || unknownOutcomes.test(code)) return undefined
+  return code === insufficientPrivilege || code.startsWith('28')
+    ? { category: 'AUTHORIZATION', code: 'POSTGRES_ACCESS_REFUSED' }
+    : publishFailures.brokerRefused
 }
 
 /** Translates the errors of the store, which a caller would take for an outage of its own storage. */

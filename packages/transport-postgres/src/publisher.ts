@@ -10,6 +10,7 @@ import { collectOutcomes, createLogThrottle, createPublishCall, PendingPublish }
 import { readBindings, type Bindings } from './bindings.ts'
 import { statementLimits } from './capabilities.ts'
 import type { Connection } from './connection.ts'
+import { refusalOf } from './errors.ts'
 import { rowOf } from './rows.ts'
 
 type Publish = PendingPublish<OutboundMessage>
@@ -47,7 +48,14 @@ export function createPublisher(connection: Connection, isClosed: () => boolean)
         for (const { publishes, rows } of route(admitted, await readBindings(connection))) {
           if (call.ended !== undefined) return
           for (const publish of publishes) publish.state = 'sent'
-          await connection.store.append(rows)
+          await connection.store.append(rows).catch((error: unknown) => {
+            const failure = refusalOf(error)
+            if (failure !== undefined) {
+              for (const publish of publishes) publish.settle({ status: 'rejected', failure })
+              call.end(publishFailures.orderHeld)
+            }
+            throw error
+          })
           for (const publish of publishes) publish.settle({ status: 'confirmed' })
         }
       }

@@ -29,6 +29,8 @@ export interface ServiceBusFaults {
   readonly refusePeeks: string[]
   /** Links that are open now silently stop being served; new ones work. */
   stalledBefore: number
+  /** Sends to these entities exceed their quota. */
+  readonly fullEntities: Set<string>
   /** Attaches to an entity of this name are refused, with this condition. */
   readonly refusedEntities: Map<string, string>
 }
@@ -44,6 +46,7 @@ export function noFaults(): ServiceBusFaults {
     refuseRenewals: 0,
     refusePeeks: [],
     stalledBefore: 0,
+    fullEntities: new Set(),
     refusedEntities: new Map(),
   }
 }

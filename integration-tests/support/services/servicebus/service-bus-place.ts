@@ -4,6 +4,8 @@ import type { EntityOptions } from './entity.ts'
 export interface ServiceBusPlace {
   /** Its counts include what is delivered and not settled. @defaultValue false */
   readonly countsHeld?: boolean
+  /** The emulator has none. */
+  readonly faults?: { readonly fullEntities: Set<string> }
   connectionString(): string
   createQueue(name: string, options?: EntityOptions): Promise<void> | void
   createTopic(name: string, subscriptions: Readonly<Record<string, EntityOptions>>): Promise<void> | void

@@ -144,6 +144,8 @@ export async function startServiceBus(options: ServiceBusServerOptions = {}): Pr
     const messages = messagesOf(received, delivery.format)
     if (target === undefined)
       refuse(delivery, amqpError('amqp:not-found', 'The messaging entity could not be found.'))
+    else if (faults.fullEntities.has(path))
+      refuse(delivery, amqpError('amqp:resource-limit-exceeded', 'The entity is full.'))
     else if (target.requiresSession && messages.some(({ group_id: session }) => session == undefined)) {
       const text = 'The SessionId was not set on a message, and it cannot be sent to the entity.'
       refuse(delivery, amqpError('amqp:not-allowed', text))

@@ -25,7 +25,7 @@ await describeWithServices(
       registerSuite(
         transportConformance({
           adapter: `confluent, ${partitions === 1 ? 'one partition' : 'several partitions'}`,
-          profile: kafkaProfile(),
+          profile: { ...kafkaProfile(), refusingDestination: false },
           open(scope) {
             const kafka = new KafkaJS.Kafka({ kafkaJS: { brokers: [broker.address] } })
             return openKafkaFixture(

@@ -29,7 +29,7 @@ await describeWithServices(
       registerSuite(
         transportConformance({
           adapter: `emulator, ${source}`,
-          profile: serviceBusProfile(source, options),
+          profile: { ...serviceBusProfile(source, options), refusingDestination: false },
           open: (scope) => openServiceBusFixture(scope, source, { server, options }),
         }),
         { describe, it },

@@ -52,6 +52,11 @@ export interface TransportFixture {
     cutConnections(): Promise<void>
     /** Ends the consumers of a source from the side of the broker; the source exists afterwards, its messages may not. */
     cancelConsumers(source: string): Promise<void>
+    /**
+     * Makes a `plain` destination refuse all messages, as if it were full or forbidden, while the broker stays reachable.
+     * Returns the function that ends this. Earlier messages may be lost. Needed where `refusingDestination` is declared.
+     */
+    refusePublishes?(target: TestDestination): Promise<() => unknown> | (() => unknown)
   }
   /** Publishes without LiteBus. Needed where `foreignPublisher` is declared, and always by the shared tests of LiteBus itself. */
   publishForeign?(target: TestDestination, message: ForeignMessage): Promise<void>
@@ -65,6 +70,8 @@ export interface TransportProfile {
   }
   /** The fixture can publish without LiteBus. */
   readonly foreignPublisher: boolean
+  /** The fixture has `disrupt.refusePublishes`. @defaultValue false */
+  readonly refusingDestination?: boolean
   /** Deliveries belong to no connection: a cut revokes none, and they are settled after it. @defaultValue false */
   readonly outlivesConnections?: boolean
 }

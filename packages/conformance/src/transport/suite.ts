@@ -11,6 +11,7 @@ import { oversizeCases } from './cases/oversize.ts'
 import { pauseCases } from './cases/pause-resume.ts'
 import { reconnectCases } from './cases/reconnect.ts'
 import { redeliveryCases } from './cases/redelivery.ts'
+import { refusingDestinationCases } from './cases/refusing-destination.ts'
 import { roundTripCases } from './cases/round-trip.ts'
 import { settleOnceCases } from './cases/settle-once.ts'
 import { shutdownCases } from './cases/shutdown.ts'
@@ -38,6 +39,7 @@ export function transportConformance(binding: TransportBinding): BoundSuite {
     ...roundTripCases,
     ...publishingCases,
     ...unroutableCases,
+    ...refusingDestinationCases,
     ...oversizeCases,
     ...redeliveryCases,
     ...settleOnceCases,

@@ -95,6 +95,17 @@ export async function openAmqpFixture(
       await channel.deleteQueue(source)
     },
     disrupt: {
+      async refusePublishes({ source }) {
+        await channel.deleteQueue(source)
+        // A quorum queue would take some messages beyond its limit.
+        await channel.assertQueue(source, {
+          arguments: { 'x-queue-type': 'classic', 'x-max-length': 0, 'x-overflow': 'reject-publish' },
+        })
+        return async () => {
+          await channel.deleteQueue(source)
+          await declare(declaration('plain', source, queueKind))
+        }
+      },
       cutConnections() {
         proxy.cut()
         return Promise.resolve()
@@ -146,6 +157,7 @@ export function amqpProfile(queueKind: 'quorum' | 'classic'): TransportProfile {
       routed: transport.capabilitiesOf('routed'),
       ...(queueKind === 'quorum' ? { limited: transport.capabilitiesOf('limited') } : {}),
     },
+    refusingDestination: true,
     foreignPublisher: true,
   }
 }

@@ -101,6 +101,10 @@ export async function openServiceBusFixture(
       await server.remove(source.replace(/\/(Subscriptions|\$DeadLetterQueue).*$/, ''))
     },
     disrupt: {
+      refusePublishes({ destination }) {
+        server.faults?.fullEntities.add(destination)
+        return () => server.faults?.fullEntities.delete(destination)
+      },
       cutConnections() {
         server.cutConnections()
         return Promise.resolve()
@@ -138,6 +142,7 @@ export function serviceBusProfile(source: SourceKind, options: FixtureOptions = 
       deadLetter: transport.capabilitiesOf(sourceOf('deadLetter', source)),
       limited: transport.capabilitiesOf(sourceOf('limited', source)),
     },
+    refusingDestination: true,
     // Properties of Service Bus are simple values: `foreign-messages.test.ts` has those that it can carry.
     foreignPublisher: false,
   }

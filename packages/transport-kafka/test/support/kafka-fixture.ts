@@ -33,6 +33,8 @@ interface KafkaAccess {
   readonly options: Pick<KafkaTransportOptions, 'brokers' | 'client' | 'clientOptions' | 'consumerOptions'>
   /** Cuts their connections. */
   cut(): void
+  /** Makes the broker refuse their publishes. */
+  setRefusing?(isOn: boolean): void
 }
 
 /** What a fixture is opened with. */
@@ -98,6 +100,10 @@ export async function openKafkaFixture(
       await producer.send({ topic: destination, messages: [message] })
     },
     disrupt: {
+      refusePublishes() {
+        access.setRefusing?.(true)
+        return () => access.setRefusing?.(false)
+      },
       cutConnections() {
         const noticed = held.noticed()
         access.cut()
@@ -116,14 +122,30 @@ export async function openKafkaFixture(
 /** Brokers advertise their own addresses, so every connection is redirected through the proxy. */
 async function accessByKafkaJs(scope: Scope, { url }: TestTopics, port: number): Promise<KafkaAccess> {
   const proxy = scope.use(await startTcpProxy({ port }))
-  const socketFactory = ({ onConnect }: { readonly onConnect: () => void }): Socket =>
-    connect({ host: '127.0.0.1', port: proxy.port }, onConnect)
+  let isRefusing = false
+  const socketFactory = ({ onConnect }: { readonly onConnect: () => void }): Socket => {
+    const socket = connect({ host: '127.0.0.1', port: proxy.port }, onConnect)
+    const write = socket.write.bind(socket)
+    socket.write = (request: Buffer) => write(isRefusing ? withImpossibleAcks(request) : request)
+    return socket
+  }
   return {
+    setRefusing(isOn) {
+      isRefusing = isOn
+    },
     options: { brokers: brokersOf(url), clientOptions: { socketFactory } },
     cut() {
       proxy.cut()
     },
   }
+}
+
+/** The test broker has neither replicas to lose nor an authorizer, but it refuses a Produce request (key 0) that asks for two acks. */
+function withImpossibleAcks(request: Buffer): Buffer {
+  const afterText = (offset: number): number => offset + 2 + Math.max(0, request.readInt16BE(offset))
+  // The field follows the client id and the transactional id.
+  if (request.readInt16BE(4) === 0) request.writeInt16BE(2, afterText(afterText(12)))
+  return request
 }
 
 async function openAdmin(url: string): Promise<Admin> {
@@ -148,5 +170,5 @@ function foreignHeader(value: HeaderValue): Buffer {
 /** What the adapter declares: the same for every topic. */
 export function kafkaProfile(): TransportProfile {
   const declared = kafkaTransport({ ...fixtureOptions, brokers: ['localhost:9092'] }).capabilitiesOf('any')
-  return { kinds: { plain: declared, ordered: declared }, foreignPublisher: false }
+  return { kinds: { plain: declared, ordered: declared }, foreignPublisher: false, refusingDestination: true }
 }

@@ -30,6 +30,18 @@ function definedOnly(values: {
 
 /** Publishers that violate one guarantee each. */
 export const brokenPublishers: readonly BrokenTransport[] = [
+  ...[ambiguous, rejected].map((wrong): BrokenTransport => ({
+    fault: `answers ${wrong.status} with an unknown cause for a full destination`,
+    breakIt: (base) =>
+      withPublish(base, async (batch, options) =>
+        (await base.publisher.publish(batch, options)).map((one) =>
+          one.status === 'rejected' ? wrong : one,
+        ),
+      ),
+    noticedBy: [
+      'refusing destination: a refusal is neither ambiguous nor blamed on the message, and publishing works after it',
+    ],
+  })),
   changing('sends text for bytes', (message) => ({ ...message, body: Uint8Array.from(message.body) }), [
     'batch outcomes: a message that is none is refused alone, and everything beside it arrives',
   ]),

@@ -7,12 +7,19 @@ import { startTcpProxy } from '../../../../integration-tests/support/services/tc
 import { postgresTransport } from '../../src/index.ts'
 
 const maxMessageBytes = 2 ** 21
+const fullQueueSql = `create table full_queue (name text);
+  create function disk_full() returns trigger language plpgsql as $$ begin
+    if exists (select from public.full_queue where name = new.contract_name) then raise disk_full; end if;
+    return new;
+  end $$;
+  create trigger disk_full before insert on "litebus-transport".transport_outbox_message for each row execute function disk_full()`
 
 /** Every queue is ordered and has a dead-letter queue. */
 export function postgresProfile(): TransportProfile {
   const queue = postgresTransport({ pool: new pg.Pool(), maxMessageBytes }).capabilitiesOf('any')
   return {
     kinds: { plain: queue, ordered: queue, deadLetter: queue },
+    refusingDestination: true,
     foreignPublisher: false,
     outlivesConnections: true,
   }
@@ -28,6 +35,7 @@ export async function preparePostgresFixtures(
   const admin = owner.use(postgresTransport({ pool }))
   await admin.schema.migrate()
   const { hostname: host, port } = new URL(url)
+  let canBeFull: Promise<unknown> | undefined
   return async (scope) => {
     const proxy = scope.use(await startTcpProxy({ host, port: Number(port || 5432) }))
     const cut = (): Promise<void> => {
@@ -56,7 +64,15 @@ export async function preparePostgresFixtures(
           source.replace(/\.dead$/u, ''),
         ])
       },
-      disrupt: { cutConnections: cut, cancelConsumers: cut },
+      disrupt: {
+        async refusePublishes({ source }) {
+          await (canBeFull ??= pool.query(fullQueueSql))
+          await pool.query('insert into full_queue values ($1)', [source])
+          return () => pool.query('delete from full_queue where name = $1', [source])
+        },
+        cutConnections: cut,
+        cancelConsumers: cut,
+      },
       // Only LiteBus writes to these queues, but the shared tests need messages without its headers.
       async publishForeign({ destination }, { body, headers, messageId = '' }) {
         const texts = Object.entries(headers).map(([name, value]) => [name, headerText(value) ?? ''] as const)

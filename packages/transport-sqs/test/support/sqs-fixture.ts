@@ -83,6 +83,14 @@ export async function openSqsFixture(
       )
     },
     disrupt: {
+      refusePublishes() {
+        const actions = ['SendMessage', 'SendMessageBatch']
+        for (const action of actions)
+          proxy.always(action, { kind: 'refuse', status: 403, code: 'AccessDenied' })
+        return () => {
+          for (const action of actions) proxy.always(action)
+        }
+      },
       cutConnections() {
         proxy.cut()
         return Promise.resolve()
@@ -115,6 +123,7 @@ export function sqsProfile(kind: SqsQueueKind, options: SqsTransportOptions = {}
   const ordered = transport.capabilitiesOf('any.fifo')
   return {
     kinds: { plain: kind === 'fifo' ? ordered : transport.capabilitiesOf('any'), ordered },
+    refusingDestination: true,
     foreignPublisher: false,
     outlivesConnections: true,
   }
