@@ -6,7 +6,7 @@
 --
 -- Generated: run test/integration/schema-file.test.ts with LITEBUS_UPDATE_SCHEMA=1. The comments are in test/schema-comments.
 
--- Version 6, checksum 062d9c338ef8c096f0250d5e748c477c6e8d7b2b097c62dd1a88c29493430716
+-- Version 6, checksum 2e7fb9a8a2e9dcf47113ed2ba1c5bfcb33d3fcb57c8469a6ef58939d10dc4563
 
 -- ======== 1. Sequences ========
 
@@ -2654,8 +2654,8 @@ begin
       return (select concat_ws(' ', c.outcome, c.message_id) from "litebus"."timer_call" c where c.id = p_call);
     end if;
   end if;
-  -- A call that joins a job and changes none of its times needs no row.
-  if v_joins_id is null or coalesce(p_deadline, v_waiting.deadline_at) is not null or v_waiting.due_at > greatest(p_due, clock_timestamp()) then
+  -- A call needs no row if it adds nothing to a trigger of its own transaction. Any other job may be in the middle of a cancel.
+  if v_joins_id is null or not v_waiting.is_own or coalesce(p_deadline, v_waiting.deadline_at) is not null or v_waiting.due_at > greatest(p_due, clock_timestamp()) then
     insert into "litebus"."timer" (key, trigger_key, contract_name, tenant, due_at, set_at, message, body, message_id, deadline_at, is_unique, is_job, joins_id)
     values ('trigger:' || gen_random_uuid(), p_key, p_contract, p_tenant, least(p_due, p_deadline), clock_timestamp(), p_message, p_body, p_id,
       p_deadline, p_is_unique, p_is_job, v_joins_id);

@@ -47,6 +47,7 @@ type Capability =
   | 'forwarding'
   | 'timerStarts'
   | 'timerCalls'
+  | 'timerJobs'
 
 /** The storage of one service, as the bus uses it. A part that is undefined has no fallback. */
 export interface CompleteStorage<TTransaction> {
@@ -98,6 +99,7 @@ export function capabilitiesOf<TTransaction>(storage: BusStorage<TTransaction>):
     timers: timers !== undefined,
     timerRules: timers?.appliesRules === true,
     timerTriggers: timers?.trigger !== undefined,
+    timerJobs: timers?.firesJobsAlone === true,
     timerStarts: inbox.startTimers !== undefined,
     timerCalls: inbox.forgetTimerCalls !== undefined,
     jobs: inbox.jobs !== undefined,

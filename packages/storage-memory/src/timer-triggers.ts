@@ -67,8 +67,10 @@ export function createTriggers(table: TimerTable, transactions: Transactions, cl
       const id = (joins ? waiting.id : undefined) ?? message.id
       if (joins) onJoin?.(id)
       else if (idSeed !== undefined) onDerive?.(id)
+      // A job of another transaction may be in the middle of a cancel.
       if (
         !joins ||
+        last?.isOwn !== true ||
         (next.deadline ?? waiting.deadline) !== undefined ||
         waiting.at > Math.max(next.at, clock.now())
       )

@@ -51,6 +51,9 @@ const outcomeOf = (found: CancelOutcome): 'scheduled' | 'rescheduled' =>
 
 const isSent = ({ key = '' }: Timer): boolean => key.startsWith(uniqueSendPrefix)
 
+const isUniqueJob = ({ isUnique, message }: Timer): boolean =>
+  isUnique === true && message?.orderingKey?.startsWith('unique:') === true
+
 /** Passes one batch of unique sends per contract and priority, and one of all other timers. */
 function createBatchFilter(): (timer: Timer) => boolean {
   const counts = new Map<string, number>()
@@ -212,6 +215,7 @@ export function createMemoryTimers(
     }
   return {
     appliesRules: true,
+    firesJobsAlone: true,
     jobs: {
       read: (ids) =>
         Promise.resolve([
@@ -347,6 +351,7 @@ export function createMemoryTimers(
               : []
           })
           .filter(({ series }) => series === undefined || options.tickOf !== undefined)
+          .filter((timer) => options.onlyJobs !== true || isUniqueJob(timer))
           .sort((a, b) => a.at - b.at)
           .filter(createBatchFilter())
         await Promise.all(due.map(({ name }) => transactions.takeTurn(name, transaction)))

@@ -5,6 +5,7 @@ import {
   defineContract,
   defineHandler,
   defineJob,
+  postpone,
   reject,
   retry,
   silentLogger as logger,
@@ -121,6 +122,18 @@ describe.each(storageKinds)('in %s', (kind) => {
     expect(bus.seen).toEqual(['slow', 'slow'])
   })
 
+  it('the cancel of a job in the inbox includes a send that has just joined it', async () => {
+    await using bus = await arrange()
+    for (const text of ['slow', 'cancelled']) {
+      await bus.send(job, text, { uniqueKey: key })
+      await bus.advance(10)
+    }
+    const { id } = await bus.send(job, 'joins', { uniqueKey: key })
+    expect(await bus.jobOf(job, id).cancel()).toBe('cancelled')
+    await bus.advance(4 * hour)
+    expect(bus.seen).toEqual(['slow', 'slow'])
+  })
+
   it('calls that are not awaited take effect in their order', async () => {
     await using bus = await arrange()
     const trigger = (text: string) => bus.schedule(job, text, { key, afterMs: 0, unique: true })
@@ -131,19 +144,22 @@ describe.each(storageKinds)('in %s', (kind) => {
     expect(bus.seen).toEqual(['kept'])
   })
 
-  it('the retry of a handler does not repeat its unique send', async () => {
+  it.each([
+    [{}, 2],
+    [{ sendKey: 'step' }, 1],
+  ])('the unique send of a retried handler with %j runs %d times', async (options, runs) => {
     await using bus = await arrange(
       defineHandler({
         contract: task,
         async handle(text, { send, attempt }) {
-          await send(job, text, { uniqueKey: key })
+          await send(job, text, { uniqueKey: key, ...options })
           return attempt === 1 ? retry({ code: 'AGAIN', afterMs: hour }) : undefined
         },
       }),
     )
     await bus.deliver(task, 'once')
     await bus.advance(2 * hour)
-    expect(bus.seen).toEqual(['once'])
+    expect(bus.seen).toHaveLength(runs)
   })
 
   it('a series skips overlaps, and a unique send of its key runs between its ticks', async () => {
@@ -251,6 +267,18 @@ it('warns once that the retries of a handler do not move its timer', async () =>
   await bus.deliver(task, '')
   await bus.advance(hour)
   expect(warn.mock.calls.filter(([text]) => text.includes('repeated a call of schedule'))).toHaveLength(1)
+})
+
+it('warns once that a postponed debounced job holds back its successor', async () => {
+  const warn = jest.fn<(text: string) => void>()
+  const handlers = [defineHandler({ contract: task, handle: () => postpone({ afterMs: hour }) })]
+  await using bus = await createTestBus({ handlers, logger: { ...logger, warn } })
+  await bus.schedule(task, '', { key: 'plain', afterMs: 0 })
+  await bus.advance(hour)
+  expect(warn).not.toHaveBeenCalled()
+  await bus.schedule(task, '', { key, afterMs: 0, maxWaitMs: hour })
+  await bus.advance(3 * hour)
+  expect(warn.mock.calls.filter(([text]) => text.includes('later jobs of its key wait'))).toHaveLength(1)
 })
 
 describe('uniqueKey is refused', () => {

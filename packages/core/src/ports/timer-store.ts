@@ -132,6 +132,8 @@ export interface FireOptions {
   readonly tickOf?: (timer: TimerSeries & { readonly key: string; readonly message: NewMessage }) => TimerTick
   /** Gives the messages a `timerId`, so that they can be cancelled until `startTimers`. @defaultValue false */
   readonly isCancellable?: boolean
+  /** Fires only the unique timers that have a `timerOrderingKey`. Needs {@link TimerStore.firesJobsAlone}. @defaultValue false */
+  readonly onlyJobs?: boolean
   /** The caller merges the triggers itself. @defaultValue false */
   readonly isMerged?: boolean
   /** Called for a timer that the inbox has refused, with the message that became a dead letter in its place. */
@@ -153,6 +155,8 @@ export interface TimerInbox {
 export interface TimerStore<TTransaction = unknown> {
   /** Whether it applies {@link TimerRules} and {@link FireOptions.tickOf}. @defaultValue false */
   readonly appliesRules?: boolean
+  /** Whether it applies {@link FireOptions.onlyJobs}. @defaultValue false */
+  readonly firesJobsAlone?: boolean
   /** Sets a timer. `rescheduled`: it replaces one of the same contract, tenant and key that has not started. */
   set(timer: NewTimer, transaction?: TTransaction): Promise<'scheduled' | 'rescheduled'>
   /**

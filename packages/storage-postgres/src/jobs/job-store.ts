@@ -4,7 +4,7 @@ import type { Database } from '../database/database.ts'
 import { isLockTimeout } from '../database/translate-error.ts'
 import { lockChangedRows } from '../operations/change-messages.ts'
 import { workSql } from '../operations/work-filter.ts'
-import { cancelledSend, withDeleted } from '../schema/current/timer-tables.ts'
+import { cancelledSend, isTrigger, withDeleted } from '../schema/current/timer-tables.ts'
 import type { AxisNames, Names } from '../schema/names.ts'
 
 interface JobParts {
@@ -68,8 +68,12 @@ export function createJobStore({ database, axis, installation, ready, wake }: Jo
       const ended = await database.contended({ doing: 'cancel a job', lock: id }, async (run) => {
         // The triggers that belong to the job end with it.
         await run(
-          `select ${installation.fn('timer_merge_key')}(coalesce(trigger_key, key), contract_name, tenant)::text
-          from ${timer} where message_id = $1::uuid and fired_at is null and (is_unique or deadline_at is not null)`,
+          `select ${installation.fn('timer_merge_key')}(key, contract_name, tenant)::text from (
+            select coalesce(trigger_key, key) as key, contract_name, tenant from ${timer}
+            where message_id = $1::uuid and fired_at is null and (is_unique or deadline_at is not null)
+            union select trigger_key, contract_name, tenant from ${timer} t where ${isTrigger} and joins_id is not null and exists (
+              select from ${timer} o join ${installation.timerFiring} f on f.id = o.firing_id
+              where (o.key, o.contract_name, o.tenant) = (t.trigger_key, t.contract_name, t.tenant) and $1::uuid = any (f.row_ids) offset 0)) k`,
           [id],
         )
         const timers = await run(

@@ -39,6 +39,7 @@ export function createTakeDue(names: Names): TakeDue {
         case when fired_at is not null then recurrence end as recurrence
       from (${sharesOf(names, isFirable)}) s, lateral (select * from ${timer}
         where ${isFirable} and ($2::boolean or fired_at is null) and ${share} >= s.name and (${share}, due_at) <= (s.name, now())
+          and (not $3::boolean or (is_unique and strpos(message, '"orderingKey":"unique:') > 0))
         order by ${share}, due_at, set_at nulls first limit ${String(timerLimits.batchSize)} for update skip locked) t
     ), batch as (
       select *, case when $1::boolean and ${allWorkers(names, 'startsTimers')} and not is_skipped then gen_random_uuid() end as firing_id
@@ -63,8 +64,8 @@ export function createTakeDue(names: Names): TakeDue {
   const rowIdsSql = `update ${timerFiring} f set row_ids = n.ids
     from json_to_recordset($1::text::json) n (id uuid, ids uuid[]) where f.id = n.id`
 
-  return async (run, rowsOf, { isCancellable = false, tickOf }) => {
-    const take = (): ReturnType<Run> => run(fireSql, [isCancellable, tickOf !== undefined])
+  return async (run, rowsOf, { isCancellable = false, onlyJobs = false, tickOf }) => {
+    const take = (): ReturnType<Run> => run(fireSql, [isCancellable, tickOf !== undefined, onlyJobs])
     // One instance at a time, so that the timers of one ordering key enter it in the order of their due times.
     const [[hasTurn, mayBeContended] = []] = await run(turnSql, [timer])
     if (hasTurn !== 'true') return { count: 0, messages: [] }

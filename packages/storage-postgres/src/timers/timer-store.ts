@@ -144,6 +144,7 @@ export function createTimerStore({
 
   return {
     appliesRules: true,
+    firesJobsAlone: true,
     set,
     setWhenReady: set,
     async trigger(given, transaction) {

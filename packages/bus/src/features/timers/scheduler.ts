@@ -86,17 +86,18 @@ export function createScheduler<TTransaction>(
         ...errorFields(error),
       })
   }
-  const fire = async (now: number, offsetMs: number): Promise<number> => {
+  const fire = async (now: number, offsetMs: number, onlyJobs: boolean): Promise<number> => {
     await subscriptions.refresh()
     const onError = (error: unknown, contractName: string): void => void report(error, { contractName })
     const tickOf = createTickOf({ service: options.service, now, offsetMs, onError })
     const fired = await timers.fire(rowsOf, {
       isCancellable: storage.supports.timerStarts,
       isMerged: true,
+      onlyJobs,
       onDeadLetter,
       tickOf,
     })
-    return fired > 0 ? 0 : lockedMs
+    return fired > 0 ? 0 : onlyJobs ? catchUpCheckMs : lockedMs
   }
   const failedWhileUp = new Set<string>()
   /** Logs a failure, unless the whole store is unavailable: the worker reports that. */
@@ -142,7 +143,9 @@ export function createScheduler<TTransaction>(
       const isHeld = now - nextTimerAt < maxLateMs && (await catchUp?.holds(now, nextTimerAt)) === true
       holdsTimers = isHeld
       let waitMs = isHeld ? catchUpCheckMs : nextTimerAt - now
-      if (waitMs <= 0) waitMs = await fire(now, offsetMs).catch(timersFailed)
+      // No reply has the ordering key of a unique job, so none has to precede it.
+      if (isHeld ? storage.supports.timerJobs : waitMs <= 0)
+        waitMs = await fire(now, offsetMs, isHeld).catch(timersFailed)
       if (hasMore === true) waitMs = 0
       const time = now + offsetMs
       for (const ticker of tickers) {

@@ -15,7 +15,6 @@ import {
   type NewMessage,
   type NewTimer,
   type TimerCall,
-  type TimerKey,
   type TimerRules,
 } from '@litebus/core/adapter'
 import { andThen, isJob, nextTimerCall, timerLimits } from '@litebus/core/internal'
@@ -76,15 +75,16 @@ export function createTimerWriter<TTransaction>({
     return keys.length > 1 && !keys.includes(key) && (isTrigger || orderingKeys.delete(transaction))
   }
   const callOf = (
-    kind: 'schedule' | 'trigger' | 'cancel',
-    timer: TimerKey,
+    kind: 'schedule' | 'cancel',
+    timer: Parameters<typeof nextTimerCall>[2],
     from: CancelOptions<TTransaction>['from'],
     transaction: TTransaction | undefined,
   ): TimerCall => {
     const mayRepeat = from !== undefined && !commitsOnce(from, transaction)
     return {
-      ...(mayRepeat && nextTimerCall(from, kind === 'cancel' ? kind : 'schedule', timer, transaction)),
-      isSerialized: transaction != null && mustSerialize(transaction, timer.key, kind === 'trigger'),
+      ...(mayRepeat && nextTimerCall(from, kind, timer, transaction)),
+      isSerialized:
+        transaction != null && mustSerialize(transaction, timer.key, timer.triggers !== undefined),
     }
   }
   const store = (): CompleteTimers<TTransaction> => {
@@ -104,16 +104,17 @@ export function createTimerWriter<TTransaction>({
     { contract, message, options: given, key, topic = key, marks, rules }: TimerWrite<TTransaction>,
     transaction: TTransaction | undefined,
   ): Encoded => {
-    const { from, tenantId = from?.tenantId, messageId } = given
+    const { from, tenantId = from?.tenantId, messageId, sendKey } = given
     // In an older storage, a dead letter would block the key.
     const runsAlone =
       storage.supports.timerTriggers && (isTrigger(rules) || rules?.series?.skipsOverlap === true)
     const order = runsAlone && { orderingKey: given.orderingKey ?? timerOrderingKey(contract.name, topic) }
     // The topic is part of the id that a handler derives.
     const prepared = writer.prepare({ contract, message, options: { ...given, ...order, topic } })
+    const triggers = key === topic ? 'timer' : 'send'
     const call = callOf(
-      isTrigger(rules) ? 'trigger' : 'schedule',
-      { key: topic, contractName: contract.name, tenantId },
+      'schedule',
+      { key: topic, contractName: contract.name, tenantId, sendKey, ...(isTrigger(rules) && { triggers }) },
       from,
       transaction,
     )
@@ -132,6 +133,7 @@ export function createTimerWriter<TTransaction>({
     }
     let answer: Pick<TimerReceipt, 'id' | 'isRepeat'> | undefined
     const onRepeat = (firstId: string): void => {
+      call.onRepeat?.(firstId)
       answer = { id: firstId, isRepeat: true }
     }
     const onOtherId = (otherId: string): void => {

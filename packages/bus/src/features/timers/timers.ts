@@ -35,6 +35,7 @@ const messageNames = {
   correlationId: true,
   causationId: true,
   headers: true,
+  sendKey: true,
 } as const
 const scheduleNames = {
   ...messageNames,
@@ -94,9 +95,9 @@ export function createTimers<TTransaction>(
       { kind: 'schedule', contract, message, options: { ...rest, ...order, visibility } },
       () => write,
     )
-    if (stored.isRepeat === true && rules?.series === undefined && once(contract.name) > 0)
+    if (stored.isRepeat === true && (rules?.series ?? rest.sendKey) === undefined && once(contract.name) > 0)
       isolateLogger(options.logger).warn(
-        'a retried handler repeated a call of schedule, which left the timer unchanged: to move it on each run, return postpone instead of retry',
+        'a retried handler repeated a call of schedule, which left the timer unchanged: to move it on each run, pass a sendKey that names the step, or return postpone instead of retry',
         { contractName: contract.name },
       )
     return { ...stored, id }

@@ -21,7 +21,7 @@ export type SendMessages<TTransaction> = <T, TInput = T, TContract extends Messa
 
 /** Options of `scheduleRecurring`: the key, either `cron` or `everyMs`, and the metadata of each tick. */
 export type RecurringOptions<TTransaction> = CancelOptions<TTransaction> &
-  Pick<WriteOptions, 'orderingKey' | 'priority' | 'correlationId' | 'causationId' | 'headers'> & {
+  Pick<WriteOptions, 'orderingKey' | 'priority' | 'correlationId' | 'causationId' | 'headers' | 'sendKey'> & {
     /** `skip` omits a tick while the previous one is waiting, running or being retried. @defaultValue 'allow' */
     readonly overlap?: 'allow' | 'skip'
   } & (

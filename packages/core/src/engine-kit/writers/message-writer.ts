@@ -17,6 +17,7 @@ import type { Telemetry } from '../../ports/telemetry.ts'
 import type { BatchOptions, TransactionalWriteOptions, WriteItem } from '../../ports/writers.ts'
 import { storeRule } from '../../store-kit/stores/store-rule.ts'
 import { isTransactionEnded } from '../../api/errors/transaction-ended.ts'
+import { recordRepeat } from '../../util/ids/occurrences.ts'
 import { fanOut } from './fan-out.ts'
 import { batchNames, refuseMisshapen, refuseMisspelt, slotNames, writeNames } from './option-names.ts'
 import { prepareNow, type WriterSettings } from './prepare-message.ts'
@@ -178,6 +179,19 @@ export function createMessageWriter<TTransaction>(
       settings,
     )
     for (const item of items) warnOfOptions(item, warn)
+    const results = await append(messages, transaction)
+    for (const [index, item] of items.entries()) {
+      const from = item.options?.from
+      if (from === undefined || results[index]?.status !== 'existing') continue
+      recordRepeat(from, String((await messages)[index]?.id))
+      warnOfRepeat(item, warn)
+    }
+    return results
+  }
+  const append = async (
+    messages: ReturnType<typeof prepareAll>,
+    transaction: TTransaction | undefined,
+  ): Promise<readonly AppendResult[]> => {
     const options = transaction === undefined ? { ordering } : { ordering, transaction }
     if (!(messages instanceof Promise)) return messages.length === 0 ? [] : store.append(messages, options)
     // Avoid an unhandled rejection: a store that refuses the transaction never awaits the messages.
@@ -187,12 +201,7 @@ export function createMessageWriter<TTransaction>(
       : store.appendWhenReady(messages, options)
   }
   return {
-    async write(items, batch) {
-      const results = await write(items, batch)
-      for (const [index, item] of items.entries())
-        if (results[index]?.status === 'existing') warnOfRepeat(item, warn)
-      return results
-    },
+    write,
     prepare: (item) => prepareNow(item, settings),
     async writeOne(contract, message, options = {}) {
       refuseMisspelt(axis, options, writeNames)
@@ -201,7 +210,6 @@ export function createMessageWriter<TTransaction>(
       const [result] = await write(items, transaction === undefined ? {} : { transaction })
       if (result === undefined)
         throw new OptionsError(axis, ['expected one result a message from the store, found none'])
-      if (result.status === 'existing') warnOfRepeat({ contract, options }, warn)
       return result
     },
   }

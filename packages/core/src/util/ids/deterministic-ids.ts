@@ -3,7 +3,7 @@ import type { HandlerIdentity } from '../../api/handlers/handler-context.ts'
 import type { TimerKey } from '../../ports/timer-store.ts'
 import { nameUuids } from './uuid.ts'
 import { handlerKeyOf } from './handler-key.ts'
-import { nextOccurrence } from './occurrences.ts'
+import { nextNumberedId } from './occurrences.ts'
 
 /** The one namespace of all ids that LiteBus derives. It never changes: ids of stored messages depend on it. */
 export const liteBusNamespace = '6f0c1d52-9d0e-5c0b-8d5b-3f6f7b0a4e21'
@@ -46,8 +46,7 @@ export function idOfSend({
   // Omit an empty address, so that ids still match those of stored messages.
   const place = address.some((part) => part !== undefined) ? [JSON.stringify(address)] : []
   const counted = [contractName, digest, ...place].join(':')
-  const occurrence = nextOccurrence(from, counted, transaction)
-  return derive([...parts, 'body', digest, occurrence, ...place])
+  return nextNumberedId(from, counted, transaction, (n) => derive([...parts, 'body', digest, n, ...place]))
 }
 
 /** Identifies a timer that a handler sets. It depends on neither payload nor due time. */
@@ -57,7 +56,7 @@ export function idOfTimer(
   transaction?: unknown,
 ): string {
   const timer = JSON.stringify(['timer', contractName, tenantId, key])
-  return derive([from.messageId, from.handler, timer, nextOccurrence(from, timer, transaction)])
+  return nextNumberedId(from, timer, transaction, (n) => derive([from.messageId, from.handler, timer, n]))
 }
 
 /** Row id of a delivery: one source message delivered to two destinations of a service is two rows. */
