@@ -18,6 +18,7 @@ import {
 import {
   defaultsOf,
   definedOptions,
+  isolateLogger,
   optional,
   portRules,
   resolveOptions,
@@ -75,7 +76,14 @@ export interface BusStorage<TTransaction> extends Partial<AsyncDisposable> {
 /** Options of the inbox processors of a bus. */
 export type WorkerOptions<TTransaction> = Omit<
   InboxProcessorOptions<TTransaction>,
-  'store' | 'handlers' | 'group' | 'forwardTo' | 'replaceUnhandled' | 'handledElsewhere' | 'encryption'
+  | 'store'
+  | 'handlers'
+  | 'group'
+  | 'forwardTo'
+  | 'replaceUnhandled'
+  | 'handledElsewhere'
+  | 'shortRun'
+  | 'encryption'
 >
 
 /** Options of one handler group. They override those of `worker`. */
@@ -142,7 +150,7 @@ export interface BusOptions<TTransaction> {
   readonly middleware?: readonly HandlerMiddleware<NoInfer<TTransaction>>[]
   /** Runs around each send and publish, the first outermost. @defaultValue none */
   readonly sendMiddleware?: readonly SendMiddleware<NoInfer<TTransaction>>[]
-  /** Sends and publishes, but leaves receiving and the handlers to another process. @defaultValue false */
+  /** Sends and publishes, but leaves receiving, the handlers and retention to another process. @defaultValue false */
   readonly sendOnly?: boolean
   /**
    * What a start does with the topology of `service` on the broker: `create` adds what is missing, `verify` fails if
@@ -316,11 +324,15 @@ export function readBusOptions<TTransaction>(
     { shape: isPartitioned ? { ...shape, storage: { members: ['partitions'] } } : shape },
   )
   if (checks.faults.length > 0) throw new OptionsError('bus', checks.faults)
+  warnOfInheritedOptions(options)
   const { worker, relay, ingress, encryption, clock } = options
   return {
     ...options,
     ...(worker && { worker: withoutUndefined(worker) }),
     ...(relay && { relay: withoutUndefined(relay) }),
+    // A script with default options does not know how long its service keeps messages.
+    ...(options.sendOnly &&
+      options.transport && { relay: { retention: false, ...withoutUndefined(relay ?? {}) } }),
     ...(ingress && { ingress: withoutUndefined(ingress) }),
     ...(encryption && { encryption: cipherOf(encryption, clock) }),
   }
@@ -328,6 +340,22 @@ export function readBusOptions<TTransaction>(
 
 /** For these, `undefined` lifts a filter or keeps all data, and a processor warns of it. */
 const keptIfUndefined = ['tenants', 'contracts', 'retention']
+
+/** In earlier releases, `undefined` in a group lifted an option of `worker`. */
+function warnOfInheritedOptions<TTransaction>({
+  worker = {},
+  groups,
+  logger,
+}: Pick<ResolvedBusOptions<TTransaction>, 'worker' | 'groups' | 'logger'>): void {
+  const inherited = Object.keys(withoutUndefined(worker)).filter((name) => !keptIfUndefined.includes(name))
+  for (const [group, own] of Object.entries(groups))
+    for (const [option, value] of Object.entries<unknown>({ ...own }))
+      if (value === undefined && inherited.includes(option))
+        isolateLogger(logger).warn(
+          'an option of a group is undefined, so that of worker applies: omit it, or move it from worker to the groups that need it',
+          { group, option },
+        )
+}
 
 /** Drops options given as `undefined`, which would hide inherited ones. */
 export function withoutUndefined<T extends object>(options: T): T {

@@ -23,6 +23,7 @@ import { MessageContext } from './message-context.ts'
 import { tellFailedAfterwards } from './open-completion.ts'
 import { createSharedCommitPauses } from './shared-commit-pauses.ts'
 import type { UnknownContractPolicy } from './unknown-contracts.ts'
+import type { WaitedMs } from './waits.ts'
 
 /** Options of {@link createHandlerDispatcher}. */
 export interface HandlerDispatcherOptions<TTransaction, TRow extends DecodedMessage> {
@@ -37,6 +38,8 @@ export interface HandlerDispatcherOptions<TTransaction, TRow extends DecodedMess
   readonly largestBatch?: number
   /** Decides on messages without a handler. */
   readonly onUnknownContract: UnknownContractPolicy
+  /** Measures the waits for follow-ups that another transaction is writing. */
+  readonly waited: WaitedMs
   /** What features do before and after a handler. */
   readonly steps: DispatchSteps<TRow>
   /** Time source. */
@@ -63,10 +66,11 @@ export function createHandlerDispatcher<TTransaction, TRow extends DecodedMessag
   logger,
   classifier,
   onUnknownContract,
+  waited,
 }: HandlerDispatcherOptions<TTransaction, TRow>): Dispatcher {
   const lines = createBoundedLines({ clock })
   const now = (): Date => new Date(clock.now())
-  const waitIfDuplicate = createDuplicateWaits(clock, givenUp, random)
+  const waitIfDuplicate = createDuplicateWaits(waited, givenUp, random)
   const onNoTransaction = noTransactionReporter(givenUp)
   const contextOf = (
     { handler, envelope, row, dispatch }: HandlerCall<TTransaction, TRow>,

@@ -43,7 +43,9 @@ import { createDispatchSteps } from './features/steps.ts'
 import { createHandlerDispatcher } from './handler-dispatcher.ts'
 import { handlerOverrides } from './handler-overrides.ts'
 import { recordedDispatcher } from './recorded-dispatcher.ts'
+import { createAdmission, type ShortRun } from './short-run.ts'
 import { createUnknownContractPolicy } from './unknown-contracts.ts'
+import { createWaits } from './waits.ts'
 
 /** Options of {@link createInboxProcessor}. */
 export interface InboxProcessorOptions<TTransaction> extends ProcessorTuning {
@@ -72,6 +74,12 @@ export interface InboxProcessorOptions<TTransaction> extends ProcessorTuning {
    * @defaultValue `Infinity`; 24 hours in a bus
    */
   readonly unknownContractWaitMs?: number
+  /**
+   * Set by `runOnce` of a bus. A handler whose time limit fits into a run starts only while that much time is left, and
+   * waits continue in the next run.
+   * @defaultValue none
+   */
+  readonly shortRun?: ShortRun
 }
 
 const ownRules = {
@@ -88,6 +96,7 @@ const shape: OptionShape<InboxProcessorOptions<never>> = {
   forwardTo: 'function?',
   handledElsewhere: 'function?',
   replaceUnhandled: 'function?',
+  shortRun: 'object?',
 }
 
 /**
@@ -101,6 +110,7 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
     forwardTo,
     replaceUnhandled,
     handledElsewhere,
+    shortRun,
     ignore = [],
     unknownContractWaitMs = Number.POSITIVE_INFINITY,
     ...options
@@ -143,12 +153,14 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
   const contracts = handlers.map(({ contract }) => contract)
   const isIgnoredName = ignoredNames(ignore, contracts)
   const versions = ignoredVersions(ignore, contracts)
+  const waited = createWaits(clock, options.group, shortRun && store.chores)
   const onUnknownContract = createUnknownContractPolicy({
     store,
     replace: replaceUnhandled,
     forwardTo,
     isIgnored: (message) => isIgnoredName(message.contractName) || hasVersionOf(versions, message),
     waitMs: unknownContractWaitMs,
+    waited,
     clock,
     givenUp,
     telemetry: isolateTelemetry(telemetry),
@@ -165,6 +177,7 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
     logger,
     classifier,
     onUnknownContract,
+    waited,
   })
   return createProcessor({
     ...options,
@@ -177,6 +190,11 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
         overrides: handlerOverrides(handlers, registry),
         handles: readableVersions(contracts),
         ...(handledElsewhere && { handledElsewhere }),
+        // A store without this filter would lease the released messages again at once.
+        ...(shortRun &&
+          store.leaseFeatures?.handles === true && {
+            isTooLateFor: createAdmission(shortRun, handlers, { ...options, clock }),
+          }),
       },
       isolateTelemetry(telemetry),
     ),

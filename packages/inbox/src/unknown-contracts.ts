@@ -9,6 +9,7 @@ import {
 } from '@litebus/core/adapter'
 import { forwardedCopy } from '@litebus/core/internal'
 import type { DispatchOutcome } from '@litebus/processing'
+import type { WaitedMs } from './waits.ts'
 
 /** Decides on a stored message whose contract or version has no handler in this process. */
 export type UnknownContractPolicy = (
@@ -23,6 +24,7 @@ interface UnknownContractOptions {
   readonly isIgnored: (message: StoredMessage) => boolean
   /** Age at which the message becomes a dead letter, in milliseconds. */
   readonly waitMs: number
+  readonly waited: WaitedMs
   readonly clock: Clock
   readonly givenUp: GivenUpLog
   readonly telemetry: Telemetry
@@ -33,8 +35,6 @@ interface UnknownContractOptions {
  * after it first met it, which outlasts a rolling deployment.
  */
 const rolloutMs = 5 * 60_000
-/** Contract names come from publishers, so their number is limited. */
-const maxContracts = 1000
 
 const failure = { category: 'CONFIGURATION', code: 'CONTRACT_NOT_REGISTERED' } as const
 const remedy =
@@ -45,14 +45,8 @@ const remedy =
  * them, and dead-letters them in the end.
  */
 export function createUnknownContractPolicy(options: UnknownContractOptions): UnknownContractPolicy {
-  const { store, replace, forwardTo, isIgnored, waitMs, clock, givenUp, telemetry } = options
-  const firstMetAt = new Map<string, number>()
+  const { store, replace, forwardTo, isIgnored, waitMs, waited, clock, givenUp, telemetry } = options
 
-  const isRolloutOver = (contract: string): boolean => {
-    const now = clock.monotonic()
-    if (!firstMetAt.has(contract) && firstMetAt.size < maxContracts) firstMetAt.set(contract, now)
-    return now - (firstMetAt.get(contract) ?? Number.NEGATIVE_INFINITY) >= Math.min(rolloutMs, waitMs)
-  }
   const byContract = (message: StoredMessage): readonly NewMessage[] | undefined => {
     const groups = forwardTo?.(message.contractName) ?? []
     if (groups.length === 0 && !isIgnored(message)) return undefined
@@ -69,8 +63,9 @@ export function createUnknownContractPolicy(options: UnknownContractOptions): Un
       telemetry.count(transportInstruments.ignored, 1, { 'messaging.destination.name': 'inbox' })
       return { kind: 'succeeded' }
     }
+    const metForMs = await waited(`${contractName} ${String(contractVersion)}`)
     const now = clock.now()
-    if (isRolloutOver(`${contractName} ${String(contractVersion)}`) && now - createdAt.getTime() >= waitMs)
+    if (metForMs >= Math.min(rolloutMs, waitMs) && now - createdAt.getTime() >= waitMs)
       return { kind: 'rejected', failure, error }
     const fields = { contractName, contractVersion, remedy }
     givenUp.report({ ...failure, as: 'skipped', messageId, place: 'inbox', fields })

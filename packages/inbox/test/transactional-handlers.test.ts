@@ -209,6 +209,7 @@ describe('the signal of a handler', () => {
     if (envelope?.message.id !== id) throw new Error('expected the message')
     const never = new AbortController().signal
     await createHandlerDispatcher({
+      waited: () => Promise.resolve(0),
       onUnknownContract: () => ({ kind: 'unavailable', delayMs: 0 }),
       registry,
       steps: createDispatchSteps(storage.inbox, registry.contracts, cipherOf(), givenUp),

@@ -7,7 +7,7 @@ export interface DispatchContext {
   readonly signal: AbortSignal
   /**
    * Aborts when the dispatch is abandoned because it did not end in time after `signal` aborted. The dispatcher should
-   * release its resources; its result is ignored.
+   * release its resources; its result is ignored, unless a stop still has time to store it.
    */
   readonly givenUp: AbortSignal
   /** Aborts as soon as a stop is requested. */
@@ -114,6 +114,8 @@ export interface Dispatcher {
   readonly handles?: readonly ContractSelector[]
   /** The messages that other live instances process, which that pass leaves out. @defaultValue none */
   readonly handledElsewhere?: () => Promise<readonly ContractSelector[]>
+  /** Whether it is too late to start messages of a contract in `handles`. They are neither leased nor started. @defaultValue never */
+  readonly isTooLateFor?: (contractName: string) => boolean
   /** Takes several messages at once. Cannot be combined with hooks. @defaultValue none */
   readonly batches?: BatchDispatcher
   /** All overrides, and a function that picks the one of a message without throwing. @defaultValue none */

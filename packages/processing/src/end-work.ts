@@ -52,6 +52,9 @@ export interface EndWorkOptions {
  */
 const giveBackMs = 3000
 
+/** The end of `abortWaitMs`, up to half of it, is for rolling back open transactions and releasing their messages. */
+const rollBackMs = 1000
+
 /** Waits for held work, aborts it after the grace period, and finally abandons it. Nothing is held afterwards. */
 export async function endWork(
   { held, unpersisted, finished, settler, heartbeat, watch, errorLog, clock }: EndWorkOptions,
@@ -76,7 +79,10 @@ export async function endWork(
     // If no handler is running, only store writes are pending: use the shorter wait.
     const isRunning = graceMs === 0 || running.length > 0
     const limitMs = isRunning ? abortWaitMs : Math.min(abortWaitMs, giveBackMs)
-    graceful = (await wait(limitMs)) && graceMs === 0
+    const reserveMs = Math.min(rollBackMs, limitMs / 2)
+    if (!(await wait(limitMs - reserveMs)))
+      for (const work of running) if (work.stage === 'running' && !work.isCompleting) work.giveUp()
+    graceful = (await wait(reserveMs)) && graceMs === 0
   }
   settler.giveUp()
   watch.stop()

@@ -1,5 +1,5 @@
 import type { Clock, Failure, Logger, StoredMessage } from '@litebus/core'
-import { absenceOf, errorFields } from '@litebus/core/adapter'
+import { absenceOf, errorFields, timerOrderingKey } from '@litebus/core/adapter'
 import { createLogThrottle, stackFrames } from '@litebus/core/internal'
 
 /** The store operations of a processor. */
@@ -21,6 +21,8 @@ export interface ErrorLog {
   keptAlive(code: string): void
   /** Logs, once per contract, that a message gets more runs than its handler's own `maxAttempts`. */
   exceedsAttempts(message: StoredMessage, maxAttempts: number): void
+  /** Logs, once per contract, that a postponed unique or debounced job holds back its successor. */
+  postponed(message: StoredMessage): void
   /** Logs that stops have aborted several runs of one message. */
   abortedAgain(message: StoredMessage, abortedRuns: number, elapsedMs: number): void
   /** Logs that long dispatches use all slots. */
@@ -67,7 +69,7 @@ export function createErrorLog({ logger, clock, name: processor, store }: ErrorL
   const throttle = createLogThrottle(clock)
   /** Failing operations, and whether the failure was logged; only then is the recovery logged too. */
   const failing = new Map<StoreOperation, boolean>()
-  const exceeding = new Set<string>()
+  const once = createLogThrottle(clock, Number.POSITIVE_INFINITY)
 
   const log = (what: string, error: unknown): boolean => {
     const count = throttle(what)
@@ -98,12 +100,19 @@ export function createErrorLog({ logger, clock, name: processor, store }: ErrorL
       if (count > 0) logger.error(text, { processor, code, count })
     },
     exceedsAttempts({ id: messageId, contractName }, maxAttempts) {
-      if (exceeding.has(contractName)) return
-      exceeding.add(contractName)
+      if (once(`${contractName} exceeds`) === 0) return
       logger.warn(
         'a handler will run more often than its maxAttempts, because a dependency seems to be down: for a strict limit, set timeoutBudget: false on the handler',
         { processor, messageId, contractName, maxAttempts },
       )
+    },
+    postponed({ id: messageId, contractName, topic, orderingKey }) {
+      if (topic === undefined || orderingKey !== timerOrderingKey(contractName, topic)) return
+      if (once(`${contractName} postponed`) > 0)
+        logger.warn(
+          'a unique or debounced job is postponed, and the later jobs of its key wait for it: let it succeed once it is outdated',
+          { processor, messageId, contractName },
+        )
     },
     abortedAgain({ id: messageId, contractName }, abortedRuns, elapsedMs) {
       if (throttle(`${contractName} aborted`) > 0)

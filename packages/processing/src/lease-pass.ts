@@ -92,7 +92,9 @@ export async function leasePass<TTransaction>(
   { limit, maxBytes, onePerKey = false, except, freeSlots }: BatchLimits,
 ): Promise<LeasedPass> {
   const { store, clock, leaseMs, onKeyDeadLetter, tenants, contracts, group, fairTenants } = options
-  const handles = handledFilterOf(options)
+  const { isTooLateFor } = options.dispatcher
+  const handles = handledFilterOf(options)?.filter(({ name }) => isTooLateFor?.(name) !== true)
+  if (isTooLateFor !== undefined && except === undefined && handles?.length === 0) return emptyPass()
   await heartbeat.renewExpired()
   const deadline = localDeadline(clock, leaseMs)
   const isLimited = hasGroupLimit(limits) || limits.tenantLimits !== undefined

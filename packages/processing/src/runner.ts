@@ -47,7 +47,7 @@ export function createRunner(options: RunnerOptions): Runner {
   const { limits, slots, queue, held, settler, clock, metrics, onDone, onRoom } = options
   const timeouts = timeoutBudgetOf(options)
   const overdueShare = createOverdueShare(() => limits().concurrency)
-  const { batches } = options.dispatcher
+  const { batches, isTooLateFor } = options.dispatcher
   const runningBatches = new Set<RunningBatch>()
   const isolated = new Set<string>()
   const plainContracts = createPlainContracts()
@@ -295,6 +295,7 @@ export function createRunner(options: RunnerOptions): Runner {
   const announceRelease = (envelope: LeasedEnvelope, outcome: DispatchOutcome, delayMs: number): number => {
     if (outcome.kind !== 'unavailable') return delayMs
     if (outcome.isPostponed === true) {
+      options.errorLog.postponed(envelope.message)
       options.onPostponed(envelope, outcome.hold, delayMs)
       return delayMs
     }
@@ -310,6 +311,8 @@ export function createRunner(options: RunnerOptions): Runner {
   const releaseQueued = (): void => {
     release(queue.drain())
   }
+  const hasTime = ({ isUnhandled, envelope }: HeldWork): boolean =>
+    isUnhandled || isTooLateFor?.(envelope.message.contractName) !== true
   const start = (work: HeldWork): void => {
     const now = clock.monotonic()
     if (work.expiredHere) leave(work)
@@ -317,7 +320,7 @@ export function createRunner(options: RunnerOptions): Runner {
     else if (!overdueShare.enter(work.envelope.message.id)) {
       giveBackRestOfKey(work, overdueRestMs)
       giveBack(work, overdueRestMs)
-    } else if (work.mayStore !== 'never' && work.begin(now)) {
+    } else if (work.mayStore !== 'never' && hasTime(work) && work.begin(now)) {
       running += 1
       slots?.take()
       starts += 1

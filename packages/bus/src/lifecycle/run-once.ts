@@ -13,6 +13,8 @@ import { createLifecycle, type Lifecycle } from './lifecycle.ts'
 const reserveRangeMs = { min: 1000, max: 30_000 }
 /** Fractions of that reserve: to count what is left on the broker, and to stop. The rest is for the count of the backlog. */
 const reserveShares = { broker: 0.15, stop: 0.75 }
+/** Handlers keep running for at least this fraction of a stop's budget. */
+const graceShare = 2 / 3
 
 /** @throws ArgumentError naming every fault. */
 export function readRunOnceOptions(given: RunOnceOptions = {}): Required<RunOnceOptions> {
@@ -39,6 +41,7 @@ export function withRunOnce<TTransaction>(
     const endsAt = clock.monotonic() + timeoutMs
     const reserveMs = Math.min(Math.max(timeoutMs / 4, reserveRangeMs.min), reserveRangeMs.max)
     await lend()
+    const queuedAt = clock.monotonic()
     const hasTurn = await withTimeoutOr(
       earlier.then(() => true),
       { clock, limitMs: timeoutMs - reserveMs },
@@ -46,7 +49,15 @@ export function withRunOnce<TTransaction>(
     )
     let left: Awaited<Run['ended']> = { unfinished: [] }
     if (hasTurn && !isStopped) {
-      current = inFreshContext(() => startRun(blueprint, endsAt - reserveMs, reserveMs))
+      const waitedMs = clock.monotonic() - queuedAt
+      current = inFreshContext(() =>
+        startRun(blueprint, {
+          deadline: endsAt - reserveMs,
+          workMs: timeoutMs - reserveMs,
+          reserveMs,
+          waitedMs,
+        }),
+      )
       left = await current.ended
     }
     const backlog = await withTimeout(countBacklog(blueprint.plans), {
@@ -127,21 +138,31 @@ interface Run {
   readonly stop: () => Promise<BusStopReport>
 }
 
-/** Drains until a monotonic time, and then stops within `reserveMs`. */
+interface RunTimes {
+  /** Monotonic time at which the stop begins, `workMs` after the call. */
+  readonly deadline: number
+  readonly workMs: number
+  readonly reserveMs: number
+  /** How long the call has waited for earlier ones. */
+  readonly waitedMs: number
+}
+
+/** Drains until its deadline, and then stops within `reserveMs`. */
 function startRun<TTransaction>(
   blueprint: Blueprint<TTransaction>,
-  deadline: number,
-  reserveMs: number,
+  { deadline, workMs, reserveMs, waitedMs }: RunTimes,
 ): Run {
   const { clock } = blueprint.options
   const options = {
     ...blueprint.options,
     shutdownBudgetMs: Math.min(blueprint.options.shutdownBudgetMs, reserveMs * reserveShares.stop),
   }
+  const graceMs = options.shutdownBudgetMs * graceShare
+  const shortRun = { abortsAt: deadline + graceMs, lengthMs: workMs + graceMs, waitedMs }
   const { runtimes, ...assembly } = blueprint.assemble({
     findPeers: (partition) => lifecycle.findPeers(partition),
     // The groups of a plan outlive a run.
-    extraFeatures: () => [{ workerOptions: (group) => ({ timeoutBudgetKey: group }) }],
+    extraFeatures: () => [{ workerOptions: (group) => ({ timeoutBudgetKey: group, shortRun }) }],
   })
   const [home, ...others] = runtimes
   // A `graceMs` would extend the stop beyond the end of the run.

@@ -1,0 +1,96 @@
+import { describe, expect, it, jest } from '@jest/globals'
+import { createBus } from '@litebus/bus'
+import {
+  defineContract,
+  defineHandler,
+  defineTransactionalHandler,
+  silentLogger as logger,
+  systemClock,
+} from '@litebus/core'
+import type { PostgresTransaction } from '@litebus/storage-postgres'
+import { eventually, until } from '../../../support/services/eventually.ts'
+import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
+
+const job = defineContract<string>({ name: 'job', version: 1 })
+const other = defineContract<string>({ name: 'other', version: 1 })
+
+it.each([{}, { maxPerCommit: 2 }])(
+  'a stop during a statement releases its messages, with %j',
+  async (options) => {
+    await using data = await testStorage('PostgreSQL')
+    const attempts: number[] = []
+    const open = (seconds: number) =>
+      createBus({
+        storage: data.open(),
+        logger,
+        worker: { graceMs: 1, abortWaitMs: 2000, concurrency: 1 },
+        handlers: [
+          defineTransactionalHandler({
+            contract: job,
+            ...options,
+            async handle(_, { attempt, transaction }) {
+              attempts.push(attempt)
+              await (transaction as PostgresTransaction).query('select pg_sleep($1)', [seconds])
+            },
+          }),
+        ],
+      })
+    await using first = open(60)
+    await first.sendBatch(job, [{ message: 'a' }, { message: 'b' }])
+    await first.start()
+    await until(() => attempts.length > 0)
+    expect(await first.stop()).toMatchObject({ outcome: 'forced' })
+    await using second = open(0)
+    await second.drain()
+    expect(attempts).toEqual([1, 1, 1])
+  },
+)
+
+describe.each(storageKinds)('in %s', (kind) => {
+  it('runOnce leaves a job to the next run if its time limit fits only there', async () => {
+    await using data = await testStorage(kind)
+    let skippedMs = 0
+    const seen: string[] = []
+    const handle = (text: string): void => {
+      if (seen.push(text) === 1) skippedMs = 20_000
+    }
+    await using bus = createBus({
+      storage: data.open(),
+      logger,
+      clock: { ...systemClock, monotonic: () => systemClock.monotonic() + skippedMs },
+      worker: { concurrency: 1 },
+      handlers: [
+        defineHandler({ contract: job, timeoutMs: 40_000, handle }),
+        defineHandler({ contract: other, timeoutMs: 600_000, handle }),
+      ],
+    })
+    await bus.sendBatch(job, [{ message: 'first' }, { message: 'second' }])
+    await bus.send(other, 'never fits')
+    expect(await bus.runOnce({ timeoutMs: 60_000 })).toMatchObject({ unhandled: 1, unfinished: [] })
+    await bus.runOnce({ timeoutMs: 60_000 })
+    expect(seen).toEqual(['first', 'never fits', 'second'])
+  })
+
+  it('the wait for a handler continues in the run of another process', async () => {
+    await using data = await testStorage(kind)
+    const handlers = [defineHandler({ contract: job, handle: jest.fn<() => undefined>() })]
+    const open = () =>
+      createBus({
+        storage: data.open(),
+        logger,
+        handlers,
+        sends: [other],
+        worker: { unknownContractWaitMs: 1500 },
+      })
+    await using sender = open()
+    await sender.send(other, '')
+    await eventually(
+      async () => {
+        await using bus = open()
+        await bus.runOnce()
+        expect(await bus.storage.inbox.statusCounts()).toMatchObject({ parked: 1 })
+      },
+      { expectation: 'a dead letter' },
+    )
+  })
+})

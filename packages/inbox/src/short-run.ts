@@ -1,0 +1,32 @@
+import type { AnyMessageHandler, Clock } from '@litebus/core'
+
+/** One of a series of short runs, each with a processor of its own. */
+export interface ShortRun {
+  /** Monotonic time at which its handlers are aborted. */
+  readonly abortsAt: number
+  /** Milliseconds from the start of a run to that time. */
+  readonly lengthMs: number
+  /** How many of them this run has spent waiting for the previous one. */
+  readonly waitedMs: number
+}
+
+/** A run needs time to start, so a job that barely fits would never have enough left. It may start this long after the first lease call. */
+const openingMs = 1000
+
+/** Returns whether the time limit of a contract's handler fits into a run, but no longer into this one. */
+export function createAdmission(
+  { abortsAt, lengthMs, waitedMs }: ShortRun,
+  handlers: readonly Pick<AnyMessageHandler, 'contract' | 'timeoutMs'>[],
+  { clock, executionBudgetMs = Infinity }: { readonly clock: Clock; readonly executionBudgetMs?: number },
+): (contractName: string) => boolean {
+  const needsMs = new Map<string, number>()
+  for (const { contract, timeoutMs = executionBudgetMs } of handlers)
+    if (timeoutMs <= lengthMs)
+      needsMs.set(contract.name, Math.max(timeoutMs, needsMs.get(contract.name) ?? 0))
+  let openUntil: number | undefined
+  return (contractName) => {
+    const now = clock.monotonic()
+    openUntil ??= now + openingMs - waitedMs
+    return now > Math.max(openUntil, abortsAt - (needsMs.get(contractName) ?? -Infinity))
+  }
+}
