@@ -5,7 +5,7 @@ import type { BusContext, Transport } from '@litebus/core'
 import type { Gate } from './gate.ts'
 import { groupsOf, handlerOf } from './handlers.ts'
 import { contractOf, isEvent } from './contracts.ts'
-import type { Operation, Script, Send } from './history.ts'
+import { triggerKeys, type Operation, type Script, type Send } from './history.ts'
 import { visitPartsOf } from './incidents/visits.ts'
 import { hasJobs, reactionsOf } from './jobs.ts'
 import type { Call, Journal, Scope, Subscriber } from './journal.ts'
@@ -122,7 +122,7 @@ export class Instance {
         encryption: encryptionOf(service, environment.keys, environment.lostKeys),
       }),
       worker: { random },
-      relay: { random },
+      relay: { random, retention: false },
       clock: this.process.clock,
       logger: recordWarnings(environment.journal),
     })
@@ -175,7 +175,9 @@ export class Instance {
     const timer = contractOf(key === 'series' ? 'tick' : 'timer', service)
     // A handler that cancels its own timer starts over on a retry, so these calls count per run.
     const isPerRun = 'cancel' in operation ? run?.set.has(key) : run?.cancels.includes(key)
-    const label = `${place.label}${round > 0 ? ` round ${String(round)}` : ''}${isPerRun ? ` run ${String(run?.id)}` : ''}`
+    // Each trigger needs a run of its own, even if an earlier attempt has made the same call.
+    const isTrigger = run !== undefined && triggerKeys.includes(key)
+    const label = `${place.label}${round > 0 ? ` round ${String(round)}` : ''}${isPerRun || isTrigger ? ` run ${String(run?.id)}` : ''}`
     const common = { contract: timer.name, receivers: [service], key }
     if ('cancel' in operation)
       return this.#call({ ...common, method: 'cancel' }, { ...place, label }, () =>
@@ -232,7 +234,7 @@ export class Instance {
       ...place,
       label: `${place.label}.${String(n)}`,
     }))
-    const unscripted = { ...operation, followUps: [], fails: [], busyMs: 0 }
+    const unscripted = { ...operation, followUps: [], parts: [], fails: [], busyMs: 0 }
     delete unscripted.failsForGood
     const entries = places.map((own, n) => this.#entry(n === 0 ? operation : unscripted, own))
     // The journal gets all calls before the write starts.
@@ -270,7 +272,7 @@ export class Instance {
       ...(delay === 'at' && { at: new Date(world.clock.now() + delayMs) }),
       ...(once && (context ? { sendKey: body } : identity)),
     }
-    return { message: body, options }
+    return { message: operation.body ?? body, options }
   }
 
   async #call(

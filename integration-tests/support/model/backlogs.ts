@@ -9,7 +9,7 @@ export function backlogOf(
   return {
     transaction: Array.from({ length: 40 }, (_, index) => ({
       send: 'job',
-      busyMs: 100,
+      busyMs: index % 7 === 0 ? 1500 : 100,
       ...(index % 5 > 0 && { key: `${label} ${String(100 + ((index * stride) % 97))}` }),
       ...(priorities && index % 8 !== 1 && { priority: index % 8 === 0 ? 'low' : 'high' }),
       ...(tenants && { tenantId: String(index % 3) }),

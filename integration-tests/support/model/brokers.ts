@@ -1,12 +1,13 @@
 import { silentLogger, type Clock, type Transport } from '@litebus/core'
 import { memoryBroker, memoryTransport, type MemoryBroker } from '@litebus/transport-memory'
-import type { Command, History } from './history.ts'
+import type { Command, History, Outage } from './history.ts'
 import type { SimulatedProcess } from './process.ts'
 
 /** What carries messages between the services of a history. */
 export interface Broker extends AsyncDisposable {
   readonly connect: (service: string, process?: SimulatedProcess) => Transport | undefined
   inflict(fault: Extract<Command, { broker: unknown }>['broker']): Promise<void> | void
+  setOutage(outage: Outage, isOn: boolean): Promise<void> | void
   /** Those of the queues that have unacked messages. */
   withMessages(queues: readonly string[]): Promise<string[]> | string[]
 }
@@ -14,7 +15,16 @@ export interface Broker extends AsyncDisposable {
 export function brokerInMemory(kind: History['broker'], clock: Clock): Broker {
   const broker = memoryBroker({ clock })
   const redeliveries = recordPublishes(broker)
+  const { publishFaults } = broker.internals
+  const nextFault = publishFaults.next.bind(publishFaults)
   return {
+    setOutage(outage, isOn) {
+      if (outage === 'refusing') publishFaults.next = isOn ? () => ({ status: 'rejected' }) : nextFault
+      else {
+        broker.faults.setReachable(!isOn)
+        if (isOn) broker.faults.dropConnections()
+      }
+    },
     connect: (service) => connect(kind, broker, service),
     inflict(fault) {
       if (fault === 'loseAck') broker.faults.failNextSettlement({ result: 'unknown' })

@@ -12,6 +12,7 @@ import { wholeOf } from './partitions.ts'
 import { removeAgain } from './releases.ts'
 import { useSaga } from './sagas.ts'
 import type { Service, System } from './system.ts'
+import { daysLater } from './workers/days-later.ts'
 import { sendErrands } from './workers/errands.ts'
 import { invoke, whileShortLived } from './workers/invocations.ts'
 
@@ -102,6 +103,19 @@ export function createCommands(history: History, system: System) {
     gate.open('brief', 'long')
     await world.pass(5000)
   }
+  const outage = async (command: Extract<Command, { outage: unknown }>, label: string): Promise<void> => {
+    // Timers wait for the broker.
+    journal.isInstant = false
+    await broker.setOutage(command.outage, true)
+    await executeAll(command.meanwhile, label)
+    for (const { storage } of services) {
+      const states = ['awaiting', 'leased', 'retryScheduled', 'parked'] as const
+      for (const { message, failures } of (await storage.outbox.query({ states, groups: ['service'] }))
+        .records)
+        journal.heldBack.push({ label: String(message.headers?.['label']), failures: failures.length })
+    }
+    await broker.setOutage(command.outage, false)
+  }
 
   const dispatch = async (command: Command, label: string): Promise<void> => {
     const able = [...instances].filter(({ release }) => canRun(release, command))
@@ -116,6 +130,7 @@ export function createCommands(history: History, system: System) {
       for (const [first, operations] of [...service.requests].slice(-1))
         clients.duplicate(instance, operations, first, command.duplicates)
     } else if ('block' in command) await block(command, label)
+    else if ('outage' in command) await outage(command, label)
     else if ('flood' in command) await flood(instance, command, label)
     else if ('unrelated' in command) await clients.runUnrelated(instance, command.unrelated, label)
     else if ('burst' in command) await clients.burst(instance, command, label)
@@ -167,6 +182,7 @@ export function createCommands(history: History, system: System) {
     else if ('shortLived' in command)
       await whileShortLived(service, system, () => executeAll(command.shortLived, label))
     else if ('invoke' in command) await invoke(instance, service, command, label, system)
+    else if ('daysLater' in command) await daysLater[command.daysLater](instance, service, system)
     else if ('idleMs' in command) await world.jump(command.idleMs)
     else if ('redrive' in command) await complete(label, service.operator.redrive())
     else if ('act' in command)

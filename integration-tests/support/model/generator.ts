@@ -52,10 +52,26 @@ const mixes: readonly Mix[] = [
   { timers: 0, transactions: 0, faults: 2, releases: 2, contention: 0 },
 ]
 
+/** The work of one attempt. Other timers would need a `sendKey`. */
+const part = list(
+  fc.oneof(
+    record<Pick<Send, 'send' | 'once'>>({
+      send: fc.constantFrom('job', 'placed'),
+      once: maybe(fc.constant('idempotency')),
+    }),
+    record<Pick<Schedule, 'schedule' | 'afterMs'>>({
+      schedule: fc.constantFrom(...triggerKeys),
+      afterMs: fc.constant(0),
+    }),
+  ),
+  2,
+  1,
+)
+
 function operation(mix: Mix, depth: number): fc.Arbitrary<Operation> {
   const inner: fc.Arbitrary<readonly Operation[]> =
     depth === 0 ? fc.constant([]) : list(operation(mix, depth - 1), 3, 1)
-  const send = record<Omit<Send, 'tenantId' | 'fromSql'>>({
+  const send = record<Omit<Send, 'tenantId' | 'fromSql' | 'body'>>({
     send: fc.constantFrom('job', 'placed', 'paid', 'command', 'newJob'),
     key: maybe(key),
     priority,
@@ -63,6 +79,7 @@ function operation(mix: Mix, depth: number): fc.Arbitrary<Operation> {
     once: maybe(fc.constantFrom('idempotency', 'messageId')),
     batchOf: maybe(fc.constantFrom(2, 3), 5),
     followUps: depth === 0 ? fc.constant(undefined) : maybe(inner, 3),
+    parts: depth === 0 ? fc.constant(undefined) : maybe(list(part, 3, 2), 4),
     busyMs: maybe(fc.constantFrom(100, 3000, ...(depth === 2 ? [20_000] : [])), 4),
     fails: maybe(list(fc.constantFrom('throw', 'retry', 'postpone', 'reject'), 2, 1), 3),
     failsForGood: maybe(fc.constantFrom('reject', 'retry'), 12),
@@ -205,6 +222,7 @@ const service = record<Omit<ServiceSpec, 'visits' | 'fromSql'>>({
   instances: fc.integer({ min: 1, max: 2 }),
   handlers: list(handler('placed', 'paid', 'job', 'command', 'timer'), 6),
   cronSeconds: maybe(cronSeconds, 3),
+  slots: maybe(fc.constant(3)),
   limit: maybe(fc.constantFrom('concurrency', 'rate', 'tenantConcurrency', 'tenantRate')),
   middleware: maybe(yes, 3),
   ignoreAll: maybe(yes, 4),

@@ -74,14 +74,15 @@ export function handlerOf(
         if (instance.isStopping && run.end === Infinity) journal.isCalm = false
       })
       starts.set(context, run.start)
-      const { followUps = [], busyMs, fails = [], failsForGood, failed } = scripts.get(label) ?? {}
-      const round = fails.slice(0, failed?.get(subscriber) ?? 0).filter((one) => one === 'postpone').length
+      const { followUps = [], parts, busyMs, fails = [], failsForGood, failed } = scripts.get(label) ?? {}
+      const part = failed?.get(subscriber) ?? 0
+      const round = fails.slice(0, part).filter((one) => one === 'postpone').length
       const timers = { id: run.start, set: new Set<string>(), cancels: cancelsOf(followUps) }
       try {
         if (scope && (shared || items.length > 1))
           await world.writeRow(subscriber.service, transaction, run.start)
         if (busyMs) await instance.process.sleep(busyMs)
-        await instance.perform(followUps, {
+        const place = {
           label: `${label}>${subscriber.name}`,
           scope,
           transaction,
@@ -89,7 +90,9 @@ export function handlerOf(
           round,
           tenantId: world.isPartitioned ? context.tenantId : undefined,
           run: timers,
-        })
+        }
+        await instance.perform(followUps, place)
+        await instance.perform(parts?.[part] ?? [], { ...place, label: `${place.label}.part${String(part)}` })
       } catch (error) {
         // A shared commit gives way to other transactions, and its messages then run alone.
         const givesWay = subscriber.kind === 'sharedCommit' && hasSqlState(error, '55P03')
@@ -144,7 +147,7 @@ export function handlerOf(
   })
 }
 
-export function groupsOf({ service, handlers, removed, movedFrom, limit }: Release) {
+export function groupsOf({ service, handlers, removed, movedFrom, limit, slots = 1 }: Release) {
   const groups: Record<string, GroupOptions<unknown>> = {}
   for (const { group } of [...handlers, ...removed]) {
     const origin = movedFrom[group]
@@ -157,9 +160,9 @@ export function groupsOf({ service, handlers, removed, movedFrom, limit }: Relea
         : {
             ignore,
             ...(origin && { movedFrom: origin }),
-            ...(group === 'mail' && limit === 'concurrency' && { globalConcurrency: 1 }),
+            ...(group === 'mail' && limit === 'concurrency' && { globalConcurrency: slots }),
             ...(group === 'mail' && limit === 'rate' && { rateLimit: { max: 2, perMs: 1000, burst: 2 } }),
-            ...(limit === 'tenantConcurrency' && { tenantLimits: { concurrency: 1 } }),
+            ...(limit === 'tenantConcurrency' && { tenantLimits: { concurrency: slots } }),
             ...(limit === 'tenantRate' && { tenantLimits: { rateLimit: { max: 2, perMs: 1000, burst: 2 } } }),
           }
   }

@@ -6,6 +6,8 @@ export type ContractName = 'job' | 'newJob' | 'command' | 'placed' | 'paid' | 't
 /** What each handler does with a message. */
 export interface Script {
   readonly followUps?: readonly Operation[]
+  /** Further follow-ups, one list for each of its `fails` and one for the success: a retry resumes, or does different work. */
+  readonly parts?: readonly (readonly Operation[])[]
   readonly busyMs?: number
   /** The results of its first runs. The next run succeeds. `rollback` ends the transaction by SQL. */
   readonly fails?: readonly ('throw' | 'retry' | 'postpone' | 'reject' | 'rollback')[]
@@ -18,6 +20,8 @@ export type Hold = 'brief' | 'long'
 
 export interface Send extends Script {
   readonly send: ContractName
+  /** Without it, no two sends of a handler are equal. */
+  readonly body?: string
   readonly key?: string
   readonly tenantId?: string
   readonly priority?: 'high' | 'low'
@@ -91,6 +95,8 @@ export const actions = [
 ] as const
 export type OperatorAction = (typeof actions)[number]
 
+export type Outage = 'refusing' | 'unreachable'
+
 /** `on` selects an instance, and thereby its service. */
 export type Command = { readonly on: number } & (
   | {
@@ -135,6 +141,8 @@ export type Command = { readonly on: number } & (
   /** Restarts the instance with the next generation of keys. The others keep theirs until they restart. */
   | { readonly rotateKeys: true }
   | { readonly broker: 'loseAck' | 'loseConfirm' | 'disconnect' | 'redeliverAll' | 'forgetBindings' }
+  /** During the other commands, the broker refuses all publishes, or all connections. */
+  | { readonly outage: Outage; readonly meanwhile: readonly Command[] }
   | { readonly togglePause: string }
   | { readonly redrive: true }
   | { readonly job: 'wait' | 'cancel' }
@@ -153,6 +161,8 @@ export type Command = { readonly on: number } & (
   | { readonly shortLived: readonly Command[] }
   /** In `shortLived`: one invocation. */
   | { readonly invoke: 'runOnce' | 'drain'; readonly timeoutMs: number }
+  /** In `shortLived`: after days, a script with default options drains, or runs meet a message without a handler. */
+  | { readonly daysLater: 'script' | 'orphan' }
   /** In `shortLived`: this time passes at once. */
   | { readonly idleMs: number }
   /** `on` also selects the message or timer. */
@@ -196,10 +206,10 @@ export const loanActions = [
 /** A message for the saga `loan`. `ask` is a job with a result. What `badJob` and `badCommand` send fails, and is compensated. */
 export type LoanAction = (typeof loanActions)[number]
 
-export const errands = ['quick', 'lenient', 'strict', 'endless', 'patient'] as const
+export const errands = ['quick', 'lenient', 'strict', 'endless', 'stuck', 'patient'] as const
 /**
  * Messages whose handlers have options of their own. Three time out: `patient` has a long fixed backoff, `lenient` one attempt, and
- * `strict` also turns extra runs off. In a serverless function, `endless` runs until it is aborted.
+ * `strict` also turns extra runs off. In a serverless function, `endless` runs until it is aborted, and `stuck` ignores that in its transaction.
  */
 export type Errand = (typeof errands)[number]
 
@@ -211,6 +221,8 @@ export interface ServiceSpec {
   readonly cronSeconds?: number
   /** Applies to the group `mail`, or to each tenant in all groups. */
   readonly limit?: 'concurrency' | 'rate' | 'tenantConcurrency' | 'tenantRate'
+  /** The size of a concurrency limit. @defaultValue 1 */
+  readonly slots?: number
   readonly middleware?: true
   readonly ignoreAll?: true
   /** The contract `job` has a result, and a reaction to its failure. */

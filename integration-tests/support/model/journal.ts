@@ -120,6 +120,10 @@ export interface SagaRun extends SagaMessage {
 }
 
 export class Journal {
+  /** The size of each service's concurrency limit. */
+  readonly slots = new Map<string, number | undefined>()
+  /** The messages in an outbox at the end of an outage. */
+  readonly heldBack: { label: string; failures: number }[] = []
   readonly calls: Call[] = []
   /** The earliest start of each delayed message, by label. */
   readonly dueMs = new Map<string, number>()

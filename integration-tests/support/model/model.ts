@@ -36,6 +36,7 @@ const rules = {
   order,
   lastEffects,
   attempts,
+  outages,
   turns,
   priorities,
   delays,
@@ -206,6 +207,11 @@ function* attempts({ runs, deadLetters }: Journal) {
     yield attempt !== maxAttempts && `${label} was given up after ${String(attempt)} attempts`
 }
 
+/** A message that waits for its broker uses no attempt. */
+function* outages({ heldBack }: Journal) {
+  for (const { label, failures } of heldBack) yield failures > 0 && `${label} used attempts in an outage`
+}
+
 /** A retried or postponed message waits as long as its handler has asked. The messages of a failed batch run again at once. */
 function* backoffs({ runs, actions, isCalm, isInstant }: Journal) {
   for (const { label, messageId, subscriber, start, againMs } of isCalm ? runs : []) {
@@ -299,13 +305,14 @@ function* limitedRuns({ runs, limits, isCalm }: Journal, ofGroup: string, ofTena
   }
 }
 
-/** Under a concurrency of one, no runs overlap. */
+/** No more runs overlap than the limit has slots. */
 function* concurrency(journal: Journal) {
   for (const own of limitedRuns(journal, 'concurrency', 'tenantConcurrency'))
     for (const [index, run] of own.entries())
       if (index > 0)
         yield (
-          own.slice(0, index).some((other) => overlap(other, run)) &&
+          own.slice(0, index).filter((other) => overlap(other, run)).length >=
+            (journal.slots.get(run.subscriber.service) ?? 1) &&
           `${run.label} exceeded the concurrency of ${run.subscriber.service}`
         )
 }

@@ -34,6 +34,7 @@ export function postgresBroker({ connection, client, wire, clock }: Database): B
   const socketOf = (link: Link | undefined): Socket => {
     const socket = wire.socket(link)
     sockets.push(socket)
+    if (armed.has('unreachable')) socket.once('connect', () => socket.destroy())
     return socket
   }
   const watched = (delivery: Delivery): Delivery => {
@@ -65,6 +66,20 @@ export function postgresBroker({ connection, client, wire, clock }: Database): B
               onDelivery(watched(delivery))
             }),
         },
+      }
+    },
+    async setOutage(outage, isOn) {
+      if (outage === 'refusing')
+        await client.query(
+          isOn
+            ? `create function model.disk_full() returns trigger language plpgsql as 'begin raise disk_full; end';
+              create trigger disk_full before insert on ${transportSchema}.transport_outbox_message execute function model.disk_full()`
+            : 'drop function model.disk_full cascade',
+        )
+      else if (!isOn) armed.delete(outage)
+      else {
+        armed.add(outage)
+        for (const socket of sockets.splice(0)) socket.destroy()
       }
     },
     async inflict(fault) {

@@ -34,6 +34,7 @@ export function createSystem(history: History, world: World, broker: Broker) {
     const name = 'ab'.charAt(index)
     const releases = createReleases(name, journal)
     journal.limits.set(name, spec.limit)
+    journal.slots.set(name, spec.slots)
     const storage = openService(world, { service: name }, (store) => world.open(store))
     const operator = createOperator(name, storage, journal, world)
     return {

@@ -10,17 +10,19 @@ const mergeMs = 6000
 function keysOf({ runs }: Journal, { firsts }: Facts) {
   const triggers = firsts.filter(({ key = '' }) => triggerKeys.includes(key))
   return [...Map.groupBy(triggers, ({ service, key }) => [service, key].join()).values()].map((calls) => ({
-    calls,
+    calls: calls.filter(({ method }) => method === 'schedule'),
+    cancels: calls.filter(({ method }) => method === 'cancel'),
     isUnique: calls[0]?.key !== 'debounce',
     runs: runs.filter((run) => calls.some(({ label }) => label === run.label)),
   }))
 }
 
-/** A run starts after the commit of each trigger, and the runs of a handler do not overlap. */
+/** A run starts after the commit of each trigger that no cancel follows, and the runs of a handler do not overlap. */
 function* triggers(journal: Journal, facts: Facts) {
   const { isCalm } = journal
-  for (const { calls, runs } of keysOf(journal, facts)) {
+  for (const { calls, cancels, runs } of keysOf(journal, facts)) {
     for (const { label, scope, start } of calls.filter((call) => isCertain(call, isCalm))) {
+      if (cancels.some(({ end }) => end > start)) continue
       const beforeCommit = (scope && rootOf(scope).workEnd) ?? start
       yield !runs.some((run) => run.start > beforeCommit) && `the trigger ${label} was lost`
     }

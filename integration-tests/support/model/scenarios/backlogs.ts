@@ -7,7 +7,7 @@ export const backlogs = [
     scenario(
       `a backlog keeps the limit ${limit}`,
       ['turns', /rate/iu.test(limit) ? 'rates' : 'concurrency'],
-      { ...mail('plain'), limit, instances: 2 },
+      { ...mail('plain'), limit, slots: 3, instances: 2 },
       [backlog],
     ),
   ),

@@ -8,11 +8,13 @@ import {
   redrive,
   request,
   scenario,
+  times,
   transaction,
   wait,
 } from './scenario.ts'
 
 const crash = { on, crashAfterCalls: 0 }
+const booking = transaction({ send: 'command', body: 'seat' })
 const tenants = ['1', '2', '3']
 
 export const failures = [
@@ -122,6 +124,31 @@ export const failures = [
     ['receipts'],
     mail('plain'),
     [request({ ...jobThat({ ...transaction({ send: 'command' }), retried: true }), fails: ['throw'] })],
+  ),
+  scenario(
+    'a retry that rolls back its finished work sends the equal follow-ups of the rest',
+    ['effects'],
+    mail('plain'),
+    [
+      request({
+        ...job,
+        fails: ['throw'],
+        parts: [[booking], [{ ...booking, throws: true }, booking, booking]],
+      }),
+    ],
+  ),
+  scenario(
+    'messages wait for a refusing destination',
+    ['outages', 'order'],
+    { handlers: [{ contract: 'placed', group: 'default', kind: 'transactional' }] },
+    [
+      {
+        on,
+        outage: 'refusing',
+        meanwhile: [request(...times(2, { send: 'placed', key: 'k1' } as const)), wait(30_000)],
+      },
+    ],
+    { broker: 'queues' },
   ),
   scenario('no write escapes a ROLLBACK in a shared commit', ['transactions'], mail('sharedCommit'), [
     request(transaction(job, { ...job, fails: ['rollback'] }, job, job)),

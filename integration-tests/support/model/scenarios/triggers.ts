@@ -1,11 +1,13 @@
 import { triggerKeys } from '../history.ts'
-import { hold, on, request, scenario, transaction, wait } from './scenario.ts'
+import { hold, job, mail, on, request, scenario, transaction, wait } from './scenario.ts'
 
 const plain = (contract: 'timer' | 'tick') => ({
   handlers: [{ contract, group: 'mail', kind: 'plain' }] as const,
 })
 const each = triggerKeys.map((schedule) => ({ schedule, afterMs: 0 }))
 const delayed = each.map((one) => ({ ...one, afterMs: 20_000 }))
+const uniqueKeys = ['unique', 'uniqueSend']
+const soon = uniqueKeys.map((schedule) => ({ schedule, afterMs: 6000 }))
 
 export const triggers = [
   scenario(
@@ -19,6 +21,29 @@ export const triggers = [
         meanwhile: [...triggerKeys.map((burst, on) => ({ on, burst, copies: 20 })), wait(30_000)],
       },
     ],
+  ),
+  scenario('a job that resumes gets a run for each of its triggers', ['triggers'], mail('plain'), [
+    request({ ...job, fails: ['retry'], parts: [[transaction(...each)], [transaction(...each)]] }),
+  ]),
+  scenario('a trigger that follows an uncommitted cancel runs', ['triggers'], {}, [
+    {
+      on,
+      block: [...soon, { sleepMs: 2000 }, transaction(...uniqueKeys.map((cancel) => ({ cancel })), hold)],
+      meanwhile: [request(...soon)],
+    },
+  ]),
+  scenario(
+    'unique jobs do not wait for an unreachable broker',
+    ['bursts'],
+    {},
+    [
+      {
+        on,
+        outage: 'unreachable',
+        meanwhile: [wait(3000), ...uniqueKeys.map((burst) => ({ on, burst, copies: 1 }))],
+      },
+    ],
+    { broker: 'queues' },
   ),
   scenario('a failed job does not block its successor', ['bursts'], plain('timer'), [
     request(...each.map((one) => ({ ...one, fails: ['reject'] as const }))),

@@ -56,6 +56,23 @@ export const workers = [
     'a warm function reports a job that never fits, and rests between its runs',
     ['overruns', 'leftovers', 'idleFunctions'],
     { errands: true },
-    [{ on, shortLived: [errand('endless'), briefly, request(job), wait(5000), briefly] }],
+    [{ on, shortLived: [errand('endless'), errand('stuck'), briefly, request(job), wait(5000), briefly] }],
+  ),
+  scenario(
+    'days later, a script keeps the outbox, and runs give up a message without a handler',
+    ['scripts', 'orphans'],
+    {},
+    [
+      request({ send: 'placed' }),
+      wait(3000),
+      {
+        on,
+        shortLived: [
+          { on, daysLater: 'script' },
+          { on, daysLater: 'orphan' },
+        ],
+      },
+    ],
+    { broker: 'log' },
   ),
 ]

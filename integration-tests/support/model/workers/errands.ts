@@ -1,7 +1,7 @@
 /* The handlers of a service with `errands`, which have retry options and a retention of their own. */
 import { once } from 'node:events'
 import { sendBatch, type GroupOptions } from '@litebus/bus'
-import { defineContract, defineHandler, type MessageHandler } from '@litebus/core'
+import { defineContract, defineHandler, defineTransactionalHandler, type MessageHandler } from '@litebus/core'
 import type { Environment, Instance } from '../application.ts'
 import { errands, type Errand } from '../history.ts'
 import type { Release } from '../releases.ts'
@@ -27,6 +27,7 @@ const kinds: Record<Errand, { count: number; timeouts: number; options?: Partial
     },
     strict: { count: crowd, timeouts: 1, options: { maxAttempts: 1, timeoutBudget: false } },
     quick: { count: 3, timeouts: 0 },
+    stuck: { count: 1, timeouts: 0 },
     endless: { count: 1, timeouts: 0 },
   }
 const contractOf = (name: Errand) => defineContract<string>({ name, version: 1 })
@@ -36,7 +37,7 @@ export function errandPartsOf(release: Release, { journal, world }: Environment)
   const { workers } = journal
   const groups: Record<string, GroupOptions<unknown>> = { [errandGroup]: { retention: { retentionMs } } }
   const handlers = errands.map((kind) =>
-    defineHandler({
+    (kind === 'stuck' ? (defineTransactionalHandler as typeof defineHandler) : defineHandler)({
       ...kinds[kind].options,
       contract: contractOf(kind),
       group: errandGroup,
@@ -51,9 +52,10 @@ export function errandPartsOf(release: Release, { journal, world }: Environment)
         workers.errands.push(run)
         if (workers.errands.filter((one) => one.messageId === messageId).length <= kinds[kind].timeouts)
           throw new DOMException('scripted', 'TimeoutError')
-        if (kind !== 'endless' || !workers.isShortLived) return
+        if (!['endless', 'stuck'].includes(kind) || !workers.isShortLived) return
         await once(signal, 'abort')
         run.isAborted = true
+        if (kind === 'stuck') await new Promise(() => undefined)
         signal.throwIfAborted()
       },
     }),

@@ -76,7 +76,7 @@ export async function invoke(
 }
 
 /** A drain polls its broker in real time, so the clock must not run far ahead. */
-async function passSlowly(world: World, work: Promise<unknown>, limitMs: number): Promise<void> {
+export async function passSlowly(world: World, work: Promise<unknown>, limitMs: number): Promise<void> {
   const state = { isDone: false }
   void Promise.allSettled([work]).then(() => (state.isDone = true))
   for (let ms = 0; !state.isDone && ms < limitMs; ms += 500)

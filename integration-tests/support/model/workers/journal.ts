@@ -41,6 +41,10 @@ export interface Invocation extends Span {
 export class WorkerJournal {
   readonly errands: ErrandRun[] = []
   readonly invocations: Invocation[] = []
+  /** The published messages after a script has drained. */
+  readonly published: { hasPayload: boolean }[] = []
+  /** The runs that met a message without a handler, and its state afterwards. */
+  readonly orphans: (Span & { isDead: boolean })[] = []
   /** When no instance was running, except for invocations. */
   readonly phases: Span[] = []
 

@@ -77,17 +77,20 @@ function* leftovers({ workers, isCalm, isInstant }: Journal) {
 }
 
 /** Between invocations, a function holds no lease and takes none. */
-function* idleFunctions({ workers: { invocations, phases }, batches, isCalm }: Journal) {
+function* idleFunctions({ workers: { invocations, orphans, phases }, batches, isCalm }: Journal) {
   for (const { label, method, rows } of isCalm ? invocations : [])
     if (method === 'runOnce') yield rows.some(({ isLeased }) => isLeased) && `${label} kept a lease`
   for (const { start, labels } of batches)
-    if (phases.some((phase) => contains(phase, start)) && !invocations.some((one) => contains(one, start)))
+    if (
+      phases.some((phase) => contains(phase, start)) &&
+      ![...invocations, ...orphans].some((one) => contains(one, start))
+    )
       yield `${labels.join()} was leased between invocations`
 }
 
 /** A job that does not fit uses no attempt. `runOnce` names it, and its second abort is logged. */
 function* overruns(journal: Journal) {
-  for (const runs of runsOf(journal, 'endless')) {
+  for (const runs of [...runsOf(journal, 'endless'), ...runsOf(journal, 'stuck')]) {
     const aborted = runs.filter(({ isAborted }) => isAborted)
     if (runs.some(({ attempt }) => attempt > 1)) yield 'an aborted run used an attempt'
     for (const { step, messageId } of aborted) {
@@ -102,7 +105,19 @@ function* overruns(journal: Journal) {
   }
 }
 
+/** A script deletes nothing that its service keeps. */
+function* scripts({ workers }: Journal) {
+  for (const { hasPayload } of workers.published) yield !hasPayload && 'a script deleted a published payload'
+}
+
+/** The wait for a handler continues from one run to the next. */
+function* orphans({ workers }: Journal) {
+  for (const { isDead } of workers.orphans) yield !isDead && 'a message without a handler kept waiting'
+}
+
 export const workerRules = {
+  scripts,
+  orphans,
   explicitDelays,
   extraRuns,
   strictAttempts,
