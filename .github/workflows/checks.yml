@@ -30,7 +30,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [check, brokers, faults, packaging]
+        stage: [check, extended, brokers, faults, packaging]
     runs-on: ubuntu-24.04
     timeout-minutes: 40
     steps:

@@ -22,10 +22,7 @@ export interface Store {
   readonly run: (history: History) => Promise<Verdict>
 }
 
-export function describeStores(
-  services: Parameters<typeof prepareDatabase>[1],
-  define: (store: Store) => void,
-): void {
+export function describeMemory(define: (store: Store) => void): void {
   describe('in memory', () => {
     define({
       name: 'memory',
@@ -33,7 +30,6 @@ export function describeStores(
       run: (history) => runHistory(history, memoryWorld()),
     })
   })
-  describePostgres('postgres', services, define)
 }
 
 export function describePostgres(
@@ -69,7 +65,7 @@ export function describePostgres(
 
 export function describeScenarios(scenarios: readonly Scenario[]): void {
   const hasTwo = scenarios.some(({ history }) => history.services.length > 1)
-  describeStores(hasTwo ? ['a', 'b'] : ['a'], ({ name, rules, run }) => {
+  const define = ({ name, rules, run }: Store): void => {
     const hasVariants = name === 'memory' || process.env['LITEBUS_LONG'] === '1'
     const selected = scenarios.filter(({ isVariant }) => hasVariants || !isVariant)
     it.each(selected.map((one) => [one.name, one] as const))(
@@ -81,5 +77,7 @@ export function describeScenarios(scenarios: readonly Scenario[]): void {
       },
       timeoutMs,
     )
-  })
+  }
+  describeMemory(define)
+  describePostgres('postgres', hasTwo ? ['a', 'b'] : ['a'], define)
 }

@@ -1,85 +1,10 @@
-/* The model test with generated histories; see docs/contributing/model-test.md. */
 import { expect, it } from '@jest/globals'
-import { historiesOf, variations } from '../../../support/model/generator.ts'
-import type { History } from '../../../support/model/history.ts'
-import { ruleNames, type RuleName } from '../../../support/model/model.ts'
+import { testHistories } from '../../../support/model/generated-histories.ts'
+import { ruleNames } from '../../../support/model/model.ts'
 import { scenarios } from '../../../support/model/scenarios/index.ts'
-import { transportFaults } from '../../../support/model/scenarios/services.ts'
-import { describePostgres, describeStores, timeoutMs, type Store } from '../../../support/model/suites.ts'
-import { fc } from '../../../support/random/fast-check.ts'
+import { describePostgres } from '../../../support/model/suites.ts'
 
-const {
-  LITEBUS_LONG: long,
-  LITEBUS_MODEL_MINUTES: minutes = long === '1' ? '10' : '0',
-  LITEBUS_MODEL_SHRINK: shrink,
-} = process.env
-/** Without a duration, a fixed number of histories runs, and the time only limits the shrinking of a failure. */
-const durationMs = Number(minutes) * 60_000
-const limitMs = durationMs || 2 * timeoutMs
-const shortRuns = {
-  memory: { histories: 25, commands: 30 },
-  postgres: { histories: 6, commands: 12 },
-  partitions: { histories: 6, commands: 12 },
-}
-/** The rules that even a short run must reach. The scenarios reach all. */
-const basicRules: readonly RuleName[] = [
-  'transactions',
-  'effects',
-  'identity',
-  'order',
-  'lastEffects',
-  'timers',
-  'progress',
-]
-
-function defineTests({ name, run }: Store): void {
-  it(
-    'two services keep the guarantees through the faults of their transport',
-    async () => {
-      expect(await run(transportFaults)).toMatchObject({
-        broken: [],
-        judged: expect.arrayContaining(['effects', 'order']),
-      })
-    },
-    timeoutMs,
-  )
-
-  it(
-    'generated histories keep the guarantees',
-    async () => {
-      const unjudged = new Set(basicRules)
-      let running: Promise<unknown> | undefined
-      const check = async (history: History): Promise<void> => {
-        const { broken, judged } = await run(history)
-        for (const rule of judged) unjudged.delete(rule)
-        if (broken.length > 0) throw new Error(broken.join('\n'))
-      }
-      // Scenarios count on the slots and limits of a single store.
-      const inputs =
-        durationMs > 0 && name !== 'partitions'
-          ? fc.oneof({ arbitrary: historiesOf(30), weight: 3 }, variations)
-          : historiesOf(durationMs > 0 ? 30 : shortRuns[name].commands)
-      const result = await fc.check(
-        fc.asyncProperty(fc.noBias(inputs), (history) => (running = check(history))),
-        {
-          numRuns: durationMs > 0 ? Infinity : shortRuns[name].histories,
-          plugins: [fc.interruptAfterTimeLimit(limitMs)],
-          includeErrorInReport: true,
-          endOnFailure: shrink === '0',
-        },
-      )
-      await Promise.allSettled([running])
-      if (durationMs > 0)
-        process.stderr.write(`${String(result.numRuns)} histories, seed ${String(result.seed)}\n`)
-      expect(fc.defaultReportMessage(result)).toBeUndefined()
-      expect([...unjudged]).toEqual([])
-    },
-    limitMs + timeoutMs,
-  )
-}
-
-describeStores(['a', 'b'], defineTests)
-describePostgres('partitions', ['a', 'b'], defineTests)
+describePostgres('postgres', ['a', 'b'], testHistories)
 
 it('each rule has a scenario in which it must judge a case', () => {
   const judged = Object.values(scenarios)

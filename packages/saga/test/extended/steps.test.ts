@@ -22,7 +22,7 @@ import {
 } from '../../../../integration-tests/support/sagas/journal-saga.ts'
 import { eventually, until } from '../../../../integration-tests/support/services/index.ts'
 import { storageKinds, testStorage } from '../../../../integration-tests/support/storages/tested-storages.ts'
-import { hour, id, openSaga, working, type Options } from './open-saga.ts'
+import { hour, id, openSaga, working, type Options } from '../integration/open-saga.ts'
 
 describe.each(storageKinds)('a saga in %s', (kind) => {
   const open = openSaga.bind(undefined, kind)

@@ -1,0 +1,78 @@
+/* The model test with generated histories; see docs/contributing/model-test.md. */
+import { expect, it } from '@jest/globals'
+import { historiesOf, variations } from './generator.ts'
+import type { History } from './history.ts'
+import type { RuleName } from './model.ts'
+import { transportFaults } from './scenarios/services.ts'
+import { timeoutMs, type Store } from './suites.ts'
+import { fc } from '../random/fast-check.ts'
+
+const {
+  LITEBUS_LONG: long,
+  LITEBUS_MODEL_MINUTES: minutes = long === '1' ? '10' : '0',
+  LITEBUS_MODEL_SHRINK: shrink,
+} = process.env
+/** Without a duration, a fixed number of histories runs, and the time only limits the shrinking of a failure. */
+const durationMs = Number(minutes) * 60_000
+const limitMs = durationMs || 2 * timeoutMs
+const shortRuns = {
+  memory: { histories: 25, commands: 30 },
+  postgres: { histories: 6, commands: 12 },
+  partitions: { histories: 6, commands: 12 },
+}
+/** The rules that even a short run must reach. The scenarios reach all. */
+const basicRules: readonly RuleName[] = [
+  'transactions',
+  'effects',
+  'identity',
+  'order',
+  'lastEffects',
+  'timers',
+  'progress',
+]
+
+export function testHistories({ name, run }: Store): void {
+  it(
+    'two services keep the guarantees through the faults of their transport',
+    async () => {
+      expect(await run(transportFaults)).toMatchObject({
+        broken: [],
+        judged: expect.arrayContaining(['effects', 'order']),
+      })
+    },
+    timeoutMs,
+  )
+
+  it(
+    'generated histories keep the guarantees',
+    async () => {
+      const unjudged = new Set(basicRules)
+      let running: Promise<unknown> | undefined
+      const check = async (history: History): Promise<void> => {
+        const { broken, judged } = await run(history)
+        for (const rule of judged) unjudged.delete(rule)
+        if (broken.length > 0) throw new Error(broken.join('\n'))
+      }
+      // Scenarios count on the slots and limits of a single store.
+      const inputs =
+        durationMs > 0 && name !== 'partitions'
+          ? fc.oneof({ arbitrary: historiesOf(30), weight: 3 }, variations)
+          : historiesOf(durationMs > 0 ? 30 : shortRuns[name].commands)
+      const result = await fc.check(
+        fc.asyncProperty(fc.noBias(inputs), (history) => (running = check(history))),
+        {
+          numRuns: durationMs > 0 ? Infinity : shortRuns[name].histories,
+          plugins: [fc.interruptAfterTimeLimit(limitMs)],
+          includeErrorInReport: true,
+          endOnFailure: shrink === '0',
+        },
+      )
+      await Promise.allSettled([running])
+      if (durationMs > 0)
+        process.stderr.write(`${String(result.numRuns)} histories, seed ${String(result.seed)}\n`)
+      expect(fc.defaultReportMessage(result)).toBeUndefined()
+      expect([...unjudged]).toEqual([])
+    },
+    limitMs + timeoutMs,
+  )
+}
