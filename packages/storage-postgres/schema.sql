@@ -6,7 +6,7 @@
 --
 -- Generated: run test/integration/schema-file.test.ts with LITEBUS_UPDATE_SCHEMA=1. The comments are in test/schema-comments.
 
--- Version 6, checksum 2e7fb9a8a2e9dcf47113ed2ba1c5bfcb33d3fcb57c8469a6ef58939d10dc4563
+-- Version 6, checksum c3c0abf8f2f5c5723a4e28cdce299fe20c761b5c8d38ba1938b4d3c86eaa38c0
 
 -- ======== 1. Sequences ========
 
@@ -1188,6 +1188,7 @@ begin
             v_window integer;
             v_locked tid[];
             v_anchor bigint;
+            v_sender jsonb;
           begin
             v_slot := array_position(v_lanes, v_row.lane);
             if v_slot is null or v_row.seq = v_deferred[v_slot] then
@@ -1238,37 +1239,90 @@ begin
                 end if;
               end read_key;
               if v_key.running is null and v_key.is_blocked then
-                -- Block the key, or dead-letter its rows.
-                <<stop_behind_dead_letter>>
+                -- If a later saga instance waits, dead-letter the rows of the failed one, and open the key.
+                <<pass_to_successor>>
                 declare
-                  v_count bigint;
+                  v_letter bigint;
                 begin
-                  if p_policy = 'block' then
-                    perform from (select from "litebus"."inbox_dead" d where d.lane = v_row.lane and d.blocks limit 1 for key share skip locked) d;
-                    if found then v_sleep_after[v_slot] := 0; end if;
+                  select d.seq, s.sender into v_letter, v_sender from "litebus"."inbox_dead" d cross join lateral (
+                    select (case when strpos(m.metadata, '"sagaInstance":{') > 0 then ("litebus"."inbox_json_members"(m.metadata) ->> 'sagaInstance')::jsonb end) as sender, m.ordering_key from "litebus"."inbox_message" m where m.seq = d.seq offset 0) s
+                  where d.lane = v_row.lane and d.blocks and s.sender ->> 'key' = s.ordering_key collate "default" limit 1;
+                  if v_sender is not null and exists (
+                    select from (select (select (case when strpos(m.metadata, '"sagaInstance":{') > 0 then ("litebus"."inbox_json_members"(m.metadata) ->> 'sagaInstance')::jsonb end) from "litebus"."inbox_message" m where m.seq = q.seq) as sender from "litebus"."inbox_queue" q
+                      where (q.lane, q.seq) >= (v_row.lane, v_row.seq) and q.lane <= v_row.lane order by q.lane, q.seq limit 10000) s
+                    where s.sender -> 'saga' = v_sender -> 'saga' and s.sender -> 'key' = v_sender -> 'key'
+                      and s.sender ->> 'id' > v_sender ->> 'id' collate "C")
+                  then
+                    -- Dead-letter waiting rows of the key.
+                    <<park_rows>>
+                    declare
+                      v_count bigint;
+                    begin
+                      with x as (
+                        delete from "litebus"."inbox_queue" q where q.seq = any (array(
+                          select q.seq from "litebus"."inbox_queue" q cross join lateral (
+                            select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
+                              (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+                              and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+                              and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+                            from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+                          where (q.lane, q.seq) >= (v_row.lane, v_key.seqs[1]) and q.lane <= v_row.lane and q.lease_expires_at is null and (select (case when strpos(m.metadata, '"sagaInstance":{') > 0 then ("litebus"."inbox_json_members"(m.metadata) ->> 'sagaInstance')::jsonb end) from "litebus"."inbox_message" m where m.seq = q.seq) -> 'id' = v_sender -> 'id'
+                          order by q.lane, q.seq limit 1000 for update of q skip locked))
+                        returning q.seq, q.lane, q.attempts, q.first_failure_at, q.failures
+                      ) insert into "litebus"."inbox_dead" (seq, ended_at, attempts, blocks, lane, category, code, first_failure_at, failures)
+                      select x.seq, v_now, x.attempts, false, x.lane, 'UNKNOWN', 'KEY_PARKED',
+                        coalesce(x.first_failure_at, v_now), case when jsonb_array_length(coalesce(x.failures, '[]')) >= 20
+                            then x.failures - 0 else coalesce(x.failures, '[]') end || jsonb_build_object('n', x.attempts, 'c', 'UNKNOWN', 'k', 'KEY_PARKED',
+                            't', (date_part('epoch', v_now) * 1000)::bigint)
+                      from x;
+                      get diagnostics v_count = row_count;
+                      v_parked := v_parked + v_count;
+                      v_steps := v_steps + v_count;
+                    end park_rows;
+                    update "litebus"."inbox_dead" x set blocks = false
+                    where x.seq = (select d.seq from "litebus"."inbox_dead" d where d.seq = v_letter for no key update skip locked)
+                      and not exists (select from "litebus"."inbox_queue" q where (q.lane, q.seq) >= (v_row.lane, v_key.seqs[1]) and q.lane <= v_row.lane and (select (case when strpos(m.metadata, '"sagaInstance":{') > 0 then ("litebus"."inbox_json_members"(m.metadata) ->> 'sagaInstance')::jsonb end) from "litebus"."inbox_message" m where m.seq = q.seq) -> 'id' = v_sender -> 'id');
+                    v_has_dropped := v_has_dropped or found;
+                    select q.seq into v_anchor from "litebus"."inbox_queue" q
+                    where q.seq = (select q.seq from "litebus"."inbox_queue" q where (q.lane, q.seq) >= (v_row.lane, v_key.seqs[1]) and q.lane <= v_row.lane order by q.lane, q.seq limit 1) for update skip locked;
                   else
-                    with x as (
-                      delete from "litebus"."inbox_queue" q where q.seq = any (array(
-                        select q.seq from "litebus"."inbox_queue" q cross join lateral (
-                        select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
-                          (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-                          and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
-                          and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
-                        from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-                        where (q.lane, q.seq) >= (v_row.lane, v_key.seqs[1]) and q.lane <= v_row.lane and q.lease_expires_at is null and m.is_wanted
-                        order by q.lane, q.seq limit 1000 for update of q skip locked))
-                      returning q.seq, q.lane, q.attempts, q.first_failure_at, q.failures
-                    ) insert into "litebus"."inbox_dead" (seq, ended_at, attempts, blocks, lane, category, code, first_failure_at, failures)
-                    select x.seq, v_now, x.attempts, false, x.lane, 'UNKNOWN', 'KEY_PARKED',
-                      coalesce(x.first_failure_at, v_now), case when jsonb_array_length(coalesce(x.failures, '[]')) >= 20
-                        then x.failures - 0 else coalesce(x.failures, '[]') end || jsonb_build_object('n', x.attempts, 'c', 'UNKNOWN', 'k', 'KEY_PARKED',
-                        't', (date_part('epoch', v_now) * 1000)::bigint)
-                    from x;
-                    get diagnostics v_count = row_count;
-                    v_parked := v_parked + v_count;
-                    v_steps := v_steps + v_count;
+                    -- Block the key, or dead-letter its rows.
+                    <<stop_behind_dead_letter>>
+                    begin
+                      if p_policy = 'block' then
+                        perform from (select from "litebus"."inbox_dead" d where d.lane = v_row.lane and d.blocks limit 1 for key share skip locked) d;
+                        if found then v_sleep_after[v_slot] := 0; end if;
+                      else
+                        -- Dead-letter waiting rows of the key.
+                        <<park_rows>>
+                        declare
+                          v_count bigint;
+                        begin
+                          with x as (
+                            delete from "litebus"."inbox_queue" q where q.seq = any (array(
+                              select q.seq from "litebus"."inbox_queue" q cross join lateral (
+                                select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
+                                  (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+                                  and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+                                  and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+                                from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+                              where (q.lane, q.seq) >= (v_row.lane, v_key.seqs[1]) and q.lane <= v_row.lane and q.lease_expires_at is null and m.is_wanted
+                              order by q.lane, q.seq limit 1000 for update of q skip locked))
+                            returning q.seq, q.lane, q.attempts, q.first_failure_at, q.failures
+                          ) insert into "litebus"."inbox_dead" (seq, ended_at, attempts, blocks, lane, category, code, first_failure_at, failures)
+                          select x.seq, v_now, x.attempts, false, x.lane, 'UNKNOWN', 'KEY_PARKED',
+                            coalesce(x.first_failure_at, v_now), case when jsonb_array_length(coalesce(x.failures, '[]')) >= 20
+                                then x.failures - 0 else coalesce(x.failures, '[]') end || jsonb_build_object('n', x.attempts, 'c', 'UNKNOWN', 'k', 'KEY_PARKED',
+                                't', (date_part('epoch', v_now) * 1000)::bigint)
+                          from x;
+                          get diagnostics v_count = row_count;
+                          v_parked := v_parked + v_count;
+                          v_steps := v_steps + v_count;
+                        end park_rows;
+                      end if;
+                    end stop_behind_dead_letter;
                   end if;
-                end stop_behind_dead_letter;
+                end pass_to_successor;
               elsif v_key.running is null and v_key.states[1] = v_leasable
                 and (v_source <> 'line' or v_key.places[1] is null or v_key.places[1] <= v_row.place) then
                 -- Choose consecutive rows of the key. The row after them becomes the anchor.
@@ -1335,7 +1389,8 @@ begin
               end if;
               v_anchors[v_slot] := v_anchor;
               v_behind[v_slot] := v_key.running;
-              if v_row.seq > coalesce(v_anchor, v_sleep_after[v_slot]) then
+              -- Behind the dead letter of a saga instance, a row that has just committed may be of its successor.
+              if v_row.seq > coalesce(v_anchor, v_sleep_after[v_slot]) and v_sender is null then
                 -- In a backlog of many keys, each of its later rows would be met by another call.
                 v_locked := array(select q.ctid from "litebus"."inbox_queue" q where q.ctid = any (array(
                     select q.ctid from "litebus"."inbox_queue" q where (q.lane, q.seq) >= (v_row.lane, v_row.seq + 1) and q.lane <= v_row.lane order by q.lane, q.seq limit v_sleep_ahead))
@@ -2337,11 +2392,16 @@ AS $function$
 declare
   r record;
   v_id text;
+  v_saga_key text;
 begin
+  if new.category = 'VALIDATION' and new.code in ('SAGA_ENDED', 'SAGA_ALREADY_STARTED') then
+    update "litebus"."inbox_dead" x set blocks = false where x.seq = new.seq and new.lane is not null;
+    return null;
+  end if;
   for r in
     select s.*, m.id, m.contract_version, m.tenant, m.ordering_key, m.trace, m.body, coalesce(m.group_name,
     case when starts_with(m.metadata, '{"group":"') then split_part(m.metadata, '"', 4) else '' end) as failed_in,
-      "litebus"."inbox_json_members"(m.metadata) as members, m.correlation_id, m.source_id,
+      "litebus"."inbox_json_members"(m.metadata) as members, m.correlation_id, m.source_id, (case when strpos(m.metadata, '"sagaInstance":{') > 0 then ("litebus"."inbox_json_members"(m.metadata) ->> 'sagaInstance')::jsonb end) as sender,
       case when m.causation_id ~ '^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$' then m.causation_id::uuid end as cause
     from "litebus"."inbox_message" m, lateral (
       select distinct on (1) coalesce(l.lineage, s.group_name) as lineage, s.group_name, s.contract_name
@@ -2350,7 +2410,8 @@ begin
     where m.seq = new.seq
   loop
     v_id := coalesce(btrim(r.members ->> 'originalId', '"'), r.id::text);
-    perform "litebus"."inbox_append_one"(coalesce((select c.id from (select overlay(overlay(left(encode(sha256(convert_to('failure ' || v_id || ' ' || r.lineage || ' ' || g.n, 'UTF8')), 'hex'), 32) placing '8' from 13) placing '8' from 17)::uuid as id from generate_series(1, 100) g(n)) c
+    v_saga_key := case when r.sender ->> 'saga' = r.group_name collate "default" then r.sender ->> 'key' end;
+    perform "litebus"."inbox_append_one_full"(coalesce((select c.id from (select overlay(overlay(left(encode(sha256(convert_to('failure ' || v_id || ' ' || r.lineage || ' ' || g.n, 'UTF8')), 'hex'), 32) placing '8' from 13) placing '8' from 17)::uuid as id from generate_series(1, 100) g(n)) c
       where not exists (select from "litebus"."inbox_message" t where t.id = c.id offset 0) limit 1), gen_random_uuid()),
       r.contract_version, r.contract_name,
       convert_to(jsonb_strip_nulls(jsonb_build_object(
@@ -2361,17 +2422,25 @@ begin
       '{' || concat_ws(',',
         '"group":' || to_json(nullif(r.group_name, 'default'))::text,
         '"lineage":' || to_json(nullif(r.lineage, r.group_name))::text,
+        case when v_saga_key is not null then '"hasSagaKey":true' end, '"sagaInstance":' || (r.members ->> 'sagaInstance'),
+        '"sagaRequests":' || (r.members ->> 'sagaRequests'),
         '"correlationId":' || coalesce(r.members ->> 'correlationId', r.members ->> 'sourceId', to_json(v_id)::text),
         '"causationId":' || to_json(v_id)::text, '"headers":' || (r.members ->> 'headers')) || '}',
       r.trace, coalesce(nullif(r.group_name, 'default'), ''),
       case when r.members ->> 'correlationId' is not null then r.correlation_id
-        when r.members ->> 'sourceId' is not null then r.source_id else v_id end);
+        when r.members ->> 'sourceId' is not null then r.source_id else v_id end,
+      v_saga_key, (select coalesce('@' || nullif(m.saga, '') || '|', '')
+    || length(regexp_replace(m.tenant, '[𐀀-􏿿]', '..', 'g')) || '|' || m.tenant || m.ordering_key
+        from (select r.sender ->> 'saga' as saga, r.tenant, v_saga_key as ordering_key) m),
+      null, null, null, false, false, v_id, null, null);
     -- The compensation of a saga must not wait behind the failure of a command that one of its steps has sent.
-    update "litebus"."inbox_dead" x set blocks = false where x.seq = new.seq
+    update "litebus"."inbox_dead" x set blocks = false where x.seq = new.seq and (v_saga_key = r.ordering_key collate "default"
+      -- Packages from before schema version 6 record no instance.
+      or r.sender is null
       and exists (select from "litebus"."inbox_message" c where c.id = r.cause and coalesce(c.group_name,
     case when starts_with(c.metadata, '{"group":"') then split_part(c.metadata, '"', 4) else '' end) = r.group_name collate "default")
       and exists (select from "litebus"."saga" s where s.key = r.ordering_key collate "default" and s.saga = r.group_name collate "default"
-        and s.tenant = r.tenant collate "default" and s.status <> 'waiting');
+        and s.tenant = r.tenant collate "default" and s.status <> 'waiting'));
   end loop;
   return null;
 end $function$;
@@ -2939,6 +3008,15 @@ end $function$;
 CREATE OR REPLACE FUNCTION litebus.saga_unkeyed(p_id uuid)
  RETURNS text
  LANGUAGE plpgsql
+AS $function$
+begin
+  return split_part("litebus"."saga_all_unkeyed"(p_id), ',', 1);
+end $function$;
+
+-- Lists the older messages without a business key, so that a timeout can find those of its instance.
+CREATE OR REPLACE FUNCTION litebus.saga_all_unkeyed(p_id uuid)
+ RETURNS text
+ LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
  SET enable_bitmapscan TO 'off'
  SET enable_mergejoin TO 'off'
@@ -2953,16 +3031,15 @@ declare
 begin
   select m.seq, m.tenant, m.created_at, q.group_name into t from "litebus"."inbox_message" m
   cross join lateral (select q.group_name from "litebus"."inbox_queue" q where q.seq = m.seq offset 0) q where m.id = p_id;
-  return coalesce((select m.id::text from ((select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and q.lane is null and q.due_at is null order by q.seq + 0 limit 1000)
+  return coalesce((select string_agg(m.id::text, ',') from ((select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and q.lane is null and q.due_at is null order by q.seq + 0 limit 1000)
     union all (select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and q.lane is null and q.due_at is not null order by q.due_at limit 1000)
     union all (select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and (q.lane is null) is false and q.due_at is not null order by q.due_at limit 1000)
     union all (select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and q.priority = 0 and not q.is_asleep order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1000)
     union all (select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and q.priority = 1 and not q.is_asleep order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1000)
     union all (select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and q.priority = 2 and not q.is_asleep order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1000)) q
     cross join lateral (select m.id, m.tenant, m.metadata from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-    where q.seq < t.seq and m.tenant = t.tenant and not starts_with(q.contract, 'litebus.saga:')
-      and (q.due_at is null or q.due_at <= t.created_at or q.attempts > 0 or q.was_released)
-      and strpos(coalesce(m.metadata, ''), '"hasSagaKey":true') = 0 limit 1), '');
+    where q.seq < t.seq and m.tenant = t.tenant and not starts_with(q.contract, 'litebus.saga:') and strpos(coalesce(m.metadata, ''), '"hasSagaKey":true') = 0
+      and (q.due_at is null or q.due_at <= t.created_at or q.attempts > 0 or q.was_released)), '');
 end $function$;
 
 -- Sets is_awaited on the queue row of a job.
@@ -3040,7 +3117,7 @@ begin
     convert_to(jsonb_strip_nulls(jsonb_build_object('instanceId', m.instance_id, 'messageId', m.sent_id, 'orderingKey', j.ordering_key) || v_outcome)::text
       || chr(10), 'UTF8') || coalesce(j.body, ''),
     m.tenant,
-    '{' || concat_ws(',', '"group":' || to_json(m.saga)::text,
+    '{' || concat_ws(',', '"group":' || to_json(m.saga)::text, '"sagaRequests":' || (members ->> 'sagaRequests'),
       '"correlationId":' || (members ->> 'correlationId'),
       '"causationId":' || to_json(m.sent_id)::text, '"headers":' || (members ->> 'headers')) || '}',
     j.trace, m.saga, j.correlation_id, m.ordering_key, coalesce('@' || nullif(m.saga, '') || '|', '')

@@ -75,6 +75,10 @@ await describeWithServices(
       await project.add({ name: 'old', code })
       expect(await project.run('old')).toContain('6 true')
 
+      await using reader = await admin.connect(await admin.nodeOf(`${options.schema}_p1`))
+      await reader.query(`begin; select from ${options.schema}_p1.inbox_done`)
+      await expect(migrate(options)).rejects.toThrow('a lock was not available')
+      await reader.query('commit')
       await Promise.all([options, options].map(migrate))
       const fresh = admin.options(1)
       await migrate(fresh)

@@ -97,6 +97,9 @@ export async function upgradePartition(
   const version = await readVersion(run, partition)
   if (version < schemaVersion) {
     await becomeOwner(run, partition.base)
+    // A request for a table lock on the partition's node blocks its traffic, so it must not wait for a long transaction.
+    await run(`set local citus.propagate_set_commands = local`, [])
+    await run(`set local lock_timeout = '1s'`, [])
     for (const text of movableUpgrade(schema, version, fencedFunctions(schema, relocations)))
       await run(text, [])
     await revokeFromPublic(run, schema)

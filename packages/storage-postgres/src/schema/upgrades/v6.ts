@@ -5,7 +5,7 @@ import type { Migration } from '../migration.ts'
 export const version6: Migration = {
   version: 6,
   marker: ['trigger', 'sleeper.inbox_set_sought'],
-  name: 'functions that run as their owner are not public',
+  name: 'least rights, instances of sagas, and versions of results',
   // `sleep` wrote its table as the owner before. A movable store is used only by its owner.
   afterFunctions: (names) =>
     names.isMovable ? [] : [grantToWorkers(names, names.sleeper), grantToWriters(names)],
