@@ -10,7 +10,7 @@ export const version6: Migration = {
   afterFunctions: (names) =>
     names.isMovable ? [] : [grantToWorkers(names, names.sleeper), grantToWriters(names)],
   statements: ({ inbox, outbox }) =>
-    [inbox, outbox].map(({ done }) => `alter table ${done} add column result_version integer`),
+    [inbox, outbox].map(({ done }) => `alter table ${done} add column if not exists result_version integer`),
   isAdditive: true,
   functions: '(inbox|outbox)_set_sought|saga_all_unkeyed',
 }
