@@ -137,7 +137,11 @@ it.each(['is unknown', 'cannot be fetched', 'never arrives'] as const)(
     await world.pass(60_000)
     expect(handled.splice(0)).toEqual(['other 1'])
     await world.pass(120_000)
-    expect(await operations.stalls()).toMatchObject([{ problem: expect.stringContaining('key k2') }])
+    // Also while a worker has leased the message to ask for its key again.
+    for (let ms = 0; ms < 70_000; ms += 500) {
+      expect(await operations.stalls()).toMatchObject([{ problem: expect.stringContaining('key k2') }])
+      await world.pass(500)
+    }
     expect(await operations.encryptionKeys()).toMatchObject([
       { keyId: 'k1' },
       { keyId: 'k2', unfinished: 30 },

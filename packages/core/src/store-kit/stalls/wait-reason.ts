@@ -63,8 +63,12 @@ export async function reasonOf(item: WorkItem, situation: Situation): Promise<Wa
   }
   if (state === 'leased') {
     const running = runningReason(item, situation)
+    if (running.runsOn?.since !== undefined) return running
+    // A worker leases such a message each time that it asks for the key again.
+    const noKey = missingKeyReason(item, situation.instances)
+    if (noKey?.remedy !== undefined) return noKey
     // A run of a key is leased together, but only a batch handler starts it together.
-    return predecessor?.state === 'leased' && running.runsOn?.since === undefined ? behind : running
+    return predecessor?.state === 'leased' ? behind : running
   }
   // Such a message is hardly ever due, since each turn ends with another delay.
   const isDeferred = processorsOf(situation.instances, message).some(({ deferred }) =>
@@ -120,20 +124,8 @@ export async function reasonOf(item: WorkItem, situation: Situation): Promise<Wa
       'Restore the connection to the broker; the logs of the instances name the error.',
     )
   if (behind !== undefined) return behind
-  const missing = processorsOf(able, message).flatMap(({ missingKeys = [] }) => missingKeys)
-  const reported = missing.find(({ messageId }) => messageId === message.id)
-  const { keyId } = reported ?? missing.find((one) => one.keyId === item.keyId) ?? {}
-  if (keyId !== undefined)
-    return {
-      code: 'queued',
-      detail: 'noKey',
-      encryptionKey: keyId,
-      text: `It waits for the encryption key ${keyId}.`,
-      ...(reported && {
-        remedy:
-          'Give all instances that key, or restore its provider. If the key is gone for good, erase what needs it.',
-      }),
-    }
+  const noKey = missingKeyReason(item, able)
+  if (noKey !== undefined) return noKey
   if (isDeferred)
     return {
       code: 'queued',
@@ -158,6 +150,25 @@ export async function reasonOf(item: WorkItem, situation: Situation): Promise<Wa
         code: 'delayed',
         text: `It is delayed until ${dueAt.toISOString()}${axis === 'inbox' ? ' by its sender or handler' : ', by its sender or because the broker is unavailable or has lost its stream'}.`,
       }
+}
+
+/** Only the message that a worker has reported gets a remedy. */
+function missingKeyReason(item: WorkItem, instances: readonly LiveInstance[]): WaitReason | undefined {
+  const { message } = item
+  const missing = processorsOf(instances, message).flatMap(({ missingKeys = [] }) => missingKeys)
+  const reported = missing.find(({ messageId }) => messageId === message.id)
+  const { keyId } = reported ?? missing.find((one) => one.keyId === item.keyId) ?? {}
+  if (keyId === undefined) return undefined
+  return {
+    code: 'queued',
+    detail: 'noKey',
+    encryptionKey: keyId,
+    text: `It waits for the encryption key ${keyId}.`,
+    ...(reported && {
+      remedy:
+        'Give all instances that key, or restore its provider. If the key is gone for good, erase what needs it.',
+    }),
+  }
 }
 
 /** How long handlers may run before they seem to hang. A long timeout declares a long job. */
