@@ -75,7 +75,8 @@ async function afterStart(
   const isFormer = on !== undefined && isFormerFailure(turn)
   if ((hasEnded || isFormer) && on?.ignoreMissing === true && on.late === undefined) return undefined
   if (isFormer) throw senderIsGone(turn)
-  if (on !== undefined) return proceed(turn, contract.name, on, message)
+  const isRepeat = hasEnded && start !== undefined && on?.late === undefined
+  if (on !== undefined && !isRepeat) return proceed(turn, contract.name, on, message)
   if (hasEnded)
     throw new RepeatedStart(
       'SAGA_ENDED',

@@ -45,6 +45,22 @@ describe.each(storageKinds)('a repeated start in %s', (kind) => {
     expect(reactions).toEqual(['late'])
   })
 
+  it('causes no reaction if its contract has an on step too', async () => {
+    const saga = journalSaga({
+      steps: ({ start, on }) => [
+        start(opened, { key, handle: (_, { complete }) => (complete(), []) }),
+        on(opened, { key, handle: (_, state) => state }),
+      ],
+    })
+    const reactions: unknown[] = []
+    await using bus = await open(saga, {
+      handlers: [defineHandler({ contract: failureOf(opened), handle: (one) => void reactions.push(one) })],
+    })
+    await bus.begin()
+    await bus.begin()
+    expect([await bus.codes(), reactions]).toEqual([['SAGA_ENDED'], []])
+  })
+
   it('is skipped with ignoreEnded', async () => {
     await using bus = await open(journalSaga({ opening: { ignoreEnded: true } }))
     await bus.begin({ does: 'complete' })
