@@ -106,7 +106,7 @@ export class Turn {
 
   /** Replaces an ended instance with a blank. Its new id keeps earlier reports and failures out. */
   restart(): void {
-    this.record = blankOf(this.record, this.runtime, this.message)
+    this.record = { ...blankOf(this.record, this.runtime, this.message), id: idAfter(this.record.id) }
     this.timeouts.clear()
     this.pendingJobs = 0
     this.#isRestart = true
@@ -362,6 +362,12 @@ export class Turn {
     }
     return receipt
   }
+}
+
+/** A store knows a successor by its greater id, so that has to hold whatever the clocks say. */
+function idAfter(id: string): string {
+  const createdAt = Number.parseInt(id.replace('-', '').slice(0, 12), 16)
+  return uuidV7(Math.max(Date.now(), createdAt + 1))
 }
 
 function blankOf({ saga, key, tenantId }: SagaKey, { state }: Runtime, message: StoredMessage): SagaRecord {

@@ -1,4 +1,4 @@
-import { describe, expect, it } from '@jest/globals'
+import { describe, expect, it, jest } from '@jest/globals'
 import { defineContract, defineHandler, failureOf, postpone, reject } from '@litebus/core'
 import { encryption } from '../../../../integration-tests/support/payloads/keys.ts'
 import { journalSaga, noted, opened } from '../../../../integration-tests/support/sagas/journal-saga.ts'
@@ -76,6 +76,21 @@ describe.each(storageKinds)('the instances of a saga in %s', (kind) => {
     await bus.begin({ text: 'June' })
     await bus.advance(2 * hour)
     expect([await bus.state(), (await bus.codes()).sort()]).toEqual([['June'], ['BAD', 'BAD', 'SAGA_ENDED']])
+  })
+
+  it('inherit no blocked key from a process whose clock is ahead', async () => {
+    const ran: string[] = []
+    const handler = defineHandler({
+      contract: command,
+      handle: (text) => (text === 'May' ? reject({ code: 'BAD' }) : void ran.push(text)),
+    })
+    const saga = journalSaga({ opening: { restart: true }, after: (month, { send }) => send(command, month) })
+    await using bus = await open(saga, { handlers: [working, handler] })
+    const ahead = jest.spyOn(Date, 'now').mockReturnValue(Date.now() + hour)
+    await bus.begin({ text: 'May', does: 'complete' })
+    ahead.mockRestore()
+    await bus.begin({ text: 'June' })
+    expect(ran).toEqual(['June'])
   })
 
   it('hold only their own timeouts with a message that lacks its business key', async () => {
