@@ -130,7 +130,9 @@ export {
 } from './api/contracts/service-description.ts'
 export { readableVersions } from './api/contracts/readable-versions.ts'
 export {
+  businessKeyOf,
   repeatedStart,
+  replacedPrefix,
   sagaPrefix,
   sagaStatuses,
   storedMessageKey,

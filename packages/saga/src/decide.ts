@@ -74,7 +74,11 @@ async function afterStart(
     return turn.save(`${contract.name} (skipped)`)
   const isFormer = on !== undefined && isFormerFailure(turn)
   if ((hasEnded || isFormer) && on?.ignoreMissing === true && on.late === undefined) return undefined
-  if (isFormer) throw senderIsGone(turn)
+  if (isFormer) {
+    const former = await turn.inReplaced()
+    if (former === undefined || isFormerFailure(former)) throw senderIsGone(turn)
+    return proceed(former, contract.name, on, message)
+  }
   const isRepeat = hasEnded && start !== undefined && on?.late === undefined
   if (on !== undefined && !isRepeat) return proceed(turn, contract.name, on, message)
   if (hasEnded)
@@ -148,11 +152,11 @@ export async function onReport(
 }
 
 /** Whether the message tells of the failure of something that an earlier instance of this key has caused. */
-function isFormerFailure({ message: { contractName, sagaInstance: sender }, record }: Turn): boolean {
+function isFormerFailure({ message: { contractName, sagaInstance: sender }, record, key }: Turn): boolean {
   return (
     contractName.startsWith(failurePrefix) &&
     sender?.saga === record.saga &&
-    sender.key === record.key &&
+    sender.key === key &&
     sender.id !== record.id
   )
 }

@@ -21,10 +21,13 @@ import {
   type SagaRecord,
 } from '@litebus/core/adapter'
 import {
+  businessKeyOf,
   encodeStep,
+  failurePrefix,
   isJob,
   isRetryOrReject,
   leaseKey,
+  replacedPrefix,
   setSagaCause,
   storedMessageKey,
   timerOfSaga,
@@ -56,6 +59,8 @@ export interface Runtime extends Definition, SagaHost {
 export class Turn {
   readonly runtime: Runtime
   readonly message: StoredMessage
+  /** The business key. */
+  readonly key: string
   /** The instance as it was locked. A key without one has a blank that is `waiting`. */
   record: SagaRecord
   readonly timeouts: Map<string, string>
@@ -68,7 +73,7 @@ export class Turn {
   readonly #context: Context
   readonly #inRole: InRole
   readonly #jobIds = new Set<string>()
-  #isRestart = false
+  #replaced: SagaRecord | undefined
   #stepId: string | undefined
 
   /** Locks an instance, and lets `decide` act on it. */
@@ -89,6 +94,7 @@ export class Turn {
   private constructor(runtime: Runtime, context: Context, record: SagaRecord, inRole: InRole) {
     this.runtime = runtime
     this.message = context[storedMessageKey]
+    this.key = businessKeyOf(record)
     this.record = record
     this.timeouts = new Map(record.status === 'aborted' ? [] : Object.entries(record.progress.timeouts))
     this.pendingJobs = record.progress.pendingJobs
@@ -100,16 +106,23 @@ export class Turn {
 
   /** Names the key in `sagaRequests`. Unlike the id of the instance, it is the same after a restore. */
   get scope(): string {
-    const { saga, tenantId, key } = this.record
-    return digestOf(this.runtime.outbox?.service, saga, tenantId, key)
+    const { saga, tenantId } = this.record
+    return digestOf(this.runtime.outbox?.service, saga, tenantId, this.key)
   }
 
   /** Replaces an ended instance with a blank. Its new id keeps earlier reports and failures out. */
   restart(): void {
+    this.#replaced = this.record
     this.record = { ...blankOf(this.record, this.runtime, this.message), id: idAfter(this.record.id) }
     this.timeouts.clear()
     this.pendingJobs = 0
-    this.#isRestart = true
+  }
+
+  /** The turn of the same message in the instance that this one has replaced, if that is kept. */
+  async inReplaced(): Promise<Turn | undefined> {
+    const { runtime, record } = this
+    const found = await runtime.inbox().sagas.lock(asReplaced(record), this.#context.transaction)
+    return found && new Turn(runtime, this.#context, found, this.#inRole)
   }
 
   /** Runs code of the application, and saves the state that it returns. The bus stores what `resultOf` answers for a job. */
@@ -124,7 +137,7 @@ export class Turn {
     const origin = runtime.outbox && {
       step: encodeStep({ scope: this.scope, stepId: messageId, at: runtime.clock.now() }),
     }
-    const sagaInstance = { id: record.id, saga: record.saga, key: record.key, ...origin }
+    const sagaInstance = { id: record.id, saga: record.saga, key: this.key, ...origin }
     setSagaCause(this.#context, { ...this.message, sagaInstance })
     const isStart = record.status === 'waiting'
     const next = { status: isStart ? 'running' : record.status, isOpen: true } as {
@@ -159,7 +172,7 @@ export class Turn {
         correlationId,
         replayId,
       }),
-      ...{ key: record.key, messageId, headers, attempt, signal, now, transaction },
+      ...{ key: this.key, messageId, headers, attempt, signal, now, transaction },
       get pendingJobs() {
         return countJobs()
       },
@@ -247,7 +260,7 @@ export class Turn {
       ...kept,
       ...keptKeysOf({ ...record, ...change }),
     }
-    if (this.#isRestart) await this.remove()
+    if (this.#replaced !== undefined) await this.#retire(this.#replaced)
     await runtime.inbox().sagas.save({ ...record, ...change, progress }, [...this.#jobIds], transaction)
   }
 
@@ -300,6 +313,20 @@ export class Turn {
     await this.runtime.inbox().sagas.remove(this.record, this.#context.transaction)
   }
 
+  /** Frees the key of an ended instance, and keeps its state if a `late` step may still have to compensate. */
+  async #retire(record: SagaRecord): Promise<void> {
+    await this.remove()
+    const compensatesLate = this.runtime.routes.some(
+      ({ contract, on }) => contract.name.startsWith(failurePrefix) && on?.late !== undefined,
+    )
+    if (!compensatesLate || record.body === undefined) return
+    const { sagas } = this.runtime.inbox()
+    const { transaction } = this.#context
+    const replaced = asReplaced(record)
+    await sagas.remove(replaced, transaction)
+    await sagas.save(replaced, [], transaction)
+  }
+
   async #write(
     kind: 'send' | 'publish',
     contract: MessageContract<unknown>,
@@ -341,7 +368,7 @@ export class Turn {
     const isDelayed = (options.visibility ?? options.afterMs ?? options.at) !== undefined
     return isJob(contract) || isDelayed || options.uniqueKey !== undefined || 'orderingKey' in options
       ? {}
-      : { orderingKey: this.record.key }
+      : { orderingKey: this.key }
   }
 
   #reports(contract: MessageContract<unknown>): boolean {
@@ -361,6 +388,15 @@ export class Turn {
       this.runtime.onRollback(() => this.#jobIds.delete(receipt.id))
     }
     return receipt
+  }
+}
+
+function asReplaced(record: SagaRecord): SagaRecord {
+  const { steps, originIds } = record.progress
+  return {
+    ...record,
+    key: replacedPrefix + record.key,
+    progress: { steps, originIds, timeouts: {}, pendingJobs: 0 },
   }
 }
 

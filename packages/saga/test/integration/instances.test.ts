@@ -1,7 +1,9 @@
 import { describe, expect, it, jest } from '@jest/globals'
 import { defineContract, defineHandler, failureOf, postpone, reject } from '@litebus/core'
+import { createServiceOperations } from '@litebus/operations'
+import { by } from '../../../../integration-tests/support/operations/in-memory.ts'
 import { encryption } from '../../../../integration-tests/support/payloads/keys.ts'
-import { journalSaga, noted, opened } from '../../../../integration-tests/support/sagas/journal-saga.ts'
+import { journalSaga, noted, opened, work } from '../../../../integration-tests/support/sagas/journal-saga.ts'
 import { storageKinds } from '../../../../integration-tests/support/storages/tested-storages.ts'
 import { hour, id, openSaga, working } from './open-saga.ts'
 
@@ -91,6 +93,65 @@ describe.each(storageKinds)('the instances of a saga in %s', (kind) => {
     ahead.mockRestore()
     await bus.begin({ text: 'June' })
     expect(ran).toEqual(['June'])
+  })
+
+  describe('that have been replaced', () => {
+    async function openAfter(...months: string[]) {
+      const ran: string[] = []
+      const saga = journalSaga({
+        steps: ({ start, on, onJob }) => [
+          start(opened, {
+            key,
+            restart: true,
+            async handle({ text }, { send, complete }) {
+              if (text === 'May') await send(command, text, { afterMs: hour })
+              complete()
+              return [text]
+            },
+          }),
+          on(failureOf(command), {
+            key,
+            handle: (_, state) => state,
+            late: (_, state, { send }) => send(work, 'undo').then(() => [...state, 'failed']),
+          }),
+          onJob(work, {
+            handle: (_, state) => state,
+            late: (_, state, saga) => (ran.push(saga.key, ...state), state),
+          }),
+        ],
+      })
+      const failing = defineHandler({ contract: command, handle: () => reject({ code: 'BAD' }) })
+      const bus = await open(saga, { encryption, handlers: [working, failing] })
+      for (const text of months) await bus.begin({ text })
+      return { ...bus, ran }
+    }
+
+    it('compensate in late, with their own state', async () => {
+      await using bus = await openAfter('April', 'May', 'June')
+      await bus.advance(2 * hour)
+      expect([bus.ran, await bus.state(), await bus.codes()]).toEqual([
+        [id, 'May', 'failed'],
+        ['June'],
+        ['BAD'],
+      ])
+    })
+
+    it('leave a dead letter after the next restart', async () => {
+      await using bus = await openAfter('May', 'June', 'July')
+      await bus.advance(2 * hour)
+      expect([bus.ran, await bus.codes()]).toEqual([[], ['BAD', 'SAGA_ENDED']])
+    })
+
+    it('are erased with their business key', async () => {
+      await using bus = await openAfter('May', 'June')
+      await createServiceOperations({
+        storage: bus.storage,
+        principal: 'admin',
+        credentials: { application: ['app'] },
+      }).erase({ orderingKey: id }, by)
+      await bus.advance(2 * hour)
+      expect([bus.ran, await bus.codes()]).toEqual([[], ['BAD', 'SAGA_STATE_INVALID']])
+    })
   })
 
   it('hold only their own timeouts with a message that lacks its business key', async () => {

@@ -1,5 +1,5 @@
 import type { SagaRecord, TracedErasure } from '@litebus/core/adapter'
-import { erasedSaga, erases } from '@litebus/core/internal'
+import { erasedSaga, erases, replacedPrefix } from '@litebus/core/internal'
 import { keyOfBytes, sagaNeedsKey } from '../admin/encrypted-sql.ts'
 import type { Row, Run } from '../database/database.ts'
 import { endSagaSql, recordOf } from '../sagas/saga-store.ts'
@@ -48,7 +48,8 @@ export function sagaSource(names: Names, erasure: TracedErasure): Source {
     key,
     batchSize: 1,
     isCandidate: (bind) =>
-      `m.body is not null and ${equals('m.tenant', tenant, bind)} and (${String(ids === undefined)} and ${equals('m.key', orderingKey, bind)}
+      `m.body is not null and ${equals('m.tenant', tenant, bind)} and (${String(ids === undefined)}
+      and ${orderingKey === undefined ? 'true' : `m.key in (${bind(orderingKey)}, ${bind(replacedPrefix + orderingKey)})`}
       and ${encryptionKey === undefined ? 'true' : sagaNeedsKey('m', bind(encryptionKey))}
       and (${equals('m.correlation_id', correlationId, bind)}
         or m.status = 'waiting' and strpos(m.progress::text, ${bind(JSON.stringify(correlationId ?? ''))}) > 0)

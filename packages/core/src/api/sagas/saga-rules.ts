@@ -8,6 +8,14 @@ export const storedMessageKey: unique symbol = Symbol.for('litebus.message')
 /** Begins the contract names `<prefix><saga>` of timeouts, and `<prefix><saga>:<job>` of reports. */
 export const sagaPrefix = 'litebus.saga:'
 
+/** Precedes the business key of the instance that the latest restart has replaced. */
+export const replacedPrefix = 'litebus.replaced:'
+
+/** The business key of a stored instance, also if it has been replaced. */
+export function businessKeyOf({ key }: SagaKey): string {
+  return key.startsWith(replacedPrefix) ? key.slice(replacedPrefix.length) : key
+}
+
 /** The first line of a job's report, which has the format of `failureBody`. With neither result nor failure, it was cancelled. */
 export interface JobReport {
   /** The instance that sent the job. */

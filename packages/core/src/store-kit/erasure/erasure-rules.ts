@@ -2,7 +2,7 @@ import type { NewMessage } from '../../api/messages/new-message.ts'
 import { propertiesHeader, receivedPrefix } from '../../api/messages/unreadable-contract.ts'
 import type { Erasure, ErasureCounts, ErasureSelection, TracedErasure } from '../../ports/erasure.ts'
 import type { SagaRecord } from '../../ports/saga-store.ts'
-import { sagaPrefix } from '../../api/sagas/saga-rules.ts'
+import { businessKeyOf, sagaPrefix } from '../../api/sagas/saga-rules.ts'
 import { legacyHeaders, wireHeaders } from '../../transport-kit/wire/header-names.ts'
 import { readLenientText } from '../../transport-kit/wire/header-readers.ts'
 
@@ -105,7 +105,8 @@ export function erasedSaga(
   record: Omit<SagaRecord, 'body'>,
   keyId?: string | null,
 ): { readonly kind: ErasureKind; readonly record: SagaRecord } | undefined {
-  const { key: orderingKey, tenantId = '', status, progress } = record
+  const { tenantId = '', status, progress } = record
+  const orderingKey = selection.orderingKey === record.key ? record.key : businessKeyOf(record)
   const { steps, keptKeys = [], keptCorrelationIds = [] } = progress
   const chains = [record.correlationId, ...keptCorrelationIds]
   const matches = (correlationId: string): boolean =>
