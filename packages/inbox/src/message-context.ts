@@ -68,7 +68,12 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
     if (message.replayId !== undefined) this.replayId = message.replayId
     if (message.trace !== undefined) this.trace = message.trace
     if (transaction !== undefined) this.transaction = transaction
-    if ((message.sagaInstance ?? message.sagaRequests) !== undefined) setSagaCause(this, message)
+    const { sagaInstance, sagaRequests } = message
+    if ((sagaInstance ?? sagaRequests) !== undefined)
+      setSagaCause(this, {
+        sagaRequests,
+        sagaInstance: sagaInstance && { via: this.messageId, ...sagaInstance },
+      })
   }
 
   static {

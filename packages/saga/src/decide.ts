@@ -157,7 +157,8 @@ function isFormerFailure({ message: { contractName, sagaInstance: sender }, reco
     contractName.startsWith(failurePrefix) &&
     sender?.saga === record.saga &&
     sender.key === key &&
-    sender.id !== record.id
+    sender.id !== record.id &&
+    (sender.via === undefined || sender.via !== record.progress.startedVia)
   )
 }
 

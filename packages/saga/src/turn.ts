@@ -247,7 +247,7 @@ export class Turn {
       body !== undefined && {
         keptCorrelationIds: [...(record.progress.keptCorrelationIds ?? []), correlationOf(this.message)],
       }
-    const { originIds, isKeyFree } = record.progress
+    const { originIds, isKeyFree, startedVia } = record.progress
     const isOrigin = record.status === 'waiting' && name !== undefined
     const progress = {
       originIds: isOrigin ? [...(kept ? (originIds ?? []) : []), this.message.id] : originIds,
@@ -256,6 +256,7 @@ export class Turn {
       steps,
       catchUp,
       isKeyFree,
+      startedVia: isOrigin ? this.message.sagaInstance?.via : startedVia,
       ...(this.heldReplies.length > 0 && { heldReplies: this.heldReplies }),
       ...kept,
       ...keptKeysOf({ ...record, ...change }),
@@ -392,11 +393,11 @@ export class Turn {
 }
 
 function asReplaced(record: SagaRecord): SagaRecord {
-  const { steps, originIds } = record.progress
+  const { steps, originIds, startedVia } = record.progress
   return {
     ...record,
     key: replacedPrefix + record.key,
-    progress: { steps, originIds, timeouts: {}, pendingJobs: 0 },
+    progress: { steps, originIds, startedVia, timeouts: {}, pendingJobs: 0 },
   }
 }
 

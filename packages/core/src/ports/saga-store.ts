@@ -45,6 +45,8 @@ export interface SagaProgress {
   readonly catchUp?: string | undefined
   /** While it is `waiting`: the encryption keys that its kept messages need. */
   readonly keptKeys?: readonly string[]
+  /** The `via` of its start. The failures that follow from the same message are its own. */
+  readonly startedVia?: string | undefined
   /** An operator has aborted it and freed its key, so the next start replaces it. */
   readonly isKeyFree?: true | undefined
 }

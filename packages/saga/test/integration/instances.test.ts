@@ -154,6 +154,39 @@ describe.each(storageKinds)('the instances of a saga in %s', (kind) => {
     })
   })
 
+  it('hear of a failure from the handler that has started them for their predecessor', async () => {
+    const saga = journalSaga({
+      steps: ({ start, on }) => [
+        start(opened, { key, restart: true, handle: ({ text }) => [text] }),
+        on(noted, {
+          key,
+          async handle(_, state, { send, complete }) {
+            for (const month of ['May', 'June']) await send(relayed, month)
+            complete()
+            return state
+          },
+        }),
+        on(failureOf(command), { key, handle: ({ message }, state) => [...state, `${message} failed`] }),
+      ],
+    })
+    await using bus = await open(saga, {
+      handlers: [
+        defineHandler({
+          contract: relayed,
+          async handle(text, { send }) {
+            if (text === 'June') await send(opened, { id, text })
+            await send(command, text, { afterMs: hour })
+          },
+        }),
+        defineHandler({ contract: command, handle: () => reject({ code: 'BAD' }) }),
+      ],
+    })
+    await bus.begin({ text: 'May' })
+    await bus.note('renew')
+    await bus.advance(2 * hour)
+    expect(await bus.state()).toEqual(['June', 'June failed'])
+  })
+
   it('hold only their own timeouts with a message that lacks its business key', async () => {
     await using bus = await open(journalSaga(), {
       encryption,

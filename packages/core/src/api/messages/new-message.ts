@@ -54,6 +54,8 @@ export interface MessageMetadata {
     readonly key: string
     /** Begins the entry in `sagaRequests`, if a follow-up leaves the service. */
     readonly step?: string
+    /** If a handler has sent it: the id of the step's message from which it follows. */
+    readonly via?: string
   }
   /** Set by LiteBus: the messages that sagas have sent through a broker, and from which this one follows. */
   readonly sagaRequests?: string

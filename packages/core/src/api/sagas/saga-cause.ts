@@ -5,7 +5,7 @@ import { withRequest } from './saga-requests.ts'
 
 const slot = Symbol.for('litebus.sagaCause')
 
-type SagaCause = Pick<MessageMetadata, 'sagaInstance' | 'sagaRequests'>
+type SagaCause = { readonly [Name in 'sagaInstance' | 'sagaRequests']?: MessageMetadata[Name] | undefined }
 
 /** Records what the sends of a handler inherit. It is kept on `sent`, which all copies of a context share. */
 export function setSagaCause({ sent }: HandlerIdentity, cause: SagaCause): void {
