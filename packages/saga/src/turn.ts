@@ -41,6 +41,8 @@ import type { StateCodec } from './state.ts'
 import type { SagaContext, StepMethods } from './types.ts'
 
 const recordedSteps = 20
+/** How many older messages of other instances a message may pass. Each costs two queries. */
+const maxPassed = 20
 
 /** The context of a saga's handler. */
 export type Context = TransactionalBusContext<unknown> &
@@ -281,9 +283,15 @@ export class Turn {
     const { hasSagaKey = false, sourceKey = hasSagaKey ? undefined : message.orderingKey } = message
     if (sourceKey === undefined || sourceKey === record.key) return undefined
     const otherKey = hasSagaKey ? sourceKey : record.key
-    return runtime
-      .inbox()
-      .sagas.findPredecessor?.({ ...message, sourceKey }, otherKey, this.#context.transaction)
+    const { transaction } = this.#context
+    const { sagas } = runtime.inbox()
+    const passed: string[] = []
+    for (;;) {
+      const id = await sagas.findPredecessor?.({ ...message, sourceKey }, otherKey, transaction, passed)
+      if (id === undefined || !hasSagaKey || passed.length === maxPassed) return id
+      if (((await runtime.keyOfRow?.(id, transaction)) ?? record.key) === record.key) return id
+      passed.push(id)
+    }
   }
 
   /** Whether the outbox has a message. */

@@ -162,7 +162,7 @@ export function createMemorySagas(
     findUnkeyed: (messageId) => Promise.resolve(unkeyedBefore(messageId)[0]),
     listUnkeyed: (messageId) => Promise.resolve(unkeyedBefore(messageId)),
     readPayloads: (ids) => Promise.resolve(ids.flatMap((id) => state.byId.get(id)?.message ?? [])),
-    findPredecessor(message, orderingKey) {
+    findPredecessor(message, orderingKey, _transaction, exceptIds = []) {
       const own = state.byId.get(message.id)
       if (own === undefined) return Promise.resolve(undefined)
       const lane = state.groups
@@ -171,6 +171,7 @@ export function createMemorySagas(
       const found = lane?.rows.find(
         (row) =>
           row.sequence < own.sequence &&
+          !exceptIds.includes(row.message.id) &&
           (row.message.sourceKey ?? orderingKey) === message.sourceKey &&
           (orderingKey !== message.sourceKey || isUnkeyed(row, own)),
       )

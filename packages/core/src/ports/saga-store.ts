@@ -108,12 +108,14 @@ export interface SagaStore<TTransaction = unknown> {
   /**
    * The id of an older, unfinished inbox row under `orderingKey` that has the group, tenant and `sourceKey` of a stored
    * message. A row that is still under that source key need not record it, and counts only as for `findUnkeyed`.
+   * The rows in `exceptIds` do not count.
    * @defaultValue none
    */
   findPredecessor?(
     message: Pick<StoredMessage, 'id' | 'group' | 'tenantId' | 'sourceKey'>,
     orderingKey: string,
     transaction: TTransaction,
+    exceptIds?: readonly string[],
   ): Promise<string | undefined>
   /** Whether the service's outbox has a message, in any state. @defaultValue true, so no reply waits for its request */
   hasSent?(messageId: string, transaction: TTransaction): Promise<boolean>

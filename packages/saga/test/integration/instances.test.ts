@@ -203,6 +203,26 @@ describe.each(storageKinds)('the instances of a saga in %s', (kind) => {
     for (const one of keys) expect((await bus.readSaga(journalSaga(), one))?.state).toEqual(['start'])
   })
 
+  it('wait only for their own older messages of a shared ordering key', async () => {
+    let isSlow = true
+    await using bus = await open(journalSaga(), {
+      encryption,
+      middleware: [
+        ({ contract }, next) =>
+          isSlow && contract.name === noted.name ? postpone({ afterMs: hour }) : next(),
+      ],
+    })
+    const shop = { orderingKey: 'shop' }
+    const stateOf = async (one: string) => (await bus.readSaga(journalSaga(), one))?.state
+    for (const one of ['a', 'b'])
+      await bus.deliver(noted, { id: one, text: 'older' }, { ...shop, afterMs: 0 })
+    for (const one of ['b', 'c']) await bus.deliver(opened, { id: one, text: 'start' }, shop)
+    expect([await stateOf('b'), await stateOf('c')]).toEqual([undefined, ['start']])
+    isSlow = false
+    await bus.advance(2 * hour)
+    expect(await stateOf('b')).toEqual(['start', 'older'])
+  })
+
   it('do not wait for a delayed message of the same ordering key', async () => {
     await using bus = await open()
     await bus.send(noted, { id, text: 'later' }, { orderingKey: 'invoice', afterMs: hour })

@@ -142,8 +142,8 @@ export function storageFor<TTransaction extends object>(
           findUnkeyed: async (id, transaction) => sagas.findUnkeyed(id, clientOf(transaction)),
           listUnkeyed: async (id, transaction) => sagas.listUnkeyed?.(id, clientOf(transaction)) ?? [],
           readPayloads: async (ids, transaction) => sagas.readPayloads?.(ids, clientOf(transaction)) ?? [],
-          findPredecessor: async (message, key, transaction) =>
-            sagas.findPredecessor?.(message, key, clientOf(transaction)),
+          findPredecessor: async (message, key, transaction, exceptIds) =>
+            sagas.findPredecessor?.(message, key, clientOf(transaction), exceptIds),
           hasSent: async (id, transaction) => sagas.hasSent?.(id, clientOf(transaction)) ?? true,
           suspendRole: async (transaction) => sagas.suspendRole?.(clientOf(transaction)),
           remove: async (key, transaction) => sagas.remove(key, clientOf(transaction)),

@@ -97,8 +97,13 @@ export function createSagaStore(
         }),
       )
     },
-    async findPredecessor({ id, group, tenantId, sourceKey }, orderingKey, transaction) {
-      const values = [id, laneIdOf(tenantId, orderingKey, group), `"sourceKey":${JSON.stringify(sourceKey)}`]
+    async findPredecessor({ id, group, tenantId, sourceKey }, orderingKey, transaction, exceptIds = []) {
+      const values = [
+        id,
+        laneIdOf(tenantId, orderingKey, group),
+        `"sourceKey":${JSON.stringify(sourceKey)}`,
+        plainArray(exceptIds),
+      ]
       return (await call(transaction, predecessor(names, orderingKey === sourceKey), values)) || undefined
     },
     async hasSent(messageId, transaction) {
@@ -157,7 +162,7 @@ function payloads({ inbox }: Names): string {
     from ${inbox.message} m where m.id = any ($1::text::uuid[]) and m.body is not null)`
 }
 
-/** The first row of the lane `$2` that is older than the message `$1`, and has the source key that the member `$3` names. */
+/** The first row of the lane `$2` that is older than the message `$1`, is not in `$4`, and has the source key that the member `$3` names. */
 function predecessor({ inbox }: Names, isSourceLane: boolean): string {
   const isRecorded = 'strpos(m.metadata, $3::text) > 0'
   const hasSourceKey = isSourceLane
@@ -165,7 +170,8 @@ function predecessor({ inbox }: Names, isSourceLane: boolean): string {
     : isRecorded
   return `coalesce((select (select m.id::text from ${inbox.queue} q
       cross join lateral (select m.id, m.metadata from ${inbox.message} m where m.seq = q.seq offset 0) m
-      where ${rowsOfLane('$2::text', '0')} and (q.lane, q.seq) < ($2::text, t.seq) and ${hasSourceKey} order by q.lane, q.seq limit 1)
+      where ${rowsOfLane('$2::text', '0')} and (q.lane, q.seq) < ($2::text, t.seq)
+        and m.id <> all ($4::text::uuid[]) and ${hasSourceKey} order by q.lane, q.seq limit 1)
     from ${inbox.message} t where t.id = $1::text::uuid), '')`
 }
 

@@ -4,6 +4,7 @@ import { cipherOf, encryptedSagas } from '@litebus/core/internal'
 import type { ResolvedBusOptions } from '../../bus-options.ts'
 import type { BusPlan, PlanRule } from '../../plan.ts'
 import { capabilitiesOf, unsupported } from '../../storage.ts'
+import { readKey } from './saga-keys.ts'
 import { createSignalMiddleware } from './signal-middleware.ts'
 import { createUnkeyedSearch } from './unkeyed.ts'
 
@@ -45,6 +46,10 @@ export function withSagas<TTransaction>(
     const own = saga.handlers({
       ...host,
       findUnkeyed: createUnkeyedSearch(saga, () => inbox().sagas, cipher),
+      async keyOfRow(messageId, transaction) {
+        const [row] = (await inbox().sagas.readPayloads?.([messageId], transaction)) ?? []
+        return row && readKey(saga, row, cipher)
+      },
     })
     if (handlers.some(({ group }) => group === name) || groups[name]?.storedAs !== undefined)
       faults.push(

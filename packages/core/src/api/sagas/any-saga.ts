@@ -16,6 +16,8 @@ export interface SagaHost {
     messageId: string,
     transaction: unknown,
   ) => Promise<string | undefined>
+  /** The business key of an inbox row, if this process can read it. */
+  readonly keyOfRow?: (messageId: string, transaction: unknown) => Promise<string | undefined>
   /** Calls `undo` if a surrounding savepoint of `bus.transaction` rolls back. */
   readonly onRollback: (undo: () => void) => void
   /** That of the store. Absent if the bus has no middleware that could set a role. */
