@@ -6,7 +6,7 @@
 --
 -- Generated: run test/integration/schema-file.test.ts with LITEBUS_UPDATE_SCHEMA=1. The comments are in test/schema-comments.
 
--- Version 6, checksum c3c0abf8f2f5c5723a4e28cdce299fe20c761b5c8d38ba1938b4d3c86eaa38c0
+-- Version 6, checksum cf4455ba5b89e044a1e412a2f84297d0ee27214d610607cacb20c4798e5b8cd7
 
 -- ======== 1. Sequences ========
 
@@ -1248,8 +1248,10 @@ begin
                     select (case when strpos(m.metadata, '"sagaInstance":{') > 0 then ("litebus"."inbox_json_members"(m.metadata) ->> 'sagaInstance')::jsonb end) as sender, m.ordering_key from "litebus"."inbox_message" m where m.seq = d.seq offset 0) s
                   where d.lane = v_row.lane and d.blocks and s.sender ->> 'key' = s.ordering_key collate "default" limit 1;
                   if v_sender is not null and exists (
-                    select from (select (select (case when strpos(m.metadata, '"sagaInstance":{') > 0 then ("litebus"."inbox_json_members"(m.metadata) ->> 'sagaInstance')::jsonb end) from "litebus"."inbox_message" m where m.seq = q.seq) as sender from "litebus"."inbox_queue" q
-                      where (q.lane, q.seq) >= (v_row.lane, v_row.seq) and q.lane <= v_row.lane order by q.lane, q.seq limit 10000) s
+                    select from ((select (select (case when strpos(m.metadata, '"sagaInstance":{') > 0 then ("litebus"."inbox_json_members"(m.metadata) ->> 'sagaInstance')::jsonb end) from "litebus"."inbox_message" m where m.seq = q.seq) as sender from "litebus"."inbox_queue" q
+                          where (q.lane, q.seq) >= (v_row.lane, v_row.seq) and q.lane <= v_row.lane order by q.lane desc, q.seq desc limit 5000)
+                      union all (select (select (case when strpos(m.metadata, '"sagaInstance":{') > 0 then ("litebus"."inbox_json_members"(m.metadata) ->> 'sagaInstance')::jsonb end) from "litebus"."inbox_message" m where m.seq = q.seq) as sender from "litebus"."inbox_queue" q
+                          where (q.lane, q.seq) >= (v_row.lane, v_row.seq) and q.lane <= v_row.lane order by q.lane asc, q.seq asc limit 5000)) s
                     where s.sender -> 'saga' = v_sender -> 'saga' and s.sender -> 'key' = v_sender -> 'key'
                       and s.sender ->> 'id' > v_sender ->> 'id' collate "C")
                   then

@@ -259,6 +259,9 @@ function chooseAnchor({ queue }: AxisNames): string {
 function passToSuccessor(names: AxisNames): string {
   const { queue, message, dead } = names
   const sender = `(select ${sagaInstanceOf(names)} from ${message} m where m.seq = q.seq)`
+  // Both ends of the key are searched, since the backlog of the failed instance can have any length.
+  const senders = (order: 'asc' | 'desc'): string => `(select ${sender} as sender from ${queue} q
+        where ${rowsOfLane('v_row.lane', 'v_row.seq')} order by q.lane ${order}, q.seq ${order} limit 5000)`
   const isOwn = `${sender} -> 'id' = v_sender -> 'id'`
   const rowsOfKey = `from ${queue} q where ${rowsOfLane('v_row.lane', 'v_key.seqs[1]')}`
   return step(
@@ -272,8 +275,8 @@ function passToSuccessor(names: AxisNames): string {
       select ${sagaInstanceOf(names)} as sender, m.ordering_key from ${message} m where m.seq = d.seq offset 0) s
     where d.lane = v_row.lane and d.blocks and s.sender ->> 'key' = s.ordering_key collate "default" limit 1;
     if v_sender is not null and exists (
-      select from (select ${sender} as sender from ${queue} q
-        where ${rowsOfLane('v_row.lane', 'v_row.seq')} order by q.lane, q.seq limit 10000) s
+      select from (${senders('desc')}
+        union all ${senders('asc')}) s
       where s.sender -> 'saga' = v_sender -> 'saga' and s.sender -> 'key' = v_sender -> 'key'
         and s.sender ->> 'id' > v_sender ->> 'id' collate "C")
     then
