@@ -1,7 +1,8 @@
 import { expect, it } from '@jest/globals'
 import { defineContract, defineHandler, reject } from '@litebus/core'
-import { journalSaga, opened } from '../../../../integration-tests/support/sagas/journal-saga.ts'
+import { opened } from '../../../../integration-tests/support/sagas/journal-saga.ts'
 import { storageKinds } from '../../../../integration-tests/support/storages/tested-storages.ts'
+import { defineSaga } from '../../src/index.ts'
 import { openSaga } from '../integration/open-saga.ts'
 
 const command = defineContract<string>({ name: 'command', version: 1 })
@@ -12,7 +13,8 @@ it.each(storageKinds)('a successor passes a long backlog behind a dead letter in
     contract: command,
     handle: (month) => (month === 'May' ? reject({ code: 'BAD' }) : void ran.push(month)),
   })
-  const saga = journalSaga({
+  const saga = defineSaga({
+    state: defineContract<string[]>({ name: 'journal', version: 1 }),
     steps: ({ start }) => [
       start(opened, {
         key: ({ id }) => id,
