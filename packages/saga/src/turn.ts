@@ -21,10 +21,13 @@ import {
   type SagaRecord,
 } from '@litebus/core/adapter'
 import {
+  businessKeyOf,
   encodeStep,
+  failurePrefix,
   isJob,
   isRetryOrReject,
   leaseKey,
+  replacedPrefix,
   setSagaCause,
   storedMessageKey,
   timerOfSaga,
@@ -38,6 +41,8 @@ import type { StateCodec } from './state.ts'
 import type { SagaContext, StepMethods } from './types.ts'
 
 const recordedSteps = 20
+/** How many older messages of other instances a message may pass. Each costs two queries. */
+const maxPassed = 20
 
 /** The context of a saga's handler. */
 export type Context = TransactionalBusContext<unknown> &
@@ -56,6 +61,8 @@ export interface Runtime extends Definition, SagaHost {
 export class Turn {
   readonly runtime: Runtime
   readonly message: StoredMessage
+  /** The business key. */
+  readonly key: string
   /** The instance as it was locked. A key without one has a blank that is `waiting`. */
   record: SagaRecord
   readonly timeouts: Map<string, string>
@@ -68,7 +75,7 @@ export class Turn {
   readonly #context: Context
   readonly #inRole: InRole
   readonly #jobIds = new Set<string>()
-  #isRestart = false
+  #replaced: SagaRecord | undefined
   #stepId: string | undefined
 
   /** Locks an instance, and lets `decide` act on it. */
@@ -89,6 +96,7 @@ export class Turn {
   private constructor(runtime: Runtime, context: Context, record: SagaRecord, inRole: InRole) {
     this.runtime = runtime
     this.message = context[storedMessageKey]
+    this.key = businessKeyOf(record)
     this.record = record
     this.timeouts = new Map(record.status === 'aborted' ? [] : Object.entries(record.progress.timeouts))
     this.pendingJobs = record.progress.pendingJobs
@@ -100,16 +108,23 @@ export class Turn {
 
   /** Names the key in `sagaRequests`. Unlike the id of the instance, it is the same after a restore. */
   get scope(): string {
-    const { saga, tenantId, key } = this.record
-    return digestOf(this.runtime.outbox?.service, saga, tenantId, key)
+    const { saga, tenantId } = this.record
+    return digestOf(this.runtime.outbox?.service, saga, tenantId, this.key)
   }
 
   /** Replaces an ended instance with a blank. Its new id keeps earlier reports and failures out. */
   restart(): void {
-    this.record = blankOf(this.record, this.runtime, this.message)
+    this.#replaced = this.record
+    this.record = { ...blankOf(this.record, this.runtime, this.message), id: idAfter(this.record.id) }
     this.timeouts.clear()
     this.pendingJobs = 0
-    this.#isRestart = true
+  }
+
+  /** The turn of the same message in the instance that this one has replaced, if that is kept. */
+  async inReplaced(): Promise<Turn | undefined> {
+    const { runtime, record } = this
+    const found = await runtime.inbox().sagas.lock(asReplaced(record), this.#context.transaction)
+    return found && new Turn(runtime, this.#context, found, this.#inRole)
   }
 
   /** Runs code of the application, and saves the state that it returns. The bus stores what `resultOf` answers for a job. */
@@ -124,7 +139,7 @@ export class Turn {
     const origin = runtime.outbox && {
       step: encodeStep({ scope: this.scope, stepId: messageId, at: runtime.clock.now() }),
     }
-    const sagaInstance = { id: record.id, saga: record.saga, key: record.key, ...origin }
+    const sagaInstance = { id: record.id, saga: record.saga, key: this.key, ...origin }
     setSagaCause(this.#context, { ...this.message, sagaInstance })
     const isStart = record.status === 'waiting'
     const next = { status: isStart ? 'running' : record.status, isOpen: true } as {
@@ -159,7 +174,7 @@ export class Turn {
         correlationId,
         replayId,
       }),
-      ...{ key: record.key, messageId, headers, attempt, signal, now, transaction },
+      ...{ key: this.key, messageId, headers, attempt, signal, now, transaction },
       get pendingJobs() {
         return countJobs()
       },
@@ -234,7 +249,7 @@ export class Turn {
       body !== undefined && {
         keptCorrelationIds: [...(record.progress.keptCorrelationIds ?? []), correlationOf(this.message)],
       }
-    const { originIds, isKeyFree } = record.progress
+    const { originIds, isKeyFree, startedVia } = record.progress
     const isOrigin = record.status === 'waiting' && name !== undefined
     const progress = {
       originIds: isOrigin ? [...(kept ? (originIds ?? []) : []), this.message.id] : originIds,
@@ -243,11 +258,12 @@ export class Turn {
       steps,
       catchUp,
       isKeyFree,
+      startedVia: isOrigin ? this.message.sagaInstance?.via : startedVia,
       ...(this.heldReplies.length > 0 && { heldReplies: this.heldReplies }),
       ...kept,
       ...keptKeysOf({ ...record, ...change }),
     }
-    if (this.#isRestart) await this.remove()
+    if (this.#replaced !== undefined) await this.#retire(this.#replaced)
     await runtime.inbox().sagas.save({ ...record, ...change, progress }, [...this.#jobIds], transaction)
   }
 
@@ -267,9 +283,15 @@ export class Turn {
     const { hasSagaKey = false, sourceKey = hasSagaKey ? undefined : message.orderingKey } = message
     if (sourceKey === undefined || sourceKey === record.key) return undefined
     const otherKey = hasSagaKey ? sourceKey : record.key
-    return runtime
-      .inbox()
-      .sagas.findPredecessor?.({ ...message, sourceKey }, otherKey, this.#context.transaction)
+    const { transaction } = this.#context
+    const { sagas } = runtime.inbox()
+    const passed: string[] = []
+    for (;;) {
+      const id = await sagas.findPredecessor?.({ ...message, sourceKey }, otherKey, transaction, passed)
+      if (id === undefined || !hasSagaKey || passed.length === maxPassed) return id
+      if (((await runtime.keyOfRow?.(id, transaction)) ?? record.key) === record.key) return id
+      passed.push(id)
+    }
   }
 
   /** Whether the outbox has a message. */
@@ -298,6 +320,20 @@ export class Turn {
   /** Deletes an instance that is waiting or has ended. */
   async remove(): Promise<undefined> {
     await this.runtime.inbox().sagas.remove(this.record, this.#context.transaction)
+  }
+
+  /** Frees the key of an ended instance, and keeps its state if a `late` step may still have to compensate. */
+  async #retire(record: SagaRecord): Promise<void> {
+    await this.remove()
+    const compensatesLate = this.runtime.routes.some(
+      ({ contract, on }) => contract.name.startsWith(failurePrefix) && on?.late !== undefined,
+    )
+    if (!compensatesLate || record.body === undefined) return
+    const { sagas } = this.runtime.inbox()
+    const { transaction } = this.#context
+    const replaced = asReplaced(record)
+    await sagas.remove(replaced, transaction)
+    await sagas.save(replaced, [], transaction)
   }
 
   async #write(
@@ -341,7 +377,7 @@ export class Turn {
     const isDelayed = (options.visibility ?? options.afterMs ?? options.at) !== undefined
     return isJob(contract) || isDelayed || options.uniqueKey !== undefined || 'orderingKey' in options
       ? {}
-      : { orderingKey: this.record.key }
+      : { orderingKey: this.key }
   }
 
   #reports(contract: MessageContract<unknown>): boolean {
@@ -362,6 +398,21 @@ export class Turn {
     }
     return receipt
   }
+}
+
+function asReplaced(record: SagaRecord): SagaRecord {
+  const { steps, originIds, startedVia } = record.progress
+  return {
+    ...record,
+    key: replacedPrefix + record.key,
+    progress: { steps, originIds, startedVia, timeouts: {}, pendingJobs: 0 },
+  }
+}
+
+/** A store knows a successor by its greater id, so that has to hold whatever the clocks say. */
+function idAfter(id: string): string {
+  const createdAt = Number.parseInt(id.replace('-', '').slice(0, 12), 16)
+  return uuidV7(Math.max(Date.now(), createdAt + 1))
 }
 
 function blankOf({ saga, key, tenantId }: SagaKey, { state }: Runtime, message: StoredMessage): SagaRecord {

@@ -1,7 +1,9 @@
-import { describe, expect, it } from '@jest/globals'
+import { describe, expect, it, jest } from '@jest/globals'
 import { defineContract, defineHandler, failureOf, postpone, reject } from '@litebus/core'
+import { createServiceOperations } from '@litebus/operations'
+import { by } from '../../../../integration-tests/support/operations/in-memory.ts'
 import { encryption } from '../../../../integration-tests/support/payloads/keys.ts'
-import { journalSaga, noted, opened } from '../../../../integration-tests/support/sagas/journal-saga.ts'
+import { journalSaga, noted, opened, work } from '../../../../integration-tests/support/sagas/journal-saga.ts'
 import { storageKinds } from '../../../../integration-tests/support/storages/tested-storages.ts'
 import { hour, id, openSaga, working } from './open-saga.ts'
 
@@ -78,6 +80,113 @@ describe.each(storageKinds)('the instances of a saga in %s', (kind) => {
     expect([await bus.state(), (await bus.codes()).sort()]).toEqual([['June'], ['BAD', 'BAD', 'SAGA_ENDED']])
   })
 
+  it('inherit no blocked key from a process whose clock is ahead', async () => {
+    const ran: string[] = []
+    const handler = defineHandler({
+      contract: command,
+      handle: (text) => (text === 'May' ? reject({ code: 'BAD' }) : void ran.push(text)),
+    })
+    const saga = journalSaga({ opening: { restart: true }, after: (month, { send }) => send(command, month) })
+    await using bus = await open(saga, { handlers: [working, handler] })
+    const ahead = jest.spyOn(Date, 'now').mockReturnValue(Date.now() + hour)
+    await bus.begin({ text: 'May', does: 'complete' })
+    ahead.mockRestore()
+    await bus.begin({ text: 'June' })
+    expect(ran).toEqual(['June'])
+  })
+
+  describe('that have been replaced', () => {
+    async function openAfter(...months: string[]) {
+      const ran: string[] = []
+      const saga = journalSaga({
+        steps: ({ start, on, onJob }) => [
+          start(opened, {
+            key,
+            restart: true,
+            async handle({ text }, { send, complete }) {
+              if (text === 'May') await send(command, text, { afterMs: hour })
+              complete()
+              return [text]
+            },
+          }),
+          on(failureOf(command), {
+            key,
+            handle: (_, state) => state,
+            late: (_, state, { send }) => send(work, 'undo').then(() => [...state, 'failed']),
+          }),
+          onJob(work, {
+            handle: (_, state) => state,
+            late: (_, state, saga) => (ran.push(saga.key, ...state), state),
+          }),
+        ],
+      })
+      const failing = defineHandler({ contract: command, handle: () => reject({ code: 'BAD' }) })
+      const bus = await open(saga, { encryption, handlers: [working, failing] })
+      for (const text of months) await bus.begin({ text })
+      return { ...bus, ran }
+    }
+
+    it('compensate in late, with their own state', async () => {
+      await using bus = await openAfter('April', 'May', 'June')
+      await bus.advance(2 * hour)
+      expect([bus.ran, await bus.state(), await bus.codes()]).toEqual([
+        [id, 'May', 'failed'],
+        ['June'],
+        ['BAD'],
+      ])
+    })
+
+    it('leave a dead letter after the next restart', async () => {
+      await using bus = await openAfter('May', 'June', 'July')
+      await bus.advance(2 * hour)
+      expect([bus.ran, await bus.codes()]).toEqual([[], ['BAD', 'SAGA_ENDED']])
+    })
+
+    it('are erased with their business key', async () => {
+      await using bus = await openAfter('May', 'June')
+      await createServiceOperations({
+        storage: bus.storage,
+        principal: 'admin',
+        credentials: { application: ['app'] },
+      }).erase({ orderingKey: id }, by)
+      await bus.advance(2 * hour)
+      expect([bus.ran, await bus.codes()]).toEqual([[], ['BAD', 'SAGA_STATE_INVALID']])
+    })
+  })
+
+  it('hear of a failure from the handler that has started them for their predecessor', async () => {
+    const saga = journalSaga({
+      steps: ({ start, on }) => [
+        start(opened, { key, restart: true, handle: ({ text }) => [text] }),
+        on(noted, {
+          key,
+          async handle(_, state, { send, complete }) {
+            for (const month of ['May', 'June']) await send(relayed, month)
+            complete()
+            return state
+          },
+        }),
+        on(failureOf(command), { key, handle: ({ message }, state) => [...state, `${message} failed`] }),
+      ],
+    })
+    await using bus = await open(saga, {
+      handlers: [
+        defineHandler({
+          contract: relayed,
+          async handle(text, { send }) {
+            if (text === 'June') await send(opened, { id, text })
+            await send(command, text, { afterMs: hour })
+          },
+        }),
+        defineHandler({ contract: command, handle: () => reject({ code: 'BAD' }) }),
+      ],
+    })
+    await bus.begin({ text: 'May' })
+    await bus.note('renew')
+    await bus.advance(2 * hour)
+    expect(await bus.state()).toEqual(['June', 'June failed'])
+  })
+
   it('hold only their own timeouts with a message that lacks its business key', async () => {
     await using bus = await open(journalSaga(), {
       encryption,
@@ -92,6 +201,26 @@ describe.each(storageKinds)('the instances of a saga in %s', (kind) => {
     await bus.advance(2000)
     expect(await bus.state()).toEqual(['start', 'due'])
     for (const one of keys) expect((await bus.readSaga(journalSaga(), one))?.state).toEqual(['start'])
+  })
+
+  it('wait only for their own older messages of a shared ordering key', async () => {
+    let isSlow = true
+    await using bus = await open(journalSaga(), {
+      encryption,
+      middleware: [
+        ({ contract }, next) =>
+          isSlow && contract.name === noted.name ? postpone({ afterMs: hour }) : next(),
+      ],
+    })
+    const shop = { orderingKey: 'shop' }
+    const stateOf = async (one: string) => (await bus.readSaga(journalSaga(), one))?.state
+    for (const one of ['a', 'b'])
+      await bus.deliver(noted, { id: one, text: 'older' }, { ...shop, afterMs: 0 })
+    for (const one of ['b', 'c']) await bus.deliver(opened, { id: one, text: 'start' }, shop)
+    expect([await stateOf('b'), await stateOf('c')]).toEqual([undefined, ['start']])
+    isSlow = false
+    await bus.advance(2 * hour)
+    expect(await stateOf('b')).toEqual(['start', 'older'])
   })
 
   it('do not wait for a delayed message of the same ordering key', async () => {
