@@ -26,6 +26,7 @@ const rolledBack =
   }
 const [seat, unique] = [send('seat'), send('unique', { uniqueKey: timer.key })]
 const page = (sendKey: string): Step => set(sendKey, { sendKey })
+const keyed = send('keyed', { uniqueKey: timer.key, sendKey: 'step' })
 const debounce = set('debounced', { maxWaitMs: hour })
 
 /** The transactions of two attempts, and the jobs that run. */
@@ -46,6 +47,14 @@ const cases: [string, Step[], Step[], string[]][] = [
   ['sets a timer under a new sendKey', [page('1')], [page('2')], ['1', '2']],
   ['sets no timer under a known sendKey', [page('1'), page('2')], [page('2'), page('1')], ['2']],
   ['sets a timer with a sendKey that it had cancelled', [page('1'), cancel], [page('1')], ['1']],
+  [
+    'repeats each of two calls with one sendKey',
+    [page('1'), set('moved', { sendKey: '1' })],
+    [page('1'), set('moved', { sendKey: '1' })],
+    ['moved'],
+  ],
+  ['requests a run with the second use of a sendKey', [keyed], [keyed, keyed], ['keyed', 'keyed']],
+  ['requests no run after a rollback of a known sendKey', [keyed], [rolledBack(keyed), keyed], ['keyed']],
   ['cancels its trigger again', [unique, cancel], [unique, cancel], []],
   ['replaces its trigger again', [debounce, set('a')], [debounce, set('a')], ['a', 'a']],
   [

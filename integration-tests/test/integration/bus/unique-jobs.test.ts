@@ -162,6 +162,22 @@ describe.each(storageKinds)('in %s', (kind) => {
     expect(bus.seen).toHaveLength(runs)
   })
 
+  it('each run of a postponed handler requests its job, also with a sendKey', async () => {
+    const polls = ['first', 'second']
+    await using bus = await arrange(
+      defineHandler({
+        contract: task,
+        async handle(_, { send }) {
+          await send(job, String(polls.shift()), { uniqueKey: key, sendKey: 'poll' })
+          return polls.length > 0 ? postpone({ afterMs: hour }) : undefined
+        },
+      }),
+    )
+    await bus.send(task, '')
+    await bus.advance(2 * hour)
+    expect(bus.seen).toEqual(['first', 'second'])
+  })
+
   it('a series skips overlaps, and a unique send of its key runs between its ticks', async () => {
     await using bus = await arrange()
     const set = (text: string) => bus.scheduleRecurring(job, text, { key, everyMs: hour, overlap: 'skip' })

@@ -7,14 +7,14 @@ const prefix = 'timer call '
 
 /** What a call says about itself. */
 interface TimerCallMarks {
-  /** Identifies the call instead of its number. */
+  /** The calls of each key are numbered separately. */
   readonly sendKey?: string | undefined
   /** Set for a trigger: of the timer itself, or of the unique send with the same key. */
   readonly triggers?: 'timer' | 'send' | undefined
 }
 
 /**
- * Identifies a handler's call by its timer and by its `sendKey`, or else by the number of earlier calls for that timer, so
+ * Identifies a handler's call by its timer, its `sendKey` and the number of such calls earlier in the attempt, so
  * that a retry repeats the id whatever its payload or time. A trigger without a `sendKey` gets no id: it always takes effect.
  *
  * A handler that cancels its own timer, as when it cleans up after a failure, has undone its calls, and they are forgotten.
@@ -42,7 +42,9 @@ export function nextTimerCall(
   // Every call takes a number, since the stored ids of the later ones depend on it.
   const callId = nextNumberedId(from, nameOf(kind), transaction, (index) => idOf(kind, index))
   if (sendKey !== undefined) {
-    const keyedId = idOf(triggers === 'send' ? 'keyed send' : 'keyed', sendKey)
+    const what = `keyed ${triggers === 'send' ? 'send' : 'timer'} ${sendKey}`
+    const keyedId = nextNumberedId(from, nameOf(what), transaction, (index) => idOf(what, index))
+    if (triggers !== undefined) sent.set(prefix + keyedId, 1)
     sent.set(nameOf('has keys'), 1)
     sent.set(nameOf('keyed') + keyedId, 1)
     return { callId: keyedId }
@@ -53,7 +55,7 @@ export function nextTimerCall(
   return { callId, undoes, onRepeat: recordRepeat.bind(undefined, from, callId) }
 }
 
-/** The ids of the numbered calls that an attempt has made. */
+/** The ids of an attempt's calls that count as new after a `postpone`. */
 export function timerCallsOf(from: HandlerIdentity): string[] {
   return idsAfter(prefix, from)
 }
