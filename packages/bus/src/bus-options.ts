@@ -150,7 +150,7 @@ export interface BusOptions<TTransaction> {
   readonly middleware?: readonly HandlerMiddleware<NoInfer<TTransaction>>[]
   /** Runs around each send and publish, the first outermost. @defaultValue none */
   readonly sendMiddleware?: readonly SendMiddleware<NoInfer<TTransaction>>[]
-  /** Sends and publishes, but leaves receiving, the handlers and retention to another process. @defaultValue false */
+  /** Sends and publishes, but leaves receiving and the handlers to another process. @defaultValue false */
   readonly sendOnly?: boolean
   /**
    * What a start does with the topology of `service` on the broker: `create` adds what is missing, `verify` fails if
@@ -330,9 +330,6 @@ export function readBusOptions<TTransaction>(
     ...options,
     ...(worker && { worker: withoutUndefined(worker) }),
     ...(relay && { relay: withoutUndefined(relay) }),
-    // A script with default options does not know how long its service keeps messages.
-    ...(options.sendOnly &&
-      options.transport && { relay: { retention: false, ...withoutUndefined(relay ?? {}) } }),
     ...(ingress && { ingress: withoutUndefined(ingress) }),
     ...(encryption && { encryption: cipherOf(encryption, clock) }),
   }

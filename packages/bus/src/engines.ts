@@ -53,7 +53,8 @@ export function createRelays<TTransaction>(
   const { transport, relay: more } = options
   if (transport === undefined) return []
   const common = {
-    retention: partDefaults.retention,
+    // Without the option, `createOutboxRetention` applies the recorded times.
+    retention: false,
     ...pick(options, 'clock', 'logger', 'telemetry', 'encryption'),
     ...(keyOf && { sharedBudget: keyOf('relays') }),
     ...more,

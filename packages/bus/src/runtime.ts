@@ -22,6 +22,7 @@ import { jobRule } from './features/jobs/job-plan.ts'
 import { createJobs, type Jobs } from './features/jobs/jobs.ts'
 import { refuseProgress } from './features/jobs/progress.ts'
 import { createRetention } from './features/retention/group-retention.ts'
+import { createOutboxRetention } from './features/retention/outbox-retention.ts'
 import { sagaRule, withSagas } from './features/sagas/saga-plan.ts'
 import { createSagas } from './features/sagas/sagas.ts'
 import { routeWithSql, sqlRule, withSqlHandlers } from './features/sql/sql-plan.ts'
@@ -140,6 +141,7 @@ export function createRuntime<TTransaction>(
     siblings?.feature ?? {},
     createEncryption(plan, logger),
     createRetention(plan, logger),
+    createOutboxRetention(plan, logger),
     jobs,
     scheduler ?? {},
     sagas,

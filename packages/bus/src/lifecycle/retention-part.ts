@@ -1,4 +1,4 @@
-import { noTelemetry, type LogFields } from '@litebus/core'
+import { noTelemetry, type LogFields, type MessageStore } from '@litebus/core'
 import {
   errorFields,
   isolateLogger,
@@ -18,6 +18,20 @@ export interface RetentionLoop extends Pick<RetentionLoopOptions, 'retention' | 
 
 const batchSize = 1000
 
+/** The retention of a whole inbox or outbox. */
+export function storeLoop(
+  store: Pick<MessageStore, 'runRetention'>,
+  retention: RetentionLoop['retention'],
+): RetentionLoop {
+  return {
+    retention,
+    async run(request) {
+      const { payloads, identities } = await store.runRetention(request)
+      return Math.max(payloads, identities)
+    },
+  }
+}
+
 /** The work of retention loops, for `drain`. */
 export function retentionChores(loops: readonly RetentionLoop[]): Chore[] {
   return loops.flatMap(({ retention = false, run }) => {
@@ -27,7 +41,7 @@ export function retentionChores(loops: readonly RetentionLoop[]): Chore[] {
   })
 }
 
-/** A part that runs retention loops on the inbox until it stops. */
+/** A part that runs retention loops until it stops. */
 export function retentionPart<TTransaction>(
   name: string,
   { options: { clock, logger, telemetry = noTelemetry }, storage }: BusPlan<TTransaction>,

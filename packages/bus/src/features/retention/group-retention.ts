@@ -1,17 +1,22 @@
 import { isDeepStrictEqual } from 'node:util'
-import type { Logger, MessageStore, RetentionRequest } from '@litebus/core'
+import type { Logger, RetentionRequest } from '@litebus/core'
 import { readRetention, warnOfProlongedRetention } from '@litebus/core/adapter'
 import { partDefaults } from '../../bus-options.ts'
 import type { Feature } from '../../feature.ts'
 import type { HandlerGroup } from '../../groups.ts'
-import { retentionChores, retentionPart, type RetentionLoop } from '../../lifecycle/retention-part.ts'
+import {
+  retentionChores,
+  retentionPart,
+  storeLoop,
+  type RetentionLoop,
+} from '../../lifecycle/retention-part.ts'
 import type { BusPlan } from '../../plan.ts'
 
 function retentionOf<TTransaction>(group: HandlerGroup<TTransaction> | undefined) {
   return group?.options.retention ?? partDefaults.retention
 }
 
-/** Runs retention in a drain. If groups differ in their retention, runs it per group in place of the default group's processor. */
+/** Runs the inbox's retention in a drain. If groups differ in their retention, runs it per group in place of the default group's processor. */
 export function createRetention<TTransaction>(
   plan: BusPlan<TTransaction>,
   logger: Logger,
@@ -22,33 +27,18 @@ export function createRetention<TTransaction>(
   )
   const describe = () => longestRetention(plan, own)
   const hasWorkers = !options.sendOnly && options.handlers.length > 0
-  const hasRelays = options.transport !== undefined && (plan.routed.length > 0 || plan.topology !== undefined)
   const ofInbox = storeLoop(storage.inbox, hasWorkers && { ...partDefaults, ...groups[0]?.options }.retention)
-  const ofOutbox = storeLoop(storage.outbox, hasRelays && { ...partDefaults, ...options.relay }.retention)
-  if (own.length === 0 || options.sendOnly) return { describe, chores: retentionChores([ofInbox, ofOutbox]) }
+  if (own.length === 0 || options.sendOnly) return { describe, chores: retentionChores([ofInbox]) }
   const ofGroups = groupLoops(plan, own)
   return {
     describe,
-    chores: retentionChores([...(ofGroups ?? [ofInbox]), ofOutbox]),
+    chores: retentionChores(ofGroups ?? [ofInbox]),
     workerOptions: () => (ofGroups ? { retention: false } : {}),
     background() {
       if (ofGroups === undefined)
         logger.warn('the retention of the default group applies to all groups: update the storage package')
       for (const { retention } of ofGroups ?? []) warnOfProlongedRetention(retention, logger)
       return ofGroups && retentionPart('retention', plan, ofGroups)
-    },
-  }
-}
-
-function storeLoop(
-  store: Pick<MessageStore, 'runRetention'>,
-  retention: RetentionLoop['retention'],
-): RetentionLoop {
-  return {
-    retention,
-    async run(request) {
-      const { payloads, identities } = await store.runRetention(request)
-      return Math.max(payloads, identities)
     },
   }
 }
