@@ -75,7 +75,7 @@ export interface InboxProcessorOptions<TTransaction> extends ProcessorTuning {
    */
   readonly unknownContractWaitMs?: number
   /**
-   * Set by `runOnce` of a bus. A handler whose time limit fits into a run starts only while that much time is left, and
+   * Set by `runOnce` of a bus. In the second half of a run, a handler starts only if its time limit still fits or never would, and
    * waits continue in the next run.
    * @defaultValue none
    */

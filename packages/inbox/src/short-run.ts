@@ -10,10 +10,10 @@ export interface ShortRun {
   readonly waitedMs: number
 }
 
-/** A run needs time to start, so a job that barely fits would never have enough left. It may start this long after the first lease call. */
-const openingMs = 1000
-
-/** Returns whether the time limit of a contract's handler fits into a run, but no longer into this one. */
+/**
+ * Returns whether the time limit of a contract's handler fits into a run, but no longer into this one. A limit is often far
+ * above the real duration, so any handler may start in the first half of a run: other work could otherwise always displace it.
+ */
 export function createAdmission(
   { abortsAt, lengthMs, waitedMs }: ShortRun,
   handlers: readonly Pick<AnyMessageHandler, 'contract' | 'timeoutMs'>[],
@@ -26,7 +26,7 @@ export function createAdmission(
   let openUntil: number | undefined
   return (contractName) => {
     const now = clock.monotonic()
-    openUntil ??= now + openingMs - waitedMs
+    openUntil ??= (now - waitedMs + abortsAt) / 2
     return now > Math.max(openUntil, abortsAt - (needsMs.get(contractName) ?? -Infinity))
   }
 }

@@ -63,7 +63,7 @@ export function createUnknownContractPolicy(options: UnknownContractOptions): Un
       telemetry.count(transportInstruments.ignored, 1, { 'messaging.destination.name': 'inbox' })
       return { kind: 'succeeded' }
     }
-    const metForMs = await waited(`${contractName} ${String(contractVersion)}`)
+    const metForMs = await waited(messageId, `${contractName} ${String(contractVersion)}`)
     const now = clock.now()
     if (metForMs >= Math.min(rolloutMs, waitMs) && now - createdAt.getTime() >= waitMs)
       return { kind: 'rejected', failure, error }

@@ -7,6 +7,7 @@ import {
   silentLogger as logger,
   systemClock,
 } from '@litebus/core'
+import { memoryStorage } from '@litebus/storage-memory'
 import type { PostgresTransaction } from '@litebus/storage-postgres'
 import { eventually, until } from '../../../support/services/eventually.ts'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
@@ -52,7 +53,7 @@ describe.each(storageKinds)('in %s', (kind) => {
     let skippedMs = 0
     const seen: string[] = []
     const handle = (text: string): void => {
-      if (seen.push(text) === 1) skippedMs = 20_000
+      if (seen.push(text) === 1) skippedMs = 30_000
     }
     await using bus = createBus({
       storage: data.open(),
@@ -71,6 +72,25 @@ describe.each(storageKinds)('in %s', (kind) => {
     expect(seen).toEqual(['first', 'never fits', 'second'])
   })
 
+  it('runOnce starts jobs with a generous time limit after more urgent work', async () => {
+    await using data = await testStorage(kind)
+    let skippedMs = 0
+    const handle = (): void => void (skippedMs += 3000)
+    await using bus = createBus({
+      storage: data.open(),
+      logger,
+      clock: { ...systemClock, monotonic: () => systemClock.monotonic() + skippedMs },
+      worker: { concurrency: 1 },
+      handlers: [
+        defineHandler({ contract: job, timeoutMs: 50_000, handle }),
+        defineHandler({ contract: other, handle }),
+      ],
+    })
+    await bus.send(other, 'urgent')
+    await bus.sendBatch(job, [{ message: 'first' }, { message: 'second' }])
+    expect(await bus.runOnce({ timeoutMs: 60_000 })).toMatchObject({ unhandled: 0 })
+  })
+
   it('the wait for a handler continues in the run of another process', async () => {
     await using data = await testStorage(kind)
     const handlers = [defineHandler({ contract: job, handle: jest.fn<() => undefined>() })]
@@ -83,14 +103,39 @@ describe.each(storageKinds)('in %s', (kind) => {
         worker: { unknownContractWaitMs: 1500 },
       })
     await using sender = open()
-    await sender.send(other, '')
+    await sender.sendBatch(
+      other,
+      Array.from({ length: 50 }, () => ({ message: '' })),
+    )
     await eventually(
       async () => {
         await using bus = open()
         await bus.runOnce()
-        expect(await bus.storage.inbox.statusCounts()).toMatchObject({ parked: 1 })
+        expect(await bus.storage.inbox.statusCounts()).toMatchObject({ parked: 50 })
       },
-      { expectation: 'a dead letter' },
+      { expectation: 'dead letters' },
     )
   })
+})
+
+it('a later rollout has its own wait for a handler', async () => {
+  let skippedMs = 0
+  const clock = {
+    ...systemClock,
+    now: () => systemClock.now() + skippedMs,
+    monotonic: () => systemClock.monotonic() + skippedMs,
+  }
+  await using storage = memoryStorage({ clock })
+  const handle = jest.fn<() => undefined>()
+  const open = (contract: typeof job) =>
+    createBus({ storage: storage.another(), clock, logger, handlers: [defineHandler({ contract, handle })] })
+  await using older = open(job)
+  await using newer = open(other)
+  for (const rollout of ['first', 'second']) {
+    await newer.send(other, rollout)
+    skippedMs += 2 * 86_400_000
+    await older.runOnce()
+    await newer.runOnce()
+  }
+  expect(handle).toHaveBeenCalledTimes(2)
 })
