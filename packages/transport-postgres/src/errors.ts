@@ -4,6 +4,7 @@ import { transportCommand } from './command-line.ts'
 import type { Connection } from './connection.ts'
 
 const insufficientPrivilege = '42501'
+const constraintViolation = '23'
 /** The SQLSTATEs of a session that ends, which can happen after its commit. */
 const unknownOutcomes = /^(?:08|57P|40003)/u
 
@@ -20,6 +21,7 @@ export function refusalOf(error: unknown): Failure | undefined {
   if (isLiteBusError(error) && error.code !== 'STORE_UNAVAILABLE') return undefined
   const { code, severity } = Object(isLiteBusError(error) ? error.cause : error) as Record<string, unknown>
   if (typeof code !== 'string' || severity === undefined || unknownOutcomes.test(code)) return undefined
+  if (code.startsWith(constraintViolation)) return undefined
   return code === insufficientPrivilege || code.startsWith('28')
     ? { category: 'AUTHORIZATION', code: 'POSTGRES_ACCESS_REFUSED' }
     : publishFailures.brokerRefused

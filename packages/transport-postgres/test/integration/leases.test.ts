@@ -223,3 +223,11 @@ it('stores a message in the format that other releases read', async () => {
     },
   ])
 })
+
+it('does not take a message that violates a constraint for a refusal by its queue', async () => {
+  await using queue = await openQueue()
+  await pool.query(`alter table transport_outbox_message add check (body <> 'forbidden')`)
+  expect(await queue.publish('a', { body: Buffer.from('forbidden') })).toMatchObject([
+    { status: 'ambiguous' },
+  ])
+})
