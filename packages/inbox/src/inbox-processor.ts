@@ -153,7 +153,7 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
   const contracts = handlers.map(({ contract }) => contract)
   const isIgnoredName = ignoredNames(ignore, contracts)
   const versions = ignoredVersions(ignore, contracts)
-  const waited = createWaits(clock, options.group, shortRun && store.chores)
+  const waited = createWaits(clock, options.group, shortRun && store)
   const onUnknownContract = createUnknownContractPolicy({
     store,
     replace: replaceUnhandled,

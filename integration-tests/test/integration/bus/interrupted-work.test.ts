@@ -118,7 +118,7 @@ describe.each(storageKinds)('in %s', (kind) => {
   })
 })
 
-it('a later rollout has its own wait for a handler', async () => {
+it('a later rollout has its own wait for a handler, and a backlog shares one', async () => {
   let skippedMs = 0
   const clock = {
     ...systemClock,
@@ -138,4 +138,12 @@ it('a later rollout has its own wait for a handler', async () => {
     await newer.runOnce()
   }
   expect(handle).toHaveBeenCalledTimes(2)
+  await newer.sendBatch(
+    other,
+    Array.from({ length: 50 }, () => ({ message: '' })),
+  )
+  await older.runOnce()
+  skippedMs += 2 * 86_400_000
+  await older.runOnce()
+  expect(await storage.inbox.statusCounts()).toMatchObject({ parked: 50 })
 })
