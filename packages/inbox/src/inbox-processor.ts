@@ -75,7 +75,7 @@ export interface InboxProcessorOptions<TTransaction> extends ProcessorTuning {
    */
   readonly unknownContractWaitMs?: number
   /**
-   * Set by `runOnce` of a bus. A handler whose time limit fits into a run starts only while that much time is left, and
+   * Set by `runOnce` of a bus. In the second half of a run, a handler starts only if its time limit still fits or never would, and
    * waits continue in the next run.
    * @defaultValue none
    */
@@ -153,7 +153,7 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
   const contracts = handlers.map(({ contract }) => contract)
   const isIgnoredName = ignoredNames(ignore, contracts)
   const versions = ignoredVersions(ignore, contracts)
-  const waited = createWaits(clock, options.group, shortRun && store.chores)
+  const waited = createWaits(clock, options.group, shortRun && store)
   const onUnknownContract = createUnknownContractPolicy({
     store,
     replace: replaceUnhandled,
