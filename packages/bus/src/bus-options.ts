@@ -153,11 +153,15 @@ export interface BusOptions<TTransaction> {
   /**
    * Contracts that arrive at `source` but that this service does not handle: they are acked and counted. A message of
    * any other contract without a handler waits in the inbox, and so do the later messages of its ordering key.
-   * A list also ends the subscriptions of its contracts; a function applies only to contracts that have none. If the service
-   * handles another version of a listed contract, only the listed version is ignored.
+   * A list also ends the subscriptions of its contracts; a function applies only to contracts that have none.
    * @defaultValue none
    */
   readonly ignore?: IgnoredContracts
+  /**
+   * Versions of handled contracts that are completed without handling, unless they have a handler or upcaster.
+   * @defaultValue none
+   */
+  readonly ignoreVersions?: readonly { readonly name: string; readonly version: number }[]
   /**
    * Commands that this service sends over the transport: to the contract's `receiver`, or else as `routing` says.
    * Without a transport: jobs that another process of this service handles.
@@ -254,6 +258,7 @@ const shape: OptionShape<BusOptions<never>> = {
   shutdownBudgetMs: optional.duration(25_000),
   // The parts that use these options check them.
   ignore: 'any?',
+  ignoreVersions: 'list?',
   exitAfterMs: 'any?',
   requireTransaction: optional.kind('boolean?', false),
   strictPayloads: optional.kind('boolean?', false),

@@ -1,12 +1,13 @@
-import { OptionsError, type AnyMessageHandler, type IgnoredContracts } from '@litebus/core'
+import { OptionsError, type AnyMessageHandler } from '@litebus/core'
 import { createHandlerRegistry, rangeFaults } from '@litebus/core/adapter'
 import {
   copyHandler,
   defaultGroup,
   handlerFaults,
   ignoredNames,
-  ignoredVersions,
   ignoreRule,
+  unreadVersions,
+  versionListRule,
   type ContractVersion,
 } from '@litebus/core/internal'
 import { withoutUndefined, type ResolvedBusOptions, type WorkerOptions } from './bus-options.ts'
@@ -27,8 +28,10 @@ export interface HandlerGroup<TTransaction> {
   /** Whether any `ignore` matches. A function outside the group's options applies only to deliveries without a subscription. */
   readonly ignoresDelivery: (contractName: string) => boolean
   /** The entries of all `ignore` lists that apply to it. */
-  readonly ignoreEntries: readonly (string | { readonly name: string; readonly version?: number })[]
-  /** The versions of its contracts that it completes without handling. */
+  readonly ignoreEntries: readonly (string | { readonly name: string })[]
+  /** The entries of all `ignoreVersions` lists that apply to it. */
+  readonly listedVersions: readonly ContractVersion[]
+  /** Those of them that it completes without handling. */
   readonly ignoredVersions: readonly ContractVersion[]
 }
 
@@ -68,10 +71,12 @@ export function readGroups<TTransaction>(
     const ignoreLists = [bus.ignore, bus.ingress?.ignore, bus.worker?.ignore, own.ignore].filter(
       (list) => list !== undefined,
     )
+    const listedVersions = [bus, bus.worker, own].flatMap((one) => one?.ignoreVersions ?? [])
     faults.push(
       ...nameFaults('a group name', name),
       ...duplicateFaults(label, handlers),
       ...ignoreLists.flatMap((ignore) => rangeFaults('', { ignore }, { ignore: ignoreRule })),
+      ...rangeFaults('', { ignoreVersions: listedVersions }, { ignoreVersions: versionListRule }),
     )
     if (removed && handlers.length > 0)
       faults.push(`expected no handlers in the removed group ${label}, found ${String(handlers.length)}`)
@@ -92,7 +97,7 @@ export function readGroups<TTransaction>(
       removed,
       ignoreLists,
       explicit,
-      ownIgnore: own.ignore,
+      listedVersions,
     }
   })
   for (const { name } of groups.filter(
@@ -100,28 +105,19 @@ export function readGroups<TTransaction>(
   ))
     faults.push(`expected one group stored as ${name}, found several; correct storedAs`)
   if (faults.length > 0) throw new OptionsError('bus', [...new Set(faults)])
-  const handled = bus.handlers.map(({ contract }) => contract)
-  /** An entry for one version must not end the subscriptions that other releases have in other groups. */
-  const withoutVersions = (list: IgnoredContracts): IgnoredContracts => {
-    const versions = new Set<unknown>(ignoredVersions(list, handled))
-    return typeof list === 'function' ? list : list.filter((entry) => !versions.has(entry))
-  }
-  return groups.map(({ removed, ignoreLists, explicit, ownIgnore, ...group }) => {
+  return groups.map(({ removed, ignoreLists, explicit, ...group }) => {
     if (group.handlers.length > 0) createHandlerRegistry(group.handlers)
     const contracts = group.handlers.map(({ contract }) => contract)
     const matchesAny = (lists: typeof ignoreLists) => {
-      const tests = lists.map((list) =>
-        ignoredNames(list === ownIgnore ? list : withoutVersions(list), contracts),
-      )
+      const tests = lists.map((list) => ignoredNames(list, contracts))
       return (contractName: string) => removed || tests.some((test) => test(contractName))
     }
-    const ignoreEntries = ignoreLists.flatMap((list) => (typeof list === 'function' ? [] : list))
     return {
       ...group,
       unsubscribes: matchesAny(explicit),
       ignoresDelivery: matchesAny(ignoreLists),
-      ignoreEntries,
-      ignoredVersions: ignoredVersions(ignoreEntries, contracts),
+      ignoreEntries: ignoreLists.flatMap((list) => (typeof list === 'function' ? [] : list)),
+      ignoredVersions: unreadVersions(group.listedVersions, contracts),
     }
   })
 }

@@ -22,7 +22,7 @@ function open() {
 
 it.each([true, false])('ignores a newer version, with storeEverything %s', async (storeEverything) => {
   await using f = open()
-  await f.start(['placed'], { ignore: [v2], ingress: { storeEverything } })
+  await f.start(['placed'], { ignoreVersions: [v2], ingress: { storeEverything } })
   f.logged.length = 0
   expect(await f.deliverVersions('2', '1')).toEqual(['succeeded', 'succeeded'])
   expect([f.handled, f.logged]).toEqual([['placed 1'], []])
@@ -31,14 +31,14 @@ it.each([true, false])('ignores a newer version, with storeEverything %s', async
 
 it('ignores an older version, and keeps one that is not listed', async () => {
   await using f = open()
-  await f.start(['placed'], { handlers: f.handlersOf(v2), ignore: [v1, 'placed'] })
+  await f.start(['placed'], { handlers: f.handlersOf(v2), ignoreVersions: [v1] })
   expect((await f.deliverVersions('1', '2', '3')).sort()).toEqual(['awaiting', 'succeeded', 'succeeded'])
   expect(f.handled).toEqual(['default 2'])
 })
 
 it('leaves an ignored version to an instance that handles it', async () => {
   await using f = open()
-  await f.start(['placed'], { ignore: [v2] })
+  await f.start(['placed'], { ignoreVersions: [v2] })
   await f.start(['placed'], { handlers: f.handlersOf(v2), worker: { rateLimit: { max: 1, perMs: 8000 } } })
   await f.deliverVersions('2', '2', '2')
   expect(f.handled).toHaveLength(3)
@@ -48,13 +48,16 @@ it('ends no subscription of another group', async () => {
   await using f = open()
   const mail = f.handlersOf(v1, 'mail')
   await f.stop(await f.start(['placed'], { handlers: [...mail, ...f.handlersOf(v1)] }))
-  await f.start(['placed'], { handlers: mail, ignore: [v2] })
+  await f.start(['placed'], { handlers: mail, ignoreVersions: [v2] })
   expect((await f.deliverVersions('1')).sort()).toEqual(['awaiting', 'succeeded'])
 })
 
 it('still handles a listed version that has an upcaster, and warns', async () => {
   await using f = open()
-  await f.start(['placed'], { handlers: f.handlersOf({ ...v2, upcast: { 1: (old) => old } }), ignore: [v1] })
+  await f.start(['placed'], {
+    handlers: f.handlersOf({ ...v2, upcast: { 1: (old) => old } }),
+    ignoreVersions: [v1],
+  })
   await f.deliverVersions('1')
   expect([f.handled, f.logged]).toEqual([['default 1'], [expect.stringContaining('still handled')]])
 })
@@ -63,4 +66,37 @@ it('warns a publisher of two versions', async () => {
   await using f = open()
   await f.start([], { service: 'orders', publishes: [v1, v2].map((one) => ({ ...one, stream: 'orders' })) })
   expect(f.logged).toContainEqual(expect.stringContaining('several versions'))
+})
+
+it('drops nothing in a process that shares the option, but not the handler', async () => {
+  await using f = open()
+  await f.stop(await f.start(['placed'], { ignoreVersions: [v2] }))
+  await f.start(['shipped'], { ignoreVersions: [v2] })
+  expect(await f.deliverVersions('1', '2')).toEqual(['awaiting', 'awaiting'])
+})
+
+it('applies the option of a group only to that group', async () => {
+  await using f = open()
+  const handlers = [...f.handlersOf(v1), ...f.handlersOf(v1, 'mail')]
+  await f.start(['placed'], { handlers, groups: { mail: { ignoreVersions: [v2] } } })
+  expect((await f.deliverVersions('2')).sort()).toEqual(['awaiting', 'succeeded'])
+})
+
+it.each([['placed'], [{ name: 'placed' }], [null]])('refuses the entry %j', async (entry) => {
+  await using f = open()
+  await expect(f.start(['placed'], { ignoreVersions: [entry as never] })).rejects.toThrow('{ name, version }')
+})
+
+it('keeps a version that only ignore lists, and warns', async () => {
+  await using f = open()
+  await f.start(['placed'], { ignore: [v2] })
+  expect(f.logged).toEqual([expect.stringContaining('ignoreVersions')])
+  expect(await f.deliverVersions('2')).toEqual(['awaiting'])
+})
+
+it('lets ignore remove a handler while another group handles a newer version', async () => {
+  await using f = open()
+  await f.stop(await f.start(['placed']))
+  await f.start(['placed'], { handlers: f.handlersOf(v2, 'mail'), ignore: [v1] })
+  expect(await f.deliverVersions('2')).toEqual(['succeeded'])
 })

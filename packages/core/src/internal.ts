@@ -34,14 +34,13 @@ export {
 } from './transport-kit/publishing/publish-call.ts'
 export { collectOutcomes } from './transport-kit/publishing/publish-in-key-order.ts'
 export { withTimeout, withTimeoutOr, type Timeout } from './util/time/with-timeout.ts'
+export { ignoredNames, ignoreRule, type IgnoredContracts } from './api/contracts/ignored-contracts.ts'
 export {
   hasVersionOf,
-  ignoredNames,
-  ignoredVersions,
-  ignoreRule,
+  unreadVersions,
+  versionListRule,
   type ContractVersion,
-  type IgnoredContracts,
-} from './api/contracts/ignored-contracts.ts'
+} from './api/contracts/ignored-versions.ts'
 export { sourceInService } from './util/ids/deterministic-ids.ts'
 export { isPostponed, reasonOfResult } from './api/handlers/handler-result.ts'
 export { applicationHeaders, type ApplicationHeaders } from './transport-kit/wire/read-headers.ts'

@@ -25,9 +25,10 @@ import {
   encryptionRule,
   hasVersionOf,
   ignoredNames,
-  ignoredVersions,
   ignoreRule,
   readableVersions,
+  unreadVersions,
+  versionListRule,
   warnOfUndefinedProcessorFilters,
 } from '@litebus/core/internal'
 import {
@@ -53,8 +54,13 @@ export interface InboxProcessorOptions<TTransaction> extends ProcessorTuning {
   readonly handlers: readonly AnyMessageHandler<TTransaction>[]
   /** Names the groups to which a stored message is moved if its contract has no handler here. @defaultValue none */
   readonly forwardTo?: GroupsOf
-  /** Contracts or versions without a handler whose stored messages are completed and counted. @defaultValue none */
+  /** Contracts without a handler whose stored messages are completed and counted. @defaultValue none */
   readonly ignore?: IgnoredContracts
+  /**
+   * Versions of handled contracts that are completed without handling, unless they have a handler or upcaster.
+   * @defaultValue none
+   */
+  readonly ignoreVersions?: readonly { readonly name: string; readonly version: number }[]
   /**
    * Decides per message instead of `forwardTo` and `ignore`. Returns the rows that replace a message without a handler:
    * none to complete and count it, or undefined to let it wait.
@@ -77,6 +83,7 @@ export interface InboxProcessorOptions<TTransaction> extends ProcessorTuning {
 const ownRules = {
   store: storeRule('inbox', processorStoreRule),
   ignore: ignoreRule,
+  ignoreVersions: versionListRule,
   encryption: encryptionRule,
   unknownContractWaitMs: optional.duration(Number.POSITIVE_INFINITY, { or: Number.POSITIVE_INFINITY }),
 }
@@ -102,13 +109,14 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
     replaceUnhandled,
     handledElsewhere,
     ignore = [],
+    ignoreVersions = [],
     unknownContractWaitMs = Number.POSITIVE_INFINITY,
     ...options
   } = readOptions('inbox processor', given, { shape })
   // The processor checks the ranges of its own options.
   const faults = rangeFaults(
     '',
-    { store: options.store, encryption: options.encryption, ignore, unknownContractWaitMs },
+    { store: options.store, encryption: options.encryption, ignore, ignoreVersions, unknownContractWaitMs },
     ownRules,
   )
   if (faults.length > 0) throw new OptionsError('inbox processor', faults)
@@ -142,7 +150,7 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
   }
   const contracts = handlers.map(({ contract }) => contract)
   const isIgnoredName = ignoredNames(ignore, contracts)
-  const versions = ignoredVersions(ignore, contracts)
+  const versions = unreadVersions(ignoreVersions, contracts)
   const onUnknownContract = createUnknownContractPolicy({
     store,
     replace: replaceUnhandled,

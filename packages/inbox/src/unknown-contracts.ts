@@ -38,7 +38,7 @@ const maxContracts = 1000
 
 const failure = { category: 'CONFIGURATION', code: 'CONTRACT_NOT_REGISTERED' } as const
 const remedy =
-  'deploy a handler or upcaster for this version, or list its { name, version } in ignore; later messages of its ordering key wait'
+  'deploy a handler or upcaster for this version, or list the contract in ignore or, if another version is handled, in ignoreVersions; later messages of its ordering key wait'
 
 /**
  * Forwards messages that belong to other groups, completes ignored ones, releases the rest for an instance that knows

@@ -56,7 +56,10 @@ describe('the pass over messages without a handler', () => {
   it('completes an ignored version of a handled contract', async () => {
     const { clock, processor, row, store } = bench()
     const ignored = await store({}, { contractVersion: 9 })
-    await using subject = processor(handlers, { ...options, ignore: [{ ...orderPlaced, version: 9 }] })
+    await using subject = processor(handlers, {
+      ...options,
+      ignoreVersions: [{ ...orderPlaced, version: 9 }],
+    })
     subject.start()
     await clock.advance(10_000)
     expect(await row(ignored)).toMatchObject({ state: 'succeeded' })

@@ -25,7 +25,7 @@ import {
   withDefaults,
   type OptionShape,
 } from '@litebus/core/adapter'
-import { cipherOf, encryptionRule, ignoreRule, type Cipher } from '@litebus/core/internal'
+import { cipherOf, encryptionRule, ignoreRule, type Cipher, versionListRule } from '@litebus/core/internal'
 import { deadLetterHeadersRule, lossyLimitFaults, type DeadLetterHeaders } from '@litebus/delivery'
 
 /** Options of {@link createIngress}. */
@@ -224,12 +224,7 @@ const shape: OptionShape<IngressOptions> = {
     )
   }),
   ignore: ignoreRule,
-  storeVersions: optional.that(
-    optional.kind('list?', []),
-    (list: readonly ({ readonly version?: unknown } | undefined)[]) =>
-      list.every((one) => typeof one?.version === 'number'),
-    'to be a list of contracts',
-  ),
+  storeVersions: versionListRule,
   storeEverything: optional.kind('boolean?', false),
   probe: 'function?',
   requeueOnFailure: optional.any(true),

@@ -66,7 +66,7 @@ describe.each(storageKinds)('contract versions in %s', (kind) => {
         expect(await service.operations.stalls()).toMatchObject([
           {
             handlesOtherVersion: true,
-            remedy: expect.stringContaining('{ name: "remind", version: 2 } in ignore'),
+            remedy: expect.stringContaining('{ name: "remind", version: 2 } in ignoreVersions'),
           },
         ])
       },
@@ -74,7 +74,7 @@ describe.each(storageKinds)('contract versions in %s', (kind) => {
     )
     await sender.send(v2, 'later', { afterMs: 3_600_000 })
     await first.stop()
-    await service.start({ handlers, ignore: [{ name: 'remind', version: 2 }] })
+    await service.start({ handlers, ignoreVersions: [{ name: 'remind', version: 2 }] })
     await eventually(
       () => {
         expect(seen).toEqual(['next'])

@@ -89,10 +89,10 @@ describe('litebus contracts', () => {
     ['a newer version', [orders(v2), billing(v1)], /^conflict.*First deploy the reader/],
     ['a missing upcaster', [orders(v1), billing(v2)], /^conflict.*upcasters from version 1/],
     ['an upcaster', [orders(v1), billing({ ...v2, upcast })], /^unchecked.*$/],
-    ['two versions', [orders(v1, v2), billing(v1)], /^conflict.*version: 2 } in its ignore/],
-    ['one of them ignored', [orders(v1, v2), billing(v1, { ignore: [v2] })], none],
+    ['two versions', [orders(v1, v2), billing(v1)], /^conflict.*version: 2 } in its ignoreVersions/],
+    ['one of them ignored', [orders(v1, v2), billing(v1, { ignoreVersions: [v2] })], none],
     ['both handled', [orders(v1, v2), billing({ ...v2, upcast })], /warning.*more than once/],
-    ['the only one ignored', [orders(v2), billing(v1, { ignore: [v2] })], /^conflict.*gets no other/],
+    ['the only one ignored', [orders(v2), billing(v1, { ignoreVersions: [v2] })], /^conflict.*gets no other/],
     ['a lower size limit', [orders(v1), billing(v1, { maxMessageBytes: 9 })], /^conflict.*the reader 9\./],
     ['no size limit', [orders(v1), billing(v1, { maxMessageBytes: 0 })], none],
     [

@@ -70,7 +70,7 @@ function checkUnread({ contract, version }: Party, readers: Readers, handlesOthe
       ? 'The reader ignores this version, and gets no other.'
       : `The reader takes only version ${known.join(', ')}.`,
     handlesOther
-      ? `${remedy} If each message is sent in both versions, list { name: ${JSON.stringify(contract)}, version: ${String(version)} } in its ignore instead.`
+      ? `${remedy} If each message is sent in both versions, list { name: ${JSON.stringify(contract)}, version: ${String(version)} } in its ignoreVersions instead.`
       : remedy,
   )
 }

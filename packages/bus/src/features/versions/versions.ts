@@ -1,5 +1,5 @@
 import { isolateLogger } from '@litebus/core/adapter'
-import { isJob, readableVersions } from '@litebus/core/internal'
+import { isJob, readableVersions, unreadVersions, type ContractVersion } from '@litebus/core/internal'
 import type { Feature } from '../../feature.ts'
 import type { BusPlan } from '../../plan.ts'
 
@@ -19,26 +19,35 @@ export function createVersions<TTransaction>({
   return { describe: () => ({ ignores, results }) }
 }
 
-/** Warns of options under which an event can be handled once in each version. */
+/** Warns of options under which an event can be handled once in each version, and of entries that have no effect. */
 export function warnOfVersions<TTransaction>({ options, groups }: BusPlan<TTransaction>): void {
   const logger = isolateLogger(options.logger)
   for (const [contractName, { length }] of Map.groupBy(options.publishes, ({ name }) => name))
     if (length > 1)
       logger.warn(
-        'publishes has several versions of a contract: publish each event in one version, or have each subscriber read one and list the others in ignore',
+        'publishes has several versions of a contract: publish each event in one version, or have each subscriber read one and list the others in ignoreVersions',
         { contractName },
       )
-  for (const { name: group, handlers, ignoreEntries } of groups) {
-    const readable = readableVersions(handlers.map(({ contract }) => contract))
-    for (const { name, version = 0 } of ignoreEntries.filter((entry) => typeof entry !== 'string'))
-      if (readable.some((one) => one.name === name && one.versions?.slice(1).includes(version)))
-        logger.warn(
-          'a version in ignore is still handled, because it has an upcaster: remove one of the two',
-          {
-            contractName: name,
-            contractVersion: version,
-            group,
-          },
-        )
+  for (const { name: group, handlers, ignoreEntries, listedVersions } of groups) {
+    const contracts = handlers.map(({ contract }) => contract)
+    const warn = (text: string, entries: readonly ContractVersion[]): void => {
+      for (const { name, version } of entries)
+        logger.warn(text, { contractName: name, contractVersion: version, group })
+    }
+    warn(
+      'a version in ignoreVersions is still handled, because it has an upcaster: remove one of the two',
+      listedVersions.filter(({ name, version }) =>
+        readableVersions(contracts).some(
+          (one) => one.name === name && one.versions?.slice(1).includes(version),
+        ),
+      ),
+    )
+    warn(
+      'ignore does not apply to a group that handles the contract, so this version waits: to drop it, list it in ignoreVersions',
+      unreadVersions(
+        ignoreEntries.filter((one): one is ContractVersion => typeof one !== 'string' && 'version' in one),
+        contracts,
+      ),
+    )
   }
 }

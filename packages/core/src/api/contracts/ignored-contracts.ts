@@ -1,18 +1,8 @@
 import { addressedPrefix } from '../../transport-kit/wire/addressed-name.ts'
 import { optional, type DefaultedRule } from '../../util/options/option-rules.ts'
-import type { MessageContract } from './message-contract.ts'
-import { readableVersions } from './readable-versions.ts'
 
-/** One version of a contract. */
-export type ContractVersion = Pick<MessageContract<unknown>, 'name' | 'version'>
-
-/**
- * Contracts that a service receives but does not handle: names or contracts, or a test of the name. If another version of
- * a listed contract is handled, only the listed version is ignored.
- */
-export type IgnoredContracts =
-  | readonly (string | { readonly name: string } | { readonly name: string; readonly version: number })[]
-  | ((name: string) => boolean)
+/** Contracts that a service receives but does not handle: names or contracts, or a test of the name. */
+export type IgnoredContracts = readonly (string | { readonly name: string })[] | ((name: string) => boolean)
 
 /** The rule of an `ignore` option. */
 export const ignoreRule: DefaultedRule = optional.checked(
@@ -30,7 +20,7 @@ function nameOf(entry: unknown): unknown {
   return typeof entry === 'object' && entry !== null && 'name' in entry ? entry.name : entry
 }
 
-/** Returns a test of contract names. The name of a handled contract never matches, and a replay for another service always does. */
+/** Returns a test of contract names. A contract that is handled is never ignored, in any version, and a replay for another service always is. */
 export function ignoredNames(
   ignore: IgnoredContracts,
   handled: readonly { readonly name: string }[],
@@ -42,27 +32,4 @@ export function ignoredNames(
       name.startsWith(addressedPrefix) || (!kept.has(name) && (ignore(name) as unknown) === true)
   const listed = new Set(ignore.map(nameOf))
   return (name) => name.startsWith(addressedPrefix) || (listed.has(name) && !kept.has(name))
-}
-
-/** The entries that stand for one version: their contract is handled, but no handler or upcaster reads that version. */
-export function ignoredVersions(
-  ignore: IgnoredContracts,
-  handled: readonly MessageContract<unknown>[],
-): ContractVersion[] {
-  if (typeof ignore === 'function') return []
-  return ignore.filter((entry): entry is ContractVersion => {
-    if (typeof entry === 'string' || !('version' in entry)) return false
-    const readable = readableVersions(handled.filter(({ name }) => name === entry.name))
-    return readable.length > 0 && !readable.some(({ versions }) => versions?.includes(entry.version))
-  })
-}
-
-/** Whether a list has the contract version of a message. */
-export function hasVersionOf(
-  list: readonly ContractVersion[],
-  message: { readonly contractName: string; readonly contractVersion: number },
-): boolean {
-  return list.some(
-    ({ name, version }) => name === message.contractName && version === message.contractVersion,
-  )
 }
