@@ -83,6 +83,13 @@ const changes: readonly Change<Both>[] = [
     'x',
   ],
   ['text becomes a URL', text, [z.url(), 'string.url'], 'unchecked', 'x'],
+  [
+    'undefined is refused',
+    object({ a: either(text, [z.undefined(), 'undefined']) }),
+    a,
+    'unchecked',
+    { a: undefined },
+  ],
   ['another pattern', id, [z.email(), 'string.email'], 'unchecked', uuid],
 ]
 
@@ -91,6 +98,7 @@ const treeOf = (leaf: z.ZodType): z.ZodType => {
   return tree
 }
 const tree = { leaf: '', children: [{ leaf: '', children: [] }] }
+const textsBy = (...keys: string[]) => z.partialRecord(z.enum(keys), z.string())
 const named = z.string().meta({ id: 'Named' })
 const ofZod: readonly Change<z.ZodType>[] = [
   ['the same tree', treeOf(z.string()), treeOf(z.string()), 'compatible', tree],
@@ -119,6 +127,25 @@ const ofZod: readonly Change<z.ZodType>[] = [
   ['a narrower URL', z.url(), z.url({ protocol: /^https$/ }), 'unchecked', 'ftp://example.com'],
   ['a date', z.date(), z.date(), 'unchecked', new Date(0)],
   ['an open writer', z.looseObject({}), z.object({ a: z.string().optional() }), 'unchecked', { a: 1 }],
+  ['a removed key', textsBy('a', 'b'), textsBy('a'), 'unchecked', { b: '' }],
+  [
+    'a pattern of keys',
+    record(text)[0],
+    z.looseRecord(z.string().regex(/b/), z.int()),
+    'unchecked',
+    { b: '' },
+  ],
+  ['a URL with a prefix', z.string().startsWith('h'), z.url().startsWith('h'), 'unchecked', 'h'],
+  ['optional items', z.string().optional().array(), z.string().array(), 'unchecked', [undefined]],
+  ['a limit in metadata', z.string().meta({ maxLength: 1 }), z.string().max(1), 'unchecked', 'xx'],
+  [
+    'a piped new field',
+    z.object({}),
+    z.object({ a: z.string().optional().pipe(z.string()) }),
+    'unchecked',
+    {},
+  ],
+  ['an invalid prefault', z.object({}), z.object({ a: z.string().min(1).prefault('') }), 'unchecked', {}],
   ['an exclusive union', z.string(), z.xor([z.string(), z.string().max(1)]), 'unchecked', ''],
 ]
 
@@ -189,12 +216,9 @@ it('passes no pair of these schemas for which one of the messages is a counterex
     ),
   )
   const reported = new Set(findings.map(({ writer, reader = '' }) => writer + reader))
+  const messages = JSON.parse(JSON.stringify(cases.map((one) => one[4]))) as unknown[]
   const missed = schemas.flatMap((writer, w) => {
-    const sent = cases
-      .map((one) => writer.safeParse(one[4]))
-      .flatMap(({ success, data }, index) =>
-        success && JSON.stringify(data) === JSON.stringify(cases[index]?.[4]) ? [data] : [],
-      )
+    const sent = messages.filter((one) => JSON.stringify(writer.safeParse(one).data) === JSON.stringify(one))
     return schemas
       .filter(
         (reader, r) =>

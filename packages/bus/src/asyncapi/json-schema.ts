@@ -15,11 +15,14 @@ export interface ExportableSchema {
 
 /** A schema or check of zod 4, as `zod/v4/core` describes it for library authors. */
 interface ZodNode {
+  meta?(): object | undefined
   readonly _zod: {
+    readonly optin?: string
     readonly def: {
       readonly type?: string
       readonly coerce?: boolean
       readonly in?: ZodNode
+      readonly element?: ZodNode
       readonly checks?: readonly ZodNode[]
       readonly check?: string
       readonly pattern?: RegExp
@@ -31,6 +34,9 @@ const jsonTypes =
   /^(?:any|array|boolean|default|enum|intersection|lazy|literal|never|nonoptional|null|nullable|number|object|optional|pipe|prefault|readonly|record|string|template_literal|tuple|union|unknown)$/u
 const exportedChecks =
   /^(?:greater_than|less_than|multiple_of|number_format|length_equals|max_length|min_length|string_format|describe|meta)$/u
+/** Metadata can overwrite these keywords, without affecting validation. */
+const constraints =
+  /^(?:type|enum|const|format|pattern|required|items|properties|additional.+|exclusive.+|m(?:in|ax).+|.+Of)$/u
 /** The parameters of URLs, JWTs and custom formats. */
 const omittedParameters = ['hostname', 'protocol', 'alg', 'fn']
 
@@ -49,7 +55,8 @@ export function jsonSchemaOf(schema: ExportableSchema): JsonSchema | undefined {
   }
   const isComplete =
     vendor === 'zod' ||
-    (vendor === 'arktype' && !/"(?:predicate|morphs|flags)":/u.test(JSON.stringify(schema.json)))
+    (vendor === 'arktype' &&
+      !/"(?:predicate|morphs|flags)":|"unit":"undefined"/u.test(JSON.stringify(schema.json)))
   return (
     exported && { ...exported, $schema: undefined, ...(!isComplete && { [uncheckedKeyword]: 'refinement' }) }
   )
@@ -61,9 +68,19 @@ function markZod({ zodSchema, jsonSchema }: { zodSchema: ZodNode; jsonSchema: Js
 }
 
 function codeIn(node: ZodNode): UncheckedCode | undefined {
-  const { type = '', coerce, in: first, checks = [] } = node._zod.def
+  const { type = '', coerce, in: first, element, checks = [] } = node._zod.def
   if (!jsonTypes.test(type) || coerce === true || first?._zod.def.type === 'transform') return 'conversion'
-  return type === 'pipe' || [node, ...checks].some(isOmittedCheck) ? 'refinement' : undefined
+  const formats = [node, ...checks].filter(({ _zod }) => _zod.def.check === 'string_format')
+  const isIncomplete =
+    type === 'pipe' ||
+    type === 'prefault' ||
+    [node, ...checks].some(isOmittedCheck) ||
+    // Only the last format is exported, and the patterns of the others.
+    formats.slice(0, -1).some(({ _zod }) => _zod.def.pattern === undefined) ||
+    // JSON turns an undefined item into null.
+    element?._zod.optin !== undefined ||
+    Object.keys(node.meta?.() ?? {}).some((keyword) => constraints.test(keyword))
+  return isIncomplete ? 'refinement' : undefined
 }
 
 function isOmittedCheck({ _zod: { def } }: ZodNode): boolean {

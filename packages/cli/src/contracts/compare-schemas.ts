@@ -18,9 +18,11 @@ interface Place {
   readonly isSubset: IsSubset
 }
 
-/** The keywords that jsoncompat decides exactly. It ignores `format`, and answers no if it finds no proof. */
+/** The keywords that jsoncompat decides exactly. It answers no if it finds no proof. */
 const exact =
   /^(?:type|enum|(?:exclusiveM|m)(?:in|ax)imum|multipleOf|m(?:in|ax)(?:Length|Items|Properties)|uniqueItems)$/u
+/** The keywords for which it may wrongly answer yes. */
+const unreliable = ['format', 'patternProperties', 'propertyNames']
 const runsCode =
   'A schema may run code that JSON Schema does not describe, such as a refinement or transform.'
 
@@ -84,6 +86,8 @@ function compareObjects(writer: Schema, reader: Schema, place: Place): Differenc
             `The reader requires it, and the writer ${sent ? 'may omit' : 'does not declare'} it.`,
           )
     if (sent !== undefined) return compare(sent, expected, at(name))
+    // Its code may also run for an absent field.
+    if (uncheckedKeyword in expected) return unchecked(at(name), runsCode)
     if (unread.length > 0)
       return unchecked(
         at(name),
@@ -124,10 +128,14 @@ function compareValues(writer: Schema, reader: Schema, place: Place): Difference
   if (areDisjoint(writer, reader)) return conflict(place, mismatch(writer, reader))
   if (mentions([writer, reader], uncheckedKeyword)) return unchecked(place, runsCode)
   if (isSame(writer, reader)) return []
-  const shared = ['format', 'pattern'].filter((keyword) => writer[keyword] === reader[keyword])
+  const shared = ['format', 'pattern', 'propertyNames'].filter((keyword) =>
+    isDeepStrictEqual(writer[keyword], reader[keyword]),
+  )
   const demanded = without(reader, ...shared)
   const answer = place.isSubset(without(writer, ...shared), demanded)
-  if (answer === true && !mentions(demanded, 'format')) return []
+  const isReliable =
+    !mentions(writer, 'patternProperties') && !unreliable.some((keyword) => mentions(demanded, keyword))
+  if (answer === true && isReliable) return []
   const isExact = (schema: Schema): boolean => Object.keys(schema).every((keyword) => exact.test(keyword))
   return answer === false && isExact(writer) && isExact(without(reader, 'format', 'pattern'))
     ? conflict(place, mismatch(writer, reader))

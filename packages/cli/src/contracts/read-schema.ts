@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import { uncheckedKeyword } from '@litebus/core/internal'
 import type { DocumentNode } from './document-node.ts'
 
@@ -41,6 +42,8 @@ export function createSchemaReader(): (node: DocumentNode) => Schema {
     const isTuple = Array.isArray(node.at('items').value)
     const keywords = node.entries().flatMap(([keyword, value]): [string, unknown][] => {
       if (keyword === '$ref' || (annotations.test(keyword) && keyword !== uncheckedKeyword)) return []
+      // Every name is a string.
+      if (keyword === 'propertyNames' && isDeepStrictEqual(value.value, { type: 'string' })) return []
       if (isTuple && keyword === 'items') return [['prefixItems', value.items().map(child)]]
       if (isTuple && keyword === 'additionalItems') return [['items', child(value)]]
       if (keyword === 'const') return [['enum', [value.value]]]
