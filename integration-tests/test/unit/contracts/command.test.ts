@@ -21,6 +21,9 @@ const job = defineJob({ name: 'charge', version: 1, schema: total, result: total
 const orders = (...publishes: Contract[]) => documentOf('orders', { publishes })
 const billing = (contract: Contract, options: Parameters<typeof documentOf>[1] = {}) =>
   documentOf('billing', { handlers: [handlerOf(contract)], ...options })
+const moved = { ...v1, stream: 'sales' }
+const onlyV1 = billing(v1, { ignoreVersions: [v2] })
+const onlyV2 = billing(v2, { ignoreVersions: [v1] })
 const sender = (contract: Contract) => documentOf('orders', { sends: [contract] })
 const withSaga = (schema: z.ZodType<object>) => {
   const state = defineContract({ name: 'checkout', version: 1, schema })
@@ -93,6 +96,12 @@ describe('litebus contracts', () => {
     ['one of them ignored', [orders(v1, v2), billing(v1, { ignoreVersions: [v2] })], none],
     ['both handled', [orders(v1, v2), billing({ ...v2, upcast })], /warning.*more than once/],
     ['the only one ignored', [orders(v2), billing(v1, { ignoreVersions: [v2] })], /^conflict.*gets no other/],
+    [
+      'a process that sends only the ignored one',
+      [orders(v1), orders(v2), onlyV1],
+      /^conflict.*gets no other/,
+    ],
+    ['the handled one on another stream', [orders(moved, v2), onlyV1], /^conflict.*gets no other/],
     ['a lower size limit', [orders(v1), billing(v1, { maxMessageBytes: 9 })], /^conflict.*the reader 9\./],
     ['no size limit', [orders(v1), billing(v1, { maxMessageBytes: 0 })], none],
     [
@@ -127,6 +136,17 @@ describe('litebus contracts', () => {
     ['a removed upcaster', billing({ ...v2, upcast }), [billing(v2)], /^warning.*litebus versions.*$/],
     ['a removed handler', billing(job), [billing(v1)], /^conflict: Its handler was removed.*$/],
     ['an ignored contract', billing(job), [billing(v1, { ignore: [job] })], none],
+    ['swapped ignored versions', onlyV1, [orders(v1, v2), onlyV2], /^conflict.*both copies.*$/],
+    ['the same, rolled back', onlyV2, [orders(v1, v2), onlyV1], /^conflict.*both copies.*$/],
+    ['an upcaster instead', onlyV1, [orders(v1, v2), billing({ ...v2, upcast })], /^(?!.*conflict)/s],
+    [
+      'a version that old instances drop',
+      onlyV1,
+      [orders(v2), billing({ ...v2, upcast })],
+      /conflict.*no other/,
+    ],
+    ['events on the former stream', orders(v1), [orders(moved), billing(moved)], /^conflict.*movedFrom/],
+    ['a moving stream', orders(v1), [orders(moved), billing({ ...moved, movedFrom: 'orders' })], none],
     ['a changed saga state', withSaga(total), [withSaga(cents)], /conflict/],
     ['events in the outbox', orders(v1), [orders(v2), billing(v2)], /^conflict.*upcasters from/],
     [

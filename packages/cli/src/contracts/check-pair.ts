@@ -34,7 +34,7 @@ export function readerOf(version: number, readers: Readers): Party | undefined {
   )
 }
 
-/** `sent` has all versions that the writer sends on this channel. */
+/** `sent` has all versions that the writer sends to these readers. */
 export function checkPair(
   writer: Party,
   sent: readonly number[],
@@ -57,8 +57,13 @@ export function checkPair(
   ]
 }
 
+/** Whether the group completes a version without handling it. */
+export function ignores([reader]: Readers, version: number): boolean {
+  return reader.ignores?.includes(version) === true
+}
+
 function checkUnread({ contract, version }: Party, readers: Readers, handlesOther: boolean): Issue[] {
-  const isIgnored = readers[0].ignores?.includes(version) === true
+  const isIgnored = ignores(readers, version)
   if (isIgnored && handlesOther) return []
   const known = versionsOf(readers)
   const remedy = known.some((one) => one > version)

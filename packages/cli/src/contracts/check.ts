@@ -1,6 +1,7 @@
 import {
   checkPair,
   checkPayload,
+  ignores,
   issue,
   readerOf,
   versionsOf,
@@ -36,6 +37,8 @@ export function checkContracts(
   isSubset: IsSubset,
 ): ContractFinding[] {
   const [now, before] = [routesOf(services), routesOf(previous)]
+  const unchanged = services.filter(({ name }) => !previous.some((one) => one.name === name))
+  const deployed = routesOf([...previous, ...unchanged])
   const context = { services, now, before, isSubset }
   const asPrevious =
     (side: 'writer' | 'reader') =>
@@ -45,7 +48,8 @@ export function checkContracts(
       ...checkWriter(writer, now, context),
       ...checkHandled(writer, context),
     ]),
-    ...now.readers.flatMap((readers) => checkStream(readers, now)),
+    ...now.readers.flatMap((readers) => checkStream(readers, now, now)),
+    ...now.readers.flatMap((readers) => checkStream(readers, deployed, now)).map(asPrevious('writer')),
     ...before.writers
       .filter(crossesBroker)
       .flatMap((writer) => checkWriter(writer, before, context))
@@ -66,12 +70,25 @@ function between(
   return issues.map((one) => ({ ...names, reader: reader?.service, group: reader?.group, ...one }))
 }
 
+/** The versions that reach `readers` from the process of `writer`. */
+function sentTo(readers: Readers, ofReaders: Routes, writer: Party, ofWriter: Routes): number[] {
+  return versionsOf(
+    ofWriter
+      .writersBeside(writer)
+      .filter((one) => one === writer || ofReaders.readersOf(one).includes(readers)),
+  )
+}
+
 function checkWriter(writer: Party, release: Routes, { now, isSubset }: Context): ContractFinding[] {
-  const siblings = release.writersLike(writer).filter(({ service }) => service === writer.service)
-  const sent = versionsOf(siblings)
   return now
     .readersOf(writer)
-    .flatMap((readers) => between(writer, readers[0], checkPair(writer, sent, readers, isSubset)))
+    .flatMap((readers) =>
+      between(
+        writer,
+        readers[0],
+        checkPair(writer, sentTo(readers, now, writer, release), readers, isSubset),
+      ),
+    )
 }
 
 function checkHandled(writer: Party, { now, services }: Context): ContractFinding[] {
@@ -90,9 +107,9 @@ function checkHandled(writer: Party, { now, services }: Context): ContractFindin
 }
 
 /** Finds a subscriber whose event is published, but only on other streams. */
-function checkStream(readers: Readers, now: Routes): ContractFinding[] {
+function checkStream(readers: Readers, release: Routes, now: Routes): ContractFinding[] {
   const [reader] = readers
-  const publishers = now.writersLike(reader).filter(({ kind }) => kind === 'stream')
+  const publishers = release.writersLike(reader).filter(({ kind }) => kind === 'stream')
   if (reader.kind !== 'stream' || publishers.some((one) => now.readersOf(one).includes(readers))) return []
   return publishers.flatMap((writer) =>
     between(
@@ -116,6 +133,16 @@ function checkStored(former: Readers, { services, now, isSubset }: Context): Con
   // A reader's former schema may be wider than anything that was sent, so that of a known sender decides.
   const hasSender = crossesBroker(latest) && now.writersLike(latest).some(crossesBroker)
   return (sameGroup.length > 0 ? sameGroup : all).flatMap((readers) => {
+    if (ignores(readers, latest.version) && readers.some(({ version }) => ignores(former, version)))
+      return between(
+        latest,
+        readers[0],
+        issue(
+          'conflict',
+          'Each release ignores the version that the other handles, so both copies of an event can be dropped.',
+          'Handle the newer version with an upcaster instead, and make the handler idempotent.',
+        ),
+      )
     const dropped = versionsOf(former).filter(
       (version) => version < latest.version && !versionsOf(readers).includes(version),
     )
@@ -158,9 +185,15 @@ function checkRemoved(old: Party, services: readonly Service[]): Issue[] {
       )
 }
 
-/** While both releases run, an old instance refuses a changed payload of its own version. A newer version only waits. */
-function checkRollout(writer: Party, { before, isSubset }: Context): ContractFinding[] {
+/** While both releases run, an old instance refuses a changed payload of its own version. Another version waits, unless it is ignored. */
+function checkRollout(writer: Party, { now, before, isSubset }: Context): ContractFinding[] {
   return before.readersOf(writer).flatMap((readers) => {
+    if (ignores(readers, writer.version))
+      return between(
+        writer,
+        readers[0],
+        checkPair(writer, sentTo(readers, before, writer, now), readers, isSubset),
+      )
     const reader = readerOf(writer.version, readers)
     const remedy = 'Deploy a reader that accepts it before anything writes it.'
     const issues = reader === undefined ? [] : asWarnings(checkPayload(writer, reader, isSubset))

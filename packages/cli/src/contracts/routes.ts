@@ -8,6 +8,8 @@ export interface Routes {
   readonly readers: readonly Readers[]
   /** The writers of the same contract, on any channel. */
   writersLike(party: Party): readonly Party[]
+  /** Those of them in the same file. Only they can send one event in several versions. */
+  writersBeside(writer: Party): readonly Party[]
   /** The handler groups that get what a writer sends. */
   readersOf(writer: Party): readonly Readers[]
 }
@@ -39,6 +41,8 @@ export function routesOf(services: readonly Service[]): Routes {
     ][]
   })
   const writersBySubject = Map.groupBy(writers, subjectOf)
+  const fileOf = new Map(services.flatMap((file) => file.parties.map((party) => [party, file] as const)))
+  const writersLike: Routes['writersLike'] = (party) => writersBySubject.get(subjectOf(party)) ?? []
   const readersBySubject = Map.groupBy(readers, ([first]) => subjectOf(first))
   const withQueue = new Set(
     readers.flat().flatMap(({ kind, service }) => (kind === 'commands' ? service : [])),
@@ -53,7 +57,8 @@ export function routesOf(services: readonly Service[]): Routes {
   return {
     writers,
     readers,
-    writersLike: (party) => writersBySubject.get(subjectOf(party)) ?? [],
+    writersLike,
+    writersBeside: (writer) => writersLike(writer).filter((one) => fileOf.get(one) === fileOf.get(writer)),
     readersOf(writer) {
       const groups = readersBySubject.get(subjectOf(writer)) ?? []
       // A message that reaches a service goes to all of its groups that handle the contract.
