@@ -41,6 +41,17 @@ const faults: [fault: string, foundBy: string, damage: Damage][] = [
       },
     }),
   ],
+  [
+    'forgets the version of a result',
+    'jobs: each kind of completion',
+    ({ inbox }) => ({
+      inbox: {
+        ...inbox,
+        settle: (all) =>
+          inbox.settle(all.map((one) => ({ ...one, lease: { ...one.lease, resultVersion: undefined } }))),
+      },
+    }),
+  ],
   ['gives all services the same tables', 'services: share', (sound) => ({ forService: () => sound })],
   [
     'lets no instance expire',

@@ -222,6 +222,33 @@ export const workCases: readonly OperationsCase[] = [
       ],
     )
   }),
+  workCase('counts the stored contract versions, if it can', async ({ inbox, outbox, timers }, work) => {
+    if (work.versionUses === undefined) return
+    const of = (contractVersion: number) => aMessage({ contractName: 'c', contractVersion })
+    await inbox.append([of(1), of(2), of(2)])
+    const leased = await leaseAll(inbox)
+    await inbox.settle([
+      deadLettered(at(leased, 0)),
+      { kind: 'succeeded', lease: at(leased, 1).lease },
+      { kind: 'succeeded', lease: { ...at(leased, 2).lease, result: '1', resultVersion: 3 } },
+    ])
+    await inbox.append([of(4), of(4)])
+    await timers.set({ key: 'a', message: of(5), due: { afterMs: 600_000 } })
+    await outbox.append([of(6)])
+    await outbox.settle(succeeded(await leaseAll(outbox)))
+    const counts: Record<string, number> = {}
+    for await (const { contractName, contractVersion, place, group, count } of work.versionUses()) {
+      const key = [contractName, contractVersion, place, group].join(' ').trim()
+      counts[key] = (counts[key] ?? 0) + count
+    }
+    deepStrictEqual(counts, {
+      'c 1 deadLetters default': 1,
+      ...(inbox.jobs && { 'c 3 results': 1 }),
+      'c 4 unfinished default': 2,
+      'c 5 timers': 1,
+      'c 6 outbox': 1,
+    })
+  }),
   workCase('moves and cancels timers until they fire', async ({ timers }, work) => {
     const message = aMessage()
     const timer = (key: string) => ({ key, contractName: message.contractName })

@@ -7,7 +7,11 @@ import { aLease, allOf, having, hourMs, type BusCase } from '../support.ts'
 const concern = 'jobs'
 const nothing = (): Promise<void> => Promise.resolve()
 const awkward = 'it\'s "$1" \\ \0 é'
-const withResult = (lease: Lease): Lease => ({ ...lease, result: JSON.stringify([lease.id, awkward]) })
+const withResult = (lease: Lease): Lease => ({
+  ...lease,
+  result: JSON.stringify([lease.id, awkward]),
+  resultVersion: 7,
+})
 const read = async (inbox: MessageStore, { id }: { readonly id: string }): Promise<Partial<JobRecord>> =>
   (await having(inbox, 'jobs').jobs.read([id]))[0] ?? {}
 const failed = failureOf(defineContract({ name: 'charge', version: 1 }))
@@ -36,8 +40,28 @@ export const jobCases: readonly BusCase[] = [
         const leases = (await leaseAll(inbox)).map(({ lease }) => withResult(lease))
         deepStrictEqual(leases.length, 2)
         for (const some of [lost, leases, lost]) await complete(some)
-        for (const lease of leases) deepStrictEqual((await read(inbox, lease)).result, lease.result)
+        for (const lease of leases) {
+          // A store need not report versions.
+          const { result, resultVersion = lease.resultVersion } = await read(inbox, lease)
+          deepStrictEqual([result, resultVersion], [lease.result, lease.resultVersion])
+        }
       }
+    },
+  },
+  {
+    concern,
+    needs: allOf('jobs'),
+    title: 'a result without a version has that of its message, if the store reports versions',
+    async run({ storage: { inbox } }) {
+      await inbox.append(messages(2, () => ({ contractVersion: 3 })))
+      const leases = (await leaseAll(inbox)).map(({ lease }, index) =>
+        index === 0 ? withResult(lease) : { ...lease, result: '1' },
+      )
+      await inbox.settle(leases.map((lease) => ({ kind: 'succeeded', lease })))
+      const versions = await Promise.all(
+        leases.map(async (lease) => (await read(inbox, lease)).resultVersion),
+      )
+      if (versions.some((version) => version !== undefined)) deepStrictEqual(versions, [7, 3])
     },
   },
   {
