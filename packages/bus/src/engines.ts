@@ -7,13 +7,7 @@ import {
   type TransportPublisher,
   type WriterOptions,
 } from '@litebus/core/adapter'
-import {
-  coalesce,
-  createLogThrottle,
-  defaultGroup,
-  hasVersionOf,
-  readableVersions,
-} from '@litebus/core/internal'
+import { coalesce, createLogThrottle, defaultGroup, readableVersions } from '@litebus/core/internal'
 import { createInbox, createInboxProcessor, type InboxProcessorOptions } from '@litebus/inbox'
 import { combineUnreadableHandlers, createIngress, type Ingress, type IngressOptions } from '@litebus/ingress'
 import { createOutboxProcessor } from '@litebus/outbox'
@@ -231,8 +225,8 @@ export function createWorkers<TTransaction>(
         ? { contracts: more.contracts.concat(builtIn.map(({ contract }) => contract.name)) }
         : {}),
       ...(isDefault ? {} : { group: name, name: `${more.name ?? 'inbox'}-${name}`, retention: false }),
-      replaceUnhandled: async (message) =>
-        hasVersionOf(group.ignoredVersions, message) ? [] : replaceUnhandled(message),
+      replaceUnhandled,
+      ignoreVersions: group.ignoredVersions,
       handledElsewhere: async () => handledIn(name, await peers()),
       store: storage.inbox,
       handlers: [...handlers.map(pipeline), ...builtIn],

@@ -1,5 +1,6 @@
 import { expect, it } from '@jest/globals'
 import { defineHandler, type MessageContract } from '@litebus/core'
+import { createBus } from '../src/index.ts'
 import { contractNamed, fixture, headersOf } from './fixture.ts'
 
 const v1 = contractNamed('placed')
@@ -42,6 +43,17 @@ it('leaves an ignored version to an instance that handles it', async () => {
   await f.start(['placed'], { handlers: f.handlersOf(v2), worker: { rateLimit: { max: 1, perMs: 8000 } } })
   await f.deliverVersions('2', '2', '2')
   expect(f.handled).toHaveLength(3)
+})
+
+it('does not hold an ordering key for an ignored version', async () => {
+  await using f = open()
+  await f.start(['placed'], { ignoreVersions: [v2] })
+  await f.clock.advance(11_000)
+  await using sender = createBus({ storage: f.storage.another(), clock: f.clock, sends: [v1, v2] })
+  for (const n of [1, 2, 3])
+    for (const contract of [v2, v1]) await sender.send(contract, { n }, { orderingKey: 'k' })
+  await f.clock.advance(1000)
+  expect(f.handled).toEqual(['placed 1', 'placed 2', 'placed 3'])
 })
 
 it('ends no subscription of another group', async () => {

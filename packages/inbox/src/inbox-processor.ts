@@ -23,7 +23,6 @@ import {
 import {
   cipherOf,
   encryptionRule,
-  hasVersionOf,
   ignoredNames,
   ignoreRule,
   readableVersions,
@@ -43,6 +42,7 @@ import { batchingOf } from './batching.ts'
 import { createDispatchSteps } from './features/steps.ts'
 import { createHandlerDispatcher } from './handler-dispatcher.ts'
 import { handlerOverrides } from './handler-overrides.ts'
+import { withIgnoredVersions } from './ignored-versions.ts'
 import { recordedDispatcher } from './recorded-dispatcher.ts'
 import { createUnknownContractPolicy } from './unknown-contracts.ts'
 
@@ -149,13 +149,12 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
     ])
   }
   const contracts = handlers.map(({ contract }) => contract)
-  const isIgnoredName = ignoredNames(ignore, contracts)
   const versions = unreadVersions(ignoreVersions, contracts)
   const onUnknownContract = createUnknownContractPolicy({
     store,
     replace: replaceUnhandled,
     forwardTo,
-    isIgnored: (message) => isIgnoredName(message.contractName) || hasVersionOf(versions, message),
+    isIgnored: ignoredNames(ignore, contracts),
     waitMs: unknownContractWaitMs,
     clock,
     givenUp,
@@ -179,13 +178,17 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
     ...(options.encryption && { encryption: cipher }),
     batchSize: options.batchSize ?? Math.max(processorDefaults.batchSize, largestBatch),
     maxPerKey: options.maxPerKey ?? Math.max(processorDefaults.maxPerKey, largestBatch),
-    dispatcher: recordedDispatcher(
-      {
-        ...dispatcher,
-        overrides: handlerOverrides(handlers, registry),
-        handles: readableVersions(contracts),
-        ...(handledElsewhere && { handledElsewhere }),
-      },
+    dispatcher: withIgnoredVersions(
+      recordedDispatcher(
+        {
+          ...dispatcher,
+          overrides: handlerOverrides(handlers, registry),
+          handles: readableVersions(contracts),
+          ...(handledElsewhere && { handledElsewhere }),
+        },
+        isolateTelemetry(telemetry),
+      ),
+      versions,
       isolateTelemetry(telemetry),
     ),
   })

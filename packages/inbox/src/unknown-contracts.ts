@@ -20,7 +20,7 @@ interface UnknownContractOptions {
   readonly store: Pick<MessageStore<never>, 'append' | 'forward'>
   readonly replace: ((message: StoredMessage) => Promise<readonly NewMessage[] | undefined>) | undefined
   readonly forwardTo: GroupsOf | undefined
-  readonly isIgnored: (message: StoredMessage) => boolean
+  readonly isIgnored: (contractName: string) => boolean
   /** Age at which the message becomes a dead letter, in milliseconds. */
   readonly waitMs: number
   readonly clock: Clock
@@ -55,7 +55,7 @@ export function createUnknownContractPolicy(options: UnknownContractOptions): Un
   }
   const byContract = (message: StoredMessage): readonly NewMessage[] | undefined => {
     const groups = forwardTo?.(message.contractName) ?? []
-    if (groups.length === 0 && !isIgnored(message)) return undefined
+    if (groups.length === 0 && !isIgnored(message.contractName)) return undefined
     return groups.map((group) => forwardedCopy(message, { group }))
   }
   return async ({ message, lease }, error) => {
