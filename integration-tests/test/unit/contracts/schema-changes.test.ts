@@ -127,6 +127,13 @@ const ofZod: readonly Change<z.ZodType>[] = [
   ['a narrower URL', z.url(), z.url({ protocol: /^https$/ }), 'unchecked', 'ftp://example.com'],
   ['a date', z.date(), z.date(), 'unchecked', new Date(0)],
   ['an open writer', z.looseObject({}), z.object({ a: z.string().optional() }), 'unchecked', { a: 1 }],
+  [
+    'a record becomes a union',
+    z.record(z.string(), z.int()),
+    z.union([object({ 'b?': text })[0], a[0]]),
+    'unchecked',
+    { b: 1 },
+  ],
   ['a removed key', textsBy('a', 'b'), textsBy('a'), 'unchecked', { b: '' }],
   [
     'a pattern of keys',

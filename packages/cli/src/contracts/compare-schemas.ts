@@ -21,8 +21,8 @@ interface Place {
 /** The keywords that jsoncompat decides exactly. It answers no if it finds no proof. */
 const exact =
   /^(?:type|enum|(?:exclusiveM|m)(?:in|ax)imum|multipleOf|m(?:in|ax)(?:Length|Items|Properties)|uniqueItems)$/u
-/** The keywords for which it may wrongly answer yes. */
-const unreliable = ['format', 'patternProperties', 'propertyNames']
+/** For these, it may wrongly answer yes. It also ignores `format`. */
+const objectKeywords = ['properties', 'additionalProperties', 'patternProperties', 'propertyNames']
 const runsCode =
   'A schema may run code that JSON Schema does not describe, such as a refinement or transform.'
 
@@ -132,10 +132,10 @@ function compareValues(writer: Schema, reader: Schema, place: Place): Difference
     isDeepStrictEqual(writer[keyword], reader[keyword]),
   )
   const demanded = without(reader, ...shared)
-  const answer = place.isSubset(without(writer, ...shared), demanded)
-  const isReliable =
-    !mentions(writer, 'patternProperties') && !unreliable.some((keyword) => mentions(demanded, keyword))
-  if (answer === true && isReliable) return []
+  const answer = objectKeywords.some((keyword) => mentions(demanded, keyword))
+    ? undefined
+    : place.isSubset(without(writer, ...shared), demanded)
+  if (answer === true && !mentions(demanded, 'format')) return []
   const isExact = (schema: Schema): boolean => Object.keys(schema).every((keyword) => exact.test(keyword))
   return answer === false && isExact(writer) && isExact(without(reader, 'format', 'pattern'))
     ? conflict(place, mismatch(writer, reader))
