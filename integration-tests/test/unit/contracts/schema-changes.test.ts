@@ -46,7 +46,13 @@ const changes: readonly Change<Both>[] = [
   ['nothing changes', a, a, 'compatible', { a: '' }],
   ['the writer adds a field', ab, a, 'compatible', { a: '', b: '' }],
   ['a new optional field', a, object({ a: text, 'b?': text }), 'compatible', { a: '' }],
-  ['a new default', object({}), object({ b: [z.number().default(1), 'number = 1'] }), 'compatible', {}],
+  [
+    'a new default',
+    a,
+    object({ a: text, b: [z.number().default(1), 'number = 1'] }),
+    'compatible',
+    { a: '' },
+  ],
   ['a field becomes optional', a, object({ 'a?': text }), 'compatible', { a: '' }],
   ['a wider enum', among('x'), among('x', 'y'), 'compatible', 'x'],
   ['an enum becomes text', among('x', 'y'), text, 'compatible', 'y'],
@@ -124,6 +130,14 @@ const ofZod: readonly Change<z.ZodType>[] = [
   ['a preprocessing writer', z.preprocess(Number, z.number()), z.number(), 'unchecked', '1'],
   ['a trimming reader', z.string().min(1), z.string().trim().min(1), 'unchecked', ' '],
   ['a dropped flag', z.string().regex(/a/i), z.string().regex(/a/), 'unchecked', 'A'],
+  ['a dropped Unicode flag', z.string().regex(/^.$/u), z.string().regex(/^.$/), 'unchecked', '😀'],
+  [
+    'an open intersection',
+    z.looseObject({}).and(z.object({})),
+    z.object({ a: z.string().optional() }),
+    'unchecked',
+    { a: 1 },
+  ],
   ['a narrower URL', z.url(), z.url({ protocol: /^https$/ }), 'unchecked', 'ftp://example.com'],
   ['a date', z.date(), z.date(), 'unchecked', new Date(0)],
   ['an open writer', z.looseObject({}), z.object({ a: z.string().optional() }), 'unchecked', { a: 1 }],
@@ -202,6 +216,11 @@ describe.each([
 
 it('does not pass a renamed optional field, which a handler would get as undefined', async () => {
   expect(await verdictOf(object({ 'a?': text })[0], object({ 'b?': text })[0])).toBe('unchecked')
+})
+
+it("does not pass ArkType's object, which includes arrays", async () => {
+  expect(await verdictOf(type('object'), z.object({}))).toBe('unchecked')
+  expect(await verdictOf(type({ a: 'object' }), z.object({ a: z.object({}) }))).toBe('unchecked')
 })
 
 it('does not trust the export of an unknown library to be complete', async () => {

@@ -37,6 +37,9 @@ const exportedChecks =
 /** Metadata can overwrite these keywords, without affecting validation. */
 const constraints =
   /^(?:type|enum|const|format|pattern|required|items|properties|additional.+|exclusive.+|m(?:in|ax).+|.+Of)$/u
+/** Code, flags, `undefined`, and the bare `object`, which includes arrays. */
+const omittedByArkType =
+  /"(?:predicate|morphs|flags)":|"unit":"undefined"|\{"domain":"object"\}|(?<!"(?:domain|unit|key)":)"object"/u
 /** The parameters of URLs, JWTs and custom formats. */
 const omittedParameters = ['hostname', 'protocol', 'alg', 'fn']
 
@@ -54,9 +57,7 @@ export function jsonSchemaOf(schema: ExportableSchema): JsonSchema | undefined {
     return undefined
   }
   const isComplete =
-    vendor === 'zod' ||
-    (vendor === 'arktype' &&
-      !/"(?:predicate|morphs|flags)":|"unit":"undefined"/u.test(JSON.stringify(schema.json)))
+    vendor === 'zod' || (vendor === 'arktype' && !omittedByArkType.test(JSON.stringify(schema.json)))
   return (
     exported && { ...exported, $schema: undefined, ...(!isComplete && { [uncheckedKeyword]: 'refinement' }) }
   )
@@ -74,6 +75,8 @@ function codeIn(node: ZodNode): UncheckedCode | undefined {
   const isIncomplete =
     type === 'pipe' ||
     type === 'prefault' ||
+    // The export merges both sides, and loses that one of them is open.
+    type === 'intersection' ||
     [node, ...checks].some(isOmittedCheck) ||
     // Only the last format is exported, and the patterns of the others.
     formats.slice(0, -1).some(({ _zod }) => _zod.def.pattern === undefined) ||
@@ -87,7 +90,7 @@ function isOmittedCheck({ _zod: { def } }: ZodNode): boolean {
   return (
     def.check !== undefined &&
     (!exportedChecks.test(def.check) ||
-      /[imsy]/u.test(def.pattern?.flags ?? '') ||
+      /[imsuvy]/u.test(def.pattern?.flags ?? '') ||
       omittedParameters.some((name) => name in def))
   )
 }
