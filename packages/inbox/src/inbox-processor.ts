@@ -23,11 +23,11 @@ import {
 import {
   cipherOf,
   encryptionRule,
-  hasVersionOf,
   ignoredNames,
-  ignoredVersions,
   ignoreRule,
   readableVersions,
+  unreadVersions,
+  versionListRule,
   warnOfUndefinedProcessorFilters,
 } from '@litebus/core/internal'
 import {
@@ -42,6 +42,7 @@ import { batchingOf } from './batching.ts'
 import { createDispatchSteps } from './features/steps.ts'
 import { createHandlerDispatcher } from './handler-dispatcher.ts'
 import { handlerOverrides } from './handler-overrides.ts'
+import { withIgnoredVersions } from './ignored-versions.ts'
 import { recordedDispatcher } from './recorded-dispatcher.ts'
 import { createAdmission, type ShortRun } from './short-run.ts'
 import { createUnknownContractPolicy } from './unknown-contracts.ts'
@@ -55,8 +56,13 @@ export interface InboxProcessorOptions<TTransaction> extends ProcessorTuning {
   readonly handlers: readonly AnyMessageHandler<TTransaction>[]
   /** Names the groups to which a stored message is moved if its contract has no handler here. @defaultValue none */
   readonly forwardTo?: GroupsOf
-  /** Contracts or versions without a handler whose stored messages are completed and counted. @defaultValue none */
+  /** Contracts without a handler whose stored messages are completed and counted. @defaultValue none */
   readonly ignore?: IgnoredContracts
+  /**
+   * Versions of handled contracts that are completed without handling, unless they have a handler or upcaster.
+   * @defaultValue none
+   */
+  readonly ignoreVersions?: readonly { readonly name: string; readonly version: number }[]
   /**
    * Decides per message instead of `forwardTo` and `ignore`. Returns the rows that replace a message without a handler:
    * none to complete and count it, or undefined to let it wait.
@@ -85,6 +91,7 @@ export interface InboxProcessorOptions<TTransaction> extends ProcessorTuning {
 const ownRules = {
   store: storeRule('inbox', processorStoreRule),
   ignore: ignoreRule,
+  ignoreVersions: versionListRule,
   encryption: encryptionRule,
   unknownContractWaitMs: optional.duration(Number.POSITIVE_INFINITY, { or: Number.POSITIVE_INFINITY }),
 }
@@ -112,13 +119,14 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
     handledElsewhere,
     shortRun,
     ignore = [],
+    ignoreVersions = [],
     unknownContractWaitMs = Number.POSITIVE_INFINITY,
     ...options
   } = readOptions('inbox processor', given, { shape })
   // The processor checks the ranges of its own options.
   const faults = rangeFaults(
     '',
-    { store: options.store, encryption: options.encryption, ignore, unknownContractWaitMs },
+    { store: options.store, encryption: options.encryption, ignore, ignoreVersions, unknownContractWaitMs },
     ownRules,
   )
   if (faults.length > 0) throw new OptionsError('inbox processor', faults)
@@ -151,14 +159,13 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
     ])
   }
   const contracts = handlers.map(({ contract }) => contract)
-  const isIgnoredName = ignoredNames(ignore, contracts)
-  const versions = ignoredVersions(ignore, contracts)
+  const versions = unreadVersions(ignoreVersions, contracts)
   const waited = createWaits(clock, options.group, shortRun && store)
   const onUnknownContract = createUnknownContractPolicy({
     store,
     replace: replaceUnhandled,
     forwardTo,
-    isIgnored: (message) => isIgnoredName(message.contractName) || hasVersionOf(versions, message),
+    isIgnored: ignoredNames(ignore, contracts),
     waitMs: unknownContractWaitMs,
     waited,
     clock,
@@ -184,18 +191,22 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
     ...(options.encryption && { encryption: cipher }),
     batchSize: options.batchSize ?? Math.max(processorDefaults.batchSize, largestBatch),
     maxPerKey: options.maxPerKey ?? Math.max(processorDefaults.maxPerKey, largestBatch),
-    dispatcher: recordedDispatcher(
-      {
-        ...dispatcher,
-        overrides: handlerOverrides(handlers, registry),
-        handles: readableVersions(contracts),
-        ...(handledElsewhere && { handledElsewhere }),
-        // A store without this filter would lease the released messages again at once.
-        ...(shortRun &&
-          store.leaseFeatures?.handles === true && {
-            isTooLateFor: createAdmission(shortRun, handlers, { ...options, clock }),
-          }),
-      },
+    dispatcher: withIgnoredVersions(
+      recordedDispatcher(
+        {
+          ...dispatcher,
+          overrides: handlerOverrides(handlers, registry),
+          handles: readableVersions(contracts),
+          ...(handledElsewhere && { handledElsewhere }),
+          // A store without this filter would lease the released messages again at once.
+          ...(shortRun &&
+            store.leaseFeatures?.handles === true && {
+              isTooLateFor: createAdmission(shortRun, handlers, { ...options, clock }),
+            }),
+        },
+        isolateTelemetry(telemetry),
+      ),
+      versions,
       isolateTelemetry(telemetry),
     ),
   })

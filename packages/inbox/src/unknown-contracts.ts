@@ -21,7 +21,7 @@ interface UnknownContractOptions {
   readonly store: Pick<MessageStore<never>, 'append' | 'forward'>
   readonly replace: ((message: StoredMessage) => Promise<readonly NewMessage[] | undefined>) | undefined
   readonly forwardTo: GroupsOf | undefined
-  readonly isIgnored: (message: StoredMessage) => boolean
+  readonly isIgnored: (contractName: string) => boolean
   /** Age at which the message becomes a dead letter, in milliseconds. */
   readonly waitMs: number
   readonly waited: WaitedMs
@@ -38,7 +38,7 @@ const rolloutMs = 5 * 60_000
 
 const failure = { category: 'CONFIGURATION', code: 'CONTRACT_NOT_REGISTERED' } as const
 const remedy =
-  'deploy a handler or upcaster for this version, or list its { name, version } in ignore; later messages of its ordering key wait'
+  'deploy a handler or upcaster for this version, or list the contract in ignore or, if another version is handled, in ignoreVersions; later messages of its ordering key wait'
 
 /**
  * Forwards messages that belong to other groups, completes ignored ones, releases the rest for an instance that knows
@@ -49,7 +49,7 @@ export function createUnknownContractPolicy(options: UnknownContractOptions): Un
 
   const byContract = (message: StoredMessage): readonly NewMessage[] | undefined => {
     const groups = forwardTo?.(message.contractName) ?? []
-    if (groups.length === 0 && !isIgnored(message)) return undefined
+    if (groups.length === 0 && !isIgnored(message.contractName)) return undefined
     return groups.map((group) => forwardedCopy(message, { group }))
   }
   return async ({ message, lease }, error) => {

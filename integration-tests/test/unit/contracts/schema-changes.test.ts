@@ -46,7 +46,13 @@ const changes: readonly Change<Both>[] = [
   ['nothing changes', a, a, 'compatible', { a: '' }],
   ['the writer adds a field', ab, a, 'compatible', { a: '', b: '' }],
   ['a new optional field', a, object({ a: text, 'b?': text }), 'compatible', { a: '' }],
-  ['a new default', object({}), object({ b: [z.number().default(1), 'number = 1'] }), 'compatible', {}],
+  [
+    'a new default',
+    a,
+    object({ a: text, b: [z.number().default(1), 'number = 1'] }),
+    'compatible',
+    { a: '' },
+  ],
   ['a field becomes optional', a, object({ 'a?': text }), 'compatible', { a: '' }],
   ['a wider enum', among('x'), among('x', 'y'), 'compatible', 'x'],
   ['an enum becomes text', among('x', 'y'), text, 'compatible', 'y'],
@@ -83,6 +89,13 @@ const changes: readonly Change<Both>[] = [
     'x',
   ],
   ['text becomes a URL', text, [z.url(), 'string.url'], 'unchecked', 'x'],
+  [
+    'undefined is refused',
+    object({ a: either(text, [z.undefined(), 'undefined']) }),
+    a,
+    'unchecked',
+    { a: undefined },
+  ],
   ['another pattern', id, [z.email(), 'string.email'], 'unchecked', uuid],
 ]
 
@@ -91,6 +104,7 @@ const treeOf = (leaf: z.ZodType): z.ZodType => {
   return tree
 }
 const tree = { leaf: '', children: [{ leaf: '', children: [] }] }
+const textsBy = (...keys: string[]) => z.partialRecord(z.enum(keys), z.string())
 const named = z.string().meta({ id: 'Named' })
 const ofZod: readonly Change<z.ZodType>[] = [
   ['the same tree', treeOf(z.string()), treeOf(z.string()), 'compatible', tree],
@@ -116,9 +130,43 @@ const ofZod: readonly Change<z.ZodType>[] = [
   ['a preprocessing writer', z.preprocess(Number, z.number()), z.number(), 'unchecked', '1'],
   ['a trimming reader', z.string().min(1), z.string().trim().min(1), 'unchecked', ' '],
   ['a dropped flag', z.string().regex(/a/i), z.string().regex(/a/), 'unchecked', 'A'],
+  ['a dropped Unicode flag', z.string().regex(/^.$/u), z.string().regex(/^.$/), 'unchecked', '😀'],
+  [
+    'an open intersection',
+    z.looseObject({}).and(z.object({})),
+    z.object({ a: z.string().optional() }),
+    'unchecked',
+    { a: 1 },
+  ],
   ['a narrower URL', z.url(), z.url({ protocol: /^https$/ }), 'unchecked', 'ftp://example.com'],
   ['a date', z.date(), z.date(), 'unchecked', new Date(0)],
   ['an open writer', z.looseObject({}), z.object({ a: z.string().optional() }), 'unchecked', { a: 1 }],
+  [
+    'a record becomes a union',
+    z.record(z.string(), z.int()),
+    z.union([object({ 'b?': text })[0], a[0]]),
+    'unchecked',
+    { b: 1 },
+  ],
+  ['a removed key', textsBy('a', 'b'), textsBy('a'), 'unchecked', { b: '' }],
+  [
+    'a pattern of keys',
+    record(text)[0],
+    z.looseRecord(z.string().regex(/b/), z.int()),
+    'unchecked',
+    { b: '' },
+  ],
+  ['a URL with a prefix', z.string().startsWith('h'), z.url().startsWith('h'), 'unchecked', 'h'],
+  ['optional items', z.string().optional().array(), z.string().array(), 'unchecked', [undefined]],
+  ['a limit in metadata', z.string().meta({ maxLength: 1 }), z.string().max(1), 'unchecked', 'xx'],
+  [
+    'a piped new field',
+    z.object({}),
+    z.object({ a: z.string().optional().pipe(z.string()) }),
+    'unchecked',
+    {},
+  ],
+  ['an invalid prefault', z.object({}), z.object({ a: z.string().min(1).prefault('') }), 'unchecked', {}],
   ['an exclusive union', z.string(), z.xor([z.string(), z.string().max(1)]), 'unchecked', ''],
 ]
 
@@ -170,6 +218,11 @@ it('does not pass a renamed optional field, which a handler would get as undefin
   expect(await verdictOf(object({ 'a?': text })[0], object({ 'b?': text })[0])).toBe('unchecked')
 })
 
+it("does not pass ArkType's object, which includes arrays", async () => {
+  expect(await verdictOf(type('object'), z.object({}))).toBe('unchecked')
+  expect(await verdictOf(type({ a: 'object' }), z.object({ a: z.object({}) }))).toBe('unchecked')
+})
+
 it('does not trust the export of an unknown library to be complete', async () => {
   const { validate, jsonSchema } = z.string()['~standard']
   const other = { '~standard': { version: 1, vendor: 'other', validate, jsonSchema } } as const
@@ -189,12 +242,9 @@ it('passes no pair of these schemas for which one of the messages is a counterex
     ),
   )
   const reported = new Set(findings.map(({ writer, reader = '' }) => writer + reader))
+  const messages = JSON.parse(JSON.stringify(cases.map((one) => one[4]))) as unknown[]
   const missed = schemas.flatMap((writer, w) => {
-    const sent = cases
-      .map((one) => writer.safeParse(one[4]))
-      .flatMap(({ success, data }, index) =>
-        success && JSON.stringify(data) === JSON.stringify(cases[index]?.[4]) ? [data] : [],
-      )
+    const sent = messages.filter((one) => JSON.stringify(writer.safeParse(one).data) === JSON.stringify(one))
     return schemas
       .filter(
         (reader, r) =>
