@@ -174,4 +174,4 @@ export {
 export { handlerKeyOf, withHandlerKey } from './util/ids/handler-key.ts'
 export { propertiesHeader, receivedPrefix, unreadableContract } from './api/messages/unreadable-contract.ts'
 export { setSagaCause } from './api/sagas/saga-cause.ts'
-export { encodeStep, findRequest, type SagaRequest } from './api/sagas/saga-requests.ts'
+export { encodeStep, findRequest, type SagaRequest } from './api/messages/saga-requests.ts'

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals'
-import { encodeStep, findRequest, validRequests, withRequest } from '../src/api/sagas/saga-requests.ts'
+import { encodeStep, findRequest, validRequests, withRequest } from '../src/api/messages/saga-requests.ts'
 
 const id = '00000000-0000-7000-8000-000000000000'
 const requestsOf = (...scopes: string[]): string =>

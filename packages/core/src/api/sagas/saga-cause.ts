@@ -1,7 +1,7 @@
 import type { HandlerIdentity } from '../handlers/handler-context.ts'
 import type { MessageMetadata, NewMessage } from '../messages/new-message.ts'
 import type { Mutable } from '../../util/options/mutable.ts'
-import { withRequest } from './saga-requests.ts'
+import { withRequest } from '../messages/saga-requests.ts'
 
 const slot = Symbol.for('litebus.sagaCause')
 

@@ -5,7 +5,7 @@ import type { Visibility } from '../../api/messages/new-message.ts'
 import type { TraceContext } from '../../api/messages/trace-context.ts'
 import type { Headers, HeaderValue, InboundMessage } from '../../ports/transport-message.ts'
 import { isStorableText, storeLimits } from '../../api/messages/storable.ts'
-import { validRequests } from '../../api/sagas/saga-requests.ts'
+import { validRequests } from '../../api/messages/saga-requests.ts'
 import { boundedSize, headerBounds } from './header-bounds.ts'
 import {
   isBrokerHeader,
