@@ -10,11 +10,13 @@ import { copyOf, wasKept } from './kept.ts'
 import { digestOf } from './keys.ts'
 import type { Route } from './options.ts'
 import { holdBack } from './refusal.ts'
-import type { Turn } from './turn.ts'
+import { recordedSteps, type Turn } from './turn.ts'
 
 /** Marks a copy that waits outside the ordering key of its instance. */
 const topic = 'litebus.saga.held'
 const recordedReplies = 100
+/** Shorter than the wait of a timeout, so that a reply which was held by mistake still precedes it. */
+const doubtfulWaitMs = 10 * 60_000
 
 /** Calls `handle`, unless the message answers a request that has not been sent, or was sent behind such a reply. */
 export async function afterRequest(
@@ -65,12 +67,13 @@ async function release(turn: Turn, request: SagaRequest | undefined): Promise<Ha
   const { message, record, runtime } = turn
   if (request !== undefined && (await isUnsent(turn, request))) {
     const now = runtime.clock.now()
-    if (now - message.createdAt.getTime() < runtime.startWaitMs)
+    if (now - message.createdAt.getTime() < waitMsFor(turn, request))
       return holdBack(message.createdAt, now, {
         text: `It answers the request ${request.messageId}, which its saga instance has to send again after a restore.`,
-        remedy: 'Replay in each service that sends to this one. The reply stops waiting after startWaitMs.',
+        remedy:
+          'Replay in each service that sends to this one. The reply stops waiting after startWaitMs at the latest.',
       })
-    runtime.warn('a reply runs although its request was not sent again within startWaitMs', message.id)
+    runtime.warn('a reply runs although its request was not sent again in time', message.id)
   }
   turn.heldReplies = turn.heldReplies.filter(({ messageId }) => messageId !== message.id)
   return turn.moveTo(copyOf(message, record.key))
@@ -80,12 +83,28 @@ async function release(turn: Turn, request: SagaRequest | undefined): Promise<Ha
 async function isUnsent(turn: Turn, { stepId, at, messageId }: SagaRequest): Promise<boolean> {
   const { status, progress } = turn.record
   const { routes, outbox, clock } = turn.runtime
-  const isOver =
-    (status === 'completed' || status === 'aborted') && !routes.some(({ start }) => start?.restart === true)
+  const isOver = (status === 'completed' || status === 'aborted') && !canRestart(routes)
   // A job of the step may be the one that sends it.
   const hasRun = progress.pendingJobs === 0 && progress.steps.some((step) => step.stepId === stepId)
   if (isOver || hasRun || outbox === undefined) return false
   return clock.now() - at < outbox.retentionMs() && !(await turn.hasSent(messageId))
+}
+
+/** A purge also takes a request from the outbox. Only a replay, or a complete history without its step, shows a restore. */
+function waitMsFor({ message, record, runtime }: Turn, { stepId }: SagaRequest): number {
+  const { steps } = record.progress
+  const mayHaveRun =
+    steps.length >= recordedSteps ||
+    canRestart(runtime.routes) ||
+    steps.some((step) => step.stepId === stepId)
+  return Math.min(
+    runtime.startWaitMs,
+    mayHaveRun && message.replayId === undefined ? doubtfulWaitMs : Infinity,
+  )
+}
+
+function canRestart(routes: readonly Route[]): boolean {
+  return routes.some(({ start }) => start?.restart === true)
 }
 
 function heldKey({ record }: Turn, ...names: readonly (string | undefined)[]): string {

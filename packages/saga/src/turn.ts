@@ -40,7 +40,8 @@ import { outsideRole, type InRole } from './role.ts'
 import type { StateCodec } from './state.ts'
 import type { SagaContext, StepMethods } from './types.ts'
 
-const recordedSteps = 20
+/** How many of its latest steps an instance lists. */
+export const recordedSteps = 20
 /** How many older messages of other instances a message may pass. Each costs two queries. */
 const maxPassed = 20
 

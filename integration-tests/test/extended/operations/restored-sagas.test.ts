@@ -171,3 +171,55 @@ describe.each(storageKinds)('after a restore in %s, a reply', (kind) => {
     expect(await restore(kind, {}, {}, true)).toEqual(['ready', 'paid'])
   })
 })
+
+it('without a restore, the reply to a purged request still precedes its timeout', async () => {
+  await using world = memoryWorld()
+  const { clock } = world
+  const broker = memoryBroker({ clock })
+  const open = (options: Partial<BusOptions<unknown>>) =>
+    createBus<unknown>({
+      storage: memoryStorage({ clock }),
+      transport: memoryTransport({ broker }),
+      clock,
+      logger: silentLogger,
+      ...options,
+    })
+  const saga = defineSaga({
+    state: defineContract<string>({ name: 'checkout', version: 1 }),
+    timeouts: { deadline: () => 'cancelled' },
+    steps: ({ start, on, onJob }) => [
+      start(placed, {
+        key,
+        async handle(order, { send, setTimeout }) {
+          setTimeout('deadline', { afterMs: 60_000 })
+          await send(reserve, order, { afterMs: 86_400_000 })
+          await send(charge, 1)
+          return 'unpaid'
+        },
+      }),
+      onJob(reserve, { handle: (_, state) => state }),
+      on(paid, { key, handle: (_, __, { clearTimeout }) => (clearTimeout('deadline'), 'paid') }),
+    ],
+  })
+  const orders = open({
+    service: 'orders',
+    sagas: [saga],
+    sends: [charge],
+    handlers: [defineHandler({ contract: reserve, handle: () => undefined })],
+  })
+  const reply = defineHandler({
+    contract: charge,
+    async handle(_, { publish }) {
+      await publish(paid, '7', { afterMs: 20_000 })
+    },
+  })
+  const billing = open({ service: 'billing', publishes: [placed, paid], handlers: [reply] })
+  await Promise.all([orders.start(), billing.start(), world.pass(1000)])
+  await billing.publish(placed, '7')
+  await world.pass(10_000)
+  expect(await orders.storage.outbox.purge({ states: ['succeeded'] })).toBe(1)
+  await world.pass(20 * 60_000)
+  const state = (await orders.readSaga(saga, '7'))?.state
+  await Promise.all([orders.stop(), billing.stop(), world.pass(30_000)])
+  expect(state).toBe('paid')
+})
