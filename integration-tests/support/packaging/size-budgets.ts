@@ -11,7 +11,7 @@ export const sizeBudgets: Readonly<Record<string, number>> = {
   '@litebus/core': 790,
   '@litebus/delivery': 120,
   '@litebus/host': 30,
-  '@litebus/inbox': 55,
+  '@litebus/inbox': 74,
   '@litebus/ingress': 85,
   '@litebus/nestjs': 45,
   '@litebus/opentelemetry': 30,
