@@ -38,7 +38,7 @@ const rolloutMs = 5 * 60_000
 
 const failure = { category: 'CONFIGURATION', code: 'CONTRACT_NOT_REGISTERED' } as const
 const remedy =
-  'deploy a handler or upcaster for this version, or list the contract in ignore or, if another version is handled, in ignoreVersions; later messages of its ordering key wait'
+  'deploy a handler or upcaster for this version; to drop such messages, list a contract without any handler in ignore, or a version that duplicates a handled one in ignoreVersions; later messages of its ordering key wait'
 
 /**
  * Forwards messages that belong to other groups, completes ignored ones, releases the rest for an instance that knows

@@ -1,7 +1,7 @@
 /* Compares the contract versions that a service stores with those that its running instances read. */
 import { InvalidOperationError } from '@litebus/core'
 import type { Finding, LiveInstance, VersionUse } from '@litebus/core/adapter'
-import { canComplete, sourceContractOf } from '@litebus/core/internal'
+import { canComplete, canHandle, sourceContractOf } from '@litebus/core/internal'
 import { readOptions, type Context, type OperationsOptions } from './options.ts'
 
 /** How much a service stores in one version of a contract. */
@@ -94,12 +94,13 @@ function isUnreadable(use: VersionUse, instances: readonly LiveInstance[]): bool
     const jobs = instances.flatMap(({ results = [] }) => results.filter((one) => one.name === name))
     return jobs.length > 0 && !jobs.some(({ versions }) => versions?.includes(version))
   }
-  // A timer goes to every group that handles its contract.
+  // A timer goes to every group that handles its contract. It has no copy in another version, so ignoring it loses it.
+  const canRead = place === 'timers' ? canHandle : canComplete
   return instances
     .flatMap(({ leases = [] }) =>
       leases.filter((one) => one.name === name && one.group === (use.group ?? one.group)),
     )
-    .some(({ group }) => !instances.some((one) => canComplete(one, group, name, version)))
+    .some(({ group }) => !instances.some((one) => canRead(one, group, name, version)))
 }
 
 function summarize(uses: readonly VersionUse[], instances: readonly LiveInstance[]): StoredVersion[] {

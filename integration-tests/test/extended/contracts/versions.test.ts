@@ -84,6 +84,15 @@ describe.each(storageKinds)('contract versions in %s', (kind) => {
     expect(await service.problems()).toEqual([])
   })
 
+  it('report a timer whose version is ignored, since it has no second copy', async () => {
+    await using service = await open()
+    await service
+      .create({ handlers: [handlerOf(v1)] })
+      .scheduleRecurring(v1, 'weekly', { key: 'b', everyMs: 604_800_000 })
+    await service.start({ handlers: [handlerOf(v2)], ignoreVersions: [v1] })
+    expect(await service.problems()).toEqual([expect.stringContaining('(timers: 1)')])
+  })
+
   it('name what a release cannot read, and show when its upcasters may go', async () => {
     await using service = await open()
     const first = service.create({

@@ -195,7 +195,8 @@ function checkRollout(writer: Party, { now, before, isSubset }: Context): Contra
         checkPair(writer, sentTo(readers, before, writer, now), readers, isSubset),
       )
     const reader = readerOf(writer.version, readers)
-    const remedy = 'Deploy a reader that accepts it before anything writes it.'
+    const remedy =
+      'Keep the old fields for one release, or first deploy a reader that accepts the new payload.'
     const issues = reader === undefined ? [] : asWarnings(checkPayload(writer, reader, isSubset))
     return between(
       writer,

@@ -23,7 +23,7 @@ export async function versions(invocation: Invocation): Promise<void> {
         },
       ],
       ifEmpty: `The service neither stores nor upcasts ${argument ?? 'any contract'}.`,
-      hint: 'An unused upcaster may go once no sender writes its version, and no outbox, broker queue or waiting saga instance holds it.',
+      hint: 'The column upcaster describes the running instances, and is - without any. An unused upcaster may go once no sender writes its version, and no outbox, broker queue or waiting saga instance holds it.',
     },
   )
 }

@@ -115,7 +115,7 @@ export async function reasonOf(item: WorkItem, situation: Situation): Promise<Wa
       group === sqlRequests.group
         ? `Deploy a release that lists ${contractName.slice(sqlRequests.prefix.length)} in fromSql, in this version or with an upcast. If the call of enqueue is wrong, correct it, and cancel its requests.`
         : handlesOtherVersion
-          ? `Deploy a release with a handler or upcaster for this version. If the sender also sends a version that is handled, list { name: ${JSON.stringify(contractName)}, version: ${String(contractVersion)} } in ignoreVersions.`
+          ? `Deploy a release with a handler or upcaster for this version. If each message is also sent in a version that is handled, drop this one: list { name: ${JSON.stringify(contractName)}, version: ${String(contractVersion)} } in ignoreVersions.`
           : 'Deploy a release that handles it. If the handler is gone for good, unsubscribe the group from the contract, and list the contract in ignore.',
     )
   if (axis === 'outbox' && able.length > 0 && able.every((one) => lacksBroker(one, message)))
