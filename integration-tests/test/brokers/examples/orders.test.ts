@@ -188,6 +188,7 @@ await describeWithServices(
         'relay',
         'topology',
         'transport',
+        'outbox-retention',
         'service',
         'schema',
         'storage',
