@@ -6,7 +6,7 @@
 --
 -- Generated: run test/integration/schema-file.test.ts with LITEBUS_UPDATE_SCHEMA=1. The comments are in test/schema-comments.
 
--- Version 6, checksum cf4455ba5b89e044a1e412a2f84297d0ee27214d610607cacb20c4798e5b8cd7
+-- Version 6, checksum b1d8da47e8e77b36498203f36639e3e60d86f4c7575d42d6f616815da9e40f93
 
 -- ======== 1. Sequences ========
 
@@ -47,6 +47,7 @@ CREATE TABLE litebus.inbox_message (
   source_id text,                            -- Its id on the broker
   priority smallint,                         -- As in inbox_queue; null means normal
   original_body bytea,                       -- The payload before an operator corrected it
+  has_steps boolean,                         -- Whether it may have rows in inbox_step
   PRIMARY KEY (seq)
 ) WITH (autovacuum_vacuum_insert_scale_factor=0.05);
 
@@ -71,6 +72,12 @@ CREATE UNIQUE INDEX inbox_message_key ON litebus.inbox_message USING btree (tena
 -- Makes Citus use two-phase commit. Its triggers are disabled on other servers.
 CREATE TRIGGER citus_mark BEFORE INSERT ON litebus.inbox_message FOR EACH STATEMENT EXECUTE FUNCTION litebus.citus_mark();
 ALTER TABLE litebus.inbox_message DISABLE TRIGGER citus_mark;
+
+-- Deletes the steps of a deleted message.
+CREATE TRIGGER drop_steps AFTER DELETE ON litebus.inbox_message FOR EACH ROW WHEN (old.has_steps) EXECUTE FUNCTION litebus.inbox_drop_steps();
+
+-- Deletes the steps of a message whose payload is deleted or corrected.
+CREATE TRIGGER reset_steps AFTER UPDATE OF body ON litebus.inbox_message FOR EACH ROW WHEN ((old.has_steps OR (new.body IS NOT NULL))) EXECUTE FUNCTION litebus.inbox_reset_steps();
 
 -- Waiting and leased messages. The low fillfactor lets a lease update its row in place.
 CREATE TABLE litebus.inbox_queue (
@@ -141,9 +148,13 @@ CREATE TABLE litebus.inbox_done (
   ended_at timestamp with time zone NOT NULL, -- When it finished
   payload_deleted boolean NOT NULL DEFAULT false, -- Only its identity is left
   result text,                               -- The result of a job
-  moved_to uuid,                             -- Id of the copy that was forwarded to another group
+  moved_to uuid,                             -- Id of the copy that was forwarded to another group, or that runs it again
   is_cancelled boolean,                      -- The application cancelled the job
   result_version integer,                    -- Contract version of the handler that returned the result
+  due_at timestamp with time zone,           -- When its last attempt was due, unless at once
+  attempts integer,                          -- Attempts since the last redrive
+  run_ms integer,                            -- Duration of the last attempt
+  rerun_id uuid,                             -- The latest rerun that has copied it
   PRIMARY KEY (seq)
 ) WITH (autovacuum_vacuum_insert_scale_factor=0.05);
 
@@ -156,6 +167,12 @@ CREATE INDEX inbox_done_payload ON litebus.inbox_done USING btree (ended_at) WHE
 -- Makes Citus use two-phase commit. Its triggers are disabled on other servers.
 CREATE TRIGGER citus_mark BEFORE INSERT ON litebus.inbox_done FOR EACH STATEMENT EXECUTE FUNCTION litebus.citus_mark();
 ALTER TABLE litebus.inbox_done DISABLE TRIGGER citus_mark;
+
+-- Passes a cancellation on to the child jobs.
+CREATE TRIGGER cancel_steps AFTER INSERT ON litebus.inbox_done FOR EACH ROW WHEN (new.is_cancelled) EXECUTE FUNCTION litebus.inbox_cancel_steps('application');
+
+-- Passes steps on to the row that replaces their message.
+CREATE TRIGGER move_steps AFTER INSERT OR UPDATE OF moved_to ON litebus.inbox_done FOR EACH ROW WHEN ((new.moved_to IS NOT NULL)) EXECUTE FUNCTION litebus.inbox_move_steps();
 
 -- Appends the report of a job for its saga.
 CREATE TRIGGER saga_report AFTER INSERT OR UPDATE OF moved_to ON litebus.inbox_done FOR EACH ROW WHEN (((new.result IS NOT NULL) OR (new.moved_to IS NOT NULL) OR new.is_cancelled)) EXECUTE FUNCTION litebus.saga_report();
@@ -183,8 +200,14 @@ CREATE INDEX inbox_dead_lane ON litebus.inbox_dead USING btree (lane) WHERE ((la
 -- Appends a message for each handler of failureOf.
 CREATE TRIGGER announce_failure AFTER INSERT ON litebus.inbox_dead FOR EACH ROW WHEN ((new.code <> 'CANCELLED_BY_OPERATOR'::text)) EXECUTE FUNCTION litebus.inbox_announce_failure();
 
+-- Passes a cancellation on to the child jobs.
+CREATE TRIGGER cancel_steps AFTER INSERT ON litebus.inbox_dead FOR EACH ROW WHEN ((new.code = 'CANCELLED_BY_OPERATOR'::text)) EXECUTE FUNCTION litebus.inbox_cancel_steps('operator');
+
 -- Copies a dead letter to inbox_failure.
 CREATE TRIGGER keep_failure BEFORE DELETE ON litebus.inbox_dead FOR EACH ROW EXECUTE FUNCTION litebus.inbox_keep_failure();
+
+-- Makes a redriven message read its failed children again.
+CREATE TRIGGER reopen_steps AFTER DELETE ON litebus.inbox_dead FOR EACH ROW EXECUTE FUNCTION litebus.inbox_reopen_steps();
 
 -- Gives a redriven row its group, tenant and priority.
 CREATE TRIGGER restore_group AFTER DELETE ON litebus.inbox_dead FOR EACH ROW EXECUTE FUNCTION litebus.inbox_restore_group();
@@ -434,6 +457,25 @@ CREATE INDEX saga_status ON litebus.saga USING btree (status, id);
 CREATE TRIGGER citus_mark BEFORE INSERT OR DELETE OR UPDATE ON litebus.saga FOR EACH STATEMENT EXECUTE FUNCTION litebus.citus_mark();
 ALTER TABLE litebus.saga DISABLE TRIGGER citus_mark;
 
+-- The steps of resumable handlers. Their times are by the clock of the bus.
+CREATE TABLE litebus.inbox_step (
+  id uuid NOT NULL,                          -- Id of the message
+  started_at timestamp with time zone NOT NULL, -- When its successful run or its wait began
+  ended_at timestamp with time zone,         -- Null while it waits
+  due_at timestamp with time zone,           -- The end of a sleep
+  position integer NOT NULL,                 -- Orders the steps by their last write. For a correction, the number of corrections
+  has_failures boolean,                      -- Whether a child has ended without a result
+  kind text NOT NULL,                        -- step, sleep, children or correction
+  name text COLLATE "C" NOT NULL,            -- Given by the handler; empty for a correction
+  children uuid[],                           -- Ids of its child jobs
+  value text,                                -- Its value or the ends of its children, as JSON that may be encrypted
+  PRIMARY KEY (id, name)
+);
+
+-- Makes Citus use two-phase commit. Its triggers are disabled on other servers.
+CREATE TRIGGER citus_mark BEFORE INSERT ON litebus.inbox_step FOR EACH STATEMENT EXECUTE FUNCTION litebus.citus_mark();
+ALTER TABLE litebus.inbox_step DISABLE TRIGGER citus_mark;
+
 -- Jobs that will report to a saga instance.
 CREATE TABLE litebus.saga_job (
   id uuid NOT NULL,                          -- Current message id of the job
@@ -562,6 +604,7 @@ CREATE TABLE litebus.action (
   message_ids uuid[] NOT NULL,               -- The affected messages
   erasure text,                              -- For an erasure, a hash of its selection
   trail uuid[],                              -- The ids to which that selection led before its links were erased
+  rerun_id uuid,                             -- Set for a rerun, which earlier packages list as runNow
   PRIMARY KEY (at, id)
 );
 
@@ -622,6 +665,11 @@ CREATE TABLE litebus.history (
   dead_lettered bigint NOT NULL DEFAULT 0,   -- New dead letters
   backlog bigint NOT NULL DEFAULT 0,         -- Sampled size of the backlog
   oldest_age_ms bigint NOT NULL DEFAULT 0,   -- Sampled age of the backlog
+  timed bigint NOT NULL DEFAULT 0,           -- Successes with a run time
+  wait_ms bigint NOT NULL DEFAULT 0,         -- Sum of their waits
+  run_ms bigint NOT NULL DEFAULT 0,          -- Sum of their run times
+  attempts bigint NOT NULL DEFAULT 0,        -- Sum of their attempts
+  max_run_ms bigint NOT NULL DEFAULT 0,      -- Their longest run
   PRIMARY KEY (axis, minute, group_name)
 );
 
@@ -724,7 +772,7 @@ begin
     returning seq, due_at
   ) select count(*), string_agg((s.n - 1)::text, ',' order by s.n), bool_or(q.due_at is null)
     into v_written, v_slots, v_due from q join s on s.seq = q.seq;
-  if v_due and pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) <> 0 then
+  if v_due and pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) <> 0 and current_setting('litebus.claimed', true) is distinct from p_ids[1]::text then
     perform pg_notify('litebus_18213e5d618036a7', concat_ws(':', 'inbox', nullif(t.group_name, '')))
     from "litebus"."sleeper" t where t.axis = 'inbox' and t.expires_at > v_now
         and (t.contracts is null or t.contracts && p_contracts)
@@ -808,7 +856,7 @@ begin
   exception when sqlstate 'LB002' then
     return chr(63);
   end;
-  if v_due and pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) <> 0 then
+  if v_due and pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) <> 0 and current_setting('litebus.claimed', true) is distinct from p_ids[1]::text then
     perform pg_notify('litebus_18213e5d618036a7', concat_ws(':', 'inbox', nullif(t.group_name, '')))
     from "litebus"."sleeper" t where t.axis = 'inbox' and t.expires_at > v_now
         and (t.contracts is null or t.contracts && p_contracts)
@@ -881,11 +929,12 @@ begin
       case when null is null then nullif(p_tenant, '') end,
       case when null is not null then nullif(p_tenant, '') end,
       case when null is null then '' else left(p_contract, 100) end, coalesce(null, 0));
-  if v_due is null and (pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) & (1::bigint << (hashtext(p_contract) & 31))) <> 0 then
-    perform pg_notify('litebus_18213e5d618036a7', concat_ws(':', 'inbox', nullif(t.group_name, '')))
+  if v_due is null and (pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) & (1::bigint << (hashtext(p_contract) & 31))) <> 0 and current_setting('litebus.claimed', true) is distinct from p_id::text then
+    perform pg_notify('litebus_18213e5d618036a7', case when current_setting('litebus.named_inbox', true) <> '' then concat_ws(':', 'inbox', nullif(t.group_name, ''))
+      else concat_ws(':', 'inbox', coalesce(nullif(t.group_name, ''), 'default'), set_config('litebus.named_inbox', v_seq::text, true)) end)
     from "litebus"."sleeper" t where t.axis = 'inbox' and t.expires_at > v_now
         and (t.contracts is null or p_contract = any (t.contracts)) and (t.tenants is null or p_tenant = any (t.tenants))
-        and t.group_name = p_group_name;
+        and t.group_name = p_group_name limit 1;
   end if;
   return (date_part('epoch', v_now) * 1000)::bigint::text;
 end $function$;
@@ -914,11 +963,12 @@ begin
       case when null is null then nullif(p_tenant, '') end,
       case when null is not null then nullif(p_tenant, '') end,
       case when null is null then '' else left(p_contract, 100) end, coalesce(null, 0));
-  if v_due is null and (pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) & (1::bigint << (hashtext(p_contract) & 31))) <> 0 then
-    perform pg_notify('litebus_18213e5d618036a7', concat_ws(':', 'inbox', nullif(t.group_name, '')))
+  if v_due is null and (pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) & (1::bigint << (hashtext(p_contract) & 31))) <> 0 and current_setting('litebus.claimed', true) is distinct from p_id::text then
+    perform pg_notify('litebus_18213e5d618036a7', case when current_setting('litebus.named_inbox', true) <> '' then concat_ws(':', 'inbox', nullif(t.group_name, ''))
+      else concat_ws(':', 'inbox', coalesce(nullif(t.group_name, ''), 'default'), set_config('litebus.named_inbox', v_seq::text, true)) end)
     from "litebus"."sleeper" t where t.axis = 'inbox' and t.expires_at > v_now
         and (t.contracts is null or p_contract = any (t.contracts)) and (t.tenants is null or p_tenant = any (t.tenants))
-        and t.group_name = p_group_name;
+        and t.group_name = p_group_name limit 1;
   end if;
   return (date_part('epoch', v_now) * 1000)::bigint::text;
 end $function$;
@@ -975,11 +1025,12 @@ begin
       case when p_lane is null then nullif(p_tenant, '') end,
       case when p_lane is not null then nullif(p_tenant, '') end,
       case when p_lane is null then '' else left(p_contract, 100) end, coalesce(p_priority, 0));
-  if v_due is null and (pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) & (1::bigint << (hashtext(p_contract) & 31))) <> 0 then
-    perform pg_notify('litebus_18213e5d618036a7', concat_ws(':', 'inbox', nullif(t.group_name, '')))
+  if v_due is null and (pg_sequence_last_value('"litebus"."inbox_sought"'::regclass) & (1::bigint << (hashtext(p_contract) & 31))) <> 0 and current_setting('litebus.claimed', true) is distinct from p_id::text then
+    perform pg_notify('litebus_18213e5d618036a7', case when current_setting('litebus.named_inbox', true) <> '' then concat_ws(':', 'inbox', nullif(t.group_name, ''))
+      else concat_ws(':', 'inbox', coalesce(nullif(t.group_name, ''), 'default'), set_config('litebus.named_inbox', v_seq::text, true)) end)
     from "litebus"."sleeper" t where t.axis = 'inbox' and t.expires_at > v_now
         and (t.contracts is null or p_contract = any (t.contracts)) and (t.tenants is null or p_tenant = any (t.tenants))
-        and t.group_name = p_group_name;
+        and t.group_name = p_group_name limit 1;
   end if;
   return (date_part('epoch', v_now) * 1000)::bigint::text;
 end $function$;
@@ -1020,6 +1071,7 @@ declare
   -- From read_line.
   v_sequence bigint; -- the last message sequence
   v_front timestamptz; -- the place of the first row without a live lease
+  v_front_waits boolean; -- that row was put behind a run of its key
   v_next_due timestamptz;
   v_has_priorities boolean := false;
   -- From list_candidates.
@@ -1071,7 +1123,8 @@ begin
       order by q.priority desc, coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) desc limit 1;
       v_has_priorities := found;
     end if;
-    select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) into v_front from "litebus"."inbox_queue" q cross join lateral (
+    select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.behind_seq is not null into v_front, v_front_waits
+    from "litebus"."inbox_queue" q cross join lateral (
           select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
             (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
             and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
@@ -1245,12 +1298,24 @@ begin
                   v_letter bigint;
                 begin
                   select d.seq, s.sender into v_letter, v_sender from "litebus"."inbox_dead" d cross join lateral (
-                    select (case when strpos(m.metadata, '"sagaInstance":{') > 0 then ("litebus"."inbox_json_members"(m.metadata) ->> 'sagaInstance')::jsonb end) as sender, m.ordering_key from "litebus"."inbox_message" m where m.seq = d.seq offset 0) s
+                    select coalesce((case when strpos(m.metadata, '"sagaInstance":{') > 0 then ("litebus"."inbox_json_members"(m.metadata) ->> 'sagaInstance')::jsonb end),
+                          case when strpos(m.metadata, '"sagaRequests":') > 0 then (
+                            select jsonb_build_object('saga', e[1], 'id', e[5], 'key', m.ordering_key)
+                            from string_to_array(split_part(btrim("litebus"."inbox_json_members"(m.metadata) ->> 'sagaRequests', '"'), ',', 1), '.') e
+                            where e[6] = left(encode(sha256(convert_to(m.ordering_key, 'UTF8')), 'hex'), 8) collate "default") end) as sender, m.ordering_key from "litebus"."inbox_message" m where m.seq = d.seq offset 0) s
                   where d.lane = v_row.lane and d.blocks and s.sender ->> 'key' = s.ordering_key collate "default" limit 1;
                   if v_sender is not null and exists (
-                    select from ((select (select (case when strpos(m.metadata, '"sagaInstance":{') > 0 then ("litebus"."inbox_json_members"(m.metadata) ->> 'sagaInstance')::jsonb end) from "litebus"."inbox_message" m where m.seq = q.seq) as sender from "litebus"."inbox_queue" q
+                    select from ((select (select coalesce((case when strpos(m.metadata, '"sagaInstance":{') > 0 then ("litebus"."inbox_json_members"(m.metadata) ->> 'sagaInstance')::jsonb end),
+                          case when strpos(m.metadata, '"sagaRequests":') > 0 then (
+                            select jsonb_build_object('saga', e[1], 'id', e[5], 'key', m.ordering_key)
+                            from string_to_array(split_part(btrim("litebus"."inbox_json_members"(m.metadata) ->> 'sagaRequests', '"'), ',', 1), '.') e
+                            where e[6] = left(encode(sha256(convert_to(m.ordering_key, 'UTF8')), 'hex'), 8) collate "default") end) from "litebus"."inbox_message" m where m.seq = q.seq) as sender from "litebus"."inbox_queue" q
                           where (q.lane, q.seq) >= (v_row.lane, v_row.seq) and q.lane <= v_row.lane order by q.lane desc, q.seq desc limit 5000)
-                      union all (select (select (case when strpos(m.metadata, '"sagaInstance":{') > 0 then ("litebus"."inbox_json_members"(m.metadata) ->> 'sagaInstance')::jsonb end) from "litebus"."inbox_message" m where m.seq = q.seq) as sender from "litebus"."inbox_queue" q
+                      union all (select (select coalesce((case when strpos(m.metadata, '"sagaInstance":{') > 0 then ("litebus"."inbox_json_members"(m.metadata) ->> 'sagaInstance')::jsonb end),
+                          case when strpos(m.metadata, '"sagaRequests":') > 0 then (
+                            select jsonb_build_object('saga', e[1], 'id', e[5], 'key', m.ordering_key)
+                            from string_to_array(split_part(btrim("litebus"."inbox_json_members"(m.metadata) ->> 'sagaRequests', '"'), ',', 1), '.') e
+                            where e[6] = left(encode(sha256(convert_to(m.ordering_key, 'UTF8')), 'hex'), 8) collate "default") end) from "litebus"."inbox_message" m where m.seq = q.seq) as sender from "litebus"."inbox_queue" q
                           where (q.lane, q.seq) >= (v_row.lane, v_row.seq) and q.lane <= v_row.lane order by q.lane asc, q.seq asc limit 5000)) s
                     where s.sender -> 'saga' = v_sender -> 'saga' and s.sender -> 'key' = v_sender -> 'key'
                       and s.sender ->> 'id' > v_sender ->> 'id' collate "C")
@@ -1268,7 +1333,11 @@ begin
                               and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
                               and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
                             from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-                          where (q.lane, q.seq) >= (v_row.lane, v_key.seqs[1]) and q.lane <= v_row.lane and q.lease_expires_at is null and (select (case when strpos(m.metadata, '"sagaInstance":{') > 0 then ("litebus"."inbox_json_members"(m.metadata) ->> 'sagaInstance')::jsonb end) from "litebus"."inbox_message" m where m.seq = q.seq) -> 'id' = v_sender -> 'id'
+                          where (q.lane, q.seq) >= (v_row.lane, v_key.seqs[1]) and q.lane <= v_row.lane and q.lease_expires_at is null and (select coalesce((case when strpos(m.metadata, '"sagaInstance":{') > 0 then ("litebus"."inbox_json_members"(m.metadata) ->> 'sagaInstance')::jsonb end),
+                              case when strpos(m.metadata, '"sagaRequests":') > 0 then (
+                                select jsonb_build_object('saga', e[1], 'id', e[5], 'key', m.ordering_key)
+                                from string_to_array(split_part(btrim("litebus"."inbox_json_members"(m.metadata) ->> 'sagaRequests', '"'), ',', 1), '.') e
+                                where e[6] = left(encode(sha256(convert_to(m.ordering_key, 'UTF8')), 'hex'), 8) collate "default") end) from "litebus"."inbox_message" m where m.seq = q.seq) -> 'id' = v_sender -> 'id'
                           order by q.lane, q.seq limit 1000 for update of q skip locked))
                         returning q.seq, q.lane, q.attempts, q.first_failure_at, q.failures
                       ) insert into "litebus"."inbox_dead" (seq, ended_at, attempts, blocks, lane, category, code, first_failure_at, failures)
@@ -1283,7 +1352,11 @@ begin
                     end park_rows;
                     update "litebus"."inbox_dead" x set blocks = false
                     where x.seq = (select d.seq from "litebus"."inbox_dead" d where d.seq = v_letter for no key update skip locked)
-                      and not exists (select from "litebus"."inbox_queue" q where (q.lane, q.seq) >= (v_row.lane, v_key.seqs[1]) and q.lane <= v_row.lane and (select (case when strpos(m.metadata, '"sagaInstance":{') > 0 then ("litebus"."inbox_json_members"(m.metadata) ->> 'sagaInstance')::jsonb end) from "litebus"."inbox_message" m where m.seq = q.seq) -> 'id' = v_sender -> 'id');
+                      and not exists (select from "litebus"."inbox_queue" q where (q.lane, q.seq) >= (v_row.lane, v_key.seqs[1]) and q.lane <= v_row.lane and (select coalesce((case when strpos(m.metadata, '"sagaInstance":{') > 0 then ("litebus"."inbox_json_members"(m.metadata) ->> 'sagaInstance')::jsonb end),
+                          case when strpos(m.metadata, '"sagaRequests":') > 0 then (
+                            select jsonb_build_object('saga', e[1], 'id', e[5], 'key', m.ordering_key)
+                            from string_to_array(split_part(btrim("litebus"."inbox_json_members"(m.metadata) ->> 'sagaRequests', '"'), ',', 1), '.') e
+                            where e[6] = left(encode(sha256(convert_to(m.ordering_key, 'UTF8')), 'hex'), 8) collate "default") end) from "litebus"."inbox_message" m where m.seq = q.seq) -> 'id' = v_sender -> 'id');
                     v_has_dropped := v_has_dropped or found;
                     select q.seq into v_anchor from "litebus"."inbox_queue" q
                     where q.seq = (select q.seq from "litebus"."inbox_queue" q where (q.lane, q.seq) >= (v_row.lane, v_key.seqs[1]) and q.lane <= v_row.lane order by q.lane, q.seq limit 1) for update skip locked;
@@ -1549,7 +1622,7 @@ begin
       'nextDue', (date_part('epoch', v_next_due) * 1000000)::bigint, 'tenant', v_tenant, 'suspects', v_suspects[:200]::text[], 'parked', v_parked,
       'more', v_is_full or v_has_dropped or v_steps >= 1000 or v_ended > 0 or v_exhausted is not null
         or p_limits is not null and (v_generation is not null or cardinality(v_lanes) > 0 and v_suspects is null),
-      'hasWaiting', v_anchors is not null or v_front is not null and v_generation is null,
+      'hasWaiting', v_anchors is not null or v_front_waits is true and v_generation is null,
       'isFull', v_is_full, 'bytesLeft', v_bytes_left, 'hasPriorities', v_has_priorities, 'visits', v_visits, 'xmin', v_xmin,
       'xid', case when p_needs_xid then pg_current_xact_id() else pg_current_xact_id_if_assigned() end::text::bigint)::text;
     return next;
@@ -1964,7 +2037,7 @@ begin
 end $function$;
 
 -- Records successes.
-CREATE OR REPLACE FUNCTION litebus.inbox_settle_succeeded(p_seqs bigint[], p_generations bigint[], p_owner text)
+CREATE OR REPLACE FUNCTION litebus.inbox_settle_succeeded(p_seqs bigint[], p_generations bigint[], p_owner text, p_run_ms integer[] DEFAULT NULL::integer[])
  RETURNS text
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
@@ -1977,6 +2050,7 @@ CREATE OR REPLACE FUNCTION litebus.inbox_settle_succeeded(p_seqs bigint[], p_gen
 AS $function$
 declare
   v_applied text;
+  v_run_ms jsonb := jsonb_object(p_seqs::text[], p_run_ms::text[]);
 begin
   if current_setting('transaction_isolation') <> 'read committed' then
     raise exception using errcode = 'LB001',
@@ -1984,9 +2058,10 @@ begin
   end if;
   with d as (
     delete from "litebus"."inbox_queue" q where q.seq = any (p_seqs) and q.owner = p_owner
-      and ((q.seq, q.generation) in (select u.seq, u.generation from unnest(p_seqs, p_generations) u(seq, generation))) is true returning q.seq, q.generation
+      and ((q.seq, q.generation) in (select u.seq, u.generation from unnest(p_seqs, p_generations) u(seq, generation))) is true returning q.seq, q.generation, q.due_at, q.attempts
   ), i as (
-    insert into "litebus"."inbox_done" (seq, ended_at) select d.seq, clock_timestamp() from d
+    insert into "litebus"."inbox_done" (seq, ended_at, due_at, attempts, run_ms)
+    select d.seq, clock_timestamp(), d.due_at, d.attempts, (v_run_ms ->> d.seq::text)::integer from d
   ) select case when count(*) = array_length(p_seqs, 1) then '*'
       else string_agg(d.seq || ':' || d.generation, ',') end
     into v_applied from d;
@@ -2046,13 +2121,16 @@ begin
 end $function$;
 
 -- Records successes in a handler's transaction, or raises an error so that it cannot commit.
-CREATE OR REPLACE FUNCTION litebus.inbox_complete(p_seqs bigint[], p_generations bigint[], p_owner text, p_is_open boolean)
+CREATE OR REPLACE FUNCTION litebus.inbox_complete(p_seqs bigint[], p_generations bigint[], p_owner text, p_is_open boolean, p_run_ms integer[] DEFAULT NULL::integer[])
  RETURNS void
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
  SET jit TO 'off'
  SET plan_cache_mode TO 'force_generic_plan'
 AS $function$
+declare
+  v_due_at timestamptz;
+  v_attempts integer;
 begin
   if p_is_open is not true then
     raise exception using errcode = 'LB005', message = 'expected the transaction of a handler, found that it has ended';
@@ -2060,15 +2138,91 @@ begin
   if cardinality(p_seqs) = 1 then
     -- "is true" leaves the primary key as the only usable index.
     delete from "litebus"."inbox_queue" q
-    where q.seq = p_seqs[1] and (q.generation = p_generations[1] and q.owner = p_owner) is true;
+    where q.seq = p_seqs[1] and (q.generation = p_generations[1] and q.owner = p_owner) is true
+    returning q.due_at, q.attempts into v_due_at, v_attempts;
     if found then
-      insert into "litebus"."inbox_done" (seq, ended_at) values (p_seqs[1], clock_timestamp());
+      insert into "litebus"."inbox_done" (seq, ended_at, due_at, attempts, run_ms)
+      values (p_seqs[1], clock_timestamp(), v_due_at, v_attempts, p_run_ms[1]);
       return;
     end if;
-  elsif "litebus"."inbox_settle_succeeded"(p_seqs, p_generations, p_owner) = '*' then
+  elsif "litebus"."inbox_settle_succeeded"(p_seqs, p_generations, p_owner, p_run_ms) = '*' then
     return;
   end if;
   raise exception using errcode = 'LB006', message = 'expected a leased message, found its lease lost';
+end $function$;
+
+-- Leases new rows by primary key, if each is alone in its ordering key.
+CREATE OR REPLACE FUNCTION litebus.inbox_claim(p_group text, p_tenants text[], p_contracts text[], p_handles jsonb, p_except jsonb, p_owner text, p_lease_ms double precision, p_max_bytes integer, p_seqs bigint[], p_ids uuid[])
+ RETURNS text
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET enable_hashjoin TO 'off'
+ SET enable_sort TO 'off'
+ SET plan_cache_mode TO 'force_generic_plan'
+ SET lock_timeout TO '100ms'
+AS $function$
+declare
+  v_row record;
+  v_is_single boolean;
+  v_has_position boolean;
+  v_generation bigint;
+  v_rows json[] := '{}';
+  v_has_declined boolean := false;
+begin
+  -- A key has to be read with a new snapshot. After a long wait for a lock, the caller may have given up.
+  if current_setting('transaction_isolation') <> 'read committed' or current_setting('transaction_read_only') = 'on'
+    or clock_timestamp() > statement_timestamp() + interval '1 second' then
+    return '{"rows": [], "hasDeclined": true}';
+  end if;
+  if p_seqs is null then p_seqs := array(select m.seq from "litebus"."inbox_message" m where m.id = any (p_ids)); end if;
+  for v_row in select q.seq, q.lane from "litebus"."inbox_queue" q cross join lateral (
+      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
+        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+    where q.seq = any (p_seqs) and q.lease_expires_at is null and (q.group_name = p_group and q.attempts = 0 and q.due_at is null and q.priority = 0 and not q.is_asleep
+      and not q.is_anchor and m.is_wanted and m.bytes <= p_max_bytes and (q.lane is null or hashint8(q.seq) & 127 <> 0)) is true order by q.seq for update of q skip locked loop
+    v_generation := coalesce(v_generation, nextval('"litebus"."inbox_generation"'::regclass));
+    if v_row.lane is not null then
+      v_is_single := pg_try_advisory_xact_lock(-1548327784, hashtext(v_row.lane) & 1023);
+      if v_is_single then
+        select ((select o.seq from "litebus"."inbox_queue" o
+          where (o.lane, o.seq) >= (v_row.lane, least(coalesce(t.safe_from, 0), v_row.seq)) and o.lane <= v_row.lane
+            and o.seq <> v_row.seq order by o.lane, o.seq limit 1) is null
+        and not exists (select from "litebus"."inbox_dead" d where d.lane = v_row.lane and d.blocks offset 0)), t.lane is not null into v_is_single, v_has_position
+        from (select) one left join "litebus"."inbox_lane" t on t.lane = v_row.lane;
+      end if;
+      if v_is_single and v_has_position then
+        update "litebus"."inbox_lane" t set generation = v_generation, run_from = v_row.seq, run_to = v_row.seq, used_at = clock_timestamp()
+        where t.lane = (select l.lane from "litebus"."inbox_lane" l where l.lane = v_row.lane for update skip locked);
+        v_is_single := found;
+      end if;
+      v_has_declined := v_has_declined or not v_is_single;
+      continue when not v_is_single;
+    end if;
+    update "litebus"."inbox_queue" q set lease_expires_at = clock_timestamp() + p_lease_ms * interval '1 millisecond', owner = p_owner,
+      generation = v_generation, attempts = 1
+    where q.seq = v_row.seq
+    returning (select v_rows || json_build_array(m.seq::text, '1', null, m.id, (date_part('epoch', m.created_at) * 1000)::bigint::text,
+        m.tenant, m.contract_name, m.contract_version::text, m.ordering_key, m.idempotency_key, m.metadata, m.trace, encode(m.body, 'base64'))
+      from "litebus"."inbox_message" m where m.seq = q.seq) into v_rows;
+  end loop;
+  if cardinality(v_rows) < cardinality(p_seqs) and not v_has_declined then
+    v_has_declined := exists (select from "litebus"."inbox_queue" q cross join lateral (
+      select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
+        (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
+      from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
+    where q.seq = any (p_seqs) and q.lease_expires_at is null and (q.group_name = p_group and q.attempts = 0 and q.due_at is null and q.priority = 0 and not q.is_asleep
+      and not q.is_anchor and m.is_wanted and m.bytes <= p_max_bytes and (q.lane is null or hashint8(q.seq) & 127 <> 0)) is not true);
+  end if;
+  return json_build_object('generation', v_generation, 'rows', v_rows, 'hasDeclined', v_has_declined)::text;
 end $function$;
 
 -- Ends lost leases, those of a run from its last row backwards.
@@ -2396,7 +2550,9 @@ declare
   v_id text;
   v_saga_key text;
 begin
-  if new.category = 'VALIDATION' and new.code in ('SAGA_ENDED', 'SAGA_ALREADY_STARTED') then
+  -- A repeated start or a rerun says nothing about the work that was done before.
+  if new.category = 'VALIDATION' and new.code in ('SAGA_ENDED', 'SAGA_ALREADY_STARTED')
+    or exists (select from "litebus"."inbox_message" m where m.seq = new.seq and strpos(split_part(coalesce(m.metadata, ''), '"headers":{', 1), '"rerunId":') > 0) then
     update "litebus"."inbox_dead" x set blocks = false where x.seq = new.seq and new.lane is not null;
     return null;
   end if;
@@ -2447,8 +2603,8 @@ begin
   return null;
 end $function$;
 
--- Stores a request to send or publish a message. The only function that applications call.
-CREATE OR REPLACE FUNCTION litebus.enqueue(contract text, payload json, version integer DEFAULT 1, ordering_key text DEFAULT NULL::text, idempotency_key text DEFAULT NULL::text, tenant_id text DEFAULT NULL::text, run_at timestamp with time zone DEFAULT NULL::timestamp with time zone, correlation_id text DEFAULT NULL::text, headers json DEFAULT NULL::json, options json DEFAULT NULL::json)
+-- Stores a request to send or publish a message. Applications call it.
+CREATE OR REPLACE FUNCTION litebus.enqueue(contract text, payload json, version integer DEFAULT NULL::integer, ordering_key text DEFAULT NULL::text, idempotency_key text DEFAULT NULL::text, tenant_id text DEFAULT NULL::text, run_at timestamp with time zone DEFAULT NULL::timestamp with time zone, correlation_id text DEFAULT NULL::text, headers json DEFAULT NULL::json, options json DEFAULT NULL::json)
  RETURNS uuid
  LANGUAGE plpgsql
  SECURITY DEFINER
@@ -2456,6 +2612,8 @@ CREATE OR REPLACE FUNCTION litebus.enqueue(contract text, payload json, version 
 AS $function$
 declare
   v_message_id uuid := (lpad(to_hex((date_part('epoch', clock_timestamp()) * 1000)::bigint), 12, '0') || '7' || substr(gen_random_uuid()::text, 16))::uuid;
+  v_priority text := options->>'priority';
+  v_unique_key text := options->>'uniqueKey';
 begin
   -- Errors quote no value, since keys and payloads can be personal data.
   <<check_arguments>>
@@ -2469,7 +2627,7 @@ begin
       when payload is null then 'payload, found null; pass a JSON value, such as {}'
       when octet_length(payload::text) > 4194304
         then 'payload of at most 4194304 bytes, found ' || octet_length(payload::text) || '; send a reference instead'
-      when version is null or version < 1 then 'version to be a positive integer, found ' || coalesce(version::text, 'null')
+      when version < 1 then 'version to be a positive integer, found ' || version
       when length(regexp_replace(left(ordering_key, 513), '[𐀀-􏿿]', '..', 'g')) not between 1 and 512
         then 'ordering_key of 1 to 512 characters, found ' || case when ordering_key = '' then 'empty text; pass null instead' else 'more; shorten or hash it' end
       when length(regexp_replace(left(idempotency_key, 513), '[𐀀-􏿿]', '..', 'g')) not between 1 and 512
@@ -2483,7 +2641,13 @@ begin
         then 'headers of at most 32768 bytes, found ' || octet_length(headers::text) || '; send a reference instead'
       when json_typeof(headers) <> 'object' or jsonb_path_match(headers::jsonb, 'strict $.*.type() != "string"', '{}', true)
         then 'headers to be an object of strings, found another value; cast each value to text'
-      when options::jsonb <> '{}' then 'no options, found some; this argument is reserved for later versions'
+      when json_typeof(options) <> 'object' then 'options to be an object, found another value'
+      when options::jsonb - 'priority' - 'uniqueKey' <> '{}' then 'options with only priority and uniqueKey, found another member'
+      when v_priority not in ('high', 'normal', 'low') then 'options.priority to be high, normal or low, found another value'
+      when length(regexp_replace(left(v_unique_key, 501), '[𐀀-􏿿]', '..', 'g')) not between 1 and 500
+        then 'options.uniqueKey of 1 to 500 characters, found ' || case when v_unique_key = '' then 'empty text; pass null instead' else 'more; shorten or hash it' end
+      when v_unique_key is not null and coalesce(ordering_key, idempotency_key) is not null
+        then 'options.uniqueKey without ordering_key and idempotency_key, found both; keep one'
     end;
     if v_expected is not null then
       raise invalid_parameter_value using message = 'enqueue expected ' || v_expected;
@@ -2498,6 +2662,21 @@ begin
       raise warning 'enqueue expected a contract that the service lists in fromSql, found %; the request waits for a release that lists it', contract;
     end if;
   end warn_if_unlisted;
+  -- Version 1 is right for an old trigger, and wrong for a new one. It warns once per transaction.
+  <<warn_if_unversioned>>
+  declare
+    v_current bigint;
+  begin
+    if version is null and current_setting('litebus.warned_of_version', true) is distinct from 'on' then
+      select n.value into v_current from "litebus"."stream_note" n
+      where n.stream = 'litebus.sql:' || contract and n.fact = 'version';
+      if v_current > 1 then
+        perform set_config('litebus.warned_of_version', 'on', true);
+        raise warning 'enqueue expected a version for %, found none; the payload is read as version 1, although the current one is %', contract, v_current
+          using hint = 'Pass the version of the payload, even if it is 1.';
+      end if;
+    end if;
+  end warn_if_unversioned;
   -- A sequence that a switch-over left behind would reorder the key. It is read once per session.
   <<check_sequence>>
   begin
@@ -2511,16 +2690,20 @@ begin
     v_answer text;
   begin
     select "litebus"."inbox_append_one_full"(
-      p_id => (lpad(to_hex((date_part('epoch', clock_timestamp()) * 1000)::bigint), 12, '0') || '7' || substr(gen_random_uuid()::text, 16))::uuid,
-      p_contract => 'litebus.sql:' || contract, p_version => version, p_group_name => 'litebus-sql', p_tenant => m.tenant,
+      p_id => case when idempotency_key is null then (lpad(to_hex((date_part('epoch', clock_timestamp()) * 1000)::bigint), 12, '0') || '7' || substr(gen_random_uuid()::text, 16))::uuid else
+      (overlay(left(encode(sha256(convert_to(array[contract, m.tenant, idempotency_key]::text, 'UTF8')), 'hex'), 16) placing '8' from 13)
+        || '8' || lpad(to_hex(nextval('"litebus"."inbox_sequence"'::regclass)), 15, '0'))::uuid end,
+      p_contract => 'litebus.sql:' || contract, p_version => coalesce(version, 1), p_group_name => 'litebus-sql', p_tenant => m.tenant,
       p_body => convert_to(json_build_object('payload', payload, 'idempotencyKey', idempotency_key,
-        'runAt', ceil(extract(epoch from run_at) * 1000))::text, 'UTF8'),
+        'runAt', ceil(extract(epoch from run_at) * 1000), 'priority', v_priority, 'uniqueKey', v_unique_key,
+        'lacksVersion', version is null)::text, 'UTF8'),
       p_metadata => json_strip_nulls(json_build_object('group', 'litebus-sql', 'correlationId', correlation_id,
-        'headers', headers::jsonb, 'sourceId', v_message_id))::text,
+        'headers', headers::jsonb, 'sourceId', v_message_id, 'priority', nullif(v_priority, 'normal')))::text,
       p_correlation_id => correlation_id, p_source_id => v_message_id::text, p_ordering_key => m.ordering_key,
       p_lane => coalesce('@' || nullif('litebus-sql', '') || '|', '')
         || length(regexp_replace(m.tenant, '[𐀀-􏿿]', '..', 'g')) || '|' || m.tenant || m.ordering_key,
-      p_trace => null, p_causation_id => null, p_key => null, p_at => null, p_after => null, p_priority => null,
+      p_trace => null, p_causation_id => null, p_key => null, p_at => null, p_after => null,
+      p_priority => (case v_priority when 'high' then 1 when 'low' then 2 end)::smallint,
       p_given => false, p_turn => false)
     into v_answer from (select coalesce(tenant_id, ''), ordering_key) m (tenant, ordering_key);
     -- The row was skipped. Its id is new, so its sequence number is taken.
@@ -2529,6 +2712,16 @@ begin
     end if;
   end append_request;
   return v_message_id;
+end $function$;
+
+-- Calls enqueue with jsonb arguments, under the privileges of its caller.
+CREATE OR REPLACE FUNCTION litebus.enqueue_jsonb(contract text, payload jsonb, version integer DEFAULT NULL::integer, ordering_key text DEFAULT NULL::text, idempotency_key text DEFAULT NULL::text, tenant_id text DEFAULT NULL::text, run_at timestamp with time zone DEFAULT NULL::timestamp with time zone, correlation_id text DEFAULT NULL::text, headers jsonb DEFAULT NULL::jsonb, options jsonb DEFAULT NULL::jsonb)
+ RETURNS uuid
+ LANGUAGE plpgsql
+AS $function$
+begin
+  return "litebus"."enqueue"(contract, payload::json, version, ordering_key, idempotency_key, tenant_id, run_at,
+    correlation_id, headers::json, options::json);
 end $function$;
 
 -- Refuses a write to the wrong partition, and records its tenants.
@@ -2555,7 +2748,7 @@ begin
 end $function$;
 
 -- Sets, joins or cancels a timer.
-CREATE OR REPLACE FUNCTION litebus.timer_change(p_key text, p_contract text, p_tenant text, p_call uuid, p_is_serialized boolean, p_undoes uuid[], p_due timestamp with time zone DEFAULT NULL::timestamp with time zone, p_id uuid DEFAULT NULL::uuid, p_message text DEFAULT NULL::text, p_body bytea DEFAULT NULL::bytea, p_deadline timestamp with time zone DEFAULT NULL::timestamp with time zone, p_is_unique boolean DEFAULT false, p_recurrence text DEFAULT NULL::text, p_tick_ms bigint DEFAULT NULL::bigint, p_skips_overlap boolean DEFAULT NULL::boolean, p_id_seed text DEFAULT NULL::text, p_triggered_at timestamp with time zone DEFAULT NULL::timestamp with time zone)
+CREATE OR REPLACE FUNCTION litebus.timer_change(p_key text, p_contract text, p_tenant text, p_call uuid, p_is_serialized boolean, p_undoes uuid[], p_due timestamp with time zone DEFAULT NULL::timestamp with time zone, p_id uuid DEFAULT NULL::uuid, p_message text DEFAULT NULL::text, p_body bytea DEFAULT NULL::bytea, p_deadline timestamp with time zone DEFAULT NULL::timestamp with time zone, p_is_unique boolean DEFAULT false, p_recurrence text DEFAULT NULL::text, p_tick_ms bigint DEFAULT NULL::bigint, p_skips_overlap boolean DEFAULT NULL::boolean, p_id_seed text DEFAULT NULL::text, p_triggered_at timestamp with time zone DEFAULT NULL::timestamp with time zone, p_rerun_mark uuid DEFAULT NULL::uuid)
  RETURNS text
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
@@ -2564,6 +2757,7 @@ AS $function$
 declare
   v_given_id constant uuid := p_id;
   v_given_message constant text := p_message;
+  v_now constant timestamptz := clock_timestamp();
   v_old record;
   v_exists boolean;
   v_is_waiting boolean;
@@ -2575,9 +2769,10 @@ declare
 begin
   if p_is_serialized then perform "litebus"."timer_serialize"(); end if;
   if p_call is not null then
-    insert into "litebus"."timer_call" (id, called_at, message_id) values (p_call, clock_timestamp(), p_id) on conflict do nothing;
-    if not found then
-      select concat_ws(' ', c.outcome, c.message_id) into v_outcome from "litebus"."timer_call" c where c.id = p_call;
+    insert into "litebus"."timer_call" (id, called_at, message_id) values (p_call, v_now, p_id) on conflict do nothing;
+    if not found and (p_call = any (p_undoes)) is not true then
+      select concat_ws(' ', c.outcome, c.message_id) into v_outcome from "litebus"."timer_call" c where c.id = p_call
+        and not exists (select from "litebus"."timer_call" m where m.id = p_rerun_mark and m.called_at > c.called_at);
       if found then return v_outcome; end if;
     end if;
   end if;
@@ -2675,8 +2870,12 @@ begin
     end if;
     v_outcome := case when v_is_waiting then 'rescheduled' else 'scheduled' end;
   end if;
+  if p_rerun_mark is not null and (p_message is not null or v_outcome = 'cancelled') then
+    insert into "litebus"."timer_call" (id, called_at) values (p_rerun_mark, v_now) on conflict (id) do update set called_at = v_now;
+  end if;
+  p_undoes := array_remove(p_undoes, p_call);
   if p_undoes <> '{}' then delete from "litebus"."timer_call" c where c.id = any (p_undoes); end if;
-  if p_call is not null then update "litebus"."timer_call" c set outcome = v_outcome, message_id = p_id where c.id = p_call; end if;
+  if p_call is not null then update "litebus"."timer_call" c set called_at = v_now, outcome = v_outcome, message_id = p_id where c.id = p_call; end if;
   return case when v_joins then concat_ws(' ', v_outcome, p_id, 'joined')
     when p_id_seed is not null then concat_ws(' ', v_outcome, p_id, 'derived') else v_outcome end;
 end $function$;
@@ -3126,6 +3325,181 @@ begin
     || length(regexp_replace(m.tenant, '[𐀀-􏿿]', '..', 'g')) || '|' || m.tenant || m.ordering_key,
     null, null, null, false, false, m.sent_id::text, null, null)
   from "litebus"."inbox_message" j, "litebus"."inbox_json_members"(j.metadata) members where j.id = v_id;
+  return null;
+end $function$;
+
+-- Writes a step, unless the lease is lost.
+CREATE OR REPLACE FUNCTION litebus.inbox_save_step(p_seq bigint, p_generation bigint, p_owner text, p_id uuid, p_name text, p_kind text, p_position integer, p_started_at timestamp with time zone, p_ended_at timestamp with time zone, p_due_at timestamp with time zone, p_children uuid[], p_has_failures boolean, p_value text)
+ RETURNS text
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET jit TO 'off'
+ SET plan_cache_mode TO 'force_generic_plan'
+AS $function$
+begin
+  perform from "litebus"."inbox_queue" q
+  where q.seq = p_seq and (q.generation = p_generation and q.owner = p_owner) is true for update;
+  if not found then return 'lost'; end if;
+  update "litebus"."inbox_message" m set has_steps = true where m.seq = p_seq and m.has_steps is null;
+  insert into "litebus"."inbox_step" (id, started_at, ended_at, due_at, position, has_failures, kind, name, children, value)
+  values (p_id, p_started_at, p_ended_at, p_due_at, p_position, p_has_failures, p_kind, p_name, p_children, p_value)
+  on conflict do nothing;
+  if not found then
+    update "litebus"."inbox_step" s set ended_at = p_ended_at, position = p_position, has_failures = p_has_failures, value = p_value
+    where s.id = p_id and s.name = p_name and s.ended_at is null;
+    if not found then return 'lost'; end if;
+  elsif p_ended_at is null and p_kind <> 'step' then
+    update "litebus"."inbox_queue" q set attempts = 1 where q.seq = p_seq and q.attempts > 1;
+  end if;
+  return 'applied';
+end $function$;
+
+-- Cancels the unfinished child jobs of a message.
+CREATE OR REPLACE FUNCTION litebus.inbox_cancel_children(p_id uuid, p_by_operator boolean)
+ RETURNS void
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+AS $function$
+declare
+  v_ids uuid[] := array(select unnest(s.children) from "litebus"."inbox_step" s where s.id = p_id);
+  v_seqs bigint[];
+begin
+  -- Each round follows the children that have moved to another group.
+  for v_round in 1..100 loop
+    exit when v_ids = '{}';
+    v_seqs := array(select m.seq from "litebus"."inbox_message" m where m.id = any (v_ids));
+    perform from "litebus"."inbox_queue" q where q.seq = any (v_seqs) order by q.seq for update;
+    if p_by_operator then
+      with q as (delete from "litebus"."inbox_queue" where seq = any (v_seqs) returning *)
+    insert into "litebus"."inbox_dead" (seq, ended_at, attempts, blocks, lane, category, code, first_failure_at, failures)
+    select q.seq, now(), q.attempts, false, q.lane, 'CANCELLED', 'CANCELLED_BY_OPERATOR', coalesce(q.first_failure_at, now()), case when jsonb_array_length(coalesce(q.failures, '[]')) >= 20
+      then q.failures - 0 else coalesce(q.failures, '[]') end || jsonb_build_object('n', q.attempts, 'c', 'CANCELLED', 'k', 'CANCELLED_BY_OPERATOR',
+      't', (date_part('epoch', now()) * 1000)::bigint) from q;
+    else
+      with q as (delete from "litebus"."inbox_queue" where seq = any (v_seqs) returning seq)
+      insert into "litebus"."inbox_done" (seq, ended_at, is_cancelled) select q.seq, clock_timestamp(), true from q;
+    end if;
+    v_ids := array(select d.moved_to from "litebus"."inbox_done" d where d.seq = any (v_seqs) and d.moved_to is not null);
+  end loop;
+end $function$;
+
+-- Deletes the steps of a deleted message.
+CREATE OR REPLACE FUNCTION litebus.inbox_drop_steps()
+ RETURNS trigger
+ LANGUAGE plpgsql
+ SECURITY DEFINER
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET search_path TO 'pg_catalog', 'pg_temp'
+AS $function$
+declare
+  v_id uuid;
+begin
+  delete from "litebus"."inbox_step" s where s.id = old.id;
+  return null;
+end $function$;
+
+-- Deletes the steps of a message whose payload is deleted or corrected.
+CREATE OR REPLACE FUNCTION litebus.inbox_reset_steps()
+ RETURNS trigger
+ LANGUAGE plpgsql
+ SECURITY DEFINER
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET search_path TO 'pg_catalog', 'pg_temp'
+AS $function$
+declare
+  v_id uuid;
+begin
+  if new.body is not null then
+    update "litebus"."inbox_message" m set has_steps = true where m.seq = old.seq;
+    perform "litebus"."inbox_cancel_children"(old.id, false);
+    -- A run whose lease has expired must not store a step for the former payload.
+    update "litebus"."inbox_queue" q set generation = null, owner = null where q.seq = old.seq and q.lease_expires_at is null;
+    insert into "litebus"."inbox_step" as s (id, started_at, position, kind, name) values (old.id, now(), 1, 'correction', '')
+    on conflict (id, name) do update set position = s.position + 1;
+  end if;
+  delete from "litebus"."inbox_step" s where s.id = old.id and (s.name <> '' or new.body is null);
+  return null;
+end $function$;
+
+-- Passes steps on to the row that replaces their message.
+CREATE OR REPLACE FUNCTION litebus.inbox_move_steps()
+ RETURNS trigger
+ LANGUAGE plpgsql
+ SECURITY DEFINER
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET search_path TO 'pg_catalog', 'pg_temp'
+AS $function$
+declare
+  v_id uuid;
+begin
+  v_id := (select m.id from "litebus"."inbox_message" m where m.seq = new.seq and m.has_steps);
+  if v_id is null then return null; end if;
+  update "litebus"."inbox_message" m set has_steps = true where m.id = new.moved_to and m.has_steps is null and m.body is not null;
+  if found and new.rerun_id is null then
+    update "litebus"."inbox_step" s set id = new.moved_to where s.id = v_id;
+  elsif found then
+    -- A rerun starts afresh, but the ids of its steps and sends depend on the number of corrections.
+    insert into "litebus"."inbox_step" (id, started_at, position, kind, name)
+    select new.moved_to, s.started_at, s.position, s.kind, s.name from "litebus"."inbox_step" s where s.id = v_id and s.name = '';
+  end if;
+  return null;
+end $function$;
+
+-- Passes a cancellation on to the child jobs.
+CREATE OR REPLACE FUNCTION litebus.inbox_cancel_steps()
+ RETURNS trigger
+ LANGUAGE plpgsql
+ SECURITY DEFINER
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET search_path TO 'pg_catalog', 'pg_temp'
+AS $function$
+declare
+  v_id uuid;
+begin
+  v_id := (select m.id from "litebus"."inbox_message" m where m.seq = new.seq and m.has_steps);
+  if v_id is null then return null; end if;
+  perform "litebus"."inbox_cancel_children"(v_id, tg_argv[0] = 'operator');
+  return null;
+end $function$;
+
+-- Makes a redriven message read its failed children again.
+CREATE OR REPLACE FUNCTION litebus.inbox_reopen_steps()
+ RETURNS trigger
+ LANGUAGE plpgsql
+ SECURITY DEFINER
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET search_path TO 'pg_catalog', 'pg_temp'
+AS $function$
+declare
+  v_id uuid;
+begin
+  v_id := (select m.id from "litebus"."inbox_message" m where m.seq = old.seq and m.has_steps);
+  if v_id is null then return null; end if;
+  update "litebus"."inbox_step" s set ended_at = null where s.id = v_id and s.has_failures;
   return null;
 end $function$;
 

@@ -62,5 +62,6 @@ export const benchmarkOptions = {
   messages: { type: 'string' },
   minutes: { type: 'string' },
   rate: { type: 'string' },
+  processes: { type: 'string' },
   chart: { type: 'string' },
 } as const

@@ -1,7 +1,6 @@
 /* A process of the live benchmark. It answers each request with its samples since the last one, and ends with its parent. */
 import { setTimeout as delay } from 'node:timers/promises'
-import pg from 'pg'
-import { sides } from './sides.ts'
+import { inOwnTransaction, sides } from './sides.ts'
 
 /** Asks for a number of transactions at random times in a period. */
 export interface Load {
@@ -23,18 +22,14 @@ const note = 'x'.repeat(270)
 let samples: Samples = { sends: [], latencies: [] }
 
 process.on('disconnect', () => process.exit())
-const pool = new pg.Pool({ connectionString: url })
-const send = await sides[name]?.({ url, brokerUrl, onStart: ({ at }) => samples.latencies.push(now() - at) })
+const send =
+  (await sides[name]?.({ url, brokerUrl, onStart: ({ at }) => samples.latencies.push(now() - at) })) ??
+  inOwnTransaction(url)
 
 async function placeOrder(): Promise<void> {
-  const client = await pool.connect()
   const at = now()
-  await client.query('begin')
-  await client.query('insert into orders values ($1)', [at])
-  await send?.(client, { at, note })
-  await client.query('commit')
+  await send({ at, note })
   samples.sends.push(now() - at)
-  client.release()
 }
 
 async function answer({ messages, ms }: Load): Promise<void> {

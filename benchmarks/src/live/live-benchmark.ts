@@ -20,27 +20,42 @@ const bare = 'bare'
 export const liveBenchmark: Benchmark = {
   summary: 'database CPU per job of graphile-worker / LiteBus, at a steady rate on eight processes',
   bar: 1,
-  async run({ options, say }) {
+  async run({ options, rounds, say }) {
     const names = options['case']?.split(',') ?? Object.keys(sides)
     if (!names.every((name) => Object.hasOwn(sides, name)))
       throw new Error(`expected --case to list some of ${Object.keys(sides).join()}, found ${names.join()}`)
-    const [rate, ms] = [Number(options['rate'] ?? 50), Number(options['minutes'] ?? 0.5) * 60_000]
+    const [rate, ms] = [Number(options['rate'] ?? 50), Number(options['minutes'] ?? 0.2) * 60_000]
     if (!(rate > 0 && ms > 0 && rate * ms <= 1e9))
       throw new Error('expected a positive --rate and --minutes, for at most a million messages')
+    const fleets = (options['processes'] ?? '1,8').split(',').map(Number)
+    if (!fleets.every((size) => Number.isInteger(size) && size >= 1 && size <= 8))
+      throw new Error(`expected --processes to list numbers from 1 to 8, found ${fleets.join()}`)
     const { sendMs: bareMs } = await measureSide(bare, { processes: 1, rate, ms: warmUpMs })
     const all: LiveFigures[] = []
-    for (const processes of [1, 8])
-      for (const name of names) {
-        const figures = await measureSide(name, { processes, rate, ms })
-        all.push({ ...figures, sendMs: figures.sendMs - bareMs })
-        say(JSON.stringify(all.at(-1)))
-      }
+    for (const processes of fleets) {
+      const runs: LiveFigures[] = []
+      for (let round = 0; round < rounds; round += 1)
+        for (const name of names) {
+          const figures = await measureSide(name, { processes, rate, ms })
+          runs.push({ ...figures, sendMs: figures.sendMs - bareMs })
+          say(JSON.stringify(runs.at(-1)))
+        }
+      for (const [name, own] of Map.groupBy(runs, (run) => run.name))
+        all.push({ name, processes, ...mediansOf(own) })
+    }
     say(tableOf(all))
     if (options['chart'] !== undefined) await writeFile(options['chart'], chartOf(all))
     const costOf = (side: string): number => (all.findLast(({ name }) => name === side)?.cpuMs ?? NaN) * 1000
     const [product, floor] = [costOf('job'), costOf('graphile-worker')]
-    return { ratio: floor / product, product, floor, unit: 'µs/message', runs: 1, details: { bareMs } }
+    return { ratio: floor / product, product, floor, unit: 'µs/message', runs: rounds, details: { bareMs } }
   },
+}
+
+const measures = ['cpuMs', 'statements', 'leases', 'walBytes', 'sendMs', 'medianMs', 'p99Ms'] as const
+
+function mediansOf(runs: readonly LiveFigures[]): Record<(typeof measures)[number], number> {
+  const medians = measures.map((measure) => [measure, median(runs.map((run) => run[measure]))])
+  return Object.fromEntries(medians) as ReturnType<typeof mediansOf>
 }
 
 /** Each side has a new server, so that it pays for nobody else's vacuum. */
@@ -51,7 +66,7 @@ async function measureSide(
   await using scope = new AsyncDisposableStack()
   const settings = { fsync: 'on', max_connections: '300', shared_preload_libraries: 'pg_stat_statements' }
   const { url } = scope.use(await startPostgresNode({ settings }))
-  const brokerUrl = name === 'event' ? scope.use(await (await rabbitmq()).createVhost()).url : ''
+  const brokerUrl = name.endsWith('event') ? scope.use(await (await rabbitmq()).createVhost()).url : ''
   const monitor = scope.adopt(new pg.Client(url), (client) => client.end())
   await monitor.connect()
   await monitor.query(

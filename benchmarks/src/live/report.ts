@@ -9,7 +9,7 @@ export interface LiveFigures extends Totals {
   readonly p99Ms: number
 }
 
-const isOwn = ({ leases }: LiveFigures): boolean => leases > 0
+const isOwn = ({ name }: LiveFigures): boolean => /job|event/.test(name)
 const labelOf = (side: LiveFigures): string => (isOwn(side) ? `LiteBus ${side.name}` : side.name)
 
 /** A Markdown table. */
@@ -41,7 +41,7 @@ export function tableOf(all: readonly LiveFigures[]): string {
 
 /** Bar charts of the jobs' CPU time and latency, as SVG. */
 export function chartOf(all: readonly LiveFigures[]): string {
-  const jobs = all.filter(({ name }) => name !== 'event')
+  const jobs = all.filter(({ name }) => !name.includes('event'))
   const yOf = (side: LiveFigures): number => 52 + 26 * jobs.indexOf(side) + (side.processes > 1 ? 14 : 0)
   const panel = (x: number, title: string, figure: 'cpuMs' | 'medianMs'): string[] => [
     element('text', { x, y: 24, 'font-weight': 'bold' }, title),

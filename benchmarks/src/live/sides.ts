@@ -1,6 +1,6 @@
-/* One instance of each library: it sends in the application's transaction, and handles with one insert. */
+/* One instance of each library: it sends in a transaction with one insert, and handles with one insert. */
 import type { PostgresTransaction } from '@litebus/storage-postgres'
-import type pg from 'pg'
+import pg from 'pg'
 import type { Db, Job } from 'pg-boss'
 
 /** The message. */
@@ -17,20 +17,45 @@ interface Setting {
   readonly onStart: (order: Order) => void
 }
 
-type Send = (transaction: pg.PoolClient, order: Order) => Promise<unknown>
+type PlaceOrder = (order: Order) => Promise<unknown>
+
+const insertOrder = 'insert into orders values ($1)'
+
+/** Sends in a transaction that the application commits. */
+export function inOwnTransaction(
+  url: string,
+  send?: (transaction: pg.PoolClient, order: Order) => Promise<unknown>,
+): PlaceOrder {
+  const pool = new pg.Pool({ connectionString: url })
+  return async (order) => {
+    const client = await pool.connect()
+    await client.query('begin')
+    await client.query(insertOrder, [order.at])
+    await send?.(client, order)
+    await client.query('commit')
+    client.release()
+  }
+}
 
 const insert = 'insert into invoices values ($1)'
 
-async function liteBus({ url, brokerUrl, onStart }: Setting, isEvent: boolean): Promise<Send> {
+async function liteBus(
+  { url, brokerUrl, onStart }: Setting,
+  committer: 'application' | 'bus',
+  broker?: 'rabbitmq' | 'postgres',
+): Promise<PlaceOrder> {
+  const isEvent = broker !== undefined
   const { createBus } = await import('@litebus/bus')
   const { defineContract, defineTransactionalHandler, silentLogger: logger } = await import('@litebus/core')
   const { postgresStorage } = await import('@litebus/storage-postgres')
   const { amqpTransport } = await import('@litebus/transport-amqp')
+  const { postgresTransport } = await import('@litebus/transport-postgres')
   const contract = defineContract<Order>({ name: 'order', version: 1, ...(isEvent && { stream: 'orders' }) })
   const parts = () => ({
     logger,
     storage: postgresStorage({ connection: url, logger }),
-    ...(isEvent && { transport: amqpTransport({ url: brokerUrl, logger }) }),
+    ...(broker === 'rabbitmq' && { transport: amqpTransport({ url: brokerUrl, logger }) }),
+    ...(broker === 'postgres' && { transport: postgresTransport({ connection: url, logger }) }),
   })
   const billing = createBus({
     ...parts(),
@@ -46,15 +71,23 @@ async function liteBus({ url, brokerUrl, onStart }: Setting, isEvent: boolean): 
     ],
   })
   await billing.start()
-  if (!isEvent) return (transaction, order) => billing.send(contract, order, { transaction })
-  const shop = createBus({ ...parts(), service: 'shop', publishes: [contract] })
-  await shop.start()
-  return (transaction, order) => shop.publish(contract, order, { transaction, orderingKey: String(order.at) })
+  const shop = isEvent ? createBus({ ...parts(), service: 'shop', publishes: [contract] }) : undefined
+  await shop?.start()
+  const send = (transaction: PostgresTransaction, order: Order): Promise<unknown> =>
+    shop?.publish(contract, order, { transaction, orderingKey: String(order.at) }) ??
+    billing.send(contract, order, { transaction })
+  if (committer === 'application') return inOwnTransaction(url, send)
+  return (order) =>
+    (shop ?? billing).transaction(async (transaction) => {
+      await transaction.query(insertOrder, [order.at])
+      await send(transaction, order)
+    })
 }
 
 /** Each starts an instance with eight handler slots. Libraries are loaded on demand, so that a process has only its own. */
-export const sides: Readonly<Record<string, (setting: Setting) => Promise<Send>>> = {
-  job: (setting) => liteBus(setting, false),
+export const sides: Readonly<Record<string, (setting: Setting) => Promise<PlaceOrder>>> = {
+  'bus-job': (setting) => liteBus(setting, 'bus'),
+  job: (setting) => liteBus(setting, 'application'),
   async 'graphile-worker'({ url, onStart }) {
     const { run, Logger } = await import('graphile-worker')
     await run({
@@ -69,7 +102,9 @@ export const sides: Readonly<Record<string, (setting: Setting) => Promise<Send>>
         },
       },
     })
-    return (transaction, order) => transaction.query("select graphile_worker.add_job('order', $1)", [order])
+    return inOwnTransaction(url, (transaction, order) =>
+      transaction.query("select graphile_worker.add_job('order', $1)", [order]),
+    )
   },
   async 'pg-boss'({ url, onStart }) {
     const { PgBoss } = await import('pg-boss')
@@ -91,8 +126,12 @@ export const sides: Readonly<Record<string, (setting: Setting) => Promise<Send>>
         }
       },
     )
-    return (transaction, order) =>
-      boss.send('order', order, { db: { executeSql: (text, values) => transaction.query(text, values) } })
+    return inOwnTransaction(url, (transaction, order) =>
+      boss.send('order', order, { db: { executeSql: (text, values) => transaction.query(text, values) } }),
+    )
   },
-  event: (setting) => liteBus(setting, true),
+  'bus-event': (setting) => liteBus(setting, 'bus', 'rabbitmq'),
+  event: (setting) => liteBus(setting, 'application', 'rabbitmq'),
+  'bus-event-postgres': (setting) => liteBus(setting, 'bus', 'postgres'),
+  'event-postgres': (setting) => liteBus(setting, 'application', 'postgres'),
 }

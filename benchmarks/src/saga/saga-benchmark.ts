@@ -1,12 +1,12 @@
 import type { Benchmark } from '../harness/benchmark.ts'
 import { compare, figures } from '../harness/compare.ts'
 import { measure, medianRatio } from '../harness/measure.ts'
-import { dbosSide, processSide } from './process-sides.ts'
+import { dbosSide, processSide, resumableSide } from './process-sides.ts'
 import { openSteps } from './step-sides.ts'
 
 /** `--keys` is the number of open instances in the second case. */
 export const sagaBenchmark: Benchmark = {
-  summary: 'saga step / transactional handler with one update; a process of three steps against DBOS',
+  summary: 'saga step / transactional handler with one update; a saga and a job of three steps against DBOS',
   bar: 0.7,
   async run(context) {
     const messages = Number(context.options['messages'] ?? 3000)
@@ -31,11 +31,13 @@ export const sagaBenchmark: Benchmark = {
     const many = await compareSteps(Number(context.options['keys'] ?? 1_000_000))
     await using scope = new AsyncDisposableStack()
     const processes = Math.ceil(messages / 3)
-    const againstDbos = await compare(
-      await processSide(scope, await context.createDatabase(), processes),
-      await dbosSide(scope, await context.createDatabase(), processes),
-      context,
-    )
+    const dbos = await dbosSide(scope, await context.createDatabase(), processes)
+    const compareWithDbos = async (open: typeof processSide) => {
+      await using own = new AsyncDisposableStack()
+      return figures(await compare(await open(own, await context.createDatabase(), processes), dbos, context))
+    }
+    const againstDbos = { bar: 2, ...(await compareWithDbos(processSide)) }
+    const stepsAgainstDbos = { bar: 1, ...(await compareWithDbos(resumableSide)) }
     const { ratio, product, floor } = few
     return {
       ratio,
@@ -43,7 +45,7 @@ export const sagaBenchmark: Benchmark = {
       floor,
       unit: 'steps/s',
       runs: context.rounds,
-      details: { few, many, againstDbos: { bar: 2, ...figures(againstDbos) } },
+      details: { few, many, againstDbos, stepsAgainstDbos },
     }
   },
 }

@@ -67,7 +67,7 @@ export async function runDemo(
   const onNews = (news: WorkerNews): void => {
     if (news.kind !== 'began') return
     if (news.attempt > 1) say(`attempt ${String(news.attempt)} of ${news.orderId}`)
-    if (news.orderId === demo.killedAt && news.attempt === 1) inHandler.resolve(undefined)
+    if (news.orderId === demo.killedAt) inHandler.resolve(undefined)
   }
   const env = { DATABASE_URL: databaseUrl }
   const first = resources.use(await startWorker({ ...env, HANG_ON: demo.killedAt }, onNews))

@@ -15,6 +15,7 @@ import { SimulatedProcess } from './process.ts'
 import type { Release } from './releases.ts'
 import { sagaPartsOf } from './sagas.ts'
 import { scriptOf, setTimer } from './timers.ts'
+import { tripHandlersOf } from './trips/handlers.ts'
 import { errandPartsOf } from './workers/errands.ts'
 import type { World } from './worlds.ts'
 import { encryptionOf } from './encryption.ts'
@@ -96,11 +97,14 @@ export class Instance {
     const loans = loanPartsOf(release, environment)
     const errands = errandPartsOf(release, environment)
     const visits = visitPartsOf(release, environment)
-    this.bus = createBus({
+    this.bus = (release.packages?.createBus ?? createBus)({
       sagas: [...sagas, ...loans.sagas],
       service,
       storage: openService(world, release, (store) =>
-        this.process.connect(recordLeases(world.open(store, this.process), environment.journal, world.clock)),
+        this.process.connect(
+          recordLeases(world.open(store, this.process, release.packages), environment.journal, world.clock),
+          store,
+        ),
       ),
       ...(transport && { transport }),
       publishes: [contractOf('placed', service), contractOf('paid', service), ...visits.publishes],
@@ -113,6 +117,7 @@ export class Instance {
         ...loans.handlers,
         ...errands.handlers,
         ...visits.handlers,
+        ...tripHandlersOf(release, environment),
       ],
       groups: { ...groupsOf(release), ...loans.groups, ...errands.groups },
       schedules: cronSeconds ? [schedule] : [],
@@ -210,10 +215,15 @@ export class Instance {
       const { message, options } = this.#entry(operation, place)
       const { sql } = this.#environment.world
       if (operation.fromSql && sql) {
-        const values = [name, JSON.stringify(message), options.headers, key]
-        return this.#call(what, place, () =>
-          sql.enqueue(place.transaction, service, values).then(() => 'sent'),
-        )
+        const idempotencyKey = once && place.label
+        const values = [name, JSON.stringify(message), options.headers, key, idempotencyKey, { priority }]
+        // It has no ordering key and a higher priority, and must still lose.
+        const repeat = [name, '"repeat"', { label: 'repeat' }, null, idempotencyKey, { priority: 'high' }]
+        return this.#call(what, place, async () => {
+          for (const call of once ? [values, repeat] : [values])
+            await sql.enqueue(place.transaction, service, call)
+          return 'sent'
+        })
       }
       const write = sender[isEvent(name) ? 'publish' : 'send']
       return this.#call(what, place, async () => {

@@ -9,10 +9,12 @@ import { runIncident } from './incidents/commands.ts'
 import { useJob } from './jobs.ts'
 import { blockCompensation, endLoanJob, loseKey, useLoan } from './loans/commands.ts'
 import { wholeOf } from './partitions.ts'
+import { previousPackages } from './previous-packages.ts'
 import { removeAgain } from './releases.ts'
 import { useSaga } from './sagas.ts'
 import type { Service, System } from './system.ts'
 import { daysLater } from './workers/days-later.ts'
+import { useTrip } from './trips/handlers.ts'
 import { sendErrands } from './workers/errands.ts'
 import { invoke, whileShortLived } from './workers/invocations.ts'
 
@@ -116,6 +118,31 @@ export function createCommands(history: History, system: System) {
     }
     await broker.setOutage(command.outage, false)
   }
+  const partitionOutage = async (name: string, outageMs: number, label: string): Promise<void> => {
+    journal.isCalm = journal.isInstant = false
+    const own = [...instances].filter(({ release }) => release.service === name)
+    const publisher = [...instances].find((one) => !own.includes(one))
+    const publish = async (when: string): Promise<void> => {
+      for (const tenantId of ['west', 'east'])
+        if (publisher)
+          await complete(
+            label,
+            publisher.operate(
+              { send: 'placed', key: 'k1', tenantId },
+              { label: `${label} ${when} ${tenantId}` },
+            ),
+          )
+    }
+    for (const { process } of own) process.unreachable.add(`${name}_west`)
+    await publish('early')
+    await world.pass(outageMs)
+    await publish('late')
+    await system.until(`${label}: a tenant of another partition received nothing`, () =>
+      journal.runs.some((run) => run.label === `${label} late east` && run.subscriber.service === name),
+    )
+    for (const { process } of own) process.unreachable.clear()
+    await publish('after')
+  }
 
   const dispatch = async (command: Command, label: string): Promise<void> => {
     const able = [...instances].filter(({ release }) => canRun(release, command))
@@ -131,6 +158,8 @@ export function createCommands(history: History, system: System) {
         clients.duplicate(instance, operations, first, command.duplicates)
     } else if ('block' in command) await block(command, label)
     else if ('outage' in command) await outage(command, label)
+    else if ('partitionOutageMs' in command)
+      await partitionOutage(service.name, command.partitionOutageMs, label)
     else if ('flood' in command) await flood(instance, command, label)
     else if ('unrelated' in command) await clients.runUnrelated(instance, command.unrelated, label)
     else if ('burst' in command) await clients.burst(instance, command, label)
@@ -167,6 +196,10 @@ export function createCommands(history: History, system: System) {
       )
     } else if ('waitMs' in command) await world.pass(command.waitMs)
     else if ('restart' in command) await replace(instance)
+    else if ('loseClaim' in command)
+      instance.process.onLostClaim = (id) => journal.lostClaims.set(id, undefined)
+    else if ('previousPackages' in command)
+      await start({ ...instance.release, ...(world.sql && { packages: await previousPackages() }) })
     else if ('rotateKeys' in command) {
       if (environment.keys === undefined) return
       environment.keys += 1
@@ -180,6 +213,7 @@ export function createCommands(history: History, system: System) {
     else if ('blockCompensation' in command) await blockCompensation(instance, label, system)
     else if ('keyOutageMs' in command) await loseKey(service.name, command.keyOutageMs, label, system)
     else if ('incident' in command) await runIncident(command.incident, label, system)
+    else if ('trip' in command) await request(useTrip(instance, command.trip, label, journal))
     else if ('errand' in command) await request(sendErrands(instance, command.errand))
     else if ('shortLived' in command)
       await whileShortLived(service, system, () => executeAll(command.shortLived, label))

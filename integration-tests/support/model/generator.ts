@@ -219,7 +219,7 @@ const command = (mix: Mix) =>
     [3 * mix.releases, record({ on: index, rollout: fc.constantFrom('finish', 'rollBack') })],
   )
 
-const service = record<Omit<ServiceSpec, 'visits' | 'fromSql'>>({
+const service = record<Omit<ServiceSpec, 'visits' | 'fromSql' | 'trips'>>({
   instances: fc.integer({ min: 1, max: 2 }),
   handlers: list(handler('placed', 'paid', 'job', 'command', 'timer'), 6),
   cronSeconds: maybe(cronSeconds, 3),
@@ -256,13 +256,30 @@ function finish(raw: History): History {
 
 const keys = fc.constantFrom(undefined, 0, 1)
 
+const trip = record({ on: index, trip: fc.constantFrom('smooth', 'bumpy', 'stranded', 'cancel') })
+
+/** Inserts each trip at its position. */
+function withTrips(history: History, trips: readonly (readonly [number, Command])[]): History {
+  if (trips.length === 0) return history
+  return {
+    ...history,
+    services: history.services.map((spec) => ({ ...spec, trips: true })),
+    commands: trips.reduce((all, [at, one]) => all.toSpliced(at % all.length, 0, one), history.commands),
+  }
+}
+
 export const historiesOf = (maxCommands: number): fc.Arbitrary<History> =>
-  record<History>({
-    commands: fc.oneof(...mixes.map((mix) => list(command(mix), maxCommands, 1))),
-    services: list(service, 2, 1),
-    broker: fc.constantFrom('none', 'queues', 'log'),
-    keys,
-  }).map(finish)
+  fc
+    .tuple(
+      record<History>({
+        commands: fc.oneof(...mixes.map((mix) => list(command(mix), maxCommands, 1))),
+        services: list(service, 2, 1),
+        broker: fc.constantFrom('none', 'queues', 'log'),
+        keys,
+      }),
+      list(fc.tuple(fc.nat(maxCommands), trip), 3),
+    )
+    .map((parts) => finish(withTrips(...parts)))
 
 /** A scenario with a delay on the wire, followed by generated commands. */
 export const variations: fc.Arbitrary<History> = fc

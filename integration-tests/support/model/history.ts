@@ -121,7 +121,10 @@ export type Command = { readonly on: number } & (
   /** Ends all faults, and waits until all work has finished. */
   | { readonly drain: true }
   /** Delays each call of one storage method, or random writes to the database. */
-  | { readonly lag: 'settle' | 'lease' | 'renew' | 'release' | 'wire'; readonly ms: number }
+  | {
+      readonly lag: 'settle' | 'lease' | 'renew' | 'saveInTransaction' | 'release' | 'wire'
+      readonly ms: number
+    }
   /** More jobs than a few leases take, each with a key of its own or none. */
   | {
       readonly backlog: 'rising' | 'falling' | 'scattered'
@@ -138,6 +141,10 @@ export type Command = { readonly on: number } & (
   | { readonly freezeMs: number }
   | { readonly crashAfterCalls: number }
   | { readonly restart: true }
+  /** On PostgreSQL, the next statement of the instance that claims a row commits, but its answer is lost. */
+  | { readonly loseClaim: true }
+  /** On PostgreSQL, starts an instance on the packages of the previous release of LiteBus. */
+  | { readonly previousPackages: true }
   /** Restarts the instance with the next generation of keys. The others keep theirs until they restart. */
   | { readonly rotateKeys: true }
   | { readonly broker: 'loseAck' | 'loseConfirm' | 'disconnect' | 'redeliverAll' | 'forgetBindings' }
@@ -157,8 +164,11 @@ export type Command = { readonly on: number } & (
   /** The compensation of one instance of that saga is blocked while the timeout of another is due. */
   | { readonly blockCompensation: true }
   /** That saga gets deliveries whose encryption key cannot be fetched for this long. */
+  /** The partition `west` of the service is down, while another service publishes for each tenant. */
+  | { readonly partitionOutageMs: number }
   | { readonly keyOutageMs: number }
   | { readonly errand: Errand }
+  | { readonly trip: TripAction }
   /** Something goes wrong in two services with `visits`, and an operator follows the runbook. It must precede other work. */
   | { readonly incident: Incident }
   /** Stops all instances. During these commands, the service is a serverless function. */
@@ -218,7 +228,13 @@ export const errands = ['quick', 'lenient', 'strict', 'endless', 'stuck', 'patie
  */
 export type Errand = (typeof errands)[number]
 
-export type Incident = 'replay' | 'erasure' | 'lostKey' | 'restore'
+/**
+ * Each booking of a `bumpy` trip fails once, and of a `stranded` one until it is a dead letter. A trip `abroad` begins with a slow
+ * step under a `catch`, which loses its storage once and fails in each stop. Its history must have no crash.
+ */
+export type TripAction = 'smooth' | 'bumpy' | 'stranded' | 'abroad' | 'cancel'
+
+export type Incident = 'replay' | 'erasure' | 'lostKey' | 'restore' | 'rerun' | 'flood'
 
 export interface ServiceSpec {
   readonly instances: number
@@ -233,6 +249,7 @@ export interface ServiceSpec {
   /** The contract `job` has a result, and a reaction to its failure. */
   readonly jobs?: true
   readonly errands?: true
+  readonly trips?: true
   readonly fromSql?: true
   /** It has the handlers for incidents; with `archived`, also a second group for their event. */
   readonly visits?: 'handled' | 'archived'
@@ -252,7 +269,7 @@ export interface History {
 
 /** Whether a service has the feature that a command uses. */
 export function canRun(
-  { saga, jobs, loans, errands }: Omit<ServiceSpec, 'handlers'>,
+  { saga, jobs, loans, errands, trips }: Omit<ServiceSpec, 'handlers'>,
   command: Command,
 ): boolean {
   if (
@@ -261,6 +278,7 @@ export function canRun(
     )
   )
     return loans === 'restart' || loans === 'once'
+  if ('trip' in command) return trips === true
   if ('errand' in command) return errands === true
   return 'saga' in command ? saga === true : !('job' in command) || jobs === true
 }

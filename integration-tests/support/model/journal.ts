@@ -1,6 +1,7 @@
 /* What the application saw during a history. The model judges nothing else. */
 import type { HandlerSpec, ServiceSpec } from './history.ts'
 import { IncidentJournal } from './incidents/journal.ts'
+import { TripJournal } from './trips/journal.ts'
 import { LoanJournal } from './loans/journal.ts'
 import { WorkerJournal } from './workers/journal.ts'
 
@@ -135,6 +136,7 @@ export class Journal {
   readonly sagaStates = new Map<string, readonly number[]>()
   readonly loans = new LoanJournal()
   readonly incidents = new IncidentJournal()
+  readonly trips = new TripJournal()
   readonly workers = new WorkerJournal()
   readonly warnings: { text: string; fields: Readonly<Record<string, unknown>>; step: number }[] = []
   /** Runs of the reaction to a failed job. Each writes its step as an application row. */
@@ -147,6 +149,10 @@ export class Journal {
     messageIds: readonly string[]
     priorities: readonly (string | undefined)[]
   })[] = []
+  /** The batches that were leased by primary key. */
+  readonly claims: { group: string; startMs: number; labels: readonly string[] }[] = []
+  /** For each row whose claim got no answer, the attempt of its next lease. */
+  readonly lostClaims = new Map<string, number | undefined>()
   readonly actions: RowAction[] = []
   readonly inspections: Inspection[] = []
   readonly pendingTimers: { service: string; key: string; step: number; dueMs: number }[] = []

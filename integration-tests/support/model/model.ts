@@ -1,4 +1,5 @@
 /* The rules of docs/concepts/guarantees.md. This file must import nothing from the packages. */
+import { claimRules } from './claim-rules.ts'
 import {
   deadlocks,
   isolation,
@@ -11,6 +12,7 @@ import {
 } from './contention-rules.ts'
 import { factsOf, isBefore, overlap, toleranceMs, visibleAt, type Facts } from './facts.ts'
 import { incidentRules } from './incidents/rules.ts'
+import { tripRules } from './trips/rules.ts'
 import { cancellations, reactions, results } from './job-rules.ts'
 import {
   maxAttempts,
@@ -58,6 +60,8 @@ const rules = {
   ...loanRules,
   ...workerRules,
   ...incidentRules,
+  ...tripRules,
+  ...claimRules,
   isolation,
   renewals,
   urgency,

@@ -1,7 +1,7 @@
 /* What an operator does to a service, and what the operations API tells them. */
 import type { BusStorage } from '@litebus/bus'
 import { isLiteBusError, silentLogger } from '@litebus/core'
-import { createServiceOperations, type Action } from '@litebus/operations'
+import { createReruns, createServiceOperations, type Action } from '@litebus/operations'
 import { erase } from './erasure.ts'
 import type { OperatorAction } from './history.ts'
 import { permanentCodes, rawRollbackCode, type Journal } from './journal.ts'
@@ -12,6 +12,7 @@ import { failedJob } from './jobs.ts'
 import { decryption } from './encryption.ts'
 import { loanGroups } from './loans/saga.ts'
 import { sagaGroups } from './sagas.ts'
+import { tripGroup } from './trips/handlers.ts'
 import { errandGroup } from './workers/errands.ts'
 
 /** Their dead letters stay. */
@@ -26,17 +27,18 @@ export function createOperator(
   { clock, isPartitioned }: World,
 ) {
   const storage = wholeOf(given)
-  const operations = createServiceOperations({
+  const options = {
     storage: given,
     clock,
     logger: silentLogger,
     encryption: decryption,
     principal: 'on-call',
     credentials: { application: ['app'] },
-  })
+  }
+  const operations = createServiceOperations(options)
   const unfinished = async () =>
     (await storage.inbox.query({ states, limit: 1000 })).records.filter(
-      ({ message }) => ![...sagaGroups, ...unattendedGroups].includes(message.group),
+      ({ message }) => ![...sagaGroups, tripGroup, ...unattendedGroups].includes(message.group),
     )
   /** Returns the count, or undefined if the object has gone meanwhile or a frozen transaction holds it. */
   const attempt = (action: Action): Promise<number | undefined> =>
@@ -95,6 +97,7 @@ export function createOperator(
 
   return {
     operations,
+    reruns: createReruns(options),
     attempt,
 
     /** `orphan` is a handler that was rolled back. */

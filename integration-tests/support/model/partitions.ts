@@ -42,7 +42,12 @@ export function openService(
   if (!isPartitioned) return open(service)
   const names = [...remotePartitions, ...(lacksSpare ? [] : [sparePartition])]
   const remote = Object.fromEntries(names.map((name) => [name, open(`${service}_${name}`)]))
-  return partitionedStorage({ partitions: { home: open(service), ...remote }, home: 'home', partitionOf })
+  return partitionedStorage({
+    partitions: { home: open(service), ...remote },
+    home: 'home',
+    partitionOf,
+    duringOutage: 'keepInHome',
+  })
 }
 
 const storesOf = (storage: BusStorage<unknown>): BusStorage<unknown>[] => [

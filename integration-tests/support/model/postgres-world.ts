@@ -59,6 +59,20 @@ export async function prepareDatabase(url: string, services: readonly string[]):
   }
 }
 
+/** Replaces the function `a.inbox_claim` until the result is disposed of. */
+export async function plantInClaim(
+  url: string,
+  change: (source: string) => string,
+): Promise<AsyncDisposable> {
+  const pool = new pg.Pool(connectionTo(url))
+  const { rows } = await pool.query<{ text: string }>(
+    "select pg_get_functiondef('a.inbox_claim'::regproc) as text",
+  )
+  const source = String(rows[0]?.text)
+  await pool.query(change(source))
+  return { [Symbol.asyncDispose]: () => pool.query(source).then(() => pool.end()) }
+}
+
 /** Empties a database of {@link prepareDatabase}, which serves one history at a time. */
 export async function postgresWorld(url: string): Promise<World> {
   const client = new pg.Client(connectionTo(url))
@@ -94,9 +108,14 @@ export async function postgresWorld(url: string): Promise<World> {
   const activity = async (): Promise<'idle' | 'blocked' | 'running'> => {
     if (wire.busy > 0) await wire.answered(20)
     const isSlow = wire.busy > 0
-    for (let turn = 0; turn < 3; turn += 1) await setImmediate()
-    if (wire.busy === 0) return 'idle'
-    if (!isSlow) return 'running'
+    // The statement that follows an answer can take a turn of the event loop.
+    let quietTurns = 0
+    for (let turn = 0; turn < 3; turn += 1) {
+      await setImmediate()
+      if (wire.busy === 0) quietTurns += 1
+    }
+    if (quietTurns === 3) return 'idle'
+    if (!isSlow || wire.busy === 0) return 'running'
     const { rows } = await client.query({
       name: 'blocked',
       text: "select from pg_stat_activity where datname = current_database() and wait_event_type = 'Lock'",
@@ -109,8 +128,8 @@ export async function postgresWorld(url: string): Promise<World> {
   return {
     clock,
     isVirtual: false,
-    open: (schema, link) =>
-      postgresStorage({
+    open: (schema, link, packages) =>
+      (packages?.postgresStorage ?? postgresStorage)({
         ...timeouts,
         connection: { ...connectionTo(url), stream: () => wire.socket(link) },
         schema,
@@ -135,9 +154,11 @@ export async function postgresWorld(url: string): Promise<World> {
         ]),
       rollBack: (transaction) => query(transaction, 'rollback'),
       enqueue: (transaction, schema, values) =>
-        query(transaction, `select ${schema}.enqueue($1, $2, headers => $3, ordering_key => $4)`, [
-          ...values,
-        ]),
+        query(
+          transaction,
+          `select ${schema}.enqueue($1, $2, headers => $3, ordering_key => $4, idempotency_key => $5, options => $6)`,
+          [...values],
+        ),
       countLocks: async (transaction) =>
         (await query(transaction, 'select from pg_locks where pid = pg_backend_pid() and not fastpath')).rows
           .length,

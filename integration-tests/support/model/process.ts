@@ -8,6 +8,7 @@ type Method = (...values: unknown[]) => unknown
 const transactional = new Set([
   'transaction',
   'savepoint',
+  'saveInTransaction',
   'completeInTransaction',
   'completeBatchInTransaction',
 ])
@@ -16,8 +17,11 @@ const synchronous = new Set(['ownsTransaction', 'isWorkSignalDegraded', 'recorde
 /** Stands between a bus and its storage and clock, to delay, crash or freeze it as if it had a process of its own. */
 export class SimulatedProcess {
   jitterMs = 0
+  onLostClaim: ((messageId: string) => void) | undefined
   /** How long the calls of a storage method take to arrive. */
   readonly lagMs = new Map<string, number>()
+  /** The stores that it cannot reach. */
+  readonly unreachable = new Set<string>()
   /** It crashes after this many further storage calls. The last one takes effect, but its answer is lost. */
   callsLeft = Infinity
   readonly clock: Clock
@@ -78,17 +82,21 @@ export class SimulatedProcess {
   }
 
   /** Wraps all methods of a storage, also those of its stores. */
-  connect<T extends object = BusStorage<unknown>>(target: T): T {
+  connect<T extends object = BusStorage<unknown>>(target: T, store = ''): T {
     const wrapped = Object.entries(target).map(([name, value]: [string, unknown]) => {
-      if (typeof value === 'object' && value !== null) return [name, this.connect(value)]
+      if (typeof value === 'object' && value !== null) return [name, this.connect(value, store)]
       if (typeof value !== 'function' || synchronous.has(name) || name === 'waitForWork') return [name, value]
       const method = (value as Method).bind(target)
-      if (name === 'forService') return [name, (profile: unknown) => this.connect(method(profile) as object)]
+      if (name === 'forService')
+        return [name, (profile: unknown) => this.connect(method(profile) as object, store)]
       const guard = (work: unknown): unknown =>
         transactional.has(name) && typeof work === 'function' ? this.#guarded(work as Method) : work
       return [
         name,
-        (...values: unknown[]) => this.#guarded(method, this.lagMs.get(name))(...values.map(guard)),
+        (...values: unknown[]) =>
+          this.unreachable.has(store)
+            ? Promise.reject(new StoreUnavailableError('the partition is down'))
+            : this.#guarded(method, this.lagMs.get(name))(...values.map(guard)),
       ]
     })
     return { ...target, ...Object.fromEntries(wrapped) } as T

@@ -1,6 +1,7 @@
 /* The releases of a service, changed as docs/guides/services.md says. */
 import type { Change, ContractName, HandlerSpec, ServiceSpec } from './history.ts'
 import type { Journal, Subscriber } from './journal.ts'
+import type { Packages } from './previous-packages.ts'
 
 interface Placement {
   readonly subscriber: Subscriber
@@ -14,6 +15,9 @@ export interface Release extends Omit<ServiceSpec, 'handlers'> {
   readonly movedFrom: Readonly<Record<string, string>>
   readonly hasMovedDesk?: true
   readonly lacksLoanStep?: true
+  readonly packages?: Packages
+  /** The number of deployments before it. */
+  readonly revision?: number
   /** On partitions, whether it lacks the one without tenants. */
   readonly lacksSpare?: boolean
 }
@@ -50,7 +54,11 @@ export function createReleases(service: string, journal: Journal) {
       return [...spec.handlers, ...missing].reduce<Release>(add, empty)
     },
     next(previous: Release, change: Change): Release {
-      const release = { ...previous, lacksSpare: previous.lacksSpare !== true }
+      const release = {
+        ...previous,
+        lacksSpare: previous.lacksSpare !== true,
+        revision: (previous.revision ?? 0) + 1,
+      }
       const { handlers, removed, movedFrom } = release
       if ('add' in change) return add(release, change.add)
       if ('cronSeconds' in change) return release.cronSeconds ? { ...release, ...change } : release

@@ -4,7 +4,7 @@ import { postgres } from '../services/index.ts'
 import type { History } from './history.ts'
 import { ruleNames, type RuleName, type Verdict } from './model.ts'
 import { remotePartitions, sparePartition, withTenantLimits } from './partitions.ts'
-import { postgresWorld, prepareDatabase } from './postgres-world.ts'
+import { plantInClaim, postgresWorld, prepareDatabase } from './postgres-world.ts'
 import { runHistory } from './run-history.ts'
 import type { Scenario } from './scenarios/scenario.ts'
 import { memoryWorld } from './worlds.ts'
@@ -12,14 +12,22 @@ import { memoryWorld } from './worlds.ts'
 /** For one history on a loaded machine. */
 export const timeoutMs = 300_000
 
-const needDatabase: readonly RuleName[] = ['lockTable', 'rereads', 'wakeUps', 'restores']
+const needDatabase: readonly RuleName[] = [
+  'lockTable',
+  'rereads',
+  'wakeUps',
+  'restores',
+  'claims',
+  'unknownCommits',
+]
 const needExactTime: readonly RuleName[] = ['maxWait', 'ticks', 'pauses', 'reasons']
 
 export interface Store {
   readonly name: 'memory' | 'postgres' | 'partitions'
   /** The rules that apply to it. */
   readonly rules: readonly RuleName[]
-  readonly run: (history: History) => Promise<Verdict>
+  /** `plant` changes the text of the function `a.inbox_claim` for this run. */
+  readonly run: (history: History, plant?: (source: string) => string) => Promise<Verdict>
 }
 
 export function describeMemory(define: (store: Store) => void): void {
@@ -52,7 +60,9 @@ export function describePostgres(
     define({
       name,
       rules: ruleNames.filter((rule) => !needExactTime.includes(rule)),
-      async run(history) {
+      async run(history, plant) {
+        await using scope = new AsyncDisposableStack()
+        if (plant) scope.use(await plantInClaim(database.url, plant))
         await using world = await postgresWorld(database.url)
         return await runHistory(isPartitioned ? withTenantLimits(history) : history, {
           ...world,

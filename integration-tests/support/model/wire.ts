@@ -6,12 +6,15 @@ import { seededRandom } from '../random/seeded-random.ts'
 /** What Node passes to `_write` with a buffer. */
 const encoding = 'buffer' as BufferEncoding
 const readyForQuery = Buffer.from('Z\0\0\0\x05')
+const claimedId = /"rows" : \[\["\d+", "1", null, "(.{36})"/u
 
 /** How a process reaches its database. */
 export interface Link {
   /** One write in four is delayed by up to this time. */
   readonly jitterMs: number
   readonly crashed: AbortSignal
+  /** Set to lose the next answer with a claimed row. It gets the id of that row. */
+  onLostClaim?: ((messageId: string) => void) | undefined
 }
 
 export class Wire {
@@ -74,6 +77,19 @@ export class Wire {
     }
     socket._writev = (chunks, done) => {
       socket._write(Buffer.concat(chunks.map(({ chunk }) => chunk as Buffer)), encoding, done)
+    }
+    const push = socket.push.bind(socket)
+    let isLosing = false
+    socket.push = (bytes: Buffer | null) => {
+      const id = link?.onLostClaim && claimedId.exec(String(bytes))?.[1]
+      if (id) {
+        link.onLostClaim?.(id)
+        link.onLostClaim = undefined
+        isLosing = true
+      }
+      if (!isLosing) return push(bytes)
+      if (bytes?.includes(readyForQuery) !== false) cut()
+      return true
     }
     this.#busy.add(socket)
     link?.crashed.addEventListener('abort', cut)

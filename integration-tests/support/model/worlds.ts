@@ -5,6 +5,7 @@ import type { BusStorage } from '@litebus/bus'
 import type { Clock } from '@litebus/core'
 import { memoryStorage, type MemoryStorage, type MemoryTransaction } from '@litebus/storage-memory'
 import type { Broker } from './brokers.ts'
+import type { Packages } from './previous-packages.ts'
 import { createTimerQueue } from './timer-queue.ts'
 import type { Link } from './wire.ts'
 
@@ -15,7 +16,7 @@ export interface World extends AsyncDisposable {
   /** Whether each service has three stores. */
   readonly isPartitioned?: boolean
   /** Opens a store, as a new process does. */
-  open(store: string, link?: Link): BusStorage<unknown>
+  open(store: string, link?: Link, packages?: Packages): BusStorage<unknown>
   writeRow(service: string, transaction: unknown, row: number): Promise<unknown>
   readRows(): Promise<number[]>
   /** What only a database has. */

@@ -26,6 +26,13 @@ export function recordLeases(
     for (const [index, { attempt }] of batch.envelopes.entries())
       if (attempt > 1 && !journal.batches.some((one) => one.messageIds.includes(String(messageIds[index]))))
         journal.leasedUnseen.add(String(labels[index]))
+    for (const {
+      lease: { id },
+      attempt,
+    } of batch.envelopes)
+      if (journal.lostClaims.has(id)) journal.lostClaims.set(id, journal.lostClaims.get(id) ?? attempt)
+    if (labels.length > 0 && request.claim)
+      journal.claims.push({ group: request.group ?? 'default', startMs: span.startMs, labels })
     if (labels.length > 0)
       journal.batches.push({ ...span, end: journal.step(), owner, labels, messageIds, priorities })
     return batch

@@ -6,9 +6,18 @@ export const root = fileURLToPath(new URL('../../..', import.meta.url))
 
 /** Every page of the documentation, relative to the root. */
 export const pages: readonly string[] = [
-  ...globSync(['*.md', 'docs/**/*.md', '{packages,examples}/*/README.md', 'packages/*/prometheus/*.md'], {
-    cwd: root,
-  }),
+  ...globSync(
+    [
+      '*.md',
+      'docs/**/*.md',
+      'integration-tests/*.md',
+      '{packages,examples}/*/README.md',
+      'packages/*/prometheus/*.md',
+    ],
+    {
+      cwd: root,
+    },
+  ),
 ].sort()
 
 export const readPage = (page: string): string => readFileSync(resolve(root, page), 'utf8')

@@ -1,111 +1,49 @@
+import { relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import ts from 'typescript'
+import {
+  describedOptions,
+  documented,
+  linkedTypes,
+  mainOptions,
+  nestedOptions,
+  sharedOptions,
+} from './options-catalogue.ts'
 
 /** The generated page. */
 export const optionsPageUrl = new URL('../../../docs/reference/options.md', import.meta.url)
-
-/** The documented types of each package, and where a user passes or receives them. */
-const documented: Readonly<Record<string, Readonly<Record<string, string>>>> = {
-  bus: {
-    BusOptions: '`createBus`',
-    GroupOptions: 'each entry of `groups`',
-    Schedule: 'each entry of `schedules`',
-  },
-  core: {
-    MessageContract: '`defineContract`',
-    MessageHandler: '`defineHandler` and `defineTransactionalHandler`',
-    BatchHandlerOptions: '`defineBatchHandler`',
-    HandlerContext: 'the second argument of a handler',
-    HandlingContext: 'the second argument of a handler in an inbox',
-    BusContext: 'the second argument of a handler on a bus',
-    MessageSender: 'a bus, and the second argument of its handlers',
-    MessageBusContext: 'the second argument of a handler on a bus',
-    TransactionalWriteOptions: '`send`, `publish`, `enqueue` and `accept`',
-    SendOptions: '`send` and `publish`',
-    TenantLimits: '`tenantLimits`',
-    EncryptionOptions: '`encryption`',
-    BackoffOptions: '`backoff` and `reconnect`',
-    TimeoutBudgetOptions: '`timeoutBudget`',
-    MessageFilter: '`query`, `requeue` and `purge` of a store',
-    RetryProfile: '`retry` of a consumer',
-  },
-  processing: { ProcessorOptions: 'all processors', DispatchHooks: '`hooks`' },
-  inbox: {
-    InboxOptions: '`createInbox`',
-    InboxProcessorOptions: '`createInboxProcessor`, and `worker` of a bus',
-  },
-  outbox: {
-    OutboxOptions: '`createOutbox`',
-    OutboxProcessorOptions: '`createOutboxProcessor`, and `relay` of a bus',
-    RoutingOptions: '`routing`',
-    Route: 'the result of `routing.resolve`',
-    CircuitBreakerOptions: '`circuitBreaker`',
-  },
-  ingress: {
-    IngressOptions: '`createIngress`, and `ingress` of a bus',
-    IngressBatchOptions: '`batch`',
-    IngressBacklogOptions: '`backlog`',
-  },
-  consumer: { ConsumerOptions: '`createConsumer`', ConsumerDedupOptions: '`dedup`' },
-  'storage-postgres': { PostgresStorageOptions: '`postgresStorage`' },
-  'storage-memory': { MemoryStorageOptions: '`memoryStorage`' },
-  'storage-citus': { CitusStorageOptions: '`citusStorage`' },
-  'transport-postgres': { PostgresTransportOptions: '`postgresTransport`' },
-  'transport-amqp': {
-    AmqpTransportOptions: '`amqpTransport`',
-    AmqpTopology: '`topology`',
-    AmqpQueue: '`topology.queues`',
-    AmqpExchange: '`topology.exchanges`',
-    AmqpBinding: '`topology.bindings`',
-  },
-  'transport-kafka': { KafkaTransportOptions: '`kafkaTransport`' },
-  'transport-sqs': {
-    SqsTransportOptions: '`sqsTransport`',
-    DeclareSqsQueuesOptions: '`declareSqsQueues`',
-    SqsQueue: '`queues`',
-  },
-  'transport-azure-service-bus': {
-    AzureServiceBusTransportOptions: '`azureServiceBusTransport`',
-    ServiceBusEntity: '`entities`',
-  },
-  'transport-memory': {
-    MemoryTransportOptions: '`memoryTransport`',
-    MemoryQueueOptions: '`queues` of `memoryBroker`',
-  },
-  saga: { SagaOptions: '`defineSaga`' },
-  host: { HostOptions: '`createHost`', HostedPart: '`parts`', HealthHandlerOptions: '`healthHandler`' },
-  opentelemetry: { OpenTelemetryOptions: '`openTelemetry`' },
-  operations: {
-    OperationsOptions: '`createOperations`',
-    ServiceOperationsOptions: '`createServiceOperations`',
-  },
-  console: { ConsoleOptions: '`createConsole`', ServeOptions: '`serveConsole`' },
-  redrive: {
-    RedriveOptions: '`createRedrive`',
-    StorePlaceOptions: '`storePlace`',
-    BrokerPlaceOptions: '`brokerPlace`',
-    DeadLetterFilter: '`groups` and `list`',
-    RedriveRequest: '`plan`',
-    ExecuteOptions: '`execute`',
-  },
-  delivery: { DeliveryPipelineOptions: '`createDeliveryPipeline`' },
-  conformance: { StoreSuiteOptions: '`storeConformance`' },
-}
 
 const introduction = `# Options
 
 <!-- Generated from the documented types. To update it, run: npx pnpm@12 docs:options -->
 
-A \`?\` marks an optional member. Names that end in \`Ms\` are in milliseconds. A factory reports all invalid or unknown options in
-one \`OptionsError\`, and treats \`undefined\` as omitted.
+Most applications set only the twenty [main options](#main-options). The others follow by package. Advanced options, and
+those of standalone components and tools, link to their commented declarations; the site's API reference also describes them.
+A \`?\` marks an optional member, and names that end in \`Ms\` are in milliseconds.`
 
+const conventions = `A factory reports all invalid or unknown options in one \`OptionsError\`, and treats \`undefined\` as omitted.
 A bus overrides these defaults of its components: \`retention: true\`, \`unknownContractWaitMs\`,
-\`identity: 'message'\`, \`storeEverything: true\`, and the [stop times](../guides/lifecycle.md#stop).`
+\`identity: 'message'\`, \`storeEverything: true\`, and the [stop times](../guides/lifecycle.md#stop).
+
+Many factories take these options:`
+
+/** The main options are those of a bus, whereas their doc comments give the defaults of a standalone component. */
+const busDefaults: Readonly<Record<string, string>> = {
+  retention: 'true in a bus; otherwise false, with a warning',
+  maxAttempts: "the group's, or 10",
+  timeoutMs: "the group's `executionBudgetMs`, or 15 minutes",
+}
+
+const pathTo = (node: ts.Node): string =>
+  relative(fileURLToPath(new URL('.', optionsPageUrl)), node.getSourceFile().fileName)
+const linkTo = (type: string): string => `[${type}](#${type.toLowerCase()})`
+const namesOf = (members: readonly ts.Symbol[]): string => members.map(({ name }) => `\`${name}\``).join(', ')
+const listOf = (items: readonly string[]): string[] => (items.length === 0 ? [] : [items.join('\n')])
 
 const entryOf = (name: string): string =>
   fileURLToPath(new URL(`../../../packages/${name}/src/index.ts`, import.meta.url))
 
-/** Renders one table per type. An inherited member is listed once, and linked from the other types. */
+/** Renders one list per type, since a table does not fit on a phone. No member is described twice. */
 export function optionsPage(): string {
   const program = loadPackages()
   const checker = program.getTypeChecker()
@@ -114,7 +52,7 @@ export function optionsPage(): string {
     types: Object.entries(types).map(([type, use]) => ({
       type,
       use,
-      members: membersOf(program, name, type),
+      ...readType(program, name, type),
     })),
   }))
 
@@ -128,25 +66,76 @@ export function optionsPage(): string {
     }
   }
 
-  const blocks = packages.flatMap(({ name, types }) => [
-    `## @litebus/${name}`,
-    ...types.flatMap(({ type, use, members }) => {
-      const ownerOf = (member: ts.Symbol): string => owners.get(declarationOf(member))?.type ?? type
-      const links = [...new Set(members.map(ownerOf))]
-        .filter((owner) => owner !== type)
-        .map((owner) => `[${owner}](#${owner.toLowerCase()})`)
-      const rows = members
-        .filter((member) => ownerOf(member) === type)
-        .map((member) => rowOf(member, checker))
-      const table = ['<!-- prettier-ignore -->', '| Name | Description | Default |', '| - | - | - |', ...rows]
-      return [
-        `### ${type}`,
-        `For ${use}.${links.length > 0 ? ` Inherits from ${links.join(' and ')}.` : ''}`,
-        ...(rows.length > 0 ? [table.join('\n')] : []),
-      ]
-    }),
-  ])
-  return `${[introduction, ...blocks].join('\n\n')}\n`
+  function pick(type: string, names: readonly string[]): ts.Symbol[] {
+    const members = packages.flatMap(({ types }) => types).find((each) => each.type === type)?.members
+    return names.map((name) => {
+      const member = members?.find((each) => each.name === name)
+      if (member === undefined) throw new Error(`expected ${type} to have the option ${name}, found none`)
+      return member
+    })
+  }
+  const main = new Set(mainOptions.flatMap(({ type, names }) => pick(type, names).map(declarationOf)))
+
+  /** The label under which a type only names a member. */
+  function labelOf(member: ts.Symbol, type: string): string | undefined {
+    if (member.getJsDocTags(checker).some(({ name }) => name === 'deprecated')) return 'Deprecated'
+    if (main.has(declarationOf(member))) return '[Main options](#main-options)'
+    if (sharedOptions.includes(member.name)) return '[Shared options](#shared-options)'
+    const node = declarationOf(member)
+    const isDescribed = describedOptions[type]?.includes(member.name) ?? true
+    return isDescribed || node === undefined ? undefined : `[Advanced options](${pathTo(node)})`
+  }
+
+  function sectionOf({
+    type,
+    use,
+    members,
+  }: {
+    type: string
+    use: string
+    members: readonly ts.Symbol[]
+  }): string[] {
+    const ownerOf = (member: ts.Symbol): string => owners.get(declarationOf(member))?.type ?? type
+    const links = [...new Set(members.map(ownerOf))]
+      .filter((owner) => owner !== type)
+      .map((owner) => (linkedTypes.has(owner) ? `\`${owner}\`` : linkTo(owner)))
+    const own = Map.groupBy(
+      members.filter((member) => ownerOf(member) === type),
+      (member) => labelOf(member, type),
+    )
+    return [
+      `### ${type}`,
+      `For ${use}.${links.length > 0 ? ` Inherits from ${links.join(' and ')}.` : ''}`,
+      ...listOf([
+        ...(own.get(undefined) ?? []).map((member) => itemOf(member, checker)),
+        ...[...own].flatMap(([label, named]) =>
+          label === undefined ? [] : `- ${label}: ${namesOf(named)}.`,
+        ),
+      ]),
+    ]
+  }
+
+  const blocks = [
+    introduction,
+    '## Main options',
+    ...mainOptions.flatMap(({ heading, type, names }) => [
+      `### ${heading}`,
+      ...listOf(pick(type, names).map((member) => itemOf(member, checker, busDefaults[member.name]))),
+    ]),
+    '## Shared options',
+    conventions,
+    ...listOf(pick('ProcessorOptions', sharedOptions).map((member) => itemOf(member, checker))),
+    ...packages.flatMap(({ name, types }) => [
+      `## @litebus/${name}`,
+      ...listOf(
+        types
+          .filter(({ type }) => linkedTypes.has(type))
+          .map(({ type, use, path }) => `- [\`${type}\`](${path}), for ${use}.`),
+      ),
+      ...types.filter(({ type }) => !linkedTypes.has(type)).flatMap(sectionOf),
+    ]),
+  ]
+  return `${blocks.join('\n\n')}\n`
 }
 
 /** Leaves the SDKs unresolved: they are slow to parse, and the page shows none of their types. */
@@ -167,16 +156,26 @@ function loadPackages(): ts.Program {
   return ts.createProgram(Object.keys(documented).map(entryOf), options, host)
 }
 
-function membersOf(program: ts.Program, name: string, type: string): readonly ts.Symbol[] {
+/** The members of an exported type, and the path from the page to its declaration. */
+function readType(
+  program: ts.Program,
+  name: string,
+  type: string,
+): { members: readonly ts.Symbol[]; path: string } {
   const checker = program.getTypeChecker()
   const source = program.getSourceFile(entryOf(name))
   const module = source && checker.getSymbolAtLocation(source)
   const symbol = module && checker.tryGetMemberInModuleExports(type, module)
-  const members = symbol === undefined ? [] : checker.getDeclaredTypeOfSymbol(symbol).getProperties()
-  if (members.length === 0)
+  const declared = symbol && checker.getDeclaredTypeOfSymbol(symbol)
+  const node = (declared?.aliasSymbol ?? declared?.getSymbol())?.declarations?.[0]
+  const members = declared?.getProperties() ?? []
+  if (node === undefined || members.length === 0)
     throw new Error(`expected @litebus/${name} to export ${type} with members, found none`)
-  // `sent` is the library's own record in a handler's context.
-  return members.filter((member) => /^[a-z]/i.test(member.name) && member.name !== 'sent')
+  return {
+    // `sent` is the library's own record in a handler's context.
+    members: members.filter((member) => /^[a-z]/i.test(member.name) && member.name !== 'sent'),
+    path: pathTo(node),
+  }
 }
 
 function declarationOf(member: ts.Symbol): ts.Node | undefined {
@@ -190,10 +189,13 @@ function rankOf(node: ts.Node | undefined, name: string, type: string): number {
   return node.getSourceFile().fileName.includes(`/packages/${name}/`) ? 1 : 0
 }
 
-function rowOf(member: ts.Symbol, checker: ts.TypeChecker): string {
-  const tag = (wanted: string): string =>
-    cellOf(member.getJsDocTags(checker).find(({ name }) => name === wanted)?.text)
-  const description = cellOf(member.getDocumentationComment(checker))
+function itemOf(member: ts.Symbol, checker: ts.TypeChecker, busDefault?: string): string {
+  const comment = textOf(member.getDocumentationComment(checker))
+  if (comment === '') throw new Error(`expected a doc comment on ${member.name}, found none`)
+  const description = member.name.endsWith('Ms') ? comment.replace(/,? in milliseconds(?=[.;])/, '') : comment
+  const byDefault =
+    busDefault ?? textOf(member.getJsDocTags(checker).find(({ name }) => name === 'defaultValue')?.text)
+  const nested = nestedOptions[member.name]
   const type = checker.getNonNullableType(checker.getTypeOfSymbol(member))
   const values = type.isUnion()
     ? type.types.filter((each) => each.isStringLiteral()).map(({ value }) => value)
@@ -203,18 +205,17 @@ function rowOf(member: ts.Symbol, checker: ts.TypeChecker): string {
     values.every((value) => description.includes(value))
       ? ''
       : `One of \`${values.toSorted().join('`, `')}\`.`,
-    tag('deprecated') && `Deprecated: ${tag('deprecated')}`,
+    ['', 'none'].includes(byDefault) ? '' : `Default: ${byDefault.replace(/^none:/, 'none;')}.`,
+    nested === undefined ? '' : `See ${linkTo(nested)}.`,
   ].filter(Boolean)
-  if (text.length === 0) throw new Error(`expected a doc comment on ${member.name}, found none`)
   const mark = (member.flags & ts.SymbolFlags.Optional) === 0 ? '' : '?'
-  return `| \`${member.name}${mark}\` | ${text.join(' ')} | ${tag('defaultValue')} |`
+  return `- **\`${member.name}${mark}\`** ${text.join(' ')}`
 }
 
-function cellOf(parts: ts.SymbolDisplayPart[] | undefined): string {
+function textOf(parts: ts.SymbolDisplayPart[] | undefined): string {
   return ts
     .displayPartsToString(parts)
     .replaceAll(/\{@link ([^}\s]+)\s*\}/g, '`$1`')
     .replaceAll(/\s+/g, ' ')
-    .replaceAll('|', String.raw`\|`)
     .trim()
 }

@@ -76,14 +76,7 @@ export interface BusStorage<TTransaction> extends Partial<AsyncDisposable> {
 /** Options of the inbox processors of a bus. */
 export type WorkerOptions<TTransaction> = Omit<
   InboxProcessorOptions<TTransaction>,
-  | 'store'
-  | 'handlers'
-  | 'group'
-  | 'forwardTo'
-  | 'replaceUnhandled'
-  | 'handledElsewhere'
-  | 'shortRun'
-  | 'encryption'
+  'store' | 'handlers' | 'group' | 'forwardTo' | 'replaceUnhandled' | 'handledElsewhere' | 'encryption'
 >
 
 /** Options of one handler group. They override those of `worker`. */
@@ -212,15 +205,7 @@ export interface BusOptions<TTransaction> {
   /** Additional options for the ingress, which receives messages from the broker. */
   readonly ingress?: Omit<
     IngressOptions,
-    | 'transport'
-    | 'source'
-    | 'inbox'
-    | 'contracts'
-    | 'refresh'
-    | 'partitionOf'
-    | 'service'
-    | 'encryption'
-    | 'storeVersions'
+    'transport' | 'source' | 'inbox' | 'contracts' | 'refresh' | 'partitionOf' | 'service' | 'encryption'
   >
   /** Where log lines of all parts go. @defaultValue warnings and errors go to the console */
   readonly logger?: Logger
@@ -288,10 +273,9 @@ const shape: OptionShape<BusOptions<never>> = {
  * `graceMs`. The processors check both.
  */
 export const partDefaults = defaultsOf({
-  retention: optional.any(true),
   abortWaitMs: optional.any(2000),
   unknownContractWaitMs: optional.any(24 * 3_600_000),
-}) as { readonly retention: boolean; readonly abortWaitMs: number; readonly unknownContractWaitMs: number }
+}) as { readonly abortWaitMs: number; readonly unknownContractWaitMs: number }
 
 type Defaulted =
   | 'handlers'

@@ -59,7 +59,11 @@ export interface LiteBus<TTransaction> extends Bus<TTransaction>, Timers<TTransa
    * Runs `work` in a transaction, and commits unless it throws. Messages and timers that it writes join it. Inside another
    * one, or in a transactional handler, it is a savepoint of that transaction.
    */
-  transaction<T>(work: (transaction: TTransaction) => Promise<T>, options?: TransactionOptions): Promise<T>
+  transaction<T>(
+    work: (transaction: TTransaction) => Promise<T>,
+    // `toFixed` admits the index that `map` passes. A union with `number` would break wrappers that read the options.
+    options?: TransactionOptions & { readonly toFixed?: unknown },
+  ): Promise<T>
   /**
    * Starts the bus if necessary, receives until its sources are idle, handles and publishes all messages that are due,
    * runs retention, and returns what is left. It does not wait for retries, or longer than `timeoutMs` (30 000). The bus keeps

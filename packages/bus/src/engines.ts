@@ -6,8 +6,15 @@ import {
   type ServiceInstance,
   type TransportPublisher,
   type WriterOptions,
+  type ControlStore,
 } from '@litebus/core/adapter'
-import { coalesce, createLogThrottle, defaultGroup, readableVersions } from '@litebus/core/internal'
+import {
+  coalesce,
+  createLogThrottle,
+  defaultGroup,
+  readableVersions,
+  withWiring,
+} from '@litebus/core/internal'
 import { createInbox, createInboxProcessor, type InboxProcessorOptions } from '@litebus/inbox'
 import { combineUnreadableHandlers, createIngress, type Ingress, type IngressOptions } from '@litebus/ingress'
 import { createOutboxProcessor } from '@litebus/outbox'
@@ -47,26 +54,23 @@ export function createRelays<TTransaction>(
   const { transport, relay: more } = options
   if (transport === undefined) return []
   const common = {
-    // Without the option, `createOutboxRetention` applies the recorded times.
-    retention: false,
     ...pick(options, 'clock', 'logger', 'telemetry', 'encryption'),
-    ...(keyOf && { sharedBudget: keyOf('relays') }),
+    ...(storage.given.control && { control: forRelay(storage.given.control) }),
     ...more,
+    ...withoutRetention(more),
     store: storage.outbox,
     transport,
   }
-  const pollingOf = (group: string) => keyOf && { sharedPolling: keyOf(`relay ${group}`) }
+  const optionsOf = (group: string) =>
+    withWiring(common, keyOf && { sharedBudget: keyOf('relays'), sharedPolling: keyOf(`relay ${group}`) })
   const engines: Processor[] = []
   // A service keeps both relays, for the rows that its earlier releases have left.
   if (routed.length > 0 || topology !== undefined)
-    engines.push(
-      createOutboxProcessor({ ...pollingOf(defaultGroup), ...common, ...pick(options, 'routing') }),
-    )
+    engines.push(createOutboxProcessor({ ...optionsOf(defaultGroup), ...pick(options, 'routing') }))
   if (topology !== undefined) {
     engines.push(
       createOutboxProcessor({
-        ...pollingOf(serviceGroup),
-        ...common,
+        ...optionsOf(serviceGroup),
         name: `${more?.name ?? 'outbox'}-${serviceGroup}`,
         retention: false,
         group: serviceGroup,
@@ -78,6 +82,26 @@ export function createRelays<TTransaction>(
   return engines.map((engine) => ({ engine, graceMs: more?.graceMs, abortWaitMs: more?.abortWaitMs }))
 }
 
+/** A relay follows only the pauses of contracts. It must also run under a role that cannot read them. */
+function forRelay(control: ControlStore): ControlStore {
+  let known: readonly string[] = []
+  const ifDenied = (error: unknown): readonly string[] => {
+    // The SQLSTATE insufficient_privilege.
+    if ((error as { cause?: { code?: unknown } } | undefined)?.cause?.code === '42501') return known
+    throw error
+  }
+  return {
+    desiredState: () => Promise.resolve('running'),
+    setDesiredState: (...given) => control.setDesiredState(...given),
+    pausedContracts: async () => (known = (await control.pausedContracts?.().catch(ifDenied)) ?? []),
+  }
+}
+
+/** Retention is a task of the bus. A processor gets only `undefined`, of which it warns. */
+function withoutRetention(given: { readonly retention?: unknown } = {}): { readonly retention?: false } {
+  return 'retention' in given && given.retention === undefined ? {} : { retention: false }
+}
+
 /** Delegates each method, since a transport can be an instance of a class. */
 function withPublisher(transport: Transport, publisher = transport.publisher): Transport {
   const view: Transport = {
@@ -85,6 +109,7 @@ function withPublisher(transport: Transport, publisher = transport.publisher): T
     publisher,
     consumer: transport.consumer,
     capabilitiesOf: (destination) => transport.capabilitiesOf(destination),
+    sendAttributesOf: (destination) => transport.sendAttributesOf?.(destination) ?? {},
     probe: (...given) => transport.probe(...given),
     close: () => transport.close(),
     [Symbol.asyncDispose]: () => transport.close(),
@@ -143,6 +168,8 @@ export function createIngresses<TTransaction>(
   /** Whether other services can read it under the same name. */
   const isShared = (source: string): boolean =>
     derived.includes(source) ? streams.includes(source) : transport.system === 'kafka'
+  // The workers decide on these, since another group or release may handle them.
+  const storeVersions = plan.groups.flatMap(({ ignoredVersions }) => ignoredVersions)
   const ingressOf = (source: string): Ingress =>
     createIngress({
       // Deduplicate by message id, so that a message that a relay publishes twice is accepted once, on any broker.
@@ -155,10 +182,8 @@ export function createIngresses<TTransaction>(
       ...(isShared(source) && pick(options, 'service')),
       ...more,
       storeEverything: more?.storeEverything ?? more?.onDiscard === undefined,
-      // The workers decide on these, since another group or release may handle them.
-      storeVersions: plan.groups.flatMap(({ ignoredVersions }) => ignoredVersions),
       ignore: events.includes(source) ? (name) => !hasSubscriber(name) : ignoreOrReport,
-      ...target,
+      ...withWiring(target, { storeVersions }),
       transport,
       source,
       contracts,
@@ -177,7 +202,7 @@ interface WorkerParts<TTransaction> {
 }
 
 /**
- * Creates one processor per handler group. The default group has one even without handlers: it runs retention, forwards
+ * Creates one processor per handler group. The default group has one even without handlers: it forwards
  * messages to other groups, and dead-letters unreadable deliveries.
  */
 export function createWorkers<TTransaction>(
@@ -214,14 +239,17 @@ export function createWorkers<TTransaction>(
     if (!isDefault && handlers.length === 0 && !groups.some(({ movedFrom }) => movedFrom === name)) return []
     const builtIn = (isDefault && ingresses.size > 0) || handlers.length === 0 ? [unreadable] : []
     const key = keyOf?.(`group ${name}`)
+    const wiring = {
+      ...(key && { sharedConcurrency: key, sharedBudget: key, sharedPolling: key }),
+      ...(withOwnBudget.includes(name) ? {} : { sharedBudget }),
+    }
+    for (const { workerWiring } of features) Object.assign(wiring, workerWiring?.(group))
     const settings: InboxProcessorOptions<TTransaction> = {
-      retention: partDefaults.retention,
       unknownContractWaitMs: partDefaults.unknownContractWaitMs,
       ...pick(options, 'clock', 'logger', 'telemetry', 'encryption', 'onError'),
       ...(control && { control }),
-      ...(key && { sharedConcurrency: key, sharedBudget: key, sharedPolling: key }),
-      ...(withOwnBudget.includes(name) ? {} : { sharedBudget }),
       ...more,
+      ...withoutRetention(more),
       ...(Array.isArray(more.contracts)
         ? { contracts: more.contracts.concat(builtIn.map(({ contract }) => contract.name)) }
         : {}),
@@ -233,7 +261,7 @@ export function createWorkers<TTransaction>(
       handlers: [...handlers.map(pipeline), ...builtIn],
     }
     for (const { workerOptions } of features) Object.assign(settings, workerOptions?.(group))
-    const engine = createInboxProcessor(settings)
+    const engine = createInboxProcessor(withWiring(settings, wiring))
     const selected = handlers.filter(({ contract }) => more.contracts?.includes(contract.name) ?? true)
     const handles = readableVersions([...selected, ...builtIn].map(({ contract }) => contract))
     return [{ engine, group: name, handles, graceMs: more.graceMs, abortWaitMs: more.abortWaitMs }]

@@ -1,13 +1,16 @@
 import type { AnyMessageHandler } from '@litebus/core'
 import type { ServiceInstance } from '@litebus/core/adapter'
+import type { Wiring } from '@litebus/core/internal'
 import type { HostedPart } from '@litebus/host'
 import type { InboxProcessorOptions } from '@litebus/inbox'
 import type { HandlerGroup } from './groups.ts'
-import type { Chore } from './lifecycle/housekeeping.ts'
+import type { Task } from './lifecycle/tasks.ts'
 import type { SendStep } from './send/steps.ts'
 
 /** The points at which a feature attaches to a bus. `runtime.ts` lists the features. This is not a public API. */
 export interface Feature<TTransaction> {
+  /** The first step of the send pipeline. */
+  readonly onSendStart?: SendStep<TTransaction>
   /** Steps of the send pipeline. They follow the application's middleware, so they see the final transaction. */
   readonly onSend?: readonly SendStep<TTransaction>[]
   /** The first step of the handle pipeline. It can keep a message from the middleware and the handler. */
@@ -16,12 +19,16 @@ export interface Feature<TTransaction> {
   readonly onHandle?: (handler: AnyMessageHandler<TTransaction>) => AnyMessageHandler<TTransaction>
   /** Overrides options of a group's processor. */
   readonly workerOptions?: (group: HandlerGroup<TTransaction>) => Partial<InboxProcessorOptions<TTransaction>>
+  /** Adds to the wiring of that processor. */
+  readonly workerWiring?: (group: HandlerGroup<TTransaction>) => Wiring
+  /** Runs after the migration, and is repeated if it fails. */
+  readonly onOpen?: () => Promise<void>
   /** A check that runs before the migration, in `start` and in `prepare`. */
   readonly startCheck?: HostedPart
-  /** Creates its background work, which starts after the migration. A test bus has none. */
-  readonly background?: () => HostedPart | undefined
-  /** The periodic work that `drain` does at once, since a short-lived process would not reach it. */
-  readonly chores?: readonly Chore[]
+  /** Its periodic work, which starts after the migration. A test bus runs it only in `drain`. */
+  readonly tasks?: readonly Task[]
+  /** Its line in the health report. */
+  readonly health?: HostedPart
   /** Its last use of the storage at a stop, which must take only a fraction of `budgetMs`. */
   readonly flush?: (budgetMs: number) => Promise<void>
   /** What it adds to the registration of this instance. The `findings` of all features are concatenated. */

@@ -30,3 +30,15 @@ export {
   type PartitionedStorageOptions,
 } from './partitions/partitioned-storage.ts'
 export { asyncApiOf, type AsyncApiDocument, type AsyncApiOptions } from './asyncapi/async-api-of.ts'
+export {
+  defineResumableHandler,
+  type ResumableHandlerOptions,
+} from './features/steps/define-resumable-handler.ts'
+export {
+  type ChildOptions,
+  type ChildOutcome,
+  type OpenTransaction,
+  type ResumableContext,
+  type StepContext,
+  type StepValue,
+} from './features/steps/types.ts'

@@ -14,6 +14,10 @@ export interface BusPlan<TTransaction> {
   readonly storage: CompleteStorage<TTransaction>
   /** Its name, if it is one of several. */
   readonly partition?: string | undefined
+  /** Whether it is a partition without tenants that does not answer. A drain leaves it out. */
+  readonly isVacantAndDown?: () => Promise<boolean>
+  /** Whether it is a partition without tenants that does not even answer with an error, as one without its schema does. */
+  readonly isVacantAndSilent?: () => Promise<boolean>
   readonly transactions: BusTransactions<TTransaction>
   /** All handler groups, the default one first. */
   readonly groups: readonly HandlerGroup<TTransaction>[]

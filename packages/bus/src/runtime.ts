@@ -21,11 +21,12 @@ import { createEncryption } from './features/encryption/encryption.ts'
 import { jobRule } from './features/jobs/job-plan.ts'
 import { createJobs, type Jobs } from './features/jobs/jobs.ts'
 import { refuseProgress } from './features/jobs/progress.ts'
-import { createRetention } from './features/retention/group-retention.ts'
-import { createOutboxRetention } from './features/retention/outbox-retention.ts'
+import { createRetention } from './features/retention/retention.ts'
 import { sagaRule, withSagas } from './features/sagas/saga-plan.ts'
 import { createSagas } from './features/sagas/sagas.ts'
+import { reportOmittedVersions } from './features/sql/omitted-versions.ts'
 import { routeWithSql, sqlRule, withSqlHandlers } from './features/sql/sql-plan.ts'
+import { createSteps, type Steps } from './features/steps/steps.ts'
 import { createStreams } from './features/streams/streams.ts'
 import type { TopologyWatch } from './features/streams/topology-watch.ts'
 import { createScheduler, type Scheduler } from './features/timers/scheduler.ts'
@@ -57,6 +58,7 @@ export interface Runtime<TTransaction> {
   readonly ingresses: ReadonlyMap<string, Ingress>
   readonly workers: readonly Worker[]
   readonly jobs: Jobs<TTransaction>
+  readonly steps: Steps<TTransaction>
   readonly scheduler: Scheduler | undefined
   readonly watch: TopologyWatch | undefined
   /** The members of the bus, except those that start and stop it. */
@@ -77,6 +79,8 @@ interface Siblings<TTransaction> {
   readonly ingresses: ReadonlyMap<string, Ingress>
   readonly streams: ReturnType<typeof createStreams<TTransaction>>
   readonly keyOf: KeyOf
+  /** Whether the bus itself keeps messages from this partition. */
+  readonly withholds: () => Promise<boolean>
   readonly runtimeOf: (partition: string | undefined) => Runtime<TTransaction>
   /** Attached before the built-in features. */
   readonly feature: Feature<TTransaction>
@@ -121,6 +125,7 @@ export function createRuntime<TTransaction>(
   const subscriptions = createSubscriptions(plan)
 
   const jobs = createJobs(plan, subscriptions, runHandlers)
+  const steps = createSteps(plan, jobs, (from) => methodsOf(from), runHandlers === undefined)
   const { inbox, readSaga, ...sagas } = createSagas(plan)
   const { watch, ...streams } = siblings?.streams ?? createStreams(plan, findPeers, logger)
   const timerWriter = createTimerWriter(plan)
@@ -136,17 +141,18 @@ export function createRuntime<TTransaction>(
       refresh: subscriptions.refresh,
       probe: () => plan.storage.inbox.probe(),
     }))
-  const scheduler = createScheduler(plan, subscriptions, logger, ingresses)
+  const scheduler = createScheduler(plan, subscriptions, logger, siblings ?? { ingresses })
   const features: readonly Feature<TTransaction>[] = [
+    steps,
     siblings?.feature ?? {},
     createEncryption(plan, logger),
     createRetention(plan, logger),
-    createOutboxRetention(plan, logger),
     jobs,
     scheduler ?? {},
     sagas,
     streams,
     createVersions(plan),
+    reportOmittedVersions(plan, logger),
     ...(extraFeatures?.(plan) ?? []),
   ]
 
@@ -165,6 +171,7 @@ export function createRuntime<TTransaction>(
   })
   const pipeline = createHandlePipeline(plan, features, (context) => ({
     ...methodsOf(context),
+    ...steps.entryOf(context),
     reportProgress: refuseProgress,
   }))
   const workers = createWorkers(plan, { subscriptions, ingresses, findPeers, features, pipeline, keyOf })
@@ -181,5 +188,5 @@ export function createRuntime<TTransaction>(
     [busEncryption]: options.encryption,
   }
   const engines = { relays, ingresses, workers, scheduler, watch }
-  return { plan, logger, subscriptions, features, inbox, senders, jobs, api, ...writers, ...engines }
+  return { plan, logger, subscriptions, features, inbox, senders, jobs, steps, api, ...writers, ...engines }
 }

@@ -38,6 +38,30 @@ describe('the concurrency of partitions', () => {
     expect({ most, handled: f.handled.length }).toEqual({ most: concurrency, handled: 72 })
   })
 
+  it('is shared with another group that has the same deprecated sharedConcurrency', async () => {
+    await using f = partitionFixture()
+    const handlers = ['one', 'two'].map((group) =>
+      defineHandler({
+        contract: placed,
+        group,
+        async handle() {
+          f.handled.push(group)
+          await sleep(f.clock, 10_000)
+        },
+      }),
+    )
+    const bus = await f.start({
+      handlers,
+      publishes: [placed],
+      worker: { concurrency: 1, sharedConcurrency: {} }, // eslint-disable-line @typescript-eslint/no-deprecated
+    })
+    await bus.publish(placed, 1, { tenantId: 'b1' })
+    await f.clock.advance(5000)
+    const atFirst = f.handled.length
+    await f.clock.advance(20_000)
+    expect([atFirst, f.handled.length]).toEqual([1, 2])
+  })
+
   it('leaves a slot to the others while the handlers of one partition hang', async () => {
     await using f = partitionFixture()
     const bus = await f.start({
@@ -53,7 +77,7 @@ describe('the concurrency of partitions', () => {
     expect(f.handled).toEqual(['c c1 1'])
   })
 
-  it('frees the slots of two hanging partitions once their leases have ended', async () => {
+  it('frees the slots of two hanging partitions until they answer again', async () => {
     await using f = partitionFixture()
     const released = Promise.withResolvers<undefined>()
     const bus = await f.start({
@@ -66,10 +90,18 @@ describe('the concurrency of partitions', () => {
     await f.clock.advance(1000)
     const restores = ['b', 'c'].map((database) => f.interrupt(database, 'hangs'))
     await bus.send(task, 1, { tenantId: 'a1' })
-    await f.clock.advance(95_000)
+    await f.clock.advance(15_000)
     expect(f.handled).toEqual(['a a1 1'])
     for (const restore of restores) restore()
     released.resolve(undefined)
+    await f.clock.advance(20_000)
+    for (const name of ['b', 'c'])
+      expect(await storeOf(bus, name).inbox.statusCounts()).toMatchObject({
+        awaiting: 0,
+        leased: 0,
+        retryScheduled: 0,
+        parked: 0,
+      })
   })
 
   it('handles everything within the limit, whenever partitions get work or fail', async () => {

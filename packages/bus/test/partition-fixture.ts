@@ -9,7 +9,13 @@ import {
 import { sleep, type LeaseRequest } from '@litebus/core/adapter'
 import { memoryStorage, type MemoryStorage, type MemoryTransaction } from '@litebus/storage-memory'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
-import { createBus, partitionedStorage, type BusOptions, type MessageBus } from '../src/index.ts'
+import {
+  createBus,
+  partitionedStorage,
+  type BusOptions,
+  type MessageBus,
+  type PartitionedStorageOptions,
+} from '../src/index.ts'
 
 export const task = defineContract<number>({ name: 'task', version: 1 })
 export const placed = defineContract<number>({ name: 'placed', version: 1, stream: 'orders' })
@@ -20,6 +26,8 @@ interface Setup extends Partial<BusOptions<MemoryTransaction>> {
   /** The database of each partition. */
   readonly databases?: Readonly<Record<string, string>>
   readonly home?: string
+  /** @defaultValue receiving pauses */
+  readonly outage?: Pick<PartitionedStorageOptions<never>, 'duringOutage' | 'maxKeptMessages'>
   /** @defaultValue the first letter of the tenant */
   readonly partitionOf?: (tenantId: string) => string | undefined
 }
@@ -73,6 +81,7 @@ export function partitionFixture() {
   const create = ({
     databases = { a: 'a', b: 'b', c: 'c' },
     home = 'a',
+    outage = { duringOutage: 'pause' },
     partitionOf = (tenantId) => tenantId[0],
     ...options
   }: Setup = {}) => {
@@ -81,7 +90,7 @@ export function partitionFixture() {
     )
     const bus = createBus({
       service: 'shop',
-      storage: partitionedStorage({ partitions, home, partitionOf }),
+      storage: partitionedStorage({ partitions, home, partitionOf, ...outage }),
       transport: memoryTransport({ broker }),
       handlers: [task, placed].map((contract) =>
         defineHandler({

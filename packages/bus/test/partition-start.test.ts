@@ -55,6 +55,29 @@ describe('a start', () => {
       ).not.toContain(name)
   })
 
+  it('of a canary leaves a single store working, and records its later tenants', async () => {
+    await using f = partitionFixture()
+    const single = await f.start({ storage: f.connect('a') })
+    const canary = await f.start()
+    await single.send(task, 1, { tenantId: 'a9' })
+    await f.start({ storage: f.connect('a') })
+    await canary.send(task, 1, { tenantId: 'b1' })
+    await f.clock.advance(10)
+    await expect(single.send(task, 2)).rejects.toThrow('found its partition a')
+    expect(await storeOf(canary, 'a').inbox.partition?.tenants({ limit: 9 })).toEqual(['a9'])
+  })
+
+  it('warns without a choice for outages, and refuses a wrong one', async () => {
+    await using f = partitionFixture()
+    f.create({ outage: {}, databases: { a: 'a' } })
+    f.create({ outage: {}, sendOnly: true })
+    f.create({ outage: {} })
+    expect(f.logged).toEqual([expect.stringContaining('set duringOutage')])
+    expect(() => f.create({ outage: { duringOutage: 'keep' as never, maxKeptMessages: 0 } })).toThrow(
+      /'keepInHome' or 'pause'.*maxKeptMessages/su,
+    )
+  })
+
   it('records no other partition if it refuses home', async () => {
     await using f = partitionFixture()
     await (await f.start({ storage: f.connect('a'), sendOnly: true })).send(task, 1, { tenantId: 'b1' })

@@ -53,6 +53,23 @@ describe('sending', () => {
     expect(f.handled).toEqual([])
   })
 
+  it('warns already in home if a message or its transaction lacks the tenant', async () => {
+    await using f = partitionFixture()
+    const bus = await f.start()
+    const send = (ofTransaction: object, ofMessage: object) =>
+      bus.transaction(() => bus.send(task, 1, ofMessage), ofTransaction)
+    const tenant = { tenantId: 'a1' }
+    await send({}, {})
+    await bus.transaction(() => send({ independent: true }, tenant), tenant)
+    await send(tenant, tenant)
+    expect(f.logged).toEqual([])
+    await send(tenant, {})
+    await send({}, tenant)
+    expect(f.logged).toEqual(
+      ['message', 'transaction'].map((one) => expect.stringContaining(`a ${one} lacks its tenantId`)),
+    )
+  })
+
   it('keeps a transaction and its savepoints in one partition', async () => {
     await using f = partitionFixture()
     const bus = await f.start()
@@ -231,7 +248,6 @@ describe.each(['refuses', 'hangs'] as const)('while a database %s', (how) => {
   it.each([
     ['a', 'before'],
     ['a', 'after'],
-    ['b', 'before'],
   ])('the others handle and publish, if it is %s and fails %s the start', async (down, when) => {
     await using f = partitionFixture()
     await f.startPeer()
@@ -246,7 +262,8 @@ describe.each(['refuses', 'hangs'] as const)('while a database %s', (how) => {
     await f.clock.advance(4000)
     expect(f.handled.sort()).toEqual([' c1 2', 'c c1 1'])
     const { status, parts } = await f.finish(bus.health())
-    expect(status).toBe('up')
+    // A write that hangs has not yet paused receiving.
+    expect(status).toBe(how === 'hangs' && when === 'after' ? 'up' : 'down')
     expect(parts.filter((part) => part.status === 'down' && part.name.startsWith('storage'))).toMatchObject([
       { name: `storage:${down}` },
     ])

@@ -8,6 +8,7 @@ import { readKafkaAddress } from './kafka-address.ts'
 import { loadAzureIdentity, loadServiceBus, loadSqs, notInstalled } from './on-demand.ts'
 import { userOf, type Settings } from './settings.ts'
 import type { Terminal } from './terminal.ts'
+import { withTransportLogin } from './transport-location.ts'
 import { UsageError } from './usage-error.ts'
 
 /** One store, or all partitions as one. */
@@ -154,8 +155,13 @@ export async function openBrokers(settings: Settings, { env }: Terminal): Promis
     })
   }
   if (transportDatabase !== undefined && queue.length > 0) {
-    const transport = openPostgresTransport(settings)
-    brokers.push({ name: 'postgres', transport, user: (await sessionOf(transportDatabase))?.user })
+    const login = process.env['PGUSER'] === undefined ? withTransportLogin(settings) : settings
+    const transport = openPostgresTransport(login)
+    brokers.push({
+      name: 'postgres',
+      transport,
+      user: (await sessionOf(login.transportDatabase ?? transportDatabase))?.user,
+    })
   }
   return brokers
 }

@@ -214,7 +214,7 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
 }
 
 function meaning(command: Command): Command {
-  return selecting(command, 'why', 'encryptionKey')
+  return selecting(command, 'why', 'encryptionKey', 'payload')
     .addOption(several('--group <id>', 'only these causes, by their id in "dead-letters groups"'))
     .addOption(
       several('--handler-group <name>', 'only these handler groups; "default" for handlers without one'),

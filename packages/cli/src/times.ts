@@ -31,8 +31,9 @@ export function dateOf(option: string, text: string, relative = 'an age'): Date 
 
 /** Parses `--from` and `--before`, and prints how they were read. */
 export function periodOf(
-  { from, before }: { readonly from?: string; readonly before?: string },
+  { from, before }: { readonly from?: string | undefined; readonly before?: string | undefined },
   terminal: Terminal,
+  prefix = '--',
 ): { readonly from?: Date; readonly before?: Date } {
   const timeOf = (option: string, text: string): Date => {
     const date = dateOf(option, text)
@@ -40,7 +41,7 @@ export function periodOf(
     return date
   }
   return {
-    ...(from === undefined ? {} : { from: timeOf('--from', from) }),
-    ...(before === undefined ? {} : { before: timeOf('--before', before) }),
+    ...(from === undefined ? {} : { from: timeOf(`${prefix}from`, from) }),
+    ...(before === undefined ? {} : { before: timeOf(`${prefix}before`, before) }),
   }
 }

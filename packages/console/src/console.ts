@@ -106,6 +106,7 @@ export function createConsole<Context = unknown>(
     requirePermissions(visit.access, action.needs)
     const form = await readForm(request, action.maxBodyBytes)
     const location = inService(await action.perform(visit, form), visit.name)
+    visit.checked.clear()
     // The client script navigates by itself, so that it can tell this answer from a redirect to a login page.
     return request.headers.get('accept') === 'application/json'
       ? respond(200, 'application/json', JSON.stringify({ location }))
@@ -118,6 +119,7 @@ export function createConsole<Context = unknown>(
       const query = new URL(request.url).searchParams
       const name = query.get('page') ?? 'overview'
       const visit = { ...chooseService(services, access, request), read, query, now: clock.now() }
+      if (query.get('payload')) requirePermissions(visit.access, ['payloads'])
       if (request.method === 'GET') return await get(name, visit)
       if (request.method === 'HEAD') return new Response(null, await get(name, visit))
       if (request.method === 'POST') return await post(name, visit, request)

@@ -35,9 +35,18 @@ export async function serveConsole({
   permissions,
   dataPermissions,
   permissionsByService,
+  mayRerun,
+  mayPauseContracts,
   ...options
 }: ServeOptions): Promise<ConsoleServer> {
-  const access = checkAccess({ actor, permissions, dataPermissions, permissionsByService })
+  const access = checkAccess({
+    actor,
+    permissions,
+    dataPermissions,
+    permissionsByService,
+    mayRerun,
+    mayPauseContracts,
+  })
   // Not a cookie, which the browser would also send to every other port of this host.
   const path = `/${randomBytes(24).toString('hex')}`
   const hasToken = ({ url }: Request): boolean => {

@@ -1,7 +1,10 @@
 import type { Clock, Logger } from '@litebus/core'
 import {
   createOperations,
+  createReruns,
+  type Reruns,
   createServiceOperations,
+  type Finding,
   type Operations,
   type ServiceOperations,
   type LimitOperations,
@@ -21,14 +24,17 @@ export interface Service {
   readonly operations: Operations
   /** The same operations, if the storage supports browsing, actions and history. */
   readonly work: (ServiceOperations & LimitOperations & RecoveryOperations) | undefined
+  readonly reruns: Reruns
   readonly partitions: WatchedPartitions | undefined
+  /** The latest run of `doctor`, with and without error texts. */
+  readonly checked: Map<Operations, { readonly at: number; readonly findings: Promise<readonly Finding[]> }>
   readonly runs: Runs
   readonly replays: ReplayRuns
 }
 
 /** A service, with its operations for users who may not read payloads. */
 interface OpenService extends Service {
-  readonly withoutErrorTexts: Pick<Service, 'operations' | 'work'>
+  readonly withoutErrorTexts: Pick<Service, 'operations' | 'work' | 'reruns'>
 }
 
 /** @throws OptionsError naming every fault. */
@@ -39,12 +45,12 @@ export function openService(
 ): OpenService {
   const view = isPartitioned(given) ? watched(given.storage) : undefined
   const { contracts = [], ...options } = { ...given, ...shared, ...(view && { storage: view.storage }) }
-  const open = (hideErrorTexts: boolean): Pick<Service, 'operations' | 'work'> => {
+  const open = (hideErrorTexts: boolean): Pick<Service, 'operations' | 'work' | 'reruns'> => {
     // Validates the storage before it is read.
     const basic = createOperations({ ...options, hideErrorTexts })
     const work =
       options.storage.operations?.work && createServiceOperations({ ...options, hideErrorTexts, contracts })
-    return { operations: work ?? basic, work }
+    return { operations: work ?? basic, work, reruns: createReruns({ ...options, hideErrorTexts }) }
   }
   const withoutErrorTexts = open(true)
   // All users can follow a redrive.
@@ -54,6 +60,7 @@ export function openService(
     ...open(false),
     withoutErrorTexts,
     partitions: view?.partitions,
+    checked: new Map(),
     runs,
     replays: new ReplayRuns(shared.logger),
   }

@@ -18,6 +18,10 @@ export interface Access {
   readonly permissions: readonly Permission[]
   /** Whether the user may change or delete data. `permissions` never implies these. @defaultValue none */
   readonly dataPermissions?: readonly DataPermission[] | undefined
+  /** Whether the user may run succeeded messages again, in the services where the user has `act`. @defaultValue false */
+  readonly mayRerun?: boolean | undefined
+  /** Whether the user may pause and resume a contract, and so its publishing, where the user has `act`. @defaultValue false */
+  readonly mayPauseContracts?: boolean | undefined
   /** Replaces both lists for the named services. An empty list hides a service. @defaultValue none */
   readonly permissionsByService?:
     Readonly<Record<string, readonly (Permission | DataPermission)[]>> | undefined

@@ -17,6 +17,7 @@ const acting = [
   'runNow',
   'cancel',
   'skip',
+  'rerun',
   'moveTimer',
   'runSchedule',
 ]
@@ -53,6 +54,7 @@ describe('permissions', () => {
       ['correct', ...purging],
       ['correct', ...purging],
     ],
+    ['a user without mayRerun', () => ({ ...operator, mayRerun: undefined }), ['rerun'], ['rerun']],
     ['a user without edit', without('edit'), ['correct'], ['correct']],
     ['a user without purge', without('purge'), purging, purging],
   ])('refuse %s exactly the routes that need more', async (_, authorize, gets, posts) => {
@@ -62,6 +64,26 @@ describe('permissions', () => {
     for (const page of actions.keys())
       if ((await post(`?page=${page}`, reason)).status === 403) refused.posts.push(page)
     expect(refused).toEqual({ gets, posts })
+  })
+
+  it.each([undefined, true])('with mayPauseContracts %s decide on pausing a contract', async (may) => {
+    await using service = await startService()
+    const { storage } = service
+    const group = 'contract:flood'
+    await storage.control.setDesiredState(group, 'paused')
+    const { get, post, html } = openConsole({
+      storage,
+      authorize: () => ({ ...operator, mayPauseContracts: may }),
+    })
+    for (const page of ['overview', 'workers', 'messages&contract=flood'])
+      expect((await html(`?page=${page}`)).includes('group=contract')).toBe(may === true)
+    for (const change of ['pause', 'resume']) {
+      const query = `?page=${change}&group=${group}`
+      expect([(await get(query)).status, (await post(query, reason)).status]).toEqual(
+        may ? [200, 303] : [403, 403],
+      )
+    }
+    expect(await storage.control.pauses()).toHaveLength(may ? 0 : 1)
   })
 
   it('show a viewer neither payloads nor actions', async () => {

@@ -153,6 +153,7 @@ it('links to every page within its service, and shows text as text on each', asy
     'reset-limits',
     'resume-replay',
     'acknowledge',
+    'rerun',
     'endSaga',
     'unsubscribe',
   ])

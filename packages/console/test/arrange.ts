@@ -9,6 +9,7 @@ export const operator: Access = {
   actor: 'on-call',
   permissions: ['view', 'payloads', 'act'],
   dataPermissions: ['edit', 'purge'],
+  mayRerun: true,
 }
 export const sameOrigin = { 'sec-fetch-site': 'same-origin' }
 export const address = 'http://app.test/ops'

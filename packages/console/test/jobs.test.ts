@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals'
-import { jobOf, reportProgress } from '@litebus/bus'
+import { defineResumableHandler, jobOf, reportProgress } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import { defineHandler, defineJob, postpone } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
@@ -26,4 +26,30 @@ it('the message page shows progress and result only with the permission for payl
     await jobOf(bus, contract, id).cancel()
     expect(await viewer.text(page)).toContain(heading === 'Result' ? 'State Succeeded' : 'State Cancelled')
   }
+})
+
+it('the message page lists steps and waits, without their values', async () => {
+  const storage = memoryStorage()
+  const contract = defineJob<number>({ name: 'report', version: 1 })
+  const handler = defineResumableHandler({
+    contract,
+    async handle(_, { step, sleep, runAll }) {
+      await step('<b>load', () => 'secret')
+      await Promise.all([
+        sleep('nap', new Date('2100-01-01')),
+        runAll('parts', contract, [1, 2], { afterMs: 3_600_000 }),
+      ])
+    },
+  })
+  await using bus = await createTestBus({ storage, handlers: [handler] })
+  const page = `?page=message&axis=inbox&id=${(await bus.deliver(contract, 0)).id}`
+  const operator = openConsole({ storage })
+  const text = await operator.text(page)
+  for (const row of [
+    /load .* UTC finished/u,
+    /nap .* sleeps until 2100-01-01/u,
+    /parts .* waits for 2 of 2 child jobs/u,
+  ])
+    expect(text).toMatch(row)
+  expect(await operator.html(page)).not.toMatch(/secret|<b>load/u)
 })

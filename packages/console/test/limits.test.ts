@@ -38,6 +38,8 @@ it.each([
   { concurrency: '1.5' },
   { concurrency: 'none' },
   { max: '5', seconds: '' },
+  { max: '1.000', seconds: '1' },
+  { max: '5', seconds: '3.600' },
   { burst: '5' },
   { concurrency: '2', reason: ' ' },
 ])('refuses %j', async (fields) => {

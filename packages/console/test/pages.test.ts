@@ -2,7 +2,7 @@ import { describe, expect, it, jest } from '@jest/globals'
 import { systemClock, type Clock } from '@litebus/core'
 import { pages } from '../src/routes.ts'
 import { formatPayload, maxPayloadBytes } from '../src/ui/payload.ts'
-import { openConsole, startService, urlIn } from './arrange.ts'
+import { openConsole, startService, urlIn, order } from './arrange.ts'
 
 describe('pages', () => {
   it('never read a broker, and refer to nothing outside their own URL', async () => {
@@ -106,4 +106,13 @@ describe('a payload', () => {
   it('is truncated', () => {
     expect(formatPayload(Buffer.alloc(1_000_000, 'a'))).toHaveLength(maxPayloadBytes)
   })
+})
+
+it('counts cancelled messages apart from dead letters', async () => {
+  await using service = await startService()
+  await service.park(1, { orderingKey: 'k' })
+  const { id } = await service.bus.send(order, 1, { orderingKey: 'k' })
+  const { post, action, text } = openConsole({ storage: service.storage })
+  await post(await action(`?page=cancel&id=${id}`), { reason: 'flood' })
+  expect(await text('?page=dead-letters')).toContain('1 dead letter and 1 cancelled message by cause')
 })

@@ -71,7 +71,7 @@ export {
   type SendIdentity,
 } from './util/ids/deterministic-ids.ts'
 export { addressedName, publishedName } from './transport-kit/wire/addressed-name.ts'
-export { sqlRequests } from './api/messages/sql-request.ts'
+export { sqlRequestFacts, sqlRequests } from './api/messages/sql-request.ts'
 export { receiverTopic } from './api/messages/stream-topic.ts'
 export { addToSurvey, type SurveyedMessages } from './store-kit/stores/replay-survey.ts'
 export { isUuid, normalizeUuid, uuidV5 } from './util/ids/uuid.ts'
@@ -169,6 +169,7 @@ export {
   type FailureRecord,
   type LeasedEnvelope,
   type LeaseGuard,
+  type SlotOffer,
   type LeaseRequest,
   type LeaseBatch,
   type ContractSelector,
@@ -395,12 +396,16 @@ export type {
   VersionUse,
   MessageChange,
   PastFailure,
+  ScannedPayload,
+  Timing,
+  TimingSum,
   ServiceChange,
   WorkCount,
   WorkFilter,
   WorkItem,
   WorkStore,
 } from './ports/work-store.ts'
+export type { Rerun, RerunCandidate, RerunStore } from './ports/rerun-store.ts'
 export type {
   Erasure,
   ErasureCounts,
@@ -422,8 +427,10 @@ export type {
 } from './ports/saga-store.ts'
 export type { SagaHost } from './api/sagas/any-saga.ts'
 export { type JobRecord, type JobStore } from './ports/job-store.ts'
+export { type StepRecord, type StepStore } from './ports/step-store.ts'
 export { bodyDigest, isSameBody } from './engine-kit/encryption/body-digest.ts'
 export { readSagaInstance, type SagaInstance } from './api/sagas/saga-instance.ts'
 export type { PipelinedCapabilities } from './ports/transport.ts'
 export type { StreamStateWithRetired } from './ports/service-topology.ts'
 export type { Partitions } from './ports/partitions.ts'
+export type { StoredVersion } from './store-kit/problems/stored-versions.ts'

@@ -13,11 +13,19 @@ export {
   serviceLayout,
   serviceNames,
   unsafeResource,
+  deadLettersIn,
   type ServiceLayout,
   type ServiceNames,
 } from './transport-kit/deliveries/service-layout.ts'
 export { warnOfMissingInternal, type SdkInternal } from './util/logging/missing-internal.ts'
 export { createLogThrottle, type LogThrottle } from './util/logging/log-throttle.ts'
+export {
+  wiringOf,
+  withWiring,
+  type ProcessorWiring,
+  type ShortRun,
+  type Wiring,
+} from './util/options/wiring.ts'
 export { warnOfUndefinedProcessorFilters } from './util/options/undefined-filters.ts'
 export {
   countErrors,
@@ -49,6 +57,7 @@ export {
   copyForGroup,
   defaultGroup,
   forwardedCopy,
+  rerunCopy,
   lineageOfRow,
   type GroupsOf,
 } from './api/messages/group-copy.ts'
@@ -62,25 +71,37 @@ export {
   type Allowance,
 } from './store-kit/stores/group-limits.ts'
 export { nextTokenInMs } from './store-kit/stores/group-limits.ts'
-export { isDeadlock } from './engine-kit/policies/classify-failure.ts'
-export { maxPerKeyOf } from './store-kit/stores/lease-request.ts'
+export { hasSqlState, isDeadlock } from './engine-kit/policies/classify-failure.ts'
+export { matchesFilter, maxPerKeyOf } from './store-kit/stores/lease-request.ts'
 export { PriorityTurns } from './store-kit/stores/priority-turns.ts'
 export { describeTenantLimits, hasTenantRate, limitOfTenant } from './store-kit/stores/tenant-limits.ts'
 export { priorities } from './api/messages/priority.ts'
 export { createKeyedQueue } from './store-kit/stores/keyed-queue.ts'
 export { appendTimers } from './store-kit/stores/append-timers.ts'
-export { nextTimerCall, timerCallsOf } from './api/handlers/timer-calls.ts'
+export { announceFailedSteps, nextTimerCall, timerCallsOf } from './api/handlers/timer-calls.ts'
 export { timerLimits } from './store-kit/stores/timer-limits.ts'
 export { refuseMisspelt } from './engine-kit/writers/option-names.ts'
 export { defaultMaxMessageBytes } from './engine-kit/writers/message-writer.ts'
 export {
   groupWaitingInstruments,
   keysRepairedInstrument,
+  groupTimingInstruments,
+  problemsInstrument,
   stalledInstrument,
   unroutedInstrument,
 } from './util/telemetry/instruments.ts'
 export { isTransactionEndedByHandler } from './api/errors/transaction-ended.ts'
-export { completeControlLog, controlRetentionMs, pauseOf } from './store-kit/stores/control-log.ts'
+export {
+  completeControlLog,
+  contractOfScope,
+  contractScope,
+  controlRetentionMs,
+  controlsOf,
+  describeScope,
+  pausedContractsOf,
+  pauseOf,
+} from './store-kit/stores/control-log.ts'
+export { readRecordedRetention, retentionNotePrefix } from './store-kit/stores/retention-notes.ts'
 export { summaryOf } from './store-kit/stores/message-summary.ts'
 export {
   cancelledByOperator,
@@ -90,6 +111,9 @@ export {
 } from './store-kit/stores/work-rules.ts'
 export { messageStates } from './api/messages/message-state.ts'
 export { stackFrames } from './api/errors/stack-frames.ts'
+export { findProblems } from './store-kit/problems/find-problems.ts'
+export { liveProblems } from './store-kit/problems/live-problems.ts'
+export { summarizeVersions, versionUsesOf } from './store-kit/problems/stored-versions.ts'
 export { findStalls, stallCauses } from './store-kit/stalls/find-stalls.ts'
 export { scheduleDigest, scheduleStateOf } from './store-kit/stalls/schedule-state.ts'
 export {
@@ -114,7 +138,7 @@ export {
   type TransactionScope,
 } from './api/handlers/transaction-scope.ts'
 export { NestedTransactions, type Savepoint } from './store-kit/stores/nested-transactions.ts'
-export { alignedClock, coalesce } from './util/time/shared-polling.ts'
+export { alignedClock, coalesce, pollingClock } from './util/time/shared-polling.ts'
 export { limitHalfClose, type ClosingSocket } from './util/time/half-close.ts'
 export { onNextTick, onNextTurn } from './util/time/event-loop.ts'
 export { sourceContractOf } from './engine-kit/source-contract.ts'
@@ -152,7 +176,8 @@ export {
 export { RecreatedSources } from './transport-kit/deliveries/recreated-sources.ts'
 export { jsonLosses, jsonLossesButDates, jsonRefusals } from './api/contracts/json-losses.ts'
 export { failureBody, failurePrefix } from './api/jobs/failure-of.ts'
-export { decodeResult, parseJobValue } from './api/jobs/job-result.ts'
+export { isUnfinished, readJobs } from './api/jobs/read-jobs.ts'
+export { decodeResult, encodeJobValue, parseJobValue } from './api/jobs/job-result.ts'
 export { isJob, isRetryOrReject, leaseKey } from './api/jobs/job-rules.ts'
 export { idOfGroupCopy } from './util/ids/deterministic-ids.ts'
 export { keyedDigestBytes } from './engine-kit/encryption/body-digest.ts'
@@ -174,4 +199,12 @@ export {
 export { handlerKeyOf, withHandlerKey } from './util/ids/handler-key.ts'
 export { propertiesHeader, receivedPrefix, unreadableContract } from './api/messages/unreadable-contract.ts'
 export { setSagaCause } from './api/sagas/saga-cause.ts'
-export { encodeStep, findRequest, type SagaRequest } from './api/messages/saga-requests.ts'
+export { encodeStep, findRequest, keyOwnerOf, type SagaRequest } from './api/messages/saga-requests.ts'
+export {
+  selectionOfFilter,
+  selectionOfSearch,
+  selectionOfWork,
+  type RowSelection,
+} from './store-kit/stores/row-selection.ts'
+export { markRun, runTimeOf } from './store-kit/stores/run-time.ts'
+export { callingGroup } from './store-kit/stores/calling-group.ts'

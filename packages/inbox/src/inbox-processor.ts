@@ -29,6 +29,8 @@ import {
   unreadVersions,
   versionListRule,
   warnOfUndefinedProcessorFilters,
+  wiringOf,
+  withWiring,
 } from '@litebus/core/internal'
 import {
   createProcessor,
@@ -44,7 +46,7 @@ import { createHandlerDispatcher } from './handler-dispatcher.ts'
 import { handlerOverrides } from './handler-overrides.ts'
 import { withIgnoredVersions } from './ignored-versions.ts'
 import { recordedDispatcher } from './recorded-dispatcher.ts'
-import { createAdmission, type ShortRun } from './short-run.ts'
+import { createAdmission } from './short-run.ts'
 import { createUnknownContractPolicy } from './unknown-contracts.ts'
 import { createWaits } from './waits.ts'
 
@@ -80,12 +82,6 @@ export interface InboxProcessorOptions<TTransaction> extends ProcessorTuning {
    * @defaultValue `Infinity`; 24 hours in a bus
    */
   readonly unknownContractWaitMs?: number
-  /**
-   * Set by `runOnce` of a bus. In the second half of a run, a handler starts only if its time limit still fits or never would, and
-   * waits continue in the next run.
-   * @defaultValue none
-   */
-  readonly shortRun?: ShortRun
 }
 
 const ownRules = {
@@ -103,7 +99,6 @@ const shape: OptionShape<InboxProcessorOptions<never>> = {
   forwardTo: 'function?',
   handledElsewhere: 'function?',
   replaceUnhandled: 'function?',
-  shortRun: 'object?',
 }
 
 /**
@@ -117,7 +112,6 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
     forwardTo,
     replaceUnhandled,
     handledElsewhere,
-    shortRun,
     ignore = [],
     ignoreVersions = [],
     unknownContractWaitMs = Number.POSITIVE_INFINITY,
@@ -160,6 +154,7 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
   }
   const contracts = handlers.map(({ contract }) => contract)
   const versions = unreadVersions(ignoreVersions, contracts)
+  const { shortRun } = wiringOf(given)
   const waited = createWaits(clock, options.group, shortRun && store)
   const onUnknownContract = createUnknownContractPolicy({
     store,
@@ -200,9 +195,8 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
           ...(handledElsewhere && { handledElsewhere }),
           // A store without this filter would lease the released messages again at once.
           ...(shortRun &&
-            store.leaseFeatures?.handles === true && {
-              isTooLateFor: createAdmission(shortRun, handlers, { ...options, clock }),
-            }),
+            store.leaseFeatures?.handles === true &&
+            withWiring({}, { isTooLateFor: createAdmission(shortRun, handlers, { ...options, clock }) })),
         },
         isolateTelemetry(telemetry),
       ),

@@ -32,6 +32,7 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
   declare readonly correlationId?: string
   declare readonly causationId?: string
   declare readonly replayId?: string
+  declare readonly rerunId?: string
   declare readonly trace?: TraceContext
   declare readonly transaction?: TTransaction
   readonly #dispatch: DispatchContext
@@ -66,6 +67,7 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
     if (message.correlationId !== undefined) this.correlationId = message.correlationId
     if (message.causationId !== undefined) this.causationId = message.causationId
     if (message.replayId !== undefined) this.replayId = message.replayId
+    if (message.rerunId !== undefined) this.rerunId = message.rerunId
     if (message.trace !== undefined) this.trace = message.trace
     if (transaction !== undefined) this.transaction = transaction
     const { sagaInstance, sagaRequests } = message

@@ -1,14 +1,5 @@
 import type { AnyMessageHandler, Clock } from '@litebus/core'
-
-/** One of a series of short runs, each with a processor of its own. */
-export interface ShortRun {
-  /** Monotonic time at which its handlers are aborted. */
-  readonly abortsAt: number
-  /** Milliseconds from the start of a run to that time. */
-  readonly lengthMs: number
-  /** How many of them this run has spent waiting for the previous one. */
-  readonly waitedMs: number
-}
+import type { ShortRun } from '@litebus/core/internal'
 
 /**
  * Returns whether the time limit of a contract's handler fits into a run, but no longer into this one. A limit is often far

@@ -9,7 +9,11 @@ const text = (value: string): Uint8Array => new TextEncoder().encode(value)
 
 describe('the options of a write', () => {
   it.each([
-    ['an undefined transaction', { transaction: undefined }, 'expected transaction to have a value'],
+    [
+      'an undefined transaction',
+      { transaction: undefined },
+      'expected transaction to have a value, found undefined; pass the open transaction',
+    ],
     ['an undefined idempotency key', { idempotency: undefined }, 'expected idempotency to have a value'],
     ['a misspelt transaction', { transation: {} }, 'expected no write option transation'],
     ['a transaction in place of the options', { isOpen: true }, 'expected no write option isOpen'],
@@ -125,7 +129,7 @@ describe('received bytes', () => {
 
   it('that the caller has validated are not validated again', async () => {
     const { inbox } = bench()
-    const receipt = await inbox.accept(orderPlaced, order, { body: text('?'), bodyIsValidated: true })
+    const receipt = await inbox.accept(orderPlaced, order, { body: text('?'), bodyIsValidated: true }) // eslint-disable-line @typescript-eslint/no-deprecated
     expect(receipt.outcome).toBe('accepted')
   })
 })

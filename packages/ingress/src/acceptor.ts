@@ -74,7 +74,7 @@ export async function acceptOne(
     if (!isLiteBusError(error, 'IDEMPOTENCY_CONFLICT') || item.hasSendKey !== true) throw error
     const receipt = await acceptUnderAnyKey(inbox, {
       ...item,
-      options: { ...item.options, keepsFirstBody: true },
+      options: { ...item.options, keepsFirstBody: true }, // eslint-disable-line @typescript-eslint/no-deprecated
     })
     logger.warn(
       'a known message arrived with another body and was skipped: unless its sender was restored, two messages share an id',

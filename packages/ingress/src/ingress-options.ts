@@ -25,7 +25,7 @@ import {
   withDefaults,
   type OptionShape,
 } from '@litebus/core/adapter'
-import { cipherOf, encryptionRule, ignoreRule, type Cipher, versionListRule } from '@litebus/core/internal'
+import { cipherOf, encryptionRule, ignoreRule, type Cipher } from '@litebus/core/internal'
 import { deadLetterHeadersRule, lossyLimitFaults, type DeadLetterHeaders } from '@litebus/delivery'
 
 /** Options of {@link createIngress}. */
@@ -40,8 +40,6 @@ export interface IngressOptions {
   readonly contracts: readonly MessageContract<unknown>[]
   /** Contracts outside `contracts` whose messages are acked and counted, but not stored. @defaultValue none */
   readonly ignore?: IgnoredContracts
-  /** Contract versions to which `storeEverything` always applies, such as those that the inbox processor ignores. @defaultValue none */
-  readonly storeVersions?: readonly { readonly name: string; readonly version: number }[]
   /**
    * Stores deliveries that would otherwise be discarded, except those that `authorizeDelivery` refuses. The inbox
    * processor then lets unknown contracts wait, and dead-letters invalid messages. Create the inbox with
@@ -224,7 +222,6 @@ const shape: OptionShape<IngressOptions> = {
     )
   }),
   ignore: ignoreRule,
-  storeVersions: versionListRule,
   storeEverything: optional.kind('boolean?', false),
   probe: 'function?',
   requeueOnFailure: optional.any(true),
@@ -346,8 +343,7 @@ export function resolveIngressOptions(given: IngressOptions): ResolvedIngressOpt
     "identity 'brokerDelivery' contradicts trustApplicationHeaders: true, which takes the id of the message",
   )
   checks.that(
-    !(options.storeEverything || resolved.storeVersions.length > 0) ||
-      options.inbox.allowsUnknownContracts === true,
+    !options.storeEverything || options.inbox.allowsUnknownContracts === true,
     'expected an inbox that stores unknown contracts for storeEverything, found one that rejects them; pass allowUnknownContracts: true to createInbox',
   )
   const { contracts: accepted } = resolved.inbox

@@ -31,6 +31,8 @@ import {
   readForeign,
   unreadableContract,
   type Recognized,
+  wiringOf,
+  withWiring,
 } from '@litebus/core/internal'
 import { CallbackFault } from './callback-fault.ts'
 import type { ResolvedIngressOptions } from './ingress-options.ts'
@@ -80,6 +82,7 @@ export function createDeliveryMapping(
       { source: options.source },
     )
   }
+  const { storeVersions = [] } = wiringOf(options)
   const map: MapDelivery = (received, isAuthorized = false) => {
     const delivery = address === undefined ? received : withoutAddress(received, address)
     if (isIgnored(delivery.message)) return 'ignored'
@@ -110,7 +113,7 @@ export function createDeliveryMapping(
       const storedAs = keyedBy ?? (sourceId === identity ? formerIdentity : undefined)
       const calledBySource = options.identity === 'message' ? sourceId : storableId(deliveryId ?? sourceId)
       const parts = { metadata, body: message.body, sourceId, calledBySource, storedAs }
-      const isStoredUnread = options.storeEverything || hasVersionOf(options.storeVersions, metadata)
+      const isStoredUnread = options.storeEverything || hasVersionOf(storeVersions, metadata)
       // The registry rejects the reserved name, under which a publisher could bypass `authorizeDelivery`.
       if (isStoredUnread && metadata.contractName !== unreadableContract.name)
         return itemOf(undefined, parts, names)
@@ -159,7 +162,7 @@ function itemOf(
   { metadata, body, sourceId, calledBySource = sourceId, storedAs }: ItemParts,
   { idOf, keyOf }: RowNames,
 ): DeliveredItem {
-  const { contractName: name, contractVersion: version } = metadata
+  const { contractName: name, contractVersion: version, sagaRequests } = metadata
   const keyId = storedAs ?? sourceId
   const key = metadata.idempotencyKey ?? (keyId === undefined ? undefined : keyOf(keyId))
   const options: Mutable<WriteOptions> = shortLived({ body, bodyIsValidated: true })
@@ -170,6 +173,7 @@ function itemOf(
   if (key !== undefined) options.idempotency = shortLived({ key })
   carry(metadata, options)
   const item = shortLived({ contract: { name, version }, message: payload, options })
+  if (sagaRequests !== undefined) item.options = withWiring(options, { sagaRequests })
   return metadata.hasSendKey === true ? { ...item, hasSendKey: true } : item
 }
 
@@ -181,7 +185,6 @@ function carry(metadata: WireMetadata, options: Mutable<WriteOptions>): void {
   if (correlationId !== undefined && correlationId !== '') options.correlationId = correlationId
   if (causationId !== undefined && causationId !== '') options.causationId = causationId
   if (metadata.replayId !== undefined) options.replayId = metadata.replayId
-  if (metadata.sagaRequests !== undefined) options.sagaRequests = metadata.sagaRequests
   if (trace !== undefined) options.trace = trace
   if (Object.keys(headers).length > 0) options.headers = headers
   if (visibility !== undefined) options.visibility = visibility

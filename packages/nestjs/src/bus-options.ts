@@ -1,4 +1,4 @@
-import type { BusOptions } from '@litebus/bus'
+import { defineResumableHandler, type BusOptions, type OpenTransaction } from '@litebus/bus'
 import { defineBatchHandler, defineHandler, systemClock, type AnyMessageHandler } from '@litebus/core'
 import { isolateLogger } from '@litebus/core/adapter'
 import { createHandleInTransaction, isJob, type HandleInTransaction } from '@litebus/core/internal'
@@ -14,14 +14,9 @@ export function busOptionsOf(
   methods: readonly HandlerMethod[],
 ): BusOptions<unknown> {
   const { transactionHost: host = false, logger = nestLogger(), ...options } = module
-  const handleInHost =
-    host === false
-      ? undefined
-      : createHandleInTransaction(
-          'transactionHost',
-          (work) => host.withTransaction(() => work(host.tx)),
-          isolateLogger(logger),
-        )
+  const open: OpenTransaction<unknown> | undefined =
+    host === false ? undefined : (work) => host.withTransaction(() => work(host.tx))
+  const handleInHost = open && createHandleInTransaction('transactionHost', open, isolateLogger(logger))
   const scope = createAttemptScope(options.clock ?? systemClock, isolateLogger(logger), host !== false)
   const groups = new Map(Object.entries(options.groups ?? {}))
   for (const { classGroup } of methods)
@@ -31,7 +26,13 @@ export function busOptionsOf(
     ...options,
     logger,
     groups: Object.fromEntries(groups),
-    handlers: methods.map((method) => handlerOf(method, scope, handleInHost)).concat(options.handlers ?? []),
+    handlers: methods
+      .map((method) =>
+        method.isResumable === true
+          ? resumableOf(method, scope, open)
+          : handlerOf(method, scope, handleInHost),
+      )
+      .concat(options.handlers ?? []),
     sagas: (options.sagas ?? []).map((saga) => ({
       ...saga,
       handlers: (given) =>
@@ -50,6 +51,19 @@ export function busOptionsOf(
       options.sendMiddleware ?? [],
     ),
   }
+}
+
+function resumableOf(
+  { options, call }: HandlerMethod,
+  scope: AttemptScope,
+  transaction: OpenTransaction<unknown> | undefined,
+): AnyMessageHandler {
+  const { handle, ...rest } = defineResumableHandler({
+    ...options,
+    ...(transaction && { transaction }),
+    handle: call,
+  })
+  return handlerOf({ options: rest, isBatch: false, call: handle as HandlerMethod['call'] }, scope, undefined)
 }
 
 function handlerOf(

@@ -12,6 +12,9 @@ import { declareGroup, declareHandler, type Declaration } from './metadata.ts'
 /** The options of `defineHandler`. */
 export type OnMessageOptions = Omit<MessageHandler<unknown>, 'contract' | 'handle' | 'batch'>
 
+/** The options of `defineResumableHandler`. The module's `transactionHost` opens the transactions of steps. */
+export type OnResumableOptions = Omit<OnMessageOptions, 'transactional' | 'maxPerCommit'>
+
 /** The options of `defineBatchHandler`. */
 export type OnBatchOptions = Omit<BatchHandlerOptions<unknown>, 'contract' | 'handle'>
 
@@ -48,6 +51,23 @@ export function OnMessage<T, TReturned>(
 export function OnMessage<T>(contract: MessageContract<T>, options?: OnMessageOptions): HandlerDecorator<T>
 export function OnMessage<T>(contract: MessageContract<T>, options?: OnMessageOptions): HandlerDecorator<T> {
   return decorator({ isBatch: false, options: { ...options, contract } })
+}
+
+/** Makes a method the resumable handler of a job. It returns the result. */
+export function OnResumable<T, TReturned>(
+  contract: JobContract<T, unknown, unknown, TReturned>,
+  options?: OnResumableOptions,
+): HandlerDecorator<T, TReturned>
+/** Makes a method a handler with steps. It is called with the payload and a `ResumableContext`. */
+export function OnResumable<T>(
+  contract: MessageContract<T>,
+  options?: OnResumableOptions,
+): HandlerDecorator<T>
+export function OnResumable<T>(
+  contract: MessageContract<T>,
+  options?: OnResumableOptions,
+): HandlerDecorator<T> {
+  return decorator({ isBatch: false, isResumable: true, options: { ...options, contract } })
 }
 
 /** Makes a method the handler of several messages in one transaction of the storage, like `defineBatchHandler`. */

@@ -4,10 +4,12 @@ export {
   HandlerGroup,
   OnBatch,
   OnMessage,
+  OnResumable,
   OnSchedule,
   type HandlerDecorator,
   type OnBatchOptions,
   type OnMessageOptions,
+  type OnResumableOptions,
   type OnScheduleOptions,
 } from './decorators.ts'
 export { LiteBusHealthIndicator, type LiteBusHealth } from './health.ts'

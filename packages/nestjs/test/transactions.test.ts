@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { expect, it, jest } from '@jest/globals'
-import { jobOf, sendBatch } from '@litebus/bus'
+import { jobOf, sendBatch, type ResumableContext } from '@litebus/bus'
 import {
   defineContract,
   defineJob,
@@ -22,6 +22,7 @@ import {
   LiteBusModule,
   LiteBusService,
   OnMessage,
+  OnResumable,
   provideSaga,
   type LiteBusModuleOptions,
   type TransactionHostLike,
@@ -326,4 +327,43 @@ it('sends a request from SQL to a decorated handler, beside a host and requireTr
   ])
   await getTestBus(app).runUntilIdle()
   expect(seen).toEqual([{ id: '7' }])
+})
+
+it.each([{}, { transactionHost: false }])(
+  'joins the sends of providers to their step, with %j',
+  async (options) => {
+    class Resuming {
+      @Inject(LiteBusService) bus!: LiteBusService
+      @OnResumable(placed, { backoff: { initialDelayMs: 0 } })
+      async issue(_: Order, { transactionalStep, attempt }: ResumableContext) {
+        for (const name of 'ab') {
+          await transactionalStep(name, async () => {
+            await this.bus.send(invoiced, { id: 'equal' })
+            await this.bus.send(invoiced, { id: name + String(attempt) })
+            if (attempt === 1 && name === 'b') fail()
+          })
+        }
+      }
+    }
+    await using app = await application([Resuming], { options }).start()
+    const bus = getTestBus(app)
+    await bus.deliver(placed, { id: '7' })
+    expect((await bus.sent(invoiced)).map(({ payload }) => payload.id)).toEqual([
+      'equal',
+      'a1',
+      'equal',
+      'b2',
+    ])
+  },
+)
+
+it('refuses a transaction around a resumable method', async () => {
+  class Wrapped {
+    @Transactional()
+    @OnResumable(placed)
+    issue(_: Order, { sleep }: ResumableContext) {
+      return sleep('nap', 1000)
+    }
+  }
+  await expect(application([Wrapped]).start()).rejects.toThrow('use context.transactionalStep')
 })

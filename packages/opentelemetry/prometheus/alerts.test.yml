@@ -15,6 +15,36 @@ tests:
             exp_annotations:
               summary: 'Work of billing is stalled: noHandler'
               runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#work-is-stalled'
+  - name: problems fire, unless only one run has found them
+    interval: 1m
+    input_series:
+      - series: 'litebus_problems{job="billing",litebus_problem_check="queues",litebus_problem_severity="error"}'
+        values: '1x30'
+      - series: 'litebus_problems{job="billing",litebus_problem_check="schema",litebus_problem_severity="error"}'
+        values: '1x30'
+      - series: 'litebus_problems{job="billing",litebus_problem_check="workers",litebus_problem_severity="error"}'
+        values: '0x5 1x16'
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: LiteBusQueueProblems
+        exp_alerts:
+          - exp_labels: { severity: page, job: billing, litebus_problem_severity: error }
+            exp_annotations:
+              summary: 'Messages of billing may be lost or unread: run litebus doctor'
+              runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#doctor-finds-problems'
+      - eval_time: 22m
+        alertname: LiteBusProblems
+        exp_alerts:
+          - exp_labels:
+              {
+                severity: ticket,
+                job: billing,
+                litebus_problem_check: schema,
+                litebus_problem_severity: error,
+              }
+            exp_annotations:
+              summary: 'billing has problems with its schema: run litebus doctor'
+              runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#doctor-finds-problems'
   - name: a healthy run fires nothing
     interval: 1m
     input_series:

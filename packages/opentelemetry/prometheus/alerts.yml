@@ -24,6 +24,22 @@ groups:
         annotations:
           summary: 'Work of {{ $labels.job }} is stalled: {{ $labels.litebus_stall_cause }}'
           runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#work-is-stalled'
+      - alert: LiteBusQueueProblems
+        expr: max by (job, litebus_problem_severity) (litebus_problems{litebus_problem_check="queues"}) > 0
+        for: 2m
+        labels:
+          { severity: '{{ if eq $labels.litebus_problem_severity "error" }}page{{ else }}ticket{{ end }}' }
+        annotations:
+          summary: 'Messages of {{ $labels.job }} may be lost or unread: run litebus doctor'
+          runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#doctor-finds-problems'
+      - alert: LiteBusProblems
+        # Some checks run every 15 minutes, and two runs have to agree.
+        expr: max by (job, litebus_problem_check, litebus_problem_severity) (litebus_problems{litebus_problem_check!="queues"}) > 0
+        for: 20m
+        labels: { severity: ticket }
+        annotations:
+          summary: '{{ $labels.job }} has problems with its {{ $labels.litebus_problem_check }}: run litebus doctor'
+          runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#doctor-finds-problems'
       - alert: LiteBusInboxDeadLetters
         expr: max by (job) (litebus_inbox_queue_depth{litebus_inbox_status="DeadLettered"}) > 0
         labels: { severity: ticket }
@@ -37,7 +53,7 @@ groups:
           summary: '{{ $value }} messages of the outbox of {{ $labels.job }} are dead letters'
           runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#dead-letters'
       - alert: LiteBusBrokerDeadLetters
-        # No gauge shows what lies at a broker, so this ends ten minutes after the last one came.
+        # Not every broker counts its dead letters, so this ends ten minutes after the last one came.
         expr: |-
           sum by (job, litebus_given_up_place) (increase(litebus_messages_given_up_total{litebus_given_up_as="deadLettered",litebus_given_up_place!~"inbox|outbox"}[10m])) > 0
             or sum by (job, litebus_given_up_place) (litebus_messages_given_up_total{litebus_given_up_as="deadLettered",litebus_given_up_place!~"inbox|outbox"} unless litebus_messages_given_up_total{litebus_given_up_as="deadLettered",litebus_given_up_place!~"inbox|outbox"} offset 10m)

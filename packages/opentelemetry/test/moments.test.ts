@@ -97,6 +97,7 @@ describe('of all counters and histograms', () => {
       'litebus.inbox.processor.leases_acquired': 1,
       'litebus.inbox.processor.succeeded': 1,
       'litebus.inbox.processor.dispatch_duration': 1,
+      'litebus.inbox.group.run_duration': 1,
     })
     await Promise.all([ingress.stop(), relay.stop(), worker.stop()])
   })
@@ -185,6 +186,7 @@ describe('of all counters and histograms', () => {
       'litebus.inbox.processor.leases_acquired': 1,
       'litebus.inbox.processor.dead_lettered': 1,
       'litebus.inbox.processor.dispatch_duration': 1,
+      'litebus.inbox.group.run_duration': 1,
       'litebus.messages.given_up': 1,
     })
     isGone = true

@@ -4,7 +4,7 @@ import { canHandle, readSituation, scheduleDigest } from '@litebus/core/internal
 import { checkCorrection } from './correction.ts'
 import type { ServiceContext } from './options.ts'
 import { filtersOf } from './selection/select-messages.ts'
-import { readRequest } from './service-arguments.ts'
+import { readRequest } from './arguments.ts'
 import type { Action, ServiceOperations } from './service-types.ts'
 import { subjectOf } from './subject.ts'
 
@@ -44,6 +44,8 @@ const consequences: Partial<Record<Action['action'], string>> = {
 interface Plan {
   readonly service?: ServiceChange
   readonly messages: readonly MessageChange[]
+  /** Such as what a payload search has left out. */
+  readonly warnings?: readonly string[]
   readonly note?: string | undefined
 }
 
@@ -66,7 +68,12 @@ export function createActions(
     const countedAt = new Date((await context.timers?.state())?.now ?? context.clock.now())
     if (count === 0 && plan.service !== undefined && (await work.preview(plan.service)) === 0)
       throw notFound(subject)
-    const notes = [consequences[request.action], plan.note].filter((note) => note !== undefined)
+    const hasEffect = count > 0 || plan.service !== undefined
+    const notes = [
+      hasEffect ? consequences[request.action] : undefined,
+      plan.note,
+      ...(plan.warnings ?? []),
+    ].filter((note) => note !== undefined)
     // These two could otherwise do what the guard forbids a redrive.
     const refusal =
       request.action === 'purge' || request.action === 'correct'
@@ -128,7 +135,14 @@ async function planOf(context: ServiceContext, request: Action): Promise<Plan> {
       const { action, axis = 'inbox' } = request
       const id = request.id.toLowerCase()
       const { body, note } = await checkCorrection(context, { axis, id }, request.body)
-      return { messages: [{ action, axis, filter: { ids: [id] }, body }], note }
+      const steps = (await context.storage[axis].steps?.read(id)) ?? []
+      const { length } = steps.filter(({ endedAt }) => endedAt !== undefined)
+      const repeats = `Finished steps that run again: ${String(length)}. Each gets a new stepId, so undo their effects first.`
+      return {
+        messages: [{ action, axis, filter: { ids: [id] }, body }],
+        note,
+        warnings: length > 0 ? [repeats] : [],
+      }
     }
     case 'moveTimer':
     case 'cancelTimer': {
@@ -178,10 +192,12 @@ async function planOf(context: ServiceContext, request: Action): Promise<Plan> {
       const note =
         filter.state === 'leased'
           ? 'This state includes the messages that a worker has leased, but not started.'
-          : undefined
+          : filter.state === 'succeeded' && axis === 'inbox'
+            ? 'To run succeeded messages again, use rerun. A job that was purged cannot be replayed.'
+            : undefined
       const change = { action, axis, filter }
-      const filters = await filtersOf(context, change)
-      return { messages: filters.map((one) => ({ ...change, filter: one })), note }
+      const { filters, gaps } = await filtersOf(context, change)
+      return { messages: filters.map((one) => ({ ...change, filter: one })), note, warnings: gaps }
     }
   }
 }

@@ -1,5 +1,5 @@
 import { ArgumentError } from '@litebus/core'
-import { required, type Finding, type StreamNotes } from '@litebus/core/adapter'
+import { required, type StreamNotes } from '@litebus/core/adapter'
 import { readShape, textRule } from './arguments.ts'
 import type { Context } from './options.ts'
 import type { List } from './pages.ts'
@@ -29,8 +29,6 @@ export interface AlarmOperations {
 
 type Notes = Awaited<ReturnType<StreamNotes['list']>>
 
-/** The facts from which a bus derives alarms. */
-const causes = new Set(['lost', 'missing', 'subscribed'])
 const text = textRule(required.kind('text'))
 
 async function readNotes({ storage }: Context): Promise<Notes> {
@@ -46,7 +44,9 @@ export function createAlarmOperations(context: Context): AlarmOperations {
         findings.flatMap(({ alarm }) => alarm?.name ?? []),
       )
       // A loss can be acknowledged while its service is stopped.
-      const losses = (await readNotes(context)).filter(({ fact }) => fact === 'lost' || fact === 'missing')
+      const losses = (await readNotes(context)).filter(({ fact }) =>
+        ['lost', 'missing', 'diverted'].includes(fact),
+      )
       const known = new Set([...reported, ...losses.map(({ stream }) => stream)])
       if (!known.has(name))
         throw new ArgumentError(
@@ -56,22 +56,6 @@ export function createAlarmOperations(context: Context): AlarmOperations {
       await context.storage.subscriptions?.streams?.set({ stream: name, fact: 'acknowledged', value, by })
     },
   }
-}
-
-/** Instances report an acknowledged alarm until their next check. */
-export async function withoutAcknowledged(
-  context: Context,
-  findings: readonly Finding[],
-): Promise<readonly Finding[]> {
-  const notes = findings.some(({ alarm }) => alarm !== undefined) ? await readNotes(context) : []
-  return findings.filter(({ alarm }) => {
-    const own = notes.filter(({ stream }) => stream === alarm?.name)
-    const acknowledged = own.find(({ fact }) => fact === 'acknowledged')
-    return (
-      acknowledged === undefined ||
-      own.some(({ fact, ageMs }) => causes.has(fact) && ageMs < acknowledged.ageMs)
-    )
-  })
 }
 
 /** The acknowledgements, newest first. */

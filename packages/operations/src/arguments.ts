@@ -1,5 +1,7 @@
+import { types } from 'node:util'
 import { ArgumentError } from '@litebus/core'
 import {
+  isUuid,
   optional,
   required,
   resolveGroup,
@@ -7,7 +9,9 @@ import {
   type OptionShape,
   type SearchField,
 } from '@litebus/core/adapter'
-import type { FindRequest, PageRequest, PauseRequest } from './types.ts'
+import { historyRetentionMs, messageStates, sagaStatuses } from '@litebus/core/internal'
+import { waitReasons } from './selection/criteria.ts'
+import type { PageRequest } from './types.ts'
 
 /** Both stores of a service. */
 export const axes: readonly Axis[] = ['inbox', 'outbox']
@@ -32,26 +36,102 @@ export const textRule = (rule: Rule): Rule =>
   )
 
 /** The rules of a page. */
-export const page: OptionShape<PageRequest> = {
+const page: OptionShape<PageRequest> = {
   limit: optional.integer(100, { min: 1, max: 1000 }),
   after: 'text?',
 }
-const axis = { ...optional.oneOf(undefined, axes), required: true }
 
-/** The arguments of each kind of call. */
-interface Arguments {
-  readonly page: PageRequest
-  readonly find: FindRequest & { readonly text: string }
-  readonly message: { readonly axis: Axis; readonly id: string }
-  readonly activity: { readonly axis: Axis; readonly windowMs?: number | undefined }
-  readonly pause: PauseRequest
+const axis = optional.oneOf('inbox', axes)
+const namedAxis = { ...optional.oneOf(undefined, axes), required: true }
+const text = textRule(required.kind('text'))
+const someText = textRule(optional.any(undefined))
+const anyText = optional.that(optional.any(undefined), isStorable, 'of at most 1000 characters, without NUL')
+const isId = (id: unknown): boolean => typeof id === 'string' && isUuid(id.toLowerCase())
+const needed = (accepts: (value: unknown) => boolean, expected: string): typeof text => ({
+  ...optional.where(optional.any(undefined), accepts, expected),
+  required: true,
+})
+const time = needed(
+  (at) => types.isDate(at) && at.getTime() >= 0 && at.getUTCFullYear() <= 9999,
+  'to be a Date from 1970 to 9999',
+)
+
+const period = { from: { ...time, required: false }, before: { ...time, required: false } }
+const criteria = {
+  ...period,
+  state: optional.oneOf(undefined, messageStates),
+  ids: optional.where(
+    optional.kind('list?', undefined),
+    (ids: readonly unknown[]) => ids.length <= 1000 && ids.every(isId),
+    'to list at most 1000 UUIDs',
+  ),
+  group: someText,
+  contract: someText,
+  tenant: anyText,
+  orderingKey: anyText,
+  error: someText,
 }
+const why = optional.oneOf(undefined, waitReasons)
+// Its fault must not quote the value.
+const payload = optional.checked(optional.any(undefined), (checks, name, match: unknown) => {
+  const { field, equals } = Object(match) as Record<string, unknown>
+  checks.that(
+    isStorable(field) && isStorable(equals),
+    `expected ${name} to have the texts field and equals, of at most 1000 characters each, found something else`,
+  )
+})
+const selection = {
+  axis,
+  ...criteria,
+  why,
+  encryptionKey: someText,
+  handledFrom: period.from,
+  handledBefore: period.before,
+  payload,
+}
+const onMessages = { action: text, ...selection }
+const instance = { saga: text, key: text, tenant: anyText }
+const onTimer = { action: text, contract: text, key: text, tenant: anyText }
 
-const shapes: { readonly [Call in keyof Arguments]: OptionShape<Arguments[Call]> } = {
+/** The arguments of each call and action. */
+const shapes: Readonly<
+  Record<
+    | 'page'
+    | 'find'
+    | 'message'
+    | 'activity'
+    | 'pause'
+    | 'rerun'
+    | 'messages'
+    | 'counts'
+    | 'heldKeys'
+    | 'blockedKeys'
+    | 'timers'
+    | 'failures'
+    | 'audit'
+    | 'history'
+    | 'sagas'
+    | 'saga'
+    | 'endSaga'
+    | 'approval'
+    | 'note'
+    | 'erase'
+    | 'runNow'
+    | 'cancel'
+    | 'skip'
+    | 'purge'
+    | 'correct'
+    | 'cancelTimer'
+    | 'moveTimer'
+    | 'runSchedule'
+    | 'unsubscribe',
+    object
+  >
+> = {
   page,
   find: {
     ...page,
-    text: textRule(required.kind('text')),
+    text,
     by: optional.where(
       optional.kind('list?', defaultFields),
       (by: readonly string[]) =>
@@ -59,29 +139,90 @@ const shapes: { readonly [Call in keyof Arguments]: OptionShape<Arguments[Call]>
       `to list some of ${fields.join(', ')}`,
     ),
   },
-  message: { axis, id: 'text' },
-  activity: { axis, windowMs: optional.integer(3_600_000, { min: 60_000, max: 86_400_000 }) },
-  pause: {
-    group: textRule(optional.any(undefined)),
-    actor: textRule(required.kind('text')),
-    reason: textRule(required.kind('text')),
+  message: { axis: namedAxis, id: 'text' },
+  activity: { axis: namedAxis, windowMs: optional.integer(3_600_000, { min: 60_000, max: 86_400_000 }) },
+  pause: { group: someText, contract: someText, actor: text, reason: text },
+  rerun: {
+    ...selection,
+    axis: optional.oneOf(undefined, ['inbox']),
+    state: optional.oneOf(undefined, ['succeeded']),
+    asNew: 'boolean?',
+    again: 'boolean?',
+    skipOvertaken: 'boolean?',
   },
-}
-
-type WithDefaults<T> = T & {
-  readonly [Name in keyof T & ('limit' | 'by' | 'windowMs')]-?: NonNullable<T[Name]>
+  messages: { ...selection, ...page },
+  heldKeys: { ...criteria, why, ...page },
+  blockedKeys: { ...criteria, ...page },
+  timers: { key: someText, contract: someText, tenant: anyText, encryptionKey: someText, ...period, ...page },
+  failures: { ids: criteria.ids, group: someText, contract: someText, error: someText, ...period, ...page },
+  audit: { action: someText, actor: someText, ...period, ...page },
+  counts: {
+    ...selection,
+    by: { ...optional.oneOf(undefined, ['state', 'group', 'contract', 'tenant']), required: true },
+  },
+  history: {
+    axis,
+    group: someText,
+    windowMs: optional.integer(3_600_000, { min: 60_000, max: historyRetentionMs }),
+  },
+  sagas: {
+    saga: someText,
+    key: someText,
+    tenant: anyText,
+    status: optional.oneOf(undefined, sagaStatuses),
+    stuck: 'boolean?',
+    encryptionKey: someText,
+    ...page,
+  },
+  saga: instance,
+  endSaga: { action: text, ...instance, freeKey: 'boolean?' },
+  approval: {
+    actor: text,
+    reason: text,
+    limit: optional.integer(undefined, { min: 0 }),
+    storedBy: { ...time, required: false },
+  },
+  note: { actor: text, reason: text },
+  erase: {
+    tenant: anyText,
+    orderingKey: someText,
+    correlationId: someText,
+    ids: criteria.ids,
+    encryptionKey: someText,
+    cancelUnfinished: 'boolean?',
+    followUps: 'boolean?',
+  },
+  runNow: onMessages,
+  cancel: onMessages,
+  skip: onMessages,
+  purge: onMessages,
+  // A rule for the body would quote it in its fault.
+  correct: { action: text, axis, id: needed(isId, 'to be a UUID'), body: 'any?' },
+  cancelTimer: onTimer,
+  moveTimer: {
+    ...onTimer,
+    to: time,
+  },
+  runSchedule: { action: text, name: text },
+  unsubscribe: { action: text, contract: text, group: text },
 }
 
 /**
- * Validates the arguments of a call, and applies their defaults.
+ * Validates arguments, and applies their defaults.
  *
  * @throws ArgumentError naming every fault.
  */
-export function readArguments<Call extends keyof Arguments>(
+export function readRequest<T extends object, Call extends keyof typeof shapes>(
   call: Call,
-  given: Arguments[Call],
-): WithDefaults<Arguments[Call]> {
-  return readShape<Arguments[Call]>(shapes[call], given) as WithDefaults<Arguments[Call]>
+  given: T,
+): T & {
+  readonly [
+    Name in keyof T & (Call extends 'approval' ? never : 'axis' | 'limit' | 'by' | 'windowMs')
+  ]-?: NonNullable<T[Name]>
+} {
+  const options = readShape(shapes[call] as OptionShape<T>, given)
+  const { ids } = options as { readonly ids?: readonly string[] }
+  return { ...options, ...(ids && { ids: ids.map((id) => id.toLowerCase()) }) } as never
 }
 
 /** The same for any rules. */

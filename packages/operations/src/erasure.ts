@@ -1,7 +1,7 @@
 import { ArgumentError, InvalidOperationError, uuidV7 } from '@litebus/core'
 import type { ActionNote, Erasure, ErasureCounts, ErasureTrail, WorkStore } from '@litebus/core/adapter'
 import { erasedSaga, erases, type ErasureKind } from '@litebus/core/internal'
-import { readRequest } from './service-arguments.ts'
+import { readRequest } from './arguments.ts'
 import { subjectOf } from './subject.ts'
 import type { Operations } from './types.ts'
 

@@ -52,6 +52,7 @@ export type {
   Page,
   PageRequest,
   PauseRequest,
+  PayloadCoverage,
   Schedule,
   Workers,
 } from './types.ts'
@@ -78,3 +79,6 @@ export type { AuditCriteria, Criteria, FailureCriteria, TimerCriteria, Why } fro
 export { findNearby } from './selection/nearby.ts'
 export type { AlarmEntry, AlarmOperations } from './alarms.ts'
 export { storedVersions, type StoredVersion } from './versions.ts'
+export type { StepSummary } from './types.ts'
+export { createReruns, type RerunRequest, type Reruns } from './reruns.ts'
+export { describeGaps, type PayloadMatch } from './selection/search-payloads.ts'

@@ -7,9 +7,10 @@ import {
   type WorkItem,
 } from '@litebus/core/adapter'
 import { readSituation, reasonOf, streamTopic } from '@litebus/core/internal'
-import { axes, readArguments } from './arguments.ts'
+import { axes, readRequest } from './arguments.ts'
 import type { Context } from './options.ts'
 import { readPage, type List } from './pages.ts'
+import { stepsOf } from './steps.ts'
 import type { FindRequest, MessageDetails, Page } from './types.ts'
 
 const shown = { limit: 100 }
@@ -20,7 +21,7 @@ export async function findMessages(
   text: string,
   request: FindRequest = {},
 ): Promise<Page<MessageSummary>> {
-  const { by, ...page } = readArguments('find', { ...request, text })
+  const { by, ...page } = readRequest('find', { ...request, text })
   const search = async (wanted: string): Promise<Page<MessageSummary>> => {
     const timerIds = (request.by === undefined ? await store.work?.firedTimers(wanted) : undefined) ?? []
     const ofTimers: List<MessageSummary> = async ({ limit, after }) => {
@@ -67,6 +68,7 @@ export async function explainMessage(
   const current = await itemOf(context, message)
   return definedOptions<MessageDetails>({
     message: current.message,
+    timing: current.timing,
     reason: await reasonOf(current, await readSituation(context)),
     actions: (await work?.actions(id, shown))?.map(({ item }) => item).filter((one) => one.axis === axis),
     pastFailures: (await work?.pastFailures(axis, id, shown))?.map(({ item }) => item),
@@ -75,6 +77,7 @@ export async function explainMessage(
     caused: await findMessages(context, id, { by: ['causationId'] }),
     redrives,
     job: await courseOf(context, message),
+    steps: await stepsOf(context, message),
   })
 }
 

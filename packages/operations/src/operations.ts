@@ -1,10 +1,9 @@
 import { isUuid, type Axis, type BlockedKey } from '@litebus/core/adapter'
-import { skipsDeadLetters } from '@litebus/core/internal'
+import { findProblems, skipsDeadLetters } from '@litebus/core/internal'
 import { intervals, pointsOf } from './activity.ts'
-import { axes, readArguments } from './arguments.ts'
+import { axes, readRequest } from './arguments.ts'
 import { auditLists } from './audit.ts'
 import { createDeadLetters } from './dead-letters.ts'
-import { runDoctor } from './doctor.ts'
 import { explainMessage, findMessages } from './messages.ts'
 import { readOptions, type Context, type OperationsOptions } from './options.ts'
 import { readOverview } from './status.ts'
@@ -12,7 +11,6 @@ import { readPage, type List } from './pages.ts'
 import { checkPartitions } from './partitions/checks.ts'
 import { covering } from './partitions/coverage.ts'
 import { factsOf, matches } from './selection/criteria.ts'
-import { readRequest } from './service-arguments.ts'
 import type { Operations } from './types.ts'
 import { listWorkers, setState } from './workers.ts'
 import { assertListsByKey } from './encryption/keys-in-use.ts'
@@ -30,12 +28,12 @@ export function createOperations(options: OperationsOptions): Operations {
 /** The operations that every storage supports. */
 export function operationsOf(context: Context): Operations {
   const { storage, store } = context
-  const idOf = (axis: Axis, id: string): string => readArguments('message', { axis, id }).id.toLowerCase()
+  const idOf = (axis: Axis, id: string): string => readRequest('message', { axis, id }).id.toLowerCase()
   return {
     ...createDeadLetters(context),
     overview: () => readOverview(context),
     activity: async (axis, windowMs) =>
-      pointsOf(await store.activity(axis, readArguments('activity', { axis, windowMs }).windowMs, intervals)),
+      pointsOf(await store.activity(axis, readRequest('activity', { axis, windowMs }).windowMs, intervals)),
     find: (text, request) => findMessages(context, text, request),
     message: async (axis, id) => explainMessage(context, axis, idOf(axis, id)),
     async payload(axis, given) {
@@ -93,9 +91,9 @@ export function operationsOf(context: Context): Operations {
         }))
     },
     audit: async (page = {}) =>
-      readPage(auditLists(context), readArguments('page', page), ({ at }) => -at.getTime()),
+      readPage(auditLists(context), readRequest('page', page), ({ at }) => -at.getTime()),
     pause: (request) => setState(context, 'paused', request),
     resume: (request) => setState(context, 'running', request),
-    doctor: () => (context.partitioned ? checkPartitions(context.partitioned) : runDoctor(context)),
+    doctor: () => (context.partitioned ? checkPartitions(context.partitioned) : findProblems(context)),
   }
 }

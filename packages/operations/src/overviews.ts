@@ -10,13 +10,13 @@ import {
   scheduleStateOf,
   skipsDeadLetters,
   type Situation,
+  contractOfScope,
 } from '@litebus/core/internal'
-import { axes, readArguments } from './arguments.ts'
+import { axes, readRequest } from './arguments.ts'
 import { limitStatusOf } from './limits.ts'
 import type { ServiceContext } from './options.ts'
 import { readPage, type List } from './pages.ts'
 import { factsOf, matches, type Criteria } from './selection/criteria.ts'
-import { readRequest } from './service-arguments.ts'
 import type { ExplainedMessage, GroupOverview, HeldKey, ScheduleOverview } from './service-types.ts'
 import type { Page, PageRequest } from './types.ts'
 
@@ -63,12 +63,16 @@ export async function listGroups(
   { work, store, storage, control }: ServiceContext,
   axis: Axis,
 ): Promise<readonly GroupOverview[]> {
-  const [loads, rates, instances] = await Promise.all([
+  const [loads, rates, timings, instances] = await Promise.all([
     work.loads(axis),
     work.throughput(axis),
+    work.timings?.(axis),
     store.instances(),
   ])
-  const pauses = axis === 'inbox' ? await control.pauses() : []
+  const pauses =
+    axis === 'inbox'
+      ? (await control.pauses()).filter(({ group }) => contractOfScope(group) === undefined)
+      : []
   const changes = axis === 'inbox' ? ((await control.limits?.current()) ?? []) : []
   const subscriptions = axis === 'inbox' ? ((await storage.subscriptions?.list()) ?? []) : []
   const names = new Set([
@@ -80,6 +84,7 @@ export async function listGroups(
   return [...names].sort().map((group) => {
     const processors = processorsOf(instances, { axis, group })
     const pause = pauseOf(pauses, group)
+    const sum = timings?.find(({ name }) => name === group)
     return {
       ...(loads.find((load) => load.group === group) ?? {
         group,
@@ -94,6 +99,14 @@ export async function listGroups(
       pausedInstances: instances.filter(
         ({ pausedGroups = [] }) => axis === 'inbox' && pausedGroups.includes(group),
       ).length,
+      ...(sum && {
+        timing: {
+          waitMs: sum.waitMs / sum.count,
+          runMs: sum.runMs / sum.count,
+          attempts: sum.attempts / sum.count,
+          maxRunMs: sum.maxRunMs,
+        },
+      }),
       perMinute: rates.find(({ name }) => name === group)?.count ?? 0,
       ...(axis === 'inbox'
         ? limitStatusOf(group, instances, changes)
@@ -114,7 +127,7 @@ export async function listSchedules(
   context: ServiceContext,
   request: PageRequest,
 ): Promise<Page<ScheduleOverview>> {
-  const range = readArguments('page', request)
+  const range = readRequest('page', request)
   const situation = await readSituation(context)
   const all = situation.schedules
     .map((item) => ({

@@ -43,13 +43,16 @@ export async function readPage<T>(
     reader.unread = [...(await reader.list({ limit: portion, after: next.position }))]
     reader.mayHaveMore = reader.unread.length === portion
   }
-  return {
-    items,
-    next: Buffer.from(JSON.stringify(readers.map(({ position }) => position))).toString('base64url'),
-  }
+  return { items, next: encodeCursor(readers.map(({ position }) => position)) }
 }
 
-function decodeCursor(cursor: string, count: number): readonly (ListPosition | null)[] {
+/** The cursor that continues each list after its position. */
+export function encodeCursor(positions: readonly (ListPosition | undefined)[]): string {
+  return Buffer.from(JSON.stringify(positions)).toString('base64url')
+}
+
+/** @throws ArgumentError unless it has the positions of `count` lists. */
+export function decodeCursor(cursor: string, count: number): readonly (ListPosition | null)[] {
   try {
     const positions: unknown = JSON.parse(Buffer.from(cursor, 'base64url').toString())
     if (Array.isArray(positions) && positions.length === count && positions.every(isPosition))

@@ -11,7 +11,7 @@ import { encryptedSagas, timerOfSaga } from '@litebus/core/internal'
 import { assertListsByKey } from './encryption/keys-in-use.ts'
 import type { ServiceContext } from './options.ts'
 import { readPage } from './pages.ts'
-import { readRequest } from './service-arguments.ts'
+import { readRequest } from './arguments.ts'
 import type { Page, PageRequest } from './types.ts'
 
 const shown = 20
@@ -32,6 +32,8 @@ export interface SagaSummary extends SagaSelection {
   readonly partition?: string
   /** Where it stands. */
   readonly status: SagaStatus
+  /** Whether a message for it is a dead letter, or it waits for reports that will not come. */
+  readonly isStuck?: boolean
   /** Version of its state. */
   readonly version: number
   /** That of the message that started it. */
@@ -46,8 +48,6 @@ export interface SagaSummary extends SagaSelection {
 export interface SagaDetails extends SagaSummary {
   /** A timeout has no timer while its message is in the inbox, or if an operator has deleted it. */
   readonly timeouts: readonly { readonly name: string; readonly timer: PendingTimer | undefined }[]
-  /** Whether a message for it is a dead letter, or it waits for reports that will not come. */
-  readonly isStuck?: boolean
   /** Up to 20 dead letters with its key and tenant, in any group of the inbox: its steps, and the commands that it has sent. */
   readonly deadLetters?: readonly MessageSummary[]
   /** Up to 20 unfinished messages with its key and tenant, and up to 20 of its unfinished jobs. */
@@ -115,12 +115,22 @@ export function createSagaOperations({
       assertListsByKey(store, filter)
       const status =
         filter.status ?? ((filter.key ?? filter.encryptionKey) === undefined ? 'running' : undefined)
-      const page = await readPage(
-        [async (range) => inbox.sagas?.[stuck ? 'listStuck' : 'list']?.({ ...filter, status }, range) ?? []],
-        { limit, after },
-        () => 0,
-      )
-      return { ...page, items: page.items.map(summaryOf) }
+      const pageOf = (list: 'list' | 'listStuck', more = {}): Promise<Page<Omit<SagaRecord, 'body'>>> =>
+        readPage(
+          [async (range) => inbox.sagas?.[list]?.({ ...filter, status, ...more }, range) ?? []],
+          { limit, after },
+          () => 0,
+        )
+      const page = await pageOf(stuck ? 'listStuck' : 'list')
+      const ofStuck = stuck ? page : await pageOf('listStuck', { ids: page.items.map(({ id }) => id) })
+      const stuckIds = new Set(ofStuck.items.map(({ id }) => id))
+      return {
+        ...page,
+        items: page.items.map((one) => ({
+          ...summaryOf(one),
+          ...(stuckIds.has(one.id) && { isStuck: true }),
+        })),
+      }
     },
     async saga(selection) {
       const record = await read(selection)

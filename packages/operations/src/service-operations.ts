@@ -3,7 +3,7 @@ import { createContractRegistry, type ActionRecord, type Axis } from '@litebus/c
 import { createActions } from './actions.ts'
 import { intervals } from './activity.ts'
 import { alarmList, createAlarmOperations, type AlarmEntry } from './alarms.ts'
-import { readArguments } from './arguments.ts'
+import { readRequest } from './arguments.ts'
 import { auditLists, replayList } from './audit.ts'
 import { createDeadLetters } from './dead-letters.ts'
 import { createErasure } from './erasure.ts'
@@ -19,7 +19,6 @@ import type { RecoveryOperations, ReplayEntry } from './replay/types.ts'
 import { createSagaOperations } from './sagas.ts'
 import { matches, type AuditCriteria } from './selection/criteria.ts'
 import { countMessages, listMessages } from './selection/select-messages.ts'
-import { readRequest } from './service-arguments.ts'
 import type { ServiceOperations, ServiceOperationsOptions } from './service-types.ts'
 import type { AuditEntry, Page, PageRequest } from './types.ts'
 import { keysInUse } from './encryption/keys-in-use.ts'
@@ -60,7 +59,7 @@ function serviceOperationsOf(
 ): ServiceOperations & LimitOperations & RecoveryOperations {
   const { work } = context
   const operations = operationsOf(context)
-  const axisOf = (axis: Axis): Axis => readArguments('activity', { axis }).axis
+  const axisOf = (axis: Axis): Axis => readRequest('activity', { axis }).axis
   const audited: readonly List<Audited>[] = [...auditLists(context), replayList(context)]
   const batches: List<ActionRecord> = (range) => work.actions(undefined, range)
   const actions: List<ActionRecord> = (range) => work.wholeActions?.(range) ?? batches(range)
@@ -133,7 +132,9 @@ async function readAudit<T extends { readonly at: Date; readonly action: string;
     lists,
     request,
     ({ at }) => -at.getTime(),
-    ({ at, action, actor }) =>
-      action === (request.action ?? action) && actor === (request.actor ?? actor) && matches(request, { at }),
+    ({ at, action, actor, ...entry }) =>
+      [undefined, 'rerunId' in entry ? 'rerun' : action].includes(request.action) &&
+      actor === (request.actor ?? actor) &&
+      matches(request, { at }),
   )
 }

@@ -9,6 +9,7 @@ import type {
   ProcessorReport,
   ScheduleState,
   Stall,
+  Timing,
   WaitReason,
   WorkCount,
 } from '@litebus/core/adapter'
@@ -18,6 +19,7 @@ import type { OperationsOptions } from './options.ts'
 import type { ReplayEntry, ReplayOperations } from './replay/types.ts'
 import type { SagaOperations, SagaSelection } from './sagas.ts'
 import type { Criteria, FailureCriteria } from './selection/criteria.ts'
+import type { PayloadMatch } from './selection/search-payloads.ts'
 import type { AuditEntry, GroupStatus, Operations, Page, PageRequest, Schedule } from './types.ts'
 import type { KeyInUse } from './encryption/keys-in-use.ts'
 
@@ -31,6 +33,8 @@ export interface ServiceOperationsOptions extends OperationsOptions {
 export interface MessageSelection extends Criteria {
   /** The store. @defaultValue 'inbox' */
   readonly axis?: Axis | undefined
+  /** A field of their payload. A page searches for about three seconds, and a count or an action to the end. */
+  readonly payload?: PayloadMatch | undefined
 }
 
 /** A message in a list. */
@@ -53,6 +57,8 @@ export interface HeldKey extends ExplainedMessage {
 export interface GroupOverview extends GroupStatus, GroupLoad, LimitStatus {
   /** Successes per minute, over five recent minutes. */
   readonly perMinute: number
+  /** The means over the successes of the last hour, and the longest run. */
+  readonly timing?: Timing & { readonly maxRunMs: number }
   /** What keeps an instance from taking more messages. */
   readonly waitsFor?: ProcessorReport['waitsFor']
   /** The contracts that it gets, and whether a running instance has a handler for each. */

@@ -1,5 +1,5 @@
 import { errorType, type MessageSummary, type SearchField } from '@litebus/core/adapter'
-import { isStorable, readArguments } from './arguments.ts'
+import { isStorable, readRequest } from './arguments.ts'
 import type { Operations } from './types.ts'
 
 /** A stored message on a {@link Trail}. */
@@ -10,11 +10,13 @@ export interface TrailStep {
   readonly message: MessageSummary
   /** Index of the step that led to it: the sender's outbox message, or else the message whose handler sent it. */
   readonly parent?: number
+  /** Milliseconds since the parent was stored. The clocks of two databases may differ. */
+  readonly afterMs?: number
 }
 
 /** The messages that a search has found, with their causes and effects. */
 export interface Trail {
-  /** At most 200 messages. Each comes after its parent. */
+  /** The newest 200 messages at most. Each comes after its parent. */
   readonly steps: readonly TrailStep[]
   /** Whether there may be more. */
   readonly isTruncated: boolean
@@ -31,7 +33,7 @@ export async function followMessage(
   services: Readonly<Record<string, Pick<Operations, 'find'>>>,
   text: string,
 ): Promise<Trail> {
-  readArguments('find', { text })
+  readRequest('find', { text })
   const found = new Map<string, TrailStep>()
   const errors = new Map<string, string>()
   const ids = new Set<string>()
@@ -63,24 +65,32 @@ export async function followMessage(
   }
   await search(text)
   let searches = 0
+  // The first search can fill the trail with one side of a loop, so its newest message is always followed.
   for (const id of ids) {
-    if (found.size > mostSteps || ++searches > mostSearches) break
+    if ((found.size > mostSteps && searches > 0) || ++searches > mostSearches) break
     await search(id, links)
   }
   return {
-    steps: inCausalOrder([...found.values()].slice(0, mostSteps)),
+    steps: inCausalOrder([...found.values()]),
     isTruncated: found.size > mostSteps || searches > mostSearches,
     unavailable: [...errors].map(([service, error]) => ({ service, error })),
   }
 }
 
+/** The cut is by time, so that a long chain keeps all its services. */
 function inCausalOrder(found: readonly TrailStep[]): TrailStep[] {
-  const byTime = found.toSorted((a, b) => a.message.createdAt.getTime() - b.message.createdAt.getTime())
+  const byTime = found
+    .toSorted((a, b) => a.message.createdAt.getTime() - b.message.createdAt.getTime())
+    .slice(-mostSteps)
   const parents = new Map(byTime.map((step) => [step, parentOf(step, byTime)]))
   const steps: TrailStep[] = []
   const add = (step: TrailStep, parent?: number): void => {
     if (!parents.delete(step)) return
-    const index = steps.push(parent === undefined ? step : { ...step, parent }) - 1
+    const afterMs = Math.max(
+      0,
+      step.message.createdAt.getTime() - Number(steps[parent ?? -1]?.message.createdAt),
+    )
+    const index = steps.push(parent === undefined ? step : { ...step, parent, afterMs }) - 1
     for (const child of byTime) if (parents.get(child) === step) add(child, index)
   }
   // Senders choose the ids, so these can form a cycle, which has no root.

@@ -11,6 +11,7 @@ import type {
   PendingTimer,
   RedriveRecord,
   SearchField,
+  Timing,
   WaitReason,
 } from '@litebus/core/adapter'
 import type { Redrive } from '@litebus/redrive'
@@ -32,6 +33,20 @@ export interface Page<T> {
   readonly next?: string
   /** The partitions that it leaves out; absent if there are none. */
   readonly unavailablePartitions?: readonly string[]
+  /** Present if it selects by payload. */
+  readonly coverage?: PayloadCoverage
+}
+
+/** How far one page of a payload search has come. */
+export interface PayloadCoverage {
+  /** The number of messages that it has read. */
+  readonly examined: number
+  /** Those whose payload was deleted. */
+  readonly expired: number
+  /** Those whose payload is not JSON, or could not be decrypted. */
+  readonly unreadable: number
+  /** When the last row that it read was stored. */
+  readonly reached?: Date
 }
 
 /** The activity of a store in one interval. */
@@ -79,6 +94,8 @@ export interface MessageDetails {
   readonly message: MessageSummary
   /** Why it is unfinished; absent if it has succeeded. */
   readonly reason?: WaitReason
+  /** Present if it has succeeded under a release that records it. */
+  readonly timing?: Timing
   /** The message that caused it, if this service has stored it. */
   readonly causedBy?: MessageSummary
   /** The first page of the messages that its handler sent. */
@@ -93,6 +110,24 @@ export interface MessageDetails {
   readonly pastFailures?: readonly PastFailure[]
   /** Present if it has moved, the application has cancelled it, or its payload has a progress or result. */
   readonly job?: { readonly isCancelled: boolean; readonly movedTo?: string | undefined }
+  /** The finished and waiting steps of a resumable handler, in the order of their start. */
+  readonly steps?: readonly StepSummary[]
+}
+
+/** One step of a message. */
+export interface StepSummary {
+  /** The name that the handler gave it. */
+  readonly name: string
+  /** What it does. */
+  readonly kind: 'step' | 'sleep' | 'children'
+  /** When its successful run or its wait began. */
+  readonly startedAt: Date
+  /** Absent while it waits. */
+  readonly endedAt?: Date
+  /** Its state in words, with what it waits for. */
+  readonly text: string
+  /** The id of one unfinished child job. */
+  readonly waitsFor?: string
 }
 
 /** The parts of a message that may contain personal data. */
@@ -165,6 +200,8 @@ export interface AuditEntry {
 export interface PauseRequest {
   /** The handler group, or `default` for the handlers without one. @defaultValue the whole service */
   readonly group?: string | undefined
+  /** Instead of a group: a contract, in all groups and in the outbox. It is listed as the group `contract:NAME`. */
+  readonly contract?: string | undefined
   /** Who requests it, for the audit. */
   readonly actor: string
   /** Why, for the audit. */

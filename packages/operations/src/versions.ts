@@ -1,32 +1,9 @@
-/* Compares the contract versions that a service stores with those that its running instances read. */
 import { InvalidOperationError } from '@litebus/core'
-import type { Finding, LiveInstance, VersionUse } from '@litebus/core/adapter'
-import { canComplete, canHandle, sourceContractOf } from '@litebus/core/internal'
+import type { StoredVersion, VersionUse } from '@litebus/core/adapter'
+import { summarizeVersions, versionUsesOf } from '@litebus/core/internal'
 import { readOptions, type Context, type OperationsOptions } from './options.ts'
 
-/** How much a service stores in one version of a contract. */
-export interface StoredVersion extends Readonly<Record<VersionUse['place'], number>> {
-  /** The contract. Its failures, job reports and requests from SQL are included. */
-  readonly contractName: string
-  /** The version. */
-  readonly contractVersion: number
-  /** The places with content for which the running instances have no handler or upcaster. */
-  readonly unreadable: readonly VersionUse['place'][]
-  /** If a running instance upcasts from this version: whether anything is stored in this or an older version. */
-  readonly upcaster?: 'needed' | 'unused'
-}
-
-/** `doctor` has to answer quickly during an incident. */
-const rowsForDoctor = 50_000
-
-const labels: Readonly<Record<VersionUse['place'], string>> = {
-  unfinished: 'unfinished messages',
-  deadLetters: 'dead letters',
-  timers: 'timers',
-  results: 'results',
-  outbox: 'outbox messages',
-}
-const places = Object.keys(labels) as VersionUse['place'][]
+export type { StoredVersion }
 
 /**
  * Lists the contract versions that a service stores or upcasts. It reads all rows of all partitions.
@@ -38,97 +15,9 @@ export async function storedVersions(
 ): Promise<readonly StoredVersion[]> {
   const context = readOptions(options)
   const read = async (one: Context): Promise<VersionUse[]> => {
-    if (one.store.work?.versionUses !== undefined) return usesOf(one)
+    if (one.store.work?.versionUses !== undefined) return versionUsesOf(one)
     throw new InvalidOperationError('expected a storage that counts versions, found an older one: update it')
   }
   const uses = (await context.partitioned?.each.within(undefined).all(read))?.flat() ?? (await read(context))
-  return summarize(uses, await context.store.instances())
-}
-
-/** Reports stored content that no running instance can read, before it is due. */
-export async function checkVersions(
-  context: Context,
-  instances: readonly LiveInstance[],
-): Promise<readonly Finding[]> {
-  if (instances.length === 0) return []
-  const uses = (await usesOf(context, rowsForDoctor)).filter((use) => isUnreadable(use, instances))
-  return summarize(uses, instances).flatMap((row) => {
-    const subject = `${row.contractName} version ${String(row.contractVersion)}`
-    const warning = (problem: string, remedy: string): Finding[] => [
-      { check: 'workers', severity: 'warning', problem, remedy },
-    ]
-    const counts = row.unreadable
-      .filter((place) => place !== 'results')
-      .map((place) => `${labels[place]}: ${String(row[place])}`)
-    return [
-      ...(counts.length === 0
-        ? []
-        : warning(
-            `The running handlers cannot read ${subject}, which is stored (${counts.join(', ')}).`,
-            'Deploy a handler or upcaster for this version. Otherwise purge the messages, and cancel the timers or schedule them again.',
-          )),
-      ...(row.results === 0
-        ? []
-        : warning(
-            `No running instance upcasts the stored results of ${subject} (${String(row.results)}). If their shape has changed, callers and sagas cannot read them.`,
-            'Add upcastResult to the job; if the shape is the same, return the result as it is. After a rollback, deploy the newer version again.',
-          )),
-    ]
-  })
-}
-
-async function usesOf({ store }: Context, maxRows?: number): Promise<VersionUse[]> {
-  const sums = new Map<string, VersionUse>()
-  for await (const use of store.work?.versionUses?.(maxRows) ?? []) {
-    const key = JSON.stringify([use.contractName, use.contractVersion, use.place, use.group])
-    sums.set(key, { ...use, count: use.count + (sums.get(key)?.count ?? 0) })
-  }
-  return [...sums.values()]
-}
-
-/** False for a contract that no running instance knows: its process may be stopped. */
-function isUnreadable(use: VersionUse, instances: readonly LiveInstance[]): boolean {
-  const { contractName: name, contractVersion: version, place } = use
-  if (place === 'outbox') return false
-  if (place === 'results') {
-    const jobs = instances.flatMap(({ results = [] }) => results.filter((one) => one.name === name))
-    return jobs.length > 0 && !jobs.some(({ versions }) => versions?.includes(version))
-  }
-  // A timer goes to every group that handles its contract. It has no copy in another version, so ignoring it loses it.
-  const canRead = place === 'timers' ? canHandle : canComplete
-  return instances
-    .flatMap(({ leases = [] }) =>
-      leases.filter((one) => one.name === name && one.group === (use.group ?? one.group)),
-    )
-    .some(({ group }) => !instances.some((one) => canRead(one, group, name, version)))
-}
-
-function summarize(uses: readonly VersionUse[], instances: readonly LiveInstance[]): StoredVersion[] {
-  const stored = Map.groupBy(uses, ({ contractName }) => sourceContractOf(contractName))
-  const read = Map.groupBy(
-    instances.flatMap(({ leases = [], results = [] }) => [...leases, ...results]),
-    ({ name }) => sourceContractOf(name),
-  )
-  return [...new Set([...stored.keys(), ...read.keys()])].sort().flatMap((contractName) => {
-    const own = stored.get(contractName) ?? []
-    const upcast = (read.get(contractName) ?? []).flatMap(({ versions = [] }) => versions.slice(1))
-    const versions = new Set([...upcast, ...own.map((use) => use.contractVersion)])
-    return [...versions]
-      .sort((a, b) => a - b)
-      .map((contractVersion): StoredVersion => {
-        const here = own.filter((use) => use.contractVersion === contractVersion)
-        const counts = { unfinished: 0, deadLetters: 0, timers: 0, results: 0, outbox: 0 }
-        for (const { place, count } of here) counts[place] += count
-        const isNeeded = own.some((use) => use.contractVersion <= contractVersion)
-        return {
-          contractName,
-          contractVersion,
-          ...counts,
-          unreadable: places.filter((place) =>
-            here.some((use) => use.place === place && isUnreadable(use, instances)),
-          ),
-          ...(upcast.includes(contractVersion) && { upcaster: isNeeded ? 'needed' : 'unused' }),
-        }
-      })
-  })
+  return summarizeVersions(uses, await context.store.instances())
 }

@@ -1,7 +1,13 @@
 import { ArgumentError } from '@litebus/core'
-import { definedOptions } from '@litebus/core/adapter'
-import { isServedBy, pauseOf } from '@litebus/core/internal'
-import { readArguments } from './arguments.ts'
+import { definedOptions, type LiveInstance } from '@litebus/core/adapter'
+import {
+  isServedBy,
+  pauseOf,
+  contractOfScope,
+  contractScope,
+  pausedContractsOf,
+} from '@litebus/core/internal'
+import { readRequest, axes } from './arguments.ts'
 import type { Context } from './options.ts'
 import type { GroupStatus, PauseRequest, Workers } from './types.ts'
 
@@ -20,41 +26,78 @@ export async function listWorkers({ store, control, storage }: Context): Promise
     ...((await storage.subscriptions?.list()) ?? []),
     ...(await store.backlogs('inbox')),
   ]
+  const contractsOf = ({ processors = [] }: LiveInstance): string[] =>
+    processors.flatMap(({ pausedContracts = [] }) => pausedContracts)
   const names = new Set([
+    ...instances.flatMap(contractsOf).map((contract) => contractScope + contract),
     ...instances.flatMap(({ groups = [] }) => groups),
     ...traces.flatMap(({ group }) => group ?? []),
   ])
-  const groups = [...names].sort().map((group) =>
-    definedOptions<GroupStatus>({
+  const groups = [...names].sort().map((group) => {
+    const contract = contractOfScope(group)
+    if (contract !== undefined) {
+      const working = instances.filter(({ processors }) => processors?.length !== 0)
+      const pause = pauses.find((one) => one.group === group)
+      // A pause or resume is confirmed when the last processor of an instance follows it.
+      const holds = ({ processors }: LiveInstance): boolean =>
+        processors?.[pause ? 'every' : 'some']((one) => one.pausedContracts?.includes(contract)) === true
+      return definedOptions<GroupStatus>({
+        group,
+        instances: working.length,
+        pausedInstances: working.filter(holds).length,
+        pause,
+      })
+    }
+    return definedOptions<GroupStatus>({
       group,
       instances: instances.filter((instance) => isServedBy(instance, 'inbox', group)).length,
       pausedInstances: instances.filter(({ pausedGroups = [] }) => pausedGroups.includes(group)).length,
       pause: pauseOf(pauses, group),
-    }),
-  )
+    })
+  })
   return { instances, groups }
 }
 
 /**
  * Records a pause or resume.
  *
- * @throws ArgumentError for an unknown group, since a misspelt name would pause nothing.
+ * @throws ArgumentError for an unknown group or contract, since a misspelt name would pause nothing.
  */
 export async function setState(
   context: Context,
   state: 'paused' | 'running',
   request: PauseRequest,
 ): Promise<void> {
-  const { group, actor, reason } = readArguments('pause', request)
-  if (group !== undefined) await requireGroup(context, group)
+  const { group: named, contract = contractOfScope(named), actor, reason } = readRequest('pause', request)
+  const group = contract === undefined ? named : contractScope + contract
+  if ((named ?? group) !== group)
+    throw new ArgumentError('expected a group or a contract, found both: pause each separately')
+  if (contract !== undefined) await requireContract(context, contract)
+  else if (group !== undefined) await requireGroup(context, group)
   await context.control.record({ ...(group === undefined ? {} : { group }), state, actor, reason })
 }
 
 /** @throws ArgumentError unless the storage has a trace of the handler group. */
 export async function requireGroup(context: Context, group: string): Promise<void> {
-  const known = (await listWorkers(context)).groups.map((status) => status.group)
+  const known = (await listWorkers(context)).groups
+    .map((status) => status.group)
+    .filter((name) => !name.startsWith(contractScope))
   if (!known.includes(group))
     throw new ArgumentError(
       `expected a handler group of this service (${known.join(', ') || 'it has none'}), found ${group}`,
     )
+}
+
+async function requireContract({ store, control, storage }: Context, contract: string): Promise<void> {
+  const known = [
+    ...(await store.instances()).flatMap(({ handles, sends }) => [...handles, ...sends]),
+    ...((await storage.subscriptions?.list()) ?? []).map((one) => one.contract),
+    ...pausedContractsOf(await control.pauses()),
+  ]
+  if (known.includes(contract)) return
+  for (const axis of axes)
+    if ((await store.work?.browse(axis, { contract }, { limit: 1 }))?.length === 1) return
+  throw new ArgumentError(
+    `expected a contract of this service, found ${contract}: litebus messages --count-by contract lists them`,
+  )
 }

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals'
-import { uuidV7 } from '@litebus/core'
+import { systemClock, uuidV7 } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
-import { createOperations, type Operations } from '../src/index.ts'
+import { createOperations, followMessage, type Operations } from '../src/index.ts'
 
 function arrange(options = {}) {
   const storage = memoryStorage()
@@ -121,4 +121,29 @@ it.each<[string, (operations: Operations) => Promise<unknown>]>([
     code: 'ARGUMENT_INVALID',
     message: expect.stringContaining(name),
   })
+})
+
+it('draws the newest part of a loop as one chain through both services', async () => {
+  let now = 0
+  const clock = { ...systemClock, now: () => now }
+  const [a, b] = [memoryStorage({ clock }), memoryStorage({ clock })]
+  let id = uuidV7()
+  for (let hop = 0; hop < 500; hop += 1) {
+    const message = {
+      causationId: id,
+      id: (id = uuidV7()),
+      correlationId: 'loop',
+      ...(hop % 2 === 0 && { orderingKey: 'k' }),
+    }
+    await (hop % 2 === 0 ? a : b).inbox.append([
+      { ...message, contractName: 'echo', contractVersion: 1, body: Buffer.from('1') },
+    ])
+    now += 5
+  }
+  const { steps } = await followMessage(
+    { a: createOperations({ storage: a }), b: createOperations({ storage: b }) },
+    'k',
+  )
+  expect(steps.map(({ service }) => service).join('')).toBe('ab'.repeat(100))
+  expect(steps.at(-1)).toMatchObject({ message: { id }, parent: 198, afterMs: 5 })
 })

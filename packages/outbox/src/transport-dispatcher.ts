@@ -20,6 +20,7 @@ import {
   type PublishOutcome,
 } from '@litebus/core/adapter'
 import {
+  createKeyedQueue,
   createLogThrottle,
   encryptedContentType,
   isEncrypted,
@@ -31,7 +32,6 @@ import type { ResolvedBreakerOptions } from './breaker-options.ts'
 import { createBrokerWatch } from './broker-watch.ts'
 import type { DestinationBreaker } from './destination-breaker.ts'
 import { createDestinationBreakers } from './destination-breakers.ts'
-import { createKeyedMutex } from './keyed-mutex.ts'
 import { createPublishBatcher } from './publish-batcher.ts'
 import { createRouteBreakers } from './route-breakers.ts'
 import { routeOf, type RoutingOptions } from './route.ts'
@@ -98,7 +98,7 @@ export function createTransportDispatcher(options: TransportDispatcherOptions): 
     },
   })
   const givenUp = createGivenUpLog({ ...options, scope: 'LiteBus.Outbox' })
-  const exclusively = createKeyedMutex()
+  const exclusively = createKeyedQueue()
   const batcher = createPublishBatcher<Waiting>({
     publisher: recordedPublisher(transport.publisher, { ...options, system: transport.system }),
     maxBatch: options.maxBatch,

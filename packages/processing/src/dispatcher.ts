@@ -114,8 +114,6 @@ export interface Dispatcher {
   readonly handles?: readonly ContractSelector[]
   /** The messages that other live instances process, which that pass leaves out. @defaultValue none */
   readonly handledElsewhere?: () => Promise<readonly ContractSelector[]>
-  /** Whether it is too late to start messages of a contract in `handles`. They are neither leased nor started. @defaultValue never */
-  readonly isTooLateFor?: (contractName: string) => boolean
   /** Takes several messages at once. Cannot be combined with hooks. @defaultValue none */
   readonly batches?: BatchDispatcher
   /** All overrides, and a function that picks the one of a message without throwing. @defaultValue none */

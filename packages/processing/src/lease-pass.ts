@@ -5,9 +5,10 @@ import {
   type GivenUpMessage,
   type LeaseBatch,
   type LeaseGuard,
+  type LeaseRequest,
   type ProcessorLimits,
 } from '@litebus/core/adapter'
-import { hasGroupLimit } from '@litebus/core/internal'
+import { hasGroupLimit, onNextTurn, wiringOf } from '@litebus/core/internal'
 import type { ByteShare } from './byte-limits.ts'
 import type { Demand } from './demand.ts'
 import type { ExecutionWatch } from './execution-watch.ts'
@@ -31,6 +32,8 @@ export interface LeasedPass {
 export interface LeasePassOptions<TTransaction> {
   /** Options of the processor. */
   readonly options: ResolvedProcessorOptions<TTransaction>
+  /** The contracts that an operator has paused. */
+  readonly paused: readonly string[]
   /** The limits in effect, which replace those of `options`. */
   readonly limits: ProcessorLimits
   /** Owner written into the leases. */
@@ -59,11 +62,9 @@ export interface LeasePassOptions<TTransaction> {
 export type DeadLetters = Omit<GivenUpMessage, 'as' | 'place'>
 
 /** The limits of one lease call. */
-export interface BatchLimits {
+export interface BatchLimits extends Pick<LeaseRequest, 'freeSlots' | 'offer' | 'claim'> {
   readonly limit: number
   readonly maxBytes: number
-  /** See `LeaseRequest.freeSlots`. */
-  readonly freeSlots?: number
   /** Whether no row may wait behind another of its key. */
   readonly onePerKey?: boolean
   /** Leases the rows that match none of these, instead of those that the dispatcher handles. */
@@ -78,6 +79,7 @@ export async function leasePass<TTransaction>(
   {
     options,
     limits,
+    paused,
     owner,
     terms,
     held,
@@ -89,13 +91,14 @@ export async function leasePass<TTransaction>(
     errorLog,
     onDeadLetters,
   }: LeasePassOptions<TTransaction>,
-  { limit, maxBytes, onePerKey = false, except, freeSlots }: BatchLimits,
+  { limit, maxBytes, onePerKey = false, except, ...slots }: BatchLimits,
 ): Promise<LeasedPass> {
   const { store, clock, leaseMs, onKeyDeadLetter, tenants, contracts, group, fairTenants } = options
-  const { isTooLateFor } = options.dispatcher
+  const { isTooLateFor } = wiringOf(options.dispatcher)
   const handles = handledFilterOf(options)?.filter(({ name }) => isTooLateFor?.(name) !== true)
   if (isTooLateFor !== undefined && except === undefined && handles?.length === 0) return emptyPass()
-  await heartbeat.renewExpired()
+  // The store takes claimed rows as soon as this function yields, and none of them can be running.
+  if (slots.claim === undefined) await heartbeat.renewExpired()
   const deadline = localDeadline(clock, leaseMs)
   const isLimited = hasGroupLimit(limits) || limits.tenantLimits !== undefined
   const hasShortRuns = onePerKey || isLimited || bytes.hasLargeQueue()
@@ -107,15 +110,18 @@ export async function leasePass<TTransaction>(
     maxAttempts: terms.policies.mostAttempts,
     maxPerKey: hasShortRuns ? 1 : demand.mostPerKey(queue.behind),
     ...(hasShortRuns && { runsPerTurn: Math.min(options.maxPerKey, shortRunsPerTurn) }),
-    ...(freeSlots !== undefined && { freeSlots }),
+    ...slots,
     onKeyDeadLetter,
     // No handler runs for unhandled rows, so the limits of the group do not apply to them.
     ...(except === undefined
       ? { ...leaseFeaturesOf({ group, fairTenants, ...limits }), ...(handles && { handles }) }
       : { ...leaseFeaturesOf({ group }), except }),
+    ...(paused.length > 0 && { paused }),
     ...(tenants === undefined ? {} : { tenants }),
     ...(contracts === undefined ? {} : { contracts }),
   })
+  // The sender of a claimed message continues first, with its id.
+  if (slots.claim !== undefined) await new Promise<void>(onNextTurn)
   const envelopes = withoutHeld(batch.envelopes, { held, deadline, onLost: heartbeat.lostInStore })
   const pass = startPass(envelopes.length, batch.parked)
   const { guard } = batch
@@ -128,9 +134,9 @@ export async function leasePass<TTransaction>(
   }
   heartbeat.ensureBeating()
   watch.ensureWatching()
-  if (envelopes.length === 0 || clock.monotonic() < deadline)
-    demand.leased(batch.envelopes.length, batch.more)
-  else {
+  if (envelopes.length === 0 || clock.monotonic() < deadline) {
+    if (slots.claim === undefined) demand.leased(batch.envelopes.length, batch.more)
+  } else {
     // The leases expired before the batch arrived. Its rows are released unstarted; shrink the next batch, or it would
     // be late too.
     demand.failed()

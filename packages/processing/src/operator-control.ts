@@ -1,13 +1,10 @@
 import { isDeepStrictEqual } from 'node:util'
-import type { Clock } from '@litebus/core'
 import { sleep, type LimitOverride, type ProcessorLimits, type ProcessorReport } from '@litebus/core/adapter'
-import { alignedClock } from '@litebus/core/internal'
+import { pollingClock } from '@litebus/core/internal'
 import type { ResolvedProcessorOptions } from './processor-options.ts'
 
-const intervalMs = 2000
-
-/** Processors read at the same moment, so that their store can answer them with one query. */
-const alignedClocks = new WeakMap<Clock, Clock>()
+/** Processors read at every second tick of the other polls, so that their store can answer all with one statement. */
+const tickMs = 1000
 
 /** Follows the pause and the limits that an operator has set for a group on all instances. */
 export interface OperatorControl {
@@ -15,10 +12,12 @@ export interface OperatorControl {
   readonly isPaused: boolean
   /** False until the first read has succeeded. Nothing may be leased before, or a restart would bypass a pause or a limit. */
   readonly isKnown: boolean
+  /** The contracts that were paused at the last read. Each change makes a new list. */
+  readonly pausedContracts: readonly string[]
   /** The limits in effect. Each change makes a new object. */
   readonly limits: () => ProcessorLimits
   /** The limits and their origin, for operators. */
-  report(): Pick<ProcessorReport, 'limits' | 'override' | 'configuredLimits'>
+  report(): Pick<ProcessorReport, 'limits' | 'override' | 'configuredLimits' | 'pausedContracts'>
   /** Reads the desired state and limits. */
   read(): Promise<void>
   /** Reads them regularly until the signal aborts. */
@@ -29,11 +28,9 @@ export interface OperatorControl {
 export function createOperatorControl(
   options: Pick<ResolvedProcessorOptions<never>, 'control' | 'group' | 'name' | 'clock' | 'logger'> &
     ProcessorLimits,
-  onChange: (what: 'pause' | 'limits') => void,
+  onChange: (what: 'pause' | 'limits' | 'contracts') => void,
 ): OperatorControl {
   const { control, group, clock, logger } = options
-  const aligned = alignedClocks.get(clock) ?? alignedClock(clock)
-  alignedClocks.set(clock, aligned)
   const fields = { processor: options.name, group }
   const configuredLimits = withOverride(options)
   let limits = configuredLimits
@@ -62,23 +59,36 @@ export function createOperatorControl(
       )
     onChange('limits')
   }
+  const setPausedContracts = (contracts: readonly string[]): void => {
+    if (isDeepStrictEqual(contracts, operator.pausedContracts)) return
+    operator.pausedContracts = contracts
+    logger.info('an operator has paused or resumed a contract', { ...fields, paused: contracts.join(', ') })
+    onChange('contracts')
+  }
   const operator = {
+    pausedContracts: [] as readonly string[],
     isPaused: false,
     isKnown: control === undefined,
     limits: () => limits,
-    report: () => ({ limits, ...(override && { override, configuredLimits }) }),
+    report: () => ({
+      limits,
+      ...(operator.pausedContracts.length > 0 && { pausedContracts: operator.pausedContracts }),
+      ...(override && { override, configuredLimits }),
+    }),
     async read() {
-      const [state = 'running', desired] = await Promise.all([
+      const [state = 'running', desired, contracts = []] = await Promise.all([
         control?.desiredState(group),
         control?.desiredLimits?.(group),
+        control?.pausedContracts?.(),
       ])
       operator.isKnown = true
       setPaused(state !== 'running')
       setOverride(desired)
+      setPausedContracts(contracts)
     },
     async follow(signal: AbortSignal) {
       while (control !== undefined) {
-        await sleep(aligned, intervalMs, signal)
+        for (let tick = 0; tick < 2; tick++) await sleep(pollingClock(clock), tickMs, signal)
         if (signal.aborted) return
         // The last known state stays in effect during an outage, which the lease calls and health checks report.
         if (operator.isKnown) await operator.read().catch(() => undefined)

@@ -1,8 +1,8 @@
 import type { Clock } from '@litebus/core'
-import { backoffDelayMs, sleep, type LeaseBatch, type WorkSignal } from '@litebus/core/adapter'
+import { backoffDelayMs, sleep, type WorkSignal } from '@litebus/core/adapter'
 import { isEmpty, type LeasedPass } from './lease-pass.ts'
 import type { ErrorLog } from './error-log.ts'
-import type { PollingShare } from './shared-polling.ts'
+import { pollDelay, type PollingShare } from './poll-delay.ts'
 
 /** Options of {@link runLoop}. */
 export interface ProcessorLoopOptions {
@@ -47,7 +47,6 @@ export interface ProcessorLoopOptions {
 export async function runLoop(options: ProcessorLoopOptions): Promise<void> {
   const { lease, hasRoom, isIdle, drains, wakeUp, errorLog, store, clock, pollMs, stopping } = options
   let faults = 0
-  /** Consecutive polls that returned no message although the store reported `more`. */
   let emptyPolls = 0
   while (!stopping.aborted) {
     if (options.isPaused() || !hasRoom()) {
@@ -64,15 +63,22 @@ export async function runLoop(options: ProcessorLoopOptions): Promise<void> {
       errorLog.recovered('lease')
       faults = 0
       emptyPolls = batch.more && batch.envelopes.length === 0 ? emptyPolls + 1 : 0
-      if (batch.more && emptyPolls < maxImmediatePolls) continue
+      const delay = pollDelay({
+        batch,
+        tookMs,
+        emptyPolls,
+        holdsMessages: !isIdle(),
+        pollMs,
+        pollingShare: options.pollingShare,
+      })
+      if (delay === undefined) continue
       if (drain !== 0 && drain === drains.latest && isEmpty(batch) && isIdle()) {
         options.onDrained()
         continue
       }
-      const restMs = Math.min(restAfter(batch, tookMs, options), pollMs)
+      const { cooldownMs, waitMs } = delay
       // A wake-up does not interrupt this sleep; it stays pending for the next wait.
-      if (restMs > 0) await sleep(clock, restMs, stopping)
-      const waitMs = waitAfter(batch, pollMs, restMs)
+      if (cooldownMs > 0) await sleep(clock, cooldownMs, stopping)
       await wakeUp.during(stopping, (ended) =>
         // New messages cannot end the wait for a limit.
         batch.limitedBy === undefined
@@ -88,34 +94,6 @@ export async function runLoop(options: ProcessorLoopOptions): Promise<void> {
     }
   }
 }
-
-/** The shortest wait before the next poll, in milliseconds. */
-function restAfter(
-  batch: LeaseBatch,
-  tookMs: number,
-  { isIdle, pollingShare }: ProcessorLoopOptions,
-): number {
-  if (batch.more || batch.limitedBy !== undefined) return 0
-  if (batch.envelopes.length === 0) return isIdle() ? 0 : emptyPollBackoff * tookMs
-  const isCaughtUp =
-    batch.keysAreCaughtUp === true && batch.hasLimitedTenants !== true && batch.withheld !== true
-  return isCaughtUp ? (pollingShare?.(tookMs) ?? 0) : 0
-}
-
-/** The longest wait between the rest and the next poll, in milliseconds. */
-function waitAfter({ more, nextDueInMs = Infinity }: LeaseBatch, pollMs: number, restMs: number): number {
-  return Math.min(pollMs, more ? emptyPollDelayMs : Math.max(0, nextDueInMs - restMs))
-}
-
-/** After 20 consecutive empty polls that report `more`, the loop waits up to 10 ms between polls. */
-const maxImmediatePolls = 20
-const emptyPollDelayMs = 10
-
-/**
- * Every finished message may unblock a key and trigger a poll. After an empty poll while messages are held, the loop
- * waits this multiple of the poll's duration; otherwise fast messages of one key would cost a poll each.
- */
-const emptyPollBackoff = 3
 
 /**
  * Short delays at first, since most faults are a lost connection; then long enough not to overload a restarting

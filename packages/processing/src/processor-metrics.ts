@@ -1,5 +1,6 @@
 import type { Telemetry } from '@litebus/core'
 import { axisInstruments, type Axis, type InstrumentId } from '@litebus/core/adapter'
+import { defaultGroup, groupTimingInstruments } from '@litebus/core/internal'
 import type { PassSummary } from './held-work.ts'
 
 /** Measurements of one processor under the names of its axis. */
@@ -23,6 +24,7 @@ export function createProcessorMetrics(
   axis: Axis,
   telemetry: Telemetry,
   readState: () => ProcessorStateGauge | undefined,
+  group: string = defaultGroup,
 ): ProcessorMetrics & { readonly dispose: () => void } {
   const instruments = axisInstruments[axis]
   const contracts = new Set<string>()
@@ -50,6 +52,8 @@ export function createProcessorMetrics(
       telemetry.record(instruments.dispatchDuration, durationMs, {
         'litebus.contract': contracts.has(contract) ? contract : '_OTHER',
       })
+      if (axis === 'inbox')
+        telemetry.record(groupTimingInstruments.runMs, durationMs, { 'litebus.group': group })
     },
     dispose: telemetry.observe(instruments.state, readState),
   }

@@ -39,6 +39,8 @@ import {
   encryptionRule,
   leaseFeatureShape,
   warnOfUndefinedProcessorFilters,
+  wiringOf,
+  type ProcessorWiring,
 } from '@litebus/core/internal'
 import type { Dispatcher, DispatchHooks, HookFailurePolicy } from './dispatcher.ts'
 import { leaseFeaturesOf } from './lease-features.ts'
@@ -58,20 +60,21 @@ export interface ProcessorTuning {
    * @defaultValue 32 MiB
    */
   readonly maxHeldBytes?: number
-  /** Processors that are given the same object, such as one `{}`, share `maxHeldBytes`. @defaultValue not shared */
+  /**
+   * Processors that are given the same object share `maxHeldBytes`.
+   * @deprecated Use a bus, which does this for its groups.
+   */
   readonly sharedBudget?: object
   /** Maximum number of concurrent dispatches. @defaultValue 8 */
   readonly concurrency?: number
   /**
-   * Processors that are given the same object share `concurrency`, and take turns. From a `concurrency` of 3, each leaves one
-   * slot to the others.
-   * @defaultValue not shared; a bus shares it among the partitions of a group
+   * Processors that are given the same object share `concurrency`.
+   * @deprecated Use a bus, which does this for its partitions.
    */
   readonly sharedConcurrency?: object
   /**
-   * Processors that are given the same object lease less often while several of them get small batches. This saves CPU time,
-   * and delays a message by up to 50 ms.
-   * @defaultValue not shared; a bus shares it among the partitions of a group or relay
+   * Processors that are given the same object lease less often while several get small batches.
+   * @deprecated Use a bus, which does this for its partitions.
    */
   readonly sharedPolling?: object
   /** Duration of a lease in milliseconds. @defaultValue 60 000 */
@@ -95,7 +98,10 @@ export interface ProcessorTuning {
    * @defaultValue 10, one more with each success and every 5 minutes
    */
   readonly timeoutBudget?: TimeoutBudgetOptions | false
-  /** A processor that is given the same object as an earlier one, such as one `{}`, continues its `timeoutBudget`. @defaultValue a full budget */
+  /**
+   * Processors that are given the same object continue one `timeoutBudget`.
+   * @deprecated Use `runOnce` of a bus, which does this for its runs.
+   */
   readonly timeoutBudgetKey?: object
   /** Maximum number of messages per ordering key in one lease. @defaultValue 100, or a batch handler's larger `maxMessages` */
   readonly maxPerKey?: number
@@ -219,9 +225,9 @@ export const processorTuningShape: OptionShape<ProcessorTuning> = {
   name: 'any?',
   batchSize: optional.integer(processorDefaults.batchSize, { min: 1, max: 10_000 }),
   maxHeldBytes: optional.integer(processorDefaults.maxHeldBytes, { min: 1 }),
-  sharedBudget: 'object?',
-  sharedConcurrency: 'object?',
-  sharedPolling: 'object?',
+  sharedBudget: 'object?', // eslint-disable-line @typescript-eslint/no-deprecated
+  sharedConcurrency: 'object?', // eslint-disable-line @typescript-eslint/no-deprecated
+  sharedPolling: 'object?', // eslint-disable-line @typescript-eslint/no-deprecated
   concurrency: optional.integer(processorDefaults.concurrency, { min: 1, max: 10_000 }),
   leaseMs: optional.duration(processorDefaults.leaseMs, { min: 10 }),
   heartbeatMs: optional.derived(
@@ -234,7 +240,7 @@ export const processorTuningShape: OptionShape<ProcessorTuning> = {
   maxAttempts: optional.integer(processorDefaults.maxAttempts, { min: 1, max: 1_000_000 }),
   backoff: backoffRule(),
   timeoutBudget: timeoutBudgetRule,
-  timeoutBudgetKey: 'object?',
+  timeoutBudgetKey: 'object?', // eslint-disable-line @typescript-eslint/no-deprecated
   maxPerKey: optional.integer(processorDefaults.maxPerKey, maxPerKeyRange),
   onKeyDeadLetter: optional.oneOf(leaseRequestDefaults.onKeyDeadLetter, ['block', 'park', 'skip']),
   ...leaseFeatureShape,
@@ -290,10 +296,6 @@ function checkRetention(checks: OptionChecks, name: string, retention: unknown):
 type WithoutDefault =
   | 'encryption'
   | 'control'
-  | 'sharedBudget'
-  | 'sharedConcurrency'
-  | 'sharedPolling'
-  | 'timeoutBudgetKey'
   | 'leaseCheckMs'
   | 'tenants'
   | 'contracts'
@@ -306,8 +308,9 @@ type WithoutDefault =
 
 /** Options with every default filled in. */
 export type ResolvedProcessorOptions<TTransaction> = Required<
-  Omit<ProcessorOptions<TTransaction>, WithoutDefault | 'timeoutBudget'>
+  Omit<ProcessorOptions<TTransaction>, WithoutDefault | keyof ProcessorWiring | 'timeoutBudget'>
 > &
+  ProcessorWiring &
   Pick<ProcessorOptions<TTransaction>, WithoutDefault> & {
     /** How many messages may be dead-lettered during an outage; undefined means no limit. */
     readonly timeoutBudget: Required<TimeoutBudgetOptions> | undefined
@@ -326,8 +329,12 @@ export function resolveProcessorOptions<TTransaction>(
     given,
     { shape },
   )
+  const { timeoutBudgetKey, ...wiring } = wiringOf(given)
+  // The deprecated options override the wiring, except for the key by which `runOnce` joins its runs.
   const resolved: ResolvedProcessorOptions<TTransaction> = {
+    ...wiring,
     ...options,
+    ...(timeoutBudgetKey && { timeoutBudgetKey }),
     timeoutBudget: resolveTimeoutBudget(given.timeoutBudget),
   }
   checks.that(

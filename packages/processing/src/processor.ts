@@ -1,10 +1,8 @@
 import { InvalidOperationError, StoreUnavailableError } from '@litebus/core'
-import { createGivenUpLog, isolateErrorListener } from '@litebus/core/adapter'
-import { hasGroupLimit, hasTenantRate, withTimeoutOr, onNextTurn } from '@litebus/core/internal'
+import { isolateErrorListener, type SlotOffer } from '@litebus/core/adapter'
+import { hasGroupLimit, hasTenantRate, withTimeoutOr, onNextTurn, wiringOf } from '@litebus/core/internal'
 import { createBacklogGauge } from './backlog-gauge.ts'
-import { createBlockedKeysLog } from './blocked-keys.ts'
 import { createByteShare } from './byte-limits.ts'
-import { createDeferredPoll } from './deferred-poll.ts'
 import { createDemand, type Demand } from './demand.ts'
 import { createDispatchPolicies } from './dispatch-policies.ts'
 import { endWork, type ProcessorStopReport, type StopPatience } from './end-work.ts'
@@ -19,7 +17,7 @@ import {
 } from './held-work.ts'
 import { createLeaseCalls } from './lease-calls.ts'
 import { handledFilterOf } from './lease-features.ts'
-import { emptyPass, leasePass, type BatchLimits, type DeadLetters, type LeasedPass } from './lease-pass.ts'
+import { emptyPass, leasePass, type BatchLimits, type LeasedPass } from './lease-pass.ts'
 import { addUnhandled, leaseUntilFound } from './manual-pass.ts'
 import { createOperatorControl } from './operator-control.ts'
 import { createPrefetch } from './prefetch.ts'
@@ -34,10 +32,10 @@ import { createRunQueue } from './run-queue.ts'
 import { afterSuccess } from './dispatch.ts'
 import { createRunner } from './runner.ts'
 import { createSettler } from './settler.ts'
-import { createPollingShare } from './shared-polling.ts'
+import { createPollingShare } from './poll-delay.ts'
 import { createSlotShare } from './shared-slots.ts'
 import { createUnhandledPass, type LeaseExcept } from './unhandled-pass.ts'
-import { createErrorLog } from './error-log.ts'
+import { createProcessorLogs } from './processor-logs.ts'
 
 /** A processor that has held messages for this long without a break offers no free slots, so that slow work spreads over instances. */
 const longestBusyMs = 500
@@ -53,22 +51,13 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   store.recordedBy?.(telemetry)
   const owner = `${options.name}-${crypto.randomUUID().slice(0, 13)}`
   const stopping = new AbortController()
-  const errorLog = createErrorLog(options)
-  const givenUp = createGivenUpLog({
-    ...options,
-    scope: store.axis === 'inbox' ? 'LiteBus.Inbox' : 'LiteBus.Outbox',
-  })
-  const blockedKeys = createBlockedKeysLog(options)
-  const onDeadLetters = (parked: DeadLetters): void => {
-    const fields = { processor: options.name, ...parked.fields }
-    givenUp.report({ ...parked, as: 'deadLettered', place: store.axis, fields })
-    if (options.onKeyDeadLetter === 'block' && parked.count !== 0) blockedKeys.deadLettered()
-  }
+  const { errorLog, givenUp, onDeadLetters, closeLogs } = createProcessorLogs(options)
   const held = createHeldLeases()
   const progress = createProgress(options, owner, held)
   const queue = createRunQueue()
   const wakeUp = createWakeUp()
-  const deferredPoll = createDeferredPoll(clock, wakeUp)
+  /** `LeaseBatch.isWatched` of the last batch. */
+  let isWatched = false
   const bytes = createByteShare(options, held, () => {
     if (awaitsRoom) wakeUp.wake()
   })
@@ -77,8 +66,8 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   const drains = createDrains()
   const operator = createOperatorControl(options, (what) => {
     if (what === 'limits') demand = demandOfLimits()
-    // Rows that were leased under other limits must not start.
-    if (what === 'limits' || operator.isPaused) runner.releaseQueued()
+    // Rows that were leased under other limits or pauses must not start.
+    if (what !== 'pause' || operator.isPaused) runner.releaseQueued()
     wakeUp.wake()
   })
   const { limits } = operator
@@ -97,7 +86,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   let isDispatcherAvailable = true
   const isSuspended = (): boolean => operator.isPaused || !isDispatcherAvailable
   const visibleState = (): ProcessorState => (state === 'running' && operator.isPaused ? 'paused' : state)
-  const metrics = createProcessorMetrics(store.axis, telemetry, () => gaugeOf[visibleState()])
+  const metrics = createProcessorMetrics(store.axis, telemetry, () => gaugeOf[visibleState()], options.group)
   const gauges = createQueueGauges(options)
   const settler = createSettler({
     store,
@@ -140,6 +129,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       concurrency: () => limits().concurrency,
       hasStartable: () => queue.startable > 0,
       isLeasing: () => leaseCalls.size > 0,
+      probe: async () => store.probe(),
       onSlot() {
         if (queue.startable > 0) runner.pump()
         else if (awaitsRoom && mayLeaseAgain() && !isSuspended()) wakeUp.wake()
@@ -179,8 +169,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       bytes.freed()
       if (isIdle()) idle.release()
       if (!keyed && held.size > 0 && !hasRoom()) return
-      if (result !== 'succeeded' || awaitsRoom || state !== 'running') wakeUp.wake()
-      else deferredPoll.request()
+      if (result !== 'succeeded' || awaitsRoom || state !== 'running' || !isWatched) wakeUp.wake()
     },
     onRoom: () => {
       // Without the loop, a pass runs its whole batch.
@@ -208,16 +197,16 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     try {
       if (!operator.isKnown) await operator.read()
       if (isSuspended() || !mayLeaseAgain()) return emptyPass()
-      const parts = { ...fixedParts, limits: limits(), demand }
+      const parts = { ...fixedParts, limits: limits(), paused: operator.pausedContracts, demand }
       // No await may separate this from the claim, or several processors would count on the same bytes.
       const size = limitsNow()
-      deferredPoll.cancel()
       const limit = Math.max(1, Math.min(size.limit, leasable()))
       const leased = await leaseCalls.run(() =>
         bytes.claim(size.maxBytes, () => leasePass(parts, { ...size, limit })),
       )
-      if (size.except === undefined)
-        for (const watcher of [backlog, progress, deferredPoll]) watcher.leased(leased.batch)
+      if (size.except === undefined) isWatched = leased.batch.isWatched === true
+      if ((size.except ?? size.claim) === undefined)
+        for (const watcher of [backlog, progress]) watcher.leased(leased.batch)
       parkedByLeases += leased.batch.parked
       prefetch.leased(leased.batch.envelopes)
       const startedAt = clock.monotonic()
@@ -226,7 +215,8 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
         if (summary.leased > 0 || summary.deadLettered > 0) metrics.passed(summary)
       })
       // A stop, pause or change of limits during the lease call released only the rows queued at that time: release this batch too.
-      if (releasesQueued() || parts.limits !== limits()) runner.releaseQueued()
+      if (releasesQueued() || parts.limits !== limits() || parts.paused !== operator.pausedContracts)
+        runner.releaseQueued()
       // Let the loop start the next lease call first, so that it overlaps with handling this batch.
       else if (leased.batch.more) onNextTurn(runner.pump)
       else runner.pump()
@@ -242,10 +232,20 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     if (held.size === 0) idleAt = clock.monotonic()
     return clock.monotonic() - idleAt > longestBusyMs ? 0 : Math.max(0, runner.freeSlots - queue.startable)
   }
+  /** An offer ends with the limits and pauses of its request. Its rows may have to wait for a slot, like prefetched ones. */
+  const offerSlots = (offered = limits(), paused = operator.pausedContracts): SlotOffer => ({
+    freeSlots() {
+      const isCurrent = offered === limits() && paused === operator.pausedContracts
+      const isPolling = state === 'running' && !isSuspended() && !awaitsRoom && hasRoom()
+      return isCurrent && isPolling && prefetch.limit() === Infinity ? offeredSlots() : 0
+    },
+    lease: (claim, limit) => lease(() => ({ claim, limit, maxBytes: bytes.nextBatchBytes() })),
+  })
   const leaseAhead = (): Promise<LeasedPass> =>
     lease(() => ({
       limit: Math.min(demand.limit(clock.monotonic()), prefetch.limit()),
       freeSlots: offeredSlots(),
+      ...(wiringOf(options.dispatcher).isTooLateFor === undefined && { offer: offerSlots() }),
       onePerKey: terms.policies.forbidsPrefetch,
       maxBytes: bytes.nextBatchBytes(),
     }))
@@ -284,14 +284,12 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     hasEnded = true
     idle.release()
     prefetch.close()
-    deferredPoll.cancel()
     bytes.close()
     slots?.close()
     metrics.dispose()
     gauges.close()
     backlog.close()
-    givenUp.close()
-    blockedKeys.close()
+    closeLogs()
     closeDispatcher()
     return report
   }

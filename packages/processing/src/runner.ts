@@ -1,6 +1,14 @@
 import type { ErrorContext, Failure } from '@litebus/core'
 import { backoffDelayMs, type SettleOutcome, type LeasedEnvelope } from '@litebus/core/adapter'
-import { hasTenantRate, inFreshContext, stackFrames, onNextTick, onNextTurn } from '@litebus/core/internal'
+import {
+  hasTenantRate,
+  inFreshContext,
+  stackFrames,
+  onNextTick,
+  onNextTurn,
+  markRun,
+  wiringOf,
+} from '@litebus/core/internal'
 import { abandon, abortedByStop, createDispatch, notRun, overBudget, wasStopped } from './dispatch.ts'
 import type { DispatchOutcome } from './dispatcher.ts'
 import type { HeldWork, WorkResult } from './held-work.ts'
@@ -47,7 +55,8 @@ export function createRunner(options: RunnerOptions): Runner {
   const { limits, slots, queue, held, settler, clock, metrics, onDone, onRoom } = options
   const timeouts = timeoutBudgetOf(options)
   const overdueShare = createOverdueShare(() => limits().concurrency)
-  const { batches, isTooLateFor } = options.dispatcher
+  const { batches } = options.dispatcher
+  const { isTooLateFor } = wiringOf(options.dispatcher)
   const runningBatches = new Set<RunningBatch>()
   const isolated = new Set<string>()
   const plainContracts = createPlainContracts()
@@ -238,6 +247,7 @@ export function createRunner(options: RunnerOptions): Runner {
     if (work.stage === 'running') finish(work, outcome)
   })
   const finish = (work: HeldWork, outcome: DispatchOutcome): void => {
+    markRun(work.envelope.lease, 'endedAt')
     metrics.dispatched(clock.monotonic() - work.startedAt, work.envelope.message.contractName)
     running -= 1
     slots?.give()
@@ -259,6 +269,7 @@ export function createRunner(options: RunnerOptions): Runner {
   const finishBatch = (batch: RunningBatch, outcome: DispatchOutcome | undefined): void => {
     const { first, works, runs } = batch
     if (!runningBatches.delete(batch) || first.stage !== 'running') return
+    for (const { envelope } of works) markRun(envelope.lease, 'endedAt')
     metrics.dispatched(clock.monotonic() - first.startedAt, first.envelope.message.contractName)
     running -= 1
     slots?.give()
@@ -326,6 +337,7 @@ export function createRunner(options: RunnerOptions): Runner {
       starts += 1
       work.stage = 'running'
       work.startedAt = now
+      markRun(work.envelope.lease, 'startedAt')
       const batch = batches && formBatch(work, queue, batches, isolated)
       inFreshContext(() => {
         if (batch === undefined) run(work)

@@ -1,5 +1,5 @@
 import { classifyHandlerFailure } from '@litebus/core/adapter'
-import { isTransactionEndedByHandler } from '@litebus/core/internal'
+import { isTransactionEndedByHandler, markRun } from '@litebus/core/internal'
 import type { BatchDispatcher, DispatchOutcome } from './dispatcher.ts'
 import type { HeldWork } from './held-work.ts'
 import type { KeyRun, RunQueue } from './run-queue.ts'
@@ -56,6 +56,7 @@ export function formBatch(
     work.join(first)
     work.stage = 'running'
     work.startedAt = startedAt
+    markRun(work.envelope.lease, 'startedAt')
     work.endsAt = Number.POSITIVE_INFINITY
   }
   const { signal, givenUp, stopping } = first.context

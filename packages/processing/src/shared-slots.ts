@@ -1,5 +1,6 @@
 import type { Clock } from '@litebus/core'
 import type { Timer } from '@litebus/core/adapter'
+import { withTimeoutOr } from '@litebus/core/internal'
 
 /** One processor's part of a shared `concurrency`. It leases only while it has a slot, so its rows never wait for another processor. */
 export interface SlotShare {
@@ -26,6 +27,8 @@ interface ShareOptions {
   readonly hasStartable: () => boolean
   /** Whether a lease call is in flight. */
   readonly isLeasing: () => boolean
+  /** Resolves if its store answers. */
+  readonly probe: () => Promise<void>
   /** Called when a slot has been reserved for it. */
   readonly onSlot: () => void
 }
@@ -47,6 +50,8 @@ const pools = new WeakMap<object, Pool>()
 
 /** A store that does not answer a lease call keeps a slot no longer. */
 const reservationMs = 1000
+/** If no dispatch of a processor has ended for this long while others wait, its store is probed, for as long again. */
+const silenceMs = 4000
 
 /** From three slots on, a processor leaves one to the others, since its dispatches may hang with its store. */
 function mostOfOne(concurrency: number): number {
@@ -56,17 +61,21 @@ function mostOfOne(concurrency: number): number {
 /** Joins the processors that pass the same key. */
 export function createSlotShare(
   key: object,
-  { clock, concurrency, hasStartable, isLeasing, onSlot }: ShareOptions,
+  { clock, concurrency, hasStartable, isLeasing, probe, onSlot }: ShareOptions,
 ): SlotShare {
   const pool = pools.get(key) ?? { used: 0, waiting: new Set<Member>() }
   pools.set(key, pool)
   const { waiting } = pool
   let reservation: Timer | undefined
   let isClosed = false
+  /** While its store does not answer, its dispatches are not counted, and it starts none. */
+  let isAbsent = false
+  let hasProgressed = false
+  let watch: Timer | undefined
 
   const free = (): number => {
     const unused = Math.max(0, concurrency() - pool.used) + Number(reservation !== undefined)
-    return isClosed ? 0 : Math.max(0, Math.min(unused, mostOfOne(concurrency()) - own.running))
+    return isClosed || isAbsent ? 0 : Math.max(0, Math.min(unused, mostOfOne(concurrency()) - own.running))
   }
   const reserve = (): void => {
     waiting.delete(own)
@@ -93,6 +102,31 @@ export function createSlotShare(
     dropReservation()
     passOn()
   }
+  const setAbsent = (next: boolean): void => {
+    if (next === isAbsent) return
+    isAbsent = next
+    pool.used += next ? -own.running : own.running
+    unreserve()
+  }
+  const checkStore = async (): Promise<void> => {
+    const isDoubtful =
+      isAbsent || (!hasProgressed && own.running > 0 && [...waiting].some((other) => other !== own))
+    hasProgressed = false
+    const answers =
+      !isDoubtful ||
+      (await withTimeoutOr(
+        probe().then(() => true),
+        { clock, limitMs: silenceMs },
+        false,
+      ))
+    if (isClosed) return
+    setAbsent(!answers && own.running > 0)
+    watch = undefined
+    if (own.running > 0) keepWatch()
+  }
+  const keepWatch = (): void => {
+    watch ??= clock.schedule(silenceMs, () => void checkStore())
+  }
   const own: Member = {
     running: 0,
     free,
@@ -108,10 +142,13 @@ export function createSlotShare(
       dropReservation()
       own.running += 1
       pool.used += 1
+      keepWatch()
     },
     give() {
       if (isClosed) return
       own.running -= 1
+      hasProgressed = true
+      if (isAbsent) return
       pool.used -= 1
       if (own.running === 0 && isLeasing() && !hasStartable()) reserve()
       const next = neediest()
@@ -138,8 +175,8 @@ export function createSlotShare(
     close() {
       isClosed = true
       waiting.delete(own)
-      pool.used -= own.running
-      unreserve()
+      watch?.cancel()
+      setAbsent(true)
     },
   }
 }

@@ -30,7 +30,7 @@ function fleet() {
         return { ...(await storage.inbox.lease(request)), ...change }
       },
     }
-    const subject = processor(succeed, { ...options, store, sharedPolling })
+    const subject = processor(succeed, { ...options, store, sharedPolling }) // eslint-disable-line @typescript-eslint/no-deprecated
     scope.defer(async () => {
       await Promise.all([subject.stop(), clock.advance(1000)])
     })

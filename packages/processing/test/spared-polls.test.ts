@@ -6,9 +6,9 @@ import { createUnhandledPass } from '../src/unhandled-pass.ts'
 import { bench, succeed } from './arrange.ts'
 
 it.each([
-  ['later if the store watches for work', true, undefined, 1],
+  ['not if the store watches for work', true, undefined, 1],
   ['at once if it does not', false, undefined, 2],
-  ['later if nothing waits for its key', true, 'key', 1],
+  ['not if nothing waits for its key', true, 'key', 1],
   ['at once if something may', false, 'key', 2],
 ])('polls after a success: %s', async (_, isWatched, key, early) => {
   const { add, clock, processor, storage } = bench()
@@ -27,32 +27,7 @@ it.each([
   await clock.advance(50)
   expect(polls).toBe(early)
   await clock.advance(200)
-  expect(polls).toBe(2)
-})
-
-it('polls again at once if a key was freed during a poll that saw it as busy', async () => {
-  const { add, clock, processor, storage } = bench()
-  await add('key')
-  let polls = 0
-  const store: typeof storage.inbox = {
-    ...storage.inbox,
-    waitForWork: (signal, ms) => sleep(clock, polls === 1 ? 10 : ms, signal),
-    async lease(request) {
-      polls += 1
-      const batch = await storage.inbox.lease(request)
-      if (polls === 2) await sleep(clock, 20)
-      return { ...batch, isWatched: polls === 1 }
-    },
-  }
-  const dispatch = jest.fn(() => sleep(clock, 20).then(succeed))
-  await using subject = processor(dispatch, { store, pollMs: 1000 })
-  subject.start()
-  await clock.advance(5)
-  await add('key')
-  await clock.advance(40)
-  const started = dispatch.mock.calls.length
-  await clock.advance(2000)
-  expect(started).toBe(2)
+  expect(polls).toBe(early)
 })
 
 it('offers no slots while a slow handler runs, so that other instances take the next messages', async () => {

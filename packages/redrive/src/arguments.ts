@@ -1,6 +1,6 @@
 /* Arguments are validated strictly, since a misspelt or undefined filter would match every dead letter. */
 import { types } from 'node:util'
-import { ArgumentError } from '@litebus/core'
+import { ArgumentError, type Logger } from '@litebus/core'
 import {
   defaultsOf,
   optional,
@@ -63,6 +63,7 @@ const limitRange = { min: 1, max: maxLimit }
 
 const requestShape: OptionShape<RedriveRequest> = {
   places: 'filter?',
+  causes: 'filter?',
   groups: 'filter?',
   contracts: 'filter?',
   tenants: 'filter?',
@@ -122,10 +123,21 @@ export function checkShape<T extends object>(given: T, shape: OptionShape<NoInfe
   refuse(optionFaults('', given, { shape }))
 }
 
-/** @throws ArgumentError naming what is wrong with a request or a filter. */
-export function checkRequest(request: RedriveRequest): void {
+/**
+ * Validates a request or a filter, and moves `causes` to `groups`, which the places read.
+ *
+ * @throws ArgumentError naming every fault.
+ */
+export function readRequest(request: RedriveRequest, logger: Logger): RedriveRequest {
   checkShape(request, requestShape)
   refuse(rangeFaults('', request, requestShape))
+  const { causes, ...rest } = request
+  const groups = causes?.filter((id) => rest.groups?.includes(id) ?? true) ?? rest.groups
+  if (groups?.some((id) => !/^[0-9a-f]{8}$/u.test(id)) === true)
+    logger.warn(
+      'expected the ids of causes in groups or causes, found another name: to select a handler group, pass handlerGroups',
+    )
+  return groups === undefined ? rest : { ...rest, groups }
 }
 
 /**

@@ -67,7 +67,9 @@ export interface DeadLetter {
 export interface DeadLetterFilter {
   /** Places by name. */
   readonly places?: readonly string[]
-  /** Groups by id. */
+  /** Causes, by the `groupId` that `groups` reports. */
+  readonly causes?: readonly string[]
+  /** The same as `causes`. To select handler groups, use `handlerGroups`. */
   readonly groups?: readonly string[]
   /** Contracts by name. */
   readonly contracts?: readonly string[]

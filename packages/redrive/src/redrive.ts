@@ -2,7 +2,7 @@ import { ArgumentError } from '@litebus/core'
 import { isolateLogger, optional, resolveOptions, type OptionShape } from '@litebus/core/adapter'
 import { approvedGroups, groupsToRedrive } from './approved.ts'
 import {
-  checkRequest,
+  readRequest,
   checkShape,
   listingDefaults,
   maxLimit,
@@ -110,8 +110,8 @@ export function createRedrive(options: RedriveOptions): Redrive {
   }
 
   return {
-    async groups(filter = {}) {
-      checkRequest(filter)
+    async groups(given = {}) {
+      const filter = readRequest(given, logger)
       const groups: DeadLetterGroup[] = []
       const cutOff: string[] = []
       const unread: string[] = []
@@ -151,8 +151,8 @@ export function createRedrive(options: RedriveOptions): Redrive {
         ...(totals.size === 0 ? {} : { totals: Object.fromEntries(totals) }),
       }
     },
-    async list(filter = {}) {
-      checkRequest(filter)
+    async list(given = {}) {
+      const filter = readRequest(given, logger)
       const { limit = listingDefaults.limit } = filter
       // A broker cannot filter, so read more than the limit: matching dead letters may be behind others.
       const wide = { ...filter, limit: Math.max(limit, requestDefaults.limit) }
@@ -171,8 +171,8 @@ export function createRedrive(options: RedriveOptions): Redrive {
       }
       return found
     },
-    async plan(request = {}) {
-      checkRequest(request)
+    async plan(given = {}) {
+      const request = readRequest(given, logger)
       const { redriveId = crypto.randomUUID(), target, maxCount = Infinity } = request
       let [count, omittedCount, cancelledCount] = [0, 0, 0]
       const groups: RedrivePlan['groups'][number][] = []

@@ -6,7 +6,13 @@ import {
   type MessageContract,
 } from '@litebus/core'
 import type { SagaHost } from '@litebus/core/adapter'
-import { createHandleInTransaction, createLogThrottle, isJob, storedMessageKey } from '@litebus/core/internal'
+import {
+  createHandleInTransaction,
+  createLogThrottle,
+  isJob,
+  storedMessageKey,
+  withWiring,
+} from '@litebus/core/internal'
 import { reportsOf, signalsOf, type Report, type Signal } from './contracts.ts'
 import { onMessage, onReport, onSignal } from './decide.ts'
 import { createKeyReader, keyOf } from './keys.ts'
@@ -78,7 +84,7 @@ function handlersOf(runtime: Runtime): AnyMessageHandler[] {
   const refuse = (error: unknown, { [storedMessageKey]: { id, createdAt } }: Context): HandlerResult => {
     if (!(error instanceof Refusal)) throw error
     const { code, message: reason, releaseWaitMs } = error
-    if (error instanceof RepeatedStart) return { ...reject({ code, reason }), isRepeatedStart: true }
+    if (error instanceof RepeatedStart) return withWiring(reject({ code, reason }), { isRepeatedStart: true })
     if (releaseWaitMs === undefined || clock.now() - createdAt.getTime() >= releaseWaitMs)
       return reject({ code, reason })
     runtime.warn(`a message waits for another release: ${reason}`, id)

@@ -20,6 +20,7 @@ import { homePartition, partitionNames, partitionOf } from './tenant-hash.ts'
  */
 export function citusStorage(options: CitusStorageOptions): PartitionedStorage<PostgresTransaction> {
   const resolved = resolveCitusOptions(options)
+  const { duringOutage, maxKeptMessages } = resolved
   const clusters = new Map<string, Cluster>()
   const clusterOf = (schema: string): Cluster => {
     const cluster = clusters.get(schema) ?? createCluster(resolved, schema)
@@ -31,6 +32,8 @@ export function citusStorage(options: CitusStorageOptions): PartitionedStorage<P
       partitionNames(resolved.partitions).map((name) => [name, partitionStore(resolved, clusterOf, name)]),
     ),
     home: homePartition,
+    ...(duringOutage !== undefined && { duringOutage }),
+    ...(maxKeptMessages !== undefined && { maxKeptMessages }),
     partitionOf: (tenantId) => partitionOf(tenantId, resolved.partitions),
   })
 }

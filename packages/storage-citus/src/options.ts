@@ -31,6 +31,10 @@ export interface CitusStorageOptions {
   readonly takeOver?: boolean
   /** Maps the address of a worker in `pg_dist_node` to the one at which this process reaches it. @defaultValue the same address */
   readonly workerAddress?: (listed: NodeAddress) => NodeAddress
+  /** As in `partitionedStorage`. Home is the first partition. @defaultValue `pause`, with a warning */
+  readonly duringOutage?: 'keepInHome' | 'pause'
+  /** As in `partitionedStorage`. @defaultValue 100 000 */
+  readonly maxKeptMessages?: number
   /** As in `postgresStorage`, for each partition. @defaultValue no limit */
   readonly maxPendingRows?: number
   /** As in `postgresStorage`. @defaultValue 10 000 */
@@ -49,7 +53,7 @@ export interface CitusStorageOptions {
   readonly clock?: Clock
 }
 
-type Optional = 'schema' | 'workerAddress' | 'maxPendingRows'
+type Optional = 'schema' | 'workerAddress' | 'maxPendingRows' | 'duringOutage' | 'maxKeptMessages'
 
 /** Options with their defaults. */
 export type ResolvedOptions = Required<Omit<CitusStorageOptions, Optional>> &
@@ -65,6 +69,8 @@ const shape: OptionShape<CitusStorageOptions> = {
   ),
   takeOver: optional.kind('boolean?', false),
   workerAddress: 'function?',
+  duringOutage: 'any?',
+  maxKeptMessages: 'any?',
   maxPendingRows: optional.integer(undefined, { min: 1 }),
   ownerTimeoutMs: optional.duration(defaults.ownerTimeoutMs, { min: 1000 }),
   connectTimeoutMs: optional.duration(defaults.connectTimeoutMs, { min: 1 }),

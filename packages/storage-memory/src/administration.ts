@@ -13,9 +13,10 @@ import {
   type ResolvedMessageQuery,
   type RetentionScope,
 } from '@litebus/core/adapter'
-import { cancelledByOperator, defaultGroup } from '@litebus/core/internal'
+import { cancelledByOperator, selectionOfFilter } from '@litebus/core/internal'
 import type { AxisState } from './axis-state.ts'
-import { dueAtOf, isDue, isHeld, stateOf, tenantOf, type Row } from './row.ts'
+import { dueAtOf, isDue, isHeld, stateOf, type Row } from './row.ts'
+import { selectRows } from './select-rows.ts'
 
 /** A row as operators see it. */
 export function recordOf(row: Row, now: number): MessageRecord {
@@ -137,6 +138,7 @@ export function stripPayload(row: Row): void {
   row.bodyDigest ??= bodyDigest(row.message.body)
   row.originalBody = undefined
   row.result = undefined
+  row.steps = undefined
   const { id, contractName, contractVersion, createdAt, tenantId, idempotencyKey, trace } = row.message
   row.message = {
     id,
@@ -152,20 +154,5 @@ export function stripPayload(row: Row): void {
 }
 
 function select(state: AxisState, filter: MessageFilter, now: number): Row[] {
-  const { ids, states, contracts, tenants, orderingKey, failureCode, createdFrom, createdBefore } = filter
-  const rows =
-    ids === undefined ? [...state.byId.values()] : [...new Set(ids)].flatMap((id) => state.byId.get(id) ?? [])
-  return rows
-    .filter(
-      (row) =>
-        (states?.includes(stateOf(row, now)) ?? true) &&
-        (contracts?.includes(row.message.contractName) ?? true) &&
-        (tenants?.includes(tenantOf(row)) ?? true) &&
-        (filter.groups?.includes(row.message.group ?? defaultGroup) ?? true) &&
-        (orderingKey === undefined || row.message.orderingKey === orderingKey) &&
-        (failureCode === undefined || (row.place === 'dead' && row.failures.at(-1)?.code === failureCode)) &&
-        (createdFrom === undefined || row.createdAt >= createdFrom.getTime()) &&
-        (createdBefore === undefined || row.createdAt < createdBefore.getTime()),
-    )
-    .sort((a, b) => a.sequence - b.sequence)
+  return selectRows(state, selectionOfFilter(filter), now)
 }

@@ -31,7 +31,8 @@ export function announceFailure(
   const contractName = failurePrefix + message.contractName
   const groups = new Map(subscribersOf(contractName).map(({ group, lineage = group }) => [lineage, group]))
   const last = failures.at(-1)
-  if (last?.category === repeatedStart.category && repeatedStart.codes.includes(last.code)) {
+  const isRepeatedStart = last?.category === repeatedStart.category && repeatedStart.codes.includes(last.code)
+  if (isRepeatedStart || message.rerunId !== undefined) {
     state.skip(row)
     return
   }

@@ -124,6 +124,8 @@ export class AxisState {
   unpark(row: Row): void {
     this.history.keep(row)
     row.isSetAside = false
+    for (const [name, step] of row.steps ?? [])
+      if (step.hasFailures) row.steps?.set(name, { ...step, endedAt: undefined })
     this.unblock(row)
   }
 

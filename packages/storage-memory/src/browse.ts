@@ -4,14 +4,23 @@ import {
   type WorkCount,
   type WorkFilter,
   type WorkItem,
+  type TimingSum,
 } from '@litebus/core/adapter'
-import { defaultGroup, keyIdOf, keyIdsOf, payloadOf, summaryOf } from '@litebus/core/internal'
+import {
+  defaultGroup,
+  keyIdOf,
+  keyIdsOf,
+  payloadOf,
+  summaryOf,
+  selectionOfWork,
+} from '@litebus/core/internal'
 import { recordOf } from './administration.ts'
 import type { AxisState } from './axis-state.ts'
 import { earliest } from './lane.ts'
 import { isDue, isHeld, stateOf, tenantOf, type Row } from './row.ts'
+import { selectRows } from './select-rows.ts'
 
-/** The fields by which rows are filtered and counted. */
+/** The fields by which rows are counted. */
 export function fieldsOf(row: Row, now: number): Record<'state' | 'group' | 'contract' | 'tenant', string> {
   const { group = defaultGroup, contractName: contract } = row.message
   return { state: stateOf(row, now), group, contract, tenant: tenantOf(row) }
@@ -19,17 +28,7 @@ export function fieldsOf(row: Row, now: number): Record<'state' | 'group' | 'con
 
 /** The rows of a filter, by sequence. */
 export function selectWork(state: AxisState, filter: WorkFilter, now: number): Row[] {
-  const { ids, ...wanted } = filter
-  const rows =
-    ids === undefined ? [...state.byId.values()] : [...new Set(ids)].flatMap((id) => state.byId.get(id) ?? [])
-  return rows
-    .filter((row) => row.place === 'queue' || (ids ?? filter.state) !== undefined)
-    .filter((row) =>
-      Object.entries({ ...fieldsOf(row, now), orderingKey: row.message.orderingKey }).every(
-        ([name, value]) => (wanted[name as keyof typeof wanted] ?? value) === value,
-      ),
-    )
-    .sort((a, b) => a.sequence - b.sequence)
+  return selectRows(state, selectionOfWork(filter), now)
 }
 
 /** A released row keeps its place in the line, but has been ready only since its release. */
@@ -52,6 +51,7 @@ export function itemOf(state: AxisState, row: Row, now: number): WorkItem {
     readyMs: row.place === 'queue' ? now - readyAt(row) : undefined,
     isSetAside: row.isSetAside === true,
     keyId,
+    ...(row.timing && { timing: row.timing }),
     ...(outcomeKeyId !== undefined && { outcomeKeyId }),
   }
 }
@@ -99,4 +99,23 @@ export function frontOf(state: AxisState, now: number): (WorkItem & { count: num
     ),
     count: rows.length,
   }))
+}
+
+/** See `WorkStore.timings`. */
+export function timingsOf(state: AxisState, now: number, windowMs = 3_600_000): TimingSum[] {
+  const rows = selectRows(state, { handledFrom: new Date(now - windowMs) }, now)
+  const timed = rows.flatMap((row) => (row.timing ? { ...row.timing, ...fieldsOf(row, now) } : []))
+  return [...Map.groupBy(timed, ({ group }) => group)].map(([name, all]) => {
+    const sum = (field: 'waitMs' | 'runMs' | 'attempts'): number =>
+      all.reduce((total, one) => total + one[field], 0)
+    const maxRunMs = all.reduce((most, { runMs }) => Math.max(most, runMs), 0)
+    return {
+      name,
+      count: all.length,
+      waitMs: sum('waitMs'),
+      runMs: sum('runMs'),
+      attempts: sum('attempts'),
+      maxRunMs,
+    }
+  })
 }

@@ -5,6 +5,7 @@ import { selectWork } from './browse.ts'
 import { blocksKey } from './lane.ts'
 import { isHeld, type Row } from './row.ts'
 import { wait } from './settle.ts'
+import { resetSteps } from './step-cascades.ts'
 
 const isWaiting = (row: Row): boolean => row.place === 'queue' && row.lease === undefined
 
@@ -35,6 +36,8 @@ export function changeRows(state: AxisState, change: MessageChange, rows: readon
         wait(state, row, now, 0)
         break
       case 'cancel':
+        // Its parent may have been cancelled first.
+        if (row.place !== 'queue') break
         row.isSetAside = true
         state.park(row, cancelledByOperator, now)
         break
@@ -45,6 +48,7 @@ export function changeRows(state: AxisState, change: MessageChange, rows: readon
         state.forget(row)
         break
       case 'correct':
+        resetSteps(state, row, now)
         row.originalBody ??= row.message.body
         row.bodyDigest ??= bodyDigest(row.message.body)
         row.message = { ...row.message, body: Uint8Array.from(change.body) }

@@ -1,24 +1,15 @@
 import type { Clock } from '@litebus/core'
-import type {
-  DeadLetterCause,
-  DeadLetterCount,
-  DeadLetterReader,
-  DeadLetterSearch,
-} from '@litebus/core/adapter'
-import { countErrors, defaultGroup, errorContains } from '@litebus/core/internal'
+import type { DeadLetterCount, DeadLetterReader, DeadLetterSearch } from '@litebus/core/adapter'
+import { countErrors, selectionOfSearch } from '@litebus/core/internal'
 import { recordOf } from './administration.ts'
 import type { AxisState } from './axis-state.ts'
-import { tenantOf, type Row } from './row.ts'
+import type { Row } from './row.ts'
+import { causeOf, keyOf, selectRows } from './select-rows.ts'
 
 /** Creates the dead-letter search of one axis. */
 export function createDeadLetterReader(state: AxisState, clock: Clock): DeadLetterReader {
   const select = (search: DeadLetterSearch): Promise<Row[]> =>
-    Promise.resolve(
-      [...state.byId.values()]
-        .filter((row) => row.place === 'dead' && matches(row, search))
-        .sort((one, other) => one.sequence - other.sequence)
-        .map((row) => ({ ...row })),
-    )
+    Promise.resolve(selectRows(state, selectionOfSearch(search), clock.now()).map((row) => ({ ...row })))
   return {
     async count(search, { maxErrors }) {
       const groups = new Map<string, [Row, ...Row[]]>()
@@ -50,33 +41,4 @@ function countOf(rows: readonly [Row, ...Row[]], maxErrors: number): DeadLetterC
     newest: new Date(times.reduce((one, other) => Math.max(one, other))),
     errors: countErrors(rows.flatMap(({ failures }) => failures.at(-1)?.text ?? [])).slice(0, maxErrors),
   }
-}
-
-function causeOf({ message: { contractName, group = defaultGroup }, failures }: Row): DeadLetterCause {
-  const { category = 'UNKNOWN', code = 'UNKNOWN' } = failures.at(-1) ?? {}
-  return { contractName, group, category, code }
-}
-
-function keyOf({ contractName, group, category, code }: DeadLetterCause): string {
-  return JSON.stringify([contractName, group, category, code])
-}
-
-function matches(row: Row, search: DeadLetterSearch): boolean {
-  const { message, endedAt = 0, failures } = row
-  const { from, before } = search
-  const cause = causeOf(row)
-  const allows = (wanted: readonly string[] | undefined, value: string | undefined): boolean =>
-    wanted?.some((one) => one === value) ?? true
-  return (
-    allows(search.ids, message.id) &&
-    allows(search.sourceIds, message.sourceId ?? message.id) &&
-    allows(search.contracts, cause.contractName) &&
-    allows(search.tenants, tenantOf(row)) &&
-    allows(search.groups, cause.group) &&
-    allows(search.orderingKeys, message.orderingKey) &&
-    allows(search.causes?.map(keyOf), keyOf(cause)) &&
-    (search.errors?.some((part) => errorContains(failures.at(-1)?.text ?? '', part)) ?? true) &&
-    (from === undefined || endedAt >= from.getTime()) &&
-    (before === undefined || endedAt < before.getTime())
-  )
 }

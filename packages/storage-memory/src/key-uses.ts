@@ -27,7 +27,11 @@ export function keyUsesOf({ byId, history }: AxisState): KeyUse[] {
     ),
     ...usesOf(
       'retained',
-      rows.flatMap(({ result, progress }) => [result, progress]),
+      rows.flatMap(({ result, progress, steps }) => [
+        result,
+        progress,
+        ...[...(steps?.values() ?? [])].map(({ value }) => value),
+      ]),
     ),
     ...usesOf(
       'retained',

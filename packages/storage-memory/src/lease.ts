@@ -4,14 +4,20 @@ import {
   keyParked,
   leaseExpired,
   leaseRequestDefaults,
-  type ContractSelector,
   type LeaseBatch,
   type LeasedEnvelope,
   type LeaseRequest,
   type ParkedMessage,
   type SeparateLease,
 } from '@litebus/core/adapter'
-import { allowedCount, hasGroupLimit, limitedBatch, maxPerKeyOf } from '@litebus/core/internal'
+import {
+  allowedCount,
+  hasGroupLimit,
+  keyOwnerOf,
+  limitedBatch,
+  matchesFilter,
+  maxPerKeyOf,
+} from '@litebus/core/internal'
 import { recordFailure, type AxisState } from './axis-state.ts'
 import { DueHeap } from './due-heap.ts'
 import type { GroupQueue } from './group-queue.ts'
@@ -184,7 +190,7 @@ function tenantWaits(pass: Pass): number[] {
   const { queue, request, now } = pass
   if (request.tenantLimits === undefined) return []
   return allHeads(pass)
-    .filter((row) => isDue(row, now) && matches(request, row))
+    .filter((row) => isDue(row, now) && matchesFilter(request, row.message))
     .map((row) => queue.tenants.waitMs(request, row, now))
     .filter((waitMs) => waitMs > 0)
 }
@@ -206,7 +212,7 @@ function openHeads(pass: Pass): Row[] {
 }
 
 function isReady({ request, now }: Pass, row: Row): boolean {
-  return isDue(row, now) && !isSuspect(row, request.maxAttempts) && matches(request, row)
+  return isDue(row, now) && !isSuspect(row, request.maxAttempts) && matchesFilter(request, row.message)
 }
 
 /** Yields the runs from some heads on, in the order of the line. */
@@ -237,21 +243,23 @@ function isOpen(pass: Pass, lane: Lane): boolean {
   if (policy === 'park')
     parkBehindLetter(
       pass,
-      lane.rows.filter((row) => matches(pass.request, row)),
+      lane.rows.filter((row) => matchesFilter(pass.request, row.message)),
     )
   return false
 }
 
 /** A dead letter does not block a later saga instance of its key. What its own instance has queued behind it must still not run. */
 function passToSuccessor(pass: Pass, lane: Lane, letter: Row): void {
-  const { sagaInstance: sender, orderingKey } = letter.message
-  if (sender === undefined || sender.key !== orderingKey) return
-  const isOfSuccessor = ({ message: { sagaInstance: other } }: Row): boolean =>
-    other?.saga === sender.saga && other.key === sender.key && other.id > sender.id
+  const sender = keyOwnerOf(letter.message)
+  if (sender === undefined) return
+  const isOfSuccessor = ({ message }: Row): boolean => {
+    const other = keyOwnerOf(message)
+    return other?.saga === sender.saga && other.id > sender.id
+  }
   if (!lane.rows.some(isOfSuccessor)) return
   parkBehindLetter(
     pass,
-    lane.rows.filter(({ message }) => message.sagaInstance?.id === sender.id),
+    lane.rows.filter(({ message }) => keyOwnerOf(message)?.id === sender.id),
   )
   pass.state.skip(letter)
 }
@@ -266,7 +274,7 @@ function parkBehindLetter(pass: Pass, rows: readonly Row[]): void {
 function parkExhausted(pass: Pass): void {
   const { queue, request, now } = pass
   for (const row of [...queue.lost, ...openHeads(pass)]) {
-    if (!isExhausted(row, request.maxAttempts) || !matches(request, row)) continue
+    if (!isExhausted(row, request.maxAttempts) || !matchesFilter(request, row.message)) continue
     pass.state.bury(row, now)
     pass.parked.push(parkedMessage(row, leaseExpired))
   }
@@ -275,7 +283,10 @@ function parkExhausted(pass: Pass): void {
 function findSuspect(pass: Pass): Row | undefined {
   const { queue, request, now } = pass
   const waits = (row: Row): boolean =>
-    isDue(row, now) && isSuspect(row, request.maxAttempts) && matches(request, row) && isAdmitted(pass, row)
+    isDue(row, now) &&
+    isSuspect(row, request.maxAttempts) &&
+    matchesFilter(request, row.message) &&
+    isAdmitted(pass, row)
   for (const row of queue.lost) if (waits(row)) return row
   for (const lane of queue.lanes.values()) {
     const head = lane.rows[0]
@@ -286,18 +297,6 @@ function findSuspect(pass: Pass): Row | undefined {
 
 function parkedMessage({ message }: Row, failure: Failure): ParkedMessage {
   return { id: message.id, contractName: message.contractName, ...failure }
-}
-
-function matches({ tenants, contracts, handles, except }: LeaseRequest, row: Row): boolean {
-  const { contractName, contractVersion } = row.message
-  const selects = ({ name, versions }: ContractSelector): boolean =>
-    name === contractName && (versions?.includes(contractVersion) ?? true)
-  return (
-    (tenants?.includes(tenantOf(row)) ?? true) &&
-    (contracts?.includes(contractName) ?? true) &&
-    (handles?.some(selects) ?? true) &&
-    except?.some(selects) !== true
-  )
 }
 
 function batchOf(pass: Pass, envelopes: readonly LeasedEnvelope[], full: boolean): LeaseBatch {

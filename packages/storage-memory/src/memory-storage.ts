@@ -10,7 +10,6 @@ import {
   type ServiceProfile,
   type SubscriptionStore,
   type TimerStore,
-  type WorkStore,
 } from '@litebus/core/adapter'
 import { announceFailure } from './announce-failure.ts'
 import { AxisState } from './axis-state.ts'
@@ -26,6 +25,8 @@ import { resolveMemoryOptions, type MemoryStorageOptions } from './options.ts'
 import { createMemoryPartition, type PartitionState } from './partition.ts'
 import { createMemoryReplays } from './replays.ts'
 import { createMemorySagas } from './sagas.ts'
+import { cascadeEnd } from './step-cascades.ts'
+import { createMemorySteps } from './steps.ts'
 import { createMemorySubscriptions } from './subscriptions.ts'
 import { createMemoryTimers, type MemoryTimers } from './timers.ts'
 import { Transactions, type MemoryTransaction } from './transaction.ts'
@@ -93,19 +94,24 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
   const instances = createMemoryInstances(resolved.clock)
   const { subscribersOf, ...subscriptions } = createMemorySubscriptions(resolved.clock)
   const sagas = createMemorySagas(axes.inbox.state, axes.outbox.state, transactions, resolved.clock)
-  axes.inbox.state.onSuccess = sagas.report
+  axes.inbox.state.onSuccess = (row, now) => {
+    sagas.report(row, now)
+    cascadeEnd(axes.inbox.state, row, now)
+  }
   axes.inbox.state.onPurge = (row) => {
     sagas.report(row, resolved.clock.now())
+    cascadeEnd(axes.inbox.state, row, resolved.clock.now())
   }
   axes.inbox.state.onDeadLetter = (row, now) => {
     sagas.report(row, now)
+    cascadeEnd(axes.inbox.state, row, now)
     announceFailure({ ...axes.inbox, transactions, sagas, subscribersOf }, row, now)
   }
   const services = new Map<string, MemoryStorage>()
   const control = createMemoryControl(resolved.clock)
   const replays = createMemoryReplays({ axes, transactions, subscribersOf, clock: resolved.clock })
   let timers: MemoryTimers | undefined
-  let workStore: WorkStore | undefined
+  let workStore: ReturnType<typeof createMemoryWork> | undefined
   const partitionState: PartitionState = {
     transactions,
     clock: resolved.clock,
@@ -134,6 +140,7 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
     timers ??= createMemoryTimers(store('inbox'), axes.inbox.state, transactions, resolved.clock)
     const jobs = createMemoryJobs({ ...axes.inbox, options: resolved }, timers.jobs)
     workStore ??= createMemoryWork({
+      transactions,
       axes,
       timers,
       subscriptions,
@@ -146,6 +153,7 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
         ...storeInTurn(partition.guardStore(store('inbox'))),
         ...timers.inbox,
         jobs,
+        steps: createMemorySteps({ ...axes.inbox, options: resolved, transactions }),
         sagas: sagas.store,
         partition: partition.record,
       },
@@ -158,6 +166,7 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
       operations: {
         ...createMemoryOperations({ axes, instances, timers, clock: resolved.clock }),
         work: workStore,
+        reruns: workStore.reruns,
         replays,
       },
       forService({ service }) {

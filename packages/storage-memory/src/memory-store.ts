@@ -68,6 +68,9 @@ export function createMemoryStore(parts: StoreParts): MessageStore<MemoryTransac
       const moved = { ...lease, movedTo: messages[0]?.id }
       return leaser.completeInTransaction(moved, async (transaction) => {
         await appendIn(parts, messages, { transaction })
+        // The copies of a corrected message have to absorb a repeat of its original.
+        for (const { row } of parts.transactions.use(transaction).pending)
+          row.bodyDigest = state.byId.get(lease.id)?.bodyDigest
       })
     },
     async lease(request) {

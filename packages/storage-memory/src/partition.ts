@@ -46,7 +46,7 @@ export function createMemoryPartition({
   const refusalOf = (transaction?: MemoryTransaction): Error | undefined => {
     const place = places.get(transaction instanceof OpenTransaction ? transaction.owner : transactions)
     if (bound === undefined)
-      return place === undefined || place.partitions.length === 1
+      return place === undefined || occupiedIn(place).length === 1
         ? undefined
         : new StoreUnavailableError(
             `expected the only store of a service, found its partition ${place.name}; list all partitions in partitionedStorage`,
@@ -66,8 +66,8 @@ export function createMemoryPartition({
   ): Promise<T> => {
     const refusal = refusalOf(transaction)
     if (refusal !== undefined) return Promise.reject(refusal)
-    if (bound === undefined) return write()
-    const [, holds] = bound
+    if (bound === undefined && places.get(transactions)?.vacant === undefined) return write()
+    const holds = bound?.[1] ?? (() => true)
     return write().then(async (result) => {
       const all = await written()
       const ended = (isCommitted: boolean): void => {

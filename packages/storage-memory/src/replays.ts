@@ -77,6 +77,7 @@ export function createMemoryReplays({ axes, transactions, subscribersOf, clock }
     const transaction = transactions.begin()
     try {
       append({ state, transactions, transaction, now: clock.now(), maxPendingRows: Infinity }, [copy])
+      for (const one of transaction.pending) one.row.bodyDigest = row.bodyDigest
       return transaction.pending[0]?.row
     } catch (error) {
       if (!isLiteBusError(error, 'IDEMPOTENCY_CONFLICT', 'DUPLICATE_IN_FLIGHT')) throw error

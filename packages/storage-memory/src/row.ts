@@ -1,5 +1,5 @@
 import type { Priority, StoredMessage } from '@litebus/core'
-import type { FailureRecord, MessageState, RefundedRun } from '@litebus/core/adapter'
+import type { Timing, FailureRecord, MessageState, RefundedRun, StepRecord } from '@litebus/core/adapter'
 
 /** Where a row is; a message is in exactly one place. */
 type Place = 'queue' | 'dead' | 'done' | 'gone'
@@ -24,7 +24,11 @@ export interface Row {
   progress?: string | undefined
   result?: string | undefined
   resultVersion?: number | undefined
+  /** Whether `movedTo` is the copy of a rerun. */
+  wasRerun?: boolean
+  timing?: Timing
   movedTo?: string | undefined
+  steps?: Map<string, StepRecord> | undefined
   /** Resolves when the transaction of `completeIn` has ended. */
   completing?: Promise<void> | undefined
   place: Place

@@ -7,6 +7,7 @@ import {
   type SettleOutcome,
   type SettleResult,
 } from '@litebus/core/adapter'
+import { runTimeOf } from '@litebus/core/internal'
 import { recordFailure, type AxisState } from './axis-state.ts'
 import type { Row } from './row.ts'
 
@@ -41,8 +42,15 @@ export function succeed(
   state: AxisState,
   row: Row,
   now: number,
-  { result, resultVersion, movedTo }: Pick<Row, 'result' | 'resultVersion' | 'movedTo'>,
+  { result, resultVersion, movedTo, ...times }: Partial<Lease>,
 ): void {
+  const runMs = runTimeOf(times)
+  if (runMs !== undefined)
+    row.timing = {
+      waitMs: Math.max(0, now - Math.max(row.dueAt, row.createdAt) - runMs),
+      runMs,
+      attempts: row.attempts,
+    }
   state.dequeue(row, 'done')
   row.result = result
   row.resultVersion = resultVersion

@@ -24,6 +24,8 @@ import type { MemoryTransaction, OpenTransaction, Transactions } from './transac
 
 /** Timers that can also be listed. */
 export interface MemoryTimers extends TimerStore<MemoryTransaction> {
+  /** Whether a timer was cancelled after this firing. */
+  readonly isCancelled: (timerId: string) => boolean
   readonly setWhenReady: NonNullable<TimerStore<MemoryTransaction>['setWhenReady']>
   readonly trigger: NonNullable<TimerStore<MemoryTransaction>['trigger']>
   /** The members that timers add to the inbox. */
@@ -138,18 +140,22 @@ export function createMemoryTimers(
         triggers.ended.set(id, { at: clock.now(), record: { id, contractName, state: 'cancelled' } })
     })
   }
+  let callCount = 0
   /** Makes a call, unless it is a repeat. */
   const once = (
-    { callId, undoes = [], onRepeat }: TimerCall,
+    { callId, undoes = [], rerunMark, onRepeat }: TimerCall,
     transaction: OpenTransaction,
     make: () => Answer,
   ): CancelOutcome => {
-    const first = callId === undefined ? undefined : calls.latest(callId)
+    const known = callId === undefined || undoes.includes(callId) ? undefined : calls.latest(callId)
+    const first = known && known.order >= (calls.latest(rerunMark ?? '')?.order ?? 0) ? known : undefined
     if (first?.messageId !== undefined) onRepeat?.(first.messageId)
     if (first !== undefined) return first.found
     for (const id of undoes) calls.write(id, undefined, transaction)
-    const answer = make()
-    if (callId !== undefined) calls.write(callId, { at: clock.now(), ...answer }, transaction)
+    const answer = { ...make(), at: clock.now(), order: ++callCount }
+    if (callId !== undefined) calls.write(callId, answer, transaction)
+    if (rerunMark !== undefined && (answer.messageId !== undefined || answer.found === 'cancelled'))
+      calls.write(rerunMark, answer, transaction)
     return answer.found
   }
   /** Marks a timer as fired, or advances its series. Returns the message to append. */
@@ -194,7 +200,7 @@ export function createMemoryTimers(
     isAlone = false,
   ): ReturnType<Required<TimerStore>['trigger']> => {
     if (transaction === undefined) return inOwnTransaction((own) => trigger(given, own, true))
-    const all = given.map((call) => ({ ...call, next: timerOf(call), isAlone }))
+    const all = given.map((call) => ({ ...call, rerunMark: undefined, next: timerOf(call), isAlone }))
     // Only a repeat of an uncommitted call waits here.
     for (const { callId } of all) if (callId !== undefined) await transactions.takeTurn(callId, transaction)
     if (transaction.end === 'committed') return trigger(given)
@@ -267,6 +273,7 @@ export function createMemoryTimers(
       for (const id of expired) firings.committed.delete(id)
       return Promise.resolve(false)
     },
+    isCancelled: (id) => firings.committed.get(id)?.isCancelled === true,
     pending: (withVersions = false) =>
       [...new Map(stored()).values()].flatMap(({ at, key, message, series }) => {
         if (key === undefined || message === undefined) return []

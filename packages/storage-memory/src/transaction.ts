@@ -63,7 +63,7 @@ export class Transactions {
   use(handle: MemoryTransaction): OpenTransaction {
     if (!(handle instanceof OpenTransaction) || !handle.isOpen) {
       throw new InvalidOperationError(
-        'expected an open transaction of this memory storage, found one that has ended or another value',
+        'expected an open transaction of this memory storage, found one that has ended or another value; the transaction of an ORM needs postgresStorage, or a test bus without storage',
       )
     }
     return handle

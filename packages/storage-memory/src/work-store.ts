@@ -1,12 +1,24 @@
 import type { Clock } from '@litebus/core'
-import type { Axis, ServiceChange, SubscriptionStore, WorkStore } from '@litebus/core/adapter'
+import type {
+  Axis,
+  Listed,
+  ListRange,
+  RerunStore,
+  ServiceChange,
+  SubscriptionStore,
+  WorkFilter,
+  WorkStore,
+} from '@litebus/core/adapter'
 import { cancelledByOperator, isNewestFirst, timerOfSaga } from '@litebus/core/internal'
 import { createActionLog } from './action-log.ts'
 import type { AxisState } from './axis-state.ts'
-import { fieldsOf, frontOf, itemOf, loadsOf, selectWork, tally } from './browse.ts'
+import { fieldsOf, frontOf, itemOf, loadsOf, selectWork, tally, timingsOf } from './browse.ts'
 import { changedRows, changeRows } from './change-messages.ts'
 import { createMemoryErasure } from './erasure.ts'
 import { inRange } from './list-range.ts'
+import { createMemoryReruns } from './reruns.ts'
+import type { Row } from './row.ts'
+import type { Transactions } from './transaction.ts'
 import type { MemorySagas } from './sagas.ts'
 import type { MemoryTimers } from './timers.ts'
 import type { MemoryWorkSignal } from './work-signal.ts'
@@ -18,13 +30,22 @@ interface Parts {
   readonly timers: MemoryTimers
   readonly subscriptions: SubscriptionStore
   readonly sagas: MemorySagas
+  readonly transactions: Transactions
   readonly clock: Clock
   /** The recorded tenants of a partition. */
   readonly tenants: Map<string, number>
 }
 
 /** Creates the lists, changes and history for operators. */
-export function createMemoryWork({ axes, timers, subscriptions, sagas, clock, tenants }: Parts): WorkStore {
+export function createMemoryWork({
+  axes,
+  timers,
+  subscriptions,
+  sagas,
+  clock,
+  tenants,
+  transactions,
+}: Parts): WorkStore & { readonly reruns: RerunStore } {
   const { audit, erasedBy, ...actionLists } = createActionLog(clock)
   /** Returns the ids of the messages of a change, or undefined if its object does not exist. */
   const changeService = async (
@@ -47,19 +68,32 @@ export function createMemoryWork({ axes, timers, subscriptions, sagas, clock, te
     if (!isPreview) await subscriptions.remove([change])
     return []
   }
+  const rangeOf = (axis: Axis, filter: WorkFilter, range: ListRange): Promise<readonly Listed<Row>[]> => {
+    const sign = filter.state === 'succeeded' ? -1 : 1
+    const rows = selectWork(axes[axis].state, filter, clock.now())
+    return inRange(
+      rows.map((item) => ({ item, position: [String(sign * item.sequence)] })),
+      range,
+    )
+  }
   return {
+    reruns: createMemoryReruns({ ...axes.inbox, transactions, timers, clock, audit }),
     ...createMemoryErasure({ axes, timers, sagas, clock, tenants, audit, erasedBy }),
     ...actionLists,
-    async browse(axis, filter, range) {
-      const { state } = axes[axis]
-      const sign = filter.state === 'succeeded' ? -1 : 1
-      const rows = selectWork(state, filter, clock.now())
-      const page = await inRange(
-        rows.map((item) => ({ item, position: [String(sign * item.sequence)] })),
-        range,
-      )
-      return page.map((one) => ({ ...one, item: itemOf(state, one.item, clock.now()) }))
-    },
+    browse: async (axis, filter, range) =>
+      (await rangeOf(axis, filter, range)).map((one) => ({
+        ...one,
+        item: itemOf(axes[axis].state, one.item, clock.now()),
+      })),
+    scanPayloads: async (axis, filter, _, range) =>
+      (await rangeOf(axis, filter, range)).map(({ position, item: { message, payload } }) => ({
+        position,
+        item: {
+          at: message.createdAt,
+          selected: 1,
+          ...(payload === 'stored' ? { expired: 0, message } : { expired: 1 }),
+        },
+      })),
     count(axis, filter, by) {
       const rows = selectWork(axes[axis].state, filter, clock.now())
       return Promise.resolve(tally(rows.map((row) => fieldsOf(row, clock.now())[by])).slice(0, 100))
@@ -134,6 +168,7 @@ export function createMemoryWork({ axes, timers, subscriptions, sagas, clock, te
         [...groups.keys()].map((name) => ({ name, count: history.throughput(name, clock.now()) })),
       )
     },
+    timings: (axis, windowMs) => Promise.resolve(timingsOf(axes[axis].state, clock.now(), windowMs)),
     pastFailures: (axis, id, range) =>
       inRange(
         axes[axis].state.history

@@ -112,6 +112,7 @@ export const memoryBusBinding: BusStorageBinding = {
     subscriptions: true,
     lineages: true,
     jobs: true,
+    steps: true,
     sagas: true,
     streamNotes: true,
     chores: true,

@@ -1,4 +1,3 @@
-import pg from 'pg'
 import {
   OptionsError,
   StoreUnavailableError,
@@ -24,16 +23,19 @@ import {
   type SubscriptionStore,
   type TimerStore,
 } from '@litebus/core/adapter'
-import { limitHalfClose, withTimeout, withTimeoutOr } from '@litebus/core/internal'
+import { withTimeout, withTimeoutOr } from '@litebus/core/internal'
 import { createInstanceRegistry } from './service/instances.ts'
 import { createRedriveAudit } from './admin/redrive-audit.ts'
 import { hasConnected } from './database/check-out.ts'
 import { createDatabase, type Run } from './database/database.ts'
+import { hearIdleLosses, openClient, openPools } from './database/driver.ts'
 import { createHousekeeping } from './database/housekeeping.ts'
 import { createLateCalls } from './database/late-calls.ts'
-import type { PostgresPool, PostgresTransaction } from './database/postgres-client.ts'
+import { createLifeline } from './database/lifeline.ts'
+import { PoolGate } from './database/pool-gate.ts'
+import type { PostgresTransaction } from './database/postgres-client.ts'
 import { createDedupStore } from './dedup/dedup-store.ts'
-import { clientConfig, connectionOf, type PostgresConnection } from './connection.ts'
+import { connectionOf } from './connection.ts'
 import { createControlLog } from './operations/control-log.ts'
 import { createOperationsStore } from './operations/operations-store.ts'
 import { resolvePostgresOptions, type PostgresStorageOptions, type ResolvedOptions } from './options.ts'
@@ -59,6 +61,7 @@ import { recordOwner, schemaOfService, usesUnnamed } from './service/ownership.t
 import { createSubscriptionStore } from './service/subscriptions.ts'
 import { Listener, type ListenerClient } from './signal/listener.ts'
 import { OwnerSession } from './signal/owner-session.ts'
+import { sharedClient } from './signal/shared-client.ts'
 import { createStorageSignals } from './signal/storage-signals.ts'
 import { createStore } from './store.ts'
 import { advanceTime } from './timers/advance-time.ts'
@@ -198,7 +201,12 @@ function openStorage(
     listenTo === false || listenTo === undefined
       ? undefined
       : new Listener({
-          open: placement?.openListener ?? (() => openClient(listenTo, resolved)),
+          open:
+            placement?.openListener ??
+            (() =>
+              sharedClient(listenTo, { ...resolved, channel: names.channel }, () =>
+                openClient(listenTo, resolved),
+              )),
           channel: names.channel,
           notify,
           apart: (work) => housekeeping.apart(work),
@@ -210,6 +218,10 @@ function openStorage(
           },
         })
   const signals = createStorageSignals({ database: housekeeping.database, names, clock, listener, notify })
+  // Only its pool knows whether a movable store is still on a server.
+  const lifeline = createLifeline(housekeeping.database, source, (text, values) =>
+    placement ? undefined : listener?.run(text, values),
+  )
   const binding = createPartitionBinding(names)
   const watch = createPartitionWatch(names, clock)
   let checked = false
@@ -274,7 +286,7 @@ function openStorage(
       maintenance,
       advancedMs: () => advancedMs,
       axis: names[axis],
-      sleeper: names.sleeper,
+      lifeline,
       installation: names,
       gate,
       signals: signals[axis],
@@ -302,6 +314,8 @@ function openStorage(
       signals.outbox.close(),
       ownerSession.close(),
       listener?.close(),
+      // Statements that wait for their turn have to reach the pool before it ends.
+      PoolGate.of(pool).inTurn(() => Promise.resolve()),
     ])
     const isTidy = await withTimeoutOr(
       tidying.then(() => true),
@@ -409,7 +423,7 @@ function openStorage(
       await advanceTime(maintenance, names, ms)
       advancedMs += ms
     },
-    instances: createInstanceRegistry(housekeeping.database, names, citus.found),
+    instances: createInstanceRegistry(housekeeping.database, lifeline, names, citus.found),
     control: createControlLog(housekeeping.database, names, migrated, watch),
     operations: createOperationsStore(database, names, migrated, watch),
     redriveAudit: createRedriveAudit(maintenance, names, migrated),
@@ -422,43 +436,3 @@ function openStorage(
 
 /** Timeout for cleanup on close. It may be cut short: sleeper rows expire, and listening ends with the process. */
 const longestTidyingMs = 1000
-
-function openPools(resolved: ResolvedOptions): {
-  readonly pool: PostgresPool
-  readonly ownPool: pg.Pool | undefined
-} {
-  const { pool, connection } = resolved
-  if (pool !== undefined) return { pool, ownPool: undefined }
-  const ownPool = openPool(connection ?? {}, resolved)
-  return { pool: ownPool, ownPool }
-}
-
-/**
- * The pool replaces broken idle connections, but an unhandled error event would crash the process, even while the pool
- * ends after the storage. One listener is enough, whether the application's or another storage's.
- */
-function hearIdleLosses(pool: PostgresPool): void {
-  if (pool.listenerCount?.('error') === 0) pool.on?.('error', () => undefined)
-}
-
-function openPool(connection: PostgresConnection, resolved: ResolvedOptions): pg.Pool {
-  const pool = new pg.Pool({ application_name: 'litebus', ...watched(resolved), ...clientConfig(connection) })
-  return pool.on('connect', limitClose)
-}
-
-function openClient(connection: PostgresConnection, resolved: ResolvedOptions): pg.Client {
-  const client = new pg.Client({ ...watched(resolved), ...clientConfig(connection) })
-  return client.once('connect', () => {
-    limitClose(client)
-  })
-}
-
-/** The driver waits for the server to close a connection, without a limit. A native client has no socket. */
-function limitClose({ connection }: Partial<pg.Client>): void {
-  if (connection !== undefined) limitHalfClose(connection.stream)
-}
-
-/** Connect timeout and TCP keepalive, so that the driver drops connections that hang or die silently. */
-function watched({ connectTimeoutMs }: ResolvedOptions): pg.ClientConfig {
-  return { connectionTimeoutMillis: connectTimeoutMs, keepAlive: true }
-}

@@ -7,10 +7,13 @@ import {
   readPurge,
   readRequeue,
   readRetention,
+  sqlRequests,
   untilAborted,
   type AppendOptions,
   type AppendResult,
   type Lease,
+  type LeaseBatch,
+  type LeaseRequest,
   type NewMessage,
   type SeparateLeaser,
   type SuspectGate,
@@ -25,14 +28,18 @@ import { runGroupRetention, runRetention } from './admin/retention.ts'
 import { statusCounts } from './admin/status-counts.ts'
 import { appendTo, type AppendTarget } from './append/append-in.ts'
 import { createPendingLimit } from './append/pending-limit.ts'
+import { GroupClaims } from './claim/group-claims.ts'
 import type { Database, Run } from './database/database.ts'
 import type { Housekeeping } from './database/housekeeping.ts'
 import type { LateCalls } from './database/late-calls.ts'
+import type { Lifeline } from './database/lifeline.ts'
 import type { PostgresTransaction } from './database/postgres-client.ts'
 import { createJobStore } from './jobs/job-store.ts'
+import { createStepStore } from './jobs/step-store.ts'
 import { GroupLeasings } from './lease/group-leasings.ts'
+import { inContractTurns, withoutEarlyRepeats } from './lease/sql-requests.ts'
 import { leaseLimited } from './lease/lease-limited.ts'
-import { keyUseOf, leaseOrdinary, leaseSuspect } from './lease/lease.ts'
+import { hasWaitingRows, leaseOrdinary, leaseSuspect } from './lease/lease.ts'
 import { ParkedMessages } from './lease/parked-messages.ts'
 import { LostResponses } from './lease/lost-responses.ts'
 import type { PartitionWatch } from './partition/watch.ts'
@@ -59,13 +66,12 @@ export interface StoreParts {
   /** The same database with a longer statement timeout, for operator tasks. */
   readonly maintenance: Database
   readonly axis: AxisNames
-  /** Table for short-lived state that instances share. */
-  readonly sleeper: string
+  readonly lifeline: Lifeline
   readonly installation: Names
   readonly gate: SuspectGate
   readonly signals: AxisSignals
   /** Shows other processes that the lease owners of this one are alive. */
-  readonly ownerSession: Pick<OwnerSession, 'guard' | 'leases'>
+  readonly ownerSession: Pick<OwnerSession, 'guard' | 'validGuard' | 'leases'>
   /** How far tests have advanced the time of the database. */
   readonly advancedMs: () => number
   readonly lateCalls: LateCalls
@@ -124,10 +130,28 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     const group = groups.groupOf(lease)
     if (groups.of(group).usesKeys) signals.raise(group)
   }
-  const succeeded = (lease: Lease | undefined): void => {
-    if (signals.find(groups.groupOf(lease))?.isWatched() !== true) ended(lease)
+  const succeeded = (leases: readonly Lease[]): void => {
+    const group = groups.groupOf(leases[0])
+    const { usesKeys, usesDelays = false } = groups.of(group)
+    if (usesKeys || usesDelays) signals.find(group)?.succeeded(leases)
   }
-  const gaveBack = (lease: Lease | undefined): void => signals.find(groups.groupOf(lease))?.gaveBack()
+  const claims = new Map<string, GroupClaims>()
+  /** The requests of `enqueue` have rules of their own, and only a lease notices that tables have moved. */
+  const claimsOf = (group: string): GroupClaims | undefined => {
+    if (axis.isMovable || group === sqlRequests.group) return undefined
+    const guard = () => (gate.hasRunningSuspect ? undefined : parts.ownerSession.validGuard())
+    if (!claims.has(group)) claims.set(group, new GroupClaims({ context, signal: signals.of(group), guard }))
+    return claims.get(group)
+  }
+  const findClaimer = (group: string = defaultGroup): GroupClaims | undefined => claims.get(group)
+  const leaseInTurns = inContractTurns(context, (request) =>
+    leaseOrdinary(groups.of(sqlRequests.group), request),
+  )
+  const backOff = (lease: Lease | undefined): void => {
+    const group = groups.groupOf(lease)
+    signals.find(group)?.leaveLead()
+    claims.get(group)?.rest()
+  }
   const completeBatch: NonNullable<
     SeparateLeaser<PostgresTransaction>['completeBatchInTransaction']
   > = async (leases, work, completeOptions) => {
@@ -136,14 +160,20 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       group: groups.groupOf(leases[0]),
       signal: completeOptions?.signal,
     })
-    succeeded(leases[0])
+    succeeded(leases)
     return result
   }
   const separate: SeparateLeaser<PostgresTransaction> = {
-    leaseOrdinary: (request) => leaseOrdinary(groups.of(request.group), request),
+    async leaseOrdinary(request) {
+      const claimed = findClaimer(request.group)?.collect(request)
+      if (claimed !== undefined) return { batch: await claimed, suspectsWaiting: false }
+      return request.group === sqlRequests.group
+        ? leaseInTurns(request)
+        : leaseOrdinary(groups.of(request.group), request)
+    },
     leaseSuspect: (request) => leaseSuspect(groups.of(request.group), request),
     async renew(leases, leaseMs) {
-      const results = await renew(context, leases, leaseMs)
+      const results = await renew(parts, leases, leaseMs)
       if (results.includes('lost')) ended(leases[0])
       return results
     },
@@ -151,9 +181,9 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       settleOptions?.signal?.throwIfAborted()
       const results = await untilAborted(settle(context.database, axis, outcomes), settleOptions?.signal)
       const lease = outcomes[0]?.lease
-      if (outcomes.every(({ kind }) => kind === 'succeeded')) succeeded(lease)
+      if (outcomes.every(({ kind }) => kind === 'succeeded')) succeeded(outcomes.map((one) => one.lease))
       else {
-        gaveBack(lease)
+        backOff(lease)
         ended(lease)
       }
       return results
@@ -161,31 +191,51 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     async release(leases, releaseOptions) {
       const delayMs = releaseOptions?.delayMs
       await release(context, leases, delayMs)
-      gaveBack(leases[0])
-      if ((delayMs ?? 0) === 0) signals.raise(groups.groupOf(leases[0]))
-      else ended(leases[0])
+      backOff(leases[0])
+      if ((delayMs ?? 0) === 0) {
+        const group = groups.groupOf(leases[0])
+        signals.raise(group)
+        // No other process has heard of a claimed row.
+        claims.get(group)?.notify()
+      } else ended(leases[0])
     },
     completeInTransaction: (held, work, completeOptions) => completeBatch([held], work, completeOptions),
     completeBatchInTransaction: completeBatch,
-    completeIn: (held, transaction) =>
-      completeIn({ ...parts, clock: options.clock }, held, transaction).finally(() => {
-        succeeded(held)
-      }),
+    async completeIn(held, transaction) {
+      const open = await completeIn({ ...parts, clock: options.clock }, held, transaction)
+      return (
+        open && {
+          outcome: () =>
+            open.outcome().finally(() => {
+              succeeded([held])
+            }),
+        }
+      )
+    },
   }
   const leaser = gateSuspects(separate, { axis: axis.axis, gate, clock: options.clock })
-  const target: AppendTarget = { ...parts, pending }
+  const target: AppendTarget = { ...parts, pending, findClaimer }
   const append = async (
     messages: readonly NewMessage[] | Promise<readonly NewMessage[]>,
     appendOptions: AppendOptions<PostgresTransaction> = {},
   ): Promise<readonly AppendResult[]> => {
     appendOptions.signal?.throwIfAborted()
     const results = await untilAborted(appendTo(target, messages, appendOptions), appendOptions.signal)
-    if (appendOptions.transaction === undefined)
-      for (const { group = defaultGroup, visibility } of await messages) {
-        // A delayed message notifies nobody, so a leading process would not learn when it is due.
-        if (visibility === undefined) signals.find(group)?.appended()
-        else signals.raise(group)
+    const isCommitted = appendOptions.transaction === undefined
+    for (const message of await messages) {
+      const { group = defaultGroup, visibility } = message
+      const signal = signals.find(group)
+      if (signal === undefined) continue
+      if (visibility === undefined) {
+        if (isCommitted && claims.get(group)?.covered.has(message) !== true) signal.appended()
       }
+      // A delayed message notifies nobody, so a leading process would not learn when it is due.
+      else if (isCommitted) signal.raise()
+      else {
+        groups.of(group).usesDelays = true
+        signal.doubt()
+      }
+    }
     return results
   }
   const retain = async <T>(
@@ -200,6 +250,42 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       housekeeping.telemetry.count(axisInstruments[axis.axis].cleanupErrors, 1)
       throw error
     }
+  }
+  const jobParts = {
+    ...context,
+    installation: parts.installation,
+    ready: parts.migrated,
+    wake: () => {
+      signals.raiseAll()
+    },
+  }
+  const chores = createChores(context.database, {
+    table: parts.installation.chore,
+    axis: axis.axis,
+    ready: parts.migrated,
+  })
+  const leaseRequests = withoutEarlyRepeats(context, leaser)
+  const leaseDue = async (group: string, request: LeaseRequest): Promise<LeaseBatch> => {
+    const leasing = groups.of(group)
+    const lease: typeof leaseRequests =
+      group === sqlRequests.group ? leaseRequests : (allowed) => leaser.lease(allowed)
+    const guard = await parts.ownerSession.guard()
+    const batch = await (hasGroupLimit(request) ? leaseLimited(leasing, request, lease) : lease(request))
+    leasing.usesKeys ||= batch.envelopes.some(({ message }) => message.orderingKey !== undefined)
+    // Claimed rows bring the guard under which they were taken.
+    return batch.envelopes.length === 0 ? batch : { guard, ...batch }
+  }
+  const poll = async (group: string, request: LeaseRequest): Promise<LeaseBatch> => {
+    const signal = signals.of(group)
+    signal.beforePoll(request)
+    const { epoch } = signal
+    let batch = signal.isQuiet() ? await idleGroups.poll(request) : undefined
+    const startedAt = performance.now()
+    if (batch === undefined) idleGroups.leased(group, (batch = await leaseDue(group, request)))
+    signal.afterPoll(request, batch, performance.now() - startedAt, hasWaitingRows(groups.of(group)))
+    signal.watch(batch.envelopes, epoch)
+    if (request.except === undefined) claimsOf(group)?.polled(request, batch)
+    return batch
   }
   return {
     axis: axis.axis,
@@ -216,31 +302,24 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     recordedBy: (telemetry) => {
       housekeeping.recordedBy(telemetry)
     },
-    chores: createChores(context.database, {
-      table: parts.installation.chore,
-      axis: axis.axis,
-      ready: parts.migrated,
-    }),
+    chores,
     append,
     appendWhenReady: append,
     ownsTransaction: (transaction) => parts.database.lentAs(transaction) !== undefined,
     ...leaser,
     checkLeases: (leases) => checkLeases(context, leases),
     countRefundedRuns: (leases, kind) => countRefundedRuns(context, leases, kind),
-    ...(axis.axis === 'inbox' && {
-      jobs: createJobStore({
-        ...context,
-        installation: parts.installation,
-        ready: parts.migrated,
-        wake: () => {
-          signals.raiseAll()
-        },
-      }),
-    }),
+    ...(axis.axis === 'inbox' && { jobs: createJobStore(jobParts), steps: createStepStore(jobParts) }),
     async forward(lease, messages) {
       const moved = { ...lease, movedTo: messages[0]?.id }
       const result = await leaser.completeInTransaction(moved, async (transaction) => {
         await append(messages, { transaction })
+        // The copies of a corrected message have to absorb a repeat of its original.
+        await transaction.query(
+          `update ${axis.message} m set body_digest = o.body_digest from ${axis.message} o
+          where o.id = $1::uuid and o.body_digest is not null and m.id = any ($2::uuid[]) and m.body_digest is null and m.body = o.body`,
+          [lease.id, messages.map(({ id }) => id)],
+        )
       })
       for (const { group = defaultGroup } of messages) signals.raise(group)
       return result
@@ -249,25 +328,13 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       await parts.ready(readSchema(context.database))
       const group = groups.register(request)
       if (axis.axis === 'inbox') parts.database.expectGroup(group)
-      const signal = signals.of(group)
-      signal.looking(request)
-      const empty = signal.isQuiet() ? await idleGroups.poll(request) : undefined
-      if (empty !== undefined) return empty
-      const guard = await parts.ownerSession.guard()
-      const startedAt = performance.now()
-      const batch = await (hasGroupLimit(request)
-        ? leaseLimited(groups.of(group), request, (allowed) => leaser.lease(allowed))
-        : leaser.lease(request))
-      idleGroups.leased(group, batch)
-      const keys = keyUseOf(groups.of(group))
-      const watched = signal.looked(request, batch, performance.now() - startedAt, keys) && {
-        isWatched: true,
-      }
+      const batch = await (request.claim === undefined ? poll(group, request) : leaseDue(group, request))
+      const watched = request.except === undefined && signals.of(group).isWatched() && { isWatched: true }
       if (batch.envelopes.length === 0) return { ...batch, ...watched }
       parts.ownerSession.leases(request.owner)
       if (batch.envelopes.some(({ message }) => message.startsWithLease))
         await startLeasedTimers(batch, createTimerInbox(parts.database, parts.installation))
-      return { ...batch, ...watched, guard, keysAreCaughtUp: keys !== 'waiting' }
+      return { ...batch, ...watched, keysAreCaughtUp: !hasWaitingRows(groups.of(group)) }
     },
     // Uses the short timeout: processors call this after a settle got no response, when other connections of the pool
     // may be dead too.
@@ -289,8 +356,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       return purged
     },
     statusCounts: (counting) => statusCounts(maintenance, axis, counting?.includeBlocked),
-    queueStatistics: (counting) =>
-      queueStatistics(context.database, axis, { ...counting, sleeper: parts.sleeper }),
+    queueStatistics: (counting) => queueStatistics(context.database, axis, { ...counting, chores }),
     runRetention: (request) => retain(request, (wanted) => runRetention(administration, wanted)),
     runGroupRetention: (request, scope) =>
       retain(request, (wanted) => runGroupRetention(administration, wanted, scope)),

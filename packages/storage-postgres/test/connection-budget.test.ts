@@ -1,13 +1,14 @@
 import { expect, it } from '@jest/globals'
 import { manualClock } from '@litebus/conformance'
 import pg from 'pg'
-import { ConnectionBudget } from '../src/database/connection-budget.ts'
+import { ConnectionBudget, requestsGroup } from '../src/database/connection-budget.ts'
+import { PoolGate } from '../src/database/pool-gate.ts'
 
-/** A budget of four slots, with work that holds its slot until it is ended. */
-function arrange() {
+/** A budget of four slots by default, with work that holds its slot until it is ended. */
+function arrange(max = 5) {
   const clock = manualClock()
   const budget = ConnectionBudget.of(
-    Object.defineProperty(new pg.Pool({ max: 5 }), 'waitingCount', { value: 1 }),
+    Object.defineProperty(new pg.Pool({ max }), 'waitingCount', { value: 1 }),
   )
   const patience = { clock, limitMs: 1000 }
   const used = { now: 0, most: 0 }
@@ -75,4 +76,47 @@ it('lets a quarter of the slots wait for locks, and none beyond the budget', asy
   first?.release()
   expect(await request('a', 0)).toBe('aaaa')
   expect(await tryWait()).toBeUndefined()
+})
+
+it.each([2, 3])(
+  "with a max of %i, requests borrow the store's connection rather than time out",
+  async (max) => {
+    const { clock, request, used, within } = arrange(max)
+    for (const group of ['a', 'b'].slice(0, max - 1)) await request(group, 1)
+    const serve = () => within(requestsGroup, () => Promise.resolve())
+    const served = Promise.all([serve(), serve(), serve()])
+    await clock.advance(800)
+    expect(used.most).toBe(max - 1)
+    await Promise.all([served, clock.advance(1000)])
+    // Later ones do not wait.
+    await serve()
+    expect(used.most).toBe(max)
+  },
+)
+
+it.each([
+  ['a full server', 700, 8, 2],
+  ['a full server', 2500, 1, 2],
+  ['a server with room', 700, 6, Infinity],
+])('on %s, a burst of requests of %i ms gets %i slots', async (_, takesMs, served, limit) => {
+  const clock = manualClock()
+  const pool = new pg.Pool({ max: 5 })
+  PoolGate.of(pool).limit = limit
+  const slots = Array.from({ length: 20 }, async () => {
+    const slot = await ConnectionBudget.of(pool).forTransaction(requestsGroup, { clock, limitMs: 1000 })
+    clock.schedule(takesMs, () => slot?.release())
+    return slot ?? []
+  })
+  for (let step = 0; step < 60; step++) await clock.advance(100)
+  expect((await Promise.all(slots)).flat()).toHaveLength(served)
+})
+
+it('lets requests wait again once the handlers that starved them have ended', async () => {
+  const { clock, request, started, within } = arrange(2)
+  await request('a', 1)
+  await Promise.all([within(requestsGroup, () => Promise.resolve()), clock.advance(950)])
+  started[0]?.end()
+  await clock.advance(1)
+  await request('a', 1)
+  expect(await request(requestsGroup, 1)).toBe('aa')
 })

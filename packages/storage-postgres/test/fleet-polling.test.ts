@@ -13,11 +13,11 @@ async function fleetOf(contracts: readonly string[], commitMs = 2) {
   const waiting = new Map<string, number>()
   const counts = { polls: 0, notifications: 0 }
   const start = (contract: string, index: number) => {
-    const state = { freeSlots: 8, handled: 0, isBusy: false, isFrozen: false }
+    const state = { freeSlots: 8, handled: 0, isFrozen: false }
     const budget = new NotificationBudget(clock)
     const sleeper = {
       isAsleep: false,
-      seeks: () => undefined,
+      addFilter: () => undefined,
       close: () => Promise.resolve(),
       sleep() {
         sleeper.isAsleep = true
@@ -34,7 +34,7 @@ async function fleetOf(contracts: readonly string[], commitMs = 2) {
       sleeper,
       wakers: new Wakers(clock),
       listener: { start: () => undefined, isListening: true, isDegraded: false },
-      isBusy: () => state.isBusy,
+      notifyGroup: () => Promise.resolve(),
       broadcast(fields) {
         for (const other of processes) other.signal.hear(fields)
         return Promise.resolve()
@@ -51,12 +51,12 @@ async function fleetOf(contracts: readonly string[], commitMs = 2) {
           freeSlots,
           contracts: [contract],
         }
-        signal.looking(request)
+        signal.beforePoll(request)
         const envelopes = Array.from({ length: waiting.get(contract) ?? 0 }, () => envelope)
         waiting.delete(contract)
         counts.polls += 1
         state.handled += envelopes.length
-        signal.looked(request, { envelopes, parked: 0, more: false }, commitMs, 'none')
+        signal.afterPoll(request, { envelopes, parked: 0, more: false }, commitMs, false)
         await signal.wait(new AbortController().signal, 60_000)
       }
     })()
@@ -123,11 +123,10 @@ it('the others take over half a second after the leader has fallen silent', asyn
 
 it.each<[string, (fleet: Fleet) => unknown]>([
   ['fills its last slot', ({ leader, send }) => ((leader.freeSlots = 1), send(1, 1))],
-  ['is short of CPU time', ({ leader, send }) => ((leader.isBusy = true), send(4, 50))],
   [
     'gives a message back',
     ({ leader }) => {
-      leader.signal.gaveBack()
+      leader.signal.leaveLead()
     },
   ],
   ['stops', ({ leader }) => leader.signal.close()],

@@ -214,6 +214,7 @@ export const postgresBusBinding: BusStorageBinding = {
     subscriptions: true,
     lineages: true,
     jobs: true,
+    steps: true,
     sagas: true,
     streamNotes: true,
     chores: true,

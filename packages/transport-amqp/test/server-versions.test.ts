@@ -3,6 +3,7 @@ import { silentLogger } from '@litebus/core'
 import type { Delivery } from '@litebus/core/adapter'
 import { amqpTransport, type AmqpTransportOptions } from '@litebus/transport-amqp'
 import { eventually } from '../../../integration-tests/support/services/eventually.ts'
+import { topologyOf } from '../../../integration-tests/support/transports/service-topology.ts'
 import { scriptBroker, type ScriptedBroker } from './support/scripted-broker.ts'
 
 const quick = { reconnect: { initialDelayMs: 1, maxDelayMs: 5 } } as const
@@ -129,6 +130,19 @@ describe('RabbitMQ 4.2.6 and 4.3.0', () => {
             text: "ACCESS_REFUSED - configure access to queue 'orders' refused",
           }
         : undefined,
+  })
+
+  it('report the dead letters of a user who may not inspect the queues of other services', async () => {
+    const broker = scriptBroker({
+      version: '4.2.6',
+      messageCount: 1,
+      refuse: ({ name }) =>
+        name.startsWith('mail.') ? { closes: 'channel', code: 403, text: 'ACCESS_REFUSED' } : undefined,
+    })
+    await using transport = amqpTransport({ connect: () => broker.connect() })
+    const topology = topologyOf(transport, { service: 'shop', receivesCommands: true, sendsTo: ['mail'] })
+    await topology.verify()
+    expect(topology.findings?.()).toMatchObject([{ problem: expect.stringContaining('shop.commands.dead') }])
   })
 
   it.each([

@@ -103,6 +103,11 @@ export function kafkaTransport(given: KafkaTransportOptions): Transport {
     keepsHeaderTypes: true,
     capabilitiesOf: () => kafkaCapabilities(options),
     readerOf: (topic) => JSON.stringify(['kafka', groupOf(topic) ?? null, topic]),
+    spanAttributesOf: (topic, { deliveryId = '', partition = '' }) => ({
+      'messaging.consumer.group.name': groupOf(topic) ?? '',
+      'messaging.destination.partition.id': partition,
+      'messaging.kafka.offset': Number(deliveryId.slice(deliveryId.lastIndexOf('-') + 1)),
+    }),
     topologyOf: (service) => kafkaServiceTopology(service, { options, driver: asking, groups }),
     async loadClient() {
       if (options.client === undefined) await loadKafkaJs()

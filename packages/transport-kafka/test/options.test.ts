@@ -191,3 +191,12 @@ describe('the name of a reader', () => {
     expect(transport.readerOf?.('orders')).toBe(JSON.stringify(['kafka', group, 'orders']))
   })
 })
+
+it('names group, partition and offset in the span of a delivery', async () => {
+  await using transport = kafkaTransport({ brokers: ['127.0.0.1:1'], groupId: 'billing' })
+  expect(transport.spanAttributesOf?.('a-1', { deliveryId: 'a-1-2-30', partition: '2' } as never)).toEqual({
+    'messaging.consumer.group.name': 'billing',
+    'messaging.destination.partition.id': '2',
+    'messaging.kafka.offset': 30,
+  })
+})

@@ -1,6 +1,7 @@
 import { ArgumentError, InvalidOperationError } from '@litebus/core'
 import { bindingsOfQueue, isBound, readBindings, retiredBindingOf } from './bindings.ts'
 import type { Connection } from './connection.ts'
+import { audited, readDeletions, type QueueDeletion } from './deletions.ts'
 import { asTransport } from './errors.ts'
 import { countReaders } from './readers.ts'
 import { deadQueueOf, groupOf, isDeadQueue } from './rows.ts'
@@ -34,14 +35,16 @@ export interface PostgresQueues {
    *
    * @throws InvalidOperationError if the queue has a reader.
    */
-  purge(name: string): Promise<number>
+  purge(name: string, by?: Partial<Pick<QueueDeletion, 'actor' | 'reason'>>): Promise<number>
   /**
    * Deletes a queue with its messages and dead letters, and returns their number. If it is interrupted, call it again.
    * The publishers of its stream report no loss.
    *
    * @throws InvalidOperationError if the queue has a reader.
    */
-  remove(name: string): Promise<number>
+  remove(name: string, by?: Partial<Pick<QueueDeletion, 'actor' | 'reason'>>): Promise<number>
+  /** The calls of `purge` and `remove` with their `by`, newest first. `postgresTransport` always has it. */
+  audit?(): Promise<readonly QueueDeletion[]>
 }
 
 /** Creates the administration of queues. */
@@ -89,14 +92,17 @@ export function createQueues(connection: Connection): PostgresQueues {
       )
     return deleted
   }
-  const purge = async (name: string): Promise<number> => {
+  const purge: PostgresQueues['purge'] = async (name, by) => {
     checkName(name)
     await checkUnread([name])
-    return empty(name)
+    return audited(connection, { ...by, action: 'purge', queue: name }, () => empty(name))
   }
-  const remove = async (name: string): Promise<number> => {
+  const remove: PostgresQueues['remove'] = async (name, by) => {
     checkName(name)
     await checkUnread([name, deadQueueOf(name)])
+    return audited(connection, { ...by, action: 'remove', queue: name }, () => retire(name))
+  }
+  const retire = async (name: string): Promise<number> => {
     const bindings = await readBindings(connection)
     const streams = [...bindings.keys()].filter((one) => one !== name && isBound(bindings, one, name))
     await storage.subscriptions.add(streams.map((stream) => retiredBindingOf(stream, name)))
@@ -108,8 +114,9 @@ export function createQueues(connection: Connection): PostgresQueues {
   return {
     list: () => asTransport(connection, list),
     create: (name) => asTransport(connection, () => create(name)),
-    purge: (name) => asTransport(connection, () => purge(name)),
-    remove: (name) => asTransport(connection, () => remove(name)),
+    purge: (name, by) => asTransport(connection, () => purge(name, by)),
+    remove: (name, by) => asTransport(connection, () => remove(name, by)),
+    audit: () => asTransport(connection, () => readDeletions(connection)),
   }
 }
 

@@ -3,7 +3,7 @@ import { missingResource, serviceLayout, serviceNames } from '@litebus/core/inte
 import { bindingOf, bindingsOfQueue, isBound, readBindings, readStream } from './bindings.ts'
 import type { Connection } from './connection.ts'
 import { asTransport, outdatedSchema } from './errors.ts'
-import { findUnreadQueues, noNotifications } from './findings.ts'
+import { checkQueues, noNotifications } from './findings.ts'
 import { countReaders } from './readers.ts'
 
 /** A queue for each subscription and each receiver of commands. */
@@ -20,7 +20,7 @@ export function serviceTopology(connection: Connection, description: ServiceDesc
     ...subscriptions.map(({ name, stream }) => ({ kind: 'queue', name, settings: { stream } })),
     ...commandQueues.map((name) => ({ kind: 'queue', name, settings: {} })),
   ]
-  let unread: readonly Finding[] = []
+  let found: readonly Finding[] = []
 
   const verify = async (): Promise<void> => {
     if (resources.length === 0) return
@@ -30,8 +30,9 @@ export function serviceTopology(connection: Connection, description: ServiceDesc
     for (const { name, stream } of subscriptions)
       if (!isBound(bindings, stream, name)) throw missingResource({ kind: 'binding of', name })
     const fed = destinations.flatMap((name) => bindings.get(name) ?? [])
-    unread = await findUnreadQueues(
+    found = await checkQueues(
       connection,
+      paths.eventSources.concat(paths.commandSource ?? []),
       fed.filter((name) => !paths.eventSources.includes(name)),
     )
   }
@@ -51,7 +52,7 @@ export function serviceTopology(connection: Connection, description: ServiceDesc
     address: () => JSON.stringify([...connection.location(), options.schema]),
     apply: () => asTransport(connection, apply),
     verify: () => asTransport(connection, verify),
-    findings: () => [...unread, ...(store.isWorkSignalDegraded() ? [noNotifications] : [])],
+    findings: () => [...found, ...(store.isWorkSignalDegraded() ? [noNotifications] : [])],
     inspect: (stream) =>
       asTransport(connection, async () => {
         // A bus inspects before it applies, so a schema that awaits its upgrade must not fail this call.

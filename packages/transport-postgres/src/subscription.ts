@@ -9,6 +9,7 @@ import {
   type LeaseRequest,
   type ManagedSubscription,
   type SendResult,
+  type SlotOffer,
   type SubscribeRequest,
 } from '@litebus/core/adapter'
 import { createLogThrottle } from '@litebus/core/internal'
@@ -40,6 +41,7 @@ export function createQueueSubscription(
   const throttle = createLogThrottle(clock, 60_000)
   let intake = new AbortController()
   let polling: Promise<void> | undefined
+  const claims = new Set<Promise<LeaseBatch>>()
   let onRoom: (() => void) | undefined
   let checkAt = 0
   let retryAt = 0
@@ -91,13 +93,37 @@ export function createQueueSubscription(
       else if (!row.isWithdrawn) subscription.add(row, factsOf(envelope))
     }
   }
-  const poll = async (signal: AbortSignal): Promise<void> => {
-    const room = (subscription.maxInFlight ?? request.maxInFlight) - held.size - settler.size
-    if (room <= 0) return new Promise((resolve) => (onRoom = resolve))
+  /** Rows that the lease calls in flight may return. */
+  let asked = 0
+  const room = (): number =>
+    (subscription.maxInFlight ?? request.maxInFlight) - held.size - settler.size - asked
+  const lease = async (
+    signal: AbortSignal,
+    size: Pick<LeaseRequest, 'limit' | 'freeSlots' | 'offer' | 'claim'>,
+  ): Promise<LeaseBatch> => {
     const deadline = clock.monotonic() + leaseMs
-    const limit = Math.min(room, maxPerKeyRange.max)
-    const batch = await store.lease({ ...leasing, limit, freeSlots: limit })
-    handOut(batch, deadline, signal)
+    asked += size.limit
+    try {
+      const batch = await store.lease({ ...leasing, ...size })
+      handOut(batch, deadline, signal)
+      return batch
+    } finally {
+      asked -= size.limit
+      onRoom?.()
+    }
+  }
+  const poll = async (signal: AbortSignal): Promise<void> => {
+    const limit = Math.min(room(), maxPerKeyRange.max)
+    if (limit <= 0) return new Promise((resolve) => (onRoom = resolve))
+    const offer: SlotOffer = {
+      freeSlots: () => (signal.aborted ? 0 : room()),
+      lease(claim, rows) {
+        const call = lease(signal, { claim, limit: rows }).finally(() => claims.delete(call))
+        claims.add(call)
+        return call
+      },
+    }
+    const batch = await lease(signal, { limit, freeSlots: limit, offer })
     if (clock.monotonic() >= checkAt) await checkSource()
     if (batch.more) return
     await store.waitForWork(signal, Math.min(pollMs, Math.max(1, batch.nextDueInMs ?? pollMs)), leasing.group)
@@ -128,6 +154,7 @@ export function createQueueSubscription(
     onRoom?.()
     withdraw(subscription.takeUnstarted())
     await polling
+    await Promise.allSettled(claims)
   }
   const subscription = createSubscription<HeldRow>({
     request,

@@ -6,12 +6,12 @@ import { isTopic, topicLimits } from './sns-calls.ts'
 
 /** What a queue can do, from its name and, once it was looked up, from its attributes. */
 export function sqsCapabilities(
-  { maxMessageBytes, maxBatchBytes }: ResolvedSqsOptions,
+  { maxMessageBytes, maxBatchBytes, maxTopicBytes = topicLimits.maxBytes }: ResolvedSqsOptions,
   destination: string,
   known: QueueFacts | undefined,
 ): TransportCapabilities {
   const ordered = isFifo(destination)
-  const maxBytes = isTopic(destination) ? topicLimits.maxBytes : Number.POSITIVE_INFINITY
+  const maxBytes = isTopic(destination) ? (known?.maxMessageBytes ?? maxTopicBytes) : Number.POSITIVE_INFINITY
   return {
     orderedStream: ordered,
     // A requeue cannot carry the attempt count, so the consumer holds a message for an in-order retry while its

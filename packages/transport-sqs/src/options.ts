@@ -48,8 +48,8 @@ export interface SqsTransportOptions {
   /** Maximum number of concurrent receives per subscription, used when there is a backlog. @defaultValue 4 */
   readonly maxConcurrentReceives?: number
   /**
-   * Maximum message size in bytes, including attributes. If the queue's `MaximumMessageSize` is lower, that applies.
-   * @defaultValue 1 048 576
+   * Maximum message size in bytes, including attributes. If `MaximumMessageSize` of the queue or topic is lower, that applies.
+   * @defaultValue 1 048 576; for an SNS topic, 262 144
    */
   readonly maxMessageBytes?: number
   /** Maximum total size of the messages in one request, in bytes. @defaultValue 1 048 576 */
@@ -96,7 +96,10 @@ type Optional = 'client' | 'snsClientOptions'
 
 /** Options with their defaults filled in. */
 export type ResolvedSqsOptions = Required<Omit<SqsTransportOptions, Optional>> &
-  Pick<SqsTransportOptions, Optional>
+  Pick<SqsTransportOptions, Optional> & {
+    /** `maxMessageBytes` as given, since topics have a lower default. */
+    readonly maxTopicBytes?: number | undefined
+  }
 
 const mebibyte = 1024 * 1024
 const longestVisibilityMs = 12 * 3_600_000
@@ -140,7 +143,12 @@ export function resolveSqsOptions(given: SqsTransportOptions): ResolvedSqsOption
     'expected maxBatchBytes to have room for maxMessageBytes',
   )
   if (checks.faults.length > 0) throw new OptionsError('sqsTransport', checks.faults)
-  return { ...options, reconnect: resolveReconnect(options.reconnect), logger: isolateLogger(options.logger) }
+  return {
+    ...options,
+    maxTopicBytes: given.maxMessageBytes,
+    reconnect: resolveReconnect(options.reconnect),
+    logger: isolateLogger(options.logger),
+  }
 }
 
 function wholeSeconds(rule: DefaultedRule): DefaultedRule {

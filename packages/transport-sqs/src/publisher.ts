@@ -68,7 +68,8 @@ export function createSqsPublisher({
         logger.debug('a publishing request failed', { queue: name, kind: fault.kind, code: fault.code })
       },
       closed,
-      maxBatchBytes: sqsCapabilities(options, name, undefined).maxBatchBytes,
+      // A larger message goes alone.
+      maxBatchBytes: Math.min(options.maxBatchBytes, isTopic(name) ? topicLimits.maxBytes : Infinity),
       maxRequests: options.maxConcurrentPublishes,
       clock,
       random,

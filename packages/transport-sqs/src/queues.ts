@@ -3,7 +3,7 @@ import { backoffDelayMs, sleep } from '@litebus/core/adapter'
 import { missingResource } from '@litebus/core/internal'
 import { setBounded } from './bounded-map.ts'
 import type { SqsCalls } from './calls.ts'
-import { isAccess, isMissingQueue, isTransient, missingQueue, readFault } from './errors.ts'
+import { isAccess, isMissingQueue, isTransient, missingQueue, readFault, isDenied } from './errors.ts'
 import type { ResolvedSqsOptions } from './options.ts'
 import { isTopic, topicLimits, topicPrefix } from './sns-calls.ts'
 
@@ -69,8 +69,17 @@ export function createQueues(options: ResolvedSqsOptions, calls: SqsCalls): Queu
     if (!queueName.test(name.replace(/\.fifo$/u, ''))) throw missingQueue(JSON.stringify(name))
     return await retrying(() => calls.urlOf(name))
   }
+  /** Only a limit above the default needs the permission to read a topic. Without it, the default applies. */
+  const raisedLimitsOf = async (arn: string): Promise<Readonly<Record<string, string>>> => {
+    if ((options.maxTopicBytes ?? 0) <= topicLimits.maxBytes) return {}
+    return retrying(() => calls.sns.topicAttributes(arn)).catch((error: unknown) => {
+      if (!isDenied(readFault(error))) throw error
+      return {}
+    })
+  }
   const attributesOf = async (name: string, url: string): Promise<Readonly<Record<string, string>>> => {
-    if (isTopic(name)) return { MaximumMessageSize: String(topicLimits.maxBytes) }
+    if (isTopic(name))
+      return { MaximumMessageSize: String(topicLimits.maxBytes), ...(await raisedLimitsOf(url)) }
     try {
       return await retrying(() => calls.attributesOf(url))
     } catch (error) {

@@ -18,7 +18,7 @@ export function isTopic(destination: string): boolean {
 
 /** Limits of a publish to a topic. */
 export const topicLimits = {
-  /** Of one message and of one batch, attributes included. */
+  /** Of one message and of one batch, attributes included, unless the topic sets `MaximumMessageSize`. */
   maxBytes: 262_144,
   /** With raw delivery, SNS confirms a message with more than ten attributes and drops it. Tracers add their own. */
   maxAttributes: 7,
@@ -38,6 +38,7 @@ export interface SnsCalls {
   createTopic(name: string, attributes: Attributes): Promise<string>
   /** The active subscriptions of a topic; undefined if it does not exist. */
   subscriptionsOf(topicArn: string): Promise<readonly Sns.Subscription[] | undefined>
+  topicAttributes(arn: string): Promise<Attributes>
   subscriptionAttributes(arn: string): Promise<Attributes>
   subscribe(topicArn: string, queueArn: string, attributes: Attributes): Promise<unknown>
   publish(topicArn: string, entries: SendMessageBatchRequestEntry[]): Promise<BatchAnswer>
@@ -137,6 +138,9 @@ export function createSnsCalls(options: ResolvedSqsOptions): SnsCalls {
       return TopicArn
     },
     subscriptionsOf,
+    topicAttributes: async (TopicArn) =>
+      (await ask((sns, how) => sns.getTopicAttributes({ TopicArn }, how)).catch(forgetIfMissing(TopicArn)))
+        .Attributes ?? {},
     subscriptionAttributes: async (SubscriptionArn) =>
       (await ask((sns, how) => sns.getSubscriptionAttributes({ SubscriptionArn }, how))).Attributes ?? {},
     subscribe: (TopicArn, Endpoint, Attributes) =>

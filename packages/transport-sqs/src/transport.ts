@@ -8,6 +8,7 @@ import { resolveSqsOptions, type SqsTransportOptions } from './options.ts'
 import { createSqsPublisher } from './publisher.ts'
 import { createQueues } from './queues.ts'
 import { sqsServiceTopology } from './services/service-topology.ts'
+import { isTopic, topicPrefix } from './sns-calls.ts'
 import { createSqsSubscription } from './subscription.ts'
 
 /**
@@ -41,6 +42,13 @@ export function sqsTransport(given: SqsTransportOptions = {}): Transport {
 
   return {
     system: 'aws_sqs',
+    sendAttributesOf: (destination) =>
+      isTopic(destination)
+        ? {
+            'messaging.system': 'aws.sns',
+            'messaging.destination.name': destination.slice(topicPrefix.length),
+          }
+        : {},
     keepsHeaderTypes: true,
     capabilitiesOf: (destination) => sqsCapabilities(options, destination, queues.known(destination)),
     topologyOf: (service) => sqsServiceTopology(service, calls, clock),

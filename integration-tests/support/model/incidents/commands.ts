@@ -10,7 +10,7 @@ import { billsOf, dayMs, reminded, visited, type Visit } from './visits.ts'
 const labelsOf = (visits: readonly Visit[]): string[] => visits.map(({ label }) => label)
 
 export async function runIncident(incident: Incident, label: string, system: System): Promise<void> {
-  await { replay, erasure, lostKey, restore }[incident](sceneOf(system, label))
+  await { replay, erasure, lostKey, restore, rerun, flood }[incident](sceneOf(system, label))
 }
 
 /** Both services get a new group, and `b` loses its bills. `a` replays to `b` while one customer returns. */
@@ -157,4 +157,64 @@ async function restore(scene: Scene): Promise<void> {
   await scene.awaitRuns('a/reminded', later.flatMap(billsOf), record.start)
   await system.drain()
   record.end = journal.step()
+}
+
+/** `a` runs its reminders again, as they were and as new, and then the visits of one customer. */
+async function rerun({ system, journal, a, visit, publish, busOf, resultOf, finish }: Scene): Promise<void> {
+  const ofAda = [visit('ada'), visit('ada')]
+  const visits = [visit('bob'), ...ofAda]
+  await resultOf(publish(busOf(a), visits))
+  await finish(visits)
+  const bills = visits.flatMap(billsOf)
+  for (const [request, selected, asNew, followUps] of [
+    [{ contract: 'reminded' }, bills, false, []],
+    [{ contract: 'reminded' }, bills, true, bills],
+    [{ contract: 'visited', orderingKey: 'ada' }, labelsOf(ofAda), false, []],
+  ] as const) {
+    const start = journal.step()
+    await resultOf(a.operator.reruns.act({ ...request, asNew, again: asNew }, by))
+    // A repeated command finds nothing left.
+    await resultOf(a.operator.reruns.act({ ...request, asNew }, by))
+    await system.drain()
+    const handler = `a/${request.contract}`
+    journal.incidents.reruns.push({
+      start,
+      end: journal.step(),
+      handler,
+      asNew,
+      selected,
+      followUps: [...followUps],
+    })
+  }
+}
+
+/** `a` pauses visits in its inbox and its outbox, and replaces an instance meanwhile. */
+async function flood(scene: Scene): Promise<void> {
+  const { system, world, journal, a, b, visit, publish, busOf, resultOf, finish } = scene
+  const request = { ...by, contract: visited.name }
+  await resultOf(a.operator.operations.pause(request))
+  await world.pass(10_000)
+  const start = journal.step()
+  const [incoming, behind, outgoing, free] = [visit('ada'), visit('ada'), visit('bob'), visit('cy')]
+  await resultOf(publish(busOf(b), [incoming]))
+  await resultOf(publish(busOf(a), [outgoing]))
+  for (let waited = 0; waited < patienceMs; waited += 1000) {
+    if ((await a.storage.inbox.query({ contracts: [visited.name] })).records.length > 0) break
+    await world.pass(1000)
+  }
+  for (const one of [behind, free]) {
+    const { id } = await resultOf(busOf(a).send(reminded, one, { orderingKey: one.customer }))
+    journal.incidents.receipts.push({ step: journal.step(), label: one.label, id })
+  }
+  for (const instance of scene.instancesOf(a).slice(1)) await system.replace(instance)
+  await scene.awaitRuns('b/billed', [free.label])
+  await world.pass(10_000)
+  journal.incidents.contractPauses.push({
+    start,
+    end: journal.step(),
+    held: [`a/visited ${incoming.label}`, `a/reminded ${behind.label}`, `b/visited ${outgoing.label}`],
+    free: [`b/visited ${incoming.label}`, `b/billed ${free.label}`],
+  })
+  await resultOf(a.operator.operations.resume(request))
+  await finish([incoming, outgoing])
 }

@@ -10,6 +10,7 @@ export interface VisitRun {
   readonly customer: string
   readonly messageId: string
   readonly isReplayed: boolean
+  readonly isRerun: boolean
 }
 
 /** What the application and its operator saw during incidents. All lists of texts are labels, unless they are findings. */
@@ -36,6 +37,11 @@ export class IncidentJournal {
     successor: string
     timersLeft: number
   })[] = []
+  /** `followUps` are those that have to take effect again. */
+  readonly reruns: (Span & { handler: string; asNew: boolean; selected: string[]; followUps: string[] })[] =
+    []
+  /** Each entry is a handler and a label. Those in `held` have one ordering key per service, and are oldest first. */
+  readonly contractPauses: (Span & { held: string[]; free: string[] })[] = []
   /** From the restore until all work has finished. `forgotten` are the visits after the backup. */
   readonly restores: (Span & { forgotten: string[] })[] = []
 }

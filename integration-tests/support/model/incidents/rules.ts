@@ -69,13 +69,55 @@ function* restores(journal: Journal) {
   }
 }
 
+/** Each selected message takes effect once more. Unless it runs as new, it keeps its id, and what it sends is a repeat. */
+function* reruns(journal: Journal) {
+  for (const { handler, asNew, selected, followUps, ...span } of journal.incidents.reruns) {
+    const earlier = effectsIn(journal, { start: 0, end: span.start })
+    const effects = effectsIn(journal, span)
+    for (const [isRerun, expected] of [
+      [true, selected],
+      [false, followUps],
+    ] as const) {
+      const found = effects.filter((one) => one.isRerun === isRerun).map(({ label }) => label)
+      yield (
+        found.toSorted().join() !== expected.toSorted().join() &&
+        `a rerun of ${handler} ${isRerun ? 'ran' : 'led to'} [${found.join()}], not [${expected.join()}]`
+      )
+    }
+    for (const { label, messageId } of effects.filter(({ isRerun }) => isRerun))
+      yield (
+        asNew ===
+          earlier.some(
+            (one) => one.handler === handler && one.label === label && one.messageId === messageId,
+          ) && `${label} ran again under ${asNew ? 'its former' : 'another'} id`
+      )
+  }
+}
+
+/** A paused contract is neither handled nor published, and holds its keys but nothing else. Afterwards, all runs once and in order. */
+function* contractPauses(journal: Journal) {
+  const namesIn = (span: Span) => effectsIn(journal, span).map(({ handler, label }) => `${handler} ${label}`)
+  for (const { held, free, ...span } of journal.incidents.contractPauses) {
+    const during = namesIn(span)
+    for (const name of held) yield during.includes(name) && `${name} ran during the pause`
+    for (const name of free) yield !during.includes(name) && `the pause held up ${name}`
+    for (const service of ['a', 'b']) {
+      const expected = held.filter((name) => name.startsWith(service))
+      const found = namesIn({ start: span.end, end: Infinity }).filter((name) => expected.includes(name))
+      yield found.join() !== expected.join() && `after the pause, ${service} ran [${found.join()}]`
+    }
+  }
+}
+
 /** A timer runs under the id of its receipt. */
 function* timerIds({ incidents: { runs, receipts } }: Journal) {
-  for (const { label, messageId } of runs.filter(({ handler }) => handler === 'a/reminded'))
+  for (const { label, messageId } of runs.filter(
+    ({ handler, isRerun }) => handler === 'a/reminded' && !isRerun,
+  ))
     yield (
       !receipts.some((one) => one.label === label && one.id === messageId) &&
       `no receipt had the id of ${label}`
     )
 }
 
-export const incidentRules = { replays, erasures, lostKeys, restores, timerIds }
+export const incidentRules = { replays, erasures, lostKeys, restores, reruns, contractPauses, timerIds }

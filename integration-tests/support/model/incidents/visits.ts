@@ -36,7 +36,7 @@ export function visitPartsOf({ service, visits }: Release, { journal, world }: E
       group: group ?? 'default',
       transactional: true,
       async handle(visit, context) {
-        const { messageId, replayId, transaction } = context
+        const { messageId, replayId, rerunId, transaction } = context
         const step = journal.step()
         runs.push({
           ...visit,
@@ -44,6 +44,7 @@ export function visitPartsOf({ service, visits }: Release, { journal, world }: E
           handler: `${service}/${group ?? contract.name}`,
           messageId,
           isReplayed: replayId !== undefined,
+          isRerun: rerunId !== undefined,
         })
         await world.writeRow(service, transaction, step)
         await then?.(visit, context)

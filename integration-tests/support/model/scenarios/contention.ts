@@ -92,6 +92,13 @@ export const contention = [
       meanwhile: [wait(1000), { on, unrelated: [{ send: 'command' }, transaction({ send: 'command' })] }],
     },
   ]),
+  scenario('plain handlers that wait in transactions stop no request', ['isolation'], mail('plain'), [
+    {
+      on,
+      block: times(crowd, jobThat(transaction({ lock: 0 }, hold))),
+      meanwhile: [wait(1000), { on, unrelated: [transaction({ send: 'command' })] }],
+    },
+  ]),
   scenario('more requests than connections each open an independent transaction', ['transactions'], {}, [
     {
       ...request(transaction({ sleepMs: 100 }, { ...transaction(job), independent: true }, transaction(job))),

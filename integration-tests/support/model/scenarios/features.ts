@@ -30,6 +30,7 @@ export const features = [
       { ...request(fromSql), copies: 3 },
       { on, rollout: 'finish' },
       request(fromSql),
+      request(transaction(...times(4, { ...once, priority: 'low', fromSql: true } as const))),
     ],
   ),
   ...[0, 1].map((index) =>

@@ -12,4 +12,6 @@ export const incidents = [
   scenarioOf('erasure', 'an erasure finds follow-ups after it has cut their links', ['erasures', 'timerIds']),
   scenarioOf('lostKey', 'a lost key stops only its tenant', ['lostKeys']),
   scenarioOf('restore', 'a restored service repeats its ids', ['restores']),
+  scenarioOf('rerun', 'a rerun repeats its selection once, and its sends only as new', ['reruns']),
+  scenarioOf('flood', 'a paused contract holds only its messages and their keys', ['contractPauses']),
 ]

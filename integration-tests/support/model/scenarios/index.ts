@@ -1,5 +1,6 @@
 /* Histories for the states that generated commands rarely reach. Each runs on both stores. */
 import { backlogs } from './backlogs.ts'
+import { claims } from './claims.ts'
 import { contention } from './contention.ts'
 import { failures } from './failures.ts'
 import { features } from './features.ts'
@@ -7,10 +8,12 @@ import { incidents } from './incidents.ts'
 import { loans } from './loans.ts'
 import { sagas } from './sagas.ts'
 import { triggers } from './triggers.ts'
+import { trips } from './trips.ts'
 import { workers } from './workers.ts'
 
 export const scenarios = {
   contention,
+  claims,
   failures,
   backlogs,
   features,
@@ -19,4 +22,5 @@ export const scenarios = {
   triggers,
   workers,
   incidents,
+  trips,
 }

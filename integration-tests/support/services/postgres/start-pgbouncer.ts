@@ -30,7 +30,6 @@ unix_socket_dir =
 auth_type = any
 pool_mode = transaction
 max_client_conn = 500
-default_pool_size = 40
 `,
   )
   const url = `postgres://anybody@127.0.0.1:${String(port)}${target.pathname}`

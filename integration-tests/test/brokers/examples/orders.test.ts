@@ -188,7 +188,6 @@ await describeWithServices(
         'relay',
         'topology',
         'transport',
-        'outbox-retention',
         'service',
         'schema',
         'storage',

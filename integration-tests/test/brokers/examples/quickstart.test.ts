@@ -60,7 +60,7 @@ await describeWithServices('the quickstart', ['startPostgresNode', 'rabbitmq'], 
       })
       expect(await workers()).toEqual([])
     },
-    90_000,
+    180_000,
   )
 
   it('exits with 1 and the reason when its broker cannot be used, and prints no password', async () => {

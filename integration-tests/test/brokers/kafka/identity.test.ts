@@ -13,7 +13,7 @@ import {
   kafkaClient,
   withKafkaAdmin,
 } from '../../../support/services/kafka/kafka-client.ts'
-import { eventually } from '../../../support/services/index.ts'
+import { eventually, until } from '../../../support/services/index.ts'
 
 const contract = { 'litebus-contract-name': 'orders', 'litebus-contract-version': '1' }
 /** Of a sender without message ids. */
@@ -42,7 +42,11 @@ await describeWithServices('the identity of a Kafka record', ['postgres', 'kafka
         await producer.disconnect()
       },
       makeAgain: async (): Promise<void> => {
-        await withKafkaAdmin(url, (admin) => admin.deleteTopics({ topics: [topic] }))
+        await withKafkaAdmin(url, async (admin) => {
+          await admin.deleteTopics({ topics: [topic] })
+          // The broker learns of it a moment later. Until then, `create` would take the old topic for the new one.
+          await until(async () => !(await admin.listTopics()).includes(topic))
+        })
         await eventually(create, { expectation: 'the topic to be recreated' })
       },
       /** As operators do, and as versions before this one did with every commit. */

@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url'
 import { PrometheusExporter } from '@opentelemetry/exporter-prometheus'
 import { MeterProvider } from '@opentelemetry/sdk-metrics'
 import { expect, it } from '@jest/globals'
+import { createBus } from '@litebus/bus'
 import { createConsumer } from '@litebus/consumer'
 import { defineContract, defineHandler, reject, silentLogger } from '@litebus/core'
 import { transportInstruments } from '@litebus/core/adapter'
@@ -13,11 +14,13 @@ import { openTelemetry } from '@litebus/opentelemetry'
 import { createOutbox, createOutboxProcessor } from '@litebus/outbox'
 import { memoryStorage } from '@litebus/storage-memory'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
+import { postgresTransportDefaults } from '@litebus/transport-postgres'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 import { freePort } from '../../../support/services/free-port.ts'
 import { eventually } from '../../../support/services/index.ts'
 import { createOwnedHome } from '../../../support/services/owned-home.ts'
 import { runCommand } from '../../../support/services/run-command.ts'
+import { charge, openServices } from '../../../support/transports/postgres-services.ts'
 
 const folder = new URL('../../../../packages/opentelemetry/', import.meta.url)
 const orderPlaced = defineContract<{ id: number }>({ name: 'order-placed', version: 1 })
@@ -59,6 +62,8 @@ async function busyService(port: number) {
     logger: silentLogger,
     handlers: [handler],
   })
+  const bus = createBus({ storage: memoryStorage(), handlers: [handler], telemetry })
+  await bus.start()
   await ingress.start()
   relay.start()
   worker.start()
@@ -66,7 +71,7 @@ async function busyService(port: number) {
   return {
     async [Symbol.asyncDispose]() {
       clearInterval(orders)
-      await Promise.all([relay.stop(), worker.stop(), ingress.stop()])
+      await Promise.all([bus.stop(), relay.stop(), worker.stop(), ingress.stop()])
       await transport.close()
       await meterProvider.shutdown()
     },
@@ -103,12 +108,77 @@ async function idleService(port: number, part: 'relay' | 'consumer') {
   }
 }
 
-await describeWithServices('Prometheus', ['prometheus'], ({ prometheus }) => {
+/** Starts Prometheus with the shipped alerts, less their waiting times. */
+async function startPrometheus(
+  home: Awaited<ReturnType<typeof createOwnedHome>>,
+  server: string,
+  port: number,
+  ports: Readonly<Record<string, number>>,
+) {
+  const config = join(home.path, 'prometheus.yml')
+  const jobs = Object.entries(ports).map(
+    ([job, target]) => `
+  - job_name: ${job}
+    scrape_interval: 200ms
+    scrape_timeout: 200ms
+    static_configs: [{ targets: ['127.0.0.1:${String(target)}'] }]`,
+  )
+  const rules = await readFile(new URL('prometheus/alerts.yml', folder), 'utf8')
+  await writeFile(join(home.path, 'alerts.yml'), rules.replaceAll(/for: \d+m/gu, 'for: 0s'))
+  await writeFile(
+    config,
+    `global: { evaluation_interval: 1s }\nrule_files: [alerts.yml]\nscrape_configs:${jobs.join('')}\n`,
+  )
+  await home.spawn({
+    name: 'prometheus',
+    command: server,
+    args: [
+      `--config.file=${config}`,
+      `--storage.tsdb.path=${join(home.path, 'data')}`,
+      `--web.listen-address=127.0.0.1:${String(port)}`,
+    ],
+    stopSignal: 'SIGTERM',
+  })
+}
+
+await describeWithServices('Prometheus', ['prometheus', 'postgres'], ({ prometheus }) => {
   it('fires each alert on the series of its fault, and none on a healthy run', async () => {
     const cwd = fileURLToPath(new URL('prometheus/', folder))
     const answer = await runCommand(prometheus.promtool, ['test', 'rules', 'alerts.test.yml'], { cwd })
     expect(answer).toContain('SUCCESS')
   })
+
+  it('fires an alert for a lost queue', async () => {
+    await using services = await openServices()
+    await (await services.billing()).stop()
+    const orders = await services.orders()
+    await orders.send(charge, 1)
+    await orders.drain()
+    await orders.stop()
+    await services.pool.query(`drop schema "${postgresTransportDefaults.schema}" cascade`)
+    const [billing, port] = [await freePort(), await freePort()]
+    const meterProvider = new MeterProvider({
+      readers: [new PrometheusExporter({ host: '127.0.0.1', port: billing })],
+    })
+    services.defer(() => meterProvider.shutdown())
+    await services.billing({ telemetry: openTelemetry({ meterProvider }) })
+    await using home = await createOwnedHome('litebus-prometheus-')
+    await startPrometheus(home, prometheus.server, port, { billing })
+    const labels = { alertname: 'LiteBusQueueProblems', job: 'billing', severity: 'ticket' }
+    await eventually(
+      async () => {
+        const answer = await fetch(`http://127.0.0.1:${String(port)}/api/v1/alerts`)
+        expect(await answer.json()).toMatchObject({
+          data: {
+            alerts: expect.arrayContaining([
+              expect.objectContaining({ state: 'firing', labels: expect.objectContaining(labels) }),
+            ]),
+          },
+        })
+      },
+      { expectation: 'the alert', timeoutMs: 120_000, intervalMs: 250 },
+    )
+  }, 180_000)
 
   it('has data of a running service for every query of the dashboard', async () => {
     const dashboard = JSON.parse(await readFile(new URL('grafana/litebus.json', folder), 'utf8')) as Dashboard
@@ -119,25 +189,7 @@ await describeWithServices('Prometheus', ['prometheus'], ({ prometheus }) => {
     await using relay = await idleService(ports.relay, 'relay')
     expect([service, consumer, relay]).not.toContain(undefined)
     await using home = await createOwnedHome('litebus-prometheus-')
-    const config = join(home.path, 'prometheus.yml')
-    const jobs = Object.entries(ports).map(
-      ([job, target]) => `
-  - job_name: ${job}
-    scrape_interval: 200ms
-    scrape_timeout: 200ms
-    static_configs: [{ targets: ['127.0.0.1:${String(target)}'] }]`,
-    )
-    await writeFile(config, `scrape_configs:${jobs.join('')}\n`)
-    await home.spawn({
-      name: 'prometheus',
-      command: prometheus.server,
-      args: [
-        `--config.file=${config}`,
-        `--storage.tsdb.path=${join(home.path, 'data')}`,
-        `--web.listen-address=127.0.0.1:${String(port)}`,
-      ],
-      stopSignal: 'SIGTERM',
-    })
+    await startPrometheus(home, prometheus.server, port, ports)
     const queries = dashboard.panels.flatMap(({ title, targets }) => targets.map(({ expr }) => [title, expr]))
     expect(queries.length).toBeGreaterThan(12)
     await eventually(

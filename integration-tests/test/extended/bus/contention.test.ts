@@ -100,7 +100,7 @@ describe('while a transaction holds locks', () => {
 it('keeps a connection for each service on a shared pool', async () => {
   await using scope = new AsyncDisposableStack()
   const { url } = scope.use(await server.migratedDatabase('litebus_busy'))
-  const pool = scope.adopt(new pg.Pool({ connectionString: url, max: 5 }), (one) => one.end())
+  const pool = scope.adopt(new pg.Pool({ connectionString: url, max: 6 }), (one) => one.end())
   const end = Promise.withResolvers<undefined>()
   const started: string[] = []
   const open = (service: string) => {

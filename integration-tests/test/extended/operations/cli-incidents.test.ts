@@ -89,7 +89,7 @@ it('traces an order through services, even if one is unavailable', async () => {
   const { out, err } = await cli('trace', 'order-123')
   expect(err).toMatch(/litebus dead-letters redrive .* --service billing/)
   expect(out).toMatch(
-    /orders outbox.*\n.*Z {2}└─ billing inbox\/sales.*\n.*Z {5}└─ billing inbox +ship +dead letter +NO_ADDRESS/,
+    /orders outbox.*\n.*\+\d+ m?s {2}└─ billing inbox\/sales.*\n.*\+\d+ m?s {5}└─ billing inbox +ship +dead letter +NO_ADDRESS/,
   )
   const database = Object.assign(new URL(billing.url), { pathname: '/missing' }).href
   const config = await file('mail.json', JSON.stringify({ database, service: 'mail' }))

@@ -5,6 +5,7 @@ import { createServiceOperations } from '@litebus/operations'
 import { defineSaga, type LateContext } from '@litebus/saga'
 import { memoryStorage } from '@litebus/storage-memory'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
+import { wholeOf } from '../../../support/model/partitions.ts'
 import { postgresWorld, prepareDatabase } from '../../../support/model/postgres-world.ts'
 import { memoryWorld } from '../../../support/model/worlds.ts'
 import { by } from '../../../support/operations/in-memory.ts'
@@ -29,10 +30,20 @@ interface Variant {
   readonly sender?: 'report' | 'timeout' | 'job' | 'nothing'
   readonly amount?: number
   readonly deadlineMs?: number
+  /** Holds up the report of the job once, as a busy worker can. */
+  readonly reportMs?: number
   readonly relay?: BusOptions<unknown>['relay']
 }
 
-function ordersOf({ sender = 'report', amount = 1, deadlineMs = 600_000, relay = {} }: Variant) {
+function ordersOf({
+  sender = 'report',
+  amount = 1,
+  deadlineMs = 600_000,
+  reportMs = 0,
+  relay = {},
+}: Variant) {
+  const reportDelays = [reportMs]
+  let hasJobRun = false
   const request = async (state: string[], { send }: LateContext) => {
     if (sender === 'report' || sender === 'timeout') await send(charge, amount)
     return [...state, 'ready']
@@ -51,11 +62,19 @@ function ordersOf({ sender = 'report', amount = 1, deadlineMs = 600_000, relay =
           return []
         },
       }),
-      onJob(reserve, { handle: (_, state, saga) => request(state, saga) }),
+      onJob(reserve, {
+        handle(_, state, saga) {
+          const afterMs = reportDelays.pop()
+          return afterMs ? postpone({ afterMs }) : request(state, saga)
+        },
+      }),
       on(paid, {
         key,
         ignoreMissing: true,
-        handle: (_, state, { clearTimeout }) => (clearTimeout('deadline'), [...state, 'paid']),
+        handle(_, state, { clearTimeout }) {
+          clearTimeout('deadline')
+          return [...state, sender === 'job' && !hasJobRun ? 'paid too early' : 'paid']
+        },
       }),
       on(rated, { key, handle: (_, state) => [...state, 'rated'] }),
     ],
@@ -65,6 +84,7 @@ function ordersOf({ sender = 'report', amount = 1, deadlineMs = 600_000, relay =
     transactional: true,
     handle: async (_, { send }) => {
       if (sender === 'job') await send(charge, amount)
+      hasJobRun = true
     },
   })
   return { saga, options: { service: 'orders', sagas: [saga], sends: [charge], handlers: [handler], relay } }
@@ -139,9 +159,15 @@ async function restore(kind: StorageKind, before: Variant, after: Variant, isQue
 
   await finish(createServiceOperations({ storage: billing.storage, clock }).replay({ to: 'orders', ...by }))
   const { saga, options } = ordersOf(after)
-  const restored = await start({ ...options, storage: world.open('a') })
+  const storage = world.open('a')
+  // The saga starts once the replay has arrived, which could otherwise lose a race with its job or its timeouts.
+  await finish(wholeOf(storage).setDesiredState('checkout', 'paused'))
+  const restored = await start({ ...options, storage })
+  const count = isQueued ? 2 : 3
+  await until(async () => (await storage.inbox.query({ groups: ['checkout'] })).records.length >= count)
+  await finish(wholeOf(storage).setDesiredState('checkout', 'running'))
   const read = async () => (await restored.readSaga(saga, '7'))?.state ?? []
-  await until(async () => (await read()).length >= (isQueued ? 2 : 3))
+  await until(async () => (await read()).length >= count)
   const state = await finish(read())
   await finish(Promise.all([restored.stop(), billing.stop()]))
   return state
@@ -151,7 +177,6 @@ describe.each(storageKinds)('after a restore in %s, a reply', (kind) => {
   it.each<[string, Variant, Variant]>([
     ['waits for its request, with the later messages of its key', {}, {}],
     ['waits for a request that a timeout sends', { sender: 'timeout' }, { sender: 'timeout' }],
-    ['waits for a request that a job sends', { sender: 'job' }, { sender: 'job' }],
     [
       'follows a request whose id has changed, and precedes an overdue timeout',
       {},
@@ -160,6 +185,11 @@ describe.each(storageKinds)('after a restore in %s, a reply', (kind) => {
     ['runs after startWaitMs if its request is not sent again', {}, { sender: 'nothing' }],
   ])('%s', async (_, before, after) => {
     expect(await restore(kind, before, after)).toEqual(['ready', 'paid', 'rated'])
+  })
+
+  it('waits for a request that a job sends, but not for its report, which has arrived later', async () => {
+    const state = await restore(kind, { sender: 'job' }, { sender: 'job', reportMs: 60_000 })
+    expect(state).toEqual(['paid', 'rated', 'ready'])
   })
 
   it('does not wait for a request that retention may have deleted', async () => {

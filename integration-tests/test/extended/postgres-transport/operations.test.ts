@@ -57,10 +57,17 @@ it(
     expect(await cli(`${confirmed} --service orders`)).toMatchObject({
       code: 0,
       out: 'Removed billing.from.orders. Messages deleted: 2.',
+      err: expect.stringContaining('no --reason'),
     })
     expect(JSON.parse((await cli('transport queues --json')).out)).toMatchObject({
       queues: [{ name: 'billing.commands', messages: 1, readers: 0 }],
     })
+    const purge = 'transport purge billing.commands --confirm billing.commands --approver on-call'
+    expect(await cli(`${purge} --reason=`)).toMatchObject({ code: 2 })
+    await cli(`${purge} --reason restored`)
+    expect((await cli('transport audit')).out).toMatch(
+      /reason\n.*purge +billing.commands +1 +on-call +restored\n.*remove +billing.from.orders +2 .*none given$/u,
+    )
   },
   timeoutMs,
 )
@@ -185,6 +192,27 @@ it(
     await until(() => handled.length === 3)
     expect(handled).toEqual([1, 2, 3])
     expect((await cli('transport queues --json')).out).not.toMatch(/"deadLetters":[^0]/u)
+  },
+  timeoutMs,
+)
+
+it(
+  'reports a dead letter of the transport, with a command that lists it',
+  async () => {
+    await using services = await openServices()
+    const billing = await services.billing({ maxMessageBytes: 40_000 })
+    const orders = await services.orders()
+    const { id } = await orders.publish(placed, 'x'.repeat(50_000) as never, { orderingKey: 'k' })
+    await orders.publish(placed, 1, { orderingKey: 'k' })
+    await until(() => services.handled.length === 1)
+    await billing.stop()
+    await services.billing()
+    const printed = async () =>
+      /never reached the inbox: 1.*\n.*litebus (.*)/u.exec(
+        (await services.cli('doctor --service billing')).out,
+      )?.[1] ?? ''
+    await until(async () => (await printed()) !== '')
+    expect(await services.cli(await printed())).toMatchObject({ code: 0, out: expect.stringContaining(id) })
   },
   timeoutMs,
 )

@@ -84,7 +84,7 @@ await describeWithServices('two instances on three partitions', ['rabbitmq'], ({
       const reports = await Promise.all([first.health(), second.health()])
       return reports.some(
         ({ status, parts }) =>
-          status === 'up' &&
+          status === 'down' &&
           ['storage:b', 'ingress'].every((name) =>
             parts.some((part) => part.name === name && part.status === 'down'),
           ),

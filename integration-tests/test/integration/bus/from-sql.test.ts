@@ -1,61 +1,14 @@
 import { randomBytes } from 'node:crypto'
 import { expect, it } from '@jest/globals'
-import { createBus, type BusOptions } from '@litebus/bus'
-import { defineContract, defineHandler, defineJob, silentLogger, type HandlerContext } from '@litebus/core'
+import { createBus } from '@litebus/bus'
+import { defineContract, defineHandler, defineJob, silentLogger } from '@litebus/core'
 import { createServiceOperations } from '@litebus/operations'
 import { memoryStorage } from '@litebus/storage-memory'
 import { postgresStorage } from '@litebus/storage-postgres'
 import { prismaStorage } from '@litebus/storage-postgres/prisma'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
-import pg from 'pg'
-import { z } from 'zod'
-import { openInstallation, writeGrants } from '../../../support/operations/installation.ts'
-import { eventually } from '../../../support/services/index.ts'
-
-const schema = z.object({ n: z.number(), text: z.string().optional() })
-const placed = defineContract({ name: 'placed', version: 1, stream: 'orders', schema })
-const until = (check: () => unknown) =>
-  eventually(() => Promise.resolve().then(check), {
-    expectation: 'the requests to be handled',
-    timeoutMs: 40_000,
-  })
-
-/** A service, and a session of a role that may only execute `enqueue`. */
-async function arrange() {
-  const installation = await openInstallation()
-  const role = await installation.createRole(['usage on'])
-  await installation.sql(`grant execute on function enqueue to ${role.name}`)
-  const connect = async (url = role.url) => {
-    const client = installation.scope.adopt(new pg.Client(url), (open) => open.end())
-    await client.connect()
-    await client.query('set search_path = litebus_billing')
-    return client
-  }
-  const caller = await connect()
-  const seen: { n: number; context: HandlerContext }[] = []
-  const handler = defineHandler({
-    contract: placed,
-    handle: (order, context) => void seen.push({ ...order, context }),
-  })
-  const rowsOf = async (table: string) => (await installation.sql(`select * from ${table}`)).rows as unknown[]
-  return {
-    ...installation,
-    connect,
-    caller,
-    seen,
-    handler,
-    rowsOf,
-    numbers: () => seen.map(({ n }) => n),
-    start: (options?: Partial<BusOptions<unknown>>) =>
-      installation.start({ publishes: [placed], fromSql: [placed], handlers: [handler], ...options }),
-    enqueue: async (list: string, values: unknown[] = []) =>
-      (await caller.query<{ id: string }>(`select enqueue(${list}) as id`, values)).rows[0]?.id ?? '',
-    untilIdle: () =>
-      until(async () => {
-        expect(await rowsOf('inbox_queue')).toEqual([])
-      }),
-  }
-}
+import { writeGrants } from '../../../support/operations/installation.ts'
+import { arrange, placed, until } from '../../../support/operations/sql-caller.ts'
 
 it('sends committed requests once and in key order on two instances, beside an open transaction', async () => {
   await using test = await arrange()
@@ -86,6 +39,89 @@ it('sends one of many concurrent requests with one idempotency key', async () =>
   await test.start()
   await test.untilIdle()
   expect([test.seen.length, await test.rowsOf('inbox_dead')]).toEqual([1, []])
+})
+
+it('sends the first valid call of an idempotency key, although its repeats could run sooner', async () => {
+  await using test = await arrange()
+  await test.enqueue(`'placed', '{"n":"invalid"}', idempotency_key => 'o'`)
+  await test.enqueue(`'placed', '{"n":0}', ordering_key => 'a'`)
+  await test.enqueue(`'placed', '{"n":1}', ordering_key => 'a', idempotency_key => 'o'`)
+  await test.enqueue(`'placed', '{"n":2}', idempotency_key => 'o', options => '{"priority":"high"}'`)
+  await test.enqueue(`'placed', '{"n":3}', ordering_key => 'b', idempotency_key => 'o'`)
+  await test.enqueue(`'placed', '{"n":4}', ordering_key => 'b'`)
+  const bus = await test.start()
+  expect(await bus.drain()).toMatchObject({ unhandled: 0 })
+  expect(test.numbers().sort()).toEqual([0, 1, 4])
+})
+
+it('lets another contract, and a higher priority, pass the bulks of two contracts', async () => {
+  await using test = await arrange()
+  const contracts = ['first', 'second', 'login'].map((name) => defineContract<number>({ name, version: 1 }))
+  for (const name of ['first', 'second'])
+    await test.caller.query(`select count(enqueue($1, '0')) from generate_series(1, 1500)`, [name])
+  await test.enqueue(`'login', '1'`)
+  await test.enqueue(`'second', '2', options => '{"priority":"high"}'`)
+  const sent: unknown[] = []
+  await test.start({
+    fromSql: contracts,
+    handlers: contracts.map((contract) => defineHandler({ contract, handle: () => undefined })),
+    sendMiddleware: [
+      ({ message }, next) => {
+        sent.push(message)
+        return next()
+      },
+    ],
+  })
+  await until(() => {
+    expect(sent).toEqual(expect.arrayContaining([1, 2]))
+  })
+  expect(Math.max(sent.indexOf(1), sent.indexOf(2))).toBeLessThan(1000)
+})
+
+it('merges the jsonb calls of a unique key into one message of their priority', async () => {
+  await using test = await arrange()
+  const reindex = defineJob<number, undefined>({ name: 'reindex', version: 1 })
+  const bus = await test.start({
+    fromSql: [reindex, placed],
+    handlers: [defineHandler({ contract: reindex, handle: () => undefined })],
+  })
+  const options = `options => jsonb_build_object('uniqueKey', 7, 'priority', 'low')`
+  await test.caller.query(
+    `select enqueue_jsonb('reindex', to_jsonb(n), run_at => '2100-01-01', ${options}) from generate_series(1, 5) n`,
+  )
+  await test.caller.query(`select enqueue_jsonb('placed', $1, ${options})`, [{ n: 1 }])
+  await bus.drain()
+  expect(JSON.stringify(await test.rowsOf('inbox_dead'))).toContain('uniqueKey only for send')
+  expect(await test.rowsOf('timer')).toMatchObject([{ key: 'uniqueKey:7' }])
+  expect(JSON.stringify(await test.rowsOf('timer'))).toMatch(/priority\W+low/)
+})
+
+it('warns the caller and doctor of an omitted version, only above version 1', async () => {
+  await using test = await arrange()
+  const warnings: unknown[] = []
+  test.caller.on('notice', ({ message }) => warnings.push(message))
+  const price = defineContract<number>({ name: 'price', version: 2, upcast: { 1: Number } })
+  const bus = await test.start({ publishes: [placed, price], fromSql: [placed, price] })
+  for (const call of [`'placed', '{"n":1}'`, `'price', '1', 1`, `'price', '1', 2`]) await test.enqueue(call)
+  await bus.drain()
+  expect([warnings, (await test.cli('doctor')).out]).toEqual([
+    [],
+    expect.not.stringContaining('without a version'),
+  ])
+  await test.enqueue(`'price', '1'`)
+  await bus.drain()
+  await bus.stop()
+  await test.caller.query(`select enqueue('price', '1') from generate_series(1, 3)`)
+  expect(warnings).toEqual(Array(2).fill(expect.stringContaining('a version for price')))
+  expect((await test.cli('doctor')).out).toContain('price without a version')
+})
+
+it('starts and sends although the versions of its contracts cannot be recorded', async () => {
+  await using test = await arrange()
+  await test.sql('alter table stream_note add check (false) not valid')
+  await test.enqueue(`'placed', '{"n":1}'`)
+  await (await test.start()).drain()
+  expect(test.numbers()).toEqual([1])
 })
 
 it('passes every argument unchanged through the send middleware, under the returned id', async () => {
@@ -209,9 +245,21 @@ it('keeps a request that send refuses as a dead letter with its cause, and block
     expect(await test.rowsOf('inbox_queue')).toHaveLength(1)
   })
   expect((await test.rowsOf('inbox_dead order by seq')).map((row) => JSON.stringify(row))).toEqual(
-    [/schema.*\bn\b/, /would round/, /header names/].map((cause) => expect.stringMatching(cause)),
+    [/schema.*\bn\b/, /payload\.n,.*would round/, /header names/].map((cause) =>
+      expect.stringMatching(cause),
+    ),
   )
   expect(test.numbers()).toEqual([Number.MAX_SAFE_INTEGER])
+})
+
+it('sends a quotient, and warns once that it is rounded', async () => {
+  await using test = await arrange()
+  const warnings: string[] = []
+  await test.start({ logger: { ...silentLogger, warn: (text) => void warnings.push(text) } })
+  for (let n = 0; n < 2; n += 1) await test.enqueue(`'placed', json_build_object('n', 10 / 3.0)`)
+  await test.untilIdle()
+  expect(test.numbers()).toEqual([10 / 3, 10 / 3])
+  expect(warnings.filter((text) => text.includes('is rounded'))).toHaveLength(1)
 })
 
 it('raises an error that names a missing, malformed or oversized argument', async () => {
@@ -219,7 +267,7 @@ it('raises an error that names a missing, malformed or oversized argument', asyn
   const wrong = {
     contract: ['null', `''`, `'a b'`, `'é'`, `repeat('a', 189)`],
     payload: ['null', `to_json(repeat('a', 4194303))`],
-    version: ['null', '0'],
+    version: ['0'],
     ordering_key: [`''`, `repeat('😀', 257)`],
     idempotency_key: [`''`, `repeat('a', 513)`],
     tenant_id: [`repeat('a', 129)`],
@@ -232,14 +280,20 @@ it('raises an error that names a missing, malformed or oversized argument', asyn
       `'{"a":null}'`,
       `json_build_object('a', repeat('a', 32768))`,
     ],
-    options: [`'{"a":1}'`],
+    options: [
+      `'{"a":1}'`,
+      `'1'`,
+      `'{"priority":"top"}'`,
+      `'{"uniqueKey":""}'`,
+      `'{"uniqueKey":"u"}', ordering_key => 'k'`,
+    ],
   }
   for (const [name, values] of Object.entries(wrong))
     for (const value of values) {
       const given = Object.entries({ contract: `'placed'`, payload: `'{}'`, [name]: value })
       await expect(test.enqueue(given.map((pair) => pair.join(' => ')).join())).rejects.toMatchObject({
         code: '22023',
-        message: expect.stringMatching(`^enqueue expected (no )?${name}\\b.*found`),
+        message: expect.stringMatching(`^enqueue expected ${name}\\b.*found`),
       })
     }
   expect(await test.rowsOf('inbox_message')).toEqual([])
@@ -248,7 +302,8 @@ it('raises an error that names a missing, malformed or oversized argument', asyn
 it('needs the grant, which opens no table', async () => {
   await using test = await arrange()
   const reader = await test.connect((await test.createRole(['usage on'])).url)
-  await expect(reader.query(`select enqueue('placed', '{}')`)).rejects.toThrow('permission denied')
+  for (const name of ['enqueue', 'enqueue_jsonb'])
+    await expect(reader.query(`select ${name}('placed', '{}')`)).rejects.toThrow('permission denied')
   await expect(test.caller.query('select from inbox_message')).rejects.toThrow('permission denied')
 })
 
@@ -300,9 +355,13 @@ it('corrects a dead request only with a valid payload in its wrapper, and then k
 it('advises fromSql for an unlisted contract, and prints only commands that work', async () => {
   await using test = await arrange()
   await test.start()
-  const { out } = await test.cli('show', await test.enqueue(`'typo', '{}'`))
-  expect(out).toContain('lists typo in fromSql')
-  expect(out).not.toContain('unsubscribe')
+  const id = await test.enqueue(`'typo', '{}'`)
+  // A worker leases it for a moment, to see whether it can be forwarded.
+  await until(async () => {
+    const { out } = await test.cli('show', id)
+    expect(out).toContain('lists typo in fromSql')
+    expect(out).not.toContain('unsubscribe')
+  })
 })
 
 it('replays its messages, and not their requests, to a new group', async () => {
@@ -319,4 +378,23 @@ it('replays its messages, and not their requests, to a new group', async () => {
     })
   await test.untilIdle()
   expect(test.numbers()).toEqual([1, 1])
+})
+
+it('does not lease the repeats of a blocked call one by one, and ends them when it has run', async () => {
+  await using test = await arrange()
+  await test.enqueue(`'placed', '{"n":"invalid"}', ordering_key => 'a'`)
+  await test.enqueue(`'placed', '{"n":1}', ordering_key => 'a', idempotency_key => 'o'`)
+  const bus = await test.start()
+  await bus.drain()
+  await test.caller.query(
+    `select enqueue('placed', '{"n":2}', idempotency_key => 'o') from generate_series(1, 300)`,
+  )
+  await test.enqueue(`'placed', '{"n":3}'`)
+  await until(() => {
+    expect(test.numbers()).toEqual([3])
+  })
+  expect((await test.rowsOf('inbox_queue where was_released')).length).toBeLessThan(200)
+  await bus.storage.inbox.purge({ states: ['parked'] })
+  expect(await bus.drain()).toMatchObject({ unhandled: 0 })
+  expect(test.numbers()).toEqual([3, 1])
 })

@@ -171,3 +171,69 @@ it.each(['a', 'b'])(
   },
   timeoutMs,
 )
+
+it(
+  'follows a moved tenant at its first send or transaction',
+  async () => {
+    const handled: unknown[] = []
+    let region = 'a'
+    const create = () =>
+      createBus({
+        service: 'moves',
+        storage: partitioned(open, () => region),
+        handlers: [
+          defineHandler({ contract: task, handle: (_, { partition }) => void handled.push(partition) }),
+        ],
+        logger,
+      })
+    {
+      await using earlier = create()
+      await earlier.prepare()
+      for (const tenantId of ['x', 'y']) await earlier.send(task, 1, { tenantId })
+    }
+    await using bus = create()
+    await bus.drain()
+    region = 'b'
+    await expect(bus.send(task, 2, { tenantId: 'x' })).rejects.toThrow('to return a')
+    for (const tenantId of ['x', 'y'])
+      await bus.storage.partitions?.stores
+        .get('a')
+        ?.inbox.partition?.forget?.(tenantId, { actor: 'me', reason: 'move', subject: tenantId })
+    await bus.send(task, 2, { tenantId: 'x' })
+    await bus.transaction(() => bus.send(task, 2, { tenantId: 'y' }), { tenantId: 'y' })
+    await bus.drain()
+    expect(handled).toEqual(['a', 'a', 'b', 'b'])
+  },
+  timeoutMs,
+)
+
+it(
+  'counts the kept deliveries of each tenant, also those that sleep behind their key',
+  async () => {
+    await using storage = postgresStorage({ connection: a.url, schema: 'kept', logger })
+    await storage.schema.migrate()
+    const { inbox } = storage
+    const group = 'litebus-unplaced'
+    const row = (tenantId: string, more = {}) => ({
+      id: crypto.randomUUID(),
+      contractName: 'c',
+      contractVersion: 1,
+      body: Buffer.from('1'),
+      group,
+      tenantId,
+      ...more,
+    })
+    const keyed = { orderingKey: 'k' }
+    await inbox.append([
+      row('ab', { ...keyed, visibility: { afterMs: 60_000 } }),
+      row('ab', keyed),
+      row('ab', keyed),
+      row('b'),
+      row('a', { ...keyed, group: 'mail' }),
+    ])
+    await inbox.lease({ owner: 'test', group, limit: 10, leaseMs: 60_000, maxAttempts: 3 })
+    expect(await inbox.partition?.countUnplaced?.()).toEqual(new Map(Object.entries({ ab: 3, b: 1 })))
+    expect(await inbox.partition?.findUnplaced?.(['a', 'aa', 'ab', 'abk', 'b'])).toEqual(['ab'])
+  },
+  timeoutMs,
+)

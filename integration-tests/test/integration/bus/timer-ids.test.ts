@@ -82,9 +82,8 @@ test('handlers reserve no id for a replaced timer, and none beyond 30 days', asy
   await using bus = await createTestBus({ service: 'billing', storage: world.storage, handlers })
   for (const text of ['a', 'b', 'c']) await bus.send(moved, text)
   await bus.advance(3_700_000)
-  const reservations = async () => (await world.sql('select from timer_call')).rowCount
-  expect(await reservations()).toBe(3)
+  expect((await world.sql("select from timer_call where outcome = 'reserved'")).rowCount).toBe(3)
   await world.sql("update timer_call set called_at = called_at - interval '31 days'")
   await world.storage.timers.prune?.()
-  expect(await reservations()).toBe(0)
+  expect((await world.sql('select from timer_call')).rowCount).toBe(0)
 })

@@ -30,6 +30,21 @@ it('finds nothing on a healthy system, with read permission only', async () => {
   expect(await billing.cliAs(reader.url)('doctor')).toEqual({ code: 0, out: 'No problems found.', err: '' })
 })
 
+it('accepts the old payloads of a service that keeps everything', async () => {
+  await using billing = await openInstallation()
+  await ageSucceeded(billing, { worker: { retention: false } })
+  expect((await billing.cli('doctor')).out).toBe('No problems found.')
+})
+
+it('accepts old payloads that are kept for a process that is not running', async () => {
+  await using billing = await openInstallation()
+  const other = await billing.start({ worker: { retention: { retentionMs: 30 * 86_400_000 } } })
+  await other.drain()
+  await other.stop()
+  await ageSucceeded(billing)
+  expect((await billing.cli('doctor')).out).toBe('No problems found.')
+})
+
 it.each<[string, (billing: Installation) => Promise<unknown>]>([
   ['error (schema): index inbox_queue_lane is missing', ({ sql }) => sql('drop index inbox_queue_lane')],
   [
@@ -46,7 +61,10 @@ it.each<[string, (billing: Installation) => Promise<unknown>]>([
   ['warning (workers): on-call paused the service', ({ cli }) => cli('pause', '--reason', 'forgotten')],
   [
     'warning (retention): The inbox keeps payloads that succeeded 20 days ago',
-    (billing) => ageSucceeded(billing, { worker: { retention: false } }),
+    async (billing) => {
+      await ageSucceeded(billing, { worker: { retention: false } })
+      await (await billing.start()).drain()
+    },
   ],
   [
     'error (queues): jobs has no dead-letter queue',

@@ -59,13 +59,13 @@ beforeAll(async () => {
 }, 400_000)
 afterAll(() => rm(cwd, { recursive: true, force: true }), 120_000)
 
-it('the PGlite recipe handles a message, and keeps its data', async () => {
+it('the PGlite recipe handles concurrent messages, and keeps its data', async () => {
   const command = String(/^npx pglite-server.*/m.exec(readPage(guide))).replace(
     '5433',
     String(await freePort()),
   )
-  expect(await shell(command)).toContain('visit 1')
-  expect(await shell(command)).toMatch(/visit (?!1\n)\d+/)
+  expect(await shell(command)).toMatch(/visit 1\n.*visit 2\n.*visit 3\n/s)
+  expect(await shell(command)).toMatch(/visit (?![123]\n)\d+/)
 }, 400_000)
 
 it("a test bus works under Vitest's fake timers, even if they are on before it loads", async () => {

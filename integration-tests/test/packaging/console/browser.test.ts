@@ -175,7 +175,7 @@ await describeWithServices(
       await enter('to confirm', '1')
       await sees('1 of 1 failed again')
       await expectText()
-      await open('Workers')
+      await open('Groups')
       await open('Pause…')
       await enter('Reason', text)
       await sees('Resume…')
@@ -192,7 +192,7 @@ await describeWithServices(
         'Purge all…',
         'Schedules',
         'Move timer…',
-        'Stalls',
+        'Problems',
         'Dead letters',
         'REFUSED',
       ]) {

@@ -230,11 +230,16 @@ await describeWithServices('an operator in the console', ['chromium', 'postgres'
     await page.goto(`${url}?page=runNow&contract=refund`)
     await confirm()
     await open('All services')
-    await open('1 stall')
+    await navigate(() =>
+      page
+        .locator('.notice.bad a', { hasText: /\d problem/u })
+        .first()
+        .click(),
+    )
     await sees(/has a handler for refund/u)
     await open('Unsubscribe…')
     await confirm({ count: '1' })
-    await open('Stalls')
+    await open('Problems')
     expect(await sees(/Nothing is stalled/u)).not.toContain('refund')
   })
 })

@@ -2,6 +2,6 @@ import { readFile } from 'node:fs/promises'
 import { expect, test } from '@jest/globals'
 import { optionsPage, optionsPageUrl } from '../../../support/specification/options-page.ts'
 
-test('the option tables match the documented types (update them with pnpm docs:options)', async () => {
+test('the options page matches the documented types (update it with pnpm docs:options)', async () => {
   expect(await readFile(optionsPageUrl, 'utf8')).toBe(optionsPage())
 }, 60_000)

@@ -14,7 +14,8 @@ import {
   task,
 } from '../../../support/operations/partitioned-shop.ts'
 import { commandsOf } from '../../../support/operations/runbook.ts'
-import { eventually } from '../../../support/services/index.ts'
+import { readPage } from '../../../support/readmes/pages.ts'
+import { eventually, until } from '../../../support/services/index.ts'
 import { pgDumpPath } from '../../../support/services/postgres/pg-dump-path.ts'
 
 type Shop = Awaited<ReturnType<typeof openShop>>
@@ -28,12 +29,10 @@ const sql = (shop: Shop, url: string, TEXT: string) =>
   shop.run('psql "$URL" -c "$TEXT"', { PATH, URL: url, TEXT })
 
 async function follow(shop: Shop, patterns: readonly RegExp[], env = {}): Promise<void> {
-  for (const pattern of patterns)
-    expect(await shop.run(line(pattern), { PATH, ...env })).toEqual({
-      code: 0,
-      out: expect.anything(),
-      err: expect.anything(),
-    })
+  for (const pattern of patterns) {
+    const { code, out, err } = await shop.run(line(pattern), { PATH, ...env })
+    expect(code === 0 ? code : out + err).toBe(0)
+  }
 }
 
 async function split(shop: Shop) {
@@ -110,7 +109,7 @@ it('goes from one store to two in rolling deployments, and keeps the work of its
   const one = await shop.start({ storage: partitionsAt({ eu: shop.urls.eu }) })
   await single.stop()
   await (await shop.start({ storage: storeAt(shop.urls.eu) })).stop()
-  await follow(shop, [/migrate/])
+  await follow(shop, [/migrate/], { US_OWNER_URL: shop.urls.us })
   const two = await shop.start()
   await one.send(task, 'meanwhile', { tenantId: 'eu:2' })
   await one.stop()
@@ -119,6 +118,59 @@ it('goes from one store to two in rolling deployments, and keeps the work of its
   await finish(two)
   expect(shop.handled).toEqual(expect.arrayContaining(['eu:2 meanwhile', 'us:1 new']))
   await follow(shop, [/doctor/, /status/, /messages/], { LITEBUS_APPLICATION_USERS: '' })
+})
+
+it('adds a partition with separate roles, and keeps working if steps are skipped', async () => {
+  await using shop = await openShop()
+  const { eu, us } = shop.urls
+  const [owner = '', app = '', admin = ''] = ['owner', 'app', 'admin'].map(
+    (name) => `${name}_${uuidV7().slice(-12)}`,
+  )
+  const as = (username: string, url: string) =>
+    Object.assign(new URL(url), { username, password: 'test' }).href
+  for (const role of [owner, app, admin]) {
+    await sql(shop, eu, `create role ${role} login password 'test'`)
+    shop.scope.defer(async () => {
+      await sql(shop, us, `drop owned by ${role} cascade`)
+      await sql(shop, eu, `drop owned by ${role}; drop role ${role}`)
+    })
+  }
+  const grants = (/```sql\n(.*?)```/su.exec(readPage(manual))?.[1] ?? '')
+    .replaceAll('shop_app', app)
+    .replaceAll('litebus_admin', admin)
+  await sql(shop, eu, `${grants} grant create on database ${new URL(us).pathname.slice(1)} to ${owner}`)
+  const env = {
+    EU_DATABASE_URL: as(admin, eu),
+    US_DATABASE_URL: as(admin, us),
+    US_OWNER_URL: as(owner, us),
+    LITEBUS_APPLICATION_USERS: app,
+  }
+  const broker = memoryBroker()
+  const start = (storage = storeAt(as(app, eu))) =>
+    shop.start({ storage, transport: memoryTransport({ broker }), publishes: [placed] })
+  const startNext = () => start(partitionsAt({ eu: as(app, eu), us: as(app, us) }))
+  const patience = { timeoutMs: 60_000 }
+  const receives = async (bus: Bus, tenantId: string) => {
+    await until(async () => (await bus.health()).status === 'up', patience)
+    await bus.publish(placed, 'event', { tenantId })
+    await until(() => shop.handled.includes(`${tenantId} event`), patience)
+  }
+
+  await follow(shop, [/migrate/], env)
+  const withoutGrants = await startNext()
+  await receives(withoutGrants, 'eu:1')
+  expect(await shop.run(line(/doctor/), env)).toMatchObject({ code: 3 })
+  await withoutGrants.stop()
+
+  const single = await start()
+  await sql(shop, env.US_OWNER_URL, grants)
+  await (await startNext()).stop()
+  await receives(single, 'eu:2')
+  expect(await single.storage.inbox.partition?.tenants({ limit: 9 })).toEqual(['eu:1', 'eu:2'])
+  const next = await startNext()
+  await single.stop()
+  await follow(shop, [/doctor/], env)
+  await receives(next, 'us:1')
 })
 
 it('splits a store, also after mistakes and interruptions, and loses or repeats nothing', async () => {
@@ -132,7 +184,7 @@ it('splits a store, also after mistakes and interruptions, and loses or repeats 
   await single.stop()
   expect(await dryRun({ US_DATABASE_URL: eu })).toMatchObject(refusal('found the same database'))
   const empty = { US_DATABASE_URL: await shop.createDatabase() }
-  await follow(shop, [/migrate/], empty)
+  await follow(shop, [/migrate/], { US_OWNER_URL: empty.US_DATABASE_URL })
   expect(await dryRun(empty)).toMatchObject(refusal('found 0 that differ'))
   await follow(shop, [/pg_dump.*eu/, /pg_restore.*eu/])
 

@@ -77,7 +77,10 @@ await describeWithServices('the documentation site', ['chromium'], (services) =>
       await page.getByRole('button', { name: 'Search' }).click()
       for (const [words, path] of Object.entries({
         clearTimeout: 'guides/sagas',
-        'unique job': 'guides/timers',
+        'unique job': 'guides/unique-jobs',
+        performance: 'operations/scaling',
+        DLQ: 'operations/dead-letters',
+        'delete old jobs': 'operations/retention',
         restore: 'operations/restore',
         retry: 'concepts/retries',
         createBus: 'api/bus',
@@ -87,6 +90,18 @@ await describeWithServices('the documentation site', ['chromium'], (services) =>
           page.locator(`.results > :first-child .result[href*="${path}"]`).waitFor(),
         ).resolves.toBeUndefined()
       }
+    },
+    timeoutMs,
+  )
+
+  test(
+    'the options page needs no horizontal scrolling on a phone',
+    async () => {
+      await using page = await newPage(390)
+      await page.goto(`${home}reference/options.html`)
+      const rightEdge =
+        'Math.max(...[...document.querySelectorAll(".vp-doc *")].map((each) => each.getBoundingClientRect().right))'
+      expect(await page.evaluate(rightEdge)).toBeLessThanOrEqual(390)
     },
     timeoutMs,
   )

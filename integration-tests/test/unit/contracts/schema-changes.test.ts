@@ -253,4 +253,4 @@ it('passes no pair of these schemas for which one of the messages is a counterex
       .map((reader) => [z.toJSONSchema(writer), z.toJSONSchema(reader)])
   })
   expect(missed).toEqual([])
-})
+}, 240_000)

@@ -4,7 +4,7 @@ import { expect, test } from '@jest/globals'
 import { readSpecification } from '../../../support/specification/read-specification.ts'
 
 const root = new URL('../../../../', import.meta.url)
-const rules = readSpecification(await readFile(new URL('docs/contributing/rule-index.md', root), 'utf8'))
+const rules = readSpecification(await readFile(new URL('integration-tests/rule-index.md', root), 'utf8'))
 
 test('the specification names a proof, or why there is none, for every rule', () => {
   expect(rules.length).toBeGreaterThan(60)

@@ -4,6 +4,7 @@ import {
   type HandlerContext,
   type HandlerReturn,
 } from '@litebus/core'
+import { callingGroup, defaultGroup } from '@litebus/core/internal'
 import type { Feature } from '../feature.ts'
 import type { BusPlan } from '../plan.ts'
 
@@ -18,6 +19,10 @@ export function createHandlePipeline<TTransaction>(
 ): HandleStep<TTransaction> {
   const { options, transactions } = plan
   const steps: readonly HandleStep<TTransaction>[] = [
+    (handler) => {
+      const caller = { bus: transactions, group: handler.group ?? defaultGroup }
+      return around<TTransaction>((_, next) => callingGroup.run(caller, next))(handler)
+    },
     ...features.flatMap(({ onAdmit }) => onAdmit ?? []),
     around((contexts, next) => transactions.runHandler(plan, contexts[0]?.transaction, next)),
     around((contexts, next) => {

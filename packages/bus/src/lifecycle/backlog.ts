@@ -16,7 +16,9 @@ const maxCountedTimers = 1000
 
 /** Counts the backlog of some stores. */
 export async function countBacklog<TTransaction>(plans: readonly BusPlan<TTransaction>[]): Promise<Backlog> {
-  return sumOfBacklogs(await Promise.all(plans.map(({ storage }) => countInStore(storage.given))))
+  const count = async ({ storage, isVacantAndDown }: BusPlan<TTransaction>): Promise<Backlog> =>
+    (await isVacantAndDown?.()) === true ? { unpublished: 0, unhandled: 0 } : countInStore(storage.given)
+  return sumOfBacklogs(await Promise.all(plans.map(count)))
 }
 
 /** Adds up the backlogs of several stores. */

@@ -1,14 +1,17 @@
 import { systemClock } from '@litebus/core'
-import { sleep } from '@litebus/core/adapter'
+import { sleep, sqlRequests } from '@litebus/core/adapter'
 import { allEnded } from '../all-ended.ts'
 import type { Assembly, Runtime } from '../runtime.ts'
 import { countDueTimers } from './backlog.ts'
-import { runChores, type Chore } from './housekeeping.ts'
 import { untilSourcesIdle } from './idle-sources.ts'
 import type { StoreParts } from './store-parts.ts'
+import { drainTasks } from './tasks.ts'
 
-/** A due timer that does not fire is locked: briefly by another scheduler, or for long by an open transaction. */
-const lockedTimers = { maxWaits: 10, waitMs: 100 }
+/**
+ * A due timer that does not fire is locked: briefly by another scheduler, or for long by an open transaction. Likewise, a
+ * repeated request from SQL waits for its first call.
+ */
+const heldWork = { maxWaits: 10, waitMs: 100 }
 
 interface Limit {
   /** Monotonic time at which to give up. */
@@ -29,23 +32,18 @@ export async function drainStores<TTransaction>(
   limit: Limit,
 ): Promise<number> {
   const [{ ingresses }] = runtimes
+  const drained = stores.map(({ runtime }) => runtime)
   const [unreceived] = await Promise.all([
-    untilSourcesIdle(() => runDueWork(runtimes, limit), {
+    untilSourcesIdle(() => runDueWork(drained, limit), {
       transport,
       ingresses,
       leftMs: limit.deadline - clock.monotonic(),
     }),
-    ...stores.map(({ runtime, chores }) =>
-      runChores([...chores, ...choresOf(runtime)], runtime.plan, limit.isOver),
+    ...stores.map(({ runtime, tasks }) =>
+      drainTasks(tasks, runtime.plan, limit.isOver, limit.isRepeated ? 'runOnce' : 'drain'),
     ),
   ])
   return unreceived
-}
-
-/** The chores of the features and of the timer store. */
-export function choresOf<TTransaction>({ features, scheduler, plan }: Runtime<TTransaction>): Chore[] {
-  const timers = scheduler && plan.storage.timers
-  return [...features.flatMap(({ chores = [] }) => chores), ...(timers ? [() => timers.prune()] : [])]
 }
 
 /** Any outcome can cause a timer or a message for another processor, so the rounds repeat until one has changed nothing. */
@@ -62,20 +60,19 @@ async function runDueWork<TTransaction>(
       .reduce((sum, count) => sum + count)
   for (let waits = 0; !limit.isOver();) {
     const before = changes()
-    const hasLockedTimers = (await allEnded(runtimes.map((runtime) => runRound(runtime, limit)))).includes(
-      true,
-    )
+    const isHeld = (await allEnded(runtimes.map((runtime) => runRound(runtime, limit)))).includes(true)
     if (changes() !== before) waits = 0
-    else if (hasLockedTimers && waits++ < lockedTimers.maxWaits) await sleep(systemClock, lockedTimers.waitMs)
+    else if (isHeld && waits++ < heldWork.maxWaits) await sleep(systemClock, heldWork.waitMs)
     else return
   }
 }
 
-/** Drains the scheduler and each processor of one store once. Returns whether due timers were locked. */
+/** Drains the scheduler and each processor of one store once. Returns whether due work was held back. */
 async function runRound<TTransaction>(
-  { plan, workers, relays, scheduler }: Runtime<TTransaction>,
+  { plan, workers, relays, scheduler, steps }: Runtime<TTransaction>,
   { deadline, isRepeated }: Limit,
 ): Promise<boolean> {
+  await steps.wakeParents()
   await scheduler?.drain(deadline, isRepeated)
   const hasLockedTimers = scheduler !== undefined && (await countDueTimers(plan.storage.given, 1)) > 0
   for (const { engine } of [...workers, ...relays]) {
@@ -84,5 +81,10 @@ async function runRound<TTransaction>(
     // A drain ends with a pause.
     if (isActive()) engine.resume()
   }
-  return hasLockedTimers
+  if (hasLockedTimers || !workers.some(({ group }) => group === sqlRequests.group)) return hasLockedTimers
+  const { records } = await plan.storage.given.inbox.query(
+    { groups: [sqlRequests.group], states: ['awaiting'], limit: 1 },
+    { skipBodies: true },
+  )
+  return records.length > 0
 }

@@ -10,13 +10,15 @@ import { withStartLine } from './describe-instance.ts'
 import { drainStores } from './drain.ts'
 import { enginePart, stopShares } from './engine-part.ts'
 import { partitionedHealth, together, withoutStragglers } from './partition-parts.ts'
-import { afterAll, afterAny, createStartStep } from './start-step.ts'
+import { afterAll, afterAny, createStartStep, type StartStep } from './start-step.ts'
 import { createStoreParts, type Stages } from './store-parts.ts'
 
 /** The lifecycle of one assembly. */
 export interface Lifecycle extends Pick<Environment<never>, 'findPeers'> {
   readonly methods: Omit<BusLifecycle, 'runOnce'>
   readonly isStarted: () => boolean
+  /** A refusal by the broker, which can come after the start has stopped waiting for it. */
+  readonly topologyFailure: StartStep['failure']
   /** Like `drain`, until a monotonic time. Returns the number of messages left on the broker. */
   readonly drainUntil: (deadline: number) => Promise<number>
   /** Records that another runtime uses the storage and the transport, so that a stop closes them even without a start. */
@@ -25,11 +27,14 @@ export interface Lifecycle extends Pick<Environment<never>, 'findPeers'> {
 
 /**
  * Registers a real bus, and starts, drains and stops its components in order. With `isBorrower`, a stop leaves the storage and
- * the transport open.
+ * the transport open. `maxPatienceMs` limits how long a start waits for the broker, and for late partitions.
  */
 export function createLifecycle<TTransaction>(
   assembly: Assembly<TTransaction>,
-  { isBorrower = false }: { readonly isBorrower?: boolean } = {},
+  {
+    isBorrower = false,
+    maxPatienceMs,
+  }: { readonly isBorrower?: boolean; readonly maxPatienceMs?: number } = {},
 ): Lifecycle {
   const { options, runtimes } = assembly
   const [{ plan, features, ingresses, workers, watch }] = runtimes
@@ -56,6 +61,7 @@ export function createLifecycle<TTransaction>(
       resource: transport,
       work: watch.start,
       after: afterAny(schemas),
+      patienceMs: maxPatienceMs,
       logger,
       clock,
     })
@@ -65,7 +71,7 @@ export function createLifecycle<TTransaction>(
   const ingress = enginePart(
     'ingress',
     [...ingresses.values()].map((engine) => ({ engine })),
-    { after: afterAll([topology, ...stores.map(({ ready }) => ready)]), shutdownBudgetMs, logger, clock },
+    { after: afterAll([topology, stores[0]?.ready]), shutdownBudgetMs, logger, clock },
   )
   const handling = [...stage('handling'), ...joined(ingress)]
   const storageParts: HostedPart[] = [
@@ -88,7 +94,9 @@ export function createLifecycle<TTransaction>(
   const parts: HostedPart[] = [
     ...storageParts,
     ...stage('schema').map((part) =>
-      isPartitioned ? { ...part, start: () => withoutStragglers(part.start?.(), schemas, clock) } : part,
+      isPartitioned
+        ? { ...part, start: () => withoutStragglers(part.start?.(), stores, clock, maxPatienceMs) }
+        : part,
     ),
     ...stage('background'),
     transportPart,
@@ -161,13 +169,15 @@ export function createLifecycle<TTransaction>(
         { clock, limitMs: Math.max(0, deadline - clock.monotonic()), signal: stopping.signal },
         undefined,
       )
+    const isLeftOut = await Promise.all(runtimes.map(async (runtime) => runtime.plan.isVacantAndDown?.()))
+    const needed = stores.filter((_, index) => isLeftOut[index] !== true)
     // After an outage at start, the workers start only when the schema is ready.
     await untilDone(
-      Promise.all(stores.map(({ schema, service }) => Promise.all([schema?.done, service?.checked()]))),
+      Promise.all(needed.map(({ schema, service }) => Promise.all([schema?.done, service?.checked()]))),
     )
     const isOver = (): boolean => stopping.signal.aborted || clock.monotonic() >= deadline
     const drain = (): Promise<number> =>
-      drainStores(assembly, stores, { deadline, isOver, isRepeated: isBorrower })
+      drainStores(assembly, needed, { deadline, isOver, isRepeated: isBorrower })
     // One at a time: the end of a drain would interrupt another.
     const drained = draining.then(async () => {
       if (topology?.isDone !== false) return drain()
@@ -213,6 +223,7 @@ export function createLifecycle<TTransaction>(
   return {
     methods,
     drainUntil,
+    topologyFailure: () => (stopping.signal.aborted ? undefined : topology?.failure()),
     findPeers: async (partition) =>
       (await stores.find(({ runtime }) => runtime.plan.partition === partition)?.service?.findPeers()) ?? [],
     isStarted: () => state.isStarted === true || state.isRun === true,

@@ -1,104 +1,187 @@
-import { noTelemetry, type Logger } from '@litebus/core'
+import { noTelemetry } from '@litebus/core'
 import {
-  errorFields,
   isolateTelemetry,
-  sleep,
-  unrecordedWhile,
+  type ControlLog,
+  type Finding,
   type ServiceInstance,
   type Stall,
+  type TimingSum,
 } from '@litebus/core/adapter'
 import {
+  controlsOf,
+  findProblems,
   findStalls,
-  inFreshContext,
+  groupTimingInstruments,
+  liveProblems,
+  problemsInstrument,
   readSituation,
   stallCauses,
   stalledInstrument,
 } from '@litebus/core/internal'
 import type { HealthReport, HostedPart } from '@litebus/host'
 import type { BusPlan } from '../plan.ts'
-import type { Chore } from './housekeeping.ts'
+import type { Task } from './tasks.ts'
 
 const healthMs = 15_000
 const surveyMs = 30_000
+/** The checks that search tables and catalogs are costly. */
+const inspectionMs = 900_000
+const timingWindowMs = 300_000
+const checks: readonly Finding['check'][] = [
+  'schema',
+  'permissions',
+  'pooler',
+  'workers',
+  'retention',
+  'queues',
+]
+
+type Kind = Pick<Finding, 'check' | 'severity'>
+
+/** The number of problems of each kind. Their texts can name keys and tenants, and are not stored. */
+type Tally = Partial<Record<`${Finding['check']} ${Finding['severity']}`, number>>
+
+interface Survey {
+  readonly causes: readonly Stall['cause'][]
+  readonly problems?: Tally
+  readonly timings?: readonly TimingSum[]
+}
+
+/** What `doctor` reports for a partition that it cannot read. */
+const unavailable: Tally = { 'schema error': 1 }
 
 /** Watches the health of an instance and the progress of its service, and stores the history. */
 export interface Monitor {
-  /** Runs the monitor with a part, which is then degraded while work is stalled. A restart would not help, so it stays up. */
+  /** Adds the gauges to a part, which is then degraded while work is stalled. A restart would not help, so it stays up. */
   attachTo(part: HostedPart): HostedPart
-  /** Store the history of inbox and outbox. */
-  readonly chores: readonly Chore[]
+  readonly tasks: readonly Task[]
   /** The parts that failed the last health check. */
   downParts(): NonNullable<ServiceInstance['downParts']>
 }
 
-/** Creates the monitor. The number of its statements does not depend on the number of groups or messages. */
+/** Creates the monitor. One instance reads for all, and only a bus with telemetry reads what just the gauges need. */
 export function createMonitor<TTransaction>(
-  { options, storage }: BusPlan<TTransaction>,
+  { options, storage, groups, partition }: BusPlan<TTransaction>,
   health: () => Promise<HealthReport>,
-  logger: Logger,
+  hasOpened: () => boolean,
+  homeControl: ControlLog | undefined,
 ): Monitor {
   const { clock } = options
   const { operations: store, control, timers } = storage.given
   const telemetry = isolateTelemetry(options.telemetry ?? noTelemetry)
-  const stopping = new AbortController()
-  const isStopped = (): boolean => stopping.signal.aborted
+  const hasGauges = (options.telemetry ?? noTelemetry) !== noTelemetry
+  const isPartition = partition !== undefined
+  const source = store && { store, control, timers, clock, storage: storage.given, isPartition }
   let down: HealthReport['parts'] = []
-  let causes = new Set<Stall['cause']>()
+  let latest: Survey = { causes: [] }
+  let inspected: Tally = {}
   let gauges: (() => void)[] = []
 
-  const repeat = async (ms: number, doing: string, work: () => Promise<void>): Promise<void> => {
-    for (;;) {
-      await sleep(clock, ms, stopping.signal)
-      if (isStopped()) return
-      await unrecordedWhile(telemetry, () => inFreshContext(work)).catch((error: unknown) => {
-        // The worker and the relay report an unavailable store.
-        logger.debug(`${doing} failed`, errorFields(error))
-      })
-    }
-  }
   const checkHealth = async (): Promise<void> => {
     const { parts } = await health()
     down = parts.filter(({ status }) => status === 'down')
   }
-  const claim = { name: 'stalls', holder: crypto.randomUUID(), holdMs: surveyMs }
-  const findCauses = async (): Promise<Stall['cause'][]> => {
-    if (store?.work === undefined) return []
-    const stalls = await findStalls(store.work, await readSituation({ store, control, timers, clock }))
-    return [...new Set(stalls.map(({ cause }) => cause))]
+  const readSurvey = async (): Promise<Survey> => {
+    if (source === undefined) return { causes: [] }
+    const { work } = source.store
+    const situation = await readSituation(source)
+    const stalls = work ? await findStalls(work, situation) : []
+    return {
+      causes: [...new Set(stalls.map(({ cause }) => cause))],
+      ...(hasGauges && {
+        problems: tallyOf(await liveProblems(source, situation, stalls)),
+        timings: (await work?.timings?.('inbox', timingWindowMs)) ?? [],
+      }),
+    }
   }
-  const survey = async (): Promise<void> => {
-    const { chores: shared } = storage.inbox
-    causes = new Set(shared ? (await shared.run(claim, findCauses))?.value : await findCauses())
+  const survey: Task['run'] = async (once) => {
+    try {
+      latest = (await once(hasGauges ? 'survey with gauges' : 'survey', readSurvey))?.value ?? { causes: [] }
+    } catch (error) {
+      latest = { causes: latest.causes, problems: { ...latest.problems, ...unavailable } }
+      throw error
+    }
   }
-  const chores = (['inbox', 'outbox'] as const).map(
-    (axis) => async () => (await store?.work?.record(axis)) === true,
-  )
-  const record = async (): Promise<void> => {
-    for (const chore of chores)
-      while (!isStopped() && (await chore())) await sleep(clock, 100, stopping.signal)
+  const compareWithHome = async (): Promise<Kind[]> => {
+    if (!control || !homeControl || control === homeControl) return []
+    const own = await controlsOf(control)
+    // Home reports its own outage.
+    return own === (await controlsOf(homeControl).catch(() => own))
+      ? []
+      : [{ check: 'workers', severity: 'warning' }]
   }
+  const inspect: Task['run'] = async (once) => {
+    if (!hasGauges || source === undefined) return undefined
+    const result = await once('problems', async () =>
+      tallyOf([...(await findProblems(source, { skipsLive: true })), ...(await compareWithHome())]),
+    )
+    inspected = result?.value ?? {}
+    // The other instances follow the result closely, so that they do not prolong an alert.
+    return result?.isOwn === true || Object.keys(inspected).length === 0 ? undefined : 2 * surveyMs
+  }
+  const problemsOf = (kind: keyof Tally): number =>
+    ((hasOpened() ? latest.problems : unavailable)?.[kind] ?? 0) + (inspected[kind] ?? 0)
+  const meanOf = (group: string, field: 'waitMs' | 'attempts'): number => {
+    const sum = latest.timings?.find(({ name }) => name === group)
+    return sum === undefined ? 0 : sum[field] / sum.count
+  }
+  const observe = (): (() => void)[] => [
+    ...stallCauses.map((cause) =>
+      telemetry.observe(stalledInstrument, () => Number(latest.causes.includes(cause)), {
+        'litebus.stall.cause': cause,
+      }),
+    ),
+    ...checks.flatMap((check) =>
+      (['error', 'warning'] as const).map((severity) =>
+        telemetry.observe(problemsInstrument, () => problemsOf(`${check} ${severity}`), {
+          'litebus.problem.check': check,
+          'litebus.problem.severity': severity,
+        }),
+      ),
+    ),
+    ...groups.flatMap(({ name }) =>
+      (['waitMs', 'attempts'] as const).map((field) =>
+        telemetry.observe(groupTimingInstruments[field], () => meanOf(name, field), {
+          'litebus.group': name,
+        }),
+      ),
+    ),
+  ]
   return {
-    chores,
+    tasks: [
+      { name: 'the health check', everyMs: healthMs, skipsDrain: true, run: checkHealth },
+      { name: 'the search for stalled work', everyMs: surveyMs, skipsDrain: true, run: survey },
+      {
+        name: 'the search for problems',
+        everyMs: inspectionMs,
+        firstMs: 2 * surveyMs,
+        skipsDrain: true,
+        run: inspect,
+      },
+      { name: 'the history of the inbox', everyMs: surveyMs, run: async () => store?.work?.record('inbox') },
+      {
+        name: 'the history of the outbox',
+        everyMs: surveyMs,
+        run: async () => store?.work?.record('outbox'),
+      },
+    ],
     downParts: () => down,
     attachTo: (part) => ({
       ...part,
-      probe: () => ([...causes].some((cause) => cause !== 'paused') ? 'degraded' : part.probe?.()),
+      probe: () => (latest.causes.some((cause) => cause !== 'paused') ? 'degraded' : part.probe?.()),
       start(...values) {
-        gauges = stallCauses.map((cause) =>
-          telemetry.observe(stalledInstrument, () => Number(causes.has(cause)), {
-            'litebus.stall.cause': cause,
-          }),
-        )
-        void repeat(healthMs, 'the health check', checkHealth)
-        void repeat(surveyMs, 'the search for stalled work', survey)
-        void repeat(surveyMs, 'recording the history', record)
+        gauges = observe()
         return part.start?.(...values)
       },
       stop(budget) {
-        stopping.abort()
         for (const unregister of gauges) unregister()
         return part.stop?.(budget)
       },
     }),
   }
+}
+
+function tallyOf(findings: readonly Kind[]): Tally {
+  const kinds = Map.groupBy(findings, ({ check, severity }) => `${check} ${severity}`)
+  return Object.fromEntries([...kinds].map(([kind, { length }]) => [kind, length]))
 }

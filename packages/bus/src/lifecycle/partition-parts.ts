@@ -4,7 +4,7 @@ import type { Timer } from '@litebus/core/adapter'
 import type { HealthReport, HostedPart } from '@litebus/host'
 import { allEnded } from '../all-ended.ts'
 import { mergeReports, type EngineReport } from './engine-part.ts'
-import type { StartStep } from './start-step.ts'
+import type { StoreParts } from './store-parts.ts'
 
 /** A start continues without the remaining partitions when none has become ready for this long. */
 const patienceMs = 10_000
@@ -28,21 +28,28 @@ export function together(parts: readonly HostedPart[]): HostedPart[] {
 }
 
 /** Waits for a start, and meanwhile moves the steps that hang to the background. */
-export async function withoutStragglers(
+export async function withoutStragglers<TTransaction>(
   starting: unknown,
-  steps: readonly StartStep[],
+  stores: readonly StoreParts<TTransaction>[],
   clock: Clock,
+  maxPatienceMs: number = Infinity,
 ): Promise<void> {
+  const steps = stores.flatMap(({ schema }) => schema ?? [])
   let timer: Timer | undefined
   let isOver = false
   const restart = (): void => {
     timer?.cancel()
     if (isOver) return
-    timer = clock.schedule(patienceMs, () => {
+    timer = clock.schedule(Math.min(patienceMs, maxPatienceMs), () => {
       for (const step of steps) if (!step.isDone) step.defer()
     })
   }
   for (const { done } of steps) void done.then(restart)
+  // Home records which partitions have tenants.
+  for (const { schema, runtime } of stores)
+    void steps[0]?.done.then(async () => {
+      if (schema?.isDone === false && (await runtime.plan.isVacantAndSilent?.()) === true) schema.defer()
+    })
   try {
     await starting
   } finally {
@@ -59,12 +66,12 @@ interface Reports {
 }
 
 /**
- * A bus is up while any partition works: all instances share the databases, so a failed readiness probe would take the
- * service from every tenant. The ingress pauses for a partition that is down, and then does not count.
+ * A bus is up while it can receive and any partition works: all instances share the databases, so a failed readiness probe
+ * takes the service from every tenant.
  */
 export function partitionedHealth({ common, ingress, partitions }: Reports): HealthReport {
   const works = ({ parts }: HealthReport): boolean => parts.every(({ status }) => status === 'up')
-  const isUp = partitions.every(works) ? works(ingress) : partitions.some(works)
+  const isUp = works(ingress) && partitions.some(works)
   const named = partitions.flatMap(({ name = '', parts }) =>
     parts.map((part) => ({ ...part, name: `${part.name}:${name}` })),
   )

@@ -162,7 +162,7 @@ function startRun<TTransaction>(
   const { runtimes, ...assembly } = blueprint.assemble({
     findPeers: (partition) => lifecycle.findPeers(partition),
     // The groups of a plan outlive a run.
-    extraFeatures: () => [{ workerOptions: (group) => ({ timeoutBudgetKey: group, shortRun }) }],
+    extraFeatures: () => [{ workerWiring: (group) => ({ timeoutBudgetKey: group, shortRun }) }],
   })
   const [home, ...others] = runtimes
   // A `graceMs` would extend the stop beyond the end of the run.
@@ -178,7 +178,7 @@ function startRun<TTransaction>(
   })
   const lifecycle: Lifecycle = createLifecycle(
     { ...assembly, options, runtimes: [shortened(home), ...others.map(shortened)] },
-    { isBorrower: true },
+    { isBorrower: true, maxPatienceMs: workMs / 4 },
   )
   const { stop } = lifecycle.methods
   const run = async (): Run['ended'] => {
@@ -188,12 +188,14 @@ function startRun<TTransaction>(
       { clock, limitMs },
       [] as const,
     )
+    const refusal = lifecycle.topologyFailure()
     await stop()
     // A processor keeps the report of its stop.
     const reports = await Promise.all(
       runtimes.flatMap(({ workers, relays }) => [...workers, ...relays]).map(({ engine }) => engine.stop()),
     )
     if (drained?.status === 'rejected') throw drained.reason
+    if (refusal !== undefined) throw refusal.error
     const unreceived = drained?.value ?? home.ingresses.size
     return {
       unfinished: reports.flatMap(({ aborted = [], unresolved }) => [...aborted, ...unresolved]),

@@ -1,16 +1,15 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Logger } from '@litebus/core'
-import { errorFields, sleep, type InstanceRegistry, type ServiceInstance } from '@litebus/core/adapter'
+import { errorFields, type InstanceRegistry, type ServiceInstance } from '@litebus/core/adapter'
 import { createLogThrottle, withTimeoutOr } from '@litebus/core/internal'
 import type { HostedPart } from '@litebus/host'
 import { forwardStranded } from '../subscriptions/forwarding.ts'
 import type { BusPlan } from '../plan.ts'
 import { warnOfSecondStart } from './second-start.ts'
 import type { Subscriptions } from '../subscriptions/subscriptions.ts'
+import { tickMs, type Task } from './tasks.ts'
 
 const renewMs = 15_000
-/** How soon a change of state, such as a pause, is recorded. */
-const watchMs = 1000
 const retryMs = 3000
 const ttlMs = 45_000
 const remindMs = 600_000
@@ -20,6 +19,8 @@ const limitMs = 1000
 /** The registration of a bus. */
 export interface ServicePart {
   readonly part: HostedPart
+  /** Renews the registration, and records a change of state, such as a pause, at the next tick. */
+  readonly task: Task
   /** Resolves when the latest check has ended. A check can move stranded messages to the groups of this instance. */
   checked(): Promise<unknown>
   /** Whether another instance was running at the last check. */
@@ -50,8 +51,9 @@ export function createServicePart<TTransaction>(
   let others: readonly ServiceInstance[] = []
   const stopping = new AbortController()
   let isShared = false
-  let checking = Promise.resolve(0)
-  let running: Promise<void> | undefined
+  /** Resolves with the time at which the next check is due. */
+  let checking: Promise<number> | undefined
+  let withdrawn: Promise<void> | undefined
 
   const findPeers: ServicePart['findPeers'] = () =>
     registry.announce({ ...own, processors: current().processors ?? [] }, ttlMs)
@@ -75,7 +77,6 @@ export function createServicePart<TTransaction>(
         { host: old.host ?? 'unknown' },
       )
   }
-  /** Returns the time until the next check. */
   const check = async (): Promise<number> => {
     try {
       own = current()
@@ -97,26 +98,22 @@ export function createServicePart<TTransaction>(
       const until = clock.monotonic() + renewMs
       while (await forwardStranded(plan, subscriptions, [own, ...others]))
         if (stopping.signal.aborted || clock.monotonic() > until) return 0
-      return renewMs
+      return clock.monotonic() + renewMs
     } catch (error) {
       // The worker and the relay report an unavailable store.
       logger.debug('the instance could not be registered', errorFields(error))
-      return retryMs
+      return clock.monotonic() + retryMs
     }
   }
   const isUnchanged = (): boolean => isDeepStrictEqual(stateOf(own), stateOf(current()))
-  const sleepUnlessChanged = async (ms: number): Promise<void> => {
-    const until = clock.monotonic() + ms
-    do await sleep(clock, watchMs, stopping.signal)
-    while (!stopping.signal.aborted && clock.monotonic() < until && isUnchanged())
+  const renew = async (): Promise<void> => {
+    const isDue = ((await checking) ?? 0) <= clock.monotonic() || !isUnchanged()
+    if (isDue && !stopping.signal.aborted) await (checking = check())
   }
-  const run = async (): Promise<void> => {
-    do {
-      checking = check()
-      await sleepUnlessChanged(await checking)
-    } while (!stopping.signal.aborted)
+  const withdraw = async (): Promise<void> => {
+    const wasStarted = (await checking) !== undefined
     // The next release may no longer say that a subscription has ended.
-    if ([...subscriptions.views.values()].some(({ obsolete }) => obsolete.length > 0))
+    if (wasStarted && [...subscriptions.views.values()].some(({ obsolete }) => obsolete.length > 0))
       await subscriptions.reconcile(findPeers).catch(() => undefined)
     await registry.withdraw(own.id)
   }
@@ -124,27 +121,28 @@ export function createServicePart<TTransaction>(
     name: 'service',
     probe: () => (isShared ? 'degraded' : undefined),
     async start() {
-      running = run()
+      checking = check()
       await withTimeoutOr(checking, { clock, limitMs }, undefined)
     },
     async stop({ graceMs }) {
       stopping.abort()
       // `prepare` registers an instance without starting it, and others would leave its messages alone until that expires.
-      const withdrawn = running ?? registry.withdraw(own.id)
+      withdrawn = (checking && withdrawn) ?? withdraw()
       await withTimeoutOr(withdrawn, { clock, limitMs: Math.min(limitMs, graceMs) }, undefined)
     },
   }
   return {
     part,
-    checked: () => checking,
+    task: { name: 'the heartbeat', everyMs: tickMs, skipsDrain: true, run: renew },
+    checked: async () => checking,
     hasPeers: () => others.length > 0,
     findPeers,
   }
 }
 
-/** Apart from their overrides, the reports of processors change all the time, and wait for the next renewal. */
+/** Apart from what operators have set, the reports of processors change all the time, and wait for the next renewal. */
 function stateOf({ processors = [], ...instance }: ServiceInstance): object {
-  return { ...instance, overrides: processors.map(({ override }) => override) }
+  return { ...instance, controls: processors.map((one) => [one.override, one.pausedContracts]) }
 }
 
 /**

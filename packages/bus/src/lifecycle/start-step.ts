@@ -9,6 +9,8 @@ export interface StartStep extends Precondition {
   readonly part: HostedPart
   /** Lets that `start` resolve now, while the work continues. */
   readonly defer: () => void
+  /** The last refusal, until the work is done. An outage is none. */
+  readonly failure: () => { readonly error: unknown } | undefined
 }
 
 /** One or more steps that something waits for. */
@@ -28,12 +30,22 @@ interface StartStepOptions {
   readonly work: (signal: AbortSignal) => Promise<unknown>
   /** The step that has to be done first. */
   readonly after?: Precondition | undefined
+  /** After this time, the work continues in the background. @defaultValue no limit */
+  readonly patienceMs?: number | undefined
   readonly logger: Logger
   readonly clock: Clock
 }
 
 /** Creates a step; its work begins when its part starts. */
-export function createStartStep({ name, resource, work, after, logger, clock }: StartStepOptions): StartStep {
+export function createStartStep({
+  name,
+  resource,
+  work,
+  after,
+  patienceMs,
+  logger,
+  clock,
+}: StartStepOptions): StartStep {
   const stopping = new AbortController()
   const { signal } = stopping
   const done = Promise.withResolvers<undefined>()
@@ -75,7 +87,8 @@ export function createStartStep({ name, resource, work, after, logger, clock }: 
     const ended = running.catch((error: unknown) =>
       state.isLate ? keepTrying(attempt, error, { message, part: name, signal, logger, clock }) : undefined,
     )
-    await Promise.race([running, deferred.promise])
+    const timer = patienceMs === undefined ? undefined : clock.schedule(patienceMs, defer)
+    await Promise.race([running, deferred.promise]).finally(() => timer?.cancel())
     retrying = ended
   }
   return {
@@ -84,6 +97,7 @@ export function createStartStep({ name, resource, work, after, logger, clock }: 
     },
     done: done.promise,
     defer,
+    failure: () => state.failure,
     probe() {
       if (state.failure !== undefined) throw state.failure.error
       after?.probe()

@@ -5,10 +5,10 @@ import type { CompleteStorage } from '../storage.ts'
 import { countBacklog, type Backlog } from './backlog.ts'
 import { describeInstance } from './describe-instance.ts'
 import { enginePart } from './engine-part.ts'
-import type { Chore } from './housekeeping.ts'
 import { createMonitor } from './monitor.ts'
 import { createServicePart, type ServicePart } from './service-part.ts'
 import { afterAll, createStartStep, deferredPart, type Precondition, type StartStep } from './start-step.ts'
+import { startTasks, type Task } from './tasks.ts'
 
 /** A stop flushes the outbox for at most `flushMs` if the bus has written within `recentMs`. */
 const recentMs = 5000
@@ -26,8 +26,8 @@ export interface StoreParts<TTransaction> {
   readonly schema: StartStep | undefined
   /** What its engines wait for. */
   readonly ready: Precondition | undefined
-  /** The chores of its monitor. */
-  readonly chores: readonly Chore[]
+  /** Its periodic work. */
+  readonly tasks: readonly Task[]
   /** The backlog, if the stop has counted it. */
   readonly left: () => Backlog | undefined
   /** Creates the parts. The relays wait for `topology`. */
@@ -50,7 +50,8 @@ export function createStoreParts<TTransaction>(
   const { plan, logger, subscriptions, features, relays, workers, scheduler } = runtime
   const { storage } = plan
   const { instances } = storage.given
-  const monitor = createMonitor(plan, health, logger)
+  let hasOpened = false
+  const monitor = createMonitor(plan, health, () => hasOpened, runtimes[0].plan.storage.given.control)
   const current = describeInstance(runtime, monitor, instanceId)
   const service = instances && createServicePart(instances, plan, { subscriptions, current, logger })
   const schema = schemaStep(runtime, service)
@@ -58,6 +59,25 @@ export function createStoreParts<TTransaction>(
   /** The senders of any runtime can write to this store. */
   const lastWriteAt = (): number => Math.max(...runtimes.map(({ senders }) => senders.writes.lastAt))
   let left: Backlog | undefined
+  const tasks: readonly Task[] = [
+    ...(schema && plan.sharesSubscriptions ? [{ ...subscriptions.task, after: schema.done }] : []),
+    ...(service ? [service.task, ...monitor.tasks] : []),
+    ...features.flatMap((feature) => feature.tasks ?? []),
+  ]
+  const stopping = new AbortController()
+  const background: HostedPart = {
+    ...service?.part,
+    name: 'service',
+    start() {
+      hasOpened = true
+      startTasks(tasks, plan, stopping.signal)
+      return service?.part.start?.()
+    },
+    stop(budget) {
+      stopping.abort()
+      return service?.part.stop?.(budget)
+    },
+  }
 
   const closeStorage = async (budget: StopBudget): Promise<void> => {
     const { budgetMs } = budget
@@ -95,16 +115,16 @@ export function createStoreParts<TTransaction>(
     return probeStorage(storage)
   }
   const onStorage = { after: ready, shutdownBudgetMs, logger, clock }
+  // Retention must not delete from a database that may be the wrong one.
+  const whenOpen = (part: HostedPart): HostedPart =>
+    plan.partition === undefined ? part : deferredPart(onStorage, part)
   const stages = (topology: Precondition | undefined): Stages => ({
     storage: [{ name: 'storage', stop: closeStorage, probe }],
     schema: schema ? [schema.part] : [],
     background: [
-      service && monitor.attachTo(service.part),
-      ...features.map(({ background }) => background?.()),
-    ]
-      .filter((part) => part !== undefined)
-      // Retention must not delete from a database that may be the wrong one.
-      .map((part) => (plan.partition === undefined ? part : deferredPart(onStorage, part))),
+      service ? monitor.attachTo(whenOpen(background)) : whenOpen(background),
+      ...features.flatMap((feature) => feature.health ?? []).map(whenOpen),
+    ],
     sending: [
       ...enginePart('relay', relays, { ...onStorage, after: afterAll([topology, ready]) }).map(withLastFlush),
       scheduler &&
@@ -116,11 +136,11 @@ export function createStoreParts<TTransaction>(
     ].filter((part) => part !== undefined),
     handling: enginePart('worker', workers, onStorage),
   })
-  return { runtime, service, schema, ready, chores: monitor.chores, left: () => left, stages }
+  return { runtime, service, schema, ready, tasks, left: () => left, stages }
 }
 
 function schemaStep<TTransaction>(
-  { plan, subscriptions, logger }: Runtime<TTransaction>,
+  { plan, subscriptions, logger, features }: Runtime<TTransaction>,
   service: ServicePart | undefined,
 ): StartStep | undefined {
   const { storage, sharesSubscriptions, partition } = plan
@@ -132,9 +152,8 @@ function schemaStep<TTransaction>(
     resource: storage.resource,
     async work(signal) {
       await storage.open(migrate)
-      if (!sharesSubscriptions) return
-      await subscriptions.record(signal, service?.findPeers)
-      void subscriptions.follow(signal)
+      for (const { onOpen } of features) await onOpen?.()
+      if (sharesSubscriptions) await subscriptions.record(signal, service?.findPeers)
     },
     logger,
     clock,

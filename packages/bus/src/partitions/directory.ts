@@ -10,6 +10,8 @@ export interface Directory {
   readonly find: (tenantId: string | undefined) => string | undefined
   /** Like `find`, but throws an error that says why there is none. */
   readonly resolve: (tenantId: string | undefined) => string
+  /** The partition that has recorded a tenant, if `partitionOf` returns another. */
+  readonly formerOf: (tenantId: string) => string | undefined
   /** Tenants that the stores have recorded, by partition. */
   readonly recorded: Map<string, Set<string>>
 }
@@ -51,6 +53,10 @@ export function createDirectory({ stores, home, partitionOf }: Partitions<unknow
     home,
     recorded,
     mapped,
+    formerOf(tenantId) {
+      const name = mapped(tenantId)
+      return name === undefined ? undefined : otherHolder(tenantId, name)
+    },
     find(tenantId = '') {
       if (tenantId === '') return home
       const name = mapped(tenantId)

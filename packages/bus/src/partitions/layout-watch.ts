@@ -1,6 +1,6 @@
 import { isLiteBusError, type Clock, type Logger } from '@litebus/core'
-import { sleep, type Finding } from '@litebus/core/adapter'
-import { inFreshContext, withTimeoutOr } from '@litebus/core/internal'
+import type { Finding } from '@litebus/core/adapter'
+import { withTimeoutOr } from '@litebus/core/internal'
 import type { Feature } from '../feature.ts'
 import type { Layout } from './layout.ts'
 
@@ -17,7 +17,6 @@ export function watchLayout<TTransaction>(
   name: string,
   { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
 ): Feature<TTransaction> {
-  const stopping = new AbortController()
   let finding: Finding | undefined
   let fullAt = clock.monotonic()
 
@@ -37,25 +36,12 @@ export function watchLayout<TTransaction>(
       })
     }
   }
-  const run = async (): Promise<void> => {
-    for (;;) {
-      await sleep(clock, checkMs, stopping.signal)
-      if (stopping.signal.aborted) return
-      await check()
-    }
-  }
   return {
     describe: () => ({ findings: finding ? [finding] : [] }),
     async flush(budgetMs) {
       await withTimeoutOr(layout.flush(), { clock, limitMs: Math.min(1000, budgetMs / 6) }, undefined)
     },
-    background: () => ({
-      name: 'layout',
-      start: () => void inFreshContext(run),
-      probe: () => finding && 'degraded',
-      stop() {
-        stopping.abort()
-      },
-    }),
+    tasks: [{ name: 'the layout check', everyMs: checkMs, skipsDrain: true, run: check }],
+    health: { name: 'layout', probe: () => finding && 'degraded', stop: () => undefined },
   }
 }

@@ -17,6 +17,12 @@ export interface Layout {
   open(name: string, prepare: () => Promise<unknown>): Promise<void>
   /** Checks an open store again: with `withinMs`, only the tenants that are that new. */
   recheck(name: string, withinMs?: number): Promise<void>
+  /** Whether a store has passed its checks. */
+  isOpen(name: string): boolean
+  /** Whether no tenant of a partition is known, to home or to this process. */
+  isVacant(name: string): boolean
+  /** If a tenant is mapped away from its recorded partition, reads whether that has forgotten it. Returns a promise only then. */
+  readonly followMove: (tenantId: string | undefined) => Promise<unknown> | undefined
   /** Resolves when the other stores have been told of the first write to a partition. */
   flush(): Promise<unknown>
 }
@@ -137,7 +143,25 @@ export function bindLayout<TTransaction>(
     joins.set(name, joining)
     await joining
   }
+  const moves = new Map<string, Promise<unknown>>()
+  const readMove = async (tenantId: string, former: string): Promise<void> => {
+    if ((await entryOf(records, former).stateOf?.(tenantId)) === 'notFound')
+      directory.recorded.get(former)?.delete(tenantId)
+  }
   return {
+    isOpen: (name) => accepted.has(name),
+    isVacant(name) {
+      const { partitions = [name], vacant = [] } = places.get(home) ?? {}
+      return !written.has(name) && (vacant.includes(name) || !partitions.includes(name))
+    },
+    followMove(tenantId) {
+      if (typeof tenantId !== 'string' || tenantId === '') return undefined
+      const former = directory.formerOf(tenantId)
+      if (former === undefined) return undefined
+      if (!moves.has(tenantId))
+        moves.set(tenantId, briefly(readMove(tenantId, former).finally(() => moves.delete(tenantId))))
+      return moves.get(tenantId)
+    },
     async open(name, prepare) {
       const inspection = prepare().then(async () => {
         await inspect(name)

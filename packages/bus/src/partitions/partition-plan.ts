@@ -1,12 +1,14 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { InvalidOperationError, OptionsError, silentLogger, type Logger, type Telemetry } from '@litebus/core'
+import { OptionsError, silentLogger, type Logger, type Telemetry } from '@litebus/core'
 import { isolateLogger, isolateTelemetry, type Partitions } from '@litebus/core/adapter'
+import { withTimeoutOr } from '@litebus/core/internal'
 import type { BusStorage, ResolvedBusOptions } from '../bus-options.ts'
 import type { BusPlan } from '../plan.ts'
 import { planStore } from '../runtime.ts'
-import { createTransactions } from '../transactions.ts'
-import { createDirectory, entryOf, tenantLabel, type Directory } from './directory.ts'
+import { patienceMs } from './availability.ts'
+import { createDirectory, entryOf, type Directory } from './directory.ts'
 import { bindLayout, type Layout } from './layout.ts'
+import { createPartitionTransactions, type PartitionTransactions } from './partition-transactions.ts'
 import { storageOf } from './partitioned-storage.ts'
 
 /** What follows from the options of a bus on several stores. */
@@ -17,6 +19,7 @@ export interface PartitionPlan<TTransaction> {
   readonly storage: BusStorage<TTransaction>
   readonly directory: Directory
   readonly layout: Layout
+  readonly transactions: PartitionTransactions<TTransaction>
   /** The partition of the running handler. */
   readonly handling: AsyncLocalStorage<string>
 }
@@ -36,17 +39,8 @@ export function planPartitions<TTransaction>(
   const directory = createDirectory(partitions)
   const handling = new AsyncLocalStorage<string>()
   const plans = new Map<string, BusPlan<TTransaction>>()
-  const transactions = createTransactions(options, (given, outer) => {
-    const isGiven = given !== undefined && 'tenantId' in given
-    const name = isGiven
-      ? directory.resolve(given.tenantId)
-      : (outer?.partition ?? handling.getStore() ?? home)
-    if (outer === undefined || given?.independent === true) return entryOf(plans, name)
-    if (outer.partition === name) return outer
-    throw new InvalidOperationError(
-      `expected a nested transaction in partition ${String(outer.partition)}, found one for ${tenantLabel(given?.tenantId)} in partition ${name}; pass independent: true to commit it on its own`,
-    )
-  })
+  const followMove: Layout['followMove'] = (tenantId) => layout.followMove(tenantId)
+  const transactions = createPartitionTransactions(options, { plans, directory, handling, followMove })
   for (const name of new Set([home, ...stores.keys()])) {
     const own = {
       ...options,
@@ -57,12 +51,31 @@ export function planPartitions<TTransaction>(
     }
     const plan = planStore(own, { partition: name, transactions, topology: plans.get(home)?.topology })
     const open = (migrate: boolean): Promise<void> => layout.open(name, () => plan.storage.open(migrate))
-    plans.set(name, { ...plan, storage: { ...plan.storage, open } })
+    const answers = (ifRefused = false): Promise<boolean> =>
+      withTimeoutOr(
+        plan.storage.inbox.probe().then(
+          () => true,
+          () => ifRefused,
+        ),
+        { clock: options.clock, limitMs: patienceMs },
+        false,
+      )
+    // One that answers may have requests from SQL.
+    const isVacantAndDown = async (): Promise<boolean> =>
+      layout.isVacant(name) && !(layout.isOpen(name) && (await answers()))
+    const isVacantAndSilent = async (): Promise<boolean> => layout.isVacant(name) && !(await answers(true))
+    plans.set(name, { ...plan, isVacantAndDown, isVacantAndSilent, storage: { ...plan.storage, open } })
   }
   const ofService = new Map([...plans].map(([name, { storage }]) => [name, storage.given]))
   const layout = bindLayout(ofService, directory, options.clock)
   const storage = storageOf({ ...partitions, stores: ofService })
-  return { plans, storage, directory, layout, handling }
+  const receives =
+    options.transport !== undefined && !options.sendOnly && entryOf(plans, home).handled.length > 0
+  if (receives && stores.size > 1 && partitions.duringOutage === undefined)
+    isolateLogger(options.logger).warn(
+      "if one partition is down, receiving pauses for all tenants: set duringOutage of the storage to 'keepInHome', which stores its payloads in home, or to 'pause'",
+    )
+  return { plans, storage, directory, layout, transactions, handling }
 }
 
 /** Each store counts these on its own, so they would be multiplied. */

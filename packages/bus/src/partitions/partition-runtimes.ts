@@ -11,6 +11,7 @@ import { entryOf } from './directory.ts'
 import { watchLayout } from './layout-watch.ts'
 import type { PartitionPlan } from './partition-plan.ts'
 import { placeHandlers, placeSends } from './placement.ts'
+import { createReception } from './reception.ts'
 import { createReplicas, replicatedNotes } from './replicas.ts'
 import { createRoutingInbox } from './routing-inbox.ts'
 import { createUnplacedWorker } from './unplaced.ts'
@@ -24,9 +25,12 @@ export function assemblePartitions<TTransaction>(
   const { plans, directory, layout, storage } = partitions
   const { clock } = options
   const runtimes = new Map<string, Runtime<TTransaction>>()
-  const inboxes = new Map<string | undefined, Inbox<never>>()
-  const inboxOf = (tenantId: string | undefined): Inbox<never> | undefined =>
-    inboxes.get(directory.find(tenantId))
+  const inboxes = new Map<string, Inbox<never>>()
+  const reception = createReception(partitions, inboxes)
+  const find = async (tenantId: string | undefined): Promise<string | undefined> => {
+    await layout.followMove(tenantId)
+    return directory.find(tenantId)
+  }
   const homePlan = entryOf(plans, directory.home)
   const stores = [...plans.values()].map((plan) => plan.storage)
   /** For the parts of the whole service, whose logs and gauges name no partition. */
@@ -41,19 +45,18 @@ export function assemblePartitions<TTransaction>(
   const askPartitions = createReplicas([...plans.keys()], clock)
   const streams = createStreams(
     { ...common, storage: { ...common.storage, streams: notes } },
-    async () => (await askPartitions(environment.findPeers))[0] ?? [],
+    // A new partition does not have the instances that lack it.
+    async () => (await askPartitions(environment.findPeers)).sort((a, b) => b.length - a.length)[0] ?? [],
     isolateLogger(options.logger),
   )
   const ingresses = createIngresses(common, () => ({
-    inbox: createRoutingInbox(homePlan, inboxOf),
+    inbox: createRoutingInbox(partitions, reception),
     partitionOf: directory.find,
     // A new subscription may be missing in a partition that was down.
     hasSubscriber: (name) => all.some(({ subscriptions }) => subscriptions.groupsOf(name).length > 0),
     isIgnored: (name) => all.every(({ subscriptions }) => subscriptions.isIgnored(name)),
     refresh: () => home.subscriptions.refresh(),
-    async probe() {
-      await Promise.all(stores.map(({ inbox }) => inbox.probe()))
-    },
+    probe: reception.probe,
   }))
 
   const keys = new Map<string, object>()
@@ -64,6 +67,7 @@ export function assemblePartitions<TTransaction>(
       ingresses,
       streams,
       keyOf,
+      withholds: () => reception.withholds(name),
       runtimeOf: (partition) => entryOf(runtimes, partition),
       feature: {
         ...watchLayout(layout, name, plan.options),
@@ -72,7 +76,8 @@ export function assemblePartitions<TTransaction>(
       },
     })
     const { subscriptions, inbox, workers } = runtime
-    const more = plan === homePlan && ingresses.size > 0 ? [createUnplacedWorker(plan, inboxOf)] : []
+    const more =
+      plan === homePlan && ingresses.size > 0 ? [createUnplacedWorker(plan, { ...reception, find })] : []
     runtimes.set(name, { ...runtime, workers: [...workers, ...more] })
     if (ingresses.size > 0)
       inboxes.set(
@@ -83,8 +88,10 @@ export function assemblePartitions<TTransaction>(
   const home: Runtime<TTransaction> = entryOf(runtimes, directory.home)
   const all = [...runtimes.values()]
   const jobOf: MessageBus['jobOf'] = (contract, id) => jobAmong(all.map(({ api }) => api.jobOf(contract, id)))
-  const readSaga: MessageBus['readSaga'] = async (saga, key, given) =>
-    entryOf(runtimes, directory.resolve(given?.tenantId)).api.readSaga(saga, key, given)
+  const readSaga: MessageBus['readSaga'] = async (saga, key, given) => {
+    await layout.followMove(given?.tenantId)
+    return entryOf(runtimes, directory.resolve(given?.tenantId)).api.readSaga(saga, key, given)
+  }
   const api = { ...home.api, storage, jobOf, readSaga, [jobKey]: jobOf }
   return { options, runtimes: [home, ...all.slice(1)], api, placement }
 }

@@ -1,5 +1,11 @@
 import { InvalidOperationError, OptionsError, systemClock } from '@litebus/core'
-import { optionFaults, type Partitions, type ServiceProfile } from '@litebus/core/adapter'
+import {
+  optional,
+  optionFaults,
+  rangeFaults,
+  type Partitions,
+  type ServiceProfile,
+} from '@litebus/core/adapter'
 import { allEnded } from '../all-ended.ts'
 import type { BusStorage } from '../bus-options.ts'
 import { nameFaults } from '../groups.ts'
@@ -14,6 +20,19 @@ export interface PartitionedStorageOptions<TTransaction> {
   readonly home: string
   /** Returns the name of a tenant's partition, or undefined for an unknown tenant. It must be synchronous. */
   readonly partitionOf: (tenantId: string) => string | undefined
+  /**
+   * What becomes of the deliveries for a partition that is down. `keepInHome` stores them in home, so that the other tenants
+   * keep receiving; their payloads stay there until retention deletes them. `pause` stops receiving for all tenants.
+   * @defaultValue `pause`, with a warning
+   */
+  readonly duringOutage?: 'keepInHome' | 'pause' | undefined
+  /** Receiving pauses while `keepInHome` has about this many waiting messages. @defaultValue 100 000 */
+  readonly maxKeptMessages?: number | undefined
+}
+
+const outageRules = {
+  duringOutage: optional.oneOf(undefined, ['keepInHome', 'pause']),
+  maxKeptMessages: optional.integer(undefined, { min: 1 }),
 }
 
 /** Several storages as one. Reading its `inbox` or `outbox` throws: those belong to the stores in `partitions`. */
@@ -44,6 +63,7 @@ export interface PartitionedStorage<TTransaction> extends BusStorage<TTransactio
  *     us: postgresStorage({ connection: process.env.US_DATABASE_URL }),
  *   },
  *   home: 'eu',
+ *   duringOutage: 'keepInHome',
  *   partitionOf: (tenantId) => tenantId.split(':')[0],
  * })
  * ```
@@ -55,11 +75,25 @@ export function partitionedStorage<TTransaction>(
     if (faults.length > 0) throw new OptionsError('partitionedStorage', faults)
   }
   refuse(
-    optionFaults('', options, { shape: { partitions: 'object', home: 'text', partitionOf: 'function' } }),
+    optionFaults('', options, {
+      shape: {
+        partitions: 'object',
+        home: 'text',
+        partitionOf: 'function',
+        duringOutage: 'any?',
+        maxKeptMessages: 'any?',
+      },
+    }),
   )
-  const { home, partitionOf } = options
-  const partitions = { stores: new Map(Object.entries(options.partitions)), home, partitionOf }
-  refuse(layoutFaults(partitions))
+  const { home, partitionOf, duringOutage, maxKeptMessages } = options
+  const partitions = {
+    stores: new Map(Object.entries(options.partitions)),
+    home,
+    partitionOf,
+    duringOutage,
+    maxKeptMessages,
+  }
+  refuse([...layoutFaults(partitions), ...rangeFaults('', options, outageRules)])
   return storageOf(partitions)
 }
 

@@ -2,7 +2,7 @@
 import { InvalidOperationError, reject, type HandlerContext, type HandlerResult } from '@litebus/core'
 import { sqlRequests } from '@litebus/core/adapter'
 import { around, type HandleStep } from '../handle/pipeline.ts'
-import type { SendStep } from '../send/steps.ts'
+import type { Outgoing, SendStep } from '../send/steps.ts'
 import { entryOf, tenantLabel } from './directory.ts'
 import type { PartitionPlan } from './partition-plan.ts'
 import { createMappingWait } from './unplaced.ts'
@@ -11,14 +11,16 @@ import { createMappingWait } from './unplaced.ts'
 export function placeSends<TTransaction>({
   plans,
   directory,
+  layout,
+  transactions,
 }: PartitionPlan<TTransaction>): SendStep<TTransaction> {
-  return (outgoing) => {
+  const place = (outgoing: Outgoing<TTransaction>, tenantId: string | undefined): Outgoing<TTransaction> => {
     const { options, contract } = outgoing
     const from = options.from as Partial<HandlerContext<TTransaction>> | undefined
-    const tenantId = options.tenantId ?? from?.tenantId
     const partition = directory.resolve(tenantId)
     const transaction = options.transaction ?? from?.transaction
     if (transaction == null) return { ...outgoing, partition }
+    transactions.checkTenant(transaction, contract.name, tenantId)
     const owns = (name: string): boolean => entryOf(plans, name).storage.appender.ownsTransaction(transaction)
     const other = owns(partition) ? undefined : [...plans.keys()].find(owns)
     if (other === undefined) return { ...outgoing, partition }
@@ -26,11 +28,17 @@ export function placeSends<TTransaction>({
       `expected a transaction of partition ${partition} for ${contract.name} with ${tenantLabel(tenantId)}, found one of partition ${other}; pass the same tenantId to the transaction and the message, or send from a handler that is not transactional. Nothing was written`,
     )
   }
+  return (outgoing, next) => {
+    const tenantId = outgoing.options.tenantId ?? outgoing.options.from?.tenantId
+    return (
+      layout.followMove(tenantId)?.then(() => next(place(outgoing, tenantId))) ?? place(outgoing, tenantId)
+    )
+  }
 }
 
 /** Tells handlers their partition, and keeps the messages of other tenants from them. */
 export function placeHandlers<TTransaction>(
-  { plans, directory, handling }: PartitionPlan<TTransaction>,
+  { plans, directory, layout, handling }: PartitionPlan<TTransaction>,
   partition: string,
 ): HandleStep<TTransaction> {
   const waitForMapping = createMappingWait(entryOf(plans, partition).options)
@@ -43,6 +51,7 @@ export function placeHandlers<TTransaction>(
         code: 'WRONG_PARTITION',
         reason: `expected enqueue for ${tenantLabel(tenantId)} in partition ${expected}, found it in ${partition}; enqueue it there, and purge this request`,
       })
+    void layout.followMove(tenantId)
     // A store may have had messages without a tenant before it became a partition.
     return tenantId === undefined ? undefined : waitForMapping(context)
   }

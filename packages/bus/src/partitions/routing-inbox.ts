@@ -1,23 +1,27 @@
 import type { Inbox, InboxReceipt, WriteItem } from '@litebus/core'
 import { createInbox } from '@litebus/inbox'
 import { pick } from '../bus-options.ts'
-import type { BusPlan } from '../plan.ts'
-import { createUnplacedTenants } from './unplaced-tenants.ts'
-import { unplacedContract, unplacedGroup, wrap } from './unplaced.ts'
+import { entryOf } from './directory.ts'
+import type { PartitionPlan } from './partition-plan.ts'
+import type { Reception } from './reception.ts'
+import { unplacedContracts, unplacedGroup, wrap } from './unplaced.ts'
+
+/** A late ack slows down all tenants of a source. Behind a small backlog, it lets the worker catch up, which ends the wrapping. */
+const smallBacklog = 100
 
 /**
  * The inbox of the ingresses. It stores each delivery in the inbox of its tenant, or else wrapped in home. A batch is atomic
  * only within one of these, and the ingress forms its batches by partition.
  */
 export function createRoutingInbox<TTransaction>(
-  home: BusPlan<TTransaction>,
-  inboxOf: (tenantId: string | undefined) => Inbox<never> | undefined,
+  { plans, directory, layout }: PartitionPlan<TTransaction>,
+  { unplaced, deliver, assertRoom, countKept }: Reception,
 ): Inbox<never> {
-  const unplaced = createUnplacedTenants(home)
+  const home = entryOf(plans, directory.home)
   const ofWrapped = createInbox({
     ...pick(home.options, 'logger', 'telemetry', 'encryption'),
     store: home.storage.inbox,
-    contracts: [unplacedContract],
+    contracts: unplacedContracts,
     group: unplacedGroup,
     // The ingress has checked the size before the wrapping.
     maxMessageBytes: 0,
@@ -26,19 +30,25 @@ export function createRoutingInbox<TTransaction>(
     items.flatMap(({ options }) => options?.tenantId ?? [])
   const isKeyed = ({ options }: WriteItem): boolean => options?.orderingKey !== undefined
   const keep = async (items: readonly WriteItem[]): Promise<readonly InboxReceipt[]> => {
-    const receipts = await ofWrapped.acceptBatch(items.map(wrap))
-    await unplaced.announce(tenantsOf(items))
+    const tenants = tenantsOf(items)
+    const partition = directory.find(tenants[0])
+    if (partition !== undefined) await assertRoom()
+    const isUrgent = partition !== undefined && (await countKept(partition)) > smallBacklog
+    const receipts = await ofWrapped.acceptBatch(items.map((item) => wrap(item, home.options.clock.now())))
+    await unplaced.announce(tenants, isUrgent)
     return receipts
   }
   const acceptBatch = async (items: readonly WriteItem[]): Promise<InboxReceipt[]> => {
+    await Promise.all(tenantsOf(items).flatMap((tenantId) => layout.followMove(tenantId) ?? []))
     const behind = await unplaced.among(tenantsOf(items.filter(isKeyed)))
-    const byInbox = Map.groupBy(items, (item) => {
+    const byPartition = Map.groupBy(items, (item) => {
       const tenantId = item.options?.tenantId
-      return isKeyed(item) && behind.has(tenantId ?? '') ? undefined : inboxOf(tenantId)
+      return isKeyed(item) && behind.has(tenantId ?? '') ? undefined : directory.find(tenantId)
     })
     const receipts = new Map<WriteItem, InboxReceipt | undefined>()
-    for (const [inbox, own] of byInbox) {
-      const stored = await (inbox?.acceptBatch(own) ?? keep(own))
+    for (const [partition, own] of byPartition) {
+      const stored =
+        (partition === undefined ? undefined : await deliver(partition, own)) ?? (await keep(own))
       for (const [index, item] of own.entries()) receipts.set(item, stored[index])
     }
     return items.flatMap((item) => receipts.get(item) ?? [])

@@ -3,6 +3,7 @@
  * write would be too slow, so each wrapping increments a counter there, and a search is repeated only after a change.
  */
 import { createHash } from 'node:crypto'
+import type { MessageStore } from '@litebus/core'
 import { sleep } from '@litebus/core/adapter'
 import type { BusPlan } from '../plan.ts'
 import { unplacedContract, unplacedGroup } from './unplaced.ts'
@@ -11,17 +12,27 @@ import { unplacedContract, unplacedGroup } from './unplaced.ts'
 const maxAgeMs = 250
 /** Tenants share this many counters. All releases have to agree on it. */
 const counterCount = 32
-const maxRemembered = 10_000
+/** A count is reused for this multiple of its duration, so that a large backlog is not counted all the time. */
+const reuse = { factor: 10, maxMs: 1000 }
+/** For this long after any wrapping, all instances search before each write, so further wrappings need not wait for them. */
+const busyMs = 4000
 
 /** The tenants that have wrapped deliveries in home. */
 export interface UnplacedTenants {
-  /** Call it after storing such deliveries, and before their ack. Resolves when no instance can miss them. */
-  announce(tenants: readonly string[]): Promise<void>
+  /** Call it after storing such deliveries, and before their ack. Resolves when no instance can miss them, which takes a while unless it is urgent. */
+  announce(tenants: readonly string[], isUrgent: boolean): Promise<void>
   /** Those of the given tenants that have any. */
   among(tenants: readonly string[]): Promise<ReadonlySet<string>>
+  /** Their recent number, by tenant. */
+  counts(): Promise<Counters>
 }
 
 type Counters = ReadonlyMap<string, number>
+
+interface Reading {
+  readonly counters: Counters
+  readonly isBusy: boolean
+}
 
 function counterOf(tenantId: string): string {
   return `wrapped-${String(createHash('sha256').update(tenantId).digest().readUInt8() % counterCount)}`
@@ -29,62 +40,95 @@ function counterOf(tenantId: string): string {
 
 /** Creates the view of one bus, from the plan of home. */
 export function createUnplacedTenants<TTransaction>({
-  storage: { inbox, streams: notes },
+  storage: {
+    given: { inbox },
+    streams: notes,
+  },
   options: { clock },
 }: BusPlan<TTransaction>): UnplacedTenants {
   const stream = unplacedContract.name
-  let latest: { readonly at: number; readonly counters: Promise<Counters> } | undefined
-  /** The counters before the last search that found no wrapped delivery at all. */
-  let whenEmpty: Counters = new Map()
-  /** The counter of a tenant before the last search that found none of its own. */
-  const whenClear = new Map<string, number | undefined>()
+  let latest: { readonly at: number; readonly reading: Promise<Reading> } | undefined
+  /** The last count, with the counters that were read before it. */
+  let known: { readonly counters: Counters; readonly counts: Counters; readonly until: number } = {
+    counters: new Map(),
+    counts: new Map(),
+    until: -Infinity,
+  }
+  let counting: Promise<void> | undefined
+  /** Until then, the announcements of this instance keep all instances searching. */
+  let busyUntil = -Infinity
 
-  const read = async (): Promise<Counters> => {
-    const all = (await notes?.list()) ?? []
-    return new Map(all.filter((note) => note.stream === stream).map(({ fact, value }) => [fact, value]))
-  }
-  const findOne = async (tenants?: readonly string[]): Promise<string | undefined> => {
-    const { records } = await inbox.query(
-      {
-        groups: [unplacedGroup],
-        states: ['awaiting', 'leased', 'retryScheduled'],
-        ...(tenants && { tenants }),
-        limit: 1,
-      },
-      { skipBodies: true },
-    )
-    return records[0]?.message.tenantId
-  }
-  const search = async (doubtful: Set<string>, counters: Counters): Promise<Set<string>> => {
-    const found = new Set<string>()
-    let tenantId = await findOne()
-    if (tenantId === undefined) whenEmpty = counters
-    while (tenantId !== undefined) {
-      if (doubtful.delete(tenantId)) found.add(tenantId)
-      tenantId = doubtful.size === 0 ? undefined : await findOne([...doubtful])
+  const read = async (): Promise<Reading> => {
+    const own = ((await notes?.list()) ?? []).filter((note) => note.stream === stream)
+    return {
+      counters: new Map(own.map(({ fact, value }) => [fact, value])),
+      isBusy: own.some(({ ageMs }) => ageMs < busyMs),
     }
-    if (whenClear.size > maxRemembered) whenClear.clear()
-    for (const clear of doubtful) whenClear.set(clear, counters.get(counterOf(clear)))
-    return found
+  }
+  const recentReading = (): Promise<Reading> => {
+    const now = clock.monotonic()
+    // Half the time allows for timers that fire early.
+    if (latest === undefined || now - latest.at > maxAgeMs / 2) latest = { at: now, reading: read() }
+    return latest.reading
+  }
+  const count = async (counters: Counters): Promise<void> => {
+    const startedAt = clock.monotonic()
+    const counts = await (inbox.partition?.countUnplaced?.() ?? countByQuery(inbox))
+    const now = clock.monotonic()
+    known = { counters, counts, until: now + Math.min(reuse.maxMs, reuse.factor * (now - startedAt)) }
+  }
+  const hasChanged = (counters: Counters, name: string): boolean =>
+    counters.get(name) !== known.counters.get(name)
+  const counts: UnplacedTenants['counts'] = async () => {
+    const { counters } = await recentReading()
+    const mayDiffer = known.counts.size > 0 || [...counters.keys()].some((name) => hasChanged(counters, name))
+    if (mayDiffer && clock.monotonic() >= known.until)
+      await (counting ??= count(counters).finally(() => (counting = undefined)))
+    return known.counts
   }
   return {
-    async announce(tenants) {
-      for (const fact of new Set(tenants.map(counterOf))) await notes?.add({ stream, fact, value: 1 })
-      await sleep(clock, maxAgeMs)
+    counts,
+    async announce(tenants, isUrgent) {
+      const startedAt = clock.monotonic()
+      await Promise.all(
+        [...new Set(tenants.map(counterOf))].map(async (fact) => notes?.add({ stream, fact, value: 1 })),
+      )
+      if (!isUrgent || clock.monotonic() >= busyUntil) await sleep(clock, maxAgeMs)
+      busyUntil = startedAt + busyMs / 2
     },
     async among(tenants) {
       if (tenants.length === 0) return new Set()
-      const now = clock.monotonic()
-      // Half the time allows for timers that fire early.
-      if (latest === undefined || now - latest.at > maxAgeMs / 2) latest = { at: now, counters: read() }
-      const counters = await latest.counters
+      const { counters, isBusy } = await recentReading()
       if (counters.size === 0) return new Set()
-      const doubtful = tenants.filter((tenantId) => {
-        const counter = counterOf(tenantId)
-        const value = counters.get(counter)
-        return value !== whenEmpty.get(counter) && value !== whenClear.get(tenantId)
-      })
-      return doubtful.length === 0 ? new Set() : search(new Set(doubtful), counters)
+      const doubtful = [...new Set(tenants)].filter(
+        (one) => isBusy || known.counts.has(one) || hasChanged(counters, counterOf(one)),
+      )
+      if (doubtful.length === 0) return new Set()
+      // Lets later calls do without the search.
+      if (!isBusy) await counts()
+      return new Set((await inbox.partition?.findUnplaced?.(doubtful)) ?? (await countByQuery(inbox)).keys())
     },
   }
+}
+
+async function countByQuery(inbox: Pick<MessageStore, 'query'>): Promise<Counters> {
+  const counts = new Map<string, number>()
+  let after: string | undefined
+  do {
+    const { records, next } = await inbox.query(
+      {
+        groups: [unplacedGroup],
+        states: ['awaiting', 'leased', 'retryScheduled'],
+        limit: 1000,
+        ...(after !== undefined && { after }),
+      },
+      { skipBodies: true },
+    )
+    for (const {
+      message: { tenantId = '' },
+    } of records)
+      counts.set(tenantId, (counts.get(tenantId) ?? 0) + 1)
+    after = next
+  } while (after !== undefined)
+  return counts
 }

@@ -12,7 +12,6 @@ const ingressNames = {
   keepsFirstBody: true,
   sourceId: true,
   replayId: true,
-  sagaRequests: true,
 } as const
 
 /** An error lists only the own properties, so the options for an ingress are accepted but not suggested. */

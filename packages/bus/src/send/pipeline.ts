@@ -12,6 +12,7 @@ export function createSendPipeline<TTransaction>(
 ): SendPipeline<TTransaction> {
   const guard = middlewareStep(transactions.guard)
   return pipelineOf<TTransaction>([
+    ...features.flatMap(({ onSendStart }) => onSendStart ?? []),
     normalizeDelay,
     checkUniqueKey,
     inSurroundingTransaction(transactions, options.sendMiddleware.map(middlewareStep)),

@@ -49,7 +49,9 @@ function targetsOf(
     const isBackwards = recorded.some((row) => row.group === group && row.ageMs < successor.ageMs)
     if (isBackwards && message.originalId !== undefined) return undefined
     // A handler that was split has several successors, which subscribed together.
-    return moved.includes(successor) ? moved.filter(({ ageMs }) => ageMs === successor.ageMs) : [successor]
+    const others = moved.filter((row) => row !== successor && row.ageMs === successor.ageMs)
+    // The first one inherits the steps.
+    return moved.includes(successor) ? [successor, ...others] : [successor]
   }
   if (moved.length > 0 && !isDropped) return moved
   // It may have been stored before any group had subscribed.

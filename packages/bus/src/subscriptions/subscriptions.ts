@@ -7,6 +7,7 @@ import {
   type SubscriptionSnapshot,
 } from '@litebus/core/adapter'
 import { ignoredNames } from '@litebus/core/internal'
+import { tickMs, type Task } from '../lifecycle/tasks.ts'
 import type { BusPlan } from '../plan.ts'
 import { viewsOf, type ContractView, type IsRemoved, type Subscription } from './subscription-view.ts'
 
@@ -43,8 +44,8 @@ export interface Subscriptions {
   record(signal: AbortSignal, findPeers: FindPeers | undefined): Promise<void>
   /** Adds those of this instance that are missing, and removes obsolete ones once no live instance has their handler. */
   reconcile(findPeers: FindPeers): Promise<void>
-  /** Keeps them fresh until the signal aborts. */
-  follow(signal: AbortSignal): Promise<void>
+  /** Keeps them fresh. */
+  readonly task: Task
 }
 
 /** The subscriptions that follow from the handlers of a bus. */
@@ -183,14 +184,7 @@ export function createSubscriptions<TTransaction>(plan: BusPlan<TTransaction>): 
       }
       warnOfOrphans()
     },
-    async follow(signal) {
-      for (;;) {
-        await sleep(clock, maxAgeMs / 2, signal)
-        if (signal.aborted) return
-        // The worker and the relay report an unavailable store.
-        await readOnce().catch(() => undefined)
-      }
-    },
+    task: { name: 'reading the subscriptions', everyMs: tickMs, skipsDrain: true, run: readOnce },
   }
 }
 

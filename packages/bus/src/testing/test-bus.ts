@@ -16,7 +16,6 @@ import {
 import { createContractRegistry, definedOptions, isolateLogger, optionFaults } from '@litebus/core/adapter'
 import { cipherOf, coalesce, defaultGroup, isJob, type Cipher } from '@litebus/core/internal'
 import { createHost } from '@litebus/host'
-import { memoryStorage } from '@litebus/storage-memory'
 import { allEnded } from '../all-ended.ts'
 import { planBus } from '../assembly.ts'
 import { pick, type BusOptions, type BusStorage } from '../bus-options.ts'
@@ -24,9 +23,8 @@ import type { LiteBus, MessageBus } from '../bus-types.ts'
 import { errorsKey, jobKey } from '../compat/symbols.ts'
 import { isReaction } from '../features/jobs/job-plan.ts'
 import { countBacklog } from '../lifecycle/backlog.ts'
-import { choresOf } from '../lifecycle/drain.ts'
-import { runChores } from '../lifecycle/housekeeping.ts'
 import { readRunOnceOptions } from '../lifecycle/run-once.ts'
+import { drainTasks } from '../lifecycle/tasks.ts'
 import { entryOf } from '../partitions/directory.ts'
 import type { BusPlan } from '../plan.ts'
 import type { Assembly } from '../runtime.ts'
@@ -35,6 +33,7 @@ import { createRoute } from '../send/route.ts'
 import { createSenders } from '../send/senders.ts'
 import { pipelineOf, type SendStep } from '../send/steps.ts'
 import { decryptRecord } from './decrypt-record.ts'
+import { defaultStorage } from './default-storage.ts'
 import { recordErrors, type TestHandlerError } from './handler-errors.ts'
 import { checkAsInProduction } from './production-checks.ts'
 import { recordSends, relativeDelay } from './send-steps.ts'
@@ -134,7 +133,7 @@ export async function createTestBus<TTransaction>(
     monotonic: () => systemClock.monotonic() + offsetMs,
   }
   const { storage: external } = given
-  const base = external ?? (memoryStorage({ clock }) as BusStorage<unknown> as BusStorage<TTransaction>)
+  const base = external ?? defaultStorage<TTransaction>(clock)
   const { plans, assemble } = planBus(
     definedOptions<BusOptions<TTransaction>>({
       logger: silentLogger,
@@ -208,6 +207,7 @@ export async function createTestBus<TTransaction>(
         busy.add(engine)
         await engine.processPending().finally(() => busy.delete(engine))
       }
+      for (const { steps } of runtimes) if (nextDueInMs > 0 && (await steps.wakeParents())) nextDueInMs = 0
       if (nextDueInMs > 0) return
     }
     throw new InvalidOperationError(
@@ -263,7 +263,8 @@ export async function createTestBus<TTransaction>(
   await host.start()
 
   const drain: MessageBus['drain'] = async () => {
-    await runChores(runtimes.flatMap(choresOf), plan, () => false)
+    const tasks = runtimes.flatMap(({ features }) => features.flatMap((feature) => feature.tasks ?? []))
+    await drainTasks(tasks, plan, () => false)
     await runUntilIdle()
     return { ...(await countBacklog(plans)), unpublished: 0 }
   }

@@ -18,6 +18,8 @@ interface ConsoleFlags {
   readonly readOnly?: boolean
   readonly allowEdit?: boolean
   readonly allowPurge?: boolean
+  readonly allowRerun?: boolean
+  readonly allowContractPause?: boolean
   readonly withService?: readonly string[]
   readonly withConfig?: readonly string[]
 }
@@ -37,11 +39,20 @@ export function addConsoleCommand(
     .addOption(atLeast(0, '--port <n>', 'port, a free one by default'))
     .option('--approver <name>', 'your name for the audit, $USER by default')
     .option('--payloads', 'show message bodies and headers')
-    .addOption(new Option('--read-only', 'allow no changes').conflicts(['allowEdit', 'allowPurge']))
+    .addOption(
+      new Option('--read-only', 'allow no changes').conflicts([
+        'allowEdit',
+        'allowPurge',
+        'allowRerun',
+        'allowContractPause',
+      ]),
+    )
     .addOption(
       new Option('--allow-edit', 'allow correcting payloads; implies --payloads').implies({ payloads: true }),
     )
     .option('--allow-purge', 'allow deleting messages, timers and subscriptions')
+    .option('--allow-rerun', 'allow running succeeded messages again')
+    .option('--allow-contract-pause', 'allow pausing and resuming a contract, and so its publishing')
     .addOption(
       several('--with-service <name>', 'also serve this service of the same database; may be repeated'),
     )
@@ -87,6 +98,8 @@ async function serve(
     actor,
     permissions,
     dataPermissions,
+    mayRerun: flags.allowRerun,
+    mayPauseContracts: flags.allowContractPause,
     ...credentialsOf(settings),
     ...(await loadEncryption(settings)),
   })

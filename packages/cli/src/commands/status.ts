@@ -1,6 +1,7 @@
 import type { StatusCounts } from '@litebus/core'
 import type { SchemaInfo } from '@litebus/core/adapter'
 import { createOperations, type Overview } from '@litebus/operations'
+import { contractOfScope } from '@litebus/core/internal'
 import { openDatabase } from '../connections.ts'
 import { partitionColumn } from '../partitions/column.ts'
 import type { Settings } from '../settings.ts'
@@ -48,7 +49,13 @@ export async function status(settings: Settings, terminal: Terminal, json: boole
   )
   terminal.out(rows)
   for (const { group, at, actor, reason } of pauses) {
-    const paused = group === undefined ? 'The service' : `Handler group ${group}`
+    const contract = contractOfScope(group)
+    const paused =
+      group === undefined
+        ? 'The service'
+        : contract === undefined
+          ? `Handler group ${group}`
+          : `Contract ${contract}`
     terminal.out(plain(`${paused} was paused by ${actor} at ${at.toISOString()}: ${reason}`))
   }
   for (const { axis, awaiting, leased, retryScheduled } of axes)

@@ -2,6 +2,7 @@ import {
   postgresTransportDefaults,
   type PostgresQueue,
   type PostgresQueues,
+  type QueueDeletion,
 } from '@litebus/transport-postgres'
 import type { Command } from 'commander'
 import { openPostgresTransport } from '../connections.ts'
@@ -30,6 +31,8 @@ interface Deletion {
   readonly kind: keyof typeof deletions
   readonly name: string
   readonly confirm?: string
+  readonly reason?: string
+  readonly approver?: string
   readonly json: boolean
 }
 
@@ -39,6 +42,15 @@ const columns: readonly Column<PostgresQueue>[] = [
   { title: 'oldest', value: ({ messages, oldestAgeMs }) => (messages === 0 ? '-' : ageOf(oldestAgeMs)) },
   { title: 'dead letters', value: ({ deadLetters }) => deadLetters },
   { title: 'readers', value: ({ readers }) => readers },
+]
+
+const auditColumns: readonly Column<QueueDeletion>[] = [
+  { title: 'time', value: ({ at }) => at.toISOString() },
+  { title: 'action', value: ({ action }) => action },
+  { title: 'queue', value: ({ queue }) => queue },
+  { title: 'messages', value: ({ deleted }) => deleted ?? 'unfinished' },
+  { title: 'by', value: ({ actor }) => actor },
+  { title: 'reason', value: ({ reason }) => reason },
 ]
 
 /** Adds the options that locate the PostgreSQL transport. */
@@ -74,12 +86,28 @@ export function addTransportCommands(program: Command, terminal: Terminal, act: 
       .command(`${kind} <queue>`)
       .description(deletions[kind].description)
       .option('--confirm <queue>', 'its name again, instead of typing it')
-      .action((name: string, options: Pick<Deletion, 'confirm'>) =>
+      .option('--reason <text>', 'why, for the audit')
+      .option('--approver <name>', 'who approves it, $USER by default')
+      .action((name: string, options: Pick<Deletion, 'confirm' | 'reason' | 'approver'>) =>
         act(parent.opts(), async (settings, json) => {
-          await using transport = openPostgresTransport(withTransportLogin(settings))
+          await using transport = openPostgresTransport(withTransportLogin(settings), warningsTo(terminal))
           await confirmAndDelete(transport.queues, terminal, { ...options, kind, name, json })
         }),
       )
+  parent
+    .command('audit')
+    .description('list who has purged or removed queues, and why')
+    .action(() =>
+      act(parent.opts(), async (settings, json) => {
+        await using transport = openPostgresTransport(withTransportLogin(settings))
+        const entries = (await transport.queues.audit?.()) ?? []
+        if (json) terminal.out(toJson({ entries }))
+        else
+          terminal.out(
+            entries.length === 0 ? 'No queue was purged or removed.' : table(entries, auditColumns, terminal),
+          )
+      }),
+    )
   parent
     .command('migrate')
     .description('bring the shared schema to the version of this program')
@@ -105,7 +133,7 @@ async function existing(queues: PostgresQueues): Promise<readonly PostgresQueue[
 async function confirmAndDelete(
   queues: PostgresQueues,
   terminal: Terminal,
-  { kind, name, confirm, json }: Deletion,
+  { kind, name, confirm, json, reason, approver }: Deletion,
 ): Promise<void> {
   const { effect, done } = deletions[kind]
   const all = await existing(queues)
@@ -115,12 +143,17 @@ async function confirmAndDelete(
       `expected the queue ${name}, found only these: ${all.map((one) => one.name).join(', ')}`,
     )
   terminal.err(table([queue], columns, terminal))
+  if (reason === undefined) terminal.err('warning: no --reason was given, so the audit will not say why.')
   const answer = confirm ?? (await terminal.ask(`Type ${name} to ${effect}: `))?.trim()
   if (answer !== name)
     throw new UsageError(
       `expected ${name} to be typed, or --confirm ${name}, found neither: nothing was changed`,
     )
-  const deleted = await queues[kind](name)
+  const actor = approver ?? terminal.env['USER']
+  const deleted = await queues[kind](name, {
+    ...(actor && { actor }),
+    ...(reason !== undefined && { reason }),
+  })
   terminal.out(
     json ? toJson({ queue: name, deleted }) : `${done} ${name}. Messages deleted: ${String(deleted)}.`,
   )

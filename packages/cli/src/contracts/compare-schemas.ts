@@ -132,12 +132,15 @@ function compareValues(writer: Schema, reader: Schema, place: Place): Difference
     isDeepStrictEqual(writer[keyword], reader[keyword]),
   )
   const demanded = without(reader, ...shared)
-  const answer = objectKeywords.some((keyword) => mentions(demanded, keyword))
-    ? undefined
-    : place.isSubset(without(writer, ...shared), demanded)
-  if (answer === true && !mentions(demanded, 'format')) return []
   const isExact = (schema: Schema): boolean => Object.keys(schema).every((keyword) => exact.test(keyword))
-  return answer === false && isExact(writer) && isExact(without(reader, 'format', 'pattern'))
+  const trustsYes = !mentions(demanded, 'format')
+  const trustsNo = isExact(writer) && isExact(without(reader, 'format', 'pattern'))
+  const answer =
+    !(trustsYes || trustsNo) || objectKeywords.some((keyword) => mentions(demanded, keyword))
+      ? undefined
+      : place.isSubset(without(writer, ...shared), demanded)
+  if (answer === true && trustsYes) return []
+  return answer === false && trustsNo
     ? conflict(place, mismatch(writer, reader))
     : unchecked(place, `${mismatch(writer, reader)} These cannot be compared.`)
 }

@@ -25,7 +25,7 @@ export async function withIsSubset<T>(check: (isSubset: IsSubset) => T): Promise
     const answer = areSubsets(pairs)
     if (answer === true || pairs.length === 1)
       for (const pair of pairs) answers.set(JSON.stringify(pair), answer)
-    else askInBatches(pairs, Math.ceil(pairs.length / 4))
+    else askInBatches(pairs, pairs.length <= 8 ? 1 : Math.ceil(pairs.length / 4))
   }
   const askInBatches = (pairs: readonly Pair[], size: number): void => {
     for (let start = 0; start < pairs.length; start += size) ask(pairs.slice(start, start + size))

@@ -22,7 +22,7 @@ export async function resolveFilter(
   tool: OpenTool,
   terminal: Terminal,
 ): Promise<Filter> {
-  return narrowed(await nearestFilter(options, tool, terminal), options, tool)
+  return narrowed(await nearestFilter(options, tool, terminal), options, tool, terminal)
 }
 
 /**

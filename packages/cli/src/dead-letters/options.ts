@@ -1,12 +1,12 @@
 import { isUuid } from '@litebus/core/adapter'
-import type { Criteria } from '@litebus/operations'
+import type { MessageSelection } from '@litebus/operations'
 import type { DeadLetterFilter } from '@litebus/redrive'
 import { plain, type Terminal } from '../terminal.ts'
 import { periodOf } from '../times.ts'
 import { UsageError } from '../usage-error.ts'
 
 /** The command-line options that select dead letters. */
-export interface LetterOptions extends Pick<Criteria, 'why' | 'encryptionKey'> {
+export interface LetterOptions extends Pick<MessageSelection, 'payload' | 'why' | 'encryptionKey'> {
   readonly group?: readonly string[]
   readonly handlerGroup?: readonly string[]
   readonly error?: readonly string[]

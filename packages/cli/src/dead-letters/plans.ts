@@ -44,6 +44,8 @@ export function isOnlyPlan(
   tellErrors(plan.groups, terminal)
   tellRefused(plan, terminal)
   const foundNothing = plan.count + plan.refusedCount + plan.cutOff.length === 0
+  if (foundNothing && !json && plan.request.forPurge !== true && resume === undefined)
+    terminal.err('A redrive moves only dead letters. To run succeeded messages again, use litebus rerun.')
   if (foundNothing && confirm > 0 && !dryRun && resume === undefined) {
     // Not an error, since a script may repeat a command that has finished.
     terminal.err(

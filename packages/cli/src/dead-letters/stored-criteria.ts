@@ -1,32 +1,36 @@
-/* A place of dead letters knows neither reasons nor encryption keys, so these options are resolved to message ids. */
-import { whyOf, type Criteria } from '@litebus/operations'
+/* A place of dead letters knows neither reasons, payloads nor encryption keys, so these options are resolved to message ids. */
+import { describeGaps, whyOf, type MessageSelection } from '@litebus/operations'
 import { maxLimit, type DeadLetterFilter } from '@litebus/redrive'
+import type { Terminal } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
 import { isStore, type OpenTool } from './tool.ts'
 
-/** Narrows a filter by `--why` and `--encryption-key`. A redrive revives cancelled messages only by reason, id or cause. */
+/** Narrows a filter by `--why`, `--payload` and `--encryption-key`. A redrive revives cancelled messages only by reason, id or cause. */
 export async function narrowed<T extends DeadLetterFilter>(
   filter: T,
   {
     why,
+    payload,
     encryptionKey,
     isRedrive = false,
-  }: Pick<Criteria, 'why' | 'encryptionKey'> & { readonly isRedrive?: boolean },
+  }: Pick<MessageSelection, 'payload' | 'why' | 'encryptionKey'> & { readonly isRedrive?: boolean },
   { operations, places }: OpenTool,
+  terminal: Terminal,
 ): Promise<T> {
-  if ((why ?? encryptionKey) === undefined) return filter
+  if ((why ?? payload ?? encryptionKey) === undefined) return filter
   const { places: names = places.map(({ name }) => name), messageIds, groups, from, before } = filter
   if (operations === undefined || !names.every(isStore))
     throw new UsageError(
-      'expected the inbox or outbox with --why and --encryption-key, found another place: pass --place inbox, or --outbox',
+      'expected the inbox or outbox with --payload, --why and --encryption-key, found another place: pass --place inbox, or --outbox',
     )
   const leavesCancelled = isRedrive && (why ?? messageIds ?? groups) === undefined
-  const selection = { state: 'parked', why, encryptionKey, from, before } as const
+  const selection = { state: 'parked', why, payload, encryptionKey, from, before } as const
   const ids: string[] = []
   for (const axis of new Set(names)) {
     let after: string | undefined
     do {
-      const { items, next } = await operations.messages({ ...selection, axis, limit: 1000, after })
+      const { items, next, coverage } = await operations.messages({ ...selection, axis, limit: 1000, after })
+      for (const gap of coverage ? describeGaps(coverage) : []) terminal.err(gap)
       for (const { message } of items)
         if (
           (messageIds?.includes(message.id) ?? true) &&
@@ -35,7 +39,7 @@ export async function narrowed<T extends DeadLetterFilter>(
           ids.push(message.id)
       if (ids.length > maxLimit)
         throw new UsageError(
-          `expected at most ${String(maxLimit)} dead letters with this reason or encryption key, found more: select a period with --from and --before`,
+          `expected at most ${String(maxLimit)} dead letters with this payload, reason or encryption key, found more: select a period with --from and --before`,
         )
       after = next
     } while (after !== undefined)

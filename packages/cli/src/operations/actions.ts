@@ -1,16 +1,20 @@
+import { silentLogger } from '@litebus/core'
 import { defaultGroup } from '@litebus/core/internal'
+import { createReruns, type RerunRequest } from '@litebus/operations'
+import { loadEncryption } from '../load-encryption.ts'
+import { credentialsOf } from '../settings.ts'
 import { plain } from '../terminal.ts'
 import { dateOf, durationOf } from '../times.ts'
 import { UsageError } from '../usage-error.ts'
 import { timeOf, type Invocation } from './invocation.ts'
 import { selectionOf, tellNearby } from './near-match.ts'
-import { perform, type ActionOptions } from './perform.ts'
+import { perform, performWith, type ActionOptions } from './perform.ts'
 import { groupOf, type SelectionOptions } from './selection.ts'
 
 type Acting<More = object> = Invocation<ActionOptions & SelectionOptions & More>
 
 const appliesTo = {
-  runNow: 'messages that wait for a delay or retry',
+  runNow: 'messages that wait for a delay or retry; succeeded ones need litebus rerun',
   cancel: 'waiting, retrying and running messages',
   skip: 'dead letters that are not set aside yet',
   purge: 'messages that are not running; dead letters need their ids or --state dead-letter',
@@ -35,6 +39,29 @@ export function changeMessages(action: keyof typeof appliesTo): (invocation: Act
     }
     return isComplete
   }
+}
+
+/** Runs the selected succeeded messages again. */
+export async function rerun(
+  invocation: Acting<Pick<RerunRequest, 'asNew' | 'again' | 'skipOvertaken'>>,
+): Promise<boolean> {
+  const { storage, settings, terminal, options } = invocation
+  const reruns = createReruns({
+    storage,
+    logger: silentLogger,
+    ...credentialsOf(settings),
+    ...(await loadEncryption(settings)),
+  })
+  const { asNew, again, skipOvertaken } = options
+  const request = { ...(await selectionOf(invocation)), asNew, again, skipOvertaken }
+  const { count, isComplete } = await performWith(invocation, 'rerun', reruns.preview(request), (approval) =>
+    reruns.act(request, approval),
+  )
+  if (count === 0)
+    terminal.err(
+      'Warning: this command applies to succeeded messages. For dead letters, use litebus redrive; for waiting messages, litebus run-now.',
+    )
+  return isComplete
 }
 
 /** Changes the due time of a pending timer. */

@@ -36,7 +36,12 @@ export async function audit(
   const page = await fullPage(options, (range) => operations.auditTrail({ ...criteria, ...range }))
   const items: Entry[] = []
   for (const entry of page.items) {
-    if ('messageIds' in entry) items.push({ ...entry, count: entry.count ?? entry.messageIds.length })
+    if ('messageIds' in entry)
+      items.push({
+        ...entry,
+        ...(entry.rerunId !== undefined && { action: 'rerun' }),
+        count: entry.count ?? entry.messageIds.length,
+      })
     else if ('override' in entry)
       items.push({ ...entry, subject: `${entry.group}: ${describeLimits(entry.override)}` })
     else if (entry.action === 'acknowledge') items.push({ ...entry, subject: entry.name })

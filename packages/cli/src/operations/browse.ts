@@ -1,6 +1,12 @@
-import type { MessageSelection, PageRequest, ServiceOperations } from '@litebus/operations'
+import { pausedContractsOf } from '@litebus/core/internal'
+import {
+  describeGaps,
+  type MessageSelection,
+  type PageRequest,
+  type ServiceOperations,
+} from '@litebus/operations'
 import { commandLine } from '../command-line.ts'
-import { ageOf } from '../terminal.ts'
+import { ageOf, plain } from '../terminal.ts'
 import { fullPage, printPage, timeOf, type Invocation } from './invocation.ts'
 import { limitColumns } from './limits.ts'
 import { explainedColumns, stateNames } from './message-columns.ts'
@@ -28,10 +34,20 @@ export async function messages(
       { title: 'key', value: ({ message }) => message.orderingKey ?? '-' },
       ...explainedColumns,
     ],
-    ifEmpty: noMatch,
+    ifEmpty: page.next === undefined ? noMatch : 'No match so far.',
     hint: await adviceOn(invocation, page.items),
   })
-  if (page.items.length === 0 && !invocation.json) await tellNearby(invocation, selection)
+  const { coverage, next } = page
+  if (coverage !== undefined) {
+    const extent = next === undefined ? 'to the end' : `as far as ${timeOf(coverage.reached)}`
+    for (const line of [
+      `Searched ${String(coverage.examined)} messages, ${extent}.`,
+      ...describeGaps(coverage),
+    ])
+      invocation.terminal.err(line)
+  }
+  if (page.items.length === 0 && next === undefined && !invocation.json)
+    await tellNearby(invocation, selection)
 }
 
 async function counts(
@@ -53,6 +69,10 @@ async function counts(
       hint: `${items.length < 100 ? '' : 'These are the 100 largest counts. '}To list one, replace --count-by with --${by}.`,
     },
   )
+  if (selection.payload !== undefined)
+    invocation.terminal.err(
+      'Deleted and unreadable payloads are not counted. The list says how many there are.',
+    )
   if (items.length === 0 && !invocation.json) await tellNearby(invocation, selection)
 }
 
@@ -78,7 +98,7 @@ export async function heldKeys(invocation: Invocation<SelectionOptions & PageReq
 
 /** Prints the load and limits of each group. */
 export async function groups(invocation: Invocation<SelectionOptions>): Promise<void> {
-  const { operations, options, scope } = invocation
+  const { operations, options, scope, storage, terminal } = invocation
   const items = await operations.groups(axisOf(options))
   const [largest] = items
     .flatMap(({ group, tenants }) => tenants.map(({ name, count }) => ({ group, name, count })))
@@ -106,6 +126,12 @@ export async function groups(invocation: Invocation<SelectionOptions>): Promise<
           value: ({ tenants }) =>
             tenants.map(({ name, count }) => `${name || "''"} ${String(count)}`).join(', ') || '-',
         },
+        { title: 'mean wait', value: ({ timing }) => (timing ? ageOf(timing.waitMs) : '') },
+        {
+          title: 'run time',
+          value: ({ timing }) => (timing ? `${ageOf(timing.runMs)}, max ${ageOf(timing.maxRunMs)}` : ''),
+        },
+        { title: 'attempts', value: ({ timing }) => timing?.attempts.toFixed(1) ?? '' },
         {
           title: 'no handler for',
           value: ({ subscriptions }) =>
@@ -116,4 +142,10 @@ export async function groups(invocation: Invocation<SelectionOptions>): Promise<
       hint: largest === undefined ? '' : `The largest backlog: ${commandLine('messages', undefined, flags)}`,
     },
   )
+  for (const contract of pausedContractsOf((await storage.control?.pauses()) ?? []))
+    terminal.err(
+      plain(
+        `The contract ${contract} is paused: ${commandLine('resume', undefined, { contract, ...scope })}`,
+      ),
+    )
 }

@@ -7,7 +7,7 @@ import { openStorage } from '../connections.ts'
 import { atLeast, several } from '../option-parsers.ts'
 import { credentialsOf, type Settings } from '../settings.ts'
 import type { Terminal } from '../terminal.ts'
-import { cancelTimer, changeMessages, moveTimer, runSchedule, unsubscribe } from './actions.ts'
+import { cancelTimer, changeMessages, moveTimer, rerun, runSchedule, unsubscribe } from './actions.ts'
 import { acknowledge } from './alarms.ts'
 import { audit } from './audit.ts'
 import { groups, heldKeys, messages } from './browse.ts'
@@ -182,6 +182,21 @@ function addActions(add: Add): void {
     'keep dead letters, and let their ordering keys continue',
     changeMessages('skip'),
   )
+  selecting(
+    guarded(action('rerun [ids...]', 'run succeeded messages again, as after a faulty release', rerun)),
+    'message',
+    'key',
+    'tenant',
+    'contract',
+    'group',
+    'time',
+    'handled',
+    'payload',
+  )
+    .addOption(atLeast(1, '--up-to <count>', 'queue at most this many, and confirm this number instead'))
+    .option('--as-new', 'give them new ids, so that all follow-ups are sent again')
+    .option('--again', 'include those that an earlier rerun has copied')
+    .option('--skip-overtaken', 'leave out those whose ordering key has a newer message')
   guarded(onMessages('purge [ids...]', 'delete messages that are not running', changeMessages('purge')))
   selecting(
     guarded(action('erase', 'remove personal data from all tables, and keep the ids of messages', erase)),
@@ -218,8 +233,19 @@ function addActions(add: Add): void {
   add('acknowledge [names...]', 'end the alarms of lost streams and queues, by default all', acknowledge)
     .requiredOption('--reason <text>', 'the reason, for the audit log')
     .option('--approver <name>', 'who requests it, $USER by default')
-  audited(add('pause [group]', 'pause the handlers of the service, or of one group, on all instances', pause))
-  audited(add('resume [group]', 'end the pause of the service, or of one group', resume))
+  audited(
+    add(
+      'pause [group]',
+      'pause the handlers of the service, or of one group, on all instances',
+      pause,
+    ).option('--contract <name>', 'hold this contract instead, in all groups and in the outbox'),
+  )
+  audited(
+    add('resume [group]', 'end the pause of the service, or of one group', resume).option(
+      '--contract <name>',
+      'end the pause of this contract instead',
+    ),
+  )
   audited(
     add('set-limits <group>', 'override the concurrency or rate of a group on all instances', setLimits)
       .option('--concurrency <n>', 'handlers at a time in each instance, or "code" for the value in the code')

@@ -32,13 +32,13 @@ export interface Invocation<Options = PageRequest> extends Service {
   readonly options: Options
 }
 
-/** Reads the requested page. A filter can return short pages, which are joined. */
+/** Reads the requested page. A filter can return short pages, which are joined, except those of a payload search. */
 export async function fullPage<Row>(
   { limit = 100, after }: PageRequest,
   read: (page: PageRequest) => Promise<Page<Row>>,
 ): Promise<Page<Row>> {
   let page = await read({ limit, after })
-  while (page.next !== undefined && page.items.length < limit) {
+  while (page.next !== undefined && page.coverage === undefined && page.items.length < limit) {
     const more = await read({ limit: limit - page.items.length, after: page.next })
     page = { ...more, items: [...page.items, ...more.items] }
   }

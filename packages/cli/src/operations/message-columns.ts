@@ -17,9 +17,14 @@ export function stateOf(message: MessageSummary): string {
   return whyOf(message) ?? stateNames[message.state]
 }
 
-/** The store of a message, with its handler group. */
-export function placeOf({ axis, group }: Pick<MessageSummary, 'axis' | 'group'>): string {
-  return axis === 'inbox' && group !== 'default' ? `inbox/${group}` : axis
+/** The store of a message, with its handler group. The copy of a rerun would otherwise look like a duplicate. */
+export function placeOf({
+  axis,
+  group,
+  rerunId,
+}: Pick<MessageSummary, 'axis' | 'group' | 'rerunId'>): string {
+  const place = axis === 'inbox' && group !== 'default' ? `inbox/${group}` : axis
+  return rerunId === undefined ? place : `${place} (rerun)`
 }
 
 /** The text of the last failure, or else its code. */

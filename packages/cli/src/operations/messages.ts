@@ -2,13 +2,14 @@ import { definedOptions } from '@litebus/core/adapter'
 import type { MessageDetails, MessagePayload, MessageSummary, PageRequest } from '@litebus/operations'
 import { commandLine, dashed } from '../command-line.ts'
 import { partitionColumn } from '../partitions/column.ts'
-import { json as toJson, plain, table, type Column, type Terminal } from '../terminal.ts'
+import { json as toJson, plain, table, type Column, type Terminal, ageOf } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
 import { lossOf, purgeOf } from './audit.ts'
 import { fullPage, printPage, timeOf, type Invocation } from './invocation.ts'
 import { lastErrorOf, placeOf, stateOf } from './message-columns.ts'
 import { commandsFor } from './remedies.ts'
 import { criteriaOf, type SelectionOptions } from './selection.ts'
+import { stepLines } from './steps.ts'
 
 interface Shown extends MessageDetails, Pick<MessagePayload, 'progress' | 'result'> {
   readonly commands: readonly string[]
@@ -111,6 +112,8 @@ function describe(
   {
     message,
     job,
+    steps,
+    timing,
     reason,
     warning,
     causedBy,
@@ -131,6 +134,9 @@ function describe(
     place: placeOf(message),
     contract: `${message.contractName} version ${String(message.contractVersion)}`,
     state,
+    waited: timing && ageOf(timing.waitMs),
+    'run time': timing && ageOf(timing.runMs),
+    attempts: timing && String(timing.attempts),
     why: reason?.text,
     'waits for': reason?.waitsFor?.id,
     'ordering key': message.orderingKey,
@@ -155,9 +161,9 @@ function describe(
   )
   const events = [
     { at: message.createdAt, text: 'stored' },
-    ...actions.map(({ at, action, actor, reason: why }) => ({
+    ...actions.map(({ at, action, rerunId, actor, reason: why }) => ({
       at,
-      text: `${dashed(action)} by ${actor}: ${why}`,
+      text: `${rerunId === undefined ? dashed(action) : 'rerun'} by ${actor}: ${why}`,
     })),
     ...[...failures.values()].map(({ at, attempt, code, text }) => ({
       at,
@@ -179,6 +185,7 @@ function describe(
     ...Object.entries(headers).map(([name, value]) => plain(`${'header'.padEnd(17)}${name}: ${value}`)),
     '',
     ...events.map(({ at, text }) => `${timeOf(at)}  ${plain(text)}`),
+    ...stepLines(steps, terminal),
     ...(caused.items.length === 0 ? [] : ['', heading, table(caused.items, messageColumns, terminal)]),
     ...(commands.length === 0 ? [] : ['', ['Commands that apply:', ...commands].join('\n  ')]),
   ].join('\n')

@@ -1,4 +1,4 @@
-import type { Action, ActionResult } from '@litebus/operations'
+import type { Action, ActionApproval, ActionResult, Reruns } from '@litebus/operations'
 import type { Command } from 'commander'
 import { sessionOf } from '../catalog.ts'
 import { confirmCount } from '../confirmation.ts'
@@ -34,8 +34,9 @@ export function guarded(command: Command): Command {
   )
 }
 
-const effects: Readonly<Record<Action['action'], readonly [noun: string, participle: string]>> = {
+const effects: Readonly<Record<Action['action'] | 'rerun', readonly [noun: string, participle: string]>> = {
   runNow: ['message', 'made due'],
+  rerun: ['message', 'queued again'],
   cancel: ['message', 'cancelled'],
   skip: ['dead letter', 'skipped'],
   purge: ['message', 'deleted'],
@@ -48,24 +49,37 @@ const effects: Readonly<Record<Action['action'], readonly [noun: string, partici
 }
 
 /** Counts, confirms, performs and reports an action. `isComplete` is false if `--up-to` has left messages out. */
-export async function perform(
+export function perform(
   invocation: Invocation<ActionOptions>,
   action: Action,
+): ReturnType<typeof performWith> {
+  const { operations } = invocation
+  return performWith(invocation, action.action, operations.preview(action), (approval) =>
+    operations.act(action, approval),
+  )
+}
+
+/** The same for any preview and its change. */
+export async function performWith(
+  invocation: Invocation<ActionOptions>,
+  name: keyof typeof effects,
+  preview: ReturnType<Reruns['preview']>,
+  act: (approval: ActionApproval) => Promise<ActionResult>,
 ): Promise<{ readonly count: number; readonly isComplete: boolean }> {
-  const { operations, settings, terminal, json, options } = invocation
-  const [noun, participle] = effects[action.action]
+  const { settings, terminal, json, options } = invocation
+  const [noun, participle] = effects[name]
   const counted = (count: number): string => `${String(count)} ${noun}${count === 1 ? '' : 's'}`
   const print = (result: ActionResult, text: string): void => {
     terminal.out(json ? toJson(result) : text)
   }
-  const { countedAt, ...plan } = await operations.preview(action)
+  const { countedAt, ...plan } = await preview
   const { confirm, upTo: limit = plan.count } = options
   const count = Math.min(limit, plan.count)
   const intent = `${counted(count)} would be ${participle}.`
   if (!json)
     tellDatabase({ address: (await sessionOf(settings.database ?? ''))?.address }, settings, terminal)
-  const isEmpty = count === 0 && action.action !== 'unsubscribe'
-  for (const note of isEmpty ? [] : plan.notes) terminal.err(plain(note))
+  const isEmpty = count === 0 && name !== 'unsubscribe'
+  for (const note of plan.notes) terminal.err(plain(note))
   if (count < plan.count) terminal.err(`--up-to leaves out ${counted(plan.count - count)}`)
   if (options.dryRun === true || isEmpty) {
     print({ ...plan, count }, intent)
@@ -78,7 +92,7 @@ export async function perform(
     confirm,
     purpose: options.upTo === undefined ? 'confirm' : 'confirm up to that many',
   })
-  const result = await operations.act(action, { actor, reason, limit, storedBy: countedAt })
+  const result = await act({ actor, reason, limit, storedBy: countedAt })
   print(result, `${counted(result.count)} ${participle}.`)
   if (result.count < count) terminal.err(`${counted(count - result.count)} no longer matched`)
   return { count: result.count, isComplete: count === plan.count }

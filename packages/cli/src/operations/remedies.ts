@@ -1,5 +1,6 @@
 import { sqlRequests } from '@litebus/core/adapter'
 import type { ExplainedMessage } from '@litebus/operations'
+import { contractOfScope } from '@litebus/core/internal'
 import { commandLine, type Flags } from '../command-line.ts'
 import { plain } from '../terminal.ts'
 import type { Service } from './invocation.ts'
@@ -32,7 +33,10 @@ export async function commandsFor(
       return [command('show', id)]
     case 'paused':
       return ((await storage.control?.pauses()) ?? [])
-        .filter((pause) => (pause.group ?? group) === group)
+        .filter(
+          (pause) =>
+            (pause.group ?? group) === group || contractOfScope(pause.group) === message.contractName,
+        )
         .map((pause) => command('resume', pause.group))
     case 'noWorker':
       return [command('workers'), change('cancel', undefined, { group })]

@@ -16,7 +16,7 @@ const columns: readonly Column<SagaSummary>[] = [
   { title: 'key', value: ({ key }) => key },
   { title: 'tenant', value: ({ tenant = '-' }) => tenant },
   partitionColumn((row) => row),
-  { title: 'status', value: ({ status }) => status },
+  { title: 'status', value: ({ status, isStuck = false }) => (isStuck ? `${status}, stuck` : status) },
   { title: 'version', value: ({ version }) => version },
   { title: 'pending jobs', value: ({ pendingJobs }) => pendingJobs },
   { title: 'last step', value: ({ steps }) => `${timeOf(steps.at(-1)?.at)} ${steps.at(-1)?.name ?? ''}` },

@@ -1,12 +1,6 @@
 /* The options that select messages, timers, instances and entries. Each has one name and meaning in all commands. */
 import { definedOptions, type Axis } from '@litebus/core/adapter'
-import {
-  waitReasons,
-  type Criteria,
-  type MessageSelection,
-  type MessageSummary,
-  type Why,
-} from '@litebus/operations'
+import { waitReasons, type MessageSelection, type MessageSummary, type Why } from '@litebus/operations'
 import { InvalidArgumentError, Option, type Command } from 'commander'
 import { dashed, type Flags } from '../command-line.ts'
 import { stateNames } from './message-columns.ts'
@@ -17,8 +11,8 @@ import { UsageError } from '../usage-error.ts'
 
 /** Their values. */
 export interface SelectionOptions extends Pick<
-  Criteria,
-  'group' | 'contract' | 'tenant' | 'error' | 'why' | 'encryptionKey'
+  MessageSelection,
+  'payload' | 'group' | 'contract' | 'tenant' | 'error' | 'why' | 'encryptionKey'
 > {
   readonly outbox?: boolean
   readonly state?: MessageSummary['state'] | 'cancelled'
@@ -27,6 +21,8 @@ export interface SelectionOptions extends Pick<
   readonly key?: string
   readonly from?: string
   readonly before?: string
+  readonly handledFrom?: string
+  readonly handledBefore?: string
 }
 
 const states = 'waiting, running, retrying, succeeded, dead-letter or cancelled'
@@ -47,7 +43,16 @@ function parseWhy(text: string): Why {
   return why
 }
 
-type Name = Exclude<keyof SelectionOptions, 'handlerGroup' | 'from' | 'before'> | 'time'
+function parsePayload(text: string): MessageSelection['payload'] {
+  const at = text.indexOf('=')
+  if (at < 0) throw new InvalidArgumentError('expected FIELD=VALUE, such as order.id=4711.')
+  return { field: text.slice(0, at), equals: text.slice(at + 1) }
+}
+
+type Name =
+  | Exclude<keyof SelectionOptions, 'handlerGroup' | 'from' | 'before' | 'handledFrom' | 'handledBefore'>
+  | 'time'
+  | 'handled'
 
 const definitions: Readonly<Record<Name, () => Option | Option[]>> = {
   outbox: () => new Option('--outbox', 'use the outbox instead of the inbox'),
@@ -64,6 +69,14 @@ const definitions: Readonly<Record<Name, () => Option | Option[]>> = {
     new Option('--from <time>', 'only since this time, or age such as 1h'),
     new Option('--before <time>', 'only before this time, or age such as 7d'),
   ],
+  handled: () => [
+    new Option('--handled-from <time>', 'only what has succeeded since this time or age'),
+    new Option('--handled-before <time>', 'only what has succeeded before this time or age'),
+  ],
+  payload: () =>
+    new Option('--payload <field=value>', 'only if this field of the payload has this value').argParser(
+      parsePayload,
+    ),
   error: () => new Option('--error <text>', 'only if the last failure has this code, or contains this text'),
   why: () => new Option('--why <reason>', `only this reason for waiting: ${reasons}`).argParser(parseWhy),
   encryptionKey: () => new Option('--encryption-key <id>', 'only what needs this encryption key'),
@@ -100,15 +113,21 @@ export function criteriaOf(
   options: SelectionOptions,
   terminal: Terminal,
   args: readonly string[] = [],
-): Criteria {
+): MessageSelection {
   const { state, message = [], contract, tenant, key: orderingKey, error, why, encryptionKey } = options
   const ids = [...args, ...message].map((id) => id.trim())
   if (state === 'cancelled' && (why ?? state) !== state)
     throw new UsageError('expected --state cancelled or --why, found both: leave one out')
-  return definedOptions<Criteria>({
+  const handled = periodOf(
+    { from: options.handledFrom, before: options.handledBefore },
+    terminal,
+    '--handled-',
+  )
+  return definedOptions<MessageSelection>({
     ...(state === 'cancelled' ? { state: 'parked', why: state } : { state, why }),
     ...{ group: groupOf(options), contract, tenant, orderingKey, error, encryptionKey },
     ...periodOf(options, terminal),
+    ...{ handledFrom: handled.from, handledBefore: handled.before, payload: options.payload },
     ids: ids.length === 0 ? undefined : ids,
   })
 }
@@ -123,6 +142,9 @@ export function flagsOf(selection: MessageSelection): Flags {
     ...{ message: ids, key: orderingKey, tenant, contract, 'handler-group': group, error },
     from: from?.toISOString(),
     before: before?.toISOString(),
+    'handled-from': selection.handledFrom?.toISOString(),
+    'handled-before': selection.handledBefore?.toISOString(),
+    payload: selection.payload && `${selection.payload.field}=${selection.payload.equals}`,
     why: why && dashed(why),
     'encryption-key': encryptionKey,
   }

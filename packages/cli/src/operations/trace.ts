@@ -1,7 +1,7 @@
 import { receiverTopic } from '@litebus/core/adapter'
 import { followMessage, type ExplainedMessage, type TrailStep } from '@litebus/operations'
 import { commandLine } from '../command-line.ts'
-import { json as toJson, plain } from '../terminal.ts'
+import { json as toJson, plain, ageOf } from '../terminal.ts'
 import { timeOf, type Invocation, type Service } from './invocation.ts'
 import { lastErrorOf, placeOf, statusOf } from './message-columns.ts'
 import { adviceOn } from './remedies.ts'
@@ -79,10 +79,14 @@ async function withReasons(
   return steps.map((step) => ({ ...step, ...explained.get(step) }))
 }
 
+/** Beyond this, a chain without branches continues in one column. */
+const maxIndent = 24
+
 function draw(steps: readonly Step[], parent?: number, indent = ''): readonly string[] {
   const children = [...steps.entries()].filter(([, step]) => step.parent === parent)
   return children.flatMap(([index, step], position) => {
-    const { service, message } = step
+    const { service, message, afterMs } = step
+    const gap = (afterMs === undefined ? '' : `+${ageOf(afterMs)}`).padStart(7)
     const [branch, below] =
       parent === undefined ? ['', ''] : position === children.length - 1 ? ['└─ ', '   '] : ['├─ ', '│  ']
     const status = isPublished(step) ? 'published' : statusOf(step)
@@ -94,8 +98,8 @@ function draw(steps: readonly Step[], parent?: number, indent = ''): readonly st
       lastErrorOf(message),
     ].join('  ')
     return [
-      plain(`${message.id}  ${timeOf(message.createdAt)}  ${indent}${branch}${text}`).trimEnd(),
-      ...draw(steps, index, indent + below),
+      plain(`${message.id}  ${timeOf(message.createdAt)} ${gap}  ${indent}${branch}${text}`).trimEnd(),
+      ...draw(steps, index, children.length === 1 && indent.length >= maxIndent ? indent : indent + below),
     ]
   })
 }

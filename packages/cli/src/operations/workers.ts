@@ -1,5 +1,7 @@
 import { setTimeout } from 'node:timers/promises'
 import type { GroupStatus, LiveInstance } from '@litebus/operations'
+import { contractScope, describeScope } from '@litebus/core/internal'
+import { quoted } from '../command-line.ts'
 import { ageOf, json as toJson, plain, table, type Column } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
 import { timeOf, type Invocation } from './invocation.ts'
@@ -11,7 +13,7 @@ export interface ControlOptions {
   readonly wait?: boolean
 }
 
-type Pausing = Invocation<ControlOptions>
+type Pausing = Invocation<ControlOptions & { readonly contract?: string }>
 
 /** Instances read a change every two seconds, and report it within another one. */
 const confirmMs = 10_000
@@ -75,7 +77,12 @@ export async function pause(invocation: Pausing): Promise<boolean> {
   const { operations, argument: group, options } = invocation
   if (options.reason === undefined)
     throw new UsageError('expected --reason, found none: it tells other operators when they can resume')
-  await operations.pause({ group, actor: actorOf(invocation), reason: options.reason })
+  await operations.pause({
+    group,
+    contract: options.contract,
+    actor: actorOf(invocation),
+    reason: options.reason,
+  })
   const { groups, isConfirmed } = await confirm(invocation)
   if (groups.every(({ instances }) => instances === 0))
     invocation.terminal.err(
@@ -87,7 +94,12 @@ export async function pause(invocation: Pausing): Promise<boolean> {
 /** Resumes the service or a group, and returns whether all its handlers run again. */
 export async function resume(invocation: Pausing): Promise<boolean> {
   const { operations, terminal, argument: group, options } = invocation
-  await operations.resume({ group, actor: actorOf(invocation), reason: options.reason ?? 'none given' })
+  await operations.resume({
+    group,
+    contract: options.contract,
+    actor: actorOf(invocation),
+    reason: options.reason ?? 'none given',
+  })
   const { groups, isConfirmed } = await confirm(invocation)
   const remaining = groups.flatMap((status) => status.pause ?? [])
   for (const other of remaining)
@@ -95,14 +107,17 @@ export async function resume(invocation: Pausing): Promise<boolean> {
       plain(
         other.group === undefined
           ? 'The whole service is still paused: litebus resume'
-          : `The group ${other.group} is still paused: litebus resume ${other.group}`,
+          : `The ${other.group.startsWith(contractScope) ? other.group.replace(':', ' ') : `group ${other.group}`} is still paused: litebus resume ${quoted(other.group)}`,
       ),
     )
   return isConfirmed && remaining.length === 0
 }
 
 /** Who runs the command, for the audit log. */
-export function actorOf({ options, terminal }: Pick<Pausing, 'options' | 'terminal'>): string {
+export function actorOf({
+  options,
+  terminal,
+}: Pick<Invocation<ControlOptions>, 'options' | 'terminal'>): string {
   const actor = options.approver ?? terminal.env['USER']
   if (actor === undefined)
     throw new UsageError('expected --approver, found none: it is written to the audit log')
@@ -117,19 +132,22 @@ async function confirm({
   argument,
   options,
 }: Pausing): Promise<{ readonly groups: readonly GroupStatus[]; readonly isConfirmed: boolean }> {
+  const scope = options.contract === undefined ? argument : contractScope + options.contract
   const { status: groups, isConfirmed } = await untilConfirmed(
     { terminal, options },
-    async () => (await operations.workers()).groups.filter(({ group }) => group === (argument ?? group)),
+    async () => (await operations.workers()).groups.filter(({ group }) => group === (scope ?? group)),
     (all) =>
       all.every((status) => status.pausedInstances === (status.pause === undefined ? 0 : status.instances)),
   )
-  terminal.out(json ? toJson({ groups }) : table(groups, groupColumns, terminal))
+  if (json) terminal.out(toJson({ groups }))
+  else if (groups.length > 0) terminal.out(table(groups, groupColumns, terminal))
+  else terminal.out(plain(`No instance holds ${describeScope(scope)}.`))
   return { groups, isConfirmed }
 }
 
 /** Reads a status until it shows that all instances apply a change, and says so if they do not in time. */
 export async function untilConfirmed<T>(
-  { terminal, options }: Pick<Pausing, 'terminal' | 'options'>,
+  { terminal, options }: Pick<Invocation<ControlOptions>, 'terminal' | 'options'>,
   read: () => Promise<T>,
   isApplied: (status: T) => boolean,
 ): Promise<{ readonly status: T; readonly isConfirmed: boolean }> {

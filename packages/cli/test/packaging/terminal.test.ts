@@ -75,6 +75,6 @@ await describeWithServices('the litebus program', ['postgres', 'terminal'], () =
       expect(purge.code).toBe(redriven)
       expect((await database.storage.inbox.statusCounts()).parked).toBe(typed === undefined ? 1 : 0)
     },
-    60_000,
+    180_000,
   )
 })

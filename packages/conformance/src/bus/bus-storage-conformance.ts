@@ -9,6 +9,7 @@ import { redriveAuditCases } from './cases/redrive-audit.ts'
 import { sagaCases } from './cases/sagas.ts'
 import { scheduleCases } from './cases/schedules.ts'
 import { busServiceCases } from './cases/services.ts'
+import { stepCases } from './cases/steps.ts'
 import { subscriptionCases } from './cases/subscriptions.ts'
 import { timerRuleCases } from './cases/timer-rules.ts'
 import { timerTriggerCases } from './cases/timer-triggers.ts'
@@ -24,6 +25,7 @@ export function busStorageConformance(binding: BusStorageBinding): BoundSuite {
     ...transactionCases,
     ...busCompletionCases,
     ...jobCases,
+    ...stepCases,
     ...sagaCases,
     ...busServiceCases,
     ...choreCases,

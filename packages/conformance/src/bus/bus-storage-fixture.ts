@@ -60,6 +60,8 @@ export interface BusStorageCapabilities {
   readonly forward?: boolean
   /** The inbox has `jobs`. @defaultValue false */
   readonly jobs?: boolean
+  /** The inbox has `steps`. @defaultValue false */
+  readonly steps?: boolean
   /** The inbox has `sagas`. @defaultValue false */
   readonly sagas?: boolean
   /** The inbox has groups and `runGroupRetention`. @defaultValue false */

@@ -2,7 +2,7 @@ import { actionPermissions, type Action } from '@litebus/operations'
 import type { Permissions } from '../http/access.ts'
 
 /** The name of an action, which is also that of its route. */
-export type ActionName = Action['action']
+export type ActionName = Action['action'] | 'rerun'
 
 interface Wording {
   readonly label: string
@@ -19,7 +19,7 @@ export const catalog: Readonly<Record<ActionName, Wording>> = {
     label: 'Run now',
     noun: 'message',
     effect: 'made due',
-    appliesTo: 'messages that are not due yet',
+    appliesTo: 'messages that are not due yet. Succeeded messages need a rerun',
   },
   cancel: {
     label: 'Cancel',
@@ -39,6 +39,12 @@ export const catalog: Readonly<Record<ActionName, Wording>> = {
     effect: 'deleted',
     appliesTo: 'stored messages that are not running',
   },
+  rerun: {
+    label: 'Rerun',
+    noun: 'message',
+    effect: 'queued again',
+    appliesTo: 'succeeded messages. Dead letters need a redrive',
+  },
   correct: { label: 'Correct payload', noun: 'message', effect: 'corrected' },
   moveTimer: { label: 'Move timer', noun: 'timer', effect: 'moved' },
   cancelTimer: { label: 'Cancel timer', noun: 'timer', effect: 'deleted' },
@@ -51,10 +57,12 @@ export const actionNames = Object.keys(catalog) as readonly ActionName[]
 
 /** The form of a correction shows the payload. */
 export function permissionsFor(name: ActionName): Permissions {
+  if (name === 'rerun') return ['act', name]
   return name === 'correct' ? [actionPermissions[name], 'payloads'] : [actionPermissions[name]]
 }
 
 /** The name of an audited action. The console lists erasures, but does not offer them. */
-export function labelOf(action: keyof typeof catalog | 'erase'): string {
+export function labelOf(action: keyof typeof catalog | 'erase', rerunId?: string): string {
+  if (rerunId !== undefined) return catalog.rerun.label
   return action === 'erase' ? 'Erase' : catalog[action].label
 }

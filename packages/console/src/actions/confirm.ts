@@ -1,4 +1,4 @@
-import { actionPermissions, type Action } from '@litebus/operations'
+import { type Action, type MessageSelection, type RerunRequest } from '@litebus/operations'
 import { HttpError } from '../http/errors.ts'
 import { reasonOf, timeOf } from '../http/form.ts'
 import {
@@ -11,17 +11,19 @@ import {
   notice,
   reasonField,
   urlOf,
+  buttons,
+  choices,
 } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
 import { selectionFacts } from '../ui/filters.ts'
 import { counted } from '../ui/format.ts'
 import { searchLink } from '../ui/messages.ts'
 import { pageSize, workOf, type View, type Visit } from '../visit.ts'
-import { catalog, type ActionName } from './catalog.ts'
+import { catalog, permissionsFor, type ActionName } from './catalog.ts'
 import { readSelection, selectionUrl } from './selection.ts'
 
 type Name = Exclude<ActionName, 'correct'>
-type Request = Exclude<Action, { action: 'correct' }>
+type Request = Exclude<Action, { action: 'correct' }> | ({ readonly action: 'rerun' } & MessageSelection)
 
 /** Shows what an action would do, with the form that confirms it. */
 export async function previewPage(name: Name, visit: Visit): Promise<View> {
@@ -30,10 +32,14 @@ export async function previewPage(name: Name, visit: Visit): Promise<View> {
   const { label, noun, effect, appliesTo } = catalog[name]
   const request = requestOf(name, query, () => new Date(now))
   const [{ count, countedAt, notes }, audit] = await read(
-    Promise.all([work.preview(request), work.auditLog({ limit: 1 })]),
+    Promise.all([
+      request.action === 'rerun' ? visit.reruns.preview(rerunOf(query)) : work.preview(request),
+      work.auditLog({ limit: 1 }),
+    ]),
   )
   const isEmpty = count === 0 && appliesTo !== undefined
-  const isRefused = name === 'purge' && (await read(work.redriveRefusal())) !== undefined
+  const isRefused =
+    (name === 'purge' || name === 'rerun') && (await read(work.redriveRefusal())) !== undefined
   const target = new URLSearchParams(query)
   target.set('limit', String(count))
   target.set('counted', String(countedAt.getTime()))
@@ -44,9 +50,13 @@ export async function previewPage(name: Name, visit: Visit): Promise<View> {
       card(
         `${counted(count, noun)} would be ${effect}`,
         subjectOf(request),
-        isEmpty
-          ? notice('info', `This action applies only to ${appliesTo}.`)
-          : notes.map((note) => notice('warning', note)),
+        name === 'rerun' && rerunChoices(visit),
+        isEmpty && notice('info', `This action applies only to ${appliesTo}.`),
+        notes.length > 0 &&
+          notice(
+            'warning',
+            notes.map((note) => tag('p', note)),
+          ),
       ),
       !isEmpty &&
         !isRefused &&
@@ -82,12 +92,13 @@ export async function confirmAction(name: Name, visit: Visit, form: URLSearchPar
   const request = requestOf(name, query, () => timeOf(form))
   const { axis, ids } = readSelection(query)
   // Without ids, a repeated submit would go on to messages that the preview has not counted.
-  const { items } = ids === undefined ? await read(work.auditLog({ limit: pageSize })) : { items: [] }
+  const { items } =
+    ids === undefined || name === 'rerun' ? await read(work.auditLog({ limit: pageSize })) : { items: [] }
   if (
     items.some(
       (one) =>
         one.at.getTime() > Number(audited) &&
-        one.action === name &&
+        ('rerunId' in one ? 'rerun' : one.action) === name &&
         one.actor === actor &&
         one.reason === reason,
     )
@@ -96,12 +107,15 @@ export async function confirmAction(name: Name, visit: Visit, form: URLSearchPar
       409,
       'You have confirmed this action since this preview. Check the audit, or reload the page for a new preview.',
     )
-  const { count } = await work.act(request, {
+  const approval = {
     actor,
     reason,
     limit: Number(limit),
     storedBy: countedAt === undefined ? undefined : new Date(Number(countedAt)),
-  })
+  }
+  const { count } = await (request.action === 'rerun'
+    ? visit.reruns.act(rerunOf(query), approval)
+    : work.act(request, approval))
   if (count === 0 && catalog[name].appliesTo !== undefined)
     throw new HttpError(409, 'The action no longer applies to any of these messages. Nothing was changed.')
   const result = { done: name, changed: String(count) }
@@ -111,7 +125,7 @@ export async function confirmAction(name: Name, visit: Visit, form: URLSearchPar
 }
 
 function needsCount(name: Name, count: number): boolean {
-  return count > 1 || actionPermissions[name] === 'purge'
+  return count > 1 || permissionsFor(name).includes('purge')
 }
 
 function requestOf(action: Name, query: URLSearchParams, time: () => Date): Request {
@@ -124,6 +138,28 @@ function requestOf(action: Name, query: URLSearchParams, time: () => Date): Requ
   return { action, ...readSelection(query) }
 }
 
+/** Links, so that the plan and its confirmation always follow the visible choice. */
+function rerunChoices(visit: Visit): Content {
+  const choice = (name: string, off: string, on: string): Content =>
+    buttons(
+      choices(visit, name, visit.query.get(name) === 'on' ? 'on' : 'off', ['off', 'on'], (one) =>
+        one === 'on' ? on : off,
+      ),
+    )
+  return facts({
+    'Follow-ups': choice('as-new', 'As in a retry', 'Send all again'),
+    'If its key has a newer message': choice('skip-overtaken', 'Run', 'Leave out'),
+    'If it was rerun before': choice('again', 'Leave out', 'Run'),
+  })
+}
+
+function rerunOf(query: URLSearchParams): RerunRequest {
+  const [asNew, again, skipOvertaken] = ['as-new', 'again', 'skip-overtaken'].map(
+    (name) => query.get(name) === 'on' || undefined,
+  )
+  return { ...readSelection(query), asNew, again, skipOvertaken }
+}
+
 function subjectOf(request: Request): Content {
   if ('name' in request) return facts({ Schedule: request.name })
   if ('saga' in request)
@@ -132,7 +168,8 @@ function subjectOf(request: Request): Content {
     return facts({ Timer: searchLink(request.key), Contract: request.contract, Tenant: request.tenant })
   if (request.action === 'unsubscribe') return facts({ Contract: request.contract, Group: request.group })
   const { action, ...selection } = request
-  const { ids, state = action === 'skip' ? 'parked' : undefined } = selection
+  const { ids, state = action === 'skip' ? 'parked' : action === 'rerun' ? 'succeeded' : undefined } =
+    selection
   return [
     facts({
       Message: ids?.map((id) => tag('p', tag('code', id))),

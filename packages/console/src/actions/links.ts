@@ -20,7 +20,7 @@ export function offer(visit: Visit, name: ActionName, query: Query): Content {
 export function messageActions(visit: Visit, { message, reason }: ExplainedMessage): Content[] {
   const { axis, id, state, orderingKey, dueAt } = message
   const on = (name: ActionName): Content => offer(visit, name, { axis, id })
-  if (state === 'succeeded') return []
+  if (state === 'succeeded') return axis === 'inbox' && message.bytes !== undefined ? [on('rerun')] : []
   if (state === 'parked')
     return [
       redriveLink(visit, message),
@@ -35,7 +35,7 @@ const actionsByState: Record<NonNullable<MessageSelection['state']>, readonly Ac
   retryScheduled: ['runNow', 'cancel', 'purge'],
   leased: ['cancel'],
   parked: ['skip', 'purge'],
-  succeeded: ['purge'],
+  succeeded: ['rerun', 'purge'],
 }
 
 /** The actions on all messages of a selection, given its first. A whole store is not a selection. */
@@ -45,8 +45,12 @@ export function selectionActions(
   { message }: ExplainedMessage,
 ): Content[] {
   if (Object.values({ ...selection, axis: undefined }).every((value) => value === undefined)) return []
-  return actionsByState[selection.state ?? (message.state === 'parked' ? 'parked' : 'awaiting')]
-    .filter((name) => isOffered(visit, name))
+  const canRerun =
+    message.axis === 'inbox' && (selection.ids ?? selection.group ?? selection.contract) !== undefined
+  return actionsByState[
+    selection.state ?? (['parked', 'succeeded'].includes(message.state) ? message.state : 'awaiting')
+  ]
+    .filter((name) => isOffered(visit, name) && (name !== 'rerun' || canRerun))
     .map((name) =>
       button(
         selectionUrl(name, selection),

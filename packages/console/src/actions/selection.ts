@@ -1,5 +1,6 @@
 /* A selection of messages is kept in the URL, in the same form for a list and for an action on it. */
 import type { MessageSelection } from '@litebus/operations'
+import { HttpError } from '../http/errors.ts'
 import { timeOf } from '../http/form.ts'
 import { storeOf } from '../redrive/selection.ts'
 import { urlOf, type Query } from '../ui/components.ts'
@@ -23,7 +24,17 @@ export function readSelection(query: URLSearchParams): MessageSelection {
     encryptionKey: field('encryption-key'),
     from: time('from'),
     before: time('before'),
+    handledFrom: time('handled-from'),
+    handledBefore: time('handled-before'),
+    payload: readPayload(field('payload')),
   }
+}
+
+function readPayload(text: string | undefined): MessageSelection['payload'] {
+  if (text === undefined) return undefined
+  const at = text.indexOf('=')
+  if (at < 0) throw new HttpError(400, 'Write the payload filter as field=value, such as order.id=4711.')
+  return { field: text.slice(0, at), equals: text.slice(at + 1) }
 }
 
 /** A time in UTC, as a `datetime-local` field has it. */
@@ -34,7 +45,18 @@ function writeTime(time: Date | undefined): string | undefined {
 /** The URL of a page for a selection. */
 export function selectionUrl(
   page: string,
-  { ids = [], tenant, orderingKey, encryptionKey, from, before, ...fields }: MessageSelection,
+  {
+    ids = [],
+    tenant,
+    orderingKey,
+    encryptionKey,
+    from,
+    before,
+    handledFrom,
+    handledBefore,
+    payload,
+    ...fields
+  }: MessageSelection,
   more: Query = {},
 ): string {
   const query = {
@@ -43,6 +65,9 @@ export function selectionUrl(
     'encryption-key': encryptionKey,
     from: writeTime(from),
     before: writeTime(before),
+    'handled-from': writeTime(handledFrom),
+    'handled-before': writeTime(handledBefore),
+    payload: payload && `${payload.field}=${payload.equals}`,
     ...(tenant === '' ? { 'no-tenant': 'on' } : { tenant }),
     ...more,
   }

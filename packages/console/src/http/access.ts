@@ -2,8 +2,8 @@ import { ArgumentError, isLiteBusError, type Logger } from '@litebus/core'
 import type { Access, DataPermission, Permission } from '../types.ts'
 import { HttpError } from './errors.ts'
 
-/** Permissions of both kinds. */
-export type Permissions = readonly (Permission | DataPermission)[]
+/** Permissions of all kinds. */
+export type Permissions = readonly (Permission | DataPermission | 'rerun' | 'pauseContracts')[]
 
 /** What a user may do in one service. */
 export interface ServiceAccess {
@@ -38,7 +38,10 @@ function checkList(name: string, list: unknown, known: readonly unknown[]): void
 export function accessTo(user: Access, service: string | undefined): ServiceAccess {
   const { actor, permissions, dataPermissions = [], permissionsByService = {} } = user
   const own = Object.entries(permissionsByService).find(([name]) => name === service)?.[1]
-  return { actor, permissions: own ?? [...permissions, ...dataPermissions] }
+  const granted: Permissions[number][] = [...(own ?? [...permissions, ...dataPermissions])]
+  if (user.mayRerun === true) granted.push('rerun')
+  if (user.mayPauseContracts === true) granted.push('pauseContracts')
+  return { actor, permissions: granted }
 }
 
 /** Calls the application's `authorize`. If that fails, the request is refused. */

@@ -68,7 +68,7 @@ export async function auditPage(visit: Visit): Promise<View> {
               'messageIds' in entry
                 ? badge(
                     tones[entry.action === 'erase' ? 'purge' : actionPermissions[entry.action]],
-                    labelOf(entry.action).toLowerCase(),
+                    labelOf(entry.action, entry.rerunId).toLowerCase(),
                   )
                 : badge(tones[entry.action], entry.action.replace('Limits', ' limits')),
             Scope: (entry) => ('messageIds' in entry ? actionScope(entry) : entryScope(entry, visit)),

@@ -1,6 +1,6 @@
 import type { DeadLetterGroup, DeadLetterOverview } from '@litebus/redrive'
 import { selectionUrl } from '../actions/selection.ts'
-import { countLetters, filterOf, readCauses, storeOf } from '../redrive/selection.ts'
+import { countLetters, filterOf, readCauses, storeOf, withoutCancelled } from '../redrive/selection.ts'
 import {
   actionLink,
   button,
@@ -22,6 +22,8 @@ export async function deadLettersPage(visit: Visit): Promise<View> {
   const causes = await readCauses(visit, filterOf({}))
   const { groups } = causes
   const { items, next } = slicePage(visit, groups)
+  const failed = countLetters(withoutCancelled(groups))
+  const cancelled = countLetters(groups) - failed
   return {
     heading: 'Dead letters',
     refreshMs: 3 * refreshMs,
@@ -29,7 +31,7 @@ export async function deadLettersPage(visit: Visit): Promise<View> {
     content: [
       cutOffNotice(causes),
       card(
-        `${counted(countLetters(groups), 'dead letter')} by cause`,
+        `${counted(failed, 'dead letter')}${cancelled > 0 ? ` and ${counted(cancelled, 'cancelled message')}` : ''} by cause`,
         causeTable(visit, items, { withActions: true }),
         pager(visit, next),
       ),

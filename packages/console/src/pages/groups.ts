@@ -2,20 +2,9 @@ import type { GroupOverview, MessageSelection } from '@litebus/operations'
 import { offer } from '../actions/links.ts'
 import { selectionUrl } from '../actions/selection.ts'
 import { storeOf } from '../redrive/selection.ts'
-import {
-  badge,
-  buttons,
-  card,
-  choices,
-  empty,
-  facts,
-  link,
-  linkedStat,
-  pager,
-  urlOf,
-} from '../ui/components.ts'
+import { badge, buttons, card, choices, detail, link, pager, table, urlOf } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
-import { formatCount, formatDuration } from '../ui/format.ts'
+import { counted, formatCount, formatDuration, formatElapsed } from '../ui/format.ts'
 import { refreshMs, slicePage, workOf, type View, type Visit } from '../visit.ts'
 import { limitFacts, limitLinks } from './limits.ts'
 import { groupState, pauseLink } from './workers.ts'
@@ -28,54 +17,68 @@ export async function groupsPage(visit: Visit): Promise<View> {
     heading: 'Groups',
     refreshMs: 3 * refreshMs,
     tools: choices(visit, 'axis', axis, ['inbox', 'outbox']),
-    content: [
-      groups.length === 0 && empty(`The ${axis} has no groups.`),
-      items.map((group) => groupCard(group, axis, visit)),
-      pager(visit, next),
-    ],
+    content: card(counted(groups.length, 'group'), groupTable(items, axis, visit), pager(visit, next)),
   }
 }
 
-function groupCard(overview: GroupOverview, axis: 'inbox' | 'outbox', visit: Visit): Content {
-  const { group, oldestAgeMs, tenants, subscriptions, waitsFor } = overview
-  const list = (selection: MessageSelection): string =>
-    selectionUrl('messages', { axis, group, ...selection })
-  return card(
-    group,
-    tag(
-      'div.stats',
-      linkedStat('Waiting', overview.awaiting, list({ state: 'awaiting' })),
-      linkedStat('Running', overview.leased, list({ state: 'leased' })),
-      linkedStat('Retrying', overview.retryScheduled, list({ state: 'retryScheduled' })),
-      linkedStat('Oldest', oldestAgeMs === 0 ? '–' : formatDuration(oldestAgeMs), list({})),
-      linkedStat('Succeeded/min', overview.perMinute, urlOf('history', { axis, group })),
-      linkedStat('Instances', overview.instances, urlOf('workers')),
-    ),
-    facts({
-      State: buttons(
-        groupState(overview),
-        waitsFor && badge('warning', `Waits for its ${waitsFor}`),
-        axis === 'inbox' && [pauseLink(visit, overview), limitLinks(visit, group, overview)],
+function groupTable(groups: readonly GroupOverview[], axis: 'inbox' | 'outbox', visit: Visit): Content {
+  const list = (selection: MessageSelection, ...label: Content[]): Content =>
+    link(selectionUrl('messages', { axis, ...selection }), ...label)
+  return table(groups, `The ${axis} has no groups.`, {
+    Group: ({ group, subscriptions }) => [
+      list({ group }, tag('strong', group)),
+      detail(
+        subscriptions
+          .filter(({ isHandled }) => isHandled)
+          .map(({ contract }, index) => [index > 0 && ', ', list({ group, contract }, contract)]),
       ),
-      ...limitFacts(overview, visit),
-      'Largest tenants': buttons(
-        ...tenants.map(({ name, count }) =>
-          link(
-            list({ tenant: name }),
-            name ? tag('bdi', name) : tag('em', 'none'),
-            ` (${formatCount(count)})`,
+      subscriptions.map(
+        ({ contract, isHandled }) =>
+          !isHandled &&
+          buttons(
+            list({ group, contract }, contract),
+            badge('bad', 'No handler'),
+            offer(visit, 'unsubscribe', { contract, group }),
           ),
-        ),
       ),
-      Subscriptions:
-        subscriptions.length === 0
-          ? undefined
-          : subscriptions.map(({ contract, isHandled }) =>
-              buttons(
-                link(list({ contract }), contract),
-                !isHandled && [badge('bad', 'No handler'), offer(visit, 'unsubscribe', { contract, group })],
+    ],
+    State: (one) => [
+      groupState(one),
+      detail(link(urlOf('workers'), counted(one.instances, 'instance'))),
+      one.waitsFor && badge('warning', `Waits for its ${one.waitsFor}`),
+    ],
+    Backlog: ({ group, awaiting, leased, retryScheduled, oldestAgeMs }) => [
+      list({ group, state: 'awaiting' }, `${formatCount(awaiting)} waiting`),
+      leased > 0 && detail(list({ group, state: 'leased' }, `${formatCount(leased)} running`)),
+      retryScheduled > 0 &&
+        detail(list({ group, state: 'retryScheduled' }, `${formatCount(retryScheduled)} retrying`)),
+      oldestAgeMs > 0 && detail(`oldest ${formatDuration(oldestAgeMs)}`),
+    ],
+    'Largest tenants': ({ group, tenants }) =>
+      tenants.length === 0
+        ? undefined
+        : tenants.map(({ name, count }) =>
+            detail(
+              list(
+                { group, tenant: name },
+                name ? tag('bdi', name) : tag('em', 'none'),
+                ` (${formatCount(count)})`,
               ),
             ),
-    }),
-  )
+          ),
+    'Per minute': ({ group, perMinute }) => link(urlOf('history', { axis, group }), formatCount(perMinute)),
+    'Run time, last hour': ({ timing }) =>
+      timing && [
+        `${formatElapsed(timing.runMs)}, max ${formatElapsed(timing.maxRunMs)}`,
+        detail(`wait ${formatElapsed(timing.waitMs)}, ${timing.attempts.toFixed(1)} attempts`),
+      ],
+    Limits: (one) => {
+      const { Limits: limits, ...origins } = limitFacts(one, visit)
+      return [
+        limits,
+        Object.entries(origins).map(([label, value]) => value && [detail(tag('strong', label)), value]),
+      ]
+    },
+    Action: (one) => axis === 'inbox' && buttons(pauseLink(visit, one), limitLinks(visit, one.group, one)),
+  })
 }

@@ -6,7 +6,7 @@ import type { Visit } from '../visit.ts'
 
 /** The part of the message page that shows the course of a job. Progress and result count as payload. */
 export async function jobSection(
-  { message: { axis, id }, job }: MessageDetails,
+  { message: { axis, id }, job, actions = [] }: MessageDetails,
   visit: Visit,
 ): Promise<Content> {
   if (job === undefined) return undefined
@@ -16,7 +16,9 @@ export async function jobSection(
       'info',
       link(
         urlOf('message', { axis, id: job.movedTo }),
-        'It has moved to another handler group, or its saga has deferred it.',
+        actions.some(({ rerunId }) => rerunId !== undefined)
+          ? 'It was run again as a copy.'
+          : 'It has moved to another handler group, or its saga has deferred it.',
       ),
     )
   if (!visit.access.permissions.includes('payloads'))

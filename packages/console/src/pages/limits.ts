@@ -135,8 +135,13 @@ function patchOf(form: URLSearchParams): LimitPatch {
   const textOf = (name: Field): string | undefined => form.get(name)?.trim().toLowerCase()
   const required = (name: Field): number => {
     const text = textOf(name) ?? ''
-    if (/^\d+(?:\.\d+)?$/u.test(text) && Number(text) > 0) return Number(text)
-    throw new HttpError(400, `Give a number above 0 for “${labels[name]}”. Nothing was changed.`)
+    // In many countries, 1.000 is a thousand.
+    const pattern = name === 'seconds' ? /^(?![1-9]\d{0,2}\.\d{3}$)\d+(?:\.\d+)?$/u : /^\d+$/u
+    if (pattern.test(text) && Number(text) > 0) return Number(text)
+    throw new HttpError(
+      400,
+      `Give a number above 0 for “${labels[name]}”, without thousands separators. Nothing was changed.`,
+    )
   }
   const optional = (name: Field): number | null | undefined => {
     if (!form.has(name)) return undefined

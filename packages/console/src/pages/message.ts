@@ -17,10 +17,11 @@ import {
   type Tone,
 } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
-import { counted, formatTime } from '../ui/format.ts'
+import { counted, formatTime, formatElapsed } from '../ui/format.ts'
 import { lastFailure, messageLink, messageTable, searchLink, stateBadge } from '../ui/messages.ts'
 import { refreshMs, type View, type Visit } from '../visit.ts'
 import { jobSection } from './job.ts'
+import { stepsSection } from './steps.ts'
 
 const tones: Record<WaitReason['code'], Tone> = {
   deadLettered: 'bad',
@@ -69,6 +70,7 @@ export async function messagePage(visit: Visit): Promise<View> {
           reason.waitsFor && blocker(reason.waitsFor, visit),
         ),
       await jobSection(details, visit),
+      stepsSection(details),
       tag(
         'div.columns',
         card(message.contractName, properties(details)),
@@ -92,9 +94,12 @@ function blocker(message: MessageSummary, visit: Visit): Content {
   ]
 }
 
-function properties({ message, reason, causedBy, job, actions = [] }: MessageDetails): Content {
+function properties({ message, reason, causedBy, job, timing, actions = [] }: MessageDetails): Content {
   return facts({
     State: job?.isCancelled === true ? badge('info', 'Cancelled') : stateBadge(message, reason),
+    Waited: timing && formatElapsed(timing.waitMs),
+    'Run time': timing && formatElapsed(timing.runMs),
+    Attempts: timing?.attempts.toString(),
     Id: tag('code', message.id),
     Store: message.axis,
     Version: String(message.contractVersion),
@@ -104,7 +109,7 @@ function properties({ message, reason, causedBy, job, actions = [] }: MessageDet
     Priority: message.priority,
     'Ordering key': searchLink(message.orderingKey),
     'Correlation id': searchLink(message.correlationId),
-    'Sender’s id': searchLink(message.sourceId),
+    [message.rerunId === undefined ? 'Sender’s id' : 'Rerun of']: searchLink(message.sourceId),
     'Idempotency key': message.idempotencyKey && tag('code', message.idempotencyKey),
     'Caused by': causedBy === undefined ? searchLink(message.causationId) : messageLink(causedBy),
     Payload:
@@ -135,8 +140,8 @@ function timeline(
     events.push({ at, tone: 'warning', title: `Attempt ${String(attempt)} failed: ${code}`, text })
   }
   for (const { at } of pastFailures) events.push({ at, tone: 'bad', title: 'Dead-lettered' })
-  for (const { at, action, actor, reason } of actions)
-    events.push({ at, tone: 'info', title: `${labelOf(action)} by ${actor}`, text: reason })
+  for (const { at, action, rerunId, actor, reason } of actions)
+    events.push({ at, tone: 'info', title: `${labelOf(action, rerunId)} by ${actor}`, text: reason })
   for (const { at, step, approver, reason, outcome, target } of redrives) {
     const action = target === undefined ? 'Purge' : 'Redrive'
     // The other steps are written after the requeue, when the message may have succeeded already.

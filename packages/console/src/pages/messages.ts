@@ -1,4 +1,5 @@
-import { findNearby, type MessageSelection, type WorkCount } from '@litebus/operations'
+import { describeGaps, findNearby, type MessageSelection, type WorkCount } from '@litebus/operations'
+import { contractScope } from '@litebus/core/internal'
 import { messageActions, selectionActions } from '../actions/links.ts'
 import { readSelection, selectionUrl } from '../actions/selection.ts'
 import {
@@ -8,6 +9,7 @@ import {
   detail,
   link,
   linkedStat,
+  notice,
   pager,
   partOf,
   relativeTime,
@@ -15,8 +17,10 @@ import {
 } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
 import { filterForm, noMatch, selectionFacts } from '../ui/filters.ts'
+import { counted, formatTime } from '../ui/format.ts'
 import { lastFailure, messageLink, reasonText, searchLink, stateBadge, stateLabel } from '../ui/messages.ts'
 import { requestedPage, workOf, type View, type Visit } from '../visit.ts'
+import { changeLink } from './pause.ts'
 
 const filters = [
   'axis',
@@ -31,6 +35,8 @@ const filters = [
   'encryption-key',
   'from',
   'before',
+  'handled-from',
+  'handled-before',
 ] as const
 const dimensions = ['state', 'group', 'contract', 'tenant'] as const
 
@@ -39,7 +45,7 @@ export async function messagesPage(visit: Visit): Promise<View> {
   const work = workOf(visit)
   const selection = readSelection(visit.query)
   const by = dimensions.find((one) => one === visit.query.get('by'))
-  const [{ items, next }, counts] = await Promise.all([
+  const [{ items, next, coverage }, counts] = await Promise.all([
     visit.read(work.messages({ ...selection, ...requestedPage(visit) })),
     by &&
       partOf('The counts', visit.read(work.counts(by, selection)), (found) =>
@@ -54,16 +60,21 @@ export async function messagesPage(visit: Visit): Promise<View> {
     value && link(selectionUrl('messages', { ...selection, [field]: value }), value)
   return {
     heading: 'Messages',
-    tools: items[0] && selectionActions(visit, selection, items[0]),
+    tools: [
+      items[0] && selectionActions(visit, selection, items[0]),
+      selection.contract && changeLink(visit, 'pause', contractScope + selection.contract, 'Pause contract…'),
+    ],
     content: [
       card(
         'Selection',
-        filterForm(visit, filters),
+        filterForm(visit, visit.access.permissions.includes('payloads') ? [...filters, 'payload'] : filters),
         buttons('Count by', choices(visit, 'by', by, dimensions)),
         counts,
       ),
       card(
-        selection.state === 'succeeded' ? 'Newest first' : 'Oldest first',
+        selection.state === 'succeeded' || (selection.handledFrom ?? selection.handledBefore)
+          ? 'Newest first'
+          : 'Oldest first',
         table(
           items,
           noMatch(next, 'No message matches. The filters compare whole values, including spaces.'),
@@ -79,6 +90,12 @@ export async function messagesPage(visit: Visit): Promise<View> {
             Action: (item) => buttons(...messageActions(visit, item)),
           },
         ),
+        coverage && [
+          detail(
+            `Searched ${counted(coverage.examined, 'message')}, ${next !== undefined && coverage.reached ? `as far as ${formatTime(coverage.reached)}` : 'to the end'}.`,
+          ),
+          describeGaps(coverage).map((gap) => notice('warning', gap)),
+        ],
         nearby.map(nearbyLink),
         pager(visit, next),
       ),

@@ -16,6 +16,7 @@ import {
 } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
 import { counted, formatDuration } from '../ui/format.ts'
+import { problemBanner, problemsOf } from '../ui/problem-banner.ts'
 import { refreshMs, type View, type Visit } from '../visit.ts'
 import { pauseNotice } from './pause.ts'
 import { stallNotice } from './stalls.ts'
@@ -31,11 +32,12 @@ export async function overviewPage(visit: Visit): Promise<View> {
     const stored = work === undefined || windowMs < 3_600_000 ? [] : await work.history({ axis, windowMs })
     return hasActivity(stored) ? stored : operations.activity(axis, windowMs)
   }
-  const [overview, inbox, outbox, stalls] = await Promise.allSettled([
+  const [overview, inbox, outbox, stalls, problems] = await Promise.allSettled([
     read(operations.overview()),
     read(points('inbox')),
     read(points('outbox')),
     work && read(work.stalls()),
+    problemsOf(visit, visit),
   ])
   if (overview.status === 'rejected' && inbox.status === 'rejected' && outbox.status === 'rejected')
     throw overview.reason
@@ -52,6 +54,9 @@ export async function overviewPage(visit: Visit): Promise<View> {
     refreshMs,
     tools: links,
     content: [
+      problems.status === 'fulfilled'
+        ? problemBanner(problems.value, visit)
+        : unavailable('The checks', problems.reason),
       overview.status === 'fulfilled'
         ? alerts(overview.value, visit)
         : unavailable('The counts', overview.reason),

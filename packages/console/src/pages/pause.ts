@@ -1,4 +1,6 @@
 import type { ControlChange } from '@litebus/operations'
+import { contractOfScope } from '@litebus/core/internal'
+import { requirePermissions, type Permissions } from '../http/access.ts'
 import { reasonOf } from '../http/form.ts'
 import { actionForm, actionLink, card, notice, reasonField, relativeTime, urlOf } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
@@ -19,9 +21,33 @@ const texts = {
   },
 }
 
+const ofContract =
+  'Within a few seconds, its messages are neither handled nor published, also after a restart. They are still stored, and later messages of their ordering keys wait.'
+
 /** What a pause applies to. */
 export function scopeOf(group: string | undefined): string {
+  const contract = contractOfScope(group)
+  if (contract !== undefined) return `Contract “${contract}”`
   return group === undefined ? 'The whole service' : `Handler group “${group}”`
+}
+
+/** What a pause or resume needs besides `act`. Only that of a contract affects publishing. */
+function grantsFor(group: string | undefined): Permissions {
+  return contractOfScope(group) === undefined ? [] : ['pauseContracts']
+}
+
+function permittedScope({ query, access }: Visit): string | undefined {
+  const group = query.get('group') ?? undefined
+  requirePermissions(access, grantsFor(group))
+  return group
+}
+
+/** A link to the form, for users who may submit it. */
+export function changeLink(visit: Visit, change: Change, group: string | undefined, label: string): Content {
+  return (
+    grantsFor(group).every((one) => visit.access.permissions.includes(one)) &&
+    actionLink(visit, urlOf(change, { group }), label)
+  )
 }
 
 export function pauseNotice({ group, actor, reason, at }: ControlChange, visit: Visit): Content {
@@ -29,33 +55,29 @@ export function pauseNotice({ group, actor, reason, at }: ControlChange, visit: 
     'warning',
     tag('strong', `${scopeOf(group)} is paused.`),
     tag('p', tag('bdi', actor), ', ', relativeTime(at, visit), ': ', reason),
-    actionLink(visit, urlOf('resume', { group }), 'Resume…'),
+    changeLink(visit, 'resume', group, 'Resume…'),
   )
 }
 
 /** The form that confirms a pause or a resume. */
 export function pausePage(change: Change, visit: Visit): View {
-  const group = visit.query.get('group') ?? undefined
+  const group = permittedScope(visit)
   const { label, effect } = texts[change]
   return {
     heading: `${label} handlers`,
     section: 'workers',
     content: card(
       scopeOf(group),
-      tag('p', effect),
+      tag('p', change === 'pause' && contractOfScope(group) !== undefined ? ofContract : effect),
       actionForm(urlOf(change, { group }), label, reasonField(visit)),
     ),
   }
 }
 
-export async function changePause(
-  change: Change,
-  { operations, query, access }: Visit,
-  form: URLSearchParams,
-): Promise<string> {
-  await operations[change]({
-    group: query.get('group') ?? undefined,
-    actor: access.actor,
+export async function changePause(change: Change, visit: Visit, form: URLSearchParams): Promise<string> {
+  await visit.operations[change]({
+    group: permittedScope(visit),
+    actor: visit.access.actor,
     reason: reasonOf(form),
   })
   return urlOf('workers')

@@ -32,7 +32,10 @@ const statuses = {
   aborted: ['bad', 'Aborted'],
 } as const
 
-const statusBadge = ({ status }: SagaSummary): Content => badge(statuses[status][0], statuses[status][1])
+const statusBadge = ({ status, isStuck }: SagaSummary): Content =>
+  isStuck === true && status === 'running'
+    ? badge('bad', 'Stuck')
+    : badge(statuses[status][0], statuses[status][1])
 
 export async function sagasPage(visit: Visit): Promise<View> {
   const { query, read } = visit
@@ -57,7 +60,9 @@ export async function sagasPage(visit: Visit): Promise<View> {
     refreshMs,
     tools: [
       choices(visit, 'status', status, sagaStatuses, (one) => statuses[one][1]),
-      choices(visit, 'show', show, ['all', 'stuck'], (one) => (one === 'all' ? 'All' : 'Only stuck')),
+      choices(visit, 'show', show, ['all', 'stuck'], (one) =>
+        one === 'all' ? 'Stuck or not' : 'Only stuck',
+      ),
     ],
     content: card(
       'Instances',

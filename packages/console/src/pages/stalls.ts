@@ -3,13 +3,14 @@ import { offer } from '../actions/links.ts'
 import { selectionUrl } from '../actions/selection.ts'
 import { badge, button, buttons, card, empty, pager, partOf, table, urlOf, notice } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
+import { problemsOf } from '../ui/problem-banner.ts'
 import { refreshMs, slicePage, workOf, type View, type Visit } from '../visit.ts'
 import { alarmLinks } from './acknowledge.ts'
 
 /** The stalled work, and what else `doctor` finds. */
 export async function stallsPage(visit: Visit): Promise<View> {
   const work = workOf(visit)
-  const doctor = visit.read(work.doctor())
+  const doctor = problemsOf(visit, visit, 0)
   const [stalls] = await Promise.all([visit.read(work.stalls()), Promise.allSettled([doctor])])
   const { items, next } = slicePage(visit, stalls)
   // The text of a problem can change between two reads.
@@ -27,7 +28,7 @@ export async function stallsPage(visit: Visit): Promise<View> {
     ),
   )
   return {
-    heading: 'Stalls',
+    heading: 'Problems',
     refreshMs: 6 * refreshMs,
     content: [
       card(

@@ -1,4 +1,5 @@
 import type { GroupStatus } from '@litebus/operations'
+import { contractOfScope, contractScope } from '@litebus/core/internal'
 import { selectionUrl } from '../actions/selection.ts'
 import {
   actionLink,
@@ -14,30 +15,41 @@ import {
 import type { Content } from '../ui/elements.ts'
 import { counted, formatCount } from '../ui/format.ts'
 import { refreshMs, type View, type Visit } from '../visit.ts'
-import { pauseNotice } from './pause.ts'
+import { changeLink, pauseNotice } from './pause.ts'
 
 export async function workersPage(visit: Visit): Promise<View> {
   const { operations, read } = visit
   const { instances, groups } = await read(operations.workers())
   const servicePause = await readServicePause(groups, visit)
+  // The page Groups lists the others, if the storage supports it.
+  const listed = groups.filter(({ pause }) => visit.work === undefined || pause?.group !== undefined)
   return {
     heading: 'Workers',
     refreshMs,
     tools: !servicePause.isPaused && actionLink(visit, urlOf('pause'), 'Pause the service…'),
     content: [
       servicePause.notice,
-      card(
-        'Handler groups',
-        table(groups, 'No handler groups.', {
-          Group: ({ group }) =>
-            visit.work === undefined ? group : link(selectionUrl('messages', { group }), group),
-          State: groupState,
-          Instances: (group) => group.instances,
-          'Paused by': ({ pause }) =>
-            pause && [pause.actor, ', ', relativeTime(pause.at, visit), detail(pause.reason)],
-          Action: (group) => pauseLink(visit, group),
-        }),
-      ),
+      listed.length > 0 &&
+        card(
+          visit.work === undefined ? 'Handler groups' : 'Pauses',
+          table(listed, 'No handler groups.', {
+            Group: ({ group }) =>
+              visit.work === undefined
+                ? group
+                : link(
+                    selectionUrl(
+                      'messages',
+                      group.startsWith(contractScope) ? { contract: contractOfScope(group) } : { group },
+                    ),
+                    group,
+                  ),
+            State: groupState,
+            Instances: (group) => group.instances,
+            'Paused by': ({ pause }) =>
+              pause && [pause.actor, ', ', relativeTime(pause.at, visit), detail(pause.reason)],
+            Action: (group) => pauseLink(visit, group),
+          }),
+        ),
       card(
         counted(instances.length, 'instance'),
         table(instances, 'No bus is running on this storage.', {
@@ -77,8 +89,8 @@ async function readServicePause(
 /** Pauses a group, or ends its own pause. */
 export function pauseLink(visit: Visit, { group, pause }: GroupStatus): Content {
   return pause?.group === undefined
-    ? actionLink(visit, urlOf('pause', { group }), 'Pause…')
-    : actionLink(visit, urlOf('resume', { group }), 'Resume…')
+    ? changeLink(visit, 'pause', group, 'Pause…')
+    : changeLink(visit, 'resume', group, 'Resume…')
 }
 
 export function groupState({ pause, instances, pausedInstances }: GroupStatus): Content {

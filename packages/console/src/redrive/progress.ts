@@ -5,7 +5,14 @@ import { counted, formatCount } from '../ui/format.ts'
 import { failureText, searchLink } from '../ui/messages.ts'
 import { pageSize, refreshMs, type View, type Visit } from '../visit.ts'
 import { problemsOf, type Run } from './runs.ts'
-import { countLetters, filterOf, findAudited, readCauses, selectionOf } from './selection.ts'
+import {
+  countLetters,
+  filterOf,
+  findAudited,
+  readCauses,
+  selectionOf,
+  withoutCancelled,
+} from './selection.ts'
 
 const frame = { heading: 'Redrive', section: 'dead-letters' }
 
@@ -83,7 +90,7 @@ async function outcome(run: Run, visit: Visit): Promise<Content> {
 /** Reports what still matches the selection: a plan is limited in size, and leaves out later dead letters. */
 async function leftovers(visit: Visit): Promise<readonly string[]> {
   try {
-    const { groups, cutOff } = await readCauses(visit, filterOf(selectionOf(visit)))
+    const { groups, cutOff } = await readRemaining(visit)
     const left = `${cutOff.length > 0 ? 'over ' : ''}${counted(countLetters(groups), 'dead letter')}`
     return groups.length === 0 ? [] : [`This selection still has ${left}.`]
   } catch (error) {
@@ -92,10 +99,7 @@ async function leftovers(visit: Visit): Promise<readonly string[]> {
 }
 
 async function storedProgress(id: string, visit: Visit): Promise<View> {
-  const [entry, { groups, cutOff }] = await Promise.all([
-    findAudited(visit, id),
-    readCauses(visit, filterOf(selectionOf(visit))),
-  ])
+  const [entry, { groups, cutOff }] = await Promise.all([findAudited(visit, id), readRemaining(visit)])
   const left = countLetters(groups)
   return {
     ...frame,
@@ -160,4 +164,13 @@ export async function stopRedrive({ runs, query, access }: Visit): Promise<strin
   }
   await run.stop(`Stopped by ${access.actor}.`)
   return run.url
+}
+
+/** A redrive includes cancelled messages only by id or cause. */
+async function readRemaining(visit: Visit): ReturnType<typeof readCauses> {
+  const filter = filterOf(selectionOf(visit))
+  const causes = await readCauses(visit, filter)
+  return (filter.messageIds ?? filter.groups)
+    ? causes
+    : { ...causes, groups: withoutCancelled(causes.groups) }
 }

@@ -1,6 +1,7 @@
 /* A selection of dead letters is kept in the URL, so that any replica can plan, approve or follow its redrive. */
 import type { AuditEntry } from '@litebus/operations'
 import type { DeadLetterFilter, DeadLetterGroup, DeadLetterOverview } from '@litebus/redrive'
+import { cancelledByOperator } from '@litebus/core/internal'
 import { HttpError } from '../http/errors.ts'
 import type { Query } from '../ui/components.ts'
 import type { Visit } from '../visit.ts'
@@ -46,4 +47,9 @@ export function countLetters(groups: readonly DeadLetterGroup[]): number {
 /** Looks for a redrive on the first page of the audit. */
 export async function findAudited({ operations, read }: Visit, id: string): Promise<AuditEntry | undefined> {
   return (await read(operations.audit())).items.find(({ redriveId }) => redriveId === id)
+}
+
+/** The causes other than an operator's cancellation, which the overview does not count either. */
+export function withoutCancelled(groups: readonly DeadLetterGroup[]): readonly DeadLetterGroup[] {
+  return groups.filter(({ failure }) => failure.code !== cancelledByOperator.code)
 }

@@ -13,7 +13,7 @@ interface Frame extends Visit {
 
 const sections = {
   overview: 'Overview',
-  stalls: 'Stalls',
+  stalls: 'Problems',
   messages: 'Messages',
   'dead-letters': 'Dead letters',
   'blocked-keys': 'Blocked keys',

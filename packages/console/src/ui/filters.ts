@@ -18,6 +18,9 @@ const labels = {
   'encryption-key': 'Encryption key',
   from: 'From (UTC)',
   before: 'Before (UTC)',
+  'handled-from': 'Succeeded from (UTC)',
+  'handled-before': 'Succeeded before (UTC)',
+  payload: 'Payload (field=value)',
   actor: 'Actor',
   action: 'Action',
 } as const
@@ -80,7 +83,7 @@ function fieldOf(query: URLSearchParams, name: Field, options: Choices | undefin
       'Without a tenant',
       element('input', { type: 'checkbox', name: 'no-tenant', checked: true }),
     )
-  const time = (name === 'from' || name === 'before') && { type: 'datetime-local', step: 1 }
+  const time = /from$|before$/u.test(name) && { type: 'datetime-local', step: 1 }
   return tag(
     'label',
     labels[name],
@@ -98,9 +101,13 @@ function fieldOf(query: URLSearchParams, name: Field, options: Choices | undefin
 export function selectionFacts(selection: MessageSelection): Record<string, string | undefined> {
   const { axis, ids, state, group, contract, tenant, orderingKey, why, error, encryptionKey, from, before } =
     selection
+  const { handledFrom, handledBefore, payload } = selection
   return {
     [labels.axis]: axis,
-    [labels.state]: state === undefined && (ids ?? why) !== undefined ? undefined : stateLabel(state),
+    [labels.state]:
+      state === undefined && (ids ?? why ?? handledFrom ?? handledBefore) !== undefined
+        ? undefined
+        : stateLabel(state),
     [labels.group]: group,
     [labels.contract]: contract,
     ...(tenant === '' ? { 'Without a tenant': 'yes' } : { [labels.tenant]: tenant }),
@@ -110,6 +117,9 @@ export function selectionFacts(selection: MessageSelection): Record<string, stri
     [labels['encryption-key']]: encryptionKey,
     From: from && formatTime(from),
     Before: before && formatTime(before),
+    'Succeeded from': handledFrom && formatTime(handledFrom),
+    'Succeeded before': handledBefore && formatTime(handledBefore),
+    Payload: payload && `${payload.field}=${payload.equals}`,
   }
 }
 

@@ -25,6 +25,11 @@ export function formatDuration(ms: number): string {
   return `${formatCount(Math.round(ms / unit.ms))} ${unit.name}`
 }
 
+/** The same, in milliseconds if it is short. */
+export function formatElapsed(ms: number): string {
+  return ms < 2000 ? `${formatCount(Math.round(ms))} ms` : formatDuration(ms)
+}
+
 /** A date and time in UTC. */
 export function formatTime(at: Date): string {
   return at.toISOString().replace('T', ' ').replace('Z', ' UTC')

@@ -104,6 +104,8 @@ dt { color: var(--muted) }
   content: ''; position: absolute; top: 0; left: -2px; width: 22px; height: 30px;
   border: solid var(--muted); border-width: 0 0 2px 2px;
 }
+.trail li li li li li li li li li li li li { margin-left: 0; padding-left: 0; border: 0 }
+.trail li li li li li li li li li li li li::before { display: none }
 .step { width: fit-content; min-width: 240px; max-width: 560px; padding: 8px 14px; border: 1px solid var(--line); border-radius: 8px; background: var(--page) }
 
 table { width: 100%; border-collapse: collapse }
@@ -136,8 +138,6 @@ svg rect:hover { opacity: .25 }
   .live { flex: none }
   .trail li li { margin-left: 2px; padding-left: 6px }
   .trail li li::before { width: 8px }
-  .trail li li li li li li li li li li li li { margin-left: 0; padding-left: 0; border: 0 }
-  .trail li li li li li li li li li li li li::before { display: none }
   .step { min-width: 0 }
   .card, .notice { padding-inline: 14px }
   input:not([type=checkbox]) { font-size: 16px }

@@ -2,6 +2,7 @@ import type { Trail, TrailStep } from '@litebus/operations'
 import type { Visit } from '../visit.ts'
 import { buttons, card, detail, link, notice, relativeTime, urlOf } from './components.ts'
 import { tag, type Content } from './elements.ts'
+import { formatElapsed } from './format.ts'
 import { lastFailure, stateBadge } from './messages.ts'
 import { serviceScope } from './service-scope.ts'
 
@@ -33,7 +34,7 @@ export function trailCard({ steps, isTruncated, unavailable }: Trail, visit: Vis
   )
 }
 
-function stepBox({ service, message }: TrailStep, isLast: boolean, visit: Visit): Content {
+function stepBox({ service, message, afterMs }: TrailStep, isLast: boolean, visit: Visit): Content {
   const { axis, id, contractName, group, state, orderingKey, createdAt, partition } = message
   return serviceScope(
     service || undefined,
@@ -49,7 +50,7 @@ function stepBox({ service, message }: TrailStep, isLast: boolean, visit: Visit)
           .filter(Boolean)
           .join(' · '),
         ' · ',
-        relativeTime(createdAt, visit),
+        afterMs === undefined ? relativeTime(createdAt, visit) : `${formatElapsed(afterMs)} later`,
       ),
       lastFailure(message),
       isLast &&

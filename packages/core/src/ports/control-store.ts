@@ -10,6 +10,8 @@ export interface ControlStore {
   desiredState(processor: string): Promise<DesiredProcessorState>
   /** Sets the desired state of a processor for all instances. */
   setDesiredState(processor: string, state: DesiredProcessorState): Promise<void>
+  /** The contracts that an operator has paused for all processors. @defaultValue none */
+  pausedContracts?(): Promise<readonly string[]>
   /** The limits that an operator has set for a processor, if any. @defaultValue its options always apply */
   desiredLimits?(processor: string): Promise<LimitOverride | undefined>
 }
@@ -47,7 +49,7 @@ export interface LimitLog {
 
 /** A pause or a resume. */
 export interface ControlChange {
-  /** The handler group; absent for the whole service. */
+  /** The handler group, or `contract:NAME` for a contract; absent for the whole service. */
   readonly group?: string
   /** The requested state. */
   readonly state: DesiredProcessorState

@@ -51,6 +51,8 @@ export interface ServiceInstance {
   readonly holdsTimers?: boolean
   /** The longest `retentionMs` that its options set. */
   readonly retentionMs?: number
+  /** The stores from which it deletes old messages even if another process has `retention: false`. @defaultValue both */
+  readonly deletesFrom?: readonly ('inbox' | 'outbox')[]
   /** The handler groups that it runs. */
   readonly groups?: readonly string[]
   /** The contract and group of each of its handlers. */

@@ -19,6 +19,10 @@ export interface Lease {
   resultVersion?: number | undefined
   /** The id of a copy of the job, which readers then follow. With a `result`, a saga keeps that copy and appends it later. */
   movedTo?: string | undefined
+  /** When its handler started, by `performance.now()`; set by the holder. */
+  startedAt?: number
+  /** When that handler returned. */
+  endedAt?: number
 }
 
 /** One failed attempt. */
@@ -76,6 +80,10 @@ export interface LeaseRequest {
   readonly runsPerTurn?: number
   /** How many messages a polling processor offers to start at once. While it has slots to spare, a store may let its peers poll less. */
   readonly freeSlots?: number
+  /** Lets the store lease new messages under this request, until the next one. A store may ignore it. */
+  readonly offer?: SlotOffer
+  /** Asks for the messages that the store has leased under an `offer`, instead of a search. */
+  readonly claim?: object
   /**
    * How a dead letter affects its ordering key until it is purged or requeued: no message of the key is leased
    * (`block`), waiting and new messages are dead-lettered with code `KEY_PARKED` (`park`), or later messages continue
@@ -112,8 +120,18 @@ export interface LeaseRequest {
   readonly handles?: readonly ContractSelector[]
   /** Only messages that match none of these. Requires `leaseFeatures.handles`. @defaultValue none */
   readonly except?: readonly ContractSelector[]
+  /** Leaves out these contracts. It comes from `pausedContracts` of the same storage. @defaultValue none */
+  readonly paused?: readonly string[]
   /** Aborts the call. */
   readonly signal?: AbortSignal
+}
+
+/** The slots that a processor has free between its polls. */
+export interface SlotOffer {
+  /** How many messages it could start now. */
+  freeSlots(): number
+  /** Makes it call `lease` with this `claim` and `limit`. The store has to start leasing after this call, not before it. */
+  lease(claim: object, limit: number): Promise<unknown>
 }
 
 /** Matches the messages of a contract. */
@@ -188,7 +206,7 @@ export interface LeaseBatch {
    */
   readonly withheld?: boolean
   /**
-   * True if a success need not be followed by a poll: new messages will be noticed, and none is known to wait for its key.
+   * True if a success need not be followed by a poll: `waitForWork` resolves for new messages, and for those that have waited for it.
    * @defaultValue false
    */
   readonly isWatched?: boolean

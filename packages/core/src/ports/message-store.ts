@@ -31,6 +31,7 @@ import type {
   StatusCounts,
 } from './message-query.ts'
 import type { JobStore } from './job-store.ts'
+import type { StepStore } from './step-store.ts'
 import type { SagaStore } from './saga-store.ts'
 
 /** A store's record of a write; kept after the payload is deleted. */
@@ -224,6 +225,8 @@ export interface MessageStore<TTransaction = unknown>
   readonly partition?: PartitionRecord
   /** Inbox only. @defaultValue a bus refuses `defineJob` and `failureOf` */
   readonly jobs?: JobStore
+  /** Inbox only. @defaultValue resumable handlers fail */
+  readonly steps?: StepStore<TTransaction>
   /** Inbox only. @defaultValue a bus refuses `sagas` */
   readonly sagas?: SagaStore<TTransaction>
   /** The optional members of a lease request that it supports. @defaultValue none */

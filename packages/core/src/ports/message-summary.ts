@@ -28,6 +28,8 @@ export interface MessageSummary {
   readonly causationId?: string
   /** The sender's id, if it is stored under another one. */
   readonly sourceId?: string
+  /** Set if it is the copy that a rerun has made. */
+  readonly rerunId?: string
   /** Its idempotency key. */
   readonly idempotencyKey?: string
   /** Its processing state. */

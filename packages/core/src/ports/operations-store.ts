@@ -3,6 +3,7 @@ import type { Finding, ServiceInstance } from './instance-registry.ts'
 import type { MessageSummary } from './message-summary.ts'
 import type { Listed, ListRange } from './list-range.ts'
 import type { RedriveRecord } from './redrive-audit.ts'
+import type { RerunStore } from './rerun-store.ts'
 import type { WorkStore } from './work-store.ts'
 import type { ReplayStore } from './replay-store.ts'
 
@@ -87,6 +88,8 @@ export interface GroupBacklog {
 
 /** The queries of operators. Apart from `work`, they need read permission only, and load no payloads. */
 export interface OperationsStore {
+  /** Runs succeeded messages again. @defaultValue unsupported */
+  readonly reruns?: RerunStore
   /** Browsing, actions and history. */
   readonly work?: WorkStore
   /** Whether timers name their `encryptionKey`, and sagas can be listed by it. @defaultValue false */

@@ -29,7 +29,7 @@ export interface PartitionRecord {
    * `completeIn`, is refused unless its database has recorded that name: with `InvalidOperationError` in a caller's
    * transaction, and otherwise with `StoreUnavailableError`. A write also records its tenants for which `holds` is true.
    *
-   * Without this call, `probe` rejects on a store that is one of several partitions.
+   * Without this call, `probe` rejects on a store that is one of several partitions, unless all others are vacant.
    */
   bind(name: string, holds: (tenantId: string) => boolean): void
   /** The recorded place, or undefined for a store that is no partition. */
@@ -48,6 +48,10 @@ export interface PartitionRecord {
   record(place: PartitionPlace): Promise<PartitionPlace>
   /** The recorded tenants, each once, in a fixed order. */
   tenants(range: TenantRange): Promise<readonly string[]>
+  /** The number of waiting or leased `unplacedMessages` of each tenant that has any. @defaultValue they are listed and counted */
+  countUnplaced?(): Promise<ReadonlyMap<string, number>>
+  /** Those of the tenants that have such a message with an ordering key. @defaultValue the same */
+  findUnplaced?(tenants: readonly string[]): Promise<readonly string[]>
   /** What `forget` would find. @defaultValue the store has no `forget` */
   stateOf?(tenantId: string): Promise<'idle' | 'notFound' | 'unfinished'>
   /** Deletes the record of a tenant, and audits that, unless it has dead letters or unfinished work. @defaultValue only erasure does */

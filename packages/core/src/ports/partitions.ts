@@ -6,4 +6,8 @@ export interface Partitions<TStorage> {
   readonly home: string
   /** The partition of a tenant. The tenant is unknown if this throws, or returns anything but a name in `stores`. */
   readonly partitionOf: (tenantId: string) => string | undefined
+  /** What becomes of the deliveries for a partition that is down. @defaultValue `pause`, with a warning */
+  readonly duringOutage?: 'keepInHome' | 'pause' | undefined
+  /** The limit of `keepInHome`. @defaultValue 100 000 */
+  readonly maxKeptMessages?: number | undefined
 }

@@ -29,6 +29,8 @@ export interface ProcessorReport {
   readonly override?: LimitOverride | undefined
   /** With `override`: the limits that its options set. */
   readonly configuredLimits?: ProcessorLimits | undefined
+  /** The paused contracts that it leaves out; absent if there are none. */
+  readonly pausedContracts?: readonly string[]
   /** Whether a key continues after a dead letter. */
   readonly skipsDeadLetters: boolean
   /** What keeps it from leasing more. */

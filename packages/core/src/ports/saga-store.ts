@@ -135,9 +135,13 @@ export interface SagaStore<TTransaction = unknown> {
   list(filter: SagaFilter, range: ListRange): Promise<readonly Listed<Omit<SagaRecord, 'body'>>[]>
   /**
    * Like `list`, for the instances that need an operator. Either a dead letter that is not set aside has their group and
-   * key, or they have `pendingJobs`, but neither an unfinished job nor an unfinished message. @defaultValue none
+   * key, or they have `pendingJobs`, but neither an unfinished job nor an unfinished message. A store may confine its search to `ids`.
+   * @defaultValue none
    */
-  listStuck?(filter: SagaFilter, range: ListRange): ReturnType<SagaStore['list']>
+  listStuck?(
+    filter: SagaFilter & { readonly ids?: readonly string[] },
+    range: ListRange,
+  ): ReturnType<SagaStore['list']>
   /** The message ids of up to `limit` jobs of an instance that have not ended. @defaultValue none */
   jobIdsOf?(instanceId: string, limit: number): Promise<readonly string[]>
   /** Deletes up to `limit` instances that ended at least `retentionMs` ago, and returns their number. */

@@ -1,4 +1,5 @@
 import type { Axis, MessageState } from '../api/messages/message-state.ts'
+import type { StoredMessage } from '../api/messages/new-message.ts'
 import type { ErasureCounts, ErasureSelection, ErasureTrail, TracedErasure } from './erasure.ts'
 import type { FailureRecord } from './lease.ts'
 import type { Listed, ListPosition, ListRange } from './list-range.ts'
@@ -6,7 +7,7 @@ import type { MessageSummary } from './message-summary.ts'
 import type { SagaKey, SagaRecord } from './saga-store.ts'
 import type { TimerKey } from './timer-store.ts'
 
-/** Selects messages. All given fields must match. A store may ignore `from`, `before` and `encryptionKey`: its caller checks them. */
+/** Selects messages. All given fields must match. A store may ignore the times and `encryptionKey`: its caller checks them. */
 export interface WorkFilter {
   /** Their state. @defaultValue with `ids`, any; otherwise all except `succeeded` and `parked` */
   readonly state?: MessageState | undefined
@@ -24,8 +25,28 @@ export interface WorkFilter {
   readonly from?: Date | undefined
   /** The same, before this time. */
   readonly before?: Date | undefined
+  /** Succeeded at or after this time. */
+  readonly handledFrom?: Date | undefined
+  /** Succeeded before this time. */
+  readonly handledBefore?: Date | undefined
   /** An encryption key that they need. */
   readonly encryptionKey?: string | undefined
+}
+
+/** Where the time of a succeeded message went. */
+export interface Timing {
+  /** Milliseconds from when its last attempt was due until it succeeded, less `runMs`. */
+  readonly waitMs: number
+  /** Milliseconds that its handler or publish took in that attempt; for a batch, the whole batch. */
+  readonly runMs: number
+  /** Its attempts since the last redrive. */
+  readonly attempts: number
+}
+
+/** The sums over the timed messages of a group. */
+export interface TimingSum extends Timing, WorkCount {
+  /** The longest run. */
+  readonly maxRunMs: number
 }
 
 /** A message with the facts that decide whether it can run. */
@@ -36,6 +57,8 @@ export interface WorkItem {
   readonly letter?: MessageSummary | undefined
   /** The first waiting or leased message of its ordering key, if that is another one. */
   readonly predecessor?: MessageSummary | undefined
+  /** Present if it has succeeded under a release that records it. */
+  readonly timing?: Timing
   /** The owner of its lease. */
   readonly owner?: string | undefined
   /** Milliseconds since it took its place in the line, or its lease expired. Negative until then. */
@@ -46,6 +69,20 @@ export interface WorkItem {
   readonly keyId?: string | undefined
   /** For the report of a job or a failure, the encryption key of its result or error text. */
   readonly outcomeKeyId?: string | undefined
+}
+
+/** A row at which a scan of payloads has stopped. */
+export interface ScannedPayload {
+  /** When it was stored. */
+  readonly at: Date
+  /** The selected messages since the previous stop, including this row. */
+  readonly selected: number
+  /** Those of them without a payload. */
+  readonly expired: number
+  /** Present if it is selected, unless its body is JSON without the text. */
+  readonly message?: Pick<StoredMessage, 'id' | 'contractName' | 'contractVersion' | 'body'>
+  /** In a view of several partitions, the one that has it. */
+  readonly partition?: string
 }
 
 /** The number of messages that have one state, group, contract or tenant. */
@@ -132,6 +169,8 @@ export interface ActionNote {
 export interface ActionRecord extends ActionNote {
   /** What was done. */
   readonly action: (MessageChange | ServiceChange)['action'] | 'erase'
+  /** Present for a rerun, whose `action` is `runNow`. */
+  readonly rerunId?: string
   /** When it was done. */
   readonly at: Date
   /** The store of the messages. */
@@ -172,6 +211,13 @@ export interface VersionUse {
 export interface WorkStore {
   /** Messages in the order in which they were stored; succeeded ones newest first. */
   browse(axis: Axis, filter: WorkFilter, range: ListRange): Promise<readonly Listed<WorkItem>[]>
+  /** Reads a bounded number of rows in the order of `browse`. The result is empty only at the end. @defaultValue unsupported */
+  scanPayloads?(
+    axis: Axis,
+    filter: WorkFilter,
+    text: string,
+    range: ListRange,
+  ): Promise<readonly Listed<ScannedPayload>[]>
   /** The 100 largest counts. */
   count(
     axis: Axis,
@@ -242,6 +288,8 @@ export interface WorkStore {
   ): Promise<readonly HistoryPoint[]>
   /** Successes per minute by group, over the last five minutes that have been counted. */
   throughput(axis: Axis): Promise<readonly WorkCount[]>
+  /** The timings of each group in the last `windowMs`, by default an hour. @defaultValue none */
+  timings?(axis: Axis, windowMs?: number): Promise<readonly TimingSum[]>
   /** Former dead letters, the last removed first, without cancelled messages; with an id, all of that message. */
   pastFailures(axis: Axis, id: string | undefined, range: ListRange): Promise<readonly Listed<PastFailure>[]>
 }

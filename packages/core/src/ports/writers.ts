@@ -16,11 +16,13 @@ export interface WriteOptions extends Omit<
   | 'lineage'
   | 'originalId'
   | 'timerId'
+  | 'rerunId'
   | 'startsWithLease'
   | 'hasSagaKey'
   | 'hasSendKey'
   | 'sourceKey'
   | 'sagaInstance'
+  | 'sagaRequests'
 > {
   /** Identity of the message, a UUID. @defaultValue a new UUIDv7, or derived from `from` */
   readonly messageId?: string
@@ -35,10 +37,14 @@ export interface WriteOptions extends Omit<
   readonly body?: Uint8Array
   /**
    * True if the caller has already decoded and validated `body` under this contract, as an ingress does, so that this
-   * is not repeated. The caller must then also enforce `maxMessageBytes`. @defaultValue false
+   * is not repeated. The caller must then also enforce `maxMessageBytes`.
+   * @deprecated Set by LiteBus. Pass it on, but do not set it.
    */
   readonly bodyIsValidated?: boolean
-  /** For an ingress: another body under a known `messageId` is a repeat, and not a conflict. @defaultValue false */
+  /**
+   * True if another body under a known `messageId` is a repeat, and not a conflict.
+   * @deprecated Set by LiteBus. Pass it on, but do not set it.
+   */
   readonly keepsFirstBody?: boolean
   /**
    * Context of the handler that sends: the id is derived from it, so that a retried handler sends the same message;

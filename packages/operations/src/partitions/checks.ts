@@ -1,7 +1,6 @@
 /* Progress in one partition would hide a standstill in another, so each is judged on its own. */
-import { unplacedMessages, type Finding, type Stall } from '@litebus/core/adapter'
-import { findStalls, readSituation } from '@litebus/core/internal'
-import { runDoctor } from '../doctor.ts'
+import type { Finding, Stall } from '@litebus/core/adapter'
+import { controlsOf, findProblems, findStalls, readSituation } from '@litebus/core/internal'
 import type { Context, Partitioned } from '../options.ts'
 import { labelled, mergeBy } from './merge.ts'
 
@@ -31,9 +30,8 @@ export async function checkPartitions(partitioned: Partitioned): Promise<readonl
   }
   const reports = await partitioned.with({ onUnavailable }).partitioned.each.read(async (context, name) => ({
     name,
-    // The findings of `runDoctor` explain why the rest cannot be read.
-    findings: [...(await runDoctor(context)), ...(await checkUnplaced(context).catch(() => []))],
-    controls: await controlsOf(context).catch(() => undefined),
+    findings: await findProblems({ ...context, isPartition: true }),
+    controls: await controlsOf(context.control).catch(() => undefined),
   }))
   const shared = mergeBy(
     reports.map(({ name, findings }) => findings.map((finding) => ({ finding, names: [name] }))),
@@ -48,35 +46,11 @@ export async function checkPartitions(partitioned: Partitioned): Promise<readonl
   ].sort((a, b) => a.severity.localeCompare(b.severity))
 }
 
-async function checkUnplaced({ store }: Context): Promise<readonly Finding[]> {
-  const { group } = unplacedMessages
-  const tenants = (await store.work?.count('inbox', { group }, 'tenant')) ?? []
-  if (tenants.length === 0) return []
-  const largest = tenants.slice(0, 5).map(({ name, count }) => `${JSON.stringify(name)} (${String(count)})`)
-  return [
-    {
-      check: 'workers',
-      severity: 'error',
-      problem: `Received messages wait for the partition of their tenant: ${largest.join(', ')}${tenants.length > 5 ? ' and more' : ''}.`,
-      remedy: `Add the tenants to partitionOf, and the messages continue by themselves. List them with litebus messages --handler-group ${group}. If a tenant is gone, erase it.`,
-    },
-  ]
-}
-
 function located<T extends { readonly problem: string }>(item: T, names: readonly string[]): T {
   return {
     ...item,
     problem: `Partition${names.length === 1 ? '' : 's'} ${names.join(', ')}: ${item.problem}`,
   }
-}
-
-async function controlsOf({ control }: Context): Promise<string> {
-  const pauses = (await control.pauses()).map(({ group }) => [group])
-  const limits = ((await control.limits?.current()) ?? []).map(({ group, override }) => [group, override])
-  return [...pauses, ...limits]
-    .map((one) => JSON.stringify(one))
-    .sort()
-    .join()
 }
 
 function differingControls(

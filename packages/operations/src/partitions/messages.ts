@@ -7,6 +7,7 @@ import {
   type DeadLetterReader,
   type JobStore,
   type SagaStore,
+  type StepStore,
 } from '@litebus/core/adapter'
 import { invalidCursor } from '../pages.ts'
 import type { OperationsStorage } from '../storage.ts'
@@ -40,6 +41,7 @@ export function combineStores(stores: FanOut<Store>, axis: Axis): Store {
     axis,
     ...(axis === 'inbox' && {
       jobs: combineJobs(stores.to(({ jobs }) => jobs)),
+      steps: combineSteps(stores),
       sagas: combineSagas(stores.to(({ sagas }) => sagas)),
     }),
     deadLetters: combineDeadLetters(stores.to(({ deadLetters }) => deadLetters)),
@@ -83,6 +85,15 @@ function combineJobs(jobs: FanOut<JobStore>): JobStore {
     read: async (ids) => (await jobs.read((store) => store.read(ids))).flat(),
     cancel: async (id) => (await jobs.all((store) => store.cancel(id))).includes(true),
     setProgress: refuseWorker,
+  }
+}
+
+function combineSteps(stores: FanOut<{ readonly steps?: StepStore }>): StepStore {
+  return {
+    read: async (id) => (await stores.read(async ({ steps }) => steps?.read(id) ?? [])).flat(),
+    save: refuseWorker,
+    saveInTransaction: refuseWorker,
+    wake: refuseWorker,
   }
 }
 

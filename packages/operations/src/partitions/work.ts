@@ -31,6 +31,15 @@ export function combineWork(stores: FanOut<WorkStore>, home: string): WorkStore 
         rank: ({ message }) => (filter.state === 'succeeded' ? -1 : 1) * message.createdAt.getTime(),
         label: labelItem,
       }),
+    scanPayloads: (axis, filter, text, range) =>
+      readMerged(
+        stores.to((store) => store.scanPayloads?.bind(store)),
+        range,
+        {
+          read: (scan, part) => scan(axis, filter, text, part),
+          rank: ({ at }) => (filter.state === 'succeeded' ? -1 : 1) * at.getTime(),
+        },
+      ),
     count: async (...given) => largestCounts(await stores.read((store) => store.count(...given)), 100),
     loads: async (axis) =>
       mergeBy(
@@ -95,6 +104,12 @@ export function combineWork(stores: FanOut<WorkStore>, home: string): WorkStore 
         (a, b) => added(a, b, ['succeeded', 'deadLettered', 'backlog'], ['oldestAgeMs']),
       ).sort((a, b) => a.at.getTime() - b.at.getTime()),
     throughput: async (axis) => largestCounts(await stores.read((store) => store.throughput(axis))),
+    timings: async (axis, windowMs) =>
+      mergeBy(
+        await stores.read(async (store) => store.timings?.(axis, windowMs) ?? []),
+        ({ name }) => name,
+        (a, b) => added(a, b, ['count', 'waitMs', 'runMs', 'attempts'], ['maxRunMs']),
+      ),
     pastFailures: (axis, id, range) =>
       readMerged(stores, range, {
         read: (store, part) => store.pastFailures(axis, id, part),

@@ -8,7 +8,7 @@ import {
   type ReplayStep,
   type ReplayStore,
 } from '@litebus/core/adapter'
-import { readArguments, readShape } from '../arguments.ts'
+import { readRequest, readShape } from '../arguments.ts'
 import type { Context } from '../options.ts'
 import { readPage } from '../pages.ts'
 import { requireGroup } from '../workers.ts'
@@ -89,7 +89,7 @@ export function createReplayOperations(
     },
     resumeReplay: async (id, options = {}) => finish(id, readShape(optionsShape, options)),
     replays: async (page = {}) =>
-      readPage([(range) => replays().list(range)], readArguments('page', page), () => 0),
+      readPage([(range) => replays().list(range)], readRequest('page', page), () => 0),
   }
 }
 

@@ -29,6 +29,10 @@ export function replayWarnings(
       `A message can be counted for each other group that has it. ${group} gets it once, unless it has it already.`,
     )
   else if (retained !== undefined) warnings.push(...deliveries(filter, retained.firstAt, relays))
+  if (retained !== undefined)
+    warnings.push(
+      'A handler that has succeeded for a message does not run again. For that, use rerun in its service.',
+    )
   return warnings.filter((warning) => warning !== false)
 }
 

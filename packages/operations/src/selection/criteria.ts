@@ -42,7 +42,7 @@ export type FailureCriteria = Pick<Criteria, 'ids' | 'group' | 'contract' | 'fro
 
 /** Selects entries of the audit. */
 export interface AuditCriteria extends Pick<Criteria, 'from' | 'before'> {
-  /** What was done, such as `runNow`. */
+  /** What was done, such as `runNow` or `rerun`. */
   readonly action?: string | undefined
   /** Who did it. */
   readonly actor?: string | undefined
@@ -69,7 +69,8 @@ export function factsOf(message: MessageSummary, reason?: WaitReason): Facts {
 
 /** Whether an item meets all criteria. */
 export function matches(criteria: Criteria, facts: Facts): boolean {
-  const { ids, from, before, error, encryptionKey } = criteria
+  const { ids, from, before, handledFrom, handledBefore, error, encryptionKey } = criteria
+  const handledAt = facts.state === 'succeeded' ? Number(facts.endedAt) : NaN
   const { id = '', at, keyIds = [], failures = [] } = facts
   const { code, text = '' } = failures.at(-1) ?? {}
   const values = { ...facts, contract: facts.contractName, tenant: facts.tenantId ?? '' }
@@ -80,6 +81,8 @@ export function matches(criteria: Criteria, facts: Facts): boolean {
     (ids === undefined || ids.includes(id)) &&
     (from === undefined || at >= from) &&
     (before === undefined || at < before) &&
+    (handledFrom === undefined || handledAt >= handledFrom.getTime()) &&
+    (handledBefore === undefined || handledAt < handledBefore.getTime()) &&
     (error === undefined || error === code || errorContains(text, error)) &&
     (encryptionKey === undefined || keyIds.includes(encryptionKey))
   )

@@ -135,6 +135,7 @@ describe.each(storageKinds)('a saga in %s', (kind) => {
     for (const tenantId of ['a😀', 'b']) await bus.deliver(opened, { id, text: 'start' }, { tenantId })
     await bus.deliver(noted, { id, text: 'bad' }, { tenantId: 'a😀' })
     expect(await stuck()).toEqual(['a😀'])
+    expect((await operations.sagas()).items.map(({ isStuck }) => isStuck)).toEqual([true, undefined])
     const awaits = [{ contractName: 'work' }]
     const read = (tenant: string) => operations.saga({ saga: 'journal', key: id, tenant })
     expect(await read('a😀')).toMatchObject({

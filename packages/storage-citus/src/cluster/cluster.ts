@@ -81,6 +81,7 @@ export function createCluster(options: ResolvedOptions, base: string): Cluster {
         { doing: `upgrade partition ${name}`, limitMs: options.maintenanceTimeoutMs },
         (run) => upgradePartition(run, { base, name }, relocations),
       )
+      complete = undefined
     },
     versionOf,
     open,

@@ -65,6 +65,11 @@ export class PartitionPool implements PostgresPool {
     return this.#pool.waitingCount
   }
 
+  /** As in `pg.Pool`. */
+  get idleCount(): number {
+    return this.#pool.idleCount
+  }
+
   /** Changes with each move. */
   get epoch(): string | undefined {
     return this.#epoch

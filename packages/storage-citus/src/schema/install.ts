@@ -2,13 +2,14 @@ import {
   movableUpgrade,
   quote,
   schemaSource,
+  tablesAfter,
   type Relocations,
   type Run,
 } from '@litebus/storage-postgres/internal'
 import type { ResolvedOptions } from '../options.ts'
 import { adoptFunction, adoptionTable, auditIdDefault } from './adoption.ts'
 import { fenced, fenceFunctions, fenceTriggers } from './fence.ts'
-import { flushAtCommit } from './flush.ts'
+import { flushFunction, flushTriggers } from './flush.ts'
 import {
   becomeOwner,
   createLayout,
@@ -16,6 +17,7 @@ import {
   readSource,
   readVersion,
   recordPartition,
+  recordRelocations,
   schemaVersion,
 } from './layout.ts'
 import { namesOf, nodeRelation, schemaOfPartition, type Partition } from './names.ts'
@@ -60,7 +62,8 @@ export async function installPartition(
   await run(adoptionTable(quote(schema), source !== undefined), [])
   await run('set local citus.enable_ddl_propagation = on', [])
 
-  const relocations = await distribute(run, schema)
+  await run('select citus_schema_distribute($1::text::regnamespace)::text', [quote(schema)])
+  const relocations = await readShards(run, schema)
   for (const relation of nodeRelations.keys()) relocations.set(relation, nodeRelation(partition, relation))
   const names = namesOf(schema, relocations)
   // `migration` is written only through Citus.
@@ -77,7 +80,8 @@ export async function installPartition(
     ...fencedFunctions(schema, relocations),
     ...triggers,
     ...fenceTriggers(names, written),
-    ...flushAtCommit(names, written),
+    flushFunction(names),
+    ...flushTriggers(names, written),
   ])
     await run(text, [])
   await revokeFromPublic(run, schema)
@@ -100,12 +104,35 @@ export async function upgradePartition(
     // A request for a table lock on the partition's node blocks its traffic, so it must not wait for a long transaction.
     await run(`set local citus.propagate_set_commands = local`, [])
     await run(`set local lock_timeout = '1s'`, [])
-    for (const text of movableUpgrade(schema, version, fencedFunctions(schema, relocations)))
-      await run(text, [])
+    const placed = await placeNewTables(run, partition, version, relocations)
+    for (const text of movableUpgrade(schema, version, fencedFunctions(schema, placed))) await run(text, [])
     await revokeFromPublic(run, schema)
     await schemaSource.storeManifest(run, schema)
   }
   await run('commit', [])
+}
+
+/** Citus cannot change all properties of a distributed table, so each is built in the base schema, and distributed by its move. */
+async function placeNewTables(
+  run: Run,
+  partition: Partition,
+  version: number,
+  relocations: Relocations,
+): Promise<Relocations> {
+  const { base, name } = partition
+  const schema = schemaOfPartition(base, name)
+  const names = namesOf(schema, relocations)
+  for (const [table, statements] of tablesAfter(base, version).filter(([one]) => !relocations.has(one)))
+    for (const text of [
+      ...statements,
+      `alter table ${quote(base)}.${quote(table)} set schema ${quote(schema)}`,
+      ...fenceTriggers(names, [table]),
+      ...flushTriggers(names, [table]),
+    ])
+      await run(text, [])
+  const placed = new Map([...relocations, ...(await readShards(run, schema))])
+  await recordRelocations(run, partition, placed)
+  return placed
 }
 
 async function beginLocked(run: Run, base: string): Promise<void> {
@@ -134,9 +161,8 @@ async function beginLayout(run: Run, options: ResolvedOptions, base: string): Pr
   return source
 }
 
-/** Distributes a schema, and returns the names of its shards. Citus also appends a shard's id to the names of its triggers. */
-async function distribute(run: Run, schema: string): Promise<Map<string, string>> {
-  await run('select citus_schema_distribute($1::text::regnamespace)::text', [quote(schema)])
+/** The names of the shards of a schema. Citus also appends a shard's id to the names of its triggers. */
+async function readShards(run: Run, schema: string): Promise<Map<string, string>> {
   const rows = await run(
     `select name, format('%I.%I', $1::text, name || '_' || s.shardid)
     from pg_dist_shard s join pg_class c on c.oid = s.logicalrelid,

@@ -5,7 +5,7 @@ import { schemaOfPartition, type Partition } from './names.ts'
 
 /**
  * The version of the store that this package can place. Before raising it, review the new migration for state that belongs
- * to a node (see `adoption.ts`) or to a tenant (see `take-over.ts`), and for new tables, which `upgradePartition` does not place.
+ * to a node (see `adoption.ts`) or to a tenant (see `take-over.ts`).
  */
 export const schemaVersion = 6
 /** The oldest version whose packages can use the partitions. They refuse a layout that records any other. */
@@ -142,6 +142,18 @@ export async function recordPartition(
     formatVersion,
     names,
     source ?? null,
+  ])
+}
+
+/** Updates the layout after a partition has gained tables. */
+export async function recordRelocations(
+  run: Run,
+  { base, name }: Partition,
+  relocations: Relocations,
+): Promise<void> {
+  await run(`update ${layoutOf(base)} set relocations = $2 where name = $1`, [
+    name,
+    JSON.stringify(Object.fromEntries(relocations)),
   ])
 }
 

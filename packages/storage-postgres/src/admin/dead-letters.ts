@@ -1,11 +1,17 @@
-import type { DeadLetterCount, DeadLetterReader, ErrorCount } from '@litebus/core/adapter'
-import { defaultGroup } from '@litebus/core/internal'
+import {
+  isStorableText,
+  type DeadLetterCount,
+  type DeadLetterReader,
+  type DeadLetterSearch,
+  type ErrorCount,
+} from '@litebus/core/adapter'
+import { defaultGroup, selectionOfSearch } from '@litebus/core/internal'
 import type { Database, Row } from '../database/database.ts'
 import { withPlannerSettings } from '../database/planner-settings.ts'
 import type { PartitionWatch } from '../partition/watch.ts'
 import { groupOf } from '../schema/current/message-columns.ts'
 import type { AxisNames } from '../schema/names.ts'
-import { knownCategory, searchSql, type SearchSql } from './dead-letter-filter.ts'
+import { anyOf, knownCategory, selectionSql, type SelectionSql } from './selection-sql.ts'
 import { lastError, normalized, roughlyMasked } from './error-text-sql.ts'
 import { categoryOf, messageColumns, milliseconds, recordOf } from './query.ts'
 
@@ -16,6 +22,26 @@ const byLookup = { enable_hashjoin: 'off', enable_mergejoin: 'off', work_mem: '3
 
 /** Walks the dead letters until a page is full. The planner underestimates the matches, and would sort all for each page. */
 const inOrder = { ...byLookup, enable_sort: 'off' }
+
+/**
+ * A row matches if `condition` holds, and either `isCertain` or `hasError`. These are separate because normalizing is slow,
+ * and a count does it only after it has grouped the rows.
+ */
+interface SearchSql extends SelectionSql {
+  /** True if the error text need not be normalized to decide. */
+  readonly isCertain: string
+  /** Tests a normalized error text. */
+  readonly hasError: (text: string) => string
+}
+
+function searchSql(axis: AxisNames, search: DeadLetterSearch): SearchSql {
+  const errors = search.errors?.filter((part) => part !== '' && isStorableText(part))
+  const sql = selectionSql(axis, selectionOfSearch({ ...search, errors }))
+  const parts = errors?.map((part) => sql.bind(part, 'text'))
+  const hasError = (text: string): string =>
+    parts === undefined ? 'true' : anyOf(parts.map((part) => `strpos(${text}, ${part}) > 0`))
+  return { ...sql, isCertain: hasError(lastError), hasError }
+}
 
 /** Creates the dead-letter search of one axis. */
 export function createDeadLetterReader(

@@ -1,8 +1,9 @@
 import type { MessageFilter } from '@litebus/core'
+import { selectionOfFilter } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
 import { forgetErrorTexts } from '../schema/current/history-tables.ts'
 import type { AxisNames } from '../schema/names.ts'
-import { filterSql, where } from './filter-sql.ts'
+import { isHeld, selectionSql } from './selection-sql.ts'
 
 /** Rows per statement; more would hold locks and a snapshot for too long. */
 const portion = 5000
@@ -12,22 +13,17 @@ export async function purge(
   { database, axis }: { readonly database: Database; readonly axis: AxisNames },
   { filter, limit }: { readonly filter: MessageFilter; readonly limit: number },
 ): Promise<number> {
-  const { joins, conditions, values } = filterSql(axis, filter)
+  const { rows, seq, values } = selectionSql(axis, selectionOfFilter(filter))
   // Purging a job appends its report to a saga, which must stay.
   const [last] = await database.read('purge messages', `select max(m.seq)::text from ${axis.message} m`, [])
-  const free = [
-    `m.seq <= $${String(values.length + 2)}::bigint`,
-    ...conditions,
-    '(q.seq is null or q.lease_expires_at is null or q.lease_expires_at <= clock_timestamp())',
-  ]
   let purged = 0
   for (;;) {
     const count = Math.min(portion, limit - purged)
     if (count <= 0) return purged
     const deleted = await database.contended({ doing: 'purge messages' }, async (run) => {
       const chosen = await run(
-        `select m.seq::text, (q.seq is not null)::text from ${joins} where ${where(free)}
-        order by m.seq limit $${String(values.length + 1)}::bigint`,
+        `select m.seq::text, (q.seq is not null)::text ${rows} and not ${isHeld} and ${seq} <= $${String(values.length + 2)}::bigint
+        order by ${seq} limit $${String(values.length + 1)}::bigint`,
         [...values, count, last?.[0]],
       )
       if (chosen.length === 0) return 0
@@ -55,12 +51,17 @@ export async function deleteRows(
   const unleased = `select q.seq from ${axis.queue} q where q.seq = any ($1::bigint[])
     and (q.lease_expires_at is null or q.lease_expires_at <= clock_timestamp()) order by q.seq for update skip locked`
   if (axis.axis === 'inbox' && queued.length > 0) {
-    // A job that a saga waits for is cancelled first, so that it reports.
-    const cancelled = await run(
+    // A job is cancelled first, so that it reports to its saga, and cancels its children.
+    await run(
       `with q as (
-        delete from ${axis.queue} q where q.seq = any (array(${unleased})) and q.is_awaited
+        delete from ${axis.queue} q where q.seq = any (array(${unleased}))
+          and (q.is_awaited or (select m.has_steps from ${axis.message} m where m.seq = q.seq))
         returning q.seq
-      ) insert into ${axis.done} (seq, ended_at, is_cancelled) select q.seq, clock_timestamp(), true from q returning seq::text`,
+      ) insert into ${axis.done} (seq, ended_at, is_cancelled) select q.seq, clock_timestamp(), true from q`,
+      [queued],
+    )
+    const cancelled = await run(
+      `select d.seq::text from ${axis.done} d where d.seq = any ($1::bigint[]) and d.is_cancelled`,
       [queued],
     )
     ended.push(...cancelled.map(([sequence]) => sequence))

@@ -5,11 +5,12 @@ import {
   type MessageState,
   type ResolvedMessageQuery,
 } from '@litebus/core/adapter'
+import { selectionOfFilter } from '@litebus/core/internal'
 import type { Database, Row } from '../database/database.ts'
 import { decodeMetadataIfAny } from '../database/metadata.ts'
 import { decodeMessage } from '../lease/decode-leased.ts'
 import type { AxisNames } from '../schema/names.ts'
-import { filterSql, isLeased, where } from './filter-sql.ts'
+import { isHeld, selectionSql, stateOfMessage } from './selection-sql.ts'
 
 /** SQL for a time as milliseconds since the epoch, in text. */
 export const milliseconds = (expression: string): string =>
@@ -22,11 +23,9 @@ export const messageColumns: string = `(m.body is null)::text,
 
 /** The columns that {@link recordOf} reads, except the body, which is the last. */
 export const recordColumns: string = `m.seq::text,
-  case when q.seq is not null then case when ${isLeased} then 'leased'
-    when q.attempts > 0 then 'retryScheduled' else 'awaiting' end
-    when x.seq is not null then 'parked' else 'succeeded' end,
+  ${stateOfMessage},
   coalesce(q.attempts, x.attempts, 0)::text,
-  case when q.seq is not null and not ${isLeased}
+  case when q.seq is not null and not ${isHeld}
     then ${milliseconds('coalesce(q.lease_expires_at, q.due_at, m.created_at)')} end,
   ${milliseconds('coalesce(d.ended_at, x.ended_at)')},
   ${milliseconds('coalesce(q.first_failure_at, x.first_failure_at)')},
@@ -39,13 +38,12 @@ export async function query(
   axis: AxisNames,
   { filter, limit, after, skipBodies = false }: ResolvedMessageQuery & { readonly skipBodies?: boolean },
 ): Promise<MessagePage> {
-  const { joins, conditions, values } = filterSql(axis, filter)
-  const all = [...conditions, `m.seq > $${String(values.length + 1)}::bigint`]
+  const { rows: selected, seq, values, bind } = selectionSql(axis, selectionOfFilter(filter))
   const body = skipBodies ? 'null' : "encode(m.body, 'base64')"
   const rows = await database.read(
     'query messages',
-    `select ${recordColumns}, ${body} from ${joins} where ${where(all)} order by m.seq limit ${String(limit + 1)}`,
-    [...values, after],
+    `select ${recordColumns}, ${body} ${selected} and ${seq} > ${bind(after, 'bigint')} order by ${seq} limit ${String(limit + 1)}`,
+    values,
   )
   const page = rows.slice(0, limit)
   const last = page.at(-1)?.[0]

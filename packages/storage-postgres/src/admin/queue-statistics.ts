@@ -1,4 +1,5 @@
 import type { StatusCounts } from '@litebus/core'
+import type { SharedChores } from '@litebus/core/adapter'
 import { cancelledByOperator } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
 import { literal, type AxisNames } from '../schema/names.ts'
@@ -14,34 +15,17 @@ const exact = 10_000
 const now = '(select clock_timestamp())'
 
 /**
- * Counts for gauges, in bounded time however long the queue is. One instance computes them and caches the result in the
- * sleeper table for the others; undefined until the first result is cached. Cancelled messages are left out.
+ * Counts for gauges, in bounded time however long the queue is. One instance computes them for all; undefined until
+ * the first result is stored. Cancelled messages are left out.
  */
 export async function queueStatistics(
   database: Database,
   axis: AxisNames,
-  { sleeper, includeBlocked = false }: { readonly sleeper: string; readonly includeBlocked?: boolean },
+  { chores, includeBlocked = false }: { readonly chores: SharedChores; readonly includeBlocked?: boolean },
 ): Promise<StatusCounts | undefined> {
-  // Released packages keep their statistics in another column, under ids of their own.
-  const id = `counts:${axis.axis}${includeBlocked ? '' : ':unblocked'}`
-  const [row] = await database.run(
-    'read the queue statistics',
-    `with due as (
-      insert into ${sleeper} as s (id, axis, expires_at) values ($1, 'statistics', clock_timestamp() + $2::float8 * interval '1 millisecond')
-      on conflict (id) do update set expires_at = excluded.expires_at where s.expires_at <= clock_timestamp()
-      returning true)
-    select exists (select from due)::text, (select s.statistics::text from ${sleeper} s where s.id = $1)`,
-    [id, sharedMs],
-  )
-  const [isDue, known] = row ?? []
-  if (isDue !== 'true') return known == null ? undefined : (JSON.parse(known) as StatusCounts)
-  const counts = await count(database, axis, includeBlocked)
-  await database.run(
-    'store the queue statistics',
-    `update ${sleeper} set statistics = $2::json where id = $1`,
-    [id, JSON.stringify(counts)],
-  )
-  return counts
+  // As a new holder, the instance that has counted gets the stored result too.
+  const claim = { name: `counts ${String(includeBlocked)}`, holder: crypto.randomUUID(), holdMs: sharedMs }
+  return (await chores.run(claim, () => count(database, axis, includeBlocked)))?.value
 }
 
 /**

@@ -1,8 +1,9 @@
 import type { MessageFilter, RequeueResult } from '@litebus/core'
+import { selectionOfFilter } from '@litebus/core/internal'
 import { textArray } from '../database/array-literal.ts'
 import type { Database } from '../database/database.ts'
 import type { AxisNames } from '../schema/names.ts'
-import { filterSql, where } from './filter-sql.ts'
+import { selectionSql } from './selection-sql.ts'
 import { lockLanes, rewindLanes } from './rewind-lanes.ts'
 
 /**
@@ -14,10 +15,11 @@ export async function requeue(
   { database, axis }: { readonly database: Database; readonly axis: AxisNames },
   { filter, limit }: { readonly filter: MessageFilter; readonly limit: number },
 ): Promise<RequeueResult> {
-  const { joins, conditions, values } = filterSql(axis, filter)
+  if (filter.states?.includes('parked') === false) return { requested: 0, requeued: 0 }
+  const { rows, values } = selectionSql(axis, { ...selectionOfFilter(filter), states: ['parked'] })
   return database.contended({ doing: 'requeue messages' }, async (run) => {
     const letters = await run(
-      `select x.seq::text, x.lane from ${joins} where ${where([...conditions, 'x.seq is not null'])}
+      `select x.seq::text, x.lane ${rows}
       order by x.seq limit $${String(values.length + 1)}::bigint for update of x`,
       [...values, limit],
     )

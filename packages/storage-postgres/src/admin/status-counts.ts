@@ -2,7 +2,7 @@ import type { StatusCounts } from '@litebus/core'
 import { cancelledByOperator } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
 import type { AxisNames } from '../schema/names.ts'
-import { isLeased } from './filter-sql.ts'
+import { isHeld } from './selection-sql.ts'
 
 /** Counts by state, from the narrow tables only; succeeded messages are not counted. */
 export async function statusCounts(
@@ -14,8 +14,8 @@ export async function statusCounts(
     'count messages',
     `with blocked as (select distinct x.lane from ${axis.dead} x where x.lane is not null and x.blocks),
     counted as (select count(*) filter (where q.attempts = 0) as awaiting,
-        count(*) filter (where q.lease_expires_at is not null and ${isLeased}) as leased,
-        count(*) filter (where q.attempts > 0 and not ${isLeased}) as retried,
+        count(*) filter (where q.lease_expires_at is not null and ${isHeld}) as leased,
+        count(*) filter (where q.attempts > 0 and not ${isHeld}) as retried,
         min(coalesce(q.lease_expires_at, q.due_at)) filter (where b.lane is null) as due,
         min(q.seq) filter (where b.lane is null and q.due_at is null and q.lease_expires_at is null) as first
       from ${axis.queue} q left join blocked b on b.lane = q.lane and not $1::boolean)

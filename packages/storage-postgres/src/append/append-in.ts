@@ -1,4 +1,6 @@
 import type { AppendOptions, AppendResult, NewMessage } from '@litebus/core/adapter'
+import { runWithClaims } from '../claim/claim-statements.ts'
+import { WrittenMessages, type FindClaimer } from '../claim/written-messages.ts'
 import {
   evaluate,
   HeldTransactionEnded,
@@ -8,11 +10,13 @@ import {
 } from '../database/callers-transaction.ts'
 import type { Database, Run } from '../database/database.ts'
 import type { LateCalls } from '../database/late-calls.ts'
+import { lentBehind } from '../database/library-client.ts'
 import type { PostgresTransaction } from '../database/postgres-client.ts'
 import type { PartitionBinding } from '../partition/binding.ts'
+import { claimedSetting } from '../schema/current/append-wake.ts'
 import type { AxisNames } from '../schema/names.ts'
 import { SequenceBehindError } from '../schema/sequences.ts'
-import { append, appendNew, inFlight, planOf, takesLock, type AppendContext } from './append.ts'
+import { append, appendNew, inFlight, planOf, takesLock, type AppendContext, type Write } from './append.ts'
 import { guardOrder, type CheckedServer } from './guard-order.ts'
 import type { PendingLimit } from './pending-limit.ts'
 
@@ -29,6 +33,7 @@ export interface AppendTarget extends CheckedServer {
   readonly pending: PendingLimit | undefined
   readonly lateCalls: LateCalls
   readonly binding: PartitionBinding
+  readonly findClaimer: FindClaimer
 }
 
 const doing = 'append messages'
@@ -63,19 +68,45 @@ async function appendAlone(
   const read: Run = (text, values) => database.read(doing, text, values)
   await ready(read)
   await pending?.admit(read, messages.length)
-  const contextOf = (run: Run): AppendContext => ownContext(target, run, messages, ordering === 'commit')
-  const inSteps = (run: Run): Promise<readonly AppendResult[]> => append(contextOf(run), messages)
+  const inSteps = (run: Run): Promise<readonly AppendResult[]> =>
+    append(ownContext(target, run, messages, ordering === 'commit'), messages)
   const ordered =
     ordering === 'commit' ? messages.find(({ orderingKey }) => orderingKey !== undefined) : undefined
   if (ordered !== undefined) {
     const lock = JSON.stringify([target.axis.axis, ordered.group, ordered.tenantId, ordered.orderingKey])
     return database.contended({ doing: `${doing} in commit order`, lock }, inSteps)
   }
-  const single = contextOf((text, values) => database.run(doing, text, values))
+  const single = singleContext(target, messages)
   const plan = planOf(messages)
   if (plan === 'oneStatement') return append(single, messages)
   const written = plan === 'oneStatementIfNew' ? await appendNew(single, messages) : undefined
   return written ?? database.transaction(doing, inSteps)
+}
+
+/** The context in which each statement commits on its own. A write also claims its rows, if it can. */
+function singleContext(target: AppendTarget, messages: readonly NewMessage[]): AppendContext {
+  const run: Run = (text, values) => target.database.run(doing, text, values)
+  const plain = ownContext(target, run, messages)
+  return {
+    ...plain,
+    async write(...given) {
+      const written = new WrittenMessages()
+      if (!written.add(messages, target.findClaimer)) return plain.write(...given)
+      const claiming: Run = (...statement) => runWithClaims(run, written.claim(), statement)
+      try {
+        return await withoutNotification(ownContext(target, claiming, messages).write, messages)(...given)
+      } finally {
+        written.end()
+      }
+    },
+  }
+}
+
+function withoutNotification(write: Write, [first]: readonly NewMessage[]): Write {
+  return (expression, values, how) => {
+    const setting = `set_config('${claimedSetting}', $${String(values.length + 1)}::text, true)`
+    return write(`left(${setting}, 0) || ${expression}`, [...values, first?.id], how)
+  }
 }
 
 /**
@@ -119,15 +150,21 @@ function contextWithin(
   target: AppendTarget,
   held: HeldTransaction,
   messages: readonly NewMessage[],
-  { ordering }: AppendOptions<PostgresTransaction>,
+  {
+    ordering,
+    transaction,
+  }: AppendOptions<PostgresTransaction> & { readonly transaction: PostgresTransaction },
 ): AppendContext {
   const { axis } = target
+  const write = guardOrder(target, messages, (expression, values, how) =>
+    held.write(...target.binding.guard([evaluate(expression), values], messages, 'callers'), how),
+  )
+  const lent = target.database.lentAs(lentBehind.get(transaction) ?? transaction)
+  const isClaimed = lent?.written.add(messages, target.findClaimer) === true
   return {
     axis,
     run: held.run,
-    write: guardOrder(target, messages, (expression, values, how) =>
-      held.write(...target.binding.guard([evaluate(expression), values], messages, 'callers'), how),
-    ),
+    write: isClaimed ? withoutNotification(write, messages) : write,
     inCommitOrder: ordering === 'commit',
     trustsNewIds: true,
     undo: async (ids) => {

@@ -1,8 +1,9 @@
-import { AsyncLocalStorage } from 'node:async_hooks'
 import type pg from 'pg'
 import { StoreUnavailableError, type Clock, type Logger } from '@litebus/core'
 import { absenceOf } from '@litebus/core/adapter'
+import { PoolGate } from './pool-gate.ts'
 import type { PostgresPool, PostgresPoolClient } from './postgres-client.ts'
+import { fullServerRemedy, isServerFull } from './translate-error.ts'
 
 /** How a client is taken from a pool. */
 export interface CheckOutOptions {
@@ -14,6 +15,8 @@ export interface CheckOutOptions {
   readonly logger: Logger
   /** Milliseconds to wait for a free client and for its connection. */
   readonly limitMs: number
+  /** Whether the caller itself tries again if the server is full. */
+  readonly handlesRefusal?: boolean | undefined
   /** Called if the connection is lost; attached as soon as the client is checked out. */
   readonly onError: (error: Error) => void
 }
@@ -26,39 +29,63 @@ export interface CheckOutOptions {
  */
 export function checkOut(
   pool: PostgresPool,
-  { doing, clock, logger, limitMs, onError }: CheckOutOptions,
+  { doing, clock, logger, limitMs, onError, handlesRefusal = false }: CheckOutOptions,
 ): Promise<PostgresPoolClient> {
   return new Promise((resolve, reject) => {
     let late = false
+    const gate = PoolGate.of(pool)
     const waits = waitsFor(pool)
     const endWait = (): void => {
       timer.cancel()
       silence?.cancel()
       waits.delete(giveUp)
+      gate.cancel(onAnswer)
     }
-    const giveUp = (found: string): void => {
+    const giveUp = (found: string, options?: ErrorOptions): void => {
       late = true
       endWait()
-      reject(new StoreUnavailableError(`expected to ${doing}, found ${found}`))
+      reject(new StoreUnavailableError(`expected to ${doing}, found ${found}`, options))
     }
     const timer = clock.schedule(limitMs, () => {
-      giveUp(`no connection of the pool within ${String(limitMs)} ms`)
+      const { remedy, ...options } = shortageOf(pool)
+      giveUp(`no connection of the pool within ${String(limitMs)} ms${remedy}`, options)
     })
     const silence = connected.has(pool)
       ? undefined
       : absenceOf(pool, { logger, clock }).warnOfSilence(silent, { doing })
     waits.add(giveUp)
-    pool.connect((error, client) => {
+    const onAnswer = (error: Error | undefined, client: PostgresPoolClient | undefined): void => {
+      if (isServerFull(error) && !late && !handlesRefusal) {
+        gate.connect(onAnswer)
+        return
+      }
       endWait()
       if (client !== undefined) connected.add(pool)
       if (client === undefined) reject(error ?? new Error('the pool returned no client'))
-      else if (late) giveBack(client)
+      else if (late) gate.giveBack(client)
       else {
         client.on('error', onError)
         resolve(client)
       }
-    })
+    }
+    if ((pool as Partial<pg.Pool>).ending === true) giveUp('that the pool was closed')
+    else gate.connect(onAnswer)
   })
+}
+
+/** Explains a wait for a connection that has timed out. */
+export function shortageOf(pool: PostgresPool): ErrorOptions & { readonly remedy: string } {
+  const { limit, refusal } = PoolGate.of(pool)
+  if (limit === Infinity)
+    return {
+      remedy: connected.has(pool)
+        ? '; if all its connections are in use, raise max of the pool; behind a pooler, raise its pool size first'
+        : '',
+    }
+  return {
+    remedy: `; the server allows no more connections (SQLSTATE 53300): ${fullServerRemedy}`,
+    cause: refusal?.error,
+  }
 }
 
 type Waits = Set<(found: string) => void>
@@ -86,16 +113,4 @@ const connected = new WeakSet<PostgresPool>()
 /** Whether the pool has ever supplied a connection. */
 export function hasConnected(pool: PostgresPool): boolean {
   return connected.has(pool)
-}
-
-const outside = AsyncLocalStorage.snapshot()
-
-/**
- * Releases a client to the pool; with an error it is closed instead. The pool runs the next waiter's callback
- * synchronously, so this leaves the async context to keep that work out of the store's trace.
- */
-export function giveBack(client: PostgresPoolClient, error?: Error): void {
-  outside(() => {
-    client.release(error)
-  })
 }

@@ -1,4 +1,5 @@
 import { TransactionEndedByHandlerError } from '@litebus/core'
+import { commitWithClaims } from '../claim/claim-statements.ts'
 import { isMarked, type CommitSql, type Database, type Run } from './database.ts'
 import type { PostgresTransaction } from './postgres-client.ts'
 import { SharedTransaction } from './shared-transaction.ts'
@@ -6,6 +7,9 @@ import { sqlStateOf } from './translate-error.ts'
 
 /** Rolls back a transaction whose lease was lost. Internal only. */
 class LeaseLost extends Error {}
+
+/** Commits, in one round trip with the statements `before`, each of which ends with a semicolon. */
+export type Commit = (before: string, how: Parameters<CommitSql>[0]) => Promise<void>
 
 /** Work of the application that is completed in its own transaction. */
 export interface CompletedWork {
@@ -17,11 +21,7 @@ export interface CompletedWork {
    * The fenced completion. It runs only in the original transaction (`isMarked`): if the handler ended that
    * transaction, the completion would commit independently of the handler's work. It sends `resetSql` first.
    */
-  readonly complete: (
-    run: Run,
-    commitSql: CommitSql,
-    resetSql: string,
-  ) => Promise<'applied' | 'lost' | 'ended'>
+  readonly complete: (run: Run, commit: Commit, resetSql: string) => Promise<'applied' | 'lost' | 'ended'>
   /** Whether the work handles several messages, which run separately if it fails. */
   readonly isShared?: boolean
   /** The handler group whose share of the pool it uses. */
@@ -59,7 +59,9 @@ export async function completeWith(
           handler.error = (await isOpen(run)) ? cause : new TransactionEndedByHandlerError()
           throw error
         }
-        const answer = await complete(run, commitSql, shared?.resetSql ?? '')
+        const commit: Commit = (before, how) =>
+          commitWithClaims(run, lent.written.claim(), { before, commit: commitSql(how) })
+        const answer = await complete(run, commit, shared?.resetSql ?? '')
         if (answer === 'ended') throw new TransactionEndedByHandlerError()
         if (answer === 'lost') throw new LeaseLost()
       },

@@ -1,5 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { StoreUnavailableError } from '@litebus/core'
+import { PoolGate } from './pool-gate.ts'
 import type { PostgresPool } from './postgres-client.ts'
 import { admitFirst, waitIn, type Patience, type Waiters } from './waiters.ts'
 
@@ -19,10 +20,12 @@ interface Share {
   /** The number of transactions around its members. */
   readonly depth: number
   held: number
+  /** How many slots it has ever taken. */
+  turns: number
   readonly waiters: Waiters
 }
 
-/** The share of `bus.transaction`. No handler group can have this name, so requests do not wait behind handlers. */
+/** The share of `bus.transaction` outside handlers. No handler group can have this name, so requests do not wait behind handlers. */
 export const requestsGroup = '(application)'
 
 /** Connections that are left to the store, whose own statements take milliseconds and can share one. */
@@ -54,17 +57,23 @@ const budgets = new WeakMap<PostgresPool, ConnectionBudget>()
 export class ConnectionBudget {
   /** Whether such work leaves no connection to the store. */
   readonly takesAll: boolean
-  readonly #pool: { readonly waitingCount?: unknown }
-  readonly #slots: number
+  readonly #gate: PoolGate
+  readonly #size: number
   readonly #shares = new Map<string, Share>()
   #held = 0
+  /** Whether handlers have kept all slots from a request until it was about to fail, and no slot has been spare since. */
+  #starvesRequests = false
 
   /** There is no limit if the pool does not report its size. `pg` also accepts a numeric string. */
   private constructor(pool: PostgresPool) {
     const size = Number((pool as { readonly options?: { readonly max?: unknown } }).options?.max)
-    this.#pool = pool as object
+    this.#gate = PoolGate.of(pool)
+    this.#gate.demand = {
+      isWaiting: () => [...this.#shares.values()].some(({ waiters }) => waiters.size > 0),
+      admit: this.#admit.bind(this),
+    }
     this.takesAll = size === 1
-    this.#slots = size > 0 ? Math.max(1, size - leftFree) : Infinity
+    this.#size = size > 0 ? size : Infinity
   }
 
   /** The one budget of all storages on a pool. */
@@ -103,22 +112,51 @@ export class ConnectionBudget {
     return this.#acquire(this.#share('(locks)', 'locks'), patience)
   }
 
+  get #slots(): number {
+    return Math.max(1, Math.min(this.#size, this.#gate.limit) - leftFree)
+  }
+
   #share(name: string, kind: Share['kind'], depth = 0): Share {
-    const share = this.#shares.get(name) ?? { name, kind, depth, held: 0, waiters: new Set() }
+    const share = this.#shares.get(name) ?? { name, kind, depth, held: 0, turns: 0, waiters: new Set() }
     this.#shares.set(name, share)
     return share
   }
 
   async #acquire(share: Share, patience: Patience): Promise<Slot | undefined> {
     if (share.waiters.size === 0 && this.#mayTake(share)) this.#take(share)
-    else if (!(await waitIn(share.waiters, patience))) return undefined
+    else if (!(await this.#wait(share, patience))) return undefined
     const slot = this.#slot(share)
-    return share.kind === 'inner' && this.#held > this.#slots ? this.#borrowed(slot, patience) : slot
+    const mayBorrow = share.kind === 'inner' || share.name === requestsGroup
+    return mayBorrow && this.#held > this.#slots ? this.#borrowed(slot, patience) : slot
+  }
+
+  /** A loan can be recalled, so requests get none as long as waiting serves them. */
+  async #wait(share: Share, patience: Patience): Promise<boolean> {
+    if (share.name !== requestsGroup || this.takesAll) return waitIn(share.waiters, patience)
+    const timer = patience.clock.schedule(Math.max(0, 0.9 * patience.limitMs), () => {
+      this.#starvesRequests ||= share.held === 0
+      this.#admit()
+    })
+    const isAdmitted = await waitIn(share.waiters, patience, this.#whileSlowed(share))
+    timer.cancel()
+    return isAdmitted
+  }
+
+  /** A full server can slow a line by as much as the size of the pool. Requests wait that much longer, while theirs moves. */
+  #whileSlowed(share: Share): () => boolean {
+    let { turns } = share
+    let periods = 1
+    return () => {
+      const hasMoved = share.turns > turns
+      turns = share.turns
+      return hasMoved && this.#gate.limit < this.#size && periods++ < this.#size
+    }
   }
 
   #mayTake(share: Share): boolean {
     if (share.kind === 'locks' && share.held >= this.#maxLockWaits) return false
     if (share.kind === 'inner' && this.#isTakenByOuter(share.depth)) return true
+    if (share.name === requestsGroup && share.held === 0 && this.#lendsToRequests) return true
     return this.#held + this.#keptFrom(share) < this.#slots
   }
 
@@ -133,9 +171,12 @@ export class ConnectionBudget {
     }
     // A pool that is too small for every depth still serves the outer ones.
     const forInner = Math.min(idleDepths, Math.max(0, this.#slots - 1 - depth))
+    // However many groups are busy, they leave one to requests, unless only one group could then run.
+    const isReserved = this.#shares.get(requestsGroup)?.held === 0 && this.#slots - forInner > 2
+    const forRequests = Number(isReserved && name !== requestsGroup && kind !== 'inner')
     // A group must not wait for the long handlers of others, and one inner transaction can still borrow a connection.
-    if (held === 0) return kind === 'locks' ? forInner : Math.max(0, forInner - 1)
-    const kept = Math.min(idleGroups, Math.ceil(this.#slots * part)) + forInner
+    if (held === 0) return kind === 'locks' ? forInner + forRequests : Math.max(0, forInner - 1) + forRequests
+    const kept = Math.min(idleGroups, Math.max(1 + forRequests, Math.ceil(this.#slots * part))) + forInner
     // A burst of requests would take every slot before the first of them has nested a transaction.
     return name === requestsGroup && this.#slots * part >= 1 ? Math.max(1, kept) : kept
   }
@@ -151,13 +192,21 @@ export class ConnectionBudget {
     return ![...this.#shares.values()].some((other) => other.depth >= depth && other.held > 0)
   }
 
-  /** To end that deadlock, one inner transaction borrows the store's connection. */
+  /** Whether slow handlers, or an inner transaction for which no slot was kept, have left none to requests. */
+  get #lendsToRequests(): boolean {
+    return (
+      this.#held === this.#slots &&
+      (this.#starvesRequests || [...this.#shares.values()].some(({ depth, held }) => depth > 0 && held > 0))
+    )
+  }
+
+  /** In both cases, one transaction borrows the store's connection. */
   #borrowed(slot: Slot, { clock }: Patience): Slot {
     const recall = new AbortController()
     const check = (): void => {
       if (this.#held <= this.#slots) return
-      const fault = `expected a connection for an inner transaction, found only that for lease renewals, which it may keep for ${String(loanMs)} ms: raise max of the pool`
-      if (this.#pool.waitingCount === 0) timer = clock.schedule(loanMs, check)
+      const fault = `expected a connection for a transaction, found only that for lease renewals, which it may keep for ${String(loanMs)} ms: raise max of the pool`
+      if (this.#gate.isUncontended) timer = clock.schedule(loanMs, check)
       else recall.abort(new StoreUnavailableError(fault))
     }
     let timer = clock.schedule(loanMs, check)
@@ -174,6 +223,7 @@ export class ConnectionBudget {
   #take(share: Share): void {
     this.#held += 1
     share.held += 1
+    share.turns += 1
   }
 
   #slot(share: Share): Slot {
@@ -191,6 +241,7 @@ export class ConnectionBudget {
         this.#shares.delete(share.name)
         this.#shares.set(share.name, share)
         this.#admit()
+        if (this.#held < this.#slots) this.#starvesRequests = false
       },
     }
   }

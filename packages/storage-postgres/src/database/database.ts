@@ -3,14 +3,17 @@ import { InvalidOperationError, StoreUnavailableError } from '@litebus/core'
 import { untilAborted } from '@litebus/core/adapter'
 import { createLogThrottle, defaultGroup } from '@litebus/core/internal'
 import { withConnection, type ConnectionSource, type OwnConnection } from './own-connection.ts'
+import { hasConnected, shortageOf } from './check-out.ts'
 import { ConnectionBudget, requestsGroup } from './connection-budget.ts'
 import { createContended, withLockTimeout, type RunContended } from './contended.ts'
+import { createJointPoll } from './joint-poll.ts'
 import { lendTransaction, type LentTransaction } from './lent-transaction.ts'
 import { createLockMonitor } from './lock-monitor.ts'
 import { createOrphans } from './orphans.ts'
+import { PoolGate } from './pool-gate.ts'
 import type { Row, Run } from './statement.ts'
 import { createTransactionChains, type Link } from './transaction-chains.ts'
-import { sqlStateOf } from './translate-error.ts'
+import { isServerFull, sqlStateOf } from './translate-error.ts'
 
 export type { Row, Run }
 
@@ -47,6 +50,8 @@ export interface Database {
   lentAs(client: object): LentTransaction | undefined
   /** Runs one statement at the default isolation level, for reads that do not depend on it. */
   read(doing: string, text: string, values: readonly unknown[]): Promise<readonly Row[]>
+  /** Like `read`, for a small periodic query. Those that are due together share one statement. */
+  readonly poll: Database['read']
   /**
    * SQL that is true until the caller's timeout and raises an error after it. `run` times out only on the client, so a
    * statement blocked on a lock would otherwise go on to take leases that no processor holds.
@@ -102,12 +107,18 @@ export function createDatabase(source: ConnectionSource): Database {
     },
   }
   const orphans = createOrphans(source.logger)
-  const connected = <T>(doing: string, work: (connection: OwnConnection) => Promise<T>): Promise<T> =>
-    withConnection(
-      watched,
-      doing,
-      (connection) => orphans.end(connection)?.then(() => work(connection)) ?? work(connection),
-    )
+  const connectedTo =
+    (from: ConnectionSource) =>
+    <T>(doing: string, work: (connection: OwnConnection) => Promise<T>): Promise<T> =>
+      withConnection(
+        from,
+        doing,
+        (connection) => orphans.end(connection)?.then(() => work(connection)) ?? work(connection),
+      )
+  const gate = PoolGate.of(source.pool)
+  const atOnce = connectedTo(watched)
+  const connected: typeof atOnce = (doing, work) =>
+    hasConnected(source.pool) ? gate.inTurn(() => atOnce(doing, work)) : atOnce(doing, work)
   const read: Database['read'] = (doing, text, values) =>
     connected(doing, async ({ run }) => (await run(text, values)).rows)
   const transaction = <T>(
@@ -121,9 +132,10 @@ export function createDatabase(source: ConnectionSource): Database {
       await connection.run(beginBounded + lockTimeout)
       return inTransaction(connection, work)
     })
-  const inChain = createTransactionChains(source, connected)
+  const inChain = createTransactionChains(source, connectedTo({ ...watched, handlesRefusal: true }))
   return {
     read,
+    poll: createJointPoll(read),
     transaction,
     withLockTimeout: (waitMs, work) => withLockTimeout(source, waitMs, work),
     contended: createContended(source, locks, transaction),
@@ -133,12 +145,15 @@ export function createDatabase(source: ConnectionSource): Database {
     endsWhenIdle: `set_config('idle_in_transaction_session_timeout', '${idleMs}', true)`,
     transactionOf(doing, work, given, group) {
       let signal = given
+      let isConnected = false
+      const deadline = source.clock.monotonic() + source.connectTimeoutMs
       if (budget.takesAll) {
         warn(
           'pool of one connection: while a transactional handler holds it, leases, renewals and writes outside its transaction are blocked; raise max',
         )
       }
       const inConnection = (connection: OwnConnection, link: Link): ReturnType<typeof work> => {
+        isConnected = true
         let hasLateStatement = false
         let isCommitSent = false
         const onAbort = (): void => {
@@ -178,12 +193,14 @@ export function createDatabase(source: ConnectionSource): Database {
           })
       }
       // The slot is freed once the caller stops waiting, even if the work never ends.
-      const inSlot = async (): ReturnType<typeof work> => {
-        const slot = await budget.forTransaction(shareOf(group), slotPatience)
+      const inSlot = async (limitMs: number): ReturnType<typeof work> => {
+        const slot = await budget.forTransaction(shareOf(group), { ...slotPatience, limitMs })
         if (slot === undefined) {
           const { limitMs: waitedMs } = slotPatience
+          const { remedy, ...options } = shortageOf(source.pool)
           throw new StoreUnavailableError(
-            `expected to ${doing}, found that other transactions kept the connections of the pool for ${String(waitedMs)} ms${locks.describe(waitedMs)}`,
+            `expected to ${doing}, found that other transactions kept the connections of the pool for ${String(waitedMs)} ms${locks.describe(waitedMs) || remedy}`,
+            options,
           )
         }
         try {
@@ -194,13 +211,21 @@ export function createDatabase(source: ConnectionSource): Database {
             slot.run(() => inChain(doing, group, inConnection)),
             signal,
           )
+        } catch (error) {
+          const isRefused =
+            !isConnected && error instanceof StoreUnavailableError && isServerFull(error.cause)
+          if (!isRefused || source.clock.monotonic() >= deadline) throw error
         } finally {
           slot.release()
         }
+        // The budget has shrunk to what the server grants, and is divided anew.
+        signal = given
+        return inSlot(deadline - source.clock.monotonic())
       }
-      return untilAborted(inSlot(), given)
+      return untilAborted(inSlot(source.connectTimeoutMs), given)
     },
     expectGroup(group) {
+      budget.expectGroup(requestsGroup)
       budget.expectGroup(shareOf(group))
     },
     forgetGroups() {

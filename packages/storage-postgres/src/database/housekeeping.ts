@@ -27,6 +27,7 @@ export function createHousekeeping(database: Database, given: Telemetry): Housek
       ...database,
       run: (...statement) => unrecordedWhile(telemetry, () => database.run(...statement)),
       read: (...statement) => unrecordedWhile(telemetry, () => database.read(...statement)),
+      poll: (...statement) => unrecordedWhile(telemetry, () => database.poll(...statement)),
       transaction: (doing, work) => unrecordedWhile(telemetry, () => database.transaction(doing, work)),
       contended: (call, work) => unrecordedWhile(telemetry, () => database.contended(call, work)),
     },

@@ -1,5 +1,6 @@
 import { InvalidOperationError, TransactionEndedError, type Clock } from '@litebus/core'
 import { NestedTransactions, type Savepoint } from '@litebus/core/internal'
+import { WrittenMessages } from '../claim/written-messages.ts'
 import type { PostgresTransaction } from './postgres-client.ts'
 import { isPromise, QueryQueue } from './query-queue.ts'
 import { serverErrorsOf } from './server-errors.ts'
@@ -27,6 +28,8 @@ export class LentTransactionOver extends InvalidOperationError {
 export interface LentTransaction {
   /** The client given to the handler; usable until `takeBack`. */
   readonly client: PostgresTransaction
+  /** The messages that its commit is to claim. */
+  readonly written: WrittenMessages
   /** The last statement error, ignoring "transaction is aborted" errors (25P02). */
   readonly failure: () => unknown
   /** The error of a statement that was sent while the transaction was aborted, if there was one. */
@@ -128,8 +131,10 @@ export function lendTransaction(
       return typeof value === 'function' && name !== 'constructor' ? (value.bind(target) as unknown) : value
     },
   })
+  const written = new WrittenMessages()
   return {
     client: lent,
+    written,
     failure: () => failure,
     refusal: () => refusal,
     lockConflict: () => errors.lockConflict,
@@ -152,6 +157,7 @@ export function lendTransaction(
     },
     settled() {
       settle(undefined)
+      written.end()
     },
   }
 }

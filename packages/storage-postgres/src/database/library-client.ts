@@ -10,6 +10,9 @@ export class LibraryTransactionOver extends Error {
   }
 }
 
+/** For the client of a library's handle in a transactional handler, the client that the store has lent to that library. */
+export const lentBehind: WeakMap<object, PostgresTransaction> = new WeakMap()
+
 /** Sends one statement in a library's transaction before returning. Resolves with rows as objects keyed by column. */
 export type RunInLibrary = (text: string, values: readonly unknown[]) => PromiseLike<readonly object[]>
 

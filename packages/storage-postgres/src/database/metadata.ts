@@ -23,6 +23,7 @@ type Metadata = Pick<
   | 'sagaRequests'
   | 'priority'
   | 'replayId'
+  | 'rerunId'
 >
 
 /**
@@ -42,6 +43,7 @@ export function encodeMetadata(message: Metadata): string | null {
     hasSagaKey: message.hasSagaKey,
     priority: message.priority,
     startsWithLease: message.startsWithLease,
+    rerunId: message.rerunId,
     hasSendKey: message.hasSendKey,
     sagaInstance: message.sagaInstance,
     sagaRequests: message.sagaRequests,

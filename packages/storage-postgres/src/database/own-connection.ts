@@ -1,17 +1,18 @@
 import { StoreUnavailableError, type Clock, type Logger } from '@litebus/core'
 import { asStoreNotReached } from '@litebus/core/adapter'
 import { onNextTurn } from '@litebus/core/internal'
-import { checkOut, giveBack, type CheckOutOptions } from './check-out.ts'
+import { checkOut, type CheckOutOptions } from './check-out.ts'
 import type { LockMonitor } from './lock-monitor.ts'
+import { PoolGate } from './pool-gate.ts'
 import type { PostgresPool, PostgresPoolClient, PostgresTransaction } from './postgres-client.ts'
 import { serverErrorsOf } from './server-errors.ts'
 import { statement, type StatementResult } from './statement.ts'
 import { beginToFollow, followedStatusOf, isBusy } from './transaction-status.ts'
-import { endsConnection, sqlStateOf, translateError } from './translate-error.ts'
+import { endsConnection, fullPoolerRemedy, sqlStateOf, translateError } from './translate-error.ts'
 import { startTimeout, type Patience } from './waiters.ts'
 
 /** Where connections come from, and how long anything on them may take. */
-export interface ConnectionSource {
+export interface ConnectionSource extends Pick<CheckOutOptions, 'handlesRefusal'> {
   /** The pool. */
   readonly pool: PostgresPool
   /** The clock. */
@@ -51,14 +52,21 @@ const readOnly = 'the connection is read-only'
  * writes or be committed half done, so it is rolled back by closing its connection.
  */
 async function checkOutIdle(
-  { pool, clock, connectTimeoutMs, statementTimeoutMs, logger, onReadOnly }: ConnectionSource,
+  { pool, clock, connectTimeoutMs, statementTimeoutMs, logger, onReadOnly, handlesRefusal }: ConnectionSource,
   { doing, onError }: Pick<CheckOutOptions, 'doing' | 'onError'>,
 ): Promise<PostgresPoolClient> {
   for (;;) {
-    const client = await checkOut(pool, { doing, clock, logger, onError, limitMs: connectTimeoutMs })
+    const client = await checkOut(pool, {
+      doing,
+      clock,
+      logger,
+      onError,
+      handlesRefusal,
+      limitMs: connectTimeoutMs,
+    })
     if (serverErrorsOf(client).isReadOnly) {
       client.off('error', onError)
-      giveBack(client, new Error(readOnly))
+      PoolGate.of(pool).giveBack(client, new Error(readOnly))
       onReadOnly?.()
       continue
     }
@@ -79,7 +87,7 @@ async function checkOutIdle(
     const status = followedStatusOf(client)
     if (fault === undefined && (status == null || status === 'I')) return client
     client.off('error', onError)
-    giveBack(client, asError(fault ?? new Error('released within a transaction')))
+    PoolGate.of(pool).giveBack(client, asError(fault ?? new Error('released within a transaction')))
     if (fault !== undefined) throw asError(fault)
     logger.warn('connection closed: it was released to the pool within a transaction, which is rolled back', {
       doing,
@@ -96,9 +104,10 @@ export async function withConnection<T>(
   doing: string,
   work: (connection: OwnConnection) => Promise<T>,
 ): Promise<T> {
-  const { clock, statementTimeoutMs, locks } = source
+  const { pool, clock, statementTimeoutMs, locks } = source
   let broken: Error | undefined
   let isOut = true
+  let statements = 0
   let onBroken: (() => void) | undefined
   // Only recorded here: a lost connection also rejects the running statement.
   const onError = (error: Error): void => {
@@ -116,20 +125,23 @@ export async function withConnection<T>(
     client.off('error', onError)
     if (broken !== undefined) onBroken?.()
     if (errors.isReadOnly) source.onReadOnly?.()
-    giveBack(client, errors.isReadOnly ? new Error(readOnly) : broken)
+    PoolGate.of(pool).giveBack(client, errors.isReadOnly ? new Error(readOnly) : broken)
   }
   const breakOff = (reason: Error): void => {
     broken ??= reason
     end()
   }
   const onLate = (): Error => {
+    // A pooler assigns a server connection at the first statement of a transaction.
+    const pooler = statements === 1 ? `; if a pooler has no free connection, ${fullPoolerRemedy}` : ''
     const error = new StoreUnavailableError(
-      `expected to ${doing}, found no response from PostgreSQL within ${String(statementTimeoutMs)} ms; the connection was closed${lockWait()}`,
+      `expected to ${doing}, found no response from PostgreSQL within ${String(statementTimeoutMs)} ms; the connection was closed${lockWait() || pooler}`,
     )
     breakOff(error)
     return error
   }
   const run: OwnConnection['run'] = async (text, values) => {
+    statements += 1
     try {
       return await awaitResponse(statement(client, text, values), {
         clock,

@@ -1,6 +1,7 @@
-import { completeWith } from './complete-with.ts'
+import { callingGroup } from '@litebus/core/internal'
+import { completeWith, type Commit } from './complete-with.ts'
 import { requestsGroup } from './connection-budget.ts'
-import { isMarked, type Database, type Run } from './database.ts'
+import { isMarked, type Database } from './database.ts'
 import type { PostgresTransaction } from './postgres-client.ts'
 import { sqlStateOf } from './translate-error.ts'
 
@@ -15,22 +16,22 @@ export async function runTransaction<T>(
   let result: T | undefined
   await completeWith(database, {
     doing: 'run a transaction',
-    group: requestsGroup,
+    group: callingGroup.getStore()?.group ?? requestsGroup,
     async work(transaction) {
       result = await work(transaction)
     },
-    // Not chained, so that `now()` never precedes the application's call.
-    complete: (run, commitSql) => checkAndCommit(run, commitSql('alone')),
+    complete: (_, commit) => checkAndCommit(commit),
   })
   return result as T
 }
 
 /** Takes one round trip: if the check fails, the server skips the commit. */
-async function checkAndCommit(run: Run, commit: string): Promise<'applied' | 'ended'> {
+async function checkAndCommit(commit: Commit): Promise<'applied' | 'ended'> {
   try {
-    await run(
-      `select case when ${isMarked} then null else current_setting('${endedEarly}') end; ${commit}`,
-      [],
+    // Not chained, so that `now()` never precedes the application's call.
+    await commit(
+      `select case when ${isMarked} then null else current_setting('${endedEarly}') end; `,
+      'alone',
     )
     return 'applied'
   } catch (error) {

@@ -17,8 +17,8 @@ export interface StatementResult {
 const asReceived = { getTypeParser: () => (value: unknown) => value }
 
 /**
- * Runs one statement on a client, or several without values, in which case the last result is returned. Values are
- * never parsed by the driver: applications change its parsers.
+ * Runs one statement on a client, or several without values, for which it returns the last command tag and the rows of
+ * the last query. Values are never parsed by the driver: applications change its parsers.
  */
 export async function statement(
   client: PostgresTransaction,
@@ -35,6 +35,12 @@ export async function statement(
   })
   // The driver's query object lives until a full garbage collection; clear its values so that the bodies can be freed.
   sent.length = 0
-  const result = Array.isArray(answer) ? (answer as PostgresResult[]).at(-1) : answer
-  return { rows: (result?.rows ?? []) as Row[], command: result?.command ?? '' }
+  const results = Array.isArray(answer) ? (answer as PostgresResult[]) : [answer]
+  const query = results.findLast((result) => result.command === 'SELECT') ?? results.at(-1)
+  return { rows: (query?.rows ?? []) as Row[], command: results.at(-1)?.command ?? '' }
+}
+
+/** SQL for a text in a query that cannot have parameters. Hexadecimal digits need no escaping under any session setting. */
+export function inDigits(text: string): string {
+  return `convert_from(decode('${Buffer.from(text).toString('hex')}', 'hex'), 'UTF8')`
 }

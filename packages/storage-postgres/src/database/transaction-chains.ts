@@ -1,6 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { setImmediate } from 'node:timers'
 import type { ConnectionSource, OwnConnection } from './own-connection.ts'
+import { PoolGate } from './pool-gate.ts'
 
 /** The place of a transaction among those that follow each other on one connection. */
 export interface Link {
@@ -59,8 +60,7 @@ export function createTransactionChains(
           isBegun: job !== first,
           onBegun: () => void (own.number = lastBegun += 1),
           extend() {
-            const { waitingCount } = pool as { readonly waitingCount?: unknown }
-            if (lane.streak >= backlogStreak && waitingCount === 0 && mayContinue())
+            if (lane.streak >= backlogStreak && PoolGate.of(pool).isUncontended && mayContinue())
               own.extendedAfter = lastBegun
             return own.extendedAfter !== undefined
           },

@@ -9,6 +9,13 @@ import { asAfterSwitchOver, SequenceBehindError } from '../schema/sequences.ts'
 
 const migrateFirst = 'call `schema.migrate()` of the storage before the service starts'
 
+/** What to do about a server that refuses further connections. */
+export const fullServerRemedy = "lower max of each instance's pool, or raise max_connections"
+
+/** What to do about a pooler whose server connections are all in use. */
+export const fullPoolerRemedy =
+  'raise its pool size (default_pool_size in PgBouncer) above the open transactions of all instances, or lower max of their pools'
+
 /** SQLSTATE codes and classes that mean that the database is unavailable, with their descriptions. */
 const unavailable: readonly (readonly [prefix: string, meaning: string])[] = [
   ['08', 'the connection failed'],
@@ -30,6 +37,7 @@ const unavailable: readonly (readonly [prefix: string, meaning: string])[] = [
   ['42703', `a column of the schema is missing: ${migrateFirst}`],
   ['42883', `a function of the schema is missing: ${migrateFirst}`],
   ['42804', 'the schema is of another version'],
+  ['53300', `the server allows no more connections: ${fullServerRemedy}`],
   ['53', 'the database has run out of a resource'],
   // Such as a server that accepts no writes to avoid wraparound. Values that could exceed a limit are rejected before
   // they are sent.
@@ -58,6 +66,11 @@ export function sqlStateOf(error: unknown): string | undefined {
   if (typeof error !== 'object' || error === null) return undefined
   const { code, severity } = error as { readonly code?: unknown; readonly severity?: unknown }
   return typeof code === 'string' && /^[0-9A-Z]{5}$/.test(code) && severity !== undefined ? code : undefined
+}
+
+/** Whether a connection was refused for the limit of the server, the database or the role. */
+export function isServerFull(error: unknown): error is Error {
+  return sqlStateOf(error) === '53300'
 }
 
 /** Whether an error of {@link translateError} stands for a lock timeout. */

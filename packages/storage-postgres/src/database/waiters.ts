@@ -22,8 +22,8 @@ export function startTimeout({ clock, limitMs, onSlow }: Patience, onTimeout: ()
   }
 }
 
-/** Resolves with true when it is admitted, or with false at the limit. */
-export function waitIn(waiters: Waiters, patience: Patience): Promise<boolean> {
+/** Resolves with true when it is admitted, or with false at the limit, unless `staysOn` then grants that time again. */
+export function waitIn(waiters: Waiters, patience: Patience, staysOn?: () => boolean): Promise<boolean> {
   if (patience.limitMs <= 0) return Promise.resolve(false)
   return new Promise((resolve) => {
     const leave = (isAdmitted = true): void => {
@@ -31,9 +31,11 @@ export function waitIn(waiters: Waiters, patience: Patience): Promise<boolean> {
       cancel()
       resolve(isAdmitted)
     }
-    const cancel = startTimeout(patience, () => {
-      leave(false)
-    })
+    const onTimeout = (): void => {
+      if (staysOn?.() === true) cancel = startTimeout(patience, onTimeout)
+      else leave(false)
+    }
+    let cancel = startTimeout(patience, onTimeout)
     waiters.add(leave)
   })
 }

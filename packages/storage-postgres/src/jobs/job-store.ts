@@ -3,11 +3,12 @@ import { failuresOf } from '../admin/query.ts'
 import type { Database } from '../database/database.ts'
 import { isLockTimeout } from '../database/translate-error.ts'
 import { lockChangedRows } from '../operations/change-messages.ts'
-import { workSql } from '../operations/work-filter.ts'
+import { selectionSql } from '../admin/selection-sql.ts'
 import { cancelledSend, isTrigger, withDeleted } from '../schema/current/timer-tables.ts'
 import type { AxisNames, Names } from '../schema/names.ts'
 
-interface JobParts {
+/** Dependencies of the stores of jobs and steps. */
+export interface JobParts {
   readonly database: Database
   readonly axis: AxisNames
   readonly installation: Names
@@ -23,7 +24,7 @@ export function createJobStore({ database, axis, installation, ready, wake }: Jo
   return {
     async read(ids) {
       await ready()
-      const { rows, columns, values } = workSql(axis, { ids })
+      const { rows, columns, values } = selectionSql(axis, { ids })
       const wanted = `any ($${String(values.length + 1)}::uuid[])`
       const found = await database.read(
         'read jobs',

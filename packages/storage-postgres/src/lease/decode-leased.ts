@@ -31,7 +31,7 @@ interface LeaseHeader {
   readonly xmin: number
   readonly xid: number | null
   readonly more: boolean
-  /** Whether it met a key with several rows, or only rows that it could not lease. */
+  /** Whether it met a key with several rows, or only rows behind a run. A row that a concurrent call takes does not count. */
   readonly hasWaiting: boolean
   readonly isFull: boolean
   readonly bytesLeft: number

@@ -56,7 +56,10 @@ export function filterArguments(request: LeaseRequest): readonly unknown[] {
     request.tenants ?? null,
     request.contracts ?? null,
     selectorSet(request.handles),
-    selectorSet(request.except),
+    selectorSet(
+      request.paused?.map((name): ContractSelector => ({ name })).concat(request.except ?? []) ??
+        request.except,
+    ),
     request.onKeyDeadLetter ?? leaseRequestDefaults.onKeyDeadLetter,
   ]
 }
@@ -80,7 +83,7 @@ export interface LeaseCall {
   readonly suspect: boolean
 }
 
-/** Runs `lease`. If decoding fails, the leased rows are released; no processor would hold them otherwise. */
+/** Runs `lease`. */
 export async function callLease(
   context: LeaseContext,
   { values, request, suspect }: LeaseCall,
@@ -103,8 +106,17 @@ export async function callLease(
     generationOf,
   )
   if (isLimited && rows.length === 0) throw new NotAdmitted()
+  return readLeased(context, rows, { owner, suspect })
+}
+
+/** Decodes the result of `lease`. If that fails, the leased rows are released; no processor would hold them otherwise. */
+export async function readLeased(
+  context: LeaseContext,
+  rows: readonly Row[],
+  { owner, suspect }: { readonly owner: string; readonly suspect: boolean },
+): Promise<DecodedLease> {
   try {
-    const bodies = axis.axis === 'outbox' ? 'madeAtOnce' : 'madeOnDemand'
+    const bodies = context.axis.axis === 'outbox' ? 'madeAtOnce' : 'madeOnDemand'
     const leased = await decodeLeased(rows, { owner, suspect, bodies, refetch: refetchBodies(context) })
     // The driver's result lives until a full garbage collection; clear it so that its strings can be freed.
     ;(rows as Row[]).length = 0
@@ -124,7 +136,8 @@ function generationOf(rows: readonly Row[]): number {
   return generation
 }
 
-async function releaseRows(context: LeaseContext, rows: readonly Row[], owner: string): Promise<void> {
+/** Releases the rows in a result of `lease`. */
+export async function releaseRows(context: LeaseContext, rows: readonly Row[], owner: string): Promise<void> {
   const generation = generationOf(rows)
   const leases = rows.slice(0, -1).map(([sequence, , , id]) => ({
     id: String(id),

@@ -18,17 +18,15 @@ export interface Leasing {
   readonly priorities: PriorityTurns
   /** Whether rows with an ordering key have been leased, so that the end of a lease may make another row ready. */
   usesKeys: boolean
+  /** Whether a transaction, perhaps that of a handler, has written a delayed row. Such a row notifies nobody. */
+  usesDelays?: boolean
   hasWaitingUntilMs: number
   usesPrioritiesUntilMs: number
 }
 
-/** What the recent leases of a group have seen of ordering keys: none, keys with one row, or rows that wait for their key. */
-export type KeyUse = 'none' | 'single' | 'waiting'
-
-/** The current {@link KeyUse} of a group. */
-export function keyUseOf({ usesKeys, hasWaitingUntilMs, context }: Leasing): KeyUse {
-  if (!usesKeys) return 'none'
-  return context.monotonic() < hasWaitingUntilMs ? 'waiting' : 'single'
+/** Whether a recent lease of the group has met a row that waits for its ordering key. */
+export function hasWaitingRows({ usesKeys, hasWaitingUntilMs, context }: Leasing): boolean {
+  return usesKeys && context.monotonic() < hasWaitingUntilMs
 }
 
 /** Leases due messages that are not suspects. */
@@ -98,7 +96,6 @@ function lineWithSuspects({ states }: Leasing, request: LeaseRequest): LineReque
 function batchOf(leasing: Leasing, request: LeaseRequest, lines: readonly LineLease[]): LeaseBatch {
   // `flatMap` copies element by element, which is slow.
   const envelopes = new Array<LeasedEnvelope>().concat(...lines.map((line) => line.envelopes))
-  leasing.usesKeys ||= envelopes.some(({ message }) => message.orderingKey !== undefined)
   if (lines.some(({ header }) => header.hasWaiting))
     leasing.hasWaitingUntilMs = leasing.context.monotonic() + waitingMemoryMs
   const parked = leasing.context.parked.take(request.owner)

@@ -5,13 +5,19 @@ import type { AxisNames } from '../schema/names.ts'
 /** Limit on tracked owners; the oldest are evicted first. */
 const rememberedOwners = 100
 
+/** The rows of a call have a generation above `after`, and none of those that `others` have received since it began. */
+interface Call {
+  readonly after: number
+  readonly others: number[]
+}
+
 /** What is known of the lease calls of one owner. */
 interface Calls {
-  running: number
+  readonly running: Set<Call>
   /** The highest generation received; generations only increase. */
   received: number
-  /** The highest generation received before a response was lost. */
-  lostAfter: number | undefined
+  /** The earliest call whose response was lost. */
+  lost: Call | undefined
   /** New lease calls wait for this release, so that it cannot release their rows. */
   releasing: Promise<unknown> | undefined
 }
@@ -27,17 +33,39 @@ export class LostResponses {
   async watch<T>(owner: string, call: () => Promise<T>, generationOf: (answer: T) => number): Promise<T> {
     const calls = this.#callsOf(owner)
     if (calls.releasing !== undefined) await calls.releasing
-    calls.running += 1
+    const running = this.begin(owner)
     try {
       const answer = await call()
-      calls.received = Math.max(calls.received, generationOf(answer))
+      running.end(generationOf(answer))
       return answer
     } catch (error) {
-      if (isLiteBusError(error, 'STORE_UNAVAILABLE')) calls.lostAfter ??= calls.received
+      running.end(isLiteBusError(error, 'STORE_UNAVAILABLE') ? 'lost' : 0)
       throw error
-    } finally {
-      calls.running -= 1
     }
+  }
+
+  /** Records the start of a call. Its end has the generation of its rows, or 0 without any. */
+  begin(owner: string): { end(generation: number | 'lost'): void } {
+    const calls = this.#callsOf(owner)
+    const call: Call = { after: calls.received, others: [] }
+    calls.running.add(call)
+    return {
+      end(generation) {
+        calls.running.delete(call)
+        if (generation === 'lost') {
+          if (call.after < (calls.lost?.after ?? Infinity)) calls.lost = call
+          return
+        }
+        calls.received = Math.max(calls.received, generation)
+        for (const other of [...calls.running, calls.lost]) other?.others.push(generation)
+      },
+    }
+  }
+
+  /** Whether rows of a lost response have yet to be released. Only {@link LostResponses.watch} may start a call then. */
+  hasLoss(owner: string): boolean {
+    const calls = this.#owners.get(owner)
+    return (calls?.lost ?? calls?.releasing) !== undefined
   }
 
   /**
@@ -49,18 +77,17 @@ export class LostResponses {
     owner: string,
   ): Promise<void> {
     const calls = this.#owners.get(owner)
-    if (calls?.lostAfter === undefined || calls.running > 0) return
-    const { lostAfter, received } = calls
-    calls.lostAfter = undefined
-    // Rows from a later successful call are in use, and cannot be told apart from those of the lost call.
-    if (received > lostAfter) return
+    if (calls?.lost === undefined || calls.running.size > 0) return
+    const { after, others } = calls.lost
+    calls.lost = undefined
     const find = `select ${axis.fn('release')}(
         array_agg(q.seq order by q.seq), array_agg(q.generation order by q.seq), $1::text, null)::text
       from ${axis.queue} q
-      where q.owner = $1::text and q.generation > $2::bigint and q.lease_expires_at > clock_timestamp()
+      where q.owner = $1::text and q.generation > $2::bigint and q.generation <> all ($3::bigint[])
+        and q.lease_expires_at > clock_timestamp()
       having count(*) > 0`
     calls.releasing = database
-      .run('give back leases without an answer', find, [owner, received])
+      .run('give back leases without an answer', find, [owner, after, others])
       .catch(() => undefined)
     await calls.releasing
     calls.releasing = undefined
@@ -71,7 +98,7 @@ export class LostResponses {
     if (known !== undefined) return known
     const [oldest] = this.#owners.keys()
     if (this.#owners.size >= rememberedOwners && oldest !== undefined) this.#owners.delete(oldest)
-    const calls: Calls = { running: 0, received: 0, lostAfter: undefined, releasing: undefined }
+    const calls: Calls = { running: new Set(), received: 0, lost: undefined, releasing: undefined }
     this.#owners.set(owner, calls)
     return calls
   }

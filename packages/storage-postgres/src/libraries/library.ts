@@ -7,7 +7,7 @@ import {
   type ServiceProfile,
   type TimerStore,
 } from '@litebus/core/adapter'
-import { LibraryClient, type RunInLibrary } from '../database/library-client.ts'
+import { lentBehind, LibraryClient, type RunInLibrary } from '../database/library-client.ts'
 import type { PostgresTransaction } from '../database/postgres-client.ts'
 import type { SavepointWatch } from '../database/savepoint-watch.ts'
 import type { PostgresStorage } from '../postgres-storage.ts'
@@ -87,33 +87,39 @@ export function storageFor<TTransaction extends object>(
     }
     // Never cache by handle: a proxy, as in nestjs-cls, stands for another transaction in each request.
     const behind = library.clientOf(handle)
-    if (typeof behind !== 'function') return behind
-    return new LibraryClient(behind, {
-      isCommittedWhole: () => library.isCommittedWhole?.(handle) ?? true,
-      watchSavepoints: () => library.watchSavepoints?.(handle),
-      escapeCause: library.escapeCause,
-    })
+    const client =
+      typeof behind !== 'function'
+        ? behind
+        : new LibraryClient(behind, {
+            isCommittedWhole: () => library.isCommittedWhole?.(handle) ?? true,
+            watchSavepoints: () => library.watchSavepoints?.(handle),
+            escapeCause: library.escapeCause,
+          })
+    const lentClient = lentClients.get(handle)
+    if (lentClient !== undefined) lentBehind.set(client, lentClient)
+    return client
   }
   const lent =
-    (work: (handle: TTransaction, beforeNext?: () => Promise<void>) => Promise<void>) =>
-    async (client: PostgresTransaction, beforeNext?: () => Promise<void>): Promise<void> => {
+    <T>(work: (handle: TTransaction, beforeNext?: () => Promise<void>) => Promise<T>) =>
+    async (client: PostgresTransaction, beforeNext?: () => Promise<void>): Promise<T> => {
       if (library.lend === undefined) {
         throw new InvalidOperationError(
           'expected a handler that opens its own transaction and calls context.completeIn(transaction), found a transactional one: those need drizzleStorage, kyselyStorage or knexStorage with their second argument',
         )
       }
       const { pool, isRolledBack } = lentPool(client)
-      let working: Promise<void> | undefined
-      await library.lend(pool, (handle) => {
+      let working: Promise<T> | undefined
+      await library.lend(pool, async (handle) => {
         lentClients.set(handle, client)
-        return (working = work(handle, async () => {
+        await (working = work(handle, async () => {
           if (isRolledBack()) throw new TransactionEndedByHandlerError()
           await beforeNext?.()
         }))
       })
       // Knex resolves as soon as the work commits or rolls back its `trx`, whatever the work does afterwards.
-      await working
+      const result = await working
       if (isRolledBack()) throw new TransactionEndedByHandlerError()
+      return result as T
     }
   const optionsOf = (given: AppendOptions<TTransaction> = {}): AppendOptions<PostgresTransaction> => {
     const { transaction, ...options } = given
@@ -129,9 +135,10 @@ export function storageFor<TTransaction extends object>(
       | 'completeInTransaction'
       | 'completeBatchInTransaction'
       | 'sagas'
+      | 'steps'
     > = store
     const completeBatch = store.completeBatchInTransaction?.bind(store)
-    const { sagas } = store
+    const { sagas, steps } = store
     return {
       ...own,
       ...(sagas && {
@@ -147,6 +154,16 @@ export function storageFor<TTransaction extends object>(
           hasSent: async (id, transaction) => sagas.hasSent?.(id, clientOf(transaction)) ?? true,
           suspendRole: async (transaction) => sagas.suspendRole?.(clientOf(transaction)),
           remove: async (key, transaction) => sagas.remove(key, clientOf(transaction)),
+        },
+      }),
+      ...(steps && {
+        steps: {
+          ...steps,
+          isLost: async (transaction) =>
+            !isOpen(library, transaction) || (steps.isLost?.(clientOf(transaction)) ?? false),
+          save: async (lease, step, transaction) =>
+            steps.save(lease, step, transaction === undefined ? undefined : clientOf(transaction)),
+          saveInTransaction: (lease, work, options) => steps.saveInTransaction(lease, lent(work), options),
         },
       }),
       ...(completeBatch && {

@@ -24,13 +24,14 @@ export async function audit(run: Run, names: Names, entry: Entry): Promise<void>
     actionId = null,
     erasure = null,
     trail = null,
+    rerunId = null,
   } = entry
   await run(
     `with expired as (delete from ${names.action} where (at, id) in (
       select a.at, a.id from ${names.action} a where ${olderThan('a.at', '$7')} limit 100 for update skip locked))
-    insert into ${names.action} (action, axis, actor, reason, subject, message_ids, id, erasure, trail)
-    values ($1::text, $2::text, $3::text, $4::text, $5::text, $6::uuid[], coalesce($8::uuid, gen_random_uuid()), $9::text, $10::uuid[])`,
-    [action, axis, actor, reason, subject, messageIds, controlRetentionMs, actionId, erasure, trail],
+    insert into ${names.action} (action, axis, actor, reason, subject, message_ids, id, erasure, trail, rerun_id)
+    values ($1::text, $2::text, $3::text, $4::text, $5::text, $6::uuid[], coalesce($8::uuid, gen_random_uuid()), $9::text, $10::uuid[], $11::uuid)`,
+    [action, axis, actor, reason, subject, messageIds, controlRetentionMs, actionId, erasure, trail, rerunId],
   )
 }
 
@@ -41,13 +42,13 @@ export function createActionLists(read: Run, names: Names): Pick<WorkStore, 'act
     (idsAndCount: string, condition: string): WorkStore['actions'] =>
     async (messageId, { limit, after }) => {
       const rows = await read(
-        `select ${micros('a.at')}::text, a.id::text, a.action, a.axis, a.actor, a.reason, a.subject, ${idsAndCount}
+        `select ${micros('a.at')}::text, a.id::text, a.action, a.axis, a.actor, a.reason, a.subject, a.rerun_id::text, ${idsAndCount}
         from ${names.action} a where ${condition} and ($1::uuid is null or a.message_ids @> array[$1::uuid])
           and ($2::bigint is null or (a.at, a.id) < (${fromMicros('$2::bigint')}, $3::uuid))
         order by a.at desc, a.id desc limit $4::integer`,
         [messageId ?? null, after?.[0] ?? null, after?.find(isUuid) ?? null, limit],
       )
-      return rows.map(([at, id, action, axis, actor, reason, subject, ids, count]) => ({
+      return rows.map(([at, id, action, axis, actor, reason, subject, rerunId, ids, count]) => ({
         item: {
           action: action as ActionRecord['action'],
           at: new Date(Number(at) / 1000),
@@ -56,6 +57,7 @@ export function createActionLists(read: Run, names: Names): Pick<WorkStore, 'act
           reason: String(reason),
           subject: String(subject),
           messageIds: JSON.parse(String(ids)) as string[],
+          ...(rerunId != null && { rerunId }),
           ...(count != null && { count: Number(count) }),
         },
         position: [String(at), String(id)],

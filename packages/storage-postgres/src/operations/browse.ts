@@ -1,13 +1,13 @@
-import { keyParked, type WorkCount, type WorkItem, type WorkStore } from '@litebus/core/adapter'
-import { defaultGroup } from '@litebus/core/internal'
+import { keyParked, type WorkCount, type WorkItem, type WorkStore, type Timing } from '@litebus/core/adapter'
+import { defaultGroup, selectionOfWork } from '@litebus/core/internal'
 import { milliseconds } from '../admin/query.ts'
 import type { Row, Run } from '../database/database.ts'
 import { eachPriority } from '../database/priority.ts'
 import { blockingLetters } from '../schema/current/function-parts.ts'
 import { lineOrder, place, tenantOfRow } from '../schema/current/line.ts'
 import { literal, type AxisNames, type Names } from '../schema/names.ts'
-import { joinsOf, listedOf, summaryColumns } from './messages.ts'
-import { isBacklog, isHeld, workSql } from './work-filter.ts'
+import { listedOf, summaryColumns } from './messages.ts'
+import { isBacklog, isHeld, joinsOf, selectionSql, waitMsOf } from '../admin/selection-sql.ts'
 import { keyOfMessage, keyOfOutcome } from '../admin/encrypted-sql.ts'
 
 /** Rows that `front` examines in each line, among the oldest, and behind dead letters. */
@@ -25,7 +25,7 @@ export function createBrowsing(
 ): Pick<WorkStore, 'browse' | 'count' | 'loads' | 'heldKeys' | 'front'> {
   return {
     async browse(axis, filter, { limit, after }) {
-      const { rows, seq, values, bind } = workSql(names[axis], filter)
+      const { rows, seq, values, bind } = selectionSql(names[axis], selectionOfWork(filter))
       const [beyond, direction] = filter.state === 'succeeded' ? ['<', 'desc'] : ['>', 'asc']
       const chosen = `select ${seq}, 1 as n ${rows} ${after === undefined ? '' : `and ${seq} ${beyond} ${bind(after[0], 'bigint')}`}
         order by ${seq} ${direction} limit ${bind(limit, 'integer')}`
@@ -33,7 +33,7 @@ export function createBrowsing(
       return found.map((one) => ({ item: one.item, position: [one.seq] }))
     },
     async count(axis, filter, by) {
-      const { rows, columns, values } = workSql(names[axis], filter)
+      const { rows, columns, values } = selectionSql(names[axis], selectionOfWork(filter))
       const counts = await aggregate(
         `with c as materialized (select ${columns[by]} as name, count(*) as n ${rows} group by 1)
         select c.name, c.n::text from c order by c.n desc, c.name limit 100`,
@@ -129,11 +129,12 @@ async function readItems(
   const rows = await read(
     `with c as materialized (${chosen})
     select c.seq::text, c.n::text, q.lane, q.owner, q.ready_ms, q.is_set_aside::text,
-      ${summary('c.seq')}, ${summary('k.letter')}, ${summary('k.predecessor')}, q.key_id, q.outcome_key_id
+      ${summary('c.seq')}, ${summary('k.letter')}, ${summary('k.predecessor')}, q.key_id, q.outcome_key_id, q.timing
     from c, lateral (
       select q.lane, case when ${isHeld} then q.owner end as owner, not x.blocks and x.code <> ${literal(keyParked.code)} as is_set_aside,
         case when q.seq is not null then ${milliseconds(`clock_timestamp() - ${readyAt}`)} end as ready_ms, ${keyOfMessage} as key_id,
-        ${keyOfOutcome(names)} as outcome_key_id
+        ${keyOfOutcome(names)} as outcome_key_id, case when d.run_ms is not null
+          then json_build_object('waitMs', ${waitMsOf('d', 'm.created_at')}, 'runMs', d.run_ms, 'attempts', d.attempts)::text end as timing
       from ${joinsOf(names)} where m.seq = c.seq offset 0) q,
     lateral (select (select min(b.seq + 0) from ${names.dead} b where b.lane = q.lane and b.blocks) as letter,
       nullif(${firstOfLane(names, 'q.lane')}, c.seq) as predecessor offset 0) k
@@ -142,7 +143,20 @@ async function readItems(
   )
   const parse = (text: string): WorkItem['message'] => listedOf(names, JSON.parse(text) as Row).item
   return rows.map(
-    ([seq, count, lane, owner, readyMs, isSetAside, message, letter, predecessor, keyId, outcomeKeyId]) => ({
+    ([
+      seq,
+      count,
+      lane,
+      owner,
+      readyMs,
+      isSetAside,
+      message,
+      letter,
+      predecessor,
+      keyId,
+      outcomeKeyId,
+      timing,
+    ]) => ({
       seq: String(seq),
       count: Number(count),
       lane: lane ?? '',
@@ -155,6 +169,7 @@ async function readItems(
         isSetAside: isSetAside === 'true',
         keyId: keyId ?? undefined,
         ...(outcomeKeyId != null && { outcomeKeyId }),
+        ...(timing != null && { timing: JSON.parse(timing) as Timing }),
       },
     }),
   )

@@ -1,13 +1,13 @@
 import type { ListRange, MessageChange, WorkStore } from '@litebus/core/adapter'
-import { cancelledByOperator, filterOfChange, isNewestFirst } from '@litebus/core/internal'
+import { filterOfChange, isNewestFirst, selectionOfWork } from '@litebus/core/internal'
 import { deleteRows } from '../admin/purge.ts'
 import { lockLanes } from '../admin/rewind-lanes.ts'
 import { textArray } from '../database/array-literal.ts'
 import type { Row, Run } from '../database/database.ts'
-import { failureRecord, rowsOfLane, withFailure } from '../schema/current/function-parts.ts'
+import { cancelAsOperator, rowsOfLane } from '../schema/current/function-parts.ts'
 import { wakeUp } from '../schema/current/line.ts'
 import type { AxisNames } from '../schema/names.ts'
-import { isHeld, workSql } from './work-filter.ts'
+import { isHeld, selectionSql } from '../admin/selection-sql.ts'
 import { storedDigest } from '../admin/encrypted-sql.ts'
 
 const appliesTo: Readonly<Record<MessageChange['action'], string>> = {
@@ -19,8 +19,8 @@ const appliesTo: Readonly<Record<MessageChange['action'], string>> = {
 }
 
 /** The messages to which a change applies. */
-export function changedRows(names: AxisNames, change: MessageChange): ReturnType<typeof workSql> {
-  const sql = workSql(names, filterOfChange(change))
+export function changedRows(names: AxisNames, change: MessageChange): ReturnType<typeof selectionSql> {
+  const sql = selectionSql(names, selectionOfWork(filterOfChange(change)))
   const storedBy =
     change.storedBy && `and m.created_at <= ${sql.bind(change.storedBy.toISOString(), 'timestamptz')}`
   return { ...sql, rows: `${sql.rows} and ${appliesTo[change.action]} ${storedBy ?? ''}` }
@@ -96,7 +96,7 @@ export async function changeMessages(
       )
       break
     case 'cancel':
-      await run(cancelSql(names), [seqs, cancelledByOperator.category, cancelledByOperator.code])
+      await run(cancelAsOperator(names, '$1::bigint[]'), [seqs])
       break
     case 'skip':
       await run(`update ${names.dead} set blocks = false where seq = any ($1::bigint[])`, [seqs])
@@ -114,19 +114,6 @@ export async function changeMessages(
       )
   }
   return { ids: rows.map(([, , id]) => String(id)), next }
-}
-
-/** Without its queue row, a lease can be neither renewed nor settled. The trigger `wake_key` replaces an anchor. */
-function cancelSql({ queue, dead }: AxisNames): string {
-  const failure = failureRecord({
-    attempt: 'q.attempts',
-    category: '$2::text',
-    code: '$3::text',
-    at: 'now()',
-  })
-  return `with q as (delete from ${queue} where seq = any ($1::bigint[]) returning *)
-    insert into ${dead} (seq, ended_at, attempts, blocks, lane, category, code, first_failure_at, failures)
-    select q.seq, now(), q.attempts, false, q.lane, $2::text, $3::text, coalesce(q.first_failure_at, now()), ${withFailure('q.failures', failure)} from q`
 }
 
 /** A skipped dead letter stops being the anchor without being deleted, so no trigger wakes its key. */

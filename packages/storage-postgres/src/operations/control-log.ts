@@ -7,7 +7,13 @@ import type {
   Listed,
   ListRange,
 } from '@litebus/core/adapter'
-import { coalesce, completeControlLog, controlRetentionMs, pauseOf } from '@litebus/core/internal'
+import {
+  coalesce,
+  completeControlLog,
+  controlRetentionMs,
+  pauseOf,
+  pausedContractsOf,
+} from '@litebus/core/internal'
 import { milliseconds } from '../admin/query.ts'
 import type { Database, Row } from '../database/database.ts'
 import type { PartitionWatch } from '../partition/watch.ts'
@@ -51,12 +57,11 @@ export function createControlLog(
       )
     })
   }
-  const read = async (text: string, values: readonly unknown[]): Promise<readonly Row[]> => {
-    await migrated()
-    return database.read('read the pauses and limits', text, values)
-  }
+  const doing = 'read the pauses and limits'
   const history = async <T>(log: Log<T>, { limit, after }: ListRange): Promise<Listed<T>[]> => {
-    const rows = await read(
+    await migrated()
+    const rows = await database.read(
+      doing,
       `select ${columnsOf(log)} from ${log.table} c where $1::bigint is null or c.id < $1::bigint
       order by c.id desc limit $2::integer`,
       [after?.[0] ?? null, limit],
@@ -64,7 +69,9 @@ export function createControlLog(
     return rows.map((row) => ({ item: log.decode(row), position: [String(row[0])] }))
   }
   const readCurrent = async (): Promise<{ pauses: ControlChange[]; limits: LimitChange[] }> => {
-    const rows = await read(
+    await migrated()
+    const rows = await database.poll(
+      doing,
       `${latestOf(states, "c.state <> 'running'")} union all ${latestOf(limits, 'c.override is not null')}`,
       [],
     )
@@ -72,7 +79,7 @@ export function createControlLog(
       rows.filter((row) => row.at(-1) === value).map(decode)
     return { pauses: changesOf(states), limits: changesOf(limits) }
   }
-  // One statement answers both questions of all processors.
+  // One statement answers the questions of all processors.
   const poll = coalesce(readCurrent)
   const patched = `nullif(jsonb_strip_nulls(coalesce(
     (select l.override from ${limits.table} l where l.group_name = $1::text order by l.id desc limit 1), '{}'
@@ -84,6 +91,7 @@ export function createControlLog(
       history: (range) => history(states, range),
     }),
     desiredState: async (group) => pauseOf((await poll()).pauses, group)?.state ?? 'running',
+    pausedContracts: async () => pausedContractsOf((await poll()).pauses),
     desiredLimits: async (group) => (await poll()).limits.find((change) => change.group === group)?.override,
     limits: {
       record: (change, patch) => append(limits, change, patched, JSON.stringify(patch)),

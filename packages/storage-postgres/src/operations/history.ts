@@ -8,21 +8,27 @@ import { fromMicros, micros } from '../schema/current/function-parts.ts'
 import { groupOf } from '../schema/current/message-columns.ts'
 import { literal, type AxisNames, type Names } from '../schema/names.ts'
 import type { Write } from './actions.ts'
-import { isBacklog } from './work-filter.ts'
+import { isBacklog, waitMsOf } from '../admin/selection-sql.ts'
 
 /** Rows that one call counts or deletes, of each kind. */
 const portion = '50000'
 const thisMinute = "date_trunc('minute', now())"
 
+const timingColumns = 'timed, wait_ms, run_ms, attempts, max_run_ms'
+/** Their values for the outcomes `o`. */
+const timingSums = `count(o.run_ms), coalesce(sum(o.wait_ms), 0), coalesce(sum(o.run_ms), 0),
+  coalesce(sum(o.attempts) filter (where o.run_ms is not null), 0), coalesce(max(o.run_ms), 0)`
+
 /** The outcomes in a period. A redrive moves a dead letter between two of these tables, so a snapshot has it once. */
 function outcomes({ done, dead, failure, message }: AxisNames, from: string, until: string): string {
   const period = `e.ended_at > ${from} and e.ended_at <= ${until}`
   const group = `coalesce((select ${groupOf('m')} from ${message} m where m.seq = e.seq), '') collate "C"`
+  const timing = `e.run_ms, e.attempts, ${waitMsOf('e', `(select m.created_at from ${message} m where m.seq = e.seq)`)} as wait_ms`
   const hasFailed = `${period} and e.code <> ${literal(cancelledByOperator.code)}`
-  return `(select e.ended_at, ${group} as group_name, 1 as succeeded, 0 as dead_lettered from ${done} e where ${period} and not e.payload_deleted
-    union all select e.ended_at, ${group}, 1, 0 from ${done} e where ${period} and e.payload_deleted and e.is_cancelled is null
-    union all select e.ended_at, ${group}, 0, 1 from ${dead} e where ${hasFailed}
-    union all select e.ended_at, e.group_name, 0, 1 from ${failure} e where ${hasFailed} and e.removed_at > ${from})`
+  return `(select e.ended_at, ${group} as group_name, 1 as succeeded, 0 as dead_lettered, ${timing} from ${done} e where ${period} and not e.payload_deleted
+    union all select e.ended_at, ${group}, 1, 0, ${timing} from ${done} e where ${period} and e.payload_deleted and e.is_cancelled is null
+    union all select e.ended_at, ${group}, 0, 1, null, null, null from ${dead} e where ${hasFailed}
+    union all select e.ended_at, e.group_name, 0, 1, null, null, null from ${failure} e where ${hasFailed} and e.removed_at > ${from})`
 }
 
 /** Creates the history. Outcomes up to a mark are stored by minute; later ones are counted when they are read. */
@@ -30,7 +36,7 @@ export function createHistory(
   read: Run,
   write: Write,
   names: Names,
-): Pick<WorkStore, 'record' | 'history' | 'throughput' | 'pastFailures'> {
+): Pick<WorkStore, 'record' | 'history' | 'throughput' | 'timings' | 'pastFailures'> {
   const { history, historyMark } = names
   const mark = `(select k.counted_until from ${historyMark} k where k.axis = $1::text)`
   return {
@@ -65,6 +71,21 @@ export function createHistory(
         [axis],
       )
       return rows.map(([name, count]) => ({ name: name ?? defaultGroup, count: Number(count) }))
+    },
+    async timings(axis, windowMs = 3_600_000) {
+      const from = "now() - $2::float8 * interval '1 millisecond'"
+      const rows = await read(
+        `select nullif(t.group_name, ''), sum(t.timed)::text, sum(t.wait_ms)::text, sum(t.run_ms)::text, sum(t.attempts)::text, max(t.max_run_ms)::text
+        from (
+          select group_name, ${timingColumns} from ${history} h where h.axis = $1::text and h.minute >= ${from}
+          union all select o.group_name, ${timingSums} from ${outcomes(names[axis], `greatest(${mark}, ${from})`, 'now()')} o group by 1
+        ) t where t.timed > 0 group by 1`,
+        [axis, windowMs],
+      )
+      return rows.map(([name, ...sums]) => {
+        const [count = 0, waitMs = 0, runMs = 0, attempts = 0, maxRunMs = 0] = sums.map(Number)
+        return { name: name ?? defaultGroup, count, waitMs, runMs, attempts, maxRunMs }
+      })
     },
     async pastFailures(axis, messageId, { limit, after }) {
       const rows = await read(
@@ -105,16 +126,18 @@ async function record(run: Run, { history, historyMark }: Names, names: AxisName
     [axis],
   )
   if (turn === undefined) return false
+  const summed = ['succeeded', 'dead_lettered', 'timed', 'wait_ms', 'run_ms', 'attempts']
   const from = fromMicros('$2::bigint')
   const until = `greatest(${from}, coalesce(${fromMicros('$3::bigint')}, ${settled}))`
   await run(
     `with marked as (update ${historyMark} set counted_until = ${until},
       sampled_minute = case when $3::bigint is null then ${thisMinute} end where axis = $1::text)
-    insert into ${history} as h (axis, minute, group_name, succeeded, dead_lettered)
-    select $1::text, date_trunc('minute', o.ended_at), o.group_name, sum(o.succeeded), sum(o.dead_lettered)
+    insert into ${history} as h (axis, minute, group_name, succeeded, dead_lettered, ${timingColumns})
+    select $1::text, date_trunc('minute', o.ended_at), o.group_name, sum(o.succeeded), sum(o.dead_lettered), ${timingSums}
     from ${outcomes(names, from, until)} o group by 2, 3
     on conflict (axis, minute, group_name) do update
-    set succeeded = h.succeeded + excluded.succeeded, dead_lettered = h.dead_lettered + excluded.dead_lettered`,
+    set ${summed.map((name) => `${name} = h.${name} + excluded.${name}`).join(', ')},
+      max_run_ms = greatest(h.max_run_ms, excluded.max_run_ms)`,
     [axis, ...turn],
   )
   if (turn[1] != null) return true

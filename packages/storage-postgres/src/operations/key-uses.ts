@@ -48,6 +48,11 @@ export async function* readKeyUses(read: Run, names: Names): AsyncIterable<KeyUs
         union select json_array_elements_text(m.progress -> 'keptKeys')) s (k) where m.body is not null`,
     },
     ...[names.outbox, names.inbox].flatMap(sourcesOf),
+    {
+      table: names.step,
+      key: { id: 'uuid', name: 'text' },
+      uses: `select ${keyOfText('m.value')}, 'retained' where m.value <> ''`,
+    },
   ]
   for (const source of sources) yield* countUses<KeyUse>(read, source, ['keyId', 'place'])
 }

@@ -7,7 +7,7 @@ import {
   type SearchField,
 } from '@litebus/core/adapter'
 import { summaryOf } from '@litebus/core/internal'
-import { filterSql } from '../admin/filter-sql.ts'
+import { joinsOf } from '../admin/selection-sql.ts'
 import { recordColumns, recordOf } from '../admin/query.ts'
 import type { Row, Run } from '../database/database.ts'
 import { hasId } from '../schema/current/message-columns.ts'
@@ -15,8 +15,6 @@ import type { AxisNames } from '../schema/names.ts'
 
 /** The columns that {@link listedOf} reads. */
 export const summaryColumns: string = `octet_length(m.body)::text, ${recordColumns}`
-/** Their tables. */
-export const joinsOf = (axis: AxisNames): string => filterSql(axis, {}).joins
 
 /** Decodes a message without its payload. */
 export function listedOf({ axis }: AxisNames, [bytes, ...record]: Row): Listed<MessageSummary> {

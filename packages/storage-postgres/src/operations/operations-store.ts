@@ -23,6 +23,8 @@ import { createActionLists } from './action-log.ts'
 import { createBrowsing } from './browse.ts'
 import { createHistory } from './history.ts'
 import { readKeyUses } from './key-uses.ts'
+import { createReruns } from './reruns.ts'
+import { createPayloadScan } from './scan-payloads.ts'
 import { readVersionUses, versionOfTimer } from './version-uses.ts'
 
 /** Creates the queries of operators. `migrated` rejects while the schema is not up to date. */
@@ -54,6 +56,7 @@ export function createOperationsStore(
       ...createActionLists(read, names),
       ...createErasure({ names, watch, read: readWith({ enable_seqscan: 'off' }), write }),
       ...createHistory(read, write, names),
+      scanPayloads: createPayloadScan(readWith({ enable_seqscan: 'off', enable_hashjoin: 'off' }), names),
       keyUses: () => readKeyUses(readWith({ enable_seqscan: 'off' }), names),
       versionUses: (maxRows) => readVersionUses(readWith({ enable_seqscan: 'off' }), names, maxRows),
       async firedTimers(key) {
@@ -65,6 +68,7 @@ export function createOperationsStore(
         return rows.flatMap(([id]) => id ?? [])
       },
     },
+    reruns: createReruns(read, write, names),
     listsByEncryptionKey: true,
     schemaName: () => names.schemaName,
     find: (axis, search, range) => findMessages(read, names[axis], { ...search, ...range }),

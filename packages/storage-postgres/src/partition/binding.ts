@@ -18,20 +18,23 @@ export class UnboundPartitionError extends StoreUnavailableError {}
 export interface PartitionBinding extends Pick<PartitionRecord, 'bind'> {
   /** Makes a write check its database and record its tenants first. That of a single store is returned unchanged. */
   guard(write: Write, rows: Tenanted, transaction: 'callers' | 'own'): Write
-  /** @throws UnboundPartitionError if one of several partitions is used as a single store. */
+  /** @throws UnboundPartitionError if one of several partitions is used as a single store. Vacant ones do not count. */
   refuseUnbound(run: Run): Promise<void>
 }
 
 /** Creates the binding of a store, which is unbound at first. */
 export function createPartitionBinding(names: Names): PartitionBinding {
   let bound: Parameters<PartitionRecord['bind']> | undefined
+  /** A single store beside vacant partitions records its tenants too, since they stay here. */
+  let implied: typeof bound
   return {
     bind(...given) {
       bound = given
     },
     guard(write, rows, transaction) {
-      if (bound === undefined) return write
-      const [name, holds] = bound
+      const binding = bound ?? implied
+      if (binding === undefined) return write
+      const [name, holds] = binding
       const [textOf, values] = write
       const tenants = [...new Set(rows.map(({ tenantId = '' }) => tenantId))].filter(
         (id) => id !== '' && holds(id),
@@ -44,11 +47,12 @@ export function createPartitionBinding(names: Names): PartitionBinding {
     },
     async refuseUnbound(run) {
       if (bound !== undefined) return
-      const [[name] = []] = await run(
-        `select name from ${names.partition} where cardinality(partitions) > 1`,
+      const [[name, occupied] = []] = await run(
+        `select name, (cardinality(partitions) - cardinality(vacant))::text from ${names.partition} where cardinality(partitions) > 1`,
         [],
       )
-      if (name == null) return
+      implied = name == null ? undefined : [name, () => true]
+      if (name == null || occupied === '1') return
       throw new UnboundPartitionError(
         `expected the only store of a service, found its partition ${name}; list all partitions in partitionedStorage`,
       )

@@ -5,7 +5,7 @@ import { sqlStateOf } from '../database/translate-error.ts'
 import type { Names } from '../schema/names.ts'
 import type { PartitionBinding } from './binding.ts'
 import { auditRemoval, createPartitionSplit } from './split.ts'
-import { forgetTenant, recordTenantsOfRows, stateOfTenant } from './tenants.ts'
+import { countUnplaced, findUnplaced, forgetTenant, recordTenantsOfRows, stateOfTenant } from './tenants.ts'
 import { mayBePartition, type PartitionWatch } from './watch.ts'
 
 interface Parts {
@@ -31,6 +31,7 @@ export function createPartitionRecord({
     await migrated()
     return database.read('read the schema', text, values)
   }
+  const readKept: Run = (text, values) => database.read('read the kept messages', text, values)
   const write: Run = (text, values) => database.run('record the partition', text, values)
   const readPlace = async (): Promise<PartitionPlace | undefined> => {
     const [row] = await read(
@@ -85,6 +86,8 @@ export function createPartitionRecord({
       )
       return (await readPlace()) ?? place
     },
+    countUnplaced: () => countUnplaced(readKept, names),
+    findUnplaced: (tenants) => findUnplaced(readKept, names, tenants),
     stateOf: (tenantId) =>
       stateOfTenant((text, values) => maintenance.read('read a tenant', text, values), names, tenantId),
     forget: (tenantId, note) =>

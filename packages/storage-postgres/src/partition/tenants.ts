@@ -1,5 +1,8 @@
 import { unplacedMessages, type PartitionRecord } from '@litebus/core/adapter'
+import { textArray } from '../database/array-literal.ts'
 import type { Database, Run } from '../database/database.ts'
+import { laneIdOf } from '../database/lane-id.ts'
+import { tenantOfRow } from '../schema/current/line.ts'
 import { literal, type Names } from '../schema/names.ts'
 
 /** SQL for the tenant by which a message `m` is placed. */
@@ -24,6 +27,31 @@ export async function recordTenantsOfRows(database: Database, names: Names): Pro
         [],
       )
     })
+}
+
+/** Counts the unfinished wrapped deliveries by tenant. Each of the two conditions has an index, so other backlogs are not read. */
+export async function countUnplaced(run: Run, { inbox }: Names): Promise<ReadonlyMap<string, number>> {
+  const { group } = unplacedMessages
+  const rows = await run(
+    `select ${tenantOfRow}, count(*)::text from ${inbox.queue} q
+    where q.group_name = $1 and not q.is_asleep or q.lane > $2 and q.lane < $2 || ':' group by 1`,
+    [group, `@${group}|`],
+  )
+  return new Map(rows.map(([tenant, count]) => [tenant ?? '', Number(count)]))
+}
+
+/** The tenants that have an unfinished wrapped delivery with an ordering key, by one index probe each. */
+export async function findUnplaced(
+  run: Run,
+  { inbox }: Names,
+  tenants: readonly string[],
+): Promise<readonly string[]> {
+  const rows = await run(
+    `select t.tenant from unnest($1::text[], $2::text[]) t (tenant, prefix)
+    where starts_with((select min(q.lane) from ${inbox.queue} q where q.lane >= t.prefix), t.prefix)`,
+    [textArray(tenants), textArray(tenants.map((one) => laneIdOf(one, '', unplacedMessages.group)))],
+  )
+  return rows.map(([tenant]) => String(tenant))
 }
 
 /** SQL for whether the tenant `$1` has no dead letters and no unfinished work. */

@@ -1,6 +1,6 @@
 import { receiverTopic, type ReplayFilter } from '@litebus/core/adapter'
 import { defaultGroup, failurePrefix, sagaPrefix, streamTopic } from '@litebus/core/internal'
-import { groupOf } from '../schema/current/message-columns.ts'
+import { groupOf, fieldsOf } from '../schema/current/message-columns.ts'
 import { indexedId, mentions } from '../schema/current/search-indexes.ts'
 import { literal, type AxisNames, type Names } from '../schema/names.ts'
 
@@ -8,11 +8,6 @@ import { literal, type AxisNames, type Names } from '../schema/names.ts'
 export interface Window {
   readonly after: string
   readonly to: string
-}
-
-/** The metadata of a row before its headers. It is not parsed, since JSON types reject some header values. */
-export function fieldsOf(row: string): string {
-  return `split_part(coalesce(${row}.metadata, ''), '"headers":{', 1)`
 }
 
 /** The axis of a replay, and the table whose rows it reads. */

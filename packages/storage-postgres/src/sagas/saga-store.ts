@@ -39,15 +39,17 @@ export function createSagaStore(
     return (await database.read('read sagas', text, values)).map(([json]) => recordOf(String(json)))
   }
   const listWhere =
-    (condition: string): SagaStore['list'] =>
-    async ({ key, saga, tenant, status, encryptionKey }, { limit, after }) => {
+    (condition: string): NonNullable<SagaStore['listStuck']> =>
+    async ({ key, saga, tenant, status, encryptionKey, ids }, { limit, after }) => {
       const records = await select(
         `select ${sagaJson({ withBody: false })} from ${names.saga} s
         where ($1::text is null or s.key = $1) and ($2::text is null or s.saga = $2) and ($3::text is null or s.tenant = $3)
           and ($4::text is null or s.status = $4) and ($5::uuid is null or s.id > $5) and ${condition}
-          and ($7::text is null or ${sagaNeedsKey('s', '$7')})
+          and ($7::text is null or ${sagaNeedsKey('s', '$7')}) and ($8::uuid[] is null or s.id = any ($8))
         order by s.id limit $6::integer`,
-        [key, saga, tenant, status, after?.find(isUuid), limit, encryptionKey].map((value) => value ?? null),
+        [key, saga, tenant, status, after?.find(isUuid), limit, encryptionKey, ids].map(
+          (value) => value ?? null,
+        ),
       )
       return records.map((item) => ({ item, position: ['0', item.id] }))
     }

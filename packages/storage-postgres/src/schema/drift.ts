@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import type { Run } from '../database/database.ts'
-import { enqueueFunction } from './current/enqueue.ts'
+import { enqueueFunctions } from './current/enqueue.ts'
 import { currentFunctions } from './current/functions.ts'
 import { searchIndexName } from './current/search-indexes.ts'
 import { functionName, manifestArguments, ownFunctions, readManifest } from './manifest.ts'
@@ -53,7 +53,13 @@ async function checkFunctions(
   names: Names,
   migrations: readonly Migration[],
 ): Promise<ReadonlyMap<string, boolean>> {
-  const digests = new Set([...currentFunctions(names), enqueueFunction(names)].map(digestOf))
+  const digests = new Set(
+    [
+      ...currentFunctions(names),
+      ...enqueueFunctions(names),
+      ...enqueueFunctions(names, 'litebus_enqueue'),
+    ].map(digestOf),
+  )
   const [schema, prefix, , functions] = manifestArguments(names, migrations)
   const rows = await run(
     `select ${functionName}, encode(sha256(convert_to(

@@ -56,6 +56,7 @@ export function upgradeStatements(
   const all = (part: 'statements' | 'formerSignatures' | 'afterFunctions'): readonly string[] =>
     pending.flatMap((migration) => migration[part]?.(names) ?? [])
   return [
+    ...(names.isMovable ? [] : pending.flatMap(({ tables }) => Object.values(tables?.(names) ?? {}).flat())),
     ...all('statements'),
     ...keepingGrants(names, migrations, functions),
     // A signature is missing if it came and went within the pending versions.

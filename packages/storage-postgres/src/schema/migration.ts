@@ -20,6 +20,8 @@ export interface Migration {
   readonly functions?: string
   /** An object that it adds, as `table.name` without prefix. Identifies the version of a schema restored without its rows. */
   readonly marker?: readonly [kind: 'column' | 'trigger', name: string]
+  /** From version 6 on, the statements of each new table, by its name. Those of a movable store have to be placed first. */
+  readonly tables?: (names: Names) => Readonly<Record<string, readonly string[]>>
   /** Its changes to tables and data. They cannot call functions of the schema. */
   readonly statements?: (names: Names) => readonly string[]
   /** The functions to drop, with their argument types. A successor of the same name gets their grants. */

@@ -70,6 +70,8 @@ export interface Names {
   readonly sagaJob: string
   /** Their deferred trigger. */
   readonly sagaReportTrigger: string
+  /** The steps of resumable handlers. */
+  readonly step: string
   /** The owning service. */
   readonly service: string
   /** The place of the store among the partitions of that service. */
@@ -193,6 +195,7 @@ export function namesOf(schemaName: string, prefix: string, relocations?: Reloca
     saga: qualify('saga'),
     sagaJob: qualify('saga_job'),
     sagaReportTrigger: relocations?.get('saga_report_plain') ?? `${schema}.saga_report_plain`,
+    step: qualify('inbox_step'),
     service: qualify('service'),
     partition: qualify('partition'),
     partitionTenant: qualify('partition_tenant'),

@@ -1,5 +1,5 @@
 import type { Run } from '../database/statement.ts'
-import { enqueueFunction } from './current/enqueue.ts'
+import { enqueueFunctions } from './current/enqueue.ts'
 import { currentFunctions } from './current/functions.ts'
 import { grantToReaders } from './grants.ts'
 import { readManifest } from './manifest.ts'
@@ -25,7 +25,7 @@ export const schemaSource: SchemaSource = {
   installation: (schema) => migrationScript(namesOf(schema, ''), migrations),
   functions(schema, relocations) {
     const names = namesOf(schema, '', relocations)
-    return [...currentFunctions(names), enqueueFunction(names), grantToReaders(names)]
+    return [...currentFunctions(names), ...enqueueFunctions(names), grantToReaders(names)]
   },
   async storeManifest(run, schema) {
     const names = namesOf(schema, '')
@@ -38,6 +38,16 @@ export const schemaSource: SchemaSource = {
       ])
     }
   },
+}
+
+/** The tables that a movable store needs before its upgrade, each with the statements that create it in `schema`. */
+export function tablesAfter(
+  schema: string,
+  from: number,
+): readonly [name: string, statements: readonly string[]][] {
+  return migrations
+    .filter(({ version }) => version > from)
+    .flatMap(({ tables }) => Object.entries(tables?.(namesOf(schema, '')) ?? {}))
 }
 
 /** The statements that upgrade a movable store from an earlier version, with the given functions. Tables have their usual names. */

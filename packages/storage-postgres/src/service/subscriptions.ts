@@ -26,7 +26,7 @@ export function createSubscriptionStore(
   }
   const doing = 'list subscriptions'
   const read = async (
-    run: Run = (text, values) => database.read(doing, text, values),
+    run: Run = (text, values) => database.poll(doing, text, values),
   ): Promise<SubscriptionSnapshot> => {
     await ready(run)
     const rows = await run(

@@ -1,9 +1,10 @@
 import type { Lease, SettleResult } from '@litebus/core/adapter'
-import { completeWith, type CompletedWork } from '../database/complete-with.ts'
+import { completeWith, type Commit, type CompletedWork } from '../database/complete-with.ts'
 import { isMarked, type Database, type Run } from '../database/database.ts'
+import { inDigits } from '../database/statement.ts'
 import { sqlStateOf } from '../database/translate-error.ts'
 import type { AxisNames } from '../schema/names.ts'
-import { endingsOf, hasEnding, recordEndings } from './endings.ts'
+import { endingsOf, hasEnding, recordEndings, runTimesOf } from './endings.ts'
 
 /** Runs work and the completion of its messages in one transaction. */
 export function completeInTransaction(
@@ -11,9 +12,9 @@ export function completeInTransaction(
   leases: readonly Lease[],
   work: Pick<CompletedWork, 'work' | 'signal' | 'group'>,
 ): Promise<SettleResult> {
-  const complete: CompletedWork['complete'] = async (run, commitSql, before) => {
+  const complete: CompletedWork['complete'] = async (run, commit, before) => {
     const endings = leases.some(hasEnding) ? await sendEndings(run, axis, leases) : ''
-    return completeAndCommit(run, axis, leases, { before, after: endings + commitSql('chained') })
+    return completeAndCommit(commit, axis, leases, { before, after: endings })
   }
   return completeWith(database, {
     ...work,
@@ -32,12 +33,9 @@ async function sendEndings(run: Run, axis: AxisNames, leases: readonly Lease[]):
   return `${recordEndings(axis, "current_setting('litebus.endings')")}; `
 }
 
-/**
- * Takes one round trip. A query of two statements cannot have parameters, so the values are written as decimal and
- * hexadecimal digits, which need no escaping under any session setting.
- */
+/** Takes one round trip. A query of several statements cannot have parameters, so the values are written as digits. */
 async function completeAndCommit(
-  run: Run,
+  commit: Commit,
   axis: AxisNames,
   leases: readonly Lease[],
   { before, after }: { readonly before: string; readonly after: string },
@@ -46,9 +44,9 @@ async function completeAndCommit(
   const generations = leases.map(({ generation }) => BigInt(generation)).join(',')
   const owner = inDigits(leases[0]?.owner ?? '')
   try {
-    await run(
-      `${before}select ${axis.fn('complete')}('{${sequences}}', '{${generations}}', ${owner}, ${isMarked}); ${after}`,
-      [],
+    await commit(
+      `${before}select ${axis.fn('complete')}('{${sequences}}', '{${generations}}', ${owner}, ${isMarked}, '${runTimesOf(leases)}'); ${after}`,
+      'chained',
     )
     return 'applied'
   } catch (error) {
@@ -57,8 +55,4 @@ async function completeAndCommit(
     if (state === 'LB006') return 'lost'
     throw error
   }
-}
-
-function inDigits(text: string): string {
-  return `convert_from(decode('${Buffer.from(text).toString('hex')}', 'hex'), 'UTF8')`
 }

@@ -1,5 +1,6 @@
 import { TransactionEndedError, type Clock } from '@litebus/core'
 import type { Lease, OpenCompletion } from '@litebus/core/adapter'
+import { runTimeOf } from '@litebus/core/internal'
 import { HeldTransactionEnded, holdTransaction, type GuardedText } from '../database/callers-transaction.ts'
 import type { Database, Run } from '../database/database.ts'
 import type { LateCalls } from '../database/late-calls.ts'
@@ -41,6 +42,7 @@ export async function completeIn(
       lease.result ?? null,
       lease.movedTo ?? null,
       lease.resultVersion?.toString() ?? null,
+      runTimeOf(lease)?.toString() ?? null,
     ]
     const transactionId = await held.write(...binding.guard([completion(axis), values], [], 'callers'))
     if (transactionId === '') return undefined
@@ -77,9 +79,9 @@ export async function completeIn(
 function completion({ queue, done }: AxisNames): GuardedText {
   return (condition, furtherColumns) => `with q as (
       delete from ${queue} q
-      where q.seq = $1::bigint and q.generation = $2::bigint and q.owner = $3::text and ${condition} returning q.seq
+      where q.seq = $1::bigint and q.generation = $2::bigint and q.owner = $3::text and ${condition} returning q.seq, q.due_at, q.attempts
     ), d as (
-      insert into ${done} (seq, ended_at, result, moved_to, result_version)
-      select q.seq, clock_timestamp(), $4::text, $5::text::uuid, $6::text::integer from q
+      insert into ${done} (seq, ended_at, result, moved_to, result_version, due_at, attempts, run_ms)
+      select q.seq, clock_timestamp(), $4::text, $5::text::uuid, $6::text::integer, q.due_at, q.attempts, $7::text::integer from q
     ) select case when ${condition} then coalesce((select pg_current_xact_id()::text from q), '') end${furtherColumns}`
 }

@@ -1,4 +1,5 @@
 import type { Lease } from '@litebus/core/adapter'
+import { runTimeOf } from '@litebus/core/internal'
 import type { AxisNames } from '../schema/names.ts'
 
 /** Whether the completion has more to record than its time. */
@@ -21,4 +22,9 @@ export function recordEndings({ done }: AxisNames, endings: string): string {
       select by_seq -> d.seq::text ->> 'result', (by_seq -> d.seq::text ->> 'movedTo')::uuid,
         (by_seq -> d.seq::text ->> 'resultVersion')::integer from e)
     where d.seq = any (array(select jsonb_object_keys(by_seq)::bigint from e))`
+}
+
+/** The run times as an array literal, which needs no escaping. */
+export function runTimesOf(leases: readonly Lease[]): string {
+  return `{${leases.map((lease) => runTimeOf(lease) ?? 'null').join(',')}}`
 }

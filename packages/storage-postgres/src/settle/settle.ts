@@ -8,7 +8,7 @@ import {
 import type { Database, Run } from '../database/database.ts'
 import type { AxisNames } from '../schema/names.ts'
 import { byOwner, leaseArrays, leaseKey } from './lease-arrays.ts'
-import { endingsOf, hasEnding, recordEndings } from './endings.ts'
+import { endingsOf, hasEnding, recordEndings, runTimesOf } from './endings.ts'
 
 type Failed = Exclude<SettleOutcome, { readonly kind: 'succeeded' }>
 
@@ -93,10 +93,11 @@ async function settleSucceeded(
   leases: readonly Lease[],
 ): Promise<readonly string[] | 'all'> {
   const { sequences, generations, owner } = leaseArrays(leases)
-  const [row] = await run(`select ${axis.fn('settle_succeeded')}($1, $2, $3)`, [
+  const [row] = await run(`select ${axis.fn('settle_succeeded')}($1, $2, $3, $4)`, [
     sequences,
     generations,
     owner,
+    runTimesOf(leases),
   ])
   return row?.[0] === '*' ? 'all' : appliedOf(row?.[0], leases)
 }

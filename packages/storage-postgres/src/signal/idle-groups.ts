@@ -44,8 +44,7 @@ export function createIdleGroups({
       (date_part('epoch', clock_timestamp() - statement_timestamp()) * 1000)::text, pg_current_xact_id()::text
     from unnest($1::text[]) g(p_group)`
   const read = coalesce(async (groups: readonly string[]) => {
-    if (new Set(groups).size === 1) return []
-    const rows = await database.run('poll idle groups', text, [groups])
+    const rows = await database.poll('poll idle groups', text, [groups])
     slowReads = Number(rows.at(-1)?.[3]) > slowMs ? slowReads + 1 : 0
     if (slowReads > 1) restsUntil = monotonic() + ownLeaseMs
     return rows

@@ -2,6 +2,9 @@ import { randomUUID } from 'node:crypto'
 import type { Clock, Logger } from '@litebus/core'
 import { errorFields, untilAborted, type Timer } from '@litebus/core/adapter'
 import { withTimeout, withTimeoutOr } from '@litebus/core/internal'
+import { fullServerRemedy, isServerFull } from '../database/translate-error.ts'
+import type { PostgresTransaction } from '../database/postgres-client.ts'
+import { statement, type Row } from '../database/statement.ts'
 import { quote } from '../schema/names.ts'
 
 /** The connection of a listener: a `Client` of `pg`. */
@@ -12,6 +15,8 @@ export interface ListenerClient {
   query(text: string, values?: unknown[]): Promise<unknown>
   /** Closes the connection. */
   end(): Promise<unknown>
+  /** Replaces `end` at a stop, if others may share the connection. */
+  leave?(): Promise<unknown>
   /** Listens for notifications. */
   on(event: 'notification', listener: (message: { payload?: string | undefined }) => void): unknown
   /** Listens for the loss of the connection. */
@@ -100,6 +105,22 @@ export class Listener {
     if (this.#state !== 'idle') return
     this.#state = 'connecting'
     void this.#options.apart(() => this.#connect())
+  }
+
+  /** Runs a short statement on the listening connection, if there is one. A lock must not hold up its signs of life. */
+  run(text: string, values: readonly unknown[]): Promise<readonly Row[]> | undefined {
+    const connection = this.#connection
+    if (connection === undefined || this.isDegraded) return undefined
+    const { client } = connection
+    // Queued together, so that no other statement comes between them.
+    const answers = this.#options.apart(() =>
+      Promise.all([
+        client.query('begin isolation level read committed; set local lock_timeout = 10'),
+        statement(client as unknown as PostgresTransaction, text, values),
+        client.query('commit'),
+      ]),
+    )
+    return this.#answered(connection, answers).then(([, { rows }]) => rows)
   }
 
   /** Stops for good. */
@@ -230,7 +251,8 @@ export class Listener {
     const connection = this.#connection
     this.#connection = undefined
     connection?.ended.abort()
-    await connection?.client.end().catch(() => undefined)
+    const left = this.#state === 'closed' ? connection?.client.leave?.() : undefined
+    await (left ?? connection?.client.end())?.catch(() => undefined)
   }
 
   #drop(connection: Connection, error: unknown): void {
@@ -243,7 +265,9 @@ export class Listener {
     if (this.#state === 'closed') return
     if (this.#state !== 'degraded')
       this.#options.logger.warn(
-        'work signal: connection lost, polling continues',
+        isServerFull(error)
+          ? `work signal: the server allows no more connections, polling continues; ${fullServerRemedy}`
+          : 'work signal: connection lost, polling continues',
         error === undefined ? {} : errorFields(error),
       )
     this.#state = 'degraded'
@@ -258,7 +282,7 @@ export class Listener {
   }
 
   /** Rejects on timeout, or when the connection is abandoned. */
-  #answered({ ended }: Connection, work: Promise<unknown>): Promise<unknown> {
+  #answered<T>({ ended }: Connection, work: Promise<T>): Promise<T> {
     const onLate = (): Error => new DOMException('', 'TimeoutError')
     return withTimeout(work, { clock: this.#options.clock, limitMs: answerMs, signal: ended.signal, onLate })
   }

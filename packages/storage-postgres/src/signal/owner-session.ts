@@ -89,6 +89,12 @@ export class OwnerSession {
     return this.#term.guard
   }
 
+  /** The same without waiting; undefined if the last sign of life is too old. */
+  validGuard(): LeaseGuard | undefined {
+    const { guard } = this.#term
+    return guard.isValid() ? guard : undefined
+  }
+
   /** Adds an owner that leases through this storage. */
   leases(owner: string): void {
     if (this.#owners.has(owner)) return
@@ -131,6 +137,8 @@ export class OwnerSession {
   async close(): Promise<void> {
     this.#isClosed = true
     this.#timer?.cancel()
+    // A shared connection outlives this storage.
+    this.#connection?.query('select pg_advisory_unlock($1::bigint)', [this.#locked]).catch(() => undefined)
     if (this.#trustedUntil === Infinity) return
     try {
       await Promise.allSettled([this.#connection?.pending?.done, this.#throughPool])

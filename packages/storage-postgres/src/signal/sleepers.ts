@@ -54,7 +54,7 @@ export class Sleeper {
   /**
    * Adds a processor's filter to the combined interest of this process. Only messages within it trigger a notification.
    */
-  seeks(filter: Pick<LeaseRequest, 'contracts' | 'handles' | 'tenants'>): void {
+  addFilter(filter: Pick<LeaseRequest, 'contracts' | 'handles' | 'tenants'>): void {
     if (this.#interest.add(filter)) this.#asleepUntilMs = Number.NEGATIVE_INFINITY
   }
 

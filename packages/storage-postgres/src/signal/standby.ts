@@ -17,8 +17,6 @@ export interface StandbyParts {
   readonly clock: Clock
   /** Sends fields to the {@link Standby.hear} of this group in all processes, including this one. */
   readonly broadcast: (fields: readonly string[]) => Promise<unknown>
-  /** Whether this process is short of CPU time. */
-  readonly isBusy: () => boolean
 }
 
 /**
@@ -46,7 +44,7 @@ export class Standby {
   }
 
   /** Sets the digest of the rows that this process leases. Without one, it neither leads nor stands by. */
-  seeks(filter: string | undefined): void {
+  setFilter(filter: string | undefined): void {
     if (filter === this.#filter) return
     this.#leave()
     this.#end()
@@ -57,11 +55,8 @@ export class Standby {
   keepsUp(how: Exclude<Announcement, 'left'>): void {
     const now = this.#parts.clock.monotonic()
     if (this.isActive || now < Math.max(this.#restsUntil, this.#announcedAt + renewMs)) return
-    if (this.#parts.isBusy()) this.fallsBehind()
-    else {
-      this.#announcedAt = now
-      this.#send(how)
-    }
+    this.#announcedAt = now
+    this.#send(how)
   }
 
   /** Calls the other processes in, if this one leads. */
@@ -91,7 +86,7 @@ export class Standby {
 
   /** Gives up the lead. */
   async close(): Promise<void> {
-    this.seeks(undefined)
+    this.setFilter(undefined)
     await this.#sent
   }
 

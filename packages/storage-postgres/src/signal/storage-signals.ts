@@ -1,11 +1,10 @@
 import { randomUUID } from 'node:crypto'
 import { systemClock, type Clock } from '@litebus/core'
 import type { Axis } from '@litebus/core/adapter'
-import { alignedClock, defaultGroup } from '@litebus/core/internal'
+import { defaultGroup, pollingClock } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
 import type { Names } from '../schema/names.ts'
 import { AxisSignals } from './axis-signals.ts'
-import { watchEventLoop } from './event-loop-load.ts'
 import { announcementPrefix, type Listener } from './listener.ts'
 import { NotificationBudget } from './notification-budget.ts'
 import { Sleeper } from './sleepers.ts'
@@ -29,7 +28,7 @@ interface SignalParts {
 }
 
 /**
- * A sender's payload is `axis` or `axis:group`. An announcement is `axis:group:…` after its prefix.
+ * A sender's payload is `axis`, `axis:group` or `axis:group:sequence`. An announcement is `axis:group:…` after its prefix.
  * Announcements and the budget concern other processes, so they use real time.
  */
 export function createStorageSignals({
@@ -40,9 +39,9 @@ export function createStorageSignals({
   notify,
 }: SignalParts): StorageSignals {
   const id = randomUUID()
-  const idleClock = alignedClock(clock)
+  const idleClock = pollingClock(clock)
   const budget = new NotificationBudget(systemClock)
-  const shared = { id, listener, budget, clock: systemClock, isBusy: watchEventLoop() }
+  const shared = { id, listener, budget, clock: systemClock }
   const signalsOf = (axis: Axis): AxisSignals =>
     new AxisSignals(
       (group) =>
@@ -50,6 +49,7 @@ export function createStorageSignals({
           ...shared,
           wakers: new Wakers(clock, idleClock),
           sleeper: new Sleeper({ database, names, axis, id, group, monotonic: () => clock.monotonic() }),
+          notifyGroup: () => notify(`${axis}:${group}`),
           broadcast: (fields) => notify(announcementPrefix + [axis, group, ...fields].join(':')),
         }),
     )
@@ -69,7 +69,7 @@ export function createStorageSignals({
       else if (isAnnouncement) signals[axis].find(group)?.hear(fields)
       else {
         budget.notified()
-        signals[axis].find(group)?.appended()
+        signals[axis].find(group)?.appended(/^\d{1,18}$/.exec(fields[0] ?? '')?.[0])
       }
     },
   }

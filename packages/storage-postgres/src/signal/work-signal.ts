@@ -1,8 +1,7 @@
 import { hash } from 'node:crypto'
-import type { LeaseBatch, LeaseRequest } from '@litebus/core/adapter'
+import type { Lease, LeaseBatch, LeasedEnvelope, LeaseRequest } from '@litebus/core/adapter'
 import { hasGroupLimit } from '@litebus/core/internal'
 import { filterArguments } from '../lease/lease-context.ts'
-import type { KeyUse } from '../lease/lease.ts'
 import { IdlePlan } from './idle-plan.ts'
 import type { Listener } from './listener.ts'
 import type { NotificationBudget } from './notification-budget.ts'
@@ -17,6 +16,8 @@ export interface GroupSignalParts extends StandbyParts {
   readonly listener: Pick<Listener, 'start' | 'isListening' | 'isDegraded'> | undefined
   readonly sleeper: Pick<Sleeper, keyof Sleeper>
   readonly budget: NotificationBudget
+  /** Sends the notification of a sender. */
+  readonly notifyGroup: () => Promise<unknown>
 }
 
 /** How long after a change of owner the group is taken to have several processors in this process. */
@@ -26,12 +27,20 @@ const notificationsToLead = 3
 
 /** The work signal of one group: decides when its processors poll. docs/contributing/leasing.md has the rules. */
 export class GroupSignal {
+  /** Claims the row that a notification names. Returns false if it needs a poll. */
+  claimNamed: ((sequence: string) => boolean) | undefined
+  /** Increases with each sign of a row that this process has not leased, and that may wait for the end of one of its runs. */
+  epoch = 0
+  /** The epoch in which nothing waited behind a lease. */
+  readonly #epochs = new WeakMap<Lease, number>()
+  #notifying: 'no' | 'once' | 'again' = 'no'
   readonly #parts: GroupSignalParts
   readonly #plan = new IdlePlan()
   readonly #standby: Standby
   #hasAsked = false
   #isQuiet = false
-  #isWatched = false
+  #isCaughtUp = false
+  #isAlone = false
   #owner: string | undefined
   #sharedUntil = -Infinity
   #notifications = 0
@@ -50,9 +59,28 @@ export class GroupSignal {
     return this.#isQuiet
   }
 
-  /** `LeaseBatch.isWatched` of the last ordinary poll. */
+  /** Whether the last poll has emptied the line, and this process or its leader learns of every new row. */
   isWatched(): boolean {
-    return this.#isWatched && this.#parts.listener?.isListening === true
+    const { listener, sleeper } = this.#parts
+    return this.#isCaughtUp && listener?.isListening === true && (sleeper.isAsleep || this.#standby.isActive)
+  }
+
+  /** Records the rows of a call that began in `epoch`. */
+  watch(envelopes: readonly LeasedEnvelope[], epoch: number): void {
+    if (!this.isWatched()) return
+    for (const { lease } of envelopes) this.#epochs.set(lease, epoch)
+    // Claims do not end the wait, whose start would renew the request for notifications.
+    if (envelopes.length > 0 && !this.#standby.isActive) void this.#parts.sleeper.sleep()
+  }
+
+  /** Starts a new {@link GroupSignal.epoch}. */
+  doubt(): void {
+    this.epoch += 1
+  }
+
+  /** Asks for a poll after these successes, unless it is known that nothing has waited for them. */
+  succeeded(leases: readonly Lease[]): void {
+    if (!this.isWatched() || leases.some((lease) => this.#epochs.get(lease) !== this.epoch)) this.#poll()
   }
 
   /** Whether another process leads. */
@@ -67,20 +95,42 @@ export class GroupSignal {
 
   /** Signals work that only this process may know of. */
   raise(): void {
-    this.#isQuiet = false
-    this.#parts.wakers.raise()
+    this.doubt()
+    this.#poll()
+  }
+
+  /** Tells all processes of committed rows, with one statement at a time. If that fails, a periodic poll finds them. */
+  notifyAll(): void {
+    this.appended()
+    this.#notifying = this.#notifying === 'no' ? 'once' : 'again'
+    if (this.#notifying === 'again') return
+    const next = (): void => {
+      const isRepeated = this.#notifying === 'again'
+      this.#notifying = 'no'
+      if (isRepeated) this.notifyAll()
+    }
+    this.#parts.notifyGroup().then(next, next)
   }
 
   /** Signals new messages, which a leading process finds too. */
-  appended(): void {
-    if (this.#standby.isActive) return
+  appended(sequence?: string): void {
+    if (this.#standby.isActive) {
+      this.doubt()
+      return
+    }
     const { budget, sleeper } = this.#parts
     if (sleeper.isAsleep && budget.isSpent) {
       sleeper.wake()
-      this.#plan.rest()
+      this.#plan.postponeRequest()
     }
     this.#notifications += 1
-    this.raise()
+    if (sequence === undefined || this.claimNamed?.(sequence) !== true) this.raise()
+  }
+
+  /** Records a claim that has taken named rows. */
+  claimed(tookMs: number): void {
+    this.#parts.budget.leased(tookMs)
+    this.#lead()
   }
 
   /** Follows the announcement of a process. */
@@ -91,12 +141,12 @@ export class GroupSignal {
   }
 
   /** A message has failed or was released. The cause may lie in this process, so it must not attract all work. */
-  gaveBack(): void {
+  leaveLead(): void {
     this.#standby.fallsBehind()
   }
 
   /** A processor is polling now. */
-  looking(request: LeaseRequest): void {
+  beforePoll(request: LeaseRequest): void {
     const { clock, listener, sleeper, wakers } = this.#parts
     if (request.owner !== (this.#owner ?? request.owner)) this.#sharedUntil = clock.monotonic() + sharedMs
     this.#owner = request.owner
@@ -104,17 +154,18 @@ export class GroupSignal {
       request.freeSlots !== undefined &&
       listener?.isListening === true &&
       clock.monotonic() >= this.#sharedUntil
+    this.#isAlone = isAlone
     wakers.seen(isAlone)
     // The pass over unhandled rows is periodic.
     if (request.except !== undefined) return
-    sleeper.seeks(request)
-    this.#standby.seeks(
+    sleeper.addFilter(request)
+    this.#standby.setFilter(
       isAlone ? hash('sha256', JSON.stringify(filterArguments(request)), 'base64url') : undefined,
     )
   }
 
-  /** Records the result of a poll, and returns `LeaseBatch.isWatched`. */
-  looked(request: LeaseRequest, batch: LeaseBatch, tookMs: number, keys: KeyUse): boolean {
+  /** Records the result of a poll. */
+  afterPoll(request: LeaseRequest, batch: LeaseBatch, tookMs: number, hasWaitingRows: boolean): void {
     const { listener, sleeper, budget } = this.#parts
     const found = batch.envelopes.length
     const keepsUp =
@@ -130,17 +181,13 @@ export class GroupSignal {
       if (!keepsUp) sleeper.wake()
       if (!sleeper.isAsleep) this.#plan.reset()
     }
-    if (request.except !== undefined || listener?.isListening !== true) return false
-    if (!keepsUp) this.#standby.fallsBehind()
-    else if (found > 0 || this.#notifications >= notificationsToLead) {
-      this.#notifications = 0
-      this.#standby.keepsUp(sleeper.isAsleep ? 'notified' : 'polls')
-    }
+    if (request.except !== undefined) return
     const isLimited = hasGroupLimit(request) || request.tenantLimits !== undefined
-    // A process that stands by does not see the rows that arrive behind those that it holds.
-    const isCovered = this.#standby.isActive ? keys === 'none' : sleeper.isAsleep && keys !== 'waiting'
-    this.#isWatched = keepsUp && !isLimited && isCovered
-    return this.#isWatched
+    this.#isCaughtUp = keepsUp && this.#isAlone && !isLimited && !hasWaitingRows
+    if (!this.#isCaughtUp) this.doubt()
+    if (listener?.isListening !== true) return
+    if (!keepsUp) this.#standby.fallsBehind()
+    else if (found > 0 || this.#notifications >= notificationsToLead) this.#lead()
   }
 
   /** See `WorkSignal.waitForWork`. */
@@ -164,5 +211,15 @@ export class GroupSignal {
   async close(): Promise<void> {
     await this.#standby.close()
     if (this.#hasAsked) await this.#parts.sleeper.close()
+  }
+
+  #poll(): void {
+    this.#isQuiet = false
+    this.#parts.wakers.raise()
+  }
+
+  #lead(): void {
+    this.#notifications = 0
+    this.#standby.keepsUp(this.#parts.sleeper.isAsleep ? 'notified' : 'polls')
   }
 }

@@ -157,7 +157,11 @@ export function createTimerStore({
     },
     merge,
     cancel: async (given, transaction) =>
-      (await change(sql.cancel, { values: callValues(given), rows: [] }, transaction)) as CancelOutcome,
+      (await change(
+        sql.cancel,
+        { values: [...callValues(given), given.rerunMark ?? null], rows: [] },
+        transaction,
+      )) as CancelOutcome,
     prune: async () => Number((await database.run('prune timers', pruneSql, []))[0]?.[0]) === pruneBatch,
     async countPending() {
       await migrated()
@@ -169,7 +173,8 @@ export function createTimerStore({
     },
     async state() {
       await migrated()
-      const [[now, next, schedules, trigger] = []] = await read(
+      const [[now, next, schedules, trigger] = []] = await database.poll(
+        'read timers',
         `select ${epochOf('now()')}::text, (select ${epochOf('min(due_at)')}::text from ${timer} where ${isPending}),
           (select json_strip_nulls(json_agg(json_build_object('name', name, 'expression', expression,
             'nextAt', ${epochOf('next_at')}, 'lastAt', ${epochOf('last_at')}, 'checkedAt', ${epochOf('checked_at')},

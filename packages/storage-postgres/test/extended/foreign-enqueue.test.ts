@@ -32,6 +32,7 @@ it.each([
 
     expect(await call('enqueue')).toEqual([{ answer: 2 }])
     expect(await call(name)).toEqual([{ answer: expect.any(String) }])
+    expect(await call(`${tablePrefix}enqueue_jsonb`)).toEqual([{ answer: expect.any(String) }])
     expect(await manager.validate()).toEqual({ valid: true, faults: [] })
     const rights = await pool.query(
       "select has_function_privilege('public', $1::regproc, 'execute') as open",

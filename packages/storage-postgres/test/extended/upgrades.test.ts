@@ -126,11 +126,31 @@ it.each([
   await migrateToRelease(5, { pool })
   await pool.query(`grant execute on function litebus.enqueue to public; grant ${access}`)
   await storage.schema.migrate()
-  await pool.query(`set local role ${role}; select litebus.enqueue('a', '{}')`)
+  await pool.query(
+    `set local role ${role}; select litebus.enqueue('a', '{}'), litebus.enqueue_jsonb('a', '{}')`,
+  )
   const { rows } = await pool.query(
     `select proname from pg_proc where prosecdef and has_function_privilege('public', oid, 'execute')`,
   )
   expect(rows).toEqual([])
+})
+
+it('a worker of version 5 may store steps', async () => {
+  await using scope = new AsyncDisposableStack()
+  const role = await createRole(scope)
+  const { pool, storage } = await open(scope)
+  await pool.query('alter default privileges revoke execute on functions from public')
+  await migrateToRelease(5, { pool })
+  await pool.query(
+    `grant insert on all tables in schema litebus to ${role}; grant execute on all functions in schema litebus to ${role}`,
+  )
+  await storage.schema.migrate()
+  const { rows } = await pool.query(
+    `select has_table_privilege($1, 'litebus.inbox_step', 'insert') as inserts, has_table_privilege($1, 'litebus.inbox_step', 'select') as reads,
+      has_function_privilege($1, 'litebus.inbox_save_step'::regproc, 'execute') as saves`,
+    [role],
+  )
+  expect(rows).toEqual([{ inserts: true, reads: false, saves: true }])
 })
 
 it('a role that may only append gets the new functions for that, and none for leases', async () => {

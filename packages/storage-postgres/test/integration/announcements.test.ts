@@ -22,7 +22,6 @@ async function arrange(scope: AsyncDisposableStack, group: string) {
   while (announcement.length === 0) {
     await inbox.append([{ ...message, id: uuidV7() }])
     await poll()
-    // A busy event loop does not lead.
     await peer.query('select pg_sleep(0.05)')
   }
   const lead = () =>

@@ -8,10 +8,11 @@ import { namesOf } from '../../src/schema/names.ts'
 import { databaseUrl } from '../postgres-fixture.ts'
 
 it('ends a wait for a connection when the pool ends', async () => {
-  const storage = postgresStorage({ connection: { connectionString: databaseUrl(), max: 1 }, listen: false })
+  const pool = new pg.Pool({ connectionString: databaseUrl(), max: 1 })
+  await using storage = postgresStorage({ pool, listen: false })
   await storage.schema.version()
   const waits = Promise.allSettled([1, 2, 3].map(() => storage.schema.version()))
-  await storage.close()
+  await pool.end()
   expect((await waits).at(-1)).toMatchObject({
     reason: { message: expect.stringContaining('the pool was closed') },
   })

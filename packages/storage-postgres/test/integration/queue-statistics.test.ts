@@ -18,7 +18,7 @@ const message = (orderingKey?: string) => ({
   ...(orderingKey === undefined ? {} : { orderingKey }),
 })
 /** Expires the cached statistics, as happens after ten seconds. */
-const expire = () => pool.query(`update "${schema}".sleeper set expires_at = now() - interval '1 s'`)
+const expire = () => pool.query(`update "${schema}".chore set held_until = now() - interval '1 s'`)
 
 beforeEach(async () => {
   database = await migratedDatabase()

@@ -40,7 +40,7 @@ function sleeperFor(contract: string, group = 'default'): Sleeper {
     logger: silentLogger,
   })
   const sleeper = new Sleeper({ database, names, axis: 'inbox', id: contract, group, monotonic: () => 0 })
-  sleeper.seeks({ contracts: [contract] })
+  sleeper.addFilter({ contracts: [contract] })
   return sleeper
 }
 
@@ -96,6 +96,6 @@ it('notifies an idle group only of its own messages', async () => {
     )
   }
   await listener.query('select 1')
-  expect(payloads).toEqual(['inbox:mail', 'inbox:mail'])
+  expect(payloads).toEqual([expect.stringMatching(/^inbox:mail:\d+$/u), 'inbox:mail'])
   await sleeper.close()
 })

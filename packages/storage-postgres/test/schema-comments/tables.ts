@@ -1,5 +1,7 @@
 /* The comments of `schema.sql`. Its test fails if an object has none, or a comment has no object. */
+import { historyTables } from './history.ts'
 import { partitionTables } from './partitions.ts'
+import { stepTables } from './steps.ts'
 
 const axis = 'inbox or outbox'
 const group = 'Handler group; empty for the default group'
@@ -41,6 +43,7 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
       source_id: 'Its id on the broker',
       priority: 'As in inbox_queue; null means normal',
       original_body: 'The payload before an operator corrected it',
+      has_steps: 'Whether it may have rows in inbox_step',
     },
   ],
   inbox_queue: [
@@ -81,9 +84,13 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
       ended_at: 'When it finished',
       payload_deleted: 'Only its identity is left',
       result: 'The result of a job',
-      moved_to: 'Id of the copy that was forwarded to another group',
+      moved_to: 'Id of the copy that was forwarded to another group, or that runs it again',
       is_cancelled: 'The application cancelled the job',
       result_version: 'Contract version of the handler that returned the result',
+      due_at: 'When its last attempt was due, unless at once',
+      attempts: 'Attempts since the last redrive',
+      run_ms: 'Duration of the last attempt',
+      rerun_id: 'The latest rerun that has copied it',
     },
   ],
   inbox_dead: [
@@ -244,6 +251,7 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
       body: 'The state or, while waiting, the early messages',
     },
   ],
+  ...stepTables,
   saga_job: [
     'Jobs that will report to a saga instance',
     {
@@ -333,6 +341,7 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
       message_ids: 'The affected messages',
       erasure: 'For an erasure, a hash of its selection',
       trail: 'The ids to which that selection led before its links were erased',
+      rerun_id: 'Set for a rerun, which earlier packages list as runNow',
     },
   ],
   redrive: [
@@ -368,22 +377,7 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
       filter: 'What was selected',
     },
   ],
-  history: [
-    'Counts per minute and group, for charts',
-    {
-      axis,
-      minute: 'Start of the minute',
-      group_name: group,
-      succeeded: 'Messages finished',
-      dead_lettered: 'New dead letters',
-      backlog: 'Sampled size of the backlog',
-      oldest_age_ms: 'Sampled age of the backlog',
-    },
-  ],
-  history_mark: [
-    'How far history is complete',
-    { axis, counted_until: 'End of the counted time', sampled_minute: 'The last minute with a sample' },
-  ],
+  ...historyTables({ axis, group }),
   migration: [
     'Applied migrations',
     {

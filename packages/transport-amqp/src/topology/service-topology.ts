@@ -1,6 +1,7 @@
 import { isLiteBusError, OptionsError, type TopologyMismatchError } from '@litebus/core'
 import {
   brokerUnavailable,
+  type Finding,
   type ServiceDescription,
   type ServiceTopology,
   type TopologyResource,
@@ -21,6 +22,7 @@ import { readServerClose } from '../server-close.ts'
 import { addressOf } from '../socket.ts'
 import { secretsOf } from '../socket.ts'
 import { applyTopology } from './apply-topology.ts'
+import { createQueueCheck } from './queue-check.ts'
 import { createReaderCount } from './reader-count.ts'
 import { streamMarks } from './stream-marks.ts'
 import type { TopologyState } from './topology-state.ts'
@@ -61,6 +63,8 @@ export function amqpServiceTopology(
   }
 
   const countReaders = createReaderCount()
+  const checkQueues = createQueueCheck(layout, options.clock)
+  let found: readonly Finding[] = []
   let wasApplied = false
 
   const onBroker = async <T>(work: (driver: AmqpDriverConnection) => Promise<T>): Promise<T> => {
@@ -107,8 +111,12 @@ export function amqpServiceTopology(
       return { destination, routingKey: contractName.slice(0, maxRoutingKeyLength) }
     },
     apply: () => run('assert'),
-    verify: () => run('verify'),
-    findings: () => state.recreated.findings(),
+    async verify() {
+      await run('verify')
+      // The next call reports an outage or a missing queue.
+      if (declarations.queues.length > 0) found = await onBroker(checkQueues).catch(() => found)
+    },
+    findings: () => [...state.recreated.findings(), ...found],
     takeRecreated: () =>
       state.recreated.take(
         [...layout.paths.eventSources, ...layout.commandQueues].flatMap((name) => [name, `${name}.dead`]),

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { silentLogger, type Transport } from '@litebus/core'
+import { silentLogger, systemClock, type Transport } from '@litebus/core'
 import { amqpTransport } from '@litebus/transport-amqp'
 import { connect } from 'amqplib'
 import { describeWithServices } from '../../../../integration-tests/support/services/describe-with-services.ts'
@@ -51,6 +51,29 @@ await describeWithServices(
       )
       expect(await receiveMessages(app, 'billing.from.orders.dead', 1)).toMatchObject([
         { messageId: 'discarded' },
+      ])
+    }, 90_000)
+
+    test('reports its dead letters, and commands that have had no reader for 15 minutes', async () => {
+      let skippedMs = 0
+      const clock = { ...systemClock, monotonic: () => systemClock.monotonic() + skippedMs }
+      await using transport = amqpTransport({ url: node.url, clock })
+      const topology = topologyOf(transport, { service: 'shop', receivesCommands: true, sendsTo: ['gone'] })
+      await topology.apply()
+      for (const destination of ['gone.commands', 'shop.commands.dead'])
+        await transport.publisher.publish([
+          { destination, messageId: 'm', body: Buffer.from('{}'), headers: {} },
+        ])
+      const problems = async () => {
+        await topology.verify()
+        return topology.findings?.().map(({ problem }) => problem)
+      }
+      const dead = expect.stringMatching(/shop.commands.dead has dead letters.*: 1/u)
+      expect(await problems()).toEqual([dead])
+      skippedMs = 900_000
+      expect(await problems()).toEqual([
+        dead,
+        expect.stringContaining('gone.commands has messages but no reader'),
       ])
     }, 90_000)
 

@@ -45,9 +45,11 @@ export interface ScriptedBroker {
 /** Starts a scripted broker; `refuse` decides which requests it refuses. */
 export function scriptBroker({
   version,
+  messageCount = 0,
   refuse = () => undefined,
 }: {
   readonly version: string
+  readonly messageCount?: number
   readonly refuse?: (question: Question) => Refusal | undefined
 }): ScriptedBroker {
   const asked: Question[] = []
@@ -83,7 +85,7 @@ export function scriptBroker({
       void settled.push(`${how} ${String(message.fields.deliveryTag)}`)
     const methods: Omit<AmqpDriverChannel, 'on'> = {
       assertQueue: (name) => ask('assertQueue', name, { messageCount: 0 }),
-      checkQueue: (name) => ask('checkQueue', name, { messageCount: 0, consumerCount: 0 }),
+      checkQueue: (name) => ask('checkQueue', name, { messageCount, consumerCount: 0 }),
       assertExchange: (name) => ask('assertExchange', name, {}),
       checkExchange: (name) => ask('checkExchange', name, {}),
       bindQueue: (name) => ask('bindQueue', name, {}),

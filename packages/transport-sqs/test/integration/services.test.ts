@@ -24,7 +24,7 @@ import { mayAllowTopic } from '../../src/services/queue-policy.ts'
 const queue = 'billing_from_orders.fifo'
 const TopicArn = 'arn:aws:sns:us-east-1:000000000000:orders_events.fifo'
 
-async function arrange() {
+async function arrange(options = {}) {
   const server = await startFauxqs()
   const proxy = await startSqsProxy(server.url)
   const settings = {
@@ -38,6 +38,7 @@ async function arrange() {
     clientOptions: sqsSettings(proxy.url),
     closeTimeoutMs: 0,
     logger: silentLogger,
+    ...options,
   })
   const topology = topologyOf(transport, subscriber)
   const event = (own: Partial<OutboundMessage>, index: number): OutboundMessage => ({
@@ -91,6 +92,27 @@ describe('a stream on SNS', () => {
     expect(outcomes.map(({ status }) => status)).toEqual(['confirmed', 'confirmed', 'rejected', 'confirmed'])
     expect(aws.proxy.requests.filter(({ action }) => action === 'PublishBatch')).toHaveLength(2)
   })
+
+  test.each([
+    [undefined, 262_144],
+    ['500000', 500_000],
+  ])(
+    'with a higher maxMessageBytes, follows the MaximumMessageSize %s of the topic',
+    async (size, expected) => {
+      await using aws = await arrange({ maxMessageBytes: 2 ** 20 })
+      await aws.sns.createTopic({
+        Name: 'orders_events.fifo',
+        Attributes: { FifoTopic: 'true', ...(size && { MaximumMessageSize: size }) },
+      })
+      await aws.publish({})
+      const { destination } = aws.topology.eventRoute('orders', 'placed')
+      expect(aws.transport.capabilitiesOf(destination).maxMessageBytes).toBe(expected)
+      expect(aws.transport.sendAttributesOf?.(destination)).toEqual({
+        'messaging.system': 'aws.sns',
+        'messaging.destination.name': 'orders_events.fifo',
+      })
+    },
+  )
 
   test.each([
     [{ kind: 'lose' }, { status: 'ambiguous' }],

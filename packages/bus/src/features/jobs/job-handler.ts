@@ -73,7 +73,7 @@ export function asJobHandler<TTransaction>(
       lease.result = stored('result', text)
       lease.resultVersion = contract.version
     }
-    const writeProgress = progressWriter(clock, (text) =>
+    const writer = progressWriter(clock, (text) =>
       store
         .setProgress(lease, stored('progress', text))
         .catch(warnOf('the progress of a job could not be stored')),
@@ -87,14 +87,14 @@ export function asJobHandler<TTransaction>(
         return run.completed
       },
       reportProgress(progress: unknown) {
-        writeProgress(encodeProgress(progress))
+        writer.report(encodeProgress(progress))
       },
-      [progressKey]: writeProgress,
+      [progressKey]: writer.report,
     }
     Object.defineProperties(context, Object.getOwnPropertyDescriptors(added))
     try {
       const returned: unknown = await handler.handle(message, context)
-      if (isRetryOrReject(returned)) return returned
+      if (isRetryOrReject(returned)) return await writer.flush().then(() => returned)
       await (run.completed ?? keep(returned))
       if (run.completed !== undefined && run.result === undefined && returned !== undefined)
         throw new InvalidOperationError(
@@ -102,6 +102,8 @@ export function asJobHandler<TTransaction>(
         )
       return undefined
     } catch (error) {
+      // Once the attempt is settled, its lease can write nothing.
+      await writer.flush()
       if (!isLiteBusError(run.refusal, 'PAYLOAD_INVALID')) throw error
       // A retry would repeat the handler's effects.
       return reject({ code: 'RESULT_INVALID', reason: run.refusal.message })

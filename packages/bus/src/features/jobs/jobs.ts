@@ -1,6 +1,6 @@
 import { ArgumentError, InvalidOperationError, type MessageContract } from '@litebus/core'
-import { optionFaults, type JobRecord } from '@litebus/core/adapter'
-import { cipherOf, coalesce, isJob } from '@litebus/core/internal'
+import { optionFaults, type JobRecord, type JobStore } from '@litebus/core/adapter'
+import { cipherOf, coalesce, isJob, isUnfinished, readJobs } from '@litebus/core/internal'
 import type { MessageBus } from '../../bus-types.ts'
 import type { Feature } from '../../feature.ts'
 import type { BusPlan } from '../../plan.ts'
@@ -9,15 +9,22 @@ import { createForeignSends } from './foreign-sends.ts'
 import type { Job, JobOutcome, JobStatus } from './job.ts'
 import { asJobHandler, jobTuning } from './job-handler.ts'
 import { withKeptJobs } from './kept-jobs.ts'
-import { isUnfinished, readJobs, statusOf } from './records.ts'
+import { createOwnGroupWarning } from './own-group-waits.ts'
+import { statusOf } from './records.ts'
 import { withTimerCopies } from './timer-copies.ts'
-import { createWaiters } from './waiters.ts'
+import { createWaiters, type Waiters } from './waiters.ts'
 
 const longestWaitMs = 2 ** 31 - 1
 
 /** The jobs of one bus. */
 export interface Jobs<TTransaction> extends Feature<TTransaction> {
   readonly jobOf: MessageBus['jobOf']
+  /** @throws ArgumentError unless the contract is a job of this service. */
+  expectJob(contract: MessageContract<unknown>): void
+  /** The current row of each job that exists. */
+  read(ids: readonly string[]): Promise<ReadonlyMap<string, JobRecord | undefined>>
+  /** Decodes such a row. */
+  statusOf(contract: MessageContract<unknown>, record: JobRecord | undefined): Promise<JobStatus<unknown>>
   /** Answers the callers whose jobs have ended. */
   poll(): Promise<void>
   /** Answers the callers that still wait. */
@@ -26,10 +33,12 @@ export interface Jobs<TTransaction> extends Feature<TTransaction> {
 
 /** With `runHandlers`, a wait runs the handlers of a bus that has no background work. */
 export function createJobs<TTransaction>(
-  { storage, options, local, transactions }: BusPlan<TTransaction>,
+  plan: BusPlan<TTransaction>,
   subscriptions: Subscriptions,
   runHandlers?: () => Promise<void>,
 ): Jobs<TTransaction> {
+  const { storage, options, local, transactions } = plan
+  const warnOfOwnGroup = createOwnGroupWarning(plan)
   const { jobs, sagas } = storage.inbox
   const store = jobs && withTimerCopies(withKeptJobs(jobs, sagas), local, subscriptions)
   const waiters = store && createWaiters(store, options.clock)
@@ -37,7 +46,7 @@ export function createJobs<TTransaction>(
   const foreignSends = createForeignSends(options.clock, transactions.current)
   const run = runHandlers && coalesce(() => runHandlers().then(() => waiters?.poll()))
 
-  const jobOf = <TResult>(contract: MessageContract<unknown>, given: string): Job<TResult> => {
+  const expectJob = (contract: MessageContract<unknown>): { store: JobStore; waiters: Waiters } => {
     const { name: contractName } = contract
     if (!isJob(contract))
       throw new ArgumentError(
@@ -47,17 +56,22 @@ export function createJobs<TTransaction>(
       throw new ArgumentError(
         `expected a job of this service, found ${contractName}; add its handler, or list it in sends. Results do not cross a broker`,
       )
+    return { store, waiters }
+  }
+  const jobOf = <TResult>(contract: MessageContract<unknown>, given: string): Job<TResult> => {
+    const { name: contractName } = contract
+    const own = expectJob(contract)
     if (typeof given !== 'string')
       throw new ArgumentError(`expected the id from the receipt of send, found ${typeof given}`)
     const id = given.toLowerCase()
-    const read = async (): Promise<JobRecord | undefined> => (await readJobs(store, [id])).get(id)
+    const read = async (): Promise<JobRecord | undefined> => (await readJobs(own.store, [id])).get(id)
     /** The row can end or move between the read and the cancellation. */
     const cancel = async (tried?: string): ReturnType<Job<unknown>['cancel']> => {
       const record = await read()
       if (record?.contractName !== contractName) return 'notFound'
       if (record.state === 'cancelled') return 'cancelled'
       if (!isUnfinished(record) || record.id === tried) return 'alreadyEnded'
-      return (await store.cancel(record.id)) ? 'cancelled' : cancel(record.id)
+      return (await own.store.cancel(record.id)) ? 'cancelled' : cancel(record.id)
     }
     return {
       status: async () => (await statusOf(contract, await read(), cipher)) as JobStatus<TResult>,
@@ -65,7 +79,8 @@ export function createJobs<TTransaction>(
       async wait(limits) {
         checkLimits(limits)
         if (transactions.current() !== undefined) throw beforeCommit('one inside a transaction')
-        const waiting = waiters.wait({ id, contractName }, limits)
+        warnOfOwnGroup(contractName)
+        const waiting = own.waiters.wait({ id, contractName }, limits)
         const running = run?.()
         const answer = await Promise.race([waiting, running?.then(() => waiting) ?? waiting])
         if (typeof answer === 'string') return { state: answer }
@@ -82,6 +97,9 @@ export function createJobs<TTransaction>(
     workerOptions: jobTuning,
     flush: async (budgetMs) => waiters?.stop(Math.min(1000, budgetMs / 6)),
     jobOf,
+    expectJob,
+    read: async (ids) => (store ? readJobs(store, ids) : new Map()),
+    statusOf: (contract, record) => statusOf(contract, record, cipher),
     poll: async () => waiters?.poll(),
     stop: async (limitMs) => waiters?.stop(limitMs),
   }

@@ -10,17 +10,34 @@ export function refuseProgress(): never {
   )
 }
 
-/** Writes the first value at once, and then the latest one after each pause. `write` must not reject. */
-export function progressWriter(clock: Clock, write: (text: string) => Promise<void>): (text: string) => void {
+/** The progress of one run. */
+interface ProgressWriter {
+  /** Writes the first value at once, and then the latest one after each pause. */
+  readonly report: (text: string) => void
+  /** Resolves when the latest value is written. */
+  flush(): Promise<void>
+}
+
+/** `write` must not reject. */
+export function progressWriter(clock: Clock, write: (text: string) => Promise<void>): ProgressWriter {
   let latest: string | undefined
+  let written: Promise<void> | undefined
   let isBusy = false
-  const flush = (): void => {
-    isBusy = latest !== undefined
-    if (latest !== undefined) void write(latest).then(() => clock.schedule(pauseMs, flush).unref?.())
+  const flush = async (): Promise<void> => {
+    const text = latest
     latest = undefined
+    if (text !== undefined) written = written?.then(() => write(text)) ?? write(text)
+    await written
   }
-  return (text) => {
-    latest = text
-    if (!isBusy) flush()
+  const next = (): void => {
+    isBusy = latest !== undefined
+    if (isBusy) void flush().then(() => clock.schedule(pauseMs, next).unref?.())
+  }
+  return {
+    flush,
+    report(text) {
+      latest = text
+      if (!isBusy) next()
+    },
   }
 }

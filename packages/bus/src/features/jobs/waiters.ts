@@ -1,8 +1,7 @@
 import { isLiteBusError, type Clock } from '@litebus/core'
 import { untilAborted, type JobRecord, type JobStore, type Timer } from '@litebus/core/adapter'
-import { inFreshContext, withTimeoutOr } from '@litebus/core/internal'
+import { inFreshContext, isUnfinished, readJobs, withTimeoutOr } from '@litebus/core/internal'
 import type { Job } from './job.ts'
-import { isUnfinished, readJobs } from './records.ts'
 
 const shortestPauseMs = 10
 const longestPauseMs = 250

@@ -3,7 +3,7 @@ import { optionFaults, readSagaInstance, type WriterOptions } from '@litebus/cor
 import { cipherOf, encryptedSagas } from '@litebus/core/internal'
 import type { MessageBus } from '../../bus-types.ts'
 import type { Feature } from '../../feature.ts'
-import { retentionChores, retentionPart, type RetentionLoop } from '../../lifecycle/retention-part.ts'
+import { retentionTask } from '../../lifecycle/tasks.ts'
 import type { BusPlan } from '../../plan.ts'
 import { inboxWithSagaKeys } from './saga-keys.ts'
 
@@ -20,15 +20,16 @@ export function createSagas<TTransaction>(plan: BusPlan<TTransaction>): Sagas<TT
   const { inbox } = plan.storage
   const { sagas: store } = inbox
   const decrypting = store && encryptedSagas(store, cipherOf(encryption))
-  const loops =
+  const tasks =
     sendOnly || store === undefined
       ? []
-      : sagas.map(({ name, retentionMs }): RetentionLoop => ({
-          retention: true,
-          run: ({ limit }) => store.prune(name, { retentionMs, limit }),
-          chore: `saga ${name} ${String(retentionMs)}`,
-          fields: { saga: name },
-        }))
+      : sagas.map(({ name, retentionMs }) =>
+          retentionTask(
+            { saga: name },
+            () => retentionMs,
+            (limit) => store.prune(name, { retentionMs, limit }),
+          ),
+        )
   return {
     async readSaga({ state }, key, options = {}) {
       const faults = optionFaults('', options, { shape: { tenantId: 'any?' } })
@@ -36,7 +37,6 @@ export function createSagas<TTransaction>(plan: BusPlan<TTransaction>): Sagas<TT
       return readSagaInstance(decrypting, state, { key, tenantId: options.tenantId })
     },
     inbox: sagas.length === 0 ? inbox : inboxWithSagaKeys(plan),
-    background: () => (loops.length === 0 ? undefined : retentionPart('saga-retention', plan, loops)),
-    chores: retentionChores(loops),
+    tasks,
   }
 }

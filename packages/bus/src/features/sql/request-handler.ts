@@ -6,44 +6,65 @@ import {
   type AnyMessageHandler,
   type HandlerContext,
   type HandlerResult,
+  type Logger,
   type MessageContract,
   type MessageSender,
+  type Priority,
 } from '@litebus/core'
 import { sqlRequests } from '@litebus/core/adapter'
+import { roundingOf, type Rounding } from './rounded-number.ts'
 
 /** The body that `enqueue` stores. Its other arguments are in the metadata of the row. */
-interface SqlRequest {
+export interface SqlRequest extends Rounding {
   readonly payload: unknown
   readonly idempotencyKey: string | null
   /** Milliseconds since the epoch. */
   readonly runAt: number | null
-  /** Set when the body is parsed. */
-  readonly hasRoundedInteger: boolean
+  readonly priority?: Priority | null
+  readonly uniqueKey?: string | null
+  readonly lacksVersion?: boolean
 }
 
 /** Errors of a send that another attempt would repeat. */
-const permanentCodes: readonly string[] = ['PAYLOAD_INVALID', 'ARGUMENT_INVALID', 'IDEMPOTENCY_CONFLICT']
+const permanentCodes: readonly string[] = [
+  'PAYLOAD_INVALID',
+  'ARGUMENT_INVALID',
+  'IDEMPOTENCY_CONFLICT',
+  'CONTRACT_NOT_REGISTERED',
+]
 
 /** The handler that sends or publishes the requests for a contract, under the id that `enqueue` has returned. */
 export function requestHandler<TTransaction>(
   contract: MessageContract<unknown>,
   { method, transactional }: { readonly method: 'send' | 'publish'; readonly transactional: boolean },
+  logger: Logger,
 ): AnyMessageHandler<TTransaction> {
+  let hasWarned = false
   const handle = async (
     request: SqlRequest,
     context: HandlerContext<TTransaction>,
   ): Promise<HandlerResult> => {
-    const { payload, idempotencyKey: key, runAt } = request
+    const { payload, idempotencyKey: key, runAt, priority, uniqueKey, unsafeField } = request
     const { sourceId: messageId, orderingKey, headers } = context
-    if (request.hasRoundedInteger)
+    if (unsafeField !== undefined)
       return reject({
         code: 'PAYLOAD_INVALID',
-        reason: 'expected integers up to 2^53, found one that JavaScript would round; cast it to text in SQL',
+        reason: `expected an exact number as ${unsafeField}, found one that JavaScript would round; in SQL, cast it to text, or to float8 if it may be rounded`,
       })
+    if (request.losesDecimals === true && !hasWarned) {
+      hasWarned = true
+      logger.warn(
+        'a number from enqueue has more decimal places than JavaScript keeps, and is rounded: in SQL, cast it to text to keep them, or to float8 to confirm this',
+        { contractName: contract.name, messageId: context.messageId },
+      )
+    }
     try {
       await (context as typeof context & MessageSender<TTransaction>)[method](contract, payload, {
         ...(orderingKey !== undefined && { orderingKey }),
-        ...(messageId !== undefined && { messageId, keepsFirstBody: true }),
+        ...(uniqueKey == null
+          ? messageId !== undefined && { messageId, keepsFirstBody: true } // eslint-disable-line @typescript-eslint/no-deprecated
+          : { uniqueKey }),
+        ...(priority != null && { priority }),
         ...(Object.keys(headers).length > 0 && { headers }),
         ...(key != null && { idempotency: { key } }),
         ...(runAt != null && { at: new Date(runAt) }),
@@ -83,13 +104,6 @@ function requestContractOf({
   })
 }
 
-/** `to_json` writes a `bigint` as a number, and a rounded id would name another row. */
 function parseRequest(text: string): SqlRequest {
-  let hasRoundedInteger = false
-  const check = (_key: string, value: unknown, { source = '' }: { source?: string } = {}): unknown => {
-    hasRoundedInteger ||= /^-?\d+$/u.test(source) && !Number.isSafeInteger(value)
-    return value
-  }
-  const request = JSON.parse(text, /\d{16}/u.test(text) ? check : undefined) as SqlRequest
-  return { ...request, hasRoundedInteger }
+  return { ...(JSON.parse(text) as SqlRequest), ...roundingOf(text) }
 }

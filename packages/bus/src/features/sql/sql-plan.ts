@@ -1,5 +1,5 @@
 import { defineContract } from '@litebus/core'
-import { sqlRequests } from '@litebus/core/adapter'
+import { isolateLogger, sqlRequests } from '@litebus/core/adapter'
 import { cipherOf } from '@litebus/core/internal'
 import type { ResolvedBusOptions } from '../../bus-options.ts'
 import { distinct, type BusPlan, type PlanRule } from '../../plan.ts'
@@ -14,10 +14,14 @@ export function withSqlHandlers<TTransaction>(
   const { fromSql = [], publishes, storage, worker, groups } = options
   if (fromSql.length === 0) return options
   const handlers = distinct(fromSql.map((contract) => defineContract(contract))).map((contract) =>
-    requestHandler<TTransaction>(contract, {
-      method: publishes.some(({ name }) => name === contract.name) ? 'publish' : 'send',
-      transactional: capabilitiesOf(storage).lentTransactions,
-    }),
+    requestHandler<TTransaction>(
+      contract,
+      {
+        method: publishes.some(({ name }) => name === contract.name) ? 'publish' : 'send',
+        transactional: capabilitiesOf(storage).lentTransactions,
+      },
+      isolateLogger(options.logger),
+    ),
   )
   // A filter of the worker names the application's contracts, and would exclude all requests.
   const filter = worker?.contracts && { contracts: handlers.map(({ contract }) => contract.name) }

@@ -1,4 +1,4 @@
-import type { Finding, ServiceInstance, ServiceTopology } from '@litebus/core/adapter'
+import type { Finding, ServiceInstance, ServiceTopology, StreamNotes } from '@litebus/core/adapter'
 
 /** A broker counts a dead connection until its heartbeat or session expires, which can span three checks. */
 const checksToConfirm = 4
@@ -10,6 +10,7 @@ const checksToConfirm = 4
 export function createReaderCheck(
   topology: ServiceTopology,
   findPeers: () => Promise<readonly ServiceInstance[]>,
+  notes: StreamNotes | undefined,
 ): (stopping: AbortSignal) => Promise<Finding[]> {
   const streaks = new Map<string, number>()
   let checks = 0
@@ -23,13 +24,15 @@ export function createReaderCheck(
       const peers = others > 0 ? (await findPeers()).filter(({ groups }) => groups?.length !== 0).length : 0
       const streak = others > peers ? (streaks.get(source) ?? 0) + 1 : 0
       streaks.set(source, streak)
+      // What that reader has taken is still missing after it has stopped.
+      if (streak >= checksToConfirm) await notes?.set({ stream: source, fact: 'diverted', value: 1 })
       if (streak >= checksToConfirm || (isFirst && streak > 0 && peers === 0))
         findings.push({
           check: 'queues',
           severity: isFirst ? 'warning' : 'error',
           problem: `${source} has a reader that is not registered in this database. If it uses another database, each gets only some of the messages.`,
           remedy:
-            'Connect all instances of the service to one database, or give each database its own service name.',
+            'If it runs on a copy of this database, stop it, and replay what it has taken. Otherwise connect all instances of the service to one database, or give each database its own service name.',
         })
     }
     return findings

@@ -66,9 +66,12 @@ export function createLostQueues<TTransaction>(
         unrecorded.delete(name)
       }
       const facts = await read()
-      const isOpen = (own: Facts = {}): boolean =>
-        (own.missing?.ageMs ?? Infinity) < reportMs && !isAcknowledged(own, 'missing')
-      return queues.filter(({ name }) => isOpen(facts.get(name))).map((queue) => findingOf(queue, service))
+      return queues.flatMap((queue) => {
+        const own = facts.get(queue.name)
+        return (['missing', 'diverted'] as const)
+          .filter((loss) => (own?.[loss]?.ageMs ?? Infinity) < reportMs && !isAcknowledged(own, loss))
+          .map((loss) => findingOf(queue, service, loss))
+      })
     },
   }
 }
@@ -91,11 +94,15 @@ async function lacksObject(topology: ServiceTopology | undefined): Promise<boole
   }
 }
 
-function findingOf({ name, receiver, stream }: Queue, service: string): Finding {
+function findingOf(
+  { name, receiver, stream }: Queue,
+  service: string,
+  loss: 'missing' | 'diverted',
+): Finding {
   return {
     check: 'queues',
     severity: 'warning',
-    problem: `${name} was missing within the last day, so ${stream === undefined ? 'commands' : 'events'} for ${receiver} may be lost.`,
+    problem: `${name} ${loss === 'missing' ? 'was missing' : 'was read from outside this database'} within the last day, so ${stream === undefined ? 'commands' : 'events'} for ${receiver} may be lost.`,
     remedy: `Replay with --to ${receiver} in each service that sends to it, also those in other databases. Then acknowledge the loss here.`,
     alarm: { name, ...(receiver === service ? { receiver } : { replay: { to: receiver } }) },
   }

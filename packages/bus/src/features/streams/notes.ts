@@ -10,6 +10,7 @@ import type { StreamNotes } from '@litebus/core/adapter'
  * - `replayed`: written by operations when a replay of the stream has finished.
  * - `subscribed`: 1 while the service has a subscription; the instances that use it renew the note.
  * - `existed`, `missing`: written under the name of a queue, once it exists and when it was found missing.
+ * - `diverted`: written under the name of a queue while it has a reader from another database.
  * - `acknowledged`: written by operations. It ends the report of all that came before it.
  */
 export type Fact =
@@ -23,6 +24,7 @@ export type Fact =
   | 'subscribed'
   | 'existed'
   | 'missing'
+  | 'diverted'
   | 'acknowledged'
 
 /** The notes on one stream. */

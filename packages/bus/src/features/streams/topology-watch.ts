@@ -2,13 +2,12 @@ import { isLiteBusError, noTelemetry, type Logger } from '@litebus/core'
 import {
   errorFields,
   isolateTelemetry,
-  sleep,
-  unrecorded,
   type Finding,
   type ServiceInstance,
   type TransportPublisher,
 } from '@litebus/core/adapter'
 import { withTimeoutOr } from '@litebus/core/internal'
+import { startTasks, type Task } from '../../lifecycle/tasks.ts'
 import { valuesOf, type BusPlan } from '../../plan.ts'
 import { findAbandonedStreams } from './abandoned-streams.ts'
 import { createReaderCheck } from './foreign-readers.ts'
@@ -53,7 +52,7 @@ export function createTopologyWatch<TTransaction>(
   const streams = notes ? streamNames.map((name) => new PublishedStream(name, notes, clock)) : []
   const mayLook = mode !== 'assume'
   const checkReaders =
-    findPeers && mayLook && !options.sendOnly ? createReaderCheck(topology, findPeers) : undefined
+    findPeers && mayLook && !options.sendOnly ? createReaderCheck(topology, findPeers, notes) : undefined
   const found: Record<'objects' | 'queues' | 'abandoned' | 'readers', readonly Finding[]> = {
     objects: [],
     queues: [],
@@ -190,7 +189,7 @@ export function createTopologyWatch<TTransaction>(
     await readNotes()
     await checkQueues()
   }
-  const run = async (signal: AbortSignal): Promise<void> => {
+  const taskOf = (signal: AbortSignal): Task => {
     const checkForAll = shareCheck(plan.storage.inbox.chores, {
       subject: async () => [
         transport.system,
@@ -210,9 +209,8 @@ export function createTopologyWatch<TTransaction>(
         found.readers,
       ],
     })
-    for (let dueAt = clock.monotonic() + checkMs; ;) {
-      await sleep(clock, recountMs, signal)
-      if (signal.aborted) return
+    let dueAt = clock.monotonic() + checkMs
+    const run = async (): Promise<void> => {
       const now = clock.monotonic()
       if (hasReconnected() || streams.some(({ waitMs }) => waitMs > 0)) await inspect().catch(skip)
       if (now >= dueAt) {
@@ -222,6 +220,7 @@ export function createTopologyWatch<TTransaction>(
       } else if (mayLook && lacksStream()) await checkObjects().catch(skip)
       logFindings()
     }
+    return { name: 'the broker check', everyMs: recountMs, run }
   }
 
   return {
@@ -233,7 +232,8 @@ export function createTopologyWatch<TTransaction>(
       await checkQueues().catch(skip)
       await checkSubscriptions(signal).catch(skip)
       logFindings()
-      void unrecorded(telemetry, () => run(signal))
+      // It is in no store's list, since it outlasts the outage of any partition.
+      startTasks([taskOf(signal)], plan, signal)
     },
     async flush(limitMs) {
       await withTimeoutOr(Promise.all(streams.map((stream) => stream.flush())), { clock, limitMs }, undefined)

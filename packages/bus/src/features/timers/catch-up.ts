@@ -15,12 +15,21 @@ const frozenMs = 10_000
 export interface CatchUp {
   /** Reports that the store was unavailable. */
   storeFailed(): void
-  /** Whether timers are due but have to wait. Called on every pass, with the time of the store and the earliest due time. */
-  holds(storeTime: number, dueAt: number): Promise<boolean>
+  /**
+   * Whether timers are due but have to wait. Called on every pass, with the time of the store and the earliest due time. From
+   * `maxLateMs` on, they wait only for messages that the bus itself withholds.
+   */
+  holds(storeTime: number, dueAt: number, maxLateMs: number): Promise<boolean>
 }
 
-interface CatchUpParts {
+/** The way of replies into a store. */
+export interface Receiving {
   readonly ingresses: ReadonlyMap<string, Ingress>
+  /** For a partition: whether the bus itself keeps messages from it. Timers then wait without a limit. */
+  readonly withholds?: (() => Promise<boolean>) | undefined
+}
+
+interface CatchUpParts extends Receiving {
   readonly transport: Transport
   readonly pollMs: number
   readonly clock: Clock
@@ -33,8 +42,8 @@ interface SourceCheck {
   readonly inFlight: number
   /** Undelivered messages, if the broker counts them exactly. */
   readonly ready: number | undefined
-  /** Whether the broker reports any messages, if only as an estimate. */
-  readonly hasBacklog: boolean
+  /** Their exact or estimated number. Infinite if the broker has not answered. */
+  readonly backlog: number
 }
 
 const isDown = ({ state, pausedBy }: Ingress): boolean =>
@@ -42,25 +51,37 @@ const isDown = ({ state, pausedBy }: Ingress): boolean =>
 
 /** Whether a source was empty at one check, and all its deliveries were stored by the next. Without an exact count, it must also be silent. */
 function isDrained(before: SourceCheck | undefined, { deliveries, inFlight }: SourceCheck): boolean {
-  if (before === undefined || before.hasBacklog || deliveries - inFlight < before.deliveries) return false
+  if (before === undefined || before.backlog > 0 || deliveries - inFlight < before.deliveries) return false
   return before.ready !== undefined || deliveries === before.deliveries
 }
 
 /** Creates the catch-up of one bus. Its start counts as the end of an outage. */
-export function createCatchUp({ ingresses, transport, pollMs, clock, logger }: CatchUpParts): CatchUp {
+export function createCatchUp({
+  ingresses,
+  withholds,
+  transport,
+  pollMs,
+  clock,
+  logger,
+}: CatchUpParts): CatchUp {
   /** The last sign of an outage, by the store's clock and by the monotonic one. All other times are monotonic. */
   let outage: { readonly storeTime: number; readonly at: number } | undefined
   let last: { readonly at: number; readonly checks: readonly SourceCheck[] } | undefined
   let observedAt = Number.NEGATIVE_INFINITY
   let failedAt = Number.NEGATIVE_INFINITY
   let heldSince: number | undefined
+  /** The smallest backlog since the bus has withheld messages. The limit starts again whenever it falls. */
+  let leastBacklog: number | undefined
   let hasWarned = false
 
   const isOverLimit = (since: number | undefined): boolean =>
     since !== undefined && clock.monotonic() - since >= catchUpLimitMs
   const isAnyDown = (): boolean => [...ingresses.values()].some(isDown)
+  const isWithheld = async (): Promise<boolean> =>
+    withholds !== undefined &&
+    ([...ingresses.values()].some(({ pausedBy }) => pausedBy.includes('store')) || withholds())
   const end = (): false => {
-    outage = last = heldSince = undefined
+    outage = last = heldSince = leastBacklog = undefined
     hasWarned = false
     return false
   }
@@ -68,15 +89,15 @@ export function createCatchUp({ ingresses, transport, pollMs, clock, logger }: C
     [source, ingress]: readonly [string, Ingress],
     isOverdue: boolean,
   ): Promise<SourceCheck> => {
-    const ask = async (): Promise<Pick<SourceCheck, 'ready' | 'hasBacklog'>> => {
+    const ask = async (): Promise<Pick<SourceCheck, 'ready' | 'backlog'>> => {
       const ready = (await transport.depthOf?.(source))?.ready
       const depth = ready ?? (isOverdue ? await transport.estimateDepth?.(source) : 0)
-      return { ready, hasBacklog: (depth ?? 0) > 0 }
+      return { ready, backlog: depth ?? 0 }
     }
     const answer = await withTimeoutOr(
       ask(),
       { clock, limitMs: 2000 },
-      { ready: undefined, hasBacklog: true },
+      { ready: undefined, backlog: Number.POSITIVE_INFINITY },
     )
     return { ...answer, ...ingress.counts() }
   }
@@ -87,6 +108,8 @@ export function createCatchUp({ ingresses, transport, pollMs, clock, logger }: C
     if (before !== undefined && now - before.at < catchUpCheckMs / 2) return false
     const checks = await Promise.all([...ingresses].map((entry) => check(entry, isOverdue)))
     last = { at: clock.monotonic(), checks }
+    const backlog = checks.reduce((sum, one) => sum + one.backlog, 0)
+    if (backlog < (leastBacklog ?? 0)) [leastBacklog, heldSince] = [backlog, now]
     // A timer that became due after the outage waits only for a backlog that is certain.
     if (!isOverdue && before === undefined) return checks.every(({ ready = 0 }) => ready === 0)
     return checks.every((current, index) => isDrained(before?.checks[index], current))
@@ -98,8 +121,16 @@ export function createCatchUp({ ingresses, transport, pollMs, clock, logger }: C
       // No timer could fire when the limit was reached, so the wait starts again.
       if (isOverLimit(heldSince)) heldSince = undefined
     },
-    async holds(storeTime, dueAt) {
+    async holds(storeTime, dueAt, maxLateMs) {
       const at = clock.monotonic()
+      if (dueAt <= storeTime && (await isWithheld())) {
+        end()
+        failedAt = at
+        observedAt = Number.NEGATIVE_INFINITY
+        leastBacklog = Number.POSITIVE_INFINITY
+        return true
+      }
+      if (storeTime - dueAt >= maxLateMs) return false
       if (at - observedAt > pollMs + frozenMs || isAnyDown()) {
         outage = { storeTime, at }
         last = undefined

@@ -16,10 +16,10 @@ import {
   withTimeoutOr,
 } from '@litebus/core/internal'
 import type { StopBudget } from '@litebus/host'
-import type { Ingress } from '@litebus/ingress'
+import type { Task } from '../../lifecycle/tasks.ts'
 import type { BusPlan } from '../../plan.ts'
 import type { Subscriptions } from '../../subscriptions/subscriptions.ts'
-import { catchUpCheckMs, catchUpLimitMs, createCatchUp } from './catch-up.ts'
+import { catchUpCheckMs, catchUpLimitMs, createCatchUp, type Receiving } from './catch-up.ts'
 import { readSchedules } from './schedules.ts'
 import { createTickOf } from './series.ts'
 import { createTicker } from './ticker.ts'
@@ -36,6 +36,8 @@ export interface Scheduler {
   pass(offsetMs?: number): Promise<number>
   /** Runs passes until nothing is due, or until a monotonic time. With `isRepeated`, held timers can wait for the next drain. */
   drain(deadline: number, isRepeated: boolean): Promise<void>
+  /** They wait for `start`. */
+  readonly tasks: readonly Task[]
   start(): Promise<void>
   stop(budget: StopBudget): Promise<void>
 }
@@ -45,7 +47,7 @@ export function createScheduler<TTransaction>(
   plan: BusPlan<TTransaction>,
   subscriptions: Subscriptions,
   logger: Logger,
-  ingresses: ReadonlyMap<string, Ingress>,
+  { ingresses, withholds }: Receiving,
 ): Scheduler | undefined {
   const { options, storage, local } = plan
   const { clock, transport } = options
@@ -57,7 +59,7 @@ export function createScheduler<TTransaction>(
   const pollMs = options.worker?.pollMs ?? 1000
   const throttle = createLogThrottle(clock, 60_000)
   const stopping = new AbortController()
-  let pruneAt = Number.NEGATIVE_INFINITY
+  const started = Promise.withResolvers<undefined>()
   let holdsTimers = false
   let running: Promise<unknown> | undefined
 
@@ -75,7 +77,7 @@ export function createScheduler<TTransaction>(
   const catchUp =
     transport === undefined || ingresses.size === 0
       ? undefined
-      : createCatchUp({ ingresses, transport, pollMs, clock, logger })
+      : createCatchUp({ ingresses, withholds, transport, pollMs, clock, logger })
   const onDeadLetter = ({ id: messageId, contractName }: NewMessage, error: unknown): void => {
     const count = throttle(`timer ${contractName}`)
     if (count > 0)
@@ -140,7 +142,7 @@ export function createScheduler<TTransaction>(
   }): Promise<{ waitMs: number; isHeld: boolean }> =>
     inFreshContext(async () => {
       const { now, nextTimerAt = Number.POSITIVE_INFINITY, schedules: rows, hasMore } = await mergedState()
-      const isHeld = now - nextTimerAt < maxLateMs && (await catchUp?.holds(now, nextTimerAt)) === true
+      const isHeld = (await catchUp?.holds(now, nextTimerAt, maxLateMs)) === true
       holdsTimers = isHeld
       let waitMs = isHeld ? catchUpCheckMs : nextTimerAt - now
       // No reply has the ordering key of a unique job, so none has to precede it.
@@ -161,11 +163,6 @@ export function createScheduler<TTransaction>(
   /** Beside a background pass, that of a drain would find the timers locked. */
   const passOnce: typeof runPass = async (how) => inOrder('pass', () => runPass(how))
   const pass = async (offsetMs = 0): Promise<number> => (await passOnce({ offsetMs })).waitMs
-  const pruneIfDue = async (): Promise<void> => {
-    if (clock.monotonic() < pruneAt || stopping.signal.aborted) return
-    pruneAt = clock.monotonic() + pruneEveryMs
-    if (await timers.prune()) pruneAt = clock.monotonic()
-  }
   const warnOfIgnoredTimers = async (): Promise<void> => {
     if ((options.ignore ?? options.ingress?.ignore ?? plan.groups[0]?.options.ignore) === undefined) return
     for (const [contractName, count] of await timers.countPending())
@@ -178,15 +175,17 @@ export function createScheduler<TTransaction>(
           { contractName, count },
         )
   }
-  const run = async (): Promise<void> => {
-    while (!stopping.signal.aborted) {
-      const waitMs = Math.min(pollMs, await pass().catch(timersFailed))
-      await Promise.all([sleep(clock, waitMs, stopping.signal), pruneIfDue().catch(report)])
-    }
-  }
+  const run = async (): Promise<unknown> => !stopping.signal.aborted && (running = pass().catch(timersFailed))
+  const prune = (): Promise<boolean> =>
+    timers.prune().catch((error: unknown) => report(error, { doing: 'prune timers' }).then(() => false))
+  const atStart = { after: started.promise, firstMs: 0 }
   const digests = schedules.map(scheduleDigest)
   return {
     pass,
+    tasks: [
+      { ...atStart, name: 'firing timers', everyMs: pollMs, skipsDrain: true, run },
+      { ...atStart, name: 'pruning timers', everyMs: pruneEveryMs, run: prune },
+    ],
     describe: () => ({
       schedules: digests,
       holdsTimers,
@@ -211,7 +210,8 @@ export function createScheduler<TTransaction>(
     start: () =>
       inFreshContext(async () => {
         for (const ticker of tickers) await ticker.start()
-        running = Promise.all([warnOfIgnoredTimers().catch(report), run()])
+        started.resolve(undefined)
+        void warnOfIgnoredTimers().catch(report)
       }),
     async stop(budget) {
       stopping.abort()

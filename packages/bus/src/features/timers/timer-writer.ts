@@ -1,4 +1,5 @@
 import {
+  idOfDelivery,
   InvalidOperationError,
   uuidV7,
   type CancelOptions,
@@ -17,7 +18,7 @@ import {
   type TimerCall,
   type TimerRules,
 } from '@litebus/core/adapter'
-import { andThen, isJob, nextTimerCall, timerLimits } from '@litebus/core/internal'
+import { andThen, isJob, nextTimerCall, sagaPrefix, timerLimits } from '@litebus/core/internal'
 import { pick } from '../../bus-options.ts'
 import type { BusPlan } from '../../plan.ts'
 import { unsupported, type CompleteTimers } from '../../storage.ts'
@@ -80,9 +81,13 @@ export function createTimerWriter<TTransaction>({
     from: CancelOptions<TTransaction>['from'],
     transaction: TTransaction | undefined,
   ): TimerCall => {
-    const mayRepeat = from !== undefined && !commitsOnce(from, transaction)
+    const isRerun = (from as Partial<HandlerContext> | undefined)?.rerunId !== undefined
+    const { contractName, tenantId = '', key } = timer
     return {
-      ...(mayRepeat && nextTimerCall(from, kind, timer, transaction)),
+      ...(isRerun && {
+        rerunMark: idOfDelivery('litebus.rerun', JSON.stringify([contractName, tenantId, key])),
+      }),
+      ...(from !== undefined && identify(from, kind, timer, transaction)),
       isSerialized:
         transaction != null && mustSerialize(transaction, timer.key, timer.triggers !== undefined),
     }
@@ -178,10 +183,13 @@ export function createTimerWriter<TTransaction>({
       return Promise.all(encoded.map(({ receiptOf }, index) => receiptOf(outcomes[index])))
     },
     cancel(contractName, given) {
-      const { key, from, tenantId = from?.tenantId } = given
+      const { key, from, tenantId = from?.tenantId, sendKey } = given
       const timer = { key, contractName, tenantId }
       const transaction = transactionOf(given)
-      return store().cancel({ ...timer, ...callOf('cancel', timer, from, transaction) }, transaction)
+      return store().cancel(
+        { ...timer, ...callOf('cancel', { ...timer, sendKey }, from, transaction) },
+        transaction,
+      )
     },
     expect(from) {
       if (!hasBatches || from.transaction == null) return
@@ -192,6 +200,17 @@ export function createTimerWriter<TTransaction>({
       orderingKeys.set(from.transaction, keys)
     },
   }
+}
+
+/** Only a rerun repeats a call that commits with its message. Sagas have no reruns, and a trigger takes effect in each. */
+function identify(...[from, kind, timer, transaction]: Parameters<typeof nextTimerCall>): TimerCall {
+  if (!commitsOnce(from, transaction)) return nextTimerCall(from, kind, timer, transaction)
+  if (timer.triggers !== undefined || timer.contractName.startsWith(sagaPrefix)) return {}
+  const call = nextTimerCall(from, kind, { ...timer, commitsOnce: true }, transaction)
+  const { callId, undoes = [] } = call
+  if (callId === undefined || (from as Partial<HandlerContext>).rerunId !== undefined) return call
+  // A record of this call can only be that of a former message with the same id.
+  return { ...call, undoes: [...undoes, callId] }
 }
 
 function isTrigger(rules: TimerRules | undefined): boolean {

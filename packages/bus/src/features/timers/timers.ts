@@ -27,7 +27,7 @@ import { readSeries, seriesReceipt, type SeriesOptions } from './series.ts'
 import type { TimerWriter } from './timer-writer.ts'
 import { readTiming, type Timing, type TimingOptions } from './timing.ts'
 
-const cancelNames = { key: true, transaction: true, tenantId: true, from: true } as const
+const cancelNames = { key: true, transaction: true, tenantId: true, from: true, sendKey: true } as const
 const messageNames = {
   ...cancelNames,
   orderingKey: true,
@@ -35,7 +35,6 @@ const messageNames = {
   correlationId: true,
   causationId: true,
   headers: true,
-  sendKey: true,
 } as const
 const scheduleNames = {
   ...messageNames,

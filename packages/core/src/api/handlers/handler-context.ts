@@ -36,6 +36,8 @@ export interface HandlerContext<TTransaction = unknown> extends HandlerIdentity 
   readonly causationId?: string
   /** Present if a replay has delivered the message, which may then be older than others of its key that were handled. */
   readonly replayId?: string
+  /** Present if the message has succeeded before, and an operator runs it again. */
+  readonly rerunId?: string
   /** Application headers. */
   readonly headers: Readonly<Record<string, string>>
   /** When the message was stored, or published. */

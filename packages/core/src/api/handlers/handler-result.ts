@@ -1,3 +1,4 @@
+import { wiringOf } from '../../util/options/wiring.ts'
 import { repeatedStart } from '../sagas/saga-rules.ts'
 import { failureCode, type Failure } from '../../engine-kit/policies/failure.ts'
 import { boundedDelayMs } from '../../store-kit/stores/bounded-delay.ts'
@@ -37,8 +38,6 @@ export interface RejectResult {
   readonly code: string
   /** Explanation for operators. It is stored with the dead letter in an inbox, and never logged. */
   readonly reason?: string
-  /** Set by a saga for a repeated start, whose dead letter causes no reaction and blocks no key. */
-  readonly isRepeatedStart?: true
 }
 
 /** Asks for another attempt, after `afterMs` or after the backoff. */
@@ -90,7 +89,7 @@ export function failureOfResult(
     return Number.isNaN(delayMs) ? { failure } : { failure, retryAfterMs: boundedDelayMs(delayMs) }
   }
   const category =
-    (result as RejectResult | null)?.isRepeatedStart === true ? repeatedStart.category : 'REJECTED'
+    wiringOf(Object(result) as object).isRepeatedStart === true ? repeatedStart.category : 'REJECTED'
   return (kind as string | undefined) === 'reject'
     ? { failure: { category, code: failureCode(String(code)) } }
     : { failure: { category: 'CONFIGURATION', code: 'HANDLER_RESULT_INVALID' } }

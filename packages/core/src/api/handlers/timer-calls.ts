@@ -4,6 +4,7 @@ import type { TimerCall, TimerKey } from '../../ports/timer-store.ts'
 import type { HandlerIdentity } from './handler-context.ts'
 
 const prefix = 'timer call '
+const failedSteps = Symbol.for('litebus.failedSteps')
 
 /** What a call says about itself. */
 interface TimerCallMarks {
@@ -11,6 +12,8 @@ interface TimerCallMarks {
   readonly sendKey?: string | undefined
   /** Set for a trigger: of the timer itself, or of the unique send with the same key. */
   readonly triggers?: 'timer' | 'send' | undefined
+  /** Whether it commits with the handled message, so that a `postpone` leaves nothing to forget. */
+  readonly commitsOnce?: boolean
 }
 
 /**
@@ -23,27 +26,31 @@ interface TimerCallMarks {
 export function nextTimerCall(
   from: HandlerIdentity,
   kind: 'schedule' | 'cancel',
-  { key, contractName, tenantId = '', sendKey, triggers }: TimerKey & TimerCallMarks,
+  { key, contractName, tenantId = '', sendKey, triggers, commitsOnce = false }: TimerKey & TimerCallMarks,
   transaction?: unknown,
 ): Pick<TimerCall, 'callId' | 'undoes' | 'onRepeat'> {
   const { sent } = from
   const nameOf = (what: string): string => JSON.stringify([what, contractName, tenantId, key])
-  const idOf = (what: string, mark: number | string): string =>
-    idOfSend({ from, contractName, body: new Uint8Array(), sendKey: nameOf(what) + String(mark) })
+  const idOf = (what: string, mark: number | string, caller = from): string =>
+    idOfSend({ from: caller, contractName, body: new Uint8Array(), sendKey: nameOf(what) + String(mark) })
   const undoes: string[] = []
   if (kind === 'cancel') {
-    const sets = sent.get(nameOf('schedule')) ?? 0
-    // The first `schedule` may also be that of an earlier attempt.
-    for (let index = 0; index < Math.max(1, sets); index += 1) undoes.push(idOf('schedule', index))
-    if (sent.has(nameOf('has keys'))) for (const id of idsAfter(nameOf('keyed'), from)) undoes.push(id)
-    if (sets > 0) sent.set(nameOf('anew'), 1)
+    for (const caller of withFailedSteps(from)) {
+      const sets = caller.sent.get(nameOf('schedule')) ?? 0
+      // The first `schedule` may also be that of an earlier attempt.
+      for (let index = 0; index < Math.max(1, sets); index += 1) undoes.push(idOf('schedule', index, caller))
+      if (caller.sent.has(nameOf('has keys')))
+        for (const id of idsAfter(nameOf('keyed'), caller)) undoes.push(id)
+    }
+    if (sent.has(nameOf('schedule'))) sent.set(nameOf('anew'), 1)
   }
   if (sent.has(nameOf('anew'))) return { undoes }
   // Every call takes a number, since the stored ids of the later ones depend on it.
   const callId = nextNumberedId(from, nameOf(kind), transaction, (index) => idOf(kind, index))
   if (sendKey !== undefined) {
-    const what = `keyed ${triggers === 'send' ? 'send' : 'timer'} ${sendKey}`
+    const what = `keyed ${kind === 'cancel' ? kind : (triggers ?? 'timer')} ${sendKey}`
     const keyedId = nextNumberedId(from, nameOf(what), transaction, (index) => idOf(what, index))
+    if (kind === 'cancel') return { callId: keyedId, undoes }
     if (triggers !== undefined) sent.set(prefix + keyedId, 1)
     sent.set(nameOf('has keys'), 1)
     sent.set(nameOf('keyed') + keyedId, 1)
@@ -51,13 +58,22 @@ export function nextTimerCall(
   }
   if (triggers === 'timer') sent.set(nameOf('anew'), 1)
   if (triggers !== undefined) return {}
-  sent.set(prefix + callId, 1)
+  if (!commitsOnce) sent.set(prefix + callId, 1)
   return { callId, undoes, onRepeat: recordRepeat.bind(undefined, from, callId) }
 }
 
 /** The ids of an attempt's calls that count as new after a `postpone`. */
 export function timerCallsOf(from: HandlerIdentity): string[] {
-  return idsAfter(prefix, from)
+  return withFailedSteps(from).flatMap((caller) => idsAfter(prefix, caller))
+}
+
+/** A failed step can run again, so a `cancel` or `postpone` anywhere in its handler also applies to its calls. */
+export function announceFailedSteps({ sent }: HandlerIdentity, list: () => HandlerIdentity[]): void {
+  Object.defineProperty(sent, failedSteps, { value: list, configurable: true })
+}
+
+function withFailedSteps(from: HandlerIdentity): HandlerIdentity[] {
+  return [from, ...((from.sent as { [failedSteps]?: () => HandlerIdentity[] })[failedSteps]?.() ?? [])]
 }
 
 function idsAfter(start: string, { sent }: HandlerIdentity): string[] {

@@ -6,7 +6,7 @@ import type { TransactionalWriteOptions, WriteOptions } from '../../ports/writer
 /** Options of {@link Timers.cancel}. */
 export interface CancelOptions<TTransaction> extends Pick<
   TransactionalWriteOptions<TTransaction>,
-  'transaction' | 'tenantId' | 'from'
+  'transaction' | 'tenantId' | 'from' | 'sendKey'
 > {
   /** Business key of the timer, 1 to 512 characters. It is unique per contract and tenant. */
   readonly key: string
@@ -22,10 +22,7 @@ export type ScheduleOptions<TTransaction> = CancelOptions<TTransaction> &
      * @defaultValue false
      */
     readonly unique?: boolean
-  } & Pick<
-    WriteOptions,
-    'orderingKey' | 'priority' | 'correlationId' | 'causationId' | 'trace' | 'headers' | 'sendKey'
-  >
+  } & Pick<WriteOptions, 'orderingKey' | 'priority' | 'correlationId' | 'causationId' | 'trace' | 'headers'>
 
 /** Confirms that a timer is stored. */
 export interface TimerReceipt {

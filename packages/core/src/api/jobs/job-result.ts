@@ -1,7 +1,39 @@
 import { upcast, validate } from '../contracts/contract-registry.ts'
+import { jsonRefusals, type jsonLosses } from '../contracts/json-losses.ts'
 import type { MessageContract } from '../contracts/message-contract.ts'
 import { PayloadError } from '../errors/errors.ts'
 import { isLiteBusError } from '../errors/litebus-error.ts'
+
+/**
+ * Encodes a result, progress or the value of a step.
+ *
+ * @throws PayloadError if it is too large, or has losses.
+ */
+export function encodeJobValue(
+  value: unknown,
+  what: string,
+  maxBytes: number,
+  lossesOf: typeof jsonLosses,
+): string {
+  if (value === undefined) return ''
+  const notJson = (found: readonly string[]): Error =>
+    new PayloadError(`expected ${what} that JSON can carry, found ${found.join(', ')}; convert it`)
+  let text: string
+  let bytes: number
+  try {
+    text = JSON.stringify(value)
+    bytes = Buffer.byteLength(text)
+  } catch (cause) {
+    throw notJson(jsonRefusals(value, cause))
+  }
+  if (bytes > maxBytes)
+    throw new PayloadError(
+      `expected ${what} of at most ${String(maxBytes)} bytes, found ${String(bytes)}; store the data elsewhere, and pass its address`,
+    )
+  const losses = lossesOf(value)
+  if (losses.length > 0) throw notJson(losses)
+  return text
+}
 
 /** Parses a stored result or progress: JSON text, or the empty text for `undefined`. */
 export function parseJobValue(text: string): unknown {

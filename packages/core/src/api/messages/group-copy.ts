@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { idOfGroupCopy } from '../../util/ids/deterministic-ids.ts'
-import type { NewMessage, StoredMessage } from './new-message.ts'
+import type { MessageMetadata, NewMessage, StoredMessage } from './new-message.ts'
 import { storeLimits } from './storable.ts'
 
 /** The group of handlers that name none. Its rows have no `group`. */
@@ -63,5 +63,20 @@ export function forwardedCopy(
     messageId = idOfGroupCopy(id, from)
   const prefix = keyPrefixOf(from)
   const idempotency = key?.startsWith(prefix) === true && { idempotency: { key: key.slice(prefix.length) } }
-  return copyForGroup({ ...message, id: messageId, ...idempotency }, group, lineage)
+  const copy = copyForGroup({ ...message, id: messageId, ...idempotency }, group, lineage)
+  // A rerun is a duplicate only of the target's copy in the same rerun.
+  return row.rerunId === undefined ? copy : rerunCopy(copy, { rerunId: row.rerunId, asNew: false })
+}
+
+/** The row that runs a succeeded one again. That one continues to absorb duplicates, and its timer has ended. */
+export function rerunCopy<T extends MessageMetadata & { readonly id: string }>(
+  row: T,
+  { rerunId, asNew }: { readonly rerunId: string; readonly asNew: boolean },
+): T {
+  const { originalId = row.id, sourceId = originalId } = row
+  const id = idOfGroupCopy(row.id, `rerun ${rerunId}`)
+  const copy = { ...row, id, rerunId, sourceId, originalId: asNew ? id : originalId }
+  for (const name of ['idempotencyKey', 'timerId', 'startsWithLease', 'topic', 'replayId'])
+    Reflect.deleteProperty(copy, name)
+  return copy
 }

@@ -37,6 +37,8 @@ export interface MessageMetadata {
   readonly sourceId?: string
   /** The replay that has delivered it or, in the outbox, the latest that has queued it. */
   readonly replayId?: string
+  /** In the inbox: the rerun that has copied it from a succeeded message. */
+  readonly rerunId?: string
   /** In the inbox: identifies the firing of a timer that can still be cancelled. All copies of its message share it. */
   readonly timerId?: string
   /** The store may start that timer when it leases the message as the first of its key, and then omit `timerId`. */

@@ -1,4 +1,4 @@
-/** The inbox rows in which home keeps the deliveries of unknown tenants. They do not make home the partition of their tenant. */
+/** The inbox rows in which home keeps the deliveries of unknown tenants and of unavailable partitions. They do not make home the partition of their tenant. */
 export const unplacedMessages: {
   /** The name of their contract. */
   readonly contract: string

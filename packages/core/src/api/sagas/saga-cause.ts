@@ -24,7 +24,12 @@ export function inheritSagaCause(
   if (sagaRequests !== undefined) message.sagaRequests = sagaRequests
   if (sagaInstance === undefined || message.tenantId !== from.tenantId) return
   if (isOutbound && sagaInstance.step !== undefined)
-    message.sagaRequests = withRequest(sagaRequests, sagaInstance.step, message.id)
+    message.sagaRequests = withRequest(
+      sagaRequests,
+      sagaInstance.step,
+      message.id,
+      message.orderingKey === sagaInstance.key ? sagaInstance : undefined,
+    )
   // In the inbox, a topic is the key of a timer or a unique job, which several instances can share.
   if (!isOutbound && message.topic === undefined) message.sagaInstance = sagaInstance
 }

@@ -145,7 +145,13 @@ function wrappedStates(error: Wrapped): string[] {
 
 /** Whether a store, the driver or an ORM reports a deadlock. */
 export function isDeadlock(error: unknown): boolean {
-  return classifyFailure(error).code === 'SQLSTATE_40P01' || wrappedStates(error ?? {}).includes('40P01')
+  return hasSqlState(error, ['40P01'])
+}
+
+/** Whether the driver or an ORM reports one of these SQLSTATEs. */
+export function hasSqlState(error: unknown, states: readonly string[]): boolean {
+  const { code } = classifyFailure(error)
+  return states.some((state) => code === `SQLSTATE_${state}` || wrappedStates(error ?? {}).includes(state))
 }
 
 function classifyWrappedOutage(error: Wrapped): Failure | undefined {

@@ -1,4 +1,5 @@
 import { unknownName } from '../../util/options/likely-name.ts'
+import { wiringKey } from '../../util/options/wiring.ts'
 import { OptionsError } from '../../api/errors/errors.ts'
 import type { BatchOptions, WriteItem, WriteOptions } from '../../ports/writers.ts'
 
@@ -26,7 +27,6 @@ export const slotNames: Names<WriteOptions> = {
   sendKey: true,
   sourceId: true,
   replayId: true,
-  sagaRequests: true,
   tenantId: true,
   orderingKey: true,
   priority: true,
@@ -98,11 +98,16 @@ export function refuseMisspelt(axis: string, options: object, names: Readonly<Re
   // Avoids allocating an array of option names: this runs for each message of a batch, and faults are rare.
   for (const name in options) {
     const value = (options as Readonly<Record<string, unknown>>)[name]
-    if ((names[name] === true && value !== undefined) || !Object.hasOwn(options, name)) continue
+    if ((names[name] === true && value !== undefined) || name === wiringKey || !Object.hasOwn(options, name))
+      continue
     if (names[name] !== true) {
       faults.push(unknownName('write option ', name, Object.keys(names)))
     } else if (!mayBeUndefined.has(name)) {
-      faults.push(`expected ${name} to have a value, found undefined; leave it out where there is none`)
+      const remedy =
+        name === 'transaction'
+          ? 'pass the open transaction, or omit the option if the write may commit on its own'
+          : 'leave it out where there is none'
+      faults.push(`expected ${name} to have a value, found undefined; ${remedy}`)
     }
   }
   if (faults.length > 0) throw new OptionsError(axis, faults)

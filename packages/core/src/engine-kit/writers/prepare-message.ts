@@ -10,6 +10,7 @@ import { isUuid, normalizeUuid, uuidV7 } from '../../util/ids/uuid.ts'
 import type { NewMessage } from '../../api/messages/new-message.ts'
 import type { TraceContext } from '../../api/messages/trace-context.ts'
 import type { Mutable } from '../../util/options/mutable.ts'
+import { wiringOf } from '../../util/options/wiring.ts'
 import type { WriteItem, WriteOptions } from '../../ports/writers.ts'
 import type { RoundTripCheck } from './round-trip.ts'
 import { writeFaults } from './write-faults.ts'
@@ -107,6 +108,7 @@ type ValidatedItem = WriteItem & { readonly options: WriteOptions & { readonly b
 /** Whether an item has a body that the caller has already validated. */
 function isValidated(item: WriteItem): item is ValidatedItem {
   const { options } = item
+  // eslint-disable-next-line @typescript-eslint/no-deprecated -- an ingress passes it by name, since a custom inbox may read it
   return options?.body !== undefined && options.bodyIsValidated === true
 }
 
@@ -170,6 +172,7 @@ function newMessage(
   })
   if (given === undefined) message.idIsNew = true
   else if (
+    // eslint-disable-next-line @typescript-eslint/no-deprecated -- like bodyIsValidated
     options.messageId === undefined ? isFirstOfItsKey(name, options, body) : options.keepsFirstBody === true
   )
     message.idNamesSend = true
@@ -185,7 +188,8 @@ function newMessage(
   if (headers !== undefined) message.headers = headers
   if (sourceId !== undefined) message.sourceId = sourceId
   if (options.replayId !== undefined) message.replayId = options.replayId
-  if (options.sagaRequests !== undefined) message.sagaRequests = options.sagaRequests
+  const { sagaRequests } = wiringOf(options)
+  if (sagaRequests !== undefined) message.sagaRequests = sagaRequests
   if (contentType !== undefined) message.contentType = contentType
   if (idempotency !== undefined) message.idempotency = idempotency
   if (visibility !== undefined) message.visibility = visibility

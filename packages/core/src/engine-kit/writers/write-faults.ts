@@ -7,6 +7,7 @@ import { priorities } from '../../api/messages/priority.ts'
 import { isStorableText } from '../../api/messages/storable.ts'
 import { checkHeaderBounds } from '../../transport-kit/wire/header-bounds.ts'
 import { isReservedHeader } from '../../transport-kit/wire/header-names.ts'
+import { wiringOf } from '../../util/options/wiring.ts'
 
 const maxKeyLength = 512
 const modes: ReadonlySet<string> = new Set(['returnExisting', 'strict'])
@@ -21,7 +22,7 @@ export function writeFaults(options: WriteOptions): readonly string[] {
     textFault('correlationId', options.correlationId),
     textFault('causationId', options.causationId),
     textFault('sourceId', options.sourceId),
-    textFault('sagaRequests', options.sagaRequests),
+    textFault('sagaRequests', wiringOf(options).sagaRequests),
     textFault('sendKey', options.sendKey),
   ].filter((fault) => fault !== undefined)
   const { idempotency, body, visibility, headers, trace, from, sendKey, priority } = options

@@ -104,7 +104,7 @@ function stalledTimers({ now, nextTimerAt = now, instances }: Situation): Stall[
           cause: 'timers',
           problem: `${problem} They are held back until the messages that wait at the broker have been received.`,
           remedy:
-            'Check whether receiving is paused, the connection to the broker, and the backlog of the queues.',
+            'Check whether receiving is paused or a partition is down, the connection to the broker, and the backlog of the queues.',
         }
       : { cause: 'timers', problem, remedy: 'Start an instance that has handlers, or check its logs.' },
   ]

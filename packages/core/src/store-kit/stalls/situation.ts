@@ -1,3 +1,4 @@
+import { describeScope } from '../stores/control-log.ts'
 import type { Axis } from '../../api/messages/message-state.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { ControlChange, ControlLog } from '../../ports/control-store.ts'
@@ -106,5 +107,5 @@ export function skipsDeadLetters(...group: Parameters<typeof processorsOf>): boo
 
 /** Says who has paused what, and why. */
 export function describePause({ actor, group, reason }: ControlChange): string {
-  return `${actor} has paused ${group === undefined ? 'the service' : `the handler group ${group}`}: ${reason}`
+  return `${actor} has paused ${describeScope(group)}: ${reason}`
 }

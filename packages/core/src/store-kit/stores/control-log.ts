@@ -9,13 +9,44 @@ export function pauseOf(pauses: readonly ControlChange[], group: string): Contro
   return pauses.find((pause) => pause.group === group) ?? pauses.find((pause) => pause.group === undefined)
 }
 
+/** The pause of a contract is stored like that of a group with this prefix, which no group name can have. */
+export const contractScope = 'contract:'
+
+/** The contract that a pause applies to, if any. */
+export function contractOfScope(scope: string | undefined): string | undefined {
+  return scope?.startsWith(contractScope) === true ? scope.slice(contractScope.length) : undefined
+}
+
+/** The contracts among some pauses. */
+export function pausedContractsOf(pauses: readonly ControlChange[]): string[] {
+  return pauses.flatMap(({ group }) => contractOfScope(group) ?? [])
+}
+
+/** What a pause applies to, in words. */
+export function describeScope(scope: string | undefined): string {
+  const contract = contractOfScope(scope)
+  if (contract !== undefined) return `the contract ${contract}`
+  return scope === undefined ? 'the service' : `the handler group ${scope}`
+}
+
 /** Implements the methods of a `ControlStore` on a log of changes. */
 export function completeControlLog(log: Omit<ControlLog, keyof ControlStore>): ControlLog {
   const pauses = coalesce(() => log.pauses())
   return {
     ...log,
     desiredState: async (group) => pauseOf(await pauses(), group)?.state ?? 'running',
+    pausedContracts: async () => pausedContractsOf(await pauses()),
     setDesiredState: (group, state) =>
       log.record({ group, state, actor: 'application', reason: 'setDesiredState' }),
   }
+}
+
+/** The pauses and limits in effect, as a text that is equal for stores that agree. */
+export async function controlsOf(control: ControlLog): Promise<string> {
+  const pauses = (await control.pauses()).map(({ group }) => [group])
+  const limits = ((await control.limits?.current()) ?? []).map(({ group, override }) => [group, override])
+  return [...pauses, ...limits]
+    .map((one) => JSON.stringify(one))
+    .sort()
+    .join()
 }

@@ -1,5 +1,6 @@
 import { ArgumentError } from '../../api/errors/errors.ts'
 import { defaultGroup } from '../../api/messages/group-copy.ts'
+import type { NewMessage } from '../../api/messages/new-message.ts'
 import { groupNameFormat, isGroupName, isStorableText, storeLimits } from '../../api/messages/storable.ts'
 import { optional, required, type OptionShape } from '../../util/options/option-rules.ts'
 import { rangeFaults, resolveGroup } from '../../util/options/read-options.ts'
@@ -23,6 +24,26 @@ export const leaseRequestDefaults: {
 /** The longest run of a key. Under tenant limits, the later rows of a run would hold slots and tokens without running. */
 export function maxPerKeyOf({ maxPerKey, tenantLimits }: LeaseRequest): number {
   return tenantLimits === undefined ? (maxPerKey ?? leaseRequestDefaults.maxPerKey) : 1
+}
+
+/** Whether the filter of a request admits a message, apart from its group. */
+export function matchesFilter(
+  { tenants, contracts, handles, except, paused }: LeaseRequest,
+  {
+    contractName,
+    contractVersion,
+    tenantId = '',
+  }: Pick<NewMessage, 'contractName' | 'contractVersion' | 'tenantId'>,
+): boolean {
+  const selects = ({ name, versions }: ContractSelector): boolean =>
+    name === contractName && (versions?.includes(contractVersion) ?? true)
+  return (
+    (tenants?.includes(tenantId) ?? true) &&
+    (contracts?.includes(contractName) ?? true) &&
+    (handles?.some(selects) ?? true) &&
+    paused?.includes(contractName) !== true &&
+    except?.some(selects) !== true
+  )
 }
 
 /** The range of `maxPerKey`. */

@@ -19,6 +19,7 @@ export function summaryOf(axis: Axis, record: MessageRecord, bytes: number): Mes
     correlationId: message.correlationId,
     causationId: message.causationId,
     sourceId: message.sourceId,
+    rerunId: message.rerunId,
     idempotencyKey: message.idempotencyKey,
     state,
     attempts,

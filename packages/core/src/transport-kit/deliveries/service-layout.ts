@@ -89,3 +89,16 @@ export function unsafeResource(
 ): Finding {
   return { check: 'queues', severity: 'error', problem: `The ${kind} ${name} ${fault}.`, remedy }
 }
+
+/** Reports a dead-letter queue that is not empty. `flags` tell the CLI where it is. */
+export function deadLettersIn(queue: string, count: number, flags: string): Finding[] {
+  if (count === 0) return []
+  return [
+    {
+      check: 'queues',
+      severity: 'warning',
+      problem: `The queue ${queue} has dead letters that never reached the inbox: ${String(count)}.`,
+      remedy: `Fix the cause, such as a low maxMessageBytes, then redrive or purge them. To list them: litebus dead-letters list --queue ${queue} ${flags}`,
+    },
+  ]
+}

@@ -1,7 +1,7 @@
 import type { Clock } from '../../ports/clock.ts'
 import type { Span, Telemetry, TelemetryAttributes } from '../../ports/telemetry.ts'
 import { noTelemetry } from '../../util/telemetry/no-telemetry.ts'
-import type { PublishOutcome, TransportPublisher } from '../../ports/transport.ts'
+import type { PublishOutcome, Transport, TransportPublisher } from '../../ports/transport.ts'
 import type { OutboundMessage } from '../../ports/transport-message.ts'
 import { checkHeaderBounds } from '../wire/header-bounds.ts'
 import { wireHeaders } from '../wire/header-names.ts'
@@ -13,6 +13,8 @@ import { unrecorded } from '../../util/telemetry/unrecorded.ts'
 export interface RecordedPublisherOptions {
   /** Value of `messaging.system`. */
   readonly system: string
+  /** Its `sendAttributesOf` applies to spans. Metrics keep their labels. @defaultValue none */
+  readonly transport?: Pick<Transport, 'sendAttributesOf'>
   /** Where spans and measurements go. */
   readonly telemetry: Telemetry
   /** Time source. */
@@ -25,7 +27,7 @@ export interface RecordedPublisherOptions {
  */
 export function recordedPublisher(
   publisher: TransportPublisher,
-  { system, telemetry, clock }: RecordedPublisherOptions,
+  { system, transport, telemetry, clock }: RecordedPublisherOptions,
 ): TransportPublisher {
   if (telemetry === noTelemetry) return publisher
   const attributesOf = byDestination((destination) => ({
@@ -36,10 +38,14 @@ export function recordedPublisher(
   }))
   const begin = (message: OutboundMessage): Span => {
     const trace = readTrace(message.headers)
-    return telemetry.startSpan(`send ${message.destination}`, {
+    const attributes = {
+      ...attributesOf(message.destination),
+      ...transport?.sendAttributesOf?.(message.destination),
+    }
+    return telemetry.startSpan(`send ${String(attributes['messaging.destination.name'])}`, {
       scope: 'LiteBus.Transport',
       kind: 'producer',
-      attributes: { ...attributesOf(message.destination), 'messaging.message.id': message.messageId },
+      attributes: { ...attributes, 'messaging.message.id': message.messageId },
       ...(trace === undefined ? {} : { trace, traceparent: trace.traceparent }),
     })
   }

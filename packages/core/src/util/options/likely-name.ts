@@ -28,8 +28,19 @@ function editsBetween(a: string, b: string): number {
   return previous.at(-1) ?? 0
 }
 
+/** Deprecated options: accepted, but never suggested. */
+const unlisted = [
+  'sharedBudget',
+  'sharedConcurrency',
+  'sharedPolling',
+  'timeoutBudgetKey',
+  'bodyIsValidated',
+  'keepsFirstBody',
+]
+
 /** Builds the fault text for an unknown name. `what` is the prefix of the name, for example `option batch.`. */
-export function unknownName(what: string, found: string, known: readonly string[]): string {
+export function unknownName(what: string, found: string, accepted: readonly string[]): string {
+  const known = accepted.filter((name) => !unlisted.includes(name))
   const likely = likelyName(found, known)
   return likely === undefined
     ? `expected no ${what}${found}, there are: ${known.join(', ')}`

@@ -10,6 +10,7 @@ import {
   type OptionShape,
   type PortRule,
 } from './option-rules.ts'
+import { wiringKey } from './wiring.ts'
 
 /** Settings of {@link readOptions}. */
 export interface ReadOptions {
@@ -70,7 +71,7 @@ export function optionFaults<T extends object>(
   if (open) return faults
   const known = Object.keys(rules)
   for (const name of Object.keys(options)) {
-    if (known.includes(name)) continue
+    if (known.includes(name) || name === wiringKey) continue
     faults.push(unknownName(`option ${prefix}`, name, known))
   }
   return faults

@@ -141,6 +141,32 @@ export const stalledInstrument: Instrument = define('LiteBus.Inbox', 'gauge', 'l
   attributes: ['litebus.stall.cause'],
 })
 
+/** The gauge of a bus for the findings of `doctor`. */
+export const problemsInstrument: Instrument = define('LiteBus.Inbox', 'gauge', 'litebus.problems', {
+  description: 'Problems that `litebus doctor` reports for the service.',
+  attributes: ['litebus.problem.check', 'litebus.problem.severity'],
+})
+
+/** Timings per handler group. A new attribute on the processor's instruments would split the series that users query. */
+export const groupTimingInstruments: Readonly<Record<'waitMs' | 'runMs' | 'attempts', Instrument>> =
+  Object.freeze({
+    waitMs: define('LiteBus.Inbox', 'gauge', 'litebus.inbox.group.mean_wait', {
+      unit: 'ms',
+      description:
+        'Mean wait of the successes of the last five minutes, from when they were due; 0 without any.',
+      attributes: ['litebus.group'],
+    }),
+    runMs: define('LiteBus.Inbox', 'histogram', 'litebus.inbox.group.run_duration', {
+      unit: 'ms',
+      description: 'Time that a handler of the group took.',
+      attributes: ['litebus.group'],
+    }),
+    attempts: define('LiteBus.Inbox', 'gauge', 'litebus.inbox.group.mean_attempts', {
+      description: 'Mean attempts of the successes of the last five minutes; 0 without any.',
+      attributes: ['litebus.group'],
+    }),
+  })
+
 const transport = 'LiteBus.Transport'
 const system = 'messaging.system'
 const destination = 'messaging.destination.name'
@@ -255,6 +281,8 @@ export const allInstruments: readonly Instrument[] = Object.freeze(
     keysRepairedInstrument('inbox'),
     keysRepairedInstrument('outbox'),
     stalledInstrument,
+    problemsInstrument,
+    ...Object.values(groupTimingInstruments),
     ...Object.values<Instrument>({ ...transportInstruments }),
     unroutedInstrument,
   ].toSorted((a, b) => (a.name < b.name ? -1 : 1)),

@@ -33,6 +33,15 @@ export function alignedClock(clock: Clock): Clock {
   }
 }
 
+const pollingClocks = new WeakMap<Clock, Clock>()
+
+/** The one {@link alignedClock} of all polls on a clock. */
+export function pollingClock(clock: Clock): Clock {
+  const aligned = pollingClocks.get(clock) ?? alignedClock(clock)
+  pollingClocks.set(clock, aligned)
+  return aligned
+}
+
 /** Serves the calls of one tick with one `read`. It starts after all of them, so no caller gets a stale result. */
 export function coalesce<TResult, TKey = void>(
   read: (keys: readonly TKey[]) => Promise<TResult>,

@@ -1,6 +1,6 @@
 import { literal, type AxisNames, type Names } from '../names.ts'
 import { countIdentities, idLock, isHeld, keyLock, largeBatchLock, turnOf } from './append-locks.ts'
-import { mayWake, notifyGroup } from './append-wake.ts'
+import { notifyOfOne } from './append-wake.ts'
 import { fromMicros, writeTime } from './function-parts.ts'
 import { copiedColumns, copiedValues } from './group-parts.ts'
 
@@ -103,12 +103,7 @@ begin
   ${variant.due}
   insert into ${names.queue} (seq, due_at, lane, ${copiedColumns})
   values (v_seq, v_due, ${variant.lane}, ${copiedValues('p_', variant.lane, variant.priority)});
-  if v_due is null and ${mayWake(names, 'p_contract')} then
-    perform ${notifyGroup(shared, names)}
-    from ${shared.sleeper} t where t.axis = '${names.axis}' and t.expires_at > v_now
-        and (t.contracts is null or p_contract = any (t.contracts)) and (t.tenants is null or p_tenant = any (t.tenants))
-        and t.group_name = p_group_name;
-  end if;
+  ${notifyOfOne(shared, names)}
   return (date_part('epoch', v_now) * 1000)::bigint::text;
 end $litebus$`
 }

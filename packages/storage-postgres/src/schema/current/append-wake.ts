@@ -1,3 +1,4 @@
+import { defaultGroup } from '@litebus/core/internal'
 import { literal, type AxisNames, type Names } from '../names.ts'
 import { isolationGuard } from './function-parts.ts'
 
@@ -11,19 +12,39 @@ function sought({ sought }: AxisNames): string {
   return `pg_sequence_last_value(${literal(sought)}::regclass)`
 }
 
-/** True unless nobody sleeps who looks for the contract: whom to wake is a query, and this is none. */
-export function mayWake(names: AxisNames, contract: string): string {
-  return `(${sought(names)} & ${bitOf(contract)}) <> 0`
+/** The setting in which a writer names the first id of an append whose rows it is going to claim. */
+export const claimedSetting = 'litebus.claimed'
+
+const isUnclaimed = (id: string): string =>
+  `current_setting('${claimedSetting}', true) is distinct from ${id}::text`
+
+/**
+ * Notifies the group of the new row `v_seq`. The payload `axis:group:sequence` names the first such row of a transaction. The
+ * later ones have equal payloads, which PostgreSQL merges. A test of `sought` spares the query if no sleeper wants the contract.
+ */
+export function notifyOfOne({ channel, sleeper }: Names, names: AxisNames): string {
+  const { axis } = names
+  return `if v_due is null and (${sought(names)} & ${bitOf('p_contract')}) <> 0 and ${isUnclaimed('p_id')} then
+    perform pg_notify(${literal(channel)}, case when current_setting('litebus.named_${axis}', true) <> '' then ${payloadOfGroup(names)}
+      else concat_ws(':', '${axis}', coalesce(nullif(t.group_name, ''), '${defaultGroup}'), set_config('litebus.named_${axis}', v_seq::text, true)) end)
+    from ${sleeper} t where t.axis = '${axis}' and t.expires_at > v_now
+        and (t.contracts is null or p_contract = any (t.contracts)) and (t.tenants is null or p_tenant = any (t.tenants))
+        and t.group_name = p_group_name limit 1;
+  end if;`
+}
+
+function payloadOfGroup({ axis }: AxisNames): string {
+  return `concat_ws(':', '${axis}', nullif(t.group_name, ''))`
 }
 
 /** Notifies the group of a sleeper `t`. The payload is the axis, followed by `:group` unless it is the default group. */
-export function notifyGroup({ channel }: Names, { axis }: AxisNames): string {
-  return `pg_notify(${literal(channel)}, concat_ws(':', '${axis}', nullif(t.group_name, '')))`
+export function notifyGroup({ channel }: Names, names: AxisNames): string {
+  return `pg_notify(${literal(channel)}, ${payloadOfGroup(names)})`
 }
 
-/** The same as {@link mayWake} for any contract. */
+/** True if a sleeper may want one of the messages `p_ids`. */
 export function mayWakeAny(names: AxisNames): string {
-  return `${sought(names)} <> 0`
+  return `${sought(names)} <> 0 and ${isUnclaimed('p_ids[1]')}`
 }
 
 /**

@@ -4,7 +4,7 @@ import { literal, type Names } from '../names.ts'
 type Columns = readonly (readonly [table: string, column: string])[]
 
 /** The columns that must not be sampled. */
-export function contentColumns({ inbox, outbox, timer, saga }: Names): Columns {
+export function contentColumns({ inbox, outbox, timer, saga, step }: Names): Columns {
   const of = (table: string, ...columns: string[]): [string, string][] =>
     columns.map((column) => [table, column])
   return [
@@ -16,6 +16,7 @@ export function contentColumns({ inbox, outbox, timer, saga }: Names): Columns {
     ...of(inbox.queue, 'progress'),
     ...of(timer, 'message', 'body'),
     ...of(saga, 'body'),
+    ...of(step, 'value'),
   ]
 }
 

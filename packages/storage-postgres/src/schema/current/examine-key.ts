@@ -2,7 +2,7 @@ import type { AxisNames } from '../names.ts'
 import { blockingLetters, failureRecord, rowsOfLane, withFailure } from './function-parts.ts'
 import { isOver, place, rowsWithMessages } from './line.ts'
 import { leasedRowsOfLane } from './lost-leases.ts'
-import { sagaInstanceOf } from './sagas.ts'
+import { causingInstanceOf } from './sagas.ts'
 import { sql, step } from './steps.ts'
 
 /** Lanes share this many mutexes, so that a lease cannot fill the lock table of the server. */
@@ -67,7 +67,7 @@ export function examineKey(names: AxisNames): string {
       v_run_from[v_slot] := null;
       ${readKey(names)}
       if v_key.running is null and v_key.is_blocked then
-        ${names.axis === 'inbox' ? passToSuccessor(names) : stopBehindLetter(names)}
+        ${passToSuccessor(names)}
       elsif v_key.running is null and v_key.states[1] = v_leasable
         and (v_source <> 'line' or v_key.places[1] is null or v_key.places[1] <= v_row.place) then
         ${takeRun(names)}
@@ -94,7 +94,7 @@ export function examineKey(names: AxisNames): string {
 }
 
 /** True for a row that is the only one of its key, if that has no dead letter. `safeFrom` is the key's position or null. */
-function isSingle(names: AxisNames, row: string, safeFrom: string): string {
+export function isSingle(names: AxisNames, row: string, safeFrom: string): string {
   return `((select o.seq from ${names.queue} o
           where (o.lane, o.seq) >= (${row}.lane, least(coalesce(${safeFrom}, 0), ${row}.seq)) and o.lane <= ${row}.lane
             and o.seq <> ${row}.seq order by o.lane, o.seq limit 1) is null
@@ -258,7 +258,7 @@ function chooseAnchor({ queue }: AxisNames): string {
 /** A dead letter does not block a later saga instance of its key. What its own instance has queued behind it must still not run. */
 function passToSuccessor(names: AxisNames): string {
   const { queue, message, dead } = names
-  const sender = `(select ${sagaInstanceOf(names)} from ${message} m where m.seq = q.seq)`
+  const sender = `(select ${causingInstanceOf(names)} from ${message} m where m.seq = q.seq)`
   // Both ends of the key are searched, since the backlog of the failed instance can have any length.
   const senders = (order: 'asc' | 'desc'): string => `(select ${sender} as sender from ${queue} q
         where ${rowsOfLane('v_row.lane', 'v_row.seq')} order by q.lane ${order}, q.seq ${order} limit 5000)`
@@ -272,7 +272,7 @@ function passToSuccessor(names: AxisNames): string {
     },
     sql`
     select d.seq, s.sender into v_letter, v_sender from ${dead} d cross join lateral (
-      select ${sagaInstanceOf(names)} as sender, m.ordering_key from ${message} m where m.seq = d.seq offset 0) s
+      select ${causingInstanceOf(names)} as sender, m.ordering_key from ${message} m where m.seq = d.seq offset 0) s
     where d.lane = v_row.lane and d.blocks and s.sender ->> 'key' = s.ordering_key collate "default" limit 1;
     if v_sender is not null and exists (
       select from (${senders('desc')}

@@ -1,4 +1,5 @@
-import type { AxisNames } from '../names.ts'
+import { cancelledByOperator } from '@litebus/core/internal'
+import { literal, type AxisNames } from '../names.ts'
 
 /**
  * Head of every leasing function. Plans are fixed by construction: statistics of a queue are always out of date, and
@@ -74,3 +75,12 @@ export function rowsOfLane(lane: string, from: string): string {
  * the queue was empty, each index would do.
  */
 export const hasLane = '(lane is null) is false'
+
+/** Without its queue row, a lease can be neither renewed nor settled. The trigger `wake_key` replaces an anchor. */
+export function cancelAsOperator({ queue, dead }: AxisNames, seqs: string): string {
+  const [category, code] = [literal(cancelledByOperator.category), literal(cancelledByOperator.code)]
+  const failure = failureRecord({ attempt: 'q.attempts', category, code, at: 'now()' })
+  return `with q as (delete from ${queue} where seq = any (${seqs}) returning *)
+    insert into ${dead} (seq, ended_at, attempts, blocks, lane, category, code, first_failure_at, failures)
+    select q.seq, now(), q.attempts, false, q.lane, ${category}, ${code}, coalesce(q.first_failure_at, now()), ${withFailure('q.failures', failure)} from q`
+}

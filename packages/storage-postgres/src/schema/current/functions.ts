@@ -4,10 +4,12 @@ import { appendOneFunctions } from './append-one.ts'
 import { sleepFunctions } from './append-wake.ts'
 import { checkServerFunction } from './check-server.ts'
 import { citusFunctions } from './citus-marker.ts'
+import { claimFunction } from './claim.ts'
 import { fairFrontFunction } from './fair-front.ts'
 import { groupLimitFunctions } from './group-limits.ts'
 import { restoreGroupFunction } from './group-parts.ts'
 import { keepFailureFunction } from './history-tables.ts'
+import { stepFunctions } from './job-steps.ts'
 import { announceFailureFunction } from './jobs.ts'
 import { jsonMembersFunction } from './json-members.ts'
 import { leaseFunction } from './lease.ts'
@@ -40,6 +42,7 @@ export function currentFunctions(names: Names): readonly string[] {
     unblockTimerFunction(names),
     announceFailureFunction(names),
     ...sagaFunctions(names),
+    ...stepFunctions(names),
     enterPartitionFunction(names),
     // A movable store has a fence of its own, and no package before version 5 opens one.
     ...(names.isMovable
@@ -61,6 +64,7 @@ function axisFunctions(names: Names, axis: AxisNames): readonly string[] {
     wakeKeyFunction(axis),
     keepFailureFunction(axis),
     leaseFunction(names, axis),
+    claimFunction(axis),
     fairFrontFunction(axis),
     findTenantsFunction(axis),
     tenantFrontFunction(axis),

@@ -3,7 +3,7 @@ import { laneIdSql } from '../../database/lane-id.ts'
 import { literal, type Names } from '../names.ts'
 import { leasingSettings } from './function-parts.ts'
 import { membersOf } from './json-members.ts'
-import { groupOf } from './message-columns.ts'
+import { groupOf, isRerunCopy } from './message-columns.ts'
 import { freeId } from './free-id.ts'
 import { sagaInstanceOf } from './sagas.ts'
 
@@ -20,7 +20,9 @@ declare
   v_id text;
   v_saga_key text;
 begin
-  if new.category = ${literal(repeatedStart.category)} and new.code in (${repeatedStart.codes.map(literal).join(', ')}) then
+  -- A repeated start or a rerun says nothing about the work that was done before.
+  if new.category = ${literal(repeatedStart.category)} and new.code in (${repeatedStart.codes.map(literal).join(', ')})
+    or exists (select from ${inbox.message} m where m.seq = new.seq and ${isRerunCopy('m')}) then
     update ${inbox.dead} x set blocks = false where x.seq = new.seq and new.lane is not null;
     return null;
   end if;

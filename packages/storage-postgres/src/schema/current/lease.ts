@@ -62,6 +62,7 @@ declare
   -- From read_line.
   v_sequence bigint; -- the last message sequence
   v_front timestamptz; -- the place of the first row without a live lease
+  v_front_waits boolean; -- that row was put behind a run of its key
   v_next_due timestamptz;
   v_has_priorities boolean := false;
   -- From list_candidates.
@@ -118,7 +119,8 @@ function readLine(names: AxisNames): string {
       order by q.priority desc, ${place} desc limit 1;
       v_has_priorities := found;
     end if;
-    select ${place} into v_front ${lineFrom(names, fromMicros('p_from'), isFree)} limit 1;
+    select ${place}, q.behind_seq is not null into v_front, v_front_waits
+    ${lineFrom(names, fromMicros('p_from'), isFree)} limit 1;
     select ${place} into v_next_due from ${queue} q where ${isInLine} and ${place} > v_now order by ${lineOrder} limit 1;`,
   )
 }
@@ -279,7 +281,7 @@ function returnHeader(): string {
       'nextDue', ${micros('v_next_due')}, 'tenant', v_tenant, 'suspects', v_suspects[:200]::text[], 'parked', v_parked,
       'more', v_is_full or v_has_dropped or v_steps >= ${maxSteps} or v_ended > 0 or v_exhausted is not null
         or p_limits is not null and (v_generation is not null or cardinality(v_lanes) > 0 and v_suspects is null),
-      'hasWaiting', v_anchors is not null or v_front is not null and v_generation is null,
+      'hasWaiting', v_anchors is not null or v_front_waits is true and v_generation is null,
       'isFull', v_is_full, 'bytesLeft', v_bytes_left, 'hasPriorities', v_has_priorities, 'visits', v_visits, 'xmin', v_xmin,
       'xid', case when p_needs_xid then pg_current_xact_id() else pg_current_xact_id_if_assigned() end::text::bigint)::text;
     return next;`,

@@ -57,3 +57,13 @@ function hasMember({ axis, alias }: MessageRow, text: string, test: string): str
   return `case when strpos(${alias}.metadata, ${text}) > 0
     then coalesce(${membersOf(axis, `${alias}.metadata`)}::jsonb ${test}, true) else false end`
 }
+
+/** The metadata of a row before its headers. It is not parsed, since JSON types reject some header values. */
+export function fieldsOf(row: string): string {
+  return `split_part(coalesce(${row}.metadata, ''), '"headers":{', 1)`
+}
+
+/** Whether a rerun has stored a row. */
+export function isRerunCopy(row: string): string {
+  return `strpos(${fieldsOf(row)}, '"rerunId":') > 0`
+}

@@ -31,7 +31,7 @@ export function messageTables(names: AxisNames): readonly string[] {
   causation_id text,
   source_id text,
   priority smallint,
-  original_body bytea
+  original_body bytea${ofInbox('has_steps boolean')}
 ) with (autovacuum_vacuum_insert_scale_factor = 0.05)`,
     // Cheaper to write and to read than the default; servers can be built without it.
     `do $litebus$ begin
@@ -84,7 +84,10 @@ end $litebus$`,
   result text,
   moved_to uuid,
   is_cancelled boolean,
-  result_version integer
+  result_version integer,
+  due_at timestamptz,
+  attempts integer,
+  run_ms integer${ofInbox('rerun_id uuid')}
 ) with (autovacuum_vacuum_insert_scale_factor = 0.05)`,
     `create index ${names.index('done_payload')} on ${names.done} (ended_at) where not payload_deleted`,
     `create index ${names.index('done_identity')} on ${names.done} (ended_at) where payload_deleted`,

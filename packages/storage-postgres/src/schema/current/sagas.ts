@@ -22,6 +22,15 @@ export function sagaInstanceOf(axis: AxisNames): string {
   return `(case when strpos(m.metadata, '"sagaInstance":{') > 0 then (${membersOf(axis, 'm.metadata')} ->> 'sagaInstance')::jsonb end)`
 }
 
+/** Like {@link sagaInstanceOf}, but also finds the instance of a message that leaves its service, as `keyOwnerOf` does. */
+export function causingInstanceOf(axis: AxisNames): string {
+  return `coalesce(${sagaInstanceOf(axis)},
+        case when strpos(m.metadata, '"sagaRequests":') > 0 then (
+          select jsonb_build_object('saga', e[1], 'id', e[5], 'key', m.ordering_key)
+          from string_to_array(split_part(btrim(${membersOf(axis, 'm.metadata')} ->> 'sagaRequests', '"'), ',', 1), '.') e
+          where e[6] = left(encode(sha256(convert_to(m.ordering_key, 'UTF8')), 'hex'), 8) collate "default") end)`
+}
+
 /** An instance `s` as JSON text. */
 export function sagaJson({ withBody }: { readonly withBody: boolean }): string {
   return `json_build_array(s.saga, s.key, s.tenant, s.id, s.status, s.correlation_id, s.version, s.progress${withBody ? ", encode(s.body, 'base64')" : ''})::text`

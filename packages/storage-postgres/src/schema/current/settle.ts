@@ -16,18 +16,20 @@ function fencedRows(names: AxisNames): string {
 
 /** Records successes: the queue row goes, a narrow row of the done table comes. Answers the sequences that applied. */
 export function settleSucceededFunction(names: AxisNames): string {
-  return `create or replace function ${names.fn('settle_succeeded')}(p_seqs bigint[], p_generations bigint[], p_owner text)
+  return `create or replace function ${names.fn('settle_succeeded')}(p_seqs bigint[], p_generations bigint[], p_owner text, p_run_ms integer[] default null)
 returns text
 ${leasingSettings} set enable_hashjoin = off ${onePlan}
 as $litebus$
 declare
   v_applied text;
+  v_run_ms jsonb := jsonb_object(p_seqs::text[], p_run_ms::text[]);
 begin
   ${isolationGuard}
   with d as (
-    delete from ${names.queue} q where ${stands} returning q.seq, q.generation
+    delete from ${names.queue} q where ${stands} returning q.seq, q.generation, q.due_at, q.attempts
   ), i as (
-    insert into ${names.done} (seq, ended_at) select d.seq, clock_timestamp() from d
+    insert into ${names.done} (seq, ended_at, due_at, attempts, run_ms)
+    select d.seq, clock_timestamp(), d.due_at, d.attempts, (v_run_ms ->> d.seq::text)::integer from d
   ) select case when count(*) = array_length(p_seqs, 1) then '*'
       else string_agg(d.seq || ':' || d.generation, ',') end
     into v_applied from d;
@@ -41,11 +43,14 @@ end $litebus$`
  */
 export function completeFunction(names: AxisNames): string {
   return `create or replace function ${names.fn('complete')}(
-  p_seqs bigint[], p_generations bigint[], p_owner text, p_is_open boolean
+  p_seqs bigint[], p_generations bigint[], p_owner text, p_is_open boolean, p_run_ms integer[] default null
 ) returns void
 language plpgsql volatile
 set enable_seqscan = off set jit = off ${onePlan}
 as $litebus$
+declare
+  v_due_at timestamptz;
+  v_attempts integer;
 begin
   if p_is_open is not true then
     raise exception using errcode = 'LB005', message = 'expected the transaction of a handler, found that it has ended';
@@ -53,12 +58,14 @@ begin
   if cardinality(p_seqs) = 1 then
     -- "is true" leaves the primary key as the only usable index.
     delete from ${names.queue} q
-    where q.seq = p_seqs[1] and (q.generation = p_generations[1] and q.owner = p_owner) is true;
+    where q.seq = p_seqs[1] and (q.generation = p_generations[1] and q.owner = p_owner) is true
+    returning q.due_at, q.attempts into v_due_at, v_attempts;
     if found then
-      insert into ${names.done} (seq, ended_at) values (p_seqs[1], clock_timestamp());
+      insert into ${names.done} (seq, ended_at, due_at, attempts, run_ms)
+      values (p_seqs[1], clock_timestamp(), v_due_at, v_attempts, p_run_ms[1]);
       return;
     end if;
-  elsif ${names.fn('settle_succeeded')}(p_seqs, p_generations, p_owner) = '*' then
+  elsif ${names.fn('settle_succeeded')}(p_seqs, p_generations, p_owner, p_run_ms) = '*' then
     return;
   end if;
   raise exception using errcode = 'LB006', message = 'expected a leased message, found its lease lost';

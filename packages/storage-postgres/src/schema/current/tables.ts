@@ -15,6 +15,7 @@ export function currentTables(names: Names): readonly string[] {
     ...[names.inbox, names.outbox].flatMap(messageTables),
     ...timerTables(names),
     ...sagaTables(names),
+    stepTable(names),
     ...operationTables(names),
     ...contentColumns(names).map(
       ([table, column]) => `alter table ${table} alter column ${column} set statistics 0`,
@@ -230,6 +231,22 @@ function sagaTables(names: Names): readonly string[] {
   ]
 }
 
+function stepTable({ step }: Names): string {
+  return `create table ${step} (
+  id uuid,
+  started_at timestamptz not null,
+  ended_at timestamptz,
+  due_at timestamptz,
+  position integer not null,
+  has_failures boolean,
+  kind text not null,
+  name text collate "C",
+  children uuid[],
+  value text,
+  primary key (id, name)
+)`
+}
+
 function operationTables(names: Names): readonly string[] {
   return [
     `create table ${names.redrive} (
@@ -278,6 +295,7 @@ function operationTables(names: Names): readonly string[] {
   message_ids uuid[] not null,
   erasure text,
   trail uuid[],
+  rerun_id uuid,
   primary key (at, id)
 )`,
     `create index ${names.index('action_message')} on ${names.action} using gin (message_ids)`,
@@ -290,6 +308,11 @@ function operationTables(names: Names): readonly string[] {
   dead_lettered bigint not null default 0,
   backlog bigint not null default 0,
   oldest_age_ms bigint not null default 0,
+  timed bigint not null default 0,
+  wait_ms bigint not null default 0,
+  run_ms bigint not null default 0,
+  attempts bigint not null default 0,
+  max_run_ms bigint not null default 0,
   primary key (axis, minute, group_name)
 )`,
     `create table ${names.historyMark} (

@@ -60,13 +60,14 @@ function changeFunction(names: Names): string {
   p_key text, p_contract text, p_tenant text, p_call uuid, p_is_serialized boolean, p_undoes uuid[],
   p_due timestamptz default null, p_id uuid default null, p_message text default null, p_body bytea default null,
   p_deadline timestamptz default null, p_is_unique boolean default false, p_recurrence text default null, p_tick_ms bigint default null,
-  p_skips_overlap boolean default null, p_id_seed text default null, p_triggered_at timestamptz default null
+  p_skips_overlap boolean default null, p_id_seed text default null, p_triggered_at timestamptz default null, p_rerun_mark uuid default null
 ) returns text
 ${settings}
 as $litebus$
 declare
   v_given_id constant uuid := p_id;
   v_given_message constant text := p_message;
+  v_now constant timestamptz := clock_timestamp();
   v_old record;
   v_exists boolean;
   v_is_waiting boolean;
@@ -78,9 +79,10 @@ declare
 begin
   if p_is_serialized then perform ${names.fn('timer_serialize')}(); end if;
   if p_call is not null then
-    insert into ${timerCall} (id, called_at, message_id) values (p_call, clock_timestamp(), p_id) on conflict do nothing;
-    if not found then
-      select concat_ws(' ', c.outcome, c.message_id) into v_outcome from ${timerCall} c where c.id = p_call;
+    insert into ${timerCall} (id, called_at, message_id) values (p_call, v_now, p_id) on conflict do nothing;
+    if not found and (p_call = any (p_undoes)) is not true then
+      select concat_ws(' ', c.outcome, c.message_id) into v_outcome from ${timerCall} c where c.id = p_call
+        and not exists (select from ${timerCall} m where m.id = p_rerun_mark and m.called_at > c.called_at);
       if found then return v_outcome; end if;
     end if;
   end if;
@@ -160,8 +162,12 @@ begin
     end if;
     v_outcome := case when v_is_waiting then 'rescheduled' else 'scheduled' end;
   end if;
+  if p_rerun_mark is not null and (p_message is not null or v_outcome = 'cancelled') then
+    insert into ${timerCall} (id, called_at) values (p_rerun_mark, v_now) on conflict (id) do update set called_at = v_now;
+  end if;
+  p_undoes := array_remove(p_undoes, p_call);
   if p_undoes <> '{}' then delete from ${timerCall} c where c.id = any (p_undoes); end if;
-  if p_call is not null then update ${timerCall} c set outcome = v_outcome, message_id = p_id where c.id = p_call; end if;
+  if p_call is not null then update ${timerCall} c set called_at = v_now, outcome = v_outcome, message_id = p_id where c.id = p_call; end if;
   return case when v_joins then concat_ws(' ', v_outcome, p_id, 'joined')
     when p_id_seed is not null then concat_ws(' ', v_outcome, p_id, 'derived') else v_outcome end;
 end $litebus$`

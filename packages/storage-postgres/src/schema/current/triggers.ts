@@ -1,5 +1,6 @@
 import { cancelledByOperator } from '@litebus/core/internal'
 import { literal, type AxisNames, type Names } from '../names.ts'
+import { stepTriggers } from './job-steps.ts'
 
 /** The version that introduced a trigger, and its statements. */
 type Trigger = readonly [since: number, ...statements: string[]]
@@ -51,6 +52,7 @@ function jobTriggers(names: Names): readonly Trigger[] {
       `create constraint trigger saga_report_plain after update on ${sagaJob} initially deferred for each row
   execute function ${names.fn('saga_report')}()`,
     ],
+    [6, ...stepTriggers(names)],
   ]
 }
 
@@ -64,15 +66,16 @@ function sleeperTriggers({ inbox, outbox, sleeper }: Names): readonly Trigger[] 
 
 function citusTriggers(names: Names): readonly Trigger[] {
   const { inbox, outbox } = names
-  const on = (events: string, ...tables: readonly string[]): readonly Trigger[] =>
+  const on = (since: number, events: string, ...tables: readonly string[]): readonly Trigger[] =>
     tables.map((table) => [
-      4,
-      `create trigger citus_mark before ${events} on ${table} execute function ${names.fn('citus_mark')}()`,
+      since,
+      `create or replace trigger citus_mark before ${events} on ${table} execute function ${names.fn('citus_mark')}()`,
       `alter table ${table} disable trigger citus_mark`,
     ])
   return [
-    ...on('insert', inbox.message, outbox.message, inbox.done, outbox.done, names.timerCall),
-    ...on('update', names.dedup),
-    ...on('insert or update or delete', names.timer, names.saga),
+    ...on(4, 'insert', inbox.message, outbox.message, inbox.done, outbox.done, names.timerCall),
+    ...on(4, 'update', names.dedup),
+    ...on(4, 'insert or update or delete', names.timer, names.saga),
+    ...on(6, 'insert', names.step),
   ]
 }

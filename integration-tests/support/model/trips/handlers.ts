@@ -1,0 +1,131 @@
+/* The resumable job of a service with `trips`. Each deployment changes its steps. */
+import { defineResumableHandler, type ResumableContext } from '@litebus/bus'
+import { defineContract, defineHandler, defineJob, postpone, StoreUnavailableError } from '@litebus/core'
+import { sleep } from '@litebus/core/adapter'
+import type { Environment, Instance } from '../application.ts'
+import type { TripAction } from '../history.ts'
+import type { Journal } from '../journal.ts'
+import type { Release } from '../releases.ts'
+import { bookings, legs, napMs } from './journal.ts'
+
+export const tripGroup = 'trips'
+const trip = defineJob<{ label: string; failures: number; isAbroad: boolean }>({ name: 'trip', version: 1 })
+const leg = defineJob<{ label: string; name: string }, string>({ name: 'leg', version: 1 })
+const receipt = defineContract<string>({ name: 'trip-receipt', version: 1 })
+
+/** Names that are joined with `+` run concurrently. The releases add, reorder and remove steps. */
+const plans = [
+  'quote book nap legs pay',
+  'insure quote book nap legs pay',
+  'pay+quote legs+nap+book insure',
+  'legs nap pay quote',
+]
+const failuresOf = { smooth: 0, bumpy: 1, stranded: 2, abroad: 0 }
+
+export function tripHandlersOf({ service, trips, revision = 0 }: Release, { journal, world }: Environment) {
+  if (!trips) return []
+  const { writes, values, naps, visas, finished } = journal.trips
+  const write = async (transaction: unknown, label: string, name: string): Promise<number> => {
+    const step = journal.step()
+    writes.push({ step, label, name })
+    await world.writeRow(service, transaction, step)
+    return step
+  }
+  const countOf = (label: string, name: string): number =>
+    writes.filter((one) => one.label === label && one.name === name).length
+  const perform = async (
+    name: string,
+    label: string,
+    failures: number,
+    context: ResumableContext,
+  ): Promise<unknown> => {
+    if (bookings.includes(name))
+      return context.transactionalStep(name, async ({ transaction, send }) => {
+        const step = await write(transaction, label, name)
+        await send(receipt, label)
+        if (countOf(label, name) <= failures) throw Object.assign(new Error('scripted'), { code: 'SCRIPTED' })
+        return step
+      })
+    if (name === 'quote') return context.step(name, () => journal.step())
+    if (name === 'legs') {
+      const ends = await context.runAll(
+        name,
+        leg,
+        legs.map((one) => ({ label, name: one })),
+      )
+      return ends.map((end) => (end.state === 'succeeded' ? end.result : end.state)).join()
+    }
+    const nap = naps.get(label) ?? { fromMs: world.clock.now() }
+    naps.set(label, nap)
+    await context.sleep(name, napMs)
+    nap.untilMs ??= world.clock.now()
+    return undefined
+  }
+  const getVisa = (label: string, { step, attempt, stopping }: ResumableContext): Promise<unknown> =>
+    step('visa', async () => {
+      await sleep(world.clock, napMs, stopping)
+      const wasLost = visas.some((one) => one.label === label && one.end === 'lost')
+      const end = stopping.aborted ? 'stopped' : wasLost ? 'granted' : 'lost'
+      visas.push({ label, attempt, end })
+      if (end !== 'granted')
+        throw end === 'lost' ? new StoreUnavailableError('scripted') : new Error('scripted')
+    }).catch(() => visas.push({ label, attempt, end: 'caught' }))
+  const common = { group: tripGroup, transactional: true }
+  return [
+    defineResumableHandler({
+      contract: trip,
+      group: tripGroup,
+      maxAttempts: 2,
+      async handle({ label, failures, isAbroad }, context) {
+        if (isAbroad) await getVisa(label, context)
+        for (const names of String(plans[revision % plans.length]).split(' '))
+          await Promise.all(
+            names.split('+').map(async (name) => {
+              values.push({ label, name, value: await perform(name, label, failures, context) })
+            }),
+          )
+        finished.add(label)
+      },
+    }),
+    defineHandler({
+      ...common,
+      contract: leg,
+      async handle({ label, name }, { transaction }) {
+        await write(transaction, label, name)
+        // The first child ends last.
+        return name === legs[0] && countOf(label, name) === 1 ? postpone({ afterMs: 10_000 }) : name
+      },
+    }),
+    defineHandler({
+      ...common,
+      contract: receipt,
+      handle: async (label, { transaction }) => {
+        await write(transaction, label, 'receipt')
+      },
+    }),
+  ]
+}
+
+/** Sends a trip, or cancels the last one. */
+export async function useTrip(
+  { bus, release: { service } }: Instance,
+  action: TripAction,
+  label: string,
+  journal: Journal,
+): Promise<void> {
+  const { sent } = journal.trips
+  if (action !== 'cancel') {
+    const { id } = await bus.send(
+      trip,
+      { label, failures: failuresOf[action], isAbroad: action === 'abroad' },
+      { orderingKey: label },
+    )
+    sent.push({ id, label, service })
+    return
+  }
+  const last = sent.findLast((one) => one.service === service)
+  if (last === undefined) return
+  // The answer can be lost.
+  last.cancelledAt ??= Infinity
+  if ((await bus.jobOf(trip, last.id).cancel()) === 'cancelled') last.cancelledAt = journal.step()
+}

@@ -1,0 +1,18 @@
+/** What the handlers of trips saw. A `name` is that of a step, or of a message that one has sent. */
+export class TripJournal {
+  readonly sent: { id: string; label: string; service: string; cancelledAt?: number }[] = []
+  /** One has taken effect if the application row `step` exists. */
+  readonly writes: { step: number; label: string; name: string }[] = []
+  /** What steps have returned to the handler. */
+  readonly values: { label: string; name: string; value: unknown }[] = []
+  /** From the first call of a sleep until it returned. */
+  readonly naps = new Map<string, { fromMs: number; untilMs?: number }>()
+  /** How each call of the slow step has ended, and each `catch` of it. */
+  readonly visas: { label: string; attempt: number; end: 'lost' | 'stopped' | 'granted' | 'caught' }[] = []
+  readonly finished = new Set<string>()
+}
+
+export const napMs = 20_000
+/** The steps that write a row, and send an equal receipt. */
+export const bookings = ['book', 'insure', 'pay']
+export const legs = ['out', 'on', 'back']

@@ -1,0 +1,56 @@
+/* What docs/guides/steps.md promises. This file must import nothing from the packages. */
+import type { Journal } from '../journal.ts'
+import { bookings, legs, napMs } from './journal.ts'
+
+const effectsOf = ({ trips, committed }: Journal, label: string, names: readonly string[]) =>
+  trips.writes.filter((one) => one.label === label && names.includes(one.name) && committed.has(one.step))
+
+/** A step has one value in all runs and releases. A transactional one commits once, with its send and that value. */
+function* stepsOnce(journal: Journal) {
+  const { sent, values, finished } = journal.trips
+  for (const { label, name, value } of values) {
+    const first = values.find((one) => one.label === label && one.name === name)
+    yield value !== first?.value && `${name} of ${label} returned different values`
+    if (bookings.includes(name))
+      yield (
+        effectsOf(journal, label, [name])[0]?.step !== value &&
+        `${name} of ${label} returned an uncommitted value`
+      )
+  }
+  for (const { label, cancelledAt } of sent) {
+    yield cancelledAt === undefined && !finished.has(label) && `${label} never finished`
+    for (const name of [...bookings, ...legs])
+      yield effectsOf(journal, label, [name]).length > 1 && `${name} of ${label} took effect twice`
+    yield (
+      effectsOf(journal, label, bookings).length !== effectsOf(journal, label, ['receipt']).length &&
+      `${label} has not one receipt for each booking`
+    )
+  }
+}
+
+/** No sleep ends early, and a parent gets the results of its children in their order. */
+function* stepWaits({ trips: { naps, values } }: Journal) {
+  for (const [label, { fromMs, untilMs = Infinity }] of naps)
+    yield untilMs - fromMs < napMs && `${label} woke early`
+  for (const { label, name, value } of values)
+    if (name === 'legs') yield value !== legs.join() && `the children of ${label} returned ${String(value)}`
+}
+
+/** After a cancellation, neither a step nor a child takes effect. */
+function* cancelledParents(journal: Journal) {
+  for (const { label, cancelledAt } of journal.trips.sent)
+    if (cancelledAt !== undefined)
+      for (const { step, name } of effectsOf(journal, label, [...bookings, ...legs]))
+        yield step > cancelledAt && `${name} of ${label} took effect after the cancellation`
+}
+
+/** An interruption of a step reaches no `catch`, and a stop uses no attempt. */
+function* interruptedSteps({ trips: { visas } }: Journal) {
+  for (const [index, { label, attempt, end }] of visas.entries()) {
+    if (end === 'caught') yield `${label} has caught an interruption`
+    const next = visas.slice(index + 1).find((one) => one.label === label)
+    if (end === 'stopped') yield next?.attempt !== attempt && `a stop has used an attempt of ${label}`
+  }
+}
+
+export const tripRules = { interruptedSteps, stepsOnce, stepWaits, cancelledParents }

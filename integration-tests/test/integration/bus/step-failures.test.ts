@@ -1,0 +1,277 @@
+import { once } from 'node:events'
+import { describe, expect, it, jest } from '@jest/globals'
+import { createBus } from '@litebus/bus'
+import { postpone, retry, silentLogger as logger, StoreUnavailableError } from '@litebus/core'
+import type { StepStore } from '@litebus/core/adapter'
+import type { PostgresTransaction } from '@litebus/storage-postgres'
+import {
+  child,
+  hour,
+  note,
+  open,
+  parent,
+  resumable,
+  succeeded,
+} from '../../../support/storages/resumable-service.ts'
+import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
+
+function failing(times: number) {
+  let calls = 0
+  return jest.fn(() => {
+    if (++calls <= times) throw Object.assign(new RangeError('no'), { code: 'DECLINED' })
+    return 'done'
+  })
+}
+
+describe.each(storageKinds)('a failed step in %s', (kind) => {
+  it.each(['step', 'transactionalStep'] as const)(
+    'stays failed after its compensation (%s)',
+    async (method) => {
+      const [charge, release, mail] = [failing(1), failing(1), failing(1)]
+      const seen = new Set<string>()
+      await using service = await open(kind, ({ [method]: first, step, sleep }) =>
+        first('charge', charge).catch(async (error: unknown) => {
+          seen.add([String(error), (error as { code: string }).code, error instanceof RangeError].join())
+          await step('release', release)
+          await sleep('nap', hour)
+          await step('mail', mail)
+          return 'released'
+        }),
+      )
+      const job = await service.start()
+      await service.bus.advance(2 * hour)
+      expect(await job.status()).toEqual(succeeded('released'))
+      expect([...seen]).toEqual(['RangeError: no,DECLINED,false'])
+      expect((await service.operations.message('inbox', job.id))?.steps).toContainEqual(
+        expect.objectContaining({ name: 'charge', text: 'failed' }),
+      )
+    },
+  )
+
+  it.each(['rethrow', 'new error', 'retry'])(
+    'that was caught runs again with its siblings only on request, after a %s',
+    async (how) => {
+      const [a, b] = [failing(1), failing(1)]
+      await using service = await open(kind, ({ step, sleep }) =>
+        Promise.all([step('a', a), step('b', b)]).catch(async (error: unknown) => {
+          await step('log', () => 1)
+          await sleep('nap', 1000)
+          if (how === 'retry') return retry({ code: 'AGAIN' })
+          throw how === 'rethrow' ? error : new Error('other')
+        }),
+      )
+      const job = await service.start()
+      await service.bus.advance(hour)
+      const codes = (await service.bus.deadLetters()).map(({ code }) => code)
+      expect([codes, a.mock.calls.length]).toEqual(how === 'retry' ? [[], 2] : [['STEP_FAILED'], 1])
+      await service.bus.storage.inbox.requeue({ ids: [job.id] })
+      await service.bus.advance(hour)
+      expect(await job.status()).toEqual(succeeded(['done', 'done']))
+    },
+  )
+
+  it('neither runs after its fallback nor uses attempts, however often the handler postpones', async () => {
+    const [charge, warn] = [failing(1), jest.fn()]
+    const attempts: number[] = []
+    await using service = await open(
+      kind,
+      async ({ step, attempt }) => {
+        const paid = await step('charge', charge).catch(() => step('invoice', () => 'invoiced'))
+        return attempts.push(attempt) < 4 ? postpone({ afterMs: hour / 6 }) : paid
+      },
+      { logger: { ...logger, warn } },
+    )
+    const job = await service.start()
+    await service.bus.advance(hour)
+    expect(await job.status()).toMatchObject(succeeded('invoiced'))
+    expect(attempts).toEqual([1, 1, 1, 1])
+    expect(charge).toHaveBeenCalledTimes(1)
+    expect(warn).toHaveBeenCalledWith(expect.stringContaining('return retry'), { contractName: 'parent' })
+  })
+
+  it('runs once in each round of a loop that sleeps', async () => {
+    const call = failing(9)
+    await using service = await open(kind, async ({ step, sleep }) => {
+      for (const round of 'abc') await step('call', call).catch(() => sleep(round, 1000))
+    })
+    await service.start()
+    await service.bus.advance(hour)
+    expect(call).toHaveBeenCalledTimes(3)
+  })
+
+  it('with a child keeps its place in a race after a redrive', async () => {
+    const mail = failing(2)
+    await using service = await open(kind, async ({ step, sleep, run }) => {
+      const winner = await Promise.race([run('a', child, -1), sleep('deadline', hour)])
+      await sleep('nap', 2 * hour)
+      await step('mail', mail)
+      await sleep('rest', 1000)
+      return winner?.state ?? 'late'
+    })
+    const job = await service.start()
+    await service.bus.advance(3 * hour)
+    await service.redrive('parent')
+    await service.bus.advance(hour)
+    expect(await job.status()).toEqual(succeeded('failed'))
+  })
+
+  it.each([
+    ['step', {}, 0],
+    ['step', {}, 1],
+    ['transactionalStep', { sendKey: 'hold' }, 0],
+  ] as const)(
+    'sets a timer again that a later %s has cancelled (%j, %d outages)',
+    async (method, marks, outages) => {
+      const charge = failing(1)
+      await using service = await open(kind, ({ step, [method]: undo, attempt }) =>
+        step('hold', async ({ schedule }) => {
+          await schedule(note, 'kept', { key: 'other', afterMs: 0 })
+          await schedule(note, 'expired', { key: 'k', afterMs: hour, ...marks })
+          charge()
+        }).catch(async () => {
+          await undo('release', async ({ cancel }) => {
+            if (attempt <= outages) throw new Error('down')
+            await cancel(note, { key: 'k' })
+          })
+          return retry({ code: 'AGAIN' })
+        }),
+      )
+      await service.start()
+      await service.bus.advance(hour / 2)
+      await service.redrive('parent')
+      await service.bus.advance(2 * hour)
+      expect(service.notes).toEqual(['kept', 'expired'])
+    },
+  )
+
+  it('moves its timer in the run after a postpone', async () => {
+    const poll = failing(3)
+    await using service = await open(kind, ({ step }) =>
+      step('poll', async ({ schedule, cancel }) => {
+        await schedule(note, 'alarm', { key: 'k', afterMs: hour })
+        poll()
+        return cancel(note, { key: 'k' })
+      }).catch(() => postpone({ afterMs: hour / 2 })),
+    )
+    const job = await service.start()
+    await service.bus.advance(2 * hour)
+    expect([await job.status(), service.notes]).toEqual([succeeded('cancelled'), []])
+  })
+
+  it('does not reset the attempts', async () => {
+    const [a, b] = [failing(1), failing(9)]
+    await using service = await open(kind, async ({ step }) => {
+      await step('a', a)
+      return step('b', b).catch(() => step('close', () => 1).then(() => retry({ code: 'AGAIN' })))
+    })
+    const job = await service.start()
+    await service.bus.advance(hour)
+    expect([(await job.status()).state, b.mock.calls.length]).toEqual(['failed', 1])
+  })
+})
+
+it('a short outage after the work of a step does not repeat it', async () => {
+  await using data = await testStorage('memory')
+  const handlers = [resumable(({ step }) => step('charge', ({ attempt }) => attempt))]
+  await using bus = createBus({ storage: data.open(), logger, handlers })
+  const { steps = {} as StepStore } = bus.storage.inbox
+  const save = jest.spyOn(steps, 'save').mockRejectedValueOnce(new StoreUnavailableError('down'))
+  await bus.start()
+  const { id } = await bus.send(parent, 1)
+  expect(await bus.jobOf(parent, id).wait({ timeoutMs: 20_000 })).toEqual(succeeded(1))
+  expect(save).toHaveBeenCalledTimes(2)
+})
+
+it.each([
+  ['step', new StoreUnavailableError('down')],
+  ['transactionalStep', Object.assign(new Error('deadlock'), { code: '40P01', severity: 'ERROR' })],
+  ['run', new Error('from middleware')],
+] as const)('a %s that is interrupted runs again, and is not compensated', async (method, error) => {
+  const compensate = jest.fn()
+  let sends = 0
+  await using service = await open(
+    'memory',
+    (context) =>
+      (method === 'run'
+        ? context.run('a', child, 1)
+        : context[method]('a', ({ send }) => send(child, 1))
+      ).then(() => 'done', compensate),
+    {
+      sendMiddleware: [
+        ({ contract }, next) => (contract.name === 'child' && ++sends === 1 ? Promise.reject(error) : next()),
+      ],
+    },
+  )
+  const job = await service.start()
+  await service.bus.advance(hour)
+  expect(await job.status()).toEqual(succeeded('done'))
+  expect(compensate).not.toHaveBeenCalled()
+})
+
+it.each([
+  ['AbortError', true],
+  ['Error', true],
+  ['Error', false],
+])('an %s of a step in a stop uses no catch or attempt (awaited: %s)', async (name, isAwaited) => {
+  await using data = await testStorage('memory')
+  const started = Promise.withResolvers<undefined>()
+  let calls = 0
+  const handlers = [
+    resumable(async ({ step, attempt }) => {
+      const work = step('a', async ({ stopping }) => {
+        started.resolve(undefined)
+        if (++calls === 1) await once(stopping, 'abort')
+        if (stopping.aborted) throw Object.assign(new Error('no'), { name })
+        return attempt
+      })
+      return isAwaited ? work.catch(() => 'given up') : attempt
+    }),
+  ]
+  await using first = createBus({ storage: data.open(), logger, handlers })
+  await first.start()
+  const { id } = await first.send(parent, 1)
+  await started.promise
+  await first.stop()
+  await using second = createBus({ storage: data.open(), logger, handlers })
+  await second.start()
+  expect(await second.jobOf(parent, id).wait({ timeoutMs: 20_000 })).toEqual(succeeded(1))
+})
+
+it.each([
+  ['select pg_terminate_backend(pg_backend_pid())', 'done'],
+  ['do $$ begin raise serialization_failure; end $$', 'done'],
+  ['select 1 / 0', 'compensated'],
+])('a transactional step that fails once in "%s" is %s', async (text, result) => {
+  await using service = await open('PostgreSQL', ({ transactionalStep }) =>
+    transactionalStep('a', async ({ transaction, attempt }) => {
+      if (attempt === 1) await (transaction as PostgresTransaction).query(text)
+      return 'done'
+    }).catch(() => 'compensated'),
+  )
+  const job = await service.start()
+  await service.bus.advance(hour)
+  expect(await job.status()).toEqual(succeeded(result))
+})
+
+it('a deadline that is not awaited yet does not suspend the handler', async () => {
+  await using service = await open('memory', async ({ sleep, run }) => {
+    const deadline = sleep('deadline', hour)
+    for (let turn = 0; turn < 20; turn++) await new Promise(setImmediate)
+    return Promise.race([run('a', child, 1), deadline])
+  })
+  expect(await (await service.start()).status()).toMatchObject(succeeded(succeeded(2)))
+})
+
+it('a step that comes after the suspension of its handler logs a warning', async () => {
+  const warn = jest.fn()
+  const read = Promise.withResolvers<undefined>()
+  await using service = await open(
+    'memory',
+    ({ sleep, run }) => Promise.race([read.promise.then(() => run('a', child, 1)), sleep('deadline', hour)]),
+    { logger: { ...logger, warn } },
+  )
+  await service.start()
+  read.resolve(undefined)
+  await read.promise
+  expect(warn).toHaveBeenCalledWith(expect.stringContaining('outside a step'), { contractName: 'parent' })
+})

@@ -1,0 +1,131 @@
+import { isDeepStrictEqual } from 'node:util'
+import { OptionsError, type Logger, type RetentionRequest } from '@litebus/core'
+import { warnOfProlongedRetention, type Axis } from '@litebus/core/adapter'
+import { createLogThrottle } from '@litebus/core/internal'
+import type { Feature } from '../../feature.ts'
+import { retentionTask, type Occasion, type Task } from '../../lifecycle/tasks.ts'
+import type { BusPlan } from '../../plan.ts'
+import {
+  forever,
+  readTimes,
+  recordingTask,
+  timesOf,
+  type Times,
+  type TimesByScope,
+} from './recorded-times.ts'
+
+/** A younger bus may belong to a script that has yet to call `drain`. */
+const scriptMs = 60_000
+
+/** Deletes old messages. A bus records the times that it sets; one without them, such as a script, keeps messages at least that long. */
+export function createRetention<TTransaction>(
+  plan: BusPlan<TTransaction>,
+  logger: Logger,
+): Feature<TTransaction> {
+  const { groups, options, storage } = plan
+  const own = new Map<string, Times>()
+  const axes: Axis[] = []
+  const read = (scope: string, given: { readonly retention?: RetentionRequest | boolean } = {}): void => {
+    if (!('retention' in given)) return
+    try {
+      own.set(scope, timesOf(given.retention))
+    } catch (error) {
+      throw new OptionsError('bus', [`${optionOf(scope)}.${(error as Error).message}`])
+    }
+    warnOfProlongedRetention(given.retention, logger)
+  }
+  if (!options.sendOnly && options.handlers.length > 0) {
+    read('inbox', groups[0]?.options)
+    for (const group of groups.slice(1)) if (group.setsRetention) read(`inbox:${group.name}`, group.options)
+    axes.push('inbox')
+  }
+  if (options.transport !== undefined && (plan.routed.length > 0 || plan.topology !== undefined)) {
+    read('outbox', options.relay)
+    axes.push('outbox')
+  }
+  const deletesFrom = axes.filter((axis) =>
+    own.has(axis) ? own.get(axis)?.retentionMs !== forever : !options.sendOnly,
+  )
+  return {
+    tasks: [
+      recordingTask(own, storage.streams),
+      ...axes.map((axis) => deletionTask(axis, own, plan, logger)),
+    ],
+    describe: () => ({ ...longestRetention(plan), deletesFrom }),
+  }
+}
+
+function optionOf(scope: string): string {
+  return { outbox: 'relay', inbox: 'worker' }[scope] ?? scope.replace('inbox:', 'groups.')
+}
+
+function deletionTask<TTransaction>(
+  axis: Axis,
+  own: TimesByScope,
+  { storage, options }: BusPlan<TTransaction>,
+  logger: Logger,
+): Task {
+  const { runGroupRetention } = storage
+  const throttle = createLogThrottle(options.clock, Infinity)
+  const warnOnce = (text: string): void => {
+    if (throttle(text) > 0) logger.warn(text)
+  }
+  const positions = new Map<string, string | undefined>()
+  const createdAt = options.clock.monotonic()
+  let isScript = options.sendOnly
+  const remove = async (limit: number, occasion: Occasion): Promise<number> => {
+    isScript ||= occasion === 'drain'
+    const isYoung = occasion === 'period' && options.clock.monotonic() - createdAt < scriptMs
+    const all = await readTimes(axis, own, storage.streams, isScript || isYoung)
+    const policies = [...all].filter(
+      ([scope, times]) => scope === axis || !isDeepStrictEqual(times, all.get(axis)),
+    )
+    if (runGroupRetention === undefined && policies.splice(1).length > 0)
+      warnOnce('the retention of the default group applies to all groups: update the storage package')
+    const groups = policies.map(([scope]) => scope.slice('inbox:'.length))
+    let most = 0
+    for (const [index, [scope, times]] of policies.entries()) {
+      if (Object.values(times).includes(forever)) {
+        if (isScript && !own.has(scope) && scope === axis)
+          warnOnce(
+            `this process deletes nothing from the ${axis}, because another process has set ${optionOf(scope)}.retention to false: set it here too, or to true to delete old ones`,
+          )
+      } else if (runGroupRetention === undefined || policies.length === 1) {
+        const { payloads, identities } = await storage[axis].runRetention({ ...times, limit })
+        most = Math.max(payloads, identities)
+      } else {
+        const selection = {
+          groups: index === 0 ? groups.slice(1) : groups.slice(index, index + 1),
+          isExcluded: index === 0,
+        }
+        const key = JSON.stringify(selection)
+        const { examined, next } = await runGroupRetention(
+          { ...times, limit },
+          { ...selection, after: positions.get(key) },
+        )
+        positions.set(key, next)
+        most = Math.max(most, examined)
+      }
+    }
+    return most
+  }
+  return retentionTask(
+    { axis },
+    () => [isScript, ...own],
+    remove,
+    options[axis === 'inbox' ? 'worker' : 'relay']?.random,
+  )
+}
+
+function longestRetention<TTransaction>({ groups, options: { relay } }: BusPlan<TTransaction>): {
+  readonly retentionMs?: number
+} {
+  const own = groups.filter(({ options }) => options.retention !== groups[0]?.options.retention)
+  const ofGroups = own.map(({ options: { retention } }) =>
+    retention === false ? { retentionMs: forever } : retention,
+  )
+  const retentions = [groups[0]?.options.retention, relay?.retention, ...ofGroups].flatMap((retention) =>
+    typeof retention === 'object' ? (retention.retentionMs ?? []) : [],
+  )
+  return retentions.length === 0 ? {} : { retentionMs: Math.max(...retentions) }
+}

@@ -1,0 +1,83 @@
+/* Gives the sends of a step its identity and transaction, whichever object they are called on. */
+import { AsyncLocalStorage } from 'node:async_hooks'
+import type { HandlerContext, MessageBusContext } from '@litebus/core'
+import { idOfSend } from '@litebus/core/adapter'
+import type { Feature } from '../../feature.ts'
+import type { StepContext } from './types.ts'
+
+/** A step whose work has started. */
+export interface Frame {
+  /** Tells buses apart. */
+  readonly bus: object
+  readonly handler: HandlerContext
+  readonly step: HandlerContext
+  readonly sendsChildren: boolean
+  isRunning: boolean
+}
+
+const current = new AsyncLocalStorage<Frame>()
+/** By `sent`, which all copies of a step's context share. */
+const frames = new WeakMap<object, Frame>()
+
+/** A context that numbers its sends apart from those of the handler and of other steps. */
+export function stepContextOf<TTransaction>(
+  context: MessageBusContext<TTransaction>,
+  label: string,
+  transaction: TTransaction | undefined,
+): StepContext<TTransaction> {
+  // The properties of `sent` hold the encryption key and the saga of the message.
+  const sent = Object.defineProperties(
+    new Map<string, number>(),
+    Object.getOwnPropertyDescriptors(context.sent),
+  )
+  const from = { ...context, sent, handler: `${context.handler} ${label}` }
+  return {
+    ...from,
+    ...(transaction !== undefined && { transaction }),
+    stepId: idOfSend({ from, contractName: '', body: new Uint8Array(), sendKey: '' }),
+  }
+}
+
+/** Runs the work of a step. */
+export async function inStep<T>(given: Omit<Frame, 'isRunning'>, work: () => T): Promise<Awaited<T>> {
+  const frame = { ...given, isRunning: true }
+  frames.set(frame.step.sent, frame)
+  try {
+    // The lazy query of an ORM starts when it is awaited.
+    return await current.run(frame, async () => await work())
+  } finally {
+    frame.isRunning = false
+  }
+}
+
+/** Whether the calling code belongs to a running step of this handler. */
+export function isInStep({ sent }: HandlerContext): boolean {
+  const frame = current.getStore()
+  return frame?.isRunning === true && frame.handler.sent === sent
+}
+
+/** The send steps of one bus. */
+export function stepSends<TTransaction>(bus: object): Pick<Feature<TTransaction>, 'onSendStart' | 'onSend'> {
+  return {
+    onSendStart(outgoing) {
+      const frame = current.getStore()
+      if (frame?.bus !== bus) return outgoing
+      const { from } = outgoing.options
+      const belongs = from === undefined ? frame.isRunning : from.sent === frame.handler.sent
+      return belongs ? { ...outgoing, options: { ...outgoing.options, from: frame.step } } : outgoing
+    },
+    onSend: [
+      (outgoing) => {
+        const { from } = outgoing.options
+        const frame = from && frames.get(from.sent)
+        if (frame?.bus !== bus || frame.step.transaction === undefined) return outgoing
+        // A writer inherits only the transactions that the storage has opened.
+        const { transaction = frame.step.transaction as TTransaction } = outgoing.options
+        const options = { ...outgoing.options, transaction }
+        // A key from send middleware could be that of a waiting ancestor.
+        if (frame.sendsChildren) delete options.orderingKey
+        return { ...outgoing, options }
+      },
+    ],
+  }
+}

@@ -1,0 +1,132 @@
+/* Decides whether a delivery goes to its partition, waits in home, or pauses receiving. */
+import { StoreUnavailableError, type Inbox, type InboxReceipt, type WriteItem } from '@litebus/core'
+import { isolateLogger } from '@litebus/core/adapter'
+import { coalesce, createLogThrottle, isStoreOutage, withTimeoutOr } from '@litebus/core/internal'
+import { createAvailability, type Availability } from './availability.ts'
+import { entryOf } from './directory.ts'
+import type { PartitionPlan } from './partition-plan.ts'
+import { createUnplacedTenants, type UnplacedTenants } from './unplaced-tenants.ts'
+
+/** Returns no receipts if the partition is down. */
+type Write = (partition: string, items: readonly WriteItem[]) => Promise<readonly InboxReceipt[] | undefined>
+
+/** The way of deliveries into the partitions. */
+export interface Reception {
+  readonly unplaced: UnplacedTenants
+  /** Writes new deliveries. It rejects if their partition is down, and home may not keep them. */
+  readonly deliver: Write
+  /** Writes a delivery that home has kept, together with concurrent ones. Returns false if the partition is down. */
+  readonly forward: (partition: string, item: WriteItem) => Promise<boolean>
+  /** The number of deliveries in home for one partition, or for all. */
+  readonly countKept: (partition?: string) => Promise<number>
+  /** Rejects if that number has reached its limit. */
+  readonly assertRoom: () => Promise<void>
+  /** Rejects unless a delivery for any partition that has tenants could be stored. */
+  readonly probe: () => Promise<void>
+  /** Whether messages for a partition may be waiting in home, or at the broker because a partition is down. */
+  readonly withholds: (partition: string) => Promise<boolean>
+}
+
+const patienceMs = 5000
+
+/** Creates the reception of one bus. */
+export function createReception<TTransaction>(
+  { plans, directory, layout, storage }: PartitionPlan<TTransaction>,
+  inboxes: ReadonlyMap<string, Inbox<never>>,
+): Reception {
+  const { duringOutage, maxKeptMessages = 100_000 } = storage.partitions ?? {}
+  const keeps = duringOutage === 'keepInHome'
+  const home = entryOf(plans, directory.home)
+  const { clock, logger } = home.options
+  const unplaced = createUnplacedTenants(home)
+  const throttle = createLogThrottle(clock, 60_000)
+  const warn = (text: string, partition: string): void => {
+    if (throttle(partition) > 0) isolateLogger(logger).warn(text, { partition, maxKeptMessages })
+  }
+  /** The partitions for which a delivery has come, which are therefore not vacant. */
+  const addressed = new Set<string>()
+
+  const assertOpen = (name: string): void => {
+    if (!layout.isOpen(name))
+      throw new StoreUnavailableError(
+        `expected partition ${name} to be ready, found the bus still trying; its log has the cause`,
+      )
+  }
+  const probeOne = async (name: string): Promise<void> => {
+    assertOpen(name)
+    await entryOf(plans, name).storage.inbox.probe()
+  }
+  const write: Write = async (name, items) => {
+    assertOpen(name)
+    return entryOf(inboxes, name).acceptBatch(items)
+  }
+  const states = new Map(
+    [...plans.keys()].map((name) => [name, createAvailability(() => probeOne(name), clock)]),
+  )
+  const stateOf = (name: string): Availability => entryOf(states, name)
+  const batches = new Map(
+    [...plans.keys()].map((name) => [name, coalesce((items: readonly WriteItem[]) => write(name, items))]),
+  )
+  let summed: { readonly counts?: object; readonly sums: Map<string | undefined, number> } = {
+    sums: new Map(),
+  }
+  const mayDivert = (name: string): boolean => keeps && name !== directory.home
+  const countKept: Reception['countKept'] = async (partition) => {
+    const counts = await unplaced.counts()
+    if (summed.counts !== counts) {
+      summed = { counts, sums: new Map() }
+      for (const [tenantId, count] of counts) {
+        const name = directory.find(tenantId)
+        if (name !== undefined)
+          for (const key of [name, undefined]) summed.sums.set(key, count + (summed.sums.get(key) ?? 0))
+      }
+    }
+    return summed.sums.get(partition) ?? 0
+  }
+  const isFull = async (): Promise<boolean> => keeps && (await countKept()) >= maxKeptMessages
+  /** The partitions whose outage pauses receiving. */
+  const needed = async (): Promise<string[]> =>
+    keeps && !(await isFull())
+      ? [directory.home]
+      : [...plans.keys()].filter((name) => addressed.has(name) || !layout.isVacant(name))
+  const withholds = async (name: string): Promise<boolean> => {
+    if (!(await stateOf(directory.home).isUp())) return true
+    const areUp = await Promise.all((await needed()).map((one) => stateOf(one).isUp()))
+    return areUp.includes(false) || (await countKept(name)) > 0
+  }
+  return {
+    unplaced,
+    countKept,
+    async deliver(name, items) {
+      addressed.add(name)
+      if (!mayDivert(name)) return write(name, items)
+      const receipts = await stateOf(name).attempt(() => write(name, items))
+      if (receipts === undefined) warn('a partition is unavailable: its deliveries are kept in home', name)
+      return receipts
+    },
+    // Without a time limit, so that a slow partition gets its messages too.
+    async forward(name, item) {
+      if (!(await stateOf(name).isUp())) return false
+      await entryOf(
+        batches,
+        name,
+      )(item).catch((error: unknown) => {
+        if (isStoreOutage(error)) throw error
+        // The fault may be that of another item.
+        return write(name, [item])
+      })
+      return true
+    },
+    async assertRoom() {
+      if (!(await isFull())) return
+      const fault =
+        'expected room in home, found maxKeptMessages reached, so receiving pauses; restore the partition that is down, or raise the limit'
+      warn(fault, directory.home)
+      throw new StoreUnavailableError(fault)
+    },
+    async probe() {
+      await Promise.all((await needed()).map(probeOne))
+    },
+    withholds: (name) => withTimeoutOr(withholds(name), { clock, limitMs: patienceMs }, true),
+  }
+}

@@ -1,0 +1,49 @@
+import type { Clock } from '@litebus/core'
+import { memoryStorage, type MemoryStorage, type MemoryTransaction } from '@litebus/storage-memory'
+import type { BusStorage } from '../bus-options.ts'
+
+/** A storage in memory that also accepts the transactions of an ORM or a driver. It cannot see them end, so it commits at once. */
+export function defaultStorage<TTransaction>(clock: Clock): BusStorage<TTransaction> {
+  return withForeignTransactions(memoryStorage({ clock })) as BusStorage<unknown> as BusStorage<TTransaction>
+}
+
+function withForeignTransactions(storage: MemoryStorage): MemoryStorage {
+  const { inbox, outbox, timers } = storage
+  const sample = storage.begin()
+  sample.rollback()
+  const own = (handle: MemoryTransaction | undefined): MemoryTransaction | undefined =>
+    Object(handle) === handle && !(handle instanceof sample.constructor) ? undefined : handle
+  const accepting = (store: typeof inbox): typeof inbox => {
+    const append: (typeof inbox)['append'] = (rows, { transaction: given, ...options } = {}) => {
+      const transaction = own(given)
+      return store.append(rows, transaction === undefined ? options : { ...options, transaction })
+    }
+    return {
+      ...store,
+      append,
+      async completeIn(lease, handle) {
+        if (own(handle) === handle) return store.completeIn?.(lease, handle)
+        const transaction = storage.begin()
+        const completion = await store.completeIn?.(lease, transaction)
+        transaction.commit()
+        return completion
+      },
+      appendWhenReady: async (rows, options) =>
+        (own(options.transaction) && store.appendWhenReady?.(rows, options)) ?? append(await rows, options),
+    }
+  }
+  return {
+    ...storage,
+    forService: (profile) => withForeignTransactions(storage.forService(profile)),
+    inbox: accepting(inbox),
+    outbox: accepting(outbox),
+    timers: {
+      ...timers,
+      set: (timer, handle) => timers.set(timer, own(handle)),
+      setWhenReady: async (timer, handle) =>
+        (own(handle) && timers.setWhenReady?.(timer, handle)) ?? timers.set(await timer, own(handle)),
+      ...(timers.trigger && { trigger: async (all, handle) => timers.trigger?.(all, own(handle)) ?? [] }),
+      cancel: (timer, handle) => timers.cancel(timer, own(handle)),
+    },
+  }
+}

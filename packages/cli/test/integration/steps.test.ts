@@ -1,0 +1,28 @@
+import { expect, it } from '@jest/globals'
+import { uuidV7 } from '@litebus/core'
+import { openDatabase } from '../arrange.ts'
+import { litebus } from '../run-litebus.ts'
+
+it('show lists steps and waits, without their values', async () => {
+  await using database = await openDatabase()
+  const { inbox } = database.storage
+  const [parent, child] = [uuidV7(), uuidV7()]
+  await inbox.append(
+    [parent, child].map((id) => ({ id, contractName: 'job', contractVersion: 1, body: Buffer.from('1') })),
+  )
+  const { envelopes } = await inbox.lease({ owner: 'w', limit: 1, leaseMs: 60_000, maxAttempts: 9 })
+  const common = { position: 1, startedAt: Date.UTC(2030, 0), value: 'secret' }
+  for (const { lease } of envelopes) {
+    await inbox.steps?.save(lease, { ...common, name: 'charge', kind: 'step', endedAt: Date.UTC(2031, 0) })
+    await inbox.steps?.save(lease, {
+      ...common,
+      name: 'pages',
+      kind: 'children',
+      children: [uuidV7(), child],
+    })
+  }
+  const { out } = await litebus([...database.options, 'show', parent])
+  expect(out).toMatch(/^charge +2030.* 2031.* finished/mu)
+  expect(out).toMatch(new RegExp(`^pages +2030.* waits for 1 of 2 child jobs +${child}`, 'mu'))
+  expect((await litebus([...database.options, '--json', 'show', parent])).out).not.toContain('secret')
+})

@@ -1,0 +1,70 @@
+import { deepStrictEqual } from 'node:assert/strict'
+import type { MessageStore } from '@litebus/core'
+import type { StepRecord } from '@litebus/core/adapter'
+import { aMessage, leaseAll, only } from '../../store/support.ts'
+import { aLease, allOf, having, hourMs, statesOf, type BusCase } from '../support.ts'
+
+const concern = 'steps'
+const finished: StepRecord = {
+  name: 'it\'s "$1" é',
+  kind: 'step',
+  position: 1,
+  startedAt: 1,
+  endedAt: 2,
+  value: '1',
+}
+const namesOf = async (inbox: MessageStore, { id }: { readonly id: string }): Promise<string[]> =>
+  (await having(inbox, 'steps').steps.read(id)).map(({ name }) => name)
+
+/** The steps of resumable handlers. */
+export const stepCases: readonly BusCase[] = [
+  {
+    concern,
+    needs: allOf('steps'),
+    title: 'a step commits with its work, unless its lease is lost, and a wake ends a postponement',
+    async run({ storage }) {
+      const inbox = having(storage.inbox, 'steps')
+      const lost = await aLease(inbox)
+      deepStrictEqual(await inbox.steps.wake([lost]), [lost.id])
+      await inbox.release([lost], { delayMs: hourMs })
+      deepStrictEqual(await inbox.steps.wake([lost]), [])
+      const { lease } = only(await leaseAll(inbox))
+      deepStrictEqual(await inbox.steps.save(lost, finished), 'leaseLost')
+      for (const held of [lost, lease]) {
+        const sent = aMessage()
+        const result = await inbox.steps.saveInTransaction(
+          held,
+          (transaction) => inbox.append([sent], { transaction }).then(() => finished),
+          { group: 'default', signal: new AbortController().signal },
+        )
+        deepStrictEqual(
+          [result, await statesOf(inbox, sent), await namesOf(inbox, lease)],
+          held === lost ? ['leaseLost', [undefined], []] : ['applied', ['awaiting'], [finished.name]],
+        )
+      }
+    },
+  },
+  {
+    concern,
+    needs: allOf('steps', 'jobs', 'forward'),
+    title: 'steps and the cancellation of children follow moved messages, and a purge deletes the steps',
+    async run({ storage }) {
+      const inbox = having(having(having(storage.inbox, 'steps'), 'jobs'), 'forward')
+      const [parent, child] = [await aLease(inbox), await aLease(inbox)]
+      const [movedParent, movedChild] = [aMessage(), aMessage()]
+      await inbox.steps.save(parent, {
+        ...finished,
+        kind: 'children',
+        endedAt: undefined,
+        children: [child.id],
+      })
+      await inbox.forward(parent, [movedParent])
+      await inbox.forward(child, [movedChild])
+      deepStrictEqual(await namesOf(inbox, movedParent), [finished.name])
+      await inbox.jobs.cancel(movedParent.id)
+      deepStrictEqual(only(await inbox.jobs.read([movedChild.id])).state, 'cancelled')
+      await inbox.purge({ states: ['succeeded'] })
+      deepStrictEqual(await namesOf(inbox, movedParent), [])
+    },
+  },
+]

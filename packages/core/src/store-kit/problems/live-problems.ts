@@ -1,0 +1,80 @@
+import type { Finding } from '../../ports/instance-registry.ts'
+import type { LiveInstance } from '../../ports/operations-store.ts'
+import type { Stall } from '../stalls/find-stalls.ts'
+import type { Situation } from '../stalls/situation.ts'
+import { describeScope } from '../stores/control-log.ts'
+import type { ProblemSource } from './problem-source.ts'
+
+/** The facts from which a bus derives alarms. */
+const causes = new Set(['lost', 'missing', 'diverted', 'subscribed'])
+
+/** What the instances report, the pauses and the stalls. It reads nothing unless there is an alarm. */
+export async function liveProblems(
+  source: ProblemSource,
+  { instances, pauses }: Situation,
+  stalls: readonly Stall[],
+): Promise<readonly Finding[]> {
+  return [
+    ...(await withoutAcknowledged(source, reportedBy(instances))),
+    ...pauses.map(({ group, actor, at, reason }): Finding => ({
+      check: 'workers',
+      severity: 'warning',
+      problem: `${actor} paused ${describeScope(group)} at ${at.toISOString()}: ${reason}`,
+      remedy: `To continue, run litebus resume${group === undefined ? '' : ` ${group}`}.`,
+    })),
+    // Pauses and missing workers have checks of their own.
+    ...stalls
+      .filter(({ cause }) => cause !== 'paused' && cause !== 'noWorker')
+      .map(({ problem, remedy }): Finding => ({ check: 'workers', severity: 'error', problem, remedy })),
+  ]
+}
+
+/** Only an instance knows its own connections and queues. Replicas report the same findings, which are merged. */
+function reportedBy(instances: readonly LiveInstance[]): readonly Finding[] {
+  const reports = instances.flatMap(({ findings = [], downParts = [], host, id }) =>
+    [...findings, ...downParts.map(downFinding)].map((finding) => ({ finding, host: host ?? id })),
+  )
+  return [...Map.groupBy(reports, ({ finding }) => finding.problem).values()].flatMap(
+    ([first, ...others]) => {
+      if (first === undefined) return []
+      const more = others.length === 0 ? '' : ` and ${String(others.length)} more`
+      return { ...first.finding, problem: `${first.finding.problem} Reported by ${first.host}${more}.` }
+    },
+  )
+}
+
+function downFinding({
+  name,
+  error = 'unknown',
+}: {
+  readonly name: string
+  readonly error?: string
+}): Finding {
+  return {
+    check: 'workers',
+    severity: 'error',
+    problem: `The ${name} is down: ${error}.`,
+    remedy:
+      name === 'transport'
+        ? 'Restore the connection to the broker. If that is PostgreSQL, and was switched over by logical replication, run litebus transport migrate.'
+        : 'Check the logs of the instance.',
+  }
+}
+
+/** Instances report an acknowledged alarm until their next check. */
+async function withoutAcknowledged(
+  { storage }: ProblemSource,
+  findings: readonly Finding[],
+): Promise<readonly Finding[]> {
+  const notes = findings.some(({ alarm }) => alarm !== undefined)
+    ? ((await storage.subscriptions?.streams?.list()) ?? [])
+    : []
+  return findings.filter(({ alarm }) => {
+    const own = notes.filter(({ stream }) => stream === alarm?.name)
+    const acknowledged = own.find(({ fact }) => fact === 'acknowledged')
+    return (
+      acknowledged === undefined ||
+      own.some(({ fact, ageMs }) => causes.has(fact) && ageMs < acknowledged.ageMs)
+    )
+  })
+}

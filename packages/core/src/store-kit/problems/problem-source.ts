@@ -1,0 +1,16 @@
+import type { MessageStore } from '../../ports/message-store.ts'
+import type { SubscriptionStore } from '../../ports/service-store.ts'
+import type { SituationSource } from '../stalls/situation.ts'
+
+/** The parts of one store in which problems show. */
+export interface ProblemSource extends SituationSource {
+  /** Its sagas and subscriptions. */
+  readonly storage: {
+    readonly inbox: Pick<MessageStore, 'sagas'>
+    readonly subscriptions?: SubscriptionStore | undefined
+  }
+  /** Whether the store is a partition. */
+  readonly isPartition?: boolean
+  /** The users whose permissions are checked, besides those of the running instances. */
+  readonly credentials?: { readonly application: readonly string[] } | undefined
+}

@@ -1,0 +1,47 @@
+/* What the fate of a message means for its steps and child jobs. */
+import { cancelledByOperator } from '@litebus/core/internal'
+import type { AxisState } from './axis-state.ts'
+import type { Row } from './row.ts'
+import { succeed } from './settle.ts'
+
+/** Passes a move, a cancellation or a purge on, after a row has ended. */
+export function cascadeEnd(state: AxisState, row: Row, now: number): void {
+  if (row.steps === undefined) return
+  const byOperator = row.place === 'dead' && row.failures.at(-1)?.code === cancelledByOperator.code
+  if (byOperator || row.isCancelled === true || row.place === 'gone')
+    cancelChildren(state, row, now, byOperator)
+  const successor = state.byId.get(row.movedTo ?? '')
+  if (successor?.payload !== 'stored' || successor.steps !== undefined) return
+  successor.steps = row.steps
+  row.steps = undefined
+}
+
+/** Makes a corrected row start afresh. */
+export function resetSteps(state: AxisState, row: Row, now: number): void {
+  cancelChildren(state, row, now, false)
+  row.lostLease = undefined
+  const position = (row.steps?.get('')?.position ?? 0) + 1
+  row.steps = new Map([['', { name: '', kind: 'correction', position, startedAt: now }]])
+}
+
+/** A rerun starts afresh, but the ids of its steps and sends depend on the number of corrections. */
+export function copyCorrections(state: AxisState, { steps, movedTo = '' }: Row): void {
+  const [correction, copy] = [steps?.get(''), state.byId.get(movedTo)]
+  if (correction && copy) copy.steps = new Map([['', correction]])
+}
+
+function cancelChildren(state: AxisState, { steps }: Row, now: number, byOperator: boolean): void {
+  const ids = new Set([...(steps?.values() ?? [])].flatMap(({ children = [] }) => children))
+  const rows: Row[] = []
+  for (const id of ids) {
+    const row = state.byId.get(id)
+    if (row?.movedTo !== undefined) ids.add(row.movedTo)
+    if (row?.place === 'queue' && row.completing === undefined) rows.push(row)
+  }
+  for (const [{ due }, ofGroup] of Map.groupBy(rows, (row) => state.queueOf(row.message))) due.remove(ofGroup)
+  for (const row of rows) {
+    row[byOperator ? 'isSetAside' : 'isCancelled'] = true
+    if (byOperator) state.park(row, cancelledByOperator, now)
+    else succeed(state, row, now, {})
+  }
+}

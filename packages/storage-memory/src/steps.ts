@@ -1,0 +1,59 @@
+import {
+  untilAborted,
+  type Lease,
+  type SettleResult,
+  type StepRecord,
+  type StepStore,
+} from '@litebus/core/adapter'
+import type { StoreParts } from './memory-store.ts'
+import { fenced, wait } from './settle.ts'
+import type { MemoryTransaction, OpenTransaction } from './transaction.ts'
+
+/** Builds the steps of an inbox. */
+export function createMemorySteps({
+  state,
+  signal,
+  transactions,
+  options: { clock },
+}: Pick<StoreParts, 'state' | 'signal' | 'transactions' | 'options'>): StepStore<MemoryTransaction> {
+  const save = (lease: Lease, step: StepRecord, transaction?: OpenTransaction): SettleResult => {
+    const row = fenced(state, lease)
+    const former = row?.steps?.get(step.name)
+    if (row === undefined || former?.endedAt !== undefined) return 'leaseLost'
+    const end = (isCommitted: boolean): void => {
+      if (!isCommitted) return
+      if (former === undefined && step.endedAt === undefined && step.kind !== 'step') row.attempts = 1
+      row.steps = (row.steps ?? new Map<string, StepRecord>()).set(step.name, step)
+    }
+    if (transaction === undefined) end(true)
+    else transaction.ends.push(end)
+    return 'applied'
+  }
+  return {
+    read: (id) =>
+      Promise.resolve(
+        [...(state.byId.get(id)?.steps?.values() ?? [])].sort((a, b) => a.position - b.position),
+      ),
+    save: (lease, step, transaction) =>
+      Promise.resolve().then(() => save(lease, step, transaction && transactions.use(transaction))),
+    async saveInTransaction(lease, work, options) {
+      const transaction = transactions.begin()
+      try {
+        const result = save(lease, await untilAborted(transaction.run(work), options.signal), transaction)
+        if (result === 'applied') transaction.commit()
+        return result
+      } finally {
+        transaction.rollback()
+      }
+    },
+    wake(leases) {
+      for (const row of leases.flatMap(({ id }) => state.byId.get(id) ?? [])) {
+        if (row.place !== 'queue' || row.lease !== undefined || row.dueAt <= clock.now()) continue
+        state.queueOf(row.message).due.remove([row])
+        wait(state, row, clock.now(), 0)
+      }
+      signal.raise()
+      return Promise.resolve(leases.filter((lease) => fenced(state, lease)).map(({ id }) => id))
+    },
+  }
+}

@@ -1,0 +1,155 @@
+/* A selection as SQL on a message `m`, its queue row `q`, its done row `d` and its dead letter `x`. */
+import { failureCategories, isStorableText, isUuid, type MessageState } from '@litebus/core/adapter'
+import type { RowSelection } from '@litebus/core/internal'
+import { storedGroup } from '../database/group-name.ts'
+import { groupOf, hasAnyId, hasId } from '../schema/current/message-columns.ts'
+import { literal, type AxisNames } from '../schema/names.ts'
+import { needsKey } from './encrypted-sql.ts'
+import { lastError } from './error-text-sql.ts'
+
+/** Whether a queue row is leased. With `now()`, the clock is not read for each row. */
+export const isHeld = 'coalesce(q.lease_expires_at > now(), false)'
+
+/** Whether a queue row counts as backlog: it is due, or has been attempted. */
+export const isBacklog = '(q.attempts > 0 or (q.due_at > now()) is not true)'
+
+/** SQL for `categoryOf`. */
+export const knownCategory: string = `case when x.category in (${failureCategories.map(literal).join(', ')}) then x.category else 'UNKNOWN' end`
+
+const queuedState = `case when ${isHeld} then 'leased' when q.attempts > 0 then 'retryScheduled' else 'awaiting' end`
+
+/** The state of a message. */
+export const stateOfMessage: string = `case when q.seq is not null then ${queuedState} when x.seq is not null then 'parked' else 'succeeded' end`
+
+/** SQL for `waitMs` of a done row, given when its message was stored. */
+export function waitMsOf(done: string, createdAt: string): string {
+  return `greatest(0, date_part('epoch', ${done}.ended_at - greatest(${done}.due_at, ${createdAt})) * 1000 - ${done}.run_ms)::bigint`
+}
+
+type Alias = 'm' | 'q' | 'd' | 'x'
+
+const states: Readonly<Record<MessageState, readonly [table: Alias, condition: string]>> = {
+  awaiting: ['q', 'q.attempts = 0'],
+  leased: ['q', 'q.lease_expires_at > now()'],
+  retryScheduled: ['q', `q.attempts > 0 and not ${isHeld}`],
+  succeeded: ['d', 'd.seq is not null'],
+  parked: ['x', 'x.seq is not null'],
+}
+
+/** The parts of a statement on the selected rows. */
+export interface SelectionSql {
+  readonly joins: string
+  /** With `errors`, it also holds for some texts that only resemble a wanted one. */
+  readonly condition: string
+  /** Both, as `from` and `where` clauses. */
+  readonly rows: string
+  /** The sequence in the first table. */
+  readonly seq: string
+  readonly columns: Readonly<Record<'state' | 'group' | 'contract' | 'tenant', string>>
+  readonly values: readonly unknown[]
+  /** Adds a value, and returns its placeholder. */
+  readonly bind: (value: unknown, type: string) => string
+}
+
+/** The four tables. The planner removes the joins that a statement does not use. */
+export function joinsOf(axis: AxisNames, first: Alias = 'm'): string {
+  const tables = { q: axis.queue, x: axis.dead, d: axis.done, m: axis.message }
+  const joins = Object.entries(tables)
+    .filter(([alias]) => alias !== first)
+    .map(([alias, table]) => `left join ${table} ${alias} on ${alias}.seq = ${first}.seq`)
+  return `${tables[first]} ${first} ${joins.join(' ')}`
+}
+
+/** Translates a selection. If its states have one table, it starts from that narrow table. */
+export function selectionSql(axis: AxisNames, selection: RowSelection): SelectionSql {
+  const { ids, sourceIds, contracts, tenants, groups, orderingKeys, causes, errors } = selection
+  const { failureCode, encryptionKey, createdFrom, createdBefore } = selection
+  const wanted = selection.states?.map((state) => states[state])
+  const [only = 'm', other] = new Set(wanted?.map(([table]) => table))
+  const first = other === undefined ? only : 'm'
+  const isWholeTable =
+    first !== 'm' && Object.values(states).every((one) => one[0] !== first || wanted?.includes(one))
+  const columns = {
+    state: first === 'q' ? queuedState : stateOfMessage,
+    group: first === 'q' ? 'q.group_name' : groupOf('m'),
+    contract: 'm.contract_name',
+    tenant: 'm.tenant',
+  }
+  const values: unknown[] = []
+  const bind: SelectionSql['bind'] = (value, type) => `$${String(values.push(value))}::${type}`
+  const among = (column: string, given: readonly string[]): string => {
+    const texts = given.filter(isStorableText)
+    // Only an equality lets an index return its rows in order.
+    return `${column} = ${texts.length === 1 ? bind(texts[0], 'text') : `any (${bind(texts, 'text[]')})`}`
+  }
+  const hasOwnId = (texts: readonly string[]): string =>
+    `m.id = any (${bind(texts.filter(isUuid), 'uuid[]')})`
+  const hasGroup = (names: readonly string[]): string =>
+    among(columns.group, names.filter((name) => name !== '').map(storedGroup))
+  const within = (time: string, from?: Date, before?: Date): (string | undefined)[] => {
+    // Rounded as in the records, so that the time of a record selects it.
+    const ms = `(date_part('epoch', ${time}) * 1000)::bigint`
+    return [
+      from && `${ms} >= ${bind(from.getTime(), 'bigint')}`,
+      before && `${ms} < ${bind(before.getTime(), 'bigint')}`,
+    ]
+  }
+  const condition = allOf([
+    wanted && !isWholeTable && anyOf(wanted.map(([, isInState]) => isInState)),
+    ids && hasOwnId(ids),
+    sourceIds &&
+      anyOf([
+        ...sourceIds.map((id) => hasId({ axis, alias: 'm' }, 'sourceId', id, (text) => bind(text, 'text'))),
+        `${hasOwnId(sourceIds)} and not ${hasAnyId({ axis, alias: 'm' }, 'sourceId')}`,
+      ]),
+    contracts && among(columns.contract, contracts),
+    tenants && among(columns.tenant, tenants),
+    groups && hasGroup(groups),
+    orderingKeys && among('m.ordering_key', orderingKeys),
+    failureCode !== undefined && among('x.code', [failureCode]),
+    causes &&
+      anyOf(
+        causes.map(({ contractName, group, category, code }) =>
+          allOf([
+            among(columns.contract, [contractName]),
+            hasGroup([group]),
+            among(knownCategory, [category]),
+            among('x.code', [code]),
+          ]),
+        ),
+      ),
+    errors && `${lastError} like any (${bind(errors.map(likePattern), 'text[]')})`,
+    ...within(
+      first === 'x' ? 'x.ended_at' : 'coalesce(x.ended_at, m.created_at)',
+      selection.from,
+      selection.before,
+    ),
+    ...within('d.ended_at', selection.handledFrom, selection.handledBefore),
+    createdFrom && `m.created_at >= ${bind(createdFrom.toISOString(), 'timestamptz')}`,
+    createdBefore && `m.created_at < ${bind(createdBefore.toISOString(), 'timestamptz')}`,
+    encryptionKey !== undefined && needsKey(axis, bind(encryptionKey, 'text')),
+  ])
+  const joins = joinsOf(axis, first)
+  return {
+    joins,
+    condition,
+    rows: `from ${joins} where ${condition}`,
+    seq: `${first}.seq`,
+    columns,
+    values,
+    bind,
+  }
+}
+
+/** Joins alternatives. */
+export function anyOf(conditions: readonly string[]): string {
+  return `(${['false', ...conditions].join(' or ')})`
+}
+
+function allOf(conditions: readonly (string | false | undefined)[]): string {
+  return ['true', ...conditions].filter(Boolean).join(' and ')
+}
+
+function likePattern(part: string): string {
+  return `%${part.replaceAll(/[%_\\]/gu, '\\$&').replaceAll('*', '%')}%`
+}

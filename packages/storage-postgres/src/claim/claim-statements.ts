@@ -1,0 +1,76 @@
+/* Adds claims to the statement that commits their rows. A claim that fails must not fail that write. */
+import { inDigits, type Row, type Run } from '../database/statement.ts'
+import { endsConnection, sqlStateOf } from '../database/translate-error.ts'
+
+/** A call of the function `claim`, for which a processor keeps slots. */
+export interface Claim {
+  /** The SQL expression. `bind` returns the SQL of a value of type `text`. */
+  sql(bind: (value: string | null) => string): string
+  /** Has to be called once, after the transaction has ended. `refused`: the server did not run the claim, but all else. */
+  end(outcome: { readonly answer: string } | 'refused' | 'rolledBack' | 'unknown'): void
+}
+
+type Statement = readonly [text: string, values: readonly unknown[]]
+
+/** Runs a `select` of one column in a transaction of its own, with the claims as further columns. */
+export function runWithClaims(
+  run: Run,
+  claims: readonly Claim[],
+  [text, values]: Statement,
+): Promise<readonly Row[]> {
+  const all = [...values]
+  const columns = claims.map((claim) => claim.sql((value) => `$${String(all.push(value))}::text`))
+  return conclude(claims, run([text, ...columns].join(', '), all), (error) => {
+    // The write itself has failed. Repeating it would double a timeout, or undo a cancellation.
+    const { where = '' } = ((error as Error).cause ?? error) as { readonly where?: string }
+    if (where.includes('box_append')) throw error
+    return run(text, values)
+  })
+}
+
+/** Sends `before`, the claims and `commit` in one round trip. Such a query cannot have parameters. */
+export async function commitWithClaims(
+  run: Run,
+  claims: readonly Claim[],
+  { before, commit }: { readonly before: string; readonly commit: string },
+): Promise<void> {
+  if (claims.length === 0) {
+    await run(before + commit, [])
+    return
+  }
+  const columns = claims.map((claim) => claim.sql((value) => (value === null ? 'null' : inDigits(value))))
+  const sent = run(`${before}savepoint litebus_claim; select null, ${columns.join(', ')}; ${commit}`, [])
+  await conclude(claims, sent, async (error) => {
+    // The savepoint exists only if the claim has failed, and not a statement before it or the commit.
+    await run('rollback to litebus_claim', []).catch(() => {
+      throw error
+    })
+    return run(commit, [])
+  })
+}
+
+async function conclude(
+  claims: readonly Claim[],
+  sent: Promise<readonly Row[]>,
+  withoutClaims: (error: unknown) => Promise<readonly Row[]>,
+): Promise<readonly Row[]> {
+  let answers: Row | undefined
+  let failure: 'refused' | 'rolledBack' | 'unknown' = 'unknown'
+  try {
+    const rows = await sent
+    answers = rows[0]?.slice(1)
+    return rows
+  } catch (error) {
+    const state = sqlStateOf(error) ?? sqlStateOf((error as Error).cause)
+    if (state === undefined || endsConnection(state)) throw error
+    failure = 'rolledBack'
+    const rows = await withoutClaims(error)
+    failure = 'refused'
+    return rows
+  } finally {
+    for (const [at, claim] of claims.entries()) {
+      const answer = answers?.[at]
+      claim.end(answer == null ? failure : { answer })
+    }
+  }
+}

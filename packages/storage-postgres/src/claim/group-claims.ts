@@ -1,0 +1,220 @@
+import type { LeaseBatch, LeaseGuard, LeaseRequest, NewMessage } from '@litebus/core/adapter'
+import { inFreshContext, matchesFilter } from '@litebus/core/internal'
+import { textArray } from '../database/array-literal.ts'
+import type { Row } from '../database/statement.ts'
+import { filterArguments, readLeased, releaseRows, type LeaseContext } from '../lease/lease-context.ts'
+import type { GroupSignal } from '../signal/work-signal.ts'
+import { runWithClaims, type Claim } from './claim-statements.ts'
+
+/** Limits of one claim. More rows are a batch for `lease`, and large bodies would slow the sender's commit. */
+const maxRows = 16
+const maxBodyBytes = 64 * 1024
+/** The rest after the server has refused a claim, as under a role of the application. Each refusal is an error in its log. */
+const refusedRestMs = 60_000
+/** The rest after a message has failed or was released. The cause may lie in this process, so it must not attract all work. */
+const failedRestMs = 1000
+/** The rest of a new process, until a poll has found work. A script that sends and exits would take its message along. */
+const firstRestMs = 5000
+
+/** The result of the function `claim`. Rows have the columns of `lease`, with the body in base64. */
+interface ClaimAnswer {
+  readonly generation?: number | null
+  readonly rows: readonly Row[]
+  /** Whether it left a row that nobody else has locked or leased. */
+  readonly hasDeclined: boolean
+}
+
+/** Dependencies of a {@link GroupClaims}. */
+interface ClaimParts {
+  readonly context: LeaseContext
+  readonly signal: GroupSignal
+  /** The guard for leases that are taken now. Undefined if they would have to wait for something. */
+  readonly guard: () => LeaseGuard | undefined
+}
+
+/** Leases new rows of a group by primary key, for a processor that has offered its slots. docs/contributing/leasing.md has the rules. */
+export class GroupClaims {
+  readonly #parts: ClaimParts
+  /** The claims that their processor has yet to collect. */
+  readonly #open = new WeakMap<object, () => Promise<LeaseBatch>>()
+  /** The messages for which a claim has started. It signals those that it leaves. */
+  readonly covered: WeakSet<NewMessage> = new WeakSet()
+  #request: LeaseRequest | undefined
+  #reserved = 0
+  #startsAt: number
+  #restsUntil = -Infinity
+  /** The sequences that notifications have named, while a claim for earlier ones runs. */
+  #named: string[] | undefined
+
+  /** Claims nothing before the first poll. */
+  constructor(parts: ClaimParts) {
+    this.#parts = parts
+    this.#startsAt = parts.context.monotonic() + firstRestMs
+    parts.signal.claimNamed = (sequence) => this.#claimNamed(sequence)
+  }
+
+  /** Records an ordinary poll, whose filter and offer then apply. */
+  polled(request: LeaseRequest, { envelopes }: LeaseBatch): void {
+    this.#request = request
+    if (envelopes.length > 0) this.#startsAt = -Infinity
+  }
+
+  /** Declines all rows for a while. */
+  rest(ms: number = failedRestMs): void {
+    this.#restsUntil = Math.max(this.#restsUntil, this.#parts.context.monotonic() + ms)
+  }
+
+  /** Whether all these messages could be claimed now. */
+  accepts(messages: readonly NewMessage[]): boolean {
+    const request = this.#request
+    return (
+      request !== undefined &&
+      this.#hasRoom(messages.length) &&
+      messages.every(
+        (message) =>
+          (message.visibility ?? message.priority) === undefined &&
+          message.body.byteLength <= maxBodyBytes &&
+          matchesFilter(request, message),
+      )
+    )
+  }
+
+  /** Starts the claim of messages that are written without a notification. Those that it leaves are notified at its end. */
+  ofWritten(messages: readonly NewMessage[]): Claim | undefined {
+    if (!this.accepts(messages)) return undefined
+    for (const message of messages) this.covered.add(message)
+    const ids = messages.map(({ id }) => id)
+    return this.#begin({ ids }, ({ hasDeclined }) => {
+      if (hasDeclined) this.notify()
+    })
+  }
+
+  /** Makes up for the notification of messages that were not claimed. */
+  notify(): void {
+    this.#parts.signal.notifyAll()
+  }
+
+  /** The rows of a `LeaseRequest.claim`, once. Undefined for any other request. */
+  collect({ claim }: LeaseRequest): Promise<LeaseBatch> | undefined {
+    if (claim === undefined) return undefined
+    const read = this.#open.get(claim)
+    this.#open.delete(claim)
+    return read?.()
+  }
+
+  /** The last slot is left to a poll, which calls the other processes in when it fills it. */
+  #hasRoom(rows: number): boolean {
+    const { context, signal } = this.#parts
+    const request = this.#request
+    return (
+      request?.offer !== undefined &&
+      rows <= maxRows &&
+      signal.isWatched() &&
+      context.monotonic() >= Math.max(this.#startsAt, this.#restsUntil) &&
+      !context.lostResponses.hasLoss(request.owner) &&
+      rows + this.#reserved < request.offer.freeSlots()
+    )
+  }
+
+  #claimNamed(sequence: string): boolean {
+    if (!this.#hasRoom((this.#named?.length ?? 0) + 1)) return false
+    if (this.#named === undefined) void this.#claimEach((this.#named = [sequence]))
+    else this.#named.push(sequence)
+    return true
+  }
+
+  async #claimEach(named: string[]): Promise<void> {
+    const { context, signal } = this.#parts
+    const { epoch } = signal
+    // If the same commit has also sent a notification without a name, one poll takes all its rows.
+    await Promise.resolve()
+    while (named.length > 0) {
+      const sequences = named.splice(0)
+      const startedAt = performance.now()
+      const onEnd = ({ rows, hasDeclined }: ClaimAnswer): void => {
+        if (rows.length > 0) signal.claimed(performance.now() - startedAt)
+        if (hasDeclined) signal.raise()
+        else if (rows.length < sequences.length) signal.doubt()
+      }
+      const isUseful = epoch === signal.epoch && this.#hasRoom(sequences.length)
+      const claim = isUseful ? this.#begin({ sequences }, onEnd) : undefined
+      if (claim === undefined) signal.raise()
+      // The poll that follows a failure reports it.
+      else
+        await runWithClaims(
+          (...statement) => context.database.run('lease messages', ...statement),
+          [claim],
+          ['select null', []],
+        ).catch(() => undefined)
+    }
+    this.#named = undefined
+  }
+
+  #begin(
+    { sequences, ids }: { readonly sequences?: readonly string[]; readonly ids?: readonly string[] },
+    onEnd: (answer: ClaimAnswer) => void,
+  ): Claim | undefined {
+    const { context } = this.#parts
+    const request = this.#request
+    const guard = this.#parts.guard()
+    if (request === undefined || guard === undefined) return undefined
+    const count = (sequences ?? ids)?.length ?? 0
+    const { owner, leaseMs, maxBytes = Infinity } = request
+    const call = context.lostResponses.begin(owner)
+    const { promise, resolve } = Promise.withResolvers<readonly Row[]>()
+    void inFreshContext(() => this.#deliver(request, { count, guard }, promise))
+    const bodyBytes = Math.min(maxBodyBytes, Math.floor(maxBytes / count))
+    const values = [...filterArguments(request).slice(0, -1), owner, leaseMs, bodyBytes, sequences, ids]
+    return {
+      sql: (bind) =>
+        `${context.axis.fn('claim')}(${argumentTypes.map((type, at) => `${bind(asText(values[at]))}::${type}`).join(', ')})`,
+      end: (outcome) => {
+        const answer = typeof outcome === 'string' ? undefined : (JSON.parse(outcome.answer) as ClaimAnswer)
+        if (outcome === 'refused') this.rest(refusedRestMs)
+        call.end(outcome === 'unknown' ? 'lost' : (answer?.generation ?? 0))
+        // This process has to release what the claim may have leased, even if another one leads.
+        if (outcome === 'unknown') this.#parts.signal.raise()
+        resolve(asLeaseRows(answer))
+        onEnd(answer ?? { rows: [], hasDeclined: true })
+      },
+    }
+  }
+
+  /** The processor collects the rows through `lease`, so that everything around that method applies to them too. */
+  async #deliver(
+    { owner, offer }: LeaseRequest,
+    { count, guard }: { readonly count: number; readonly guard: LeaseGuard },
+    rows: Promise<readonly Row[]>,
+  ): Promise<void> {
+    const { context, signal } = this.#parts
+    const { epoch } = signal
+    const claim = {}
+    this.#open.set(claim, async () => {
+      const { envelopes } = await readLeased(context, await rows, { owner, suspect: false })
+      signal.watch(envelopes, epoch)
+      return { envelopes, parked: 0, more: false, guard }
+    })
+    this.#reserved += count
+    await offer?.lease(claim, count).catch(() => undefined)
+    this.#reserved -= count
+    if (!this.#open.delete(claim)) return
+    this.rest()
+    await releaseRows(context, await rows, owner)
+    this.notify()
+  }
+}
+
+const argumentTypes = 'text text[] text[] jsonb jsonb text float8 integer bigint[] uuid[]'.split(' ')
+
+function asText(value: unknown): string | null {
+  return Array.isArray(value) ? textArray(value) : ((value as string | number | null)?.toString() ?? null)
+}
+
+/** Adds the header that `lease` would have returned. */
+function asLeaseRows(answer: ClaimAnswer | undefined): readonly Row[] {
+  const header = JSON.stringify({ generation: answer?.generation ?? 0, parked: 0 })
+  const rows = answer?.rows.map(
+    (row) => [...row.slice(0, -1), Buffer.from(row.at(-1) ?? '', 'base64')] as Row,
+  )
+  return [...(rows ?? []), [...new Array<null>(10).fill(null), header]]
+}

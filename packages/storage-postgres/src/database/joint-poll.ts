@@ -1,0 +1,37 @@
+import { onNextTurn } from '@litebus/core/internal'
+import { hedge } from './hedge.ts'
+import type { Row } from './statement.ts'
+
+type Read = (doing: string, text: string, values: readonly unknown[]) => Promise<readonly Row[]>
+
+/** After this time each query runs alone, so that a locked table holds up only its own reader. */
+const patienceMs = 500
+
+/** Answers the queries of one turn of the event loop with one statement, which starts after all of them. Columns must be text. */
+export function createJointPoll(read: Read): Read {
+  let batch:
+    { readonly queries: Parameters<Read>[]; readonly due: Promise<void>; row?: Promise<Row> } | undefined
+
+  const readAll = async (queries: readonly Parameters<Read>[]): Promise<Row> => {
+    const all: unknown[] = []
+    const columns = queries.map(([, text, values], index) => {
+      const shifted = text.replace(/"[^"]*"|'[^']*'|\$(\d+)/gu, (quoted, position?: string) =>
+        position === undefined ? quoted : `$${String(Number(position) + all.length)}`,
+      )
+      all.push(...values)
+      return `(select json_agg(array(select value from json_each_text(row_to_json(polled))))::text
+        from (${shifted}) polled) as poll_${String(index)}`
+    })
+    return (await read('read the state of the service', `select ${columns.join(', ')}`, all))[0] ?? []
+  }
+  return async (...query) => {
+    const own = (batch ??= { queries: [], due: new Promise(onNextTurn) })
+    const index = own.queries.push(query) - 1
+    await own.due
+    if (batch === own) batch = undefined
+    if (own.queries.length === 1) return read(...query)
+    own.row ??= readAll(own.queries)
+    const rows = own.row.then((row) => JSON.parse(row[index] ?? '[]') as readonly Row[])
+    return hedge(rows, patienceMs, () => read(...query))
+  }
+}

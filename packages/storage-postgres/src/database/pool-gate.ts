@@ -1,0 +1,203 @@
+import { AsyncLocalStorage } from 'node:async_hooks'
+import { clearInterval, clearTimeout, setImmediate, setInterval, setTimeout } from 'node:timers'
+import type pg from 'pg'
+import type { PostgresPool, PostgresPoolClient } from './postgres-client.ts'
+import { isServerFull } from './translate-error.ts'
+
+type Callback = Parameters<PostgresPool['connect']>[0]
+
+/** Below this many statements a second, a statement waits up to `turnMs` for the connection of the one before it. */
+const busyRate = 100
+const turnMs = 100
+/** Turns that follow each other for this long also make a pool busy: one connection to a distant server never reaches the rate. */
+const busyLineMs = 250
+/** How often a full server is asked for one more connection, and for how long its last refusal limits the pool. */
+const probeMs = 250
+const limitMs = 10_000
+/** A pool keeps this many connections from one that has none, and leaves it this long to open one. */
+const handOver = { kept: 2, withinMs: 4 * probeMs }
+
+const gates = new WeakMap<PostgresPool, PoolGate>()
+/** By server, the last refusal of a pool that has no connection at all. */
+const starved = new Map<string, PoolGate['refusal']>()
+const outside = AsyncLocalStorage.snapshot()
+
+/**
+ * Keeps a pool from opening connections that it does not need, or that the server would refuse. Its waits concern the
+ * server, so they are in real time.
+ */
+export class PoolGate {
+  /** The connections that a full server has granted. Otherwise infinite. */
+  limit: number = Infinity
+  /** The last refusal, at a time of `performance.now()`. */
+  refusal: { readonly error: Error; readonly at: number } | undefined
+  /** Work that waits elsewhere for the limit to rise. */
+  demand: { readonly isWaiting: () => boolean; readonly admit: () => void } | undefined
+  readonly #pool: PostgresPool & Partial<Pick<pg.Pool, 'idleCount' | 'waitingCount'>>
+  readonly #server: string
+  readonly #waiters = new Set<Callback>()
+  /** Clients that are checked out or asked for. */
+  #taken = 0
+  #probes = 0
+  #probesFrom = -Infinity
+  #timer: NodeJS.Timeout | undefined
+  #lastTurn: Promise<unknown> | undefined
+  #lineSince = 0
+  #rate = { since: -Infinity, count: 0, busyUntil: -Infinity }
+
+  private constructor(pool: PostgresPool) {
+    this.#pool = pool
+    const { options } = pool as Partial<pg.Pool>
+    this.#server =
+      URL.parse(options?.connectionString ?? '')?.host ?? [options?.host, options?.port].join(':')
+  }
+
+  /** The one gate of all storages on a pool. */
+  static of(pool: PostgresPool): PoolGate {
+    const gate = gates.get(pool) ?? new PoolGate(pool)
+    gates.set(pool, gate)
+    return gate
+  }
+
+  /** Whether nobody waits for a connection. False if the pool does not tell. */
+  get isUncontended(): boolean {
+    return this.#waiters.size === 0 && this.#pool.waitingCount === 0
+  }
+
+  /** Runs short work of the store. A quiet pool does so in turns, and its other connections reach their idle timeout. */
+  inTurn<T>(work: () => Promise<T>): Promise<T> {
+    if (this.#countAsBusy()) return work()
+    const result = this.#lastTurn?.then(work) ?? work()
+    const { promise: turn, resolve } = Promise.withResolvers<undefined>()
+    const end = (): void => {
+      clearTimeout(timer)
+      if (this.#lastTurn === turn) this.#lastTurn = undefined
+      resolve(undefined)
+    }
+    const timer = setTimeout(end, turnMs)
+    this.#lastTurn = turn
+    result.then(end, end)
+    return result
+  }
+
+  /** Checks a client out as soon as the limit allows. */
+  connect(callback: Callback): void {
+    this.#waiters.add(callback)
+    this.#admit()
+  }
+
+  /** Withdraws a call of `connect`, unless the pool already has it. */
+  cancel(callback: Callback): void {
+    this.#waiters.delete(callback)
+  }
+
+  /**
+   * Releases a client; with an error it is closed instead. The pool runs the next waiter's callback synchronously, so this
+   * leaves the async context to keep that work out of the store's trace.
+   */
+  giveBack(client: PostgresPoolClient, error?: Error): void {
+    outside(() => {
+      this.#taken -= 1
+      client.release(error ?? this.#makeRoom())
+      this.#admit()
+    })
+  }
+
+  /** A busy pool never closes a connection, so a transport or another partition would wait for its whole backlog. */
+  #makeRoom(): Error | undefined {
+    const refusal = starved.get(this.#server)
+    if (refusal === undefined || this.#granted < handOver.kept) return undefined
+    // First it may take back the last one: no connection helps a pool whose own role or database is at its limit.
+    if (performance.now() < this.#probesFrom + handOver.withinMs) return undefined
+    starved.delete(this.#server)
+    if (performance.now() - refusal.at > handOver.withinMs) return undefined
+    this.refusal = refusal
+    this.#probesFrom = performance.now() + handOver.withinMs
+    this.#shrink()
+    return refusal.error
+  }
+
+  #shrink(): void {
+    this.limit = Math.min(this.limit, this.#granted)
+    this.#timer ??= outside(() => setInterval(this.#probe, probeMs).unref())
+  }
+
+  #countAsBusy(): boolean {
+    const now = performance.now()
+    if (now - this.#rate.since > 1000) this.#rate = { ...this.#rate, since: now, count: 0 }
+    if (this.#lastTurn === undefined) this.#lineSince = now
+    if (++this.#rate.count > busyRate || now - this.#lineSince > busyLineMs) this.#rate.busyUntil = now + 2000
+    return now < this.#rate.busyUntil
+  }
+
+  /** A probe does not count until it has succeeded. */
+  get #granted(): number {
+    return this.#taken - this.#probes + (this.#pool.idleCount ?? 0)
+  }
+
+  #admit(): void {
+    for (const callback of this.#waiters) {
+      if (this.#taken - this.#probes >= this.limit) return
+      this.#waiters.delete(callback)
+      this.#take((error, client) => {
+        if (isServerFull(error)) this.#shrink()
+        callback(error, client)
+      })
+    }
+  }
+
+  #take(callback: Callback): void {
+    this.#taken += 1
+    const answer: Callback = (error, client) => {
+      if (client === undefined) this.#taken -= 1
+      if (isServerFull(error)) this.refusal = { error, at: performance.now() }
+      callback(error, client)
+      // After any other failure, the waiters are to get their own errors.
+      if (client === undefined && !isServerFull(error)) this.#raise(Infinity)
+    }
+    try {
+      this.#pool.connect(answer)
+    } catch (error) {
+      answer(error as Error, undefined)
+    }
+  }
+
+  /** A pool opens a connection only if it has no idle one, so this takes those too, for a moment. */
+  readonly #probe = (): void => {
+    if (performance.now() < this.#probesFrom) return
+    // The application may have returned connections that it held at the refusal.
+    if ((this.#pool.idleCount ?? 0) > 0) this.#raise(this.#granted)
+    if (performance.now() - (this.refusal?.at ?? 0) > limitMs) this.#raise(Infinity)
+    else if (this.#probes === 0 && (this.#waiters.size > 0 || this.demand?.isWaiting() === true))
+      for (let left = this.#pool.idleCount ?? 0; left >= 0; left--) {
+        this.#probes += 1
+        this.#take((_, client) => {
+          this.#probes -= 1
+          if (client !== undefined) this.#keepBriefly(client)
+          else if (this.#granted === 0) starved.set(this.#server, this.refusal)
+        })
+      }
+  }
+
+  #keepBriefly(client: PostgresPoolClient): void {
+    const ignore = (): void => undefined
+    client.on('error', ignore)
+    setImmediate(() => {
+      const granted = Math.min(this.#granted, this.limit + 1)
+      client.off('error', ignore)
+      this.giveBack(client)
+      if (this.#probes === 0) this.#raise(granted)
+    })
+  }
+
+  #raise(limit: number): void {
+    if (limit <= this.limit) return
+    this.limit = limit
+    if (limit === Infinity) {
+      clearInterval(this.#timer)
+      this.#timer = undefined
+    }
+    this.#admit()
+    this.demand?.admit()
+  }
+}

@@ -1,0 +1,111 @@
+import { TransactionEndedError } from '@litebus/core'
+import type { Lease, StepRecord, StepStore } from '@litebus/core/adapter'
+import { milliseconds } from '../admin/query.ts'
+import { plainArray } from '../database/array-literal.ts'
+import { evaluate, HeldTransactionEnded, holdTransaction } from '../database/callers-transaction.ts'
+import { completeWith } from '../database/complete-with.ts'
+import { isMarked } from '../database/database.ts'
+import type { PostgresTransaction } from '../database/postgres-client.ts'
+import { statement } from '../database/statement.ts'
+import { sqlStateOf } from '../database/translate-error.ts'
+import { writeTime } from '../schema/current/function-parts.ts'
+import type { JobParts } from './job-store.ts'
+
+const doing = 'save a step'
+
+/** Builds the steps of an inbox. */
+export function createStepStore({
+  database,
+  axis,
+  installation,
+  ready,
+  wake,
+}: JobParts): StepStore<PostgresTransaction> {
+  const save = `${axis.fn('save_step')}($1::text::bigint, $2::text::bigint, $3::text, $4::text::uuid, $5::text, $6::text,
+    $7::text::integer, $8::text::timestamptz, $9::text::timestamptz, $10::text::timestamptz, $11::text::uuid[],
+    $12::text::boolean, $13::text)`
+  const saveIn = async (transaction: PostgresTransaction, values: readonly unknown[]): Promise<string> => {
+    const held = holdTransaction(transaction, { doing, atOnce: true })
+    try {
+      return await held.write(evaluate(save), values)
+    } catch (error) {
+      throw error instanceof HeldTransactionEnded ? new TransactionEndedError() : error
+    } finally {
+      held.release()
+    }
+  }
+  return {
+    async read(id) {
+      await ready()
+      const rows = await database.read(
+        'read steps',
+        // Without a join, this also works on Citus for a process that was opened before the table had a shard.
+        `select json_strip_nulls(json_build_object('name', name, 'kind', kind, 'position', position,
+          'startedAt', ${milliseconds('started_at')}::bigint, 'endedAt', ${milliseconds('ended_at')}::bigint,
+          'dueAt', ${milliseconds('due_at')}::bigint,
+          'children', children, 'hasFailures', has_failures))::text, value
+        from ${installation.step} where id = $1::uuid order by position`,
+        [id],
+      )
+      return rows.map(([json, value]) => ({
+        ...(JSON.parse(String(json)) as StepRecord),
+        value: value ?? undefined,
+      }))
+    },
+    async save(lease, step, transaction) {
+      const values = valuesOf(lease, step)
+      const answer =
+        transaction === undefined
+          ? (await database.run(doing, `select ${save}`, values))[0]?.[0]
+          : await saveIn(transaction, values)
+      return answer === 'applied' ? answer : 'leaseLost'
+    },
+    saveInTransaction(lease, work, options) {
+      let values: readonly unknown[] = []
+      return completeWith(database, {
+        ...options,
+        doing,
+        async work(transaction) {
+          values = valuesOf(lease, await work(transaction))
+        },
+        async complete(run, commit) {
+          const [[answer] = []] = await run(
+            `select case when ${isMarked} then ${save} else 'ended' end, ${database.endsWhenIdle}`,
+            values,
+          )
+          if (answer === 'applied') await commit('', 'chained')
+          return answer as 'applied' | 'lost' | 'ended'
+        },
+      })
+    },
+    isLost: (transaction) =>
+      statement(transaction, "select ''").then(
+        () => false,
+        (error: unknown) => sqlStateOf(error) !== '25P02',
+      ),
+    async wake(leases) {
+      const isPostponed = 'q.lease_expires_at is null and q.due_at > now()'
+      const rows = await database.run(
+        'wake jobs',
+        `with w as (
+          update ${axis.queue} set due_at = ${writeTime}, queued_at = ${writeTime} where seq = any (array(
+            select q.seq from ${axis.queue} q where q.seq = any ($1::bigint[]) and (${isPostponed}) is true for update skip locked))
+          returning seq
+        ) select q.seq::text from ${axis.queue} q where q.seq = any ($1::bigint[]) and q.seq not in (select seq from w)
+          and (q.generation = ($2::bigint[])[array_position($1::bigint[], q.seq)] or ${isPostponed}) is true`,
+        [leases.map(({ sequence }) => sequence), leases.map(({ generation }) => generation)],
+      )
+      wake()
+      const left = new Set(rows.flat())
+      return leases.filter(({ sequence }) => left.has(sequence)).map(({ id }) => id)
+    },
+  }
+}
+
+/** All values are text, which every library passes on unchanged. */
+function valuesOf({ sequence, generation, owner, id }: Lease, step: StepRecord): (string | null)[] {
+  const { name, kind, position, startedAt, endedAt, dueAt, children, hasFailures, value } = step
+  const times = [startedAt, endedAt, dueAt].map((ms) => (ms === undefined ? ms : new Date(ms).toISOString()))
+  const ofStep = [name, kind, position, ...times, children && plainArray(children), hasFailures, value]
+  return [sequence, generation, owner, id, ...ofStep.map((one) => one?.toString() ?? null)]
+}

@@ -1,0 +1,133 @@
+/* The steps of resumable handlers. Triggers tie them to their message, so that they also cover the statements of released packages. */
+import { cancelledByOperator } from '@litebus/core/internal'
+import { literal, type Names } from '../names.ts'
+import { cancelAsOperator, leasingSettings, onePlan } from './function-parts.ts'
+
+/** The functions of the table `inbox_step`. */
+export function stepFunctions(names: Names): readonly string[] {
+  const { inbox, step } = names
+  const { message, queue } = inbox
+  const idOf = (row: string): string =>
+    `v_id := (select m.id from ${message} m where m.seq = ${row}.seq and m.has_steps);
+  if v_id is null then return null; end if;`
+  const cancelChildren = inbox.fn('cancel_children')
+  const triggers = {
+    drop_steps: `delete from ${step} s where s.id = old.id;
+  return null;`,
+    reset_steps: `if new.body is not null then
+    update ${message} m set has_steps = true where m.seq = old.seq;
+    perform ${cancelChildren}(old.id, false);
+    -- A run whose lease has expired must not store a step for the former payload.
+    update ${queue} q set generation = null, owner = null where q.seq = old.seq and q.lease_expires_at is null;
+    insert into ${step} as s (id, started_at, position, kind, name) values (old.id, now(), 1, 'correction', '')
+    on conflict (id, name) do update set position = s.position + 1;
+  end if;
+  delete from ${step} s where s.id = old.id and (s.name <> '' or new.body is null);
+  return null;`,
+    move_steps: `${idOf('new')}
+  update ${message} m set has_steps = true where m.id = new.moved_to and m.has_steps is null and m.body is not null;
+  if found and new.rerun_id is null then
+    update ${step} s set id = new.moved_to where s.id = v_id;
+  elsif found then
+    -- A rerun starts afresh, but the ids of its steps and sends depend on the number of corrections.
+    insert into ${step} (id, started_at, position, kind, name)
+    select new.moved_to, s.started_at, s.position, s.kind, s.name from ${step} s where s.id = v_id and s.name = '';
+  end if;
+  return null;`,
+    cancel_steps: `${idOf('new')}
+  perform ${cancelChildren}(v_id, tg_argv[0] = 'operator');
+  return null;`,
+    reopen_steps: `${idOf('old')}
+  update ${step} s set ended_at = null where s.id = v_id and s.has_failures;
+  return null;`,
+  }
+  return [
+    saveFunction(names),
+    cancelChildrenFunction(names),
+    ...Object.entries(triggers).map(
+      ([name, body]) => `create or replace function ${inbox.fn(name)}() returns trigger
+${leasingSettings} security definer set search_path = pg_catalog, pg_temp
+as $litebus$
+declare
+  v_id uuid;
+begin
+  ${body}
+end $litebus$`,
+    ),
+  ]
+}
+
+/** Messages without steps fire none of them, unless they are corrected, moved, cancelled or redriven. */
+export function stepTriggers({ inbox }: Names): readonly string[] {
+  const { message, done, dead } = inbox
+  const on = (name: string, event: string, condition: string, argument = ''): string =>
+    `create or replace trigger ${name} ${event} for each row
+  ${condition && `when (${condition}) `}execute function ${inbox.fn(name)}(${argument})`
+  return [
+    on('drop_steps', `after delete on ${message}`, 'old.has_steps'),
+    on('reset_steps', `after update of body on ${message}`, 'old.has_steps or new.body is not null'),
+    on('move_steps', `after insert or update of moved_to on ${done}`, 'new.moved_to is not null'),
+    on('cancel_steps', `after insert on ${done}`, 'new.is_cancelled', "'application'"),
+    on(
+      'cancel_steps',
+      `after insert on ${dead}`,
+      `new.code = ${literal(cancelledByOperator.code)}`,
+      "'operator'",
+    ),
+    on('reopen_steps', `after delete on ${dead}`, ''),
+  ]
+}
+
+/** The queue row stays locked until the commit, so the next holder of the message reads the step. */
+function saveFunction({ inbox, step }: Names): string {
+  return `create or replace function ${inbox.fn('save_step')}(
+  p_seq bigint, p_generation bigint, p_owner text, p_id uuid, p_name text, p_kind text, p_position integer,
+  p_started_at timestamptz, p_ended_at timestamptz, p_due_at timestamptz, p_children uuid[], p_has_failures boolean, p_value text
+) returns text
+language plpgsql volatile
+set enable_seqscan = off set jit = off ${onePlan}
+as $litebus$
+begin
+  perform from ${inbox.queue} q
+  where q.seq = p_seq and (q.generation = p_generation and q.owner = p_owner) is true for update;
+  if not found then return 'lost'; end if;
+  update ${inbox.message} m set has_steps = true where m.seq = p_seq and m.has_steps is null;
+  insert into ${step} (id, started_at, ended_at, due_at, position, has_failures, kind, name, children, value)
+  values (p_id, p_started_at, p_ended_at, p_due_at, p_position, p_has_failures, p_kind, p_name, p_children, p_value)
+  on conflict do nothing;
+  if not found then
+    update ${step} s set ended_at = p_ended_at, position = p_position, has_failures = p_has_failures, value = p_value
+    where s.id = p_id and s.name = p_name and s.ended_at is null;
+    if not found then return 'lost'; end if;
+  elsif p_ended_at is null and p_kind <> 'step' then
+    update ${inbox.queue} q set attempts = 1 where q.seq = p_seq and q.attempts > 1;
+  end if;
+  return 'applied';
+end $litebus$`
+}
+
+/** The triggers of the cancelled rows continue with the grandchildren. */
+function cancelChildrenFunction({ inbox, step }: Names): string {
+  const { message, queue, done } = inbox
+  return `create or replace function ${inbox.fn('cancel_children')}(p_id uuid, p_by_operator boolean) returns void
+${leasingSettings}
+as $litebus$
+declare
+  v_ids uuid[] := array(select unnest(s.children) from ${step} s where s.id = p_id);
+  v_seqs bigint[];
+begin
+  -- Each round follows the children that have moved to another group.
+  for v_round in 1..100 loop
+    exit when v_ids = '{}';
+    v_seqs := array(select m.seq from ${message} m where m.id = any (v_ids));
+    perform from ${queue} q where q.seq = any (v_seqs) order by q.seq for update;
+    if p_by_operator then
+      ${cancelAsOperator(inbox, 'v_seqs')};
+    else
+      with q as (delete from ${queue} where seq = any (v_seqs) returning seq)
+      insert into ${done} (seq, ended_at, is_cancelled) select q.seq, clock_timestamp(), true from q;
+    end if;
+    v_ids := array(select d.moved_to from ${done} d where d.seq = any (v_seqs) and d.moved_to is not null);
+  end loop;
+end $litebus$`
+}

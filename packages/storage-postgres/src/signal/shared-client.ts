@@ -1,0 +1,82 @@
+import { EventEmitter } from 'node:events'
+import { isDeepStrictEqual } from 'node:util'
+import type pg from 'pg'
+import { clientConfig, type PostgresConnection } from '../connection.ts'
+import { quote } from '../schema/names.ts'
+import type { ListenerClient } from './listener.ts'
+
+interface Session {
+  readonly settings: object
+  readonly client: pg.Client
+  /** By table prefix. */
+  readonly members: Map<string, EventEmitter>
+  connected?: Promise<unknown>
+  /** The last statement. `pg` has deprecated its own queue. */
+  last: Promise<unknown>
+}
+
+const sessions = new Set<Session>()
+
+/** Options that do not affect an open session. */
+const ofPools = /^(?:max\w*|min|poolSize|\w+TimeoutMillis|allowExitOnIdle|keepAlive)$/u
+
+/**
+ * A client on the same connection as others with these settings and another table prefix, such as a storage and its transport.
+ * Services and partitions keep their own, since a failure of one member ends the connection for all.
+ */
+export function sharedClient(
+  connection: PostgresConnection,
+  { tablePrefix, channel }: { readonly tablePrefix: string; readonly channel: string },
+  open: () => pg.Client,
+): ListenerClient {
+  const settings = Object.fromEntries(
+    Object.entries(clientConfig(connection)).filter(
+      ([name, value]) =>
+        value !== undefined &&
+        !ofPools.test(name) &&
+        !(name === 'application_name' && value === 'litebus-transport'),
+    ),
+  )
+  const session =
+    [...sessions].find((one) => !one.members.has(tablePrefix) && isDeepStrictEqual(one.settings, settings)) ??
+    openSession(settings, open())
+  const { client, members } = session
+  const events = new EventEmitter()
+  members.set(tablePrefix, events)
+  const query: ListenerClient['query'] = (text, values) => {
+    const result = session.last.then(() => client.query(text, values))
+    session.last = result.catch(() => undefined)
+    return result
+  }
+  const end = (): Promise<unknown> => {
+    loseSession(session)
+    return client.end()
+  }
+  return {
+    connect: () => (session.connected ??= client.connect()),
+    query,
+    on: (event: string, listener: Parameters<EventEmitter['on']>[1]) =>
+      events.on(event === 'notification' ? `notification ${channel}` : event, listener),
+    end,
+    leave() {
+      members.delete(tablePrefix)
+      return members.size === 0 ? end() : query(`unlisten ${quote(channel)}`)
+    },
+  }
+}
+
+function openSession(settings: object, client: pg.Client): Session {
+  const session: Session = { settings, client, members: new Map(), last: Promise.resolve() }
+  const onLost = loseSession.bind(undefined, session)
+  client.on('error', onLost).on('end', onLost)
+  client.on('notification', (message) => {
+    for (const member of session.members.values()) member.emit(`notification ${message.channel}`, message)
+  })
+  sessions.add(session)
+  return session
+}
+
+/** Members learn of it at once, since their advisory locks end with it. */
+function loseSession(session: Session, error?: unknown): void {
+  if (sessions.delete(session)) for (const member of session.members.values()) member.emit('end', error)
+}
