@@ -6,7 +6,7 @@
 --
 -- Generated: run test/integration/schema-file.test.ts with LITEBUS_UPDATE_SCHEMA=1. The comments are in test/schema-comments.
 
--- Version 6, checksum b1d8da47e8e77b36498203f36639e3e60d86f4c7575d42d6f616815da9e40f93
+-- Version 6, checksum e2a803490ca5646865a6a3a58fe0654b5af18a99e44c8db90ee8214a9b3da391
 
 -- ======== 1. Sequences ========
 
@@ -410,6 +410,7 @@ CREATE TABLE litebus.timer_call (
   called_at timestamp with time zone NOT NULL, -- Time of the first call; for a reserved id, the due time
   message_id uuid,                           -- The message that it scheduled
   outcome text,                              -- What it returned
+  rerun_position bigint,                     -- In the record of the last change that a rerun has made to a timer: the seq of the original message
   PRIMARY KEY (id)
 );
 
@@ -2748,7 +2749,7 @@ begin
 end $function$;
 
 -- Sets, joins or cancels a timer.
-CREATE OR REPLACE FUNCTION litebus.timer_change(p_key text, p_contract text, p_tenant text, p_call uuid, p_is_serialized boolean, p_undoes uuid[], p_due timestamp with time zone DEFAULT NULL::timestamp with time zone, p_id uuid DEFAULT NULL::uuid, p_message text DEFAULT NULL::text, p_body bytea DEFAULT NULL::bytea, p_deadline timestamp with time zone DEFAULT NULL::timestamp with time zone, p_is_unique boolean DEFAULT false, p_recurrence text DEFAULT NULL::text, p_tick_ms bigint DEFAULT NULL::bigint, p_skips_overlap boolean DEFAULT NULL::boolean, p_id_seed text DEFAULT NULL::text, p_triggered_at timestamp with time zone DEFAULT NULL::timestamp with time zone, p_rerun_mark uuid DEFAULT NULL::uuid)
+CREATE OR REPLACE FUNCTION litebus.timer_change(p_key text, p_contract text, p_tenant text, p_call uuid, p_is_serialized boolean, p_undoes uuid[], p_due timestamp with time zone DEFAULT NULL::timestamp with time zone, p_id uuid DEFAULT NULL::uuid, p_message text DEFAULT NULL::text, p_body bytea DEFAULT NULL::bytea, p_deadline timestamp with time zone DEFAULT NULL::timestamp with time zone, p_is_unique boolean DEFAULT false, p_recurrence text DEFAULT NULL::text, p_tick_ms bigint DEFAULT NULL::bigint, p_skips_overlap boolean DEFAULT NULL::boolean, p_id_seed text DEFAULT NULL::text, p_triggered_at timestamp with time zone DEFAULT NULL::timestamp with time zone, p_rerun_mark uuid DEFAULT NULL::uuid, p_rerun_position bigint DEFAULT NULL::bigint)
  RETURNS text
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
@@ -2772,7 +2773,7 @@ begin
     insert into "litebus"."timer_call" (id, called_at, message_id) values (p_call, v_now, p_id) on conflict do nothing;
     if not found and (p_call = any (p_undoes)) is not true then
       select concat_ws(' ', c.outcome, c.message_id) into v_outcome from "litebus"."timer_call" c where c.id = p_call
-        and not exists (select from "litebus"."timer_call" m where m.id = p_rerun_mark and m.called_at > c.called_at);
+        and not exists (select from "litebus"."timer_call" m where m.id = p_rerun_mark and m.called_at > c.called_at and m.rerun_position <= p_rerun_position);
       if found then return v_outcome; end if;
     end if;
   end if;
@@ -2871,7 +2872,8 @@ begin
     v_outcome := case when v_is_waiting then 'rescheduled' else 'scheduled' end;
   end if;
   if p_rerun_mark is not null and (p_message is not null or v_outcome = 'cancelled') then
-    insert into "litebus"."timer_call" (id, called_at) values (p_rerun_mark, v_now) on conflict (id) do update set called_at = v_now;
+    insert into "litebus"."timer_call" (id, called_at, rerun_position) values (p_rerun_mark, v_now, p_rerun_position)
+    on conflict (id) do update set called_at = v_now, rerun_position = p_rerun_position;
   end if;
   p_undoes := array_remove(p_undoes, p_call);
   if p_undoes <> '{}' then delete from "litebus"."timer_call" c where c.id = any (p_undoes); end if;

@@ -33,6 +33,7 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
   declare readonly causationId?: string
   declare readonly replayId?: string
   declare readonly rerunId?: string
+  declare readonly rerunPosition?: number
   declare readonly trace?: TraceContext
   declare readonly transaction?: TTransaction
   readonly #dispatch: DispatchContext
@@ -68,6 +69,7 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
     if (message.causationId !== undefined) this.causationId = message.causationId
     if (message.replayId !== undefined) this.replayId = message.replayId
     if (message.rerunId !== undefined) this.rerunId = message.rerunId
+    if (message.rerunPosition !== undefined) this.rerunPosition = message.rerunPosition
     if (message.trace !== undefined) this.trace = message.trace
     if (transaction !== undefined) this.transaction = transaction
     const { sagaInstance, sagaRequests } = message

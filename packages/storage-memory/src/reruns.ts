@@ -55,7 +55,7 @@ export function createMemoryReruns({ state, signal, transactions, timers, clock,
         (row) => kindOf(row) === 'handled' || (rerun.again && kindOf(row) === 'rerun'),
       )
       const copies = rows.map((row) => {
-        const copy = rerunCopy(row.message, rerun)
+        const copy = rerunCopy({ ...row.message, rerunPosition: row.sequence }, rerun)
         Object.assign(row, { wasRerun: true, movedTo: copy.id, result: undefined })
         return copy
       })

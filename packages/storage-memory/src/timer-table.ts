@@ -41,7 +41,9 @@ export interface TimerTable {
   readonly timers: TransactionalMap<Timer>
   readonly firings: TransactionalMap<Firing>
   /** By `callId`. */
-  readonly calls: TransactionalMap<Answer & { readonly at: number; readonly order: number }>
+  readonly calls: TransactionalMap<
+    Answer & { readonly at: number; readonly order: number; readonly position?: number }
+  >
   /** The message ids that were derived from an `idSeed`, with their due times. */
   readonly reservedIds: TransactionalMap<{ readonly at: number }>
   /** Gives the message of a timer with an `idSeed` an id that is neither reserved nor among `used`, and reserves it. */

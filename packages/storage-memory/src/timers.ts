@@ -148,14 +148,16 @@ export function createMemoryTimers(
     make: () => Answer,
   ): CancelOutcome => {
     const known = callId === undefined || undoes.includes(callId) ? undefined : calls.latest(callId)
-    const first = known && known.order >= (calls.latest(rerunMark ?? '')?.order ?? 0) ? known : undefined
+    const { order = 0, position = 0 } = calls.latest(rerunMark?.id ?? '') ?? {}
+    const isOutdated = known && rerunMark && order > known.order && position <= rerunMark.position
+    const first = isOutdated === true ? undefined : known
     if (first?.messageId !== undefined) onRepeat?.(first.messageId)
     if (first !== undefined) return first.found
     for (const id of undoes) calls.write(id, undefined, transaction)
     const answer = { ...make(), at: clock.now(), order: ++callCount }
     if (callId !== undefined) calls.write(callId, answer, transaction)
     if (rerunMark !== undefined && (answer.messageId !== undefined || answer.found === 'cancelled'))
-      calls.write(rerunMark, answer, transaction)
+      calls.write(rerunMark.id, { ...answer, position: rerunMark.position }, transaction)
     return answer.found
   }
   /** Marks a timer as fired, or advances its series. Returns the message to append. */

@@ -139,32 +139,46 @@ describe.each(storageKinds)('in %s', (kind) => {
       expect(fired.slice(1).sort()).toEqual(expected)
     })
 
-    it.each([
-      ['set', 'cancel', []],
-      ['cancel', 'set', ['set']],
-    ])('that adds a %s of a timer also repeats the later %s', async (added, later, expected) => {
-      const fired: unknown[] = []
-      await using bus = await open(() => ({
-        handlers: [
-          defineHandler({ contract: mail, handle: (one) => void fired.push(one) }),
-          defineHandler({
-            contract: task,
-            transactional: true,
-            async handle(call, { schedule, cancel, rerunId }) {
-              if (call === added && rerunId === undefined) return
-              await (call === 'set'
-                ? schedule(mail, call, { key: 'k', afterMs: hour })
-                : cancel(mail, { key: 'k' }))
-            },
-          }),
-        ],
-      }))
-      const [first, second] = [await bus.deliver(task, added), await bus.deliver(task, later)]
-      for (const { id } of [first, second]) await bus.rerun({ ids: [id] })
-      await bus.advance(2 * hour)
-      await bus.rerun({ ids: [second.id], again: true })
-      await bus.advance(2 * hour)
-      expect(fired).toEqual(expected)
+    describe.each([
+      ['set', 'cancel', [], ['set']],
+      ['cancel', 'set', ['set'], []],
+    ])('that adds a %s of a timer', (added, repeated, afterRepeated, afterAdded) => {
+      const openWith = (fired: unknown[]) =>
+        open(() => ({
+          handlers: [
+            defineHandler({ contract: mail, handle: (one) => void fired.push(one) }),
+            defineHandler({
+              contract: task,
+              transactional: true,
+              async handle(call, { schedule, cancel, rerunId }) {
+                if (call === added && rerunId === undefined) return
+                await (call === 'set'
+                  ? schedule(mail, call, { key: 'k', afterMs: hour })
+                  : cancel(mail, { key: 'k' }))
+              },
+            }),
+          ],
+        }))
+
+      it(`also repeats the ${repeated} of a later message`, async () => {
+        const fired: unknown[] = []
+        await using bus = await openWith(fired)
+        const [first, second] = [await bus.deliver(task, added), await bus.deliver(task, repeated)]
+        for (const { id } of [first, second]) await bus.rerun({ ids: [id] })
+        await bus.advance(2 * hour)
+        await bus.rerun({ ids: [second.id], again: true })
+        await bus.advance(2 * hour)
+        expect(fired).toEqual(afterRepeated)
+      })
+
+      it(`is not undone by the ${repeated} of an earlier message`, async () => {
+        const fired: unknown[] = []
+        await using bus = await openWith(fired)
+        const [first, second] = [await bus.deliver(task, repeated), await bus.deliver(task, added)]
+        for (const { id } of [second, first]) await bus.rerun({ ids: [id] })
+        await bus.advance(2 * hour)
+        expect(fired).toEqual(afterAdded)
+      })
     })
 
     it('differs from a new message with a forgotten id, which sets its timer', async () => {

@@ -62,8 +62,11 @@ export interface TimerCall {
   readonly callId?: string | undefined
   /** Values of `callId` to forget, unless this call is a repeat. A call that lists its own is none, and replaces that record. */
   readonly undoes?: readonly string[]
-  /** In a rerun: a UUID for the timer, under which each change is recorded. A `callId` from before that change counts as new. */
-  readonly rerunMark?: string | undefined
+  /**
+   * In a rerun: a UUID for the timer, under which each change is recorded, and the `rerunPosition` of the message. A
+   * `callId` from before that change counts as new, unless its message has an earlier position.
+   */
+  readonly rerunMark?: { readonly id: string; readonly position: number } | undefined
   /** Called if the `callId` of a `set` is known, with the message id of the first call. */
   readonly onRepeat?: (messageId: string) => void
   /** First waits for the other transactions that have set this, since they lock many timers in any order. */

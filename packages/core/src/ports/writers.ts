@@ -17,6 +17,7 @@ export interface WriteOptions extends Omit<
   | 'originalId'
   | 'timerId'
   | 'rerunId'
+  | 'rerunPosition'
   | 'startsWithLease'
   | 'hasSagaKey'
   | 'hasSendKey'

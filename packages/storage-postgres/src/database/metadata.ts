@@ -24,6 +24,7 @@ type Metadata = Pick<
   | 'priority'
   | 'replayId'
   | 'rerunId'
+  | 'rerunPosition'
 >
 
 /**
@@ -44,6 +45,7 @@ export function encodeMetadata(message: Metadata): string | null {
     priority: message.priority,
     startsWithLease: message.startsWithLease,
     rerunId: message.rerunId,
+    rerunPosition: message.rerunPosition,
     hasSendKey: message.hasSendKey,
     sagaInstance: message.sagaInstance,
     sagaRequests: message.sagaRequests,

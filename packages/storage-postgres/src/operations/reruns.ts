@@ -50,7 +50,10 @@ export function createReruns(read: Run, write: Write, names: Names): RerunStore 
           [ids, timerLimits.firedMs, rerun.again ? ['handled', 'rerun'] : ['handled']],
         )
         const copies = originals.map(([original, id, metadata]) => {
-          const copy = rerunCopy({ ...decodeMetadataIfAny(metadata ?? '{}'), id: String(id) }, rerun)
+          const copy = rerunCopy(
+            { ...decodeMetadataIfAny(metadata ?? '{}'), id: String(id), rerunPosition: Number(original) },
+            rerun,
+          )
           return { original, id: copy.id, source: storedId(copy.sourceId), metadata: encodeMetadata(copy) }
         })
         if (copies.length === 0) return 0

@@ -13,11 +13,17 @@ const dueOf = (at: string, afterMs: string): string =>
 
 /** Cancels a timer. */
 export function cancelSql(names: Names): GuardedText {
-  return evaluate(`${names.fn('timer_change')}(${callArguments}, p_rerun_mark => $7::text::uuid)`)
+  return evaluate(
+    `${names.fn('timer_change')}(${callArguments}, p_rerun_mark => $7::text::uuid, p_rerun_position => $8::text::bigint)`,
+  )
 }
 
-/** The first values of {@link cancelSql} and {@link setSql}. */
-export function callValues(call: TimerKey & TimerCall): unknown[] {
+/** The values of {@link cancelSql}. */
+export function cancelValues(call: TimerKey & TimerCall): unknown[] {
+  return [...callValues(call), call.rerunMark?.id ?? null, call.rerunMark?.position.toString() ?? null]
+}
+
+function callValues(call: TimerKey & TimerCall): unknown[] {
   const { key, contractName, tenantId = '', callId, isSerialized = false, undoes = [] } = call
   return [key, contractName, tenantId, callId ?? null, String(isSerialized), textArray(undoes)]
 }
@@ -27,7 +33,7 @@ export function setSql(names: Names): GuardedText {
   return evaluate(`${names.fn('timer_change')}(${callArguments},
     ${dueOf('$7::text', '$8::text')}, $9::text::uuid, $10::text, decode($11::text, 'base64'),
     clock_timestamp() + ${ms('$12::text')}, $13::text::boolean, $14::text, $15::text::bigint, $16::text::boolean, $17::text,
-    p_rerun_mark => $18::text::uuid)`)
+    p_rerun_mark => $18::text::uuid, p_rerun_position => $19::text::bigint)`)
 }
 
 /** The values of {@link setSql}. */
@@ -46,7 +52,8 @@ export function setValues(timer: NewTimer): unknown[] {
     series?.tickAt,
     series?.skipsOverlap,
     timer.idSeed,
-    timer.rerunMark,
+    timer.rerunMark?.id,
+    timer.rerunMark?.position,
   ]
   return [...callValues({ ...message, ...timer }), ...values.map((value) => value?.toString() ?? null)]
 }

@@ -12,8 +12,8 @@ import type { Names } from '../schema/names.ts'
 import { createTakeDue } from './take-due.ts'
 import { ms, timeOf } from './time-sql.ts'
 import {
-  callValues,
   cancelSql,
+  cancelValues,
   readAnswer,
   setSql,
   setValues,
@@ -157,11 +157,7 @@ export function createTimerStore({
     },
     merge,
     cancel: async (given, transaction) =>
-      (await change(
-        sql.cancel,
-        { values: [...callValues(given), given.rerunMark ?? null], rows: [] },
-        transaction,
-      )) as CancelOutcome,
+      (await change(sql.cancel, { values: cancelValues(given), rows: [] }, transaction)) as CancelOutcome,
     prune: async () => Number((await database.run('prune timers', pruneSql, []))[0]?.[0]) === pruneBatch,
     async countPending() {
       await migrated()

@@ -222,6 +222,8 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
       called_at: 'Time of the first call; for a reserved id, the due time',
       message_id: 'The message that it scheduled',
       outcome: 'What it returned',
+      rerun_position:
+        'In the record of the last change that a rerun has made to a timer: the seq of the original message',
     },
   ],
   schedule: [

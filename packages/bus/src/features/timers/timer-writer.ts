@@ -81,11 +81,14 @@ export function createTimerWriter<TTransaction>({
     from: CancelOptions<TTransaction>['from'],
     transaction: TTransaction | undefined,
   ): TimerCall => {
-    const isRerun = (from as Partial<HandlerContext> | undefined)?.rerunId !== undefined
+    const position = (from as Partial<HandlerContext> | undefined)?.rerunPosition
     const { contractName, tenantId = '', key } = timer
     return {
-      ...(isRerun && {
-        rerunMark: idOfDelivery('litebus.rerun', JSON.stringify([contractName, tenantId, key])),
+      ...(position !== undefined && {
+        rerunMark: {
+          id: idOfDelivery('litebus.rerun', JSON.stringify([contractName, tenantId, key])),
+          position,
+        },
       }),
       ...(from !== undefined && identify(from, kind, timer, transaction)),
       isSerialized:

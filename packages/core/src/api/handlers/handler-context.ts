@@ -38,6 +38,8 @@ export interface HandlerContext<TTransaction = unknown> extends HandlerIdentity 
   readonly replayId?: string
   /** Present if the message has succeeded before, and an operator runs it again. */
   readonly rerunId?: string
+  /** In a rerun: the original position of the message in its inbox. A later message has a greater one. */
+  readonly rerunPosition?: number
   /** Application headers. */
   readonly headers: Readonly<Record<string, string>>
   /** When the message was stored, or published. */

@@ -39,6 +39,8 @@ export interface MessageMetadata {
   readonly replayId?: string
   /** In the inbox: the rerun that has copied it from a succeeded message. */
   readonly rerunId?: string
+  /** With `rerunId`: the position of that message in the inbox. */
+  readonly rerunPosition?: number
   /** In the inbox: identifies the firing of a timer that can still be cancelled. All copies of its message share it. */
   readonly timerId?: string
   /** The store may start that timer when it leases the message as the first of its key, and then omit `timerId`. */

@@ -186,7 +186,8 @@ function timerTables(names: Names): readonly string[] {
   id uuid primary key,
   called_at timestamptz not null,
   message_id uuid,
-  outcome text
+  outcome text,
+  rerun_position bigint
 )`,
     `create index ${names.index('timer_call_age')} on ${names.timerCall} (called_at)`,
     `create table ${names.schedule} (

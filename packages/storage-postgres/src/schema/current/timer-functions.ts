@@ -60,7 +60,8 @@ function changeFunction(names: Names): string {
   p_key text, p_contract text, p_tenant text, p_call uuid, p_is_serialized boolean, p_undoes uuid[],
   p_due timestamptz default null, p_id uuid default null, p_message text default null, p_body bytea default null,
   p_deadline timestamptz default null, p_is_unique boolean default false, p_recurrence text default null, p_tick_ms bigint default null,
-  p_skips_overlap boolean default null, p_id_seed text default null, p_triggered_at timestamptz default null, p_rerun_mark uuid default null
+  p_skips_overlap boolean default null, p_id_seed text default null, p_triggered_at timestamptz default null,
+  p_rerun_mark uuid default null, p_rerun_position bigint default null
 ) returns text
 ${settings}
 as $litebus$
@@ -82,7 +83,7 @@ begin
     insert into ${timerCall} (id, called_at, message_id) values (p_call, v_now, p_id) on conflict do nothing;
     if not found and (p_call = any (p_undoes)) is not true then
       select concat_ws(' ', c.outcome, c.message_id) into v_outcome from ${timerCall} c where c.id = p_call
-        and not exists (select from ${timerCall} m where m.id = p_rerun_mark and m.called_at > c.called_at);
+        and not exists (select from ${timerCall} m where m.id = p_rerun_mark and m.called_at > c.called_at and m.rerun_position <= p_rerun_position);
       if found then return v_outcome; end if;
     end if;
   end if;
@@ -163,7 +164,8 @@ begin
     v_outcome := case when v_is_waiting then 'rescheduled' else 'scheduled' end;
   end if;
   if p_rerun_mark is not null and (p_message is not null or v_outcome = 'cancelled') then
-    insert into ${timerCall} (id, called_at) values (p_rerun_mark, v_now) on conflict (id) do update set called_at = v_now;
+    insert into ${timerCall} (id, called_at, rerun_position) values (p_rerun_mark, v_now, p_rerun_position)
+    on conflict (id) do update set called_at = v_now, rerun_position = p_rerun_position;
   end if;
   p_undoes := array_remove(p_undoes, p_call);
   if p_undoes <> '{}' then delete from ${timerCall} c where c.id = any (p_undoes); end if;

@@ -20,6 +20,7 @@ export const version6: Migration = {
       ]),
     ),
     ...[names.inbox.done, names.action].map((table) => addColumns(table, ['rerun_id uuid'])),
+    addColumns(names.timerCall, ['rerun_position bigint']),
     addColumns(
       names.history,
       ['timed', 'wait_ms', 'run_ms', 'attempts', 'max_run_ms'].map(
