@@ -1,4 +1,4 @@
-import { mkdtemp, rm } from 'node:fs/promises'
+import { mkdtemp } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
@@ -6,6 +6,7 @@ import pg from 'pg'
 import { blockOfGuide, createGuideProject, type GuideProject } from '../../../support/nestjs/guide-project.ts'
 import { startApplication } from '../../../support/nestjs/start-application.ts'
 import { packPackages } from '../../../support/packaging/pack-packages.ts'
+import { removeProjects } from '../../../support/packaging/remove-projects.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 import { eventually } from '../../../support/services/index.ts'
 
@@ -23,7 +24,9 @@ await describeWithServices('the NestJS guide', ['postgres', 'rabbitmq'], ({ post
     work = await mkdtemp(join(tmpdir(), 'litebus-nestjs-'))
     await packPackages(join(work, 'vendor'))
   }, 300_000)
-  afterAll(() => rm(work, { recursive: true, force: true }), 120_000)
+  afterAll(() => {
+    removeProjects(work)
+  })
 
   async function openServers() {
     const database = await postgres.createDatabase()

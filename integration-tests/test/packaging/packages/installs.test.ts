@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { mkdir, mkdtemp, writeFile } from 'node:fs/promises'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
@@ -13,6 +13,7 @@ import {
 } from '../../../support/packaging/installed-project.ts'
 import { memoryPlace, transportOf } from '../../../support/packaging/open-place.ts'
 import { builtPackages, writeTarballs } from '../../../support/packaging/pack-packages.ts'
+import { removeProjects } from '../../../support/packaging/remove-projects.ts'
 import { snapshotRepository } from '../../../support/packaging/snapshot-repository.ts'
 import { readQuickStart, runQuickStart } from '../../../support/readmes/quick-start.ts'
 import { readmeExample } from '../../../support/readmes/readme-example.ts'
@@ -34,8 +35,8 @@ beforeAll(async () => {
     selected === undefined ? await writeTarballs(join(work, 'tarballs')) : (JSON.parse(selected) as string[])
   project = await createInstalledProject(join(work, 'from-tarballs'), [...packages, 'pg', 'amqplib'])
 }, 360_000)
-afterAll(async () => {
-  await rm(work, { recursive: true, force: true })
+afterAll(() => {
+  removeProjects(work)
 })
 
 /** Serves the console from the ESM and the CommonJS build, on the oldest Node that is supported. */

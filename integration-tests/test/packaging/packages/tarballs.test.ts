@@ -1,4 +1,4 @@
-import { mkdtemp, rm, stat, writeFile } from 'node:fs/promises'
+import { mkdtemp, stat, writeFile } from 'node:fs/promises'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
@@ -17,6 +17,7 @@ import { exportsByImport, exportsByRequire } from '../../../support/packaging/lo
 import { sizeBudgets } from '../../../support/packaging/size-budgets.ts'
 import { builtPackages, packPackages, type PackedPackage } from '../../../support/packaging/pack-packages.ts'
 import { runBundled, testInNestProject } from '../../../support/packaging/projects.ts'
+import { removeProjects } from '../../../support/packaging/remove-projects.ts'
 import { runCommand } from '../../../support/services/run-command.ts'
 
 const names = await builtPackages()
@@ -38,8 +39,8 @@ beforeAll(async () => {
   await prepareTypeCheck(work, adapterTypes)
 }, 360_000)
 
-afterAll(async () => {
-  await rm(work, { recursive: true, force: true })
+afterAll(() => {
+  removeProjects(work)
 })
 
 function consumerOf(name: string): string {
@@ -145,13 +146,11 @@ describe('all packages', () => {
     60_000,
   )
 
-  test('load together in one project as they do alone', async () => {
+  test.each(names)('have the same exports of %s as its own installation', async (name) => {
     const node = process.execPath
-    for (const name of names) {
-      const together = await exportsByImport({ node, folder: consumerOf('all'), name })
-      expect(together).toEqual(await exportsByImport({ node, folder: consumerOf(name), name }))
-    }
-  }, 300_000)
+    const together = await exportsByImport({ node, folder: consumerOf('all'), name })
+    expect(together).toEqual(await exportsByImport({ node, folder: consumerOf(name), name }))
+  })
 
   test.each(compilers)(
     'have strict types for %s, each alone and together',
