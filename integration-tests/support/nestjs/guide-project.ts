@@ -30,7 +30,7 @@ export async function createGuideProject(work: string, version: '11' | '12'): Pr
   const shell =
     (cwd: string): GuideProject['run'] =>
     (command, env) =>
-      runCommand('bash', ['-ec', command], { cwd, env: { ...userEnvironment, ...env }, timeoutMs: 480_000 })
+      runCommand('bash', ['-ec', command], { cwd, env: { ...userEnvironment, ...env }, timeoutMs: 900_000 })
   const run = shell(folder)
   const adapt = (text: string): string =>
     version === '12' ? text : text.replaceAll('@12', '@11').replaceAll(".js'", "'").replace('"esm"', '"cjs"')

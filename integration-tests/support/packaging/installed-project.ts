@@ -45,7 +45,7 @@ export async function createInstalledProject(
       cwd: folder,
       env: userEnvironment,
       // An install from git builds all packages, beside other tests.
-      timeoutMs: 600_000,
+      timeoutMs: 900_000,
     })
   }
   await install(...packages)

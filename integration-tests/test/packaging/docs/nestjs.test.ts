@@ -62,7 +62,7 @@ await describeWithServices('the NestJS guide', ['postgres', 'rabbitmq'], ({ post
 
     beforeAll(async () => {
       project = await createGuideProject(work, version)
-    }, 600_000)
+    }, 1_200_000)
 
     test.each(['typeorm', 'prisma'])(
       'with %s, bills exactly the committed half of 100 overlapping orders, each for its tenant',

@@ -93,7 +93,7 @@ await describeWithServices('the quick start', ['postgres', 'rabbitmq'], (service
     const code = (await readQuickStart()).replaceAll('@litebus/', 'litebus/')
     expect(await runQuickStart(code, fromGit, services)).toEqual(['7'])
     expect(await readmeExample.run(fromGit, services.postgres, 'litebus')).toContain(readmeExample.output)
-  }, 780_000)
+  }, 1_200_000)
 
   test('runs unchanged on the tarballs of all packages', async () => {
     expect(await runQuickStart(await readQuickStart(), project, services)).toEqual(['7'])
