@@ -2,7 +2,8 @@ import { describe, expect, test } from '@jest/globals'
 import { eventually } from '../../../../integration-tests/support/services/index.ts'
 import { arrange, outbound, untilDelivered } from '../support/arrange.ts'
 
-const lockDurationMs = 3000
+/** A renewal has three eighths of this, and a busy machine can stall a process for seconds. */
+const lockDurationMs = 10_000
 const declared = { lockDurationMs }
 const long = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 2.5 * lockDurationMs))
 
