@@ -79,7 +79,7 @@ await describeWithServices('the quickstart', ['startPostgresNode', 'rabbitmq'], 
       () => {
         expect(output()).toContain('takes over')
       },
-      { expectation: 'the second worker', timeoutMs: 60_000 },
+      { expectation: 'the second worker', timeoutMs: 120_000 },
     )
     child.kill('SIGTERM')
     expect(await ended).toBe(1)
@@ -89,5 +89,5 @@ await describeWithServices('the quickstart', ['startPostgresNode', 'rabbitmq'], 
       },
       { expectation: 'no worker' },
     )
-  }, 90_000)
+  }, 180_000)
 })

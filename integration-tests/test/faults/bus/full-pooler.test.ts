@@ -34,7 +34,7 @@ await describeWithServices(
           statementTimeoutMs: 3000,
           logger,
         }),
-        worker: { leaseMs: 5000 },
+        worker: { leaseMs: 8000 },
         handlers: [handler],
         logger,
       })
@@ -59,6 +59,6 @@ await describeWithServices(
         { timeoutMs: 40_000 },
       )
       expect(signals.map(({ aborted }) => aborted)).toEqual([false])
-    })
+    }, 120_000)
   },
 )

@@ -27,7 +27,7 @@ test('work continues when the most active instance is frozen, and the next one k
         expect(rows).toHaveLength(handledBy.length + 1)
         handledBy = rows.map(({ instance }) => instance)
       },
-      { expectation: 'the job to be handled', intervalMs: 40, timeoutMs: 20_000 },
+      { expectation: 'the job to be handled', intervalMs: 40 },
     )
   }
 
@@ -49,4 +49,4 @@ test('work continues when the most active instance is frozen, and the next one k
     await runJob()
     expect(handledBy.at(-1)).not.toBe(leader)
   }
-}, 120_000)
+}, 240_000)

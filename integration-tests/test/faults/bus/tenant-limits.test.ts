@@ -43,6 +43,8 @@ test('three processes keep to the limit of each tenant and pass a backlog, also 
       response.writeHead(204).end()
     }).listen(0, '127.0.0.1'),
   )
+  // After a stall, an idle timeout could reset a request, and the worker would lose the leases that it reports.
+  api.keepAliveTimeout = 180_000
   await once(api, 'listening')
   const { port } = api.address() as AddressInfo
   const workers: WorkerProcess[] = []

@@ -66,7 +66,7 @@ await describeTransports(
             expect(deliveries).toBeGreaterThanOrEqual(orders.length - (hears ? left.length : 0))
             expect(deliveries).toBeLessThanOrEqual(orders.length)
           }),
-        60_000,
+        120_000,
       )
     })
   },

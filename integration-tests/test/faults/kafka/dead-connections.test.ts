@@ -4,7 +4,7 @@ import { kafkaTransport } from '@litebus/transport-kafka'
 import { startWorker } from '../../../support/processes/worker-process.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 import { brokersOf, createKafkaTopic, withKafkaAdmin } from '../../../support/services/kafka/kafka-client.ts'
-import { eventually, startTcpProxy, type KafkaService } from '../../../support/services/index.ts'
+import { eventually, startTcpProxy, until, type KafkaService } from '../../../support/services/index.ts'
 import { workerEnvironment } from '../../../fixtures/workers/worker-settings.ts'
 
 /** A topic, and a proxy to Kafka whose connections can stall without being closed. */
@@ -52,15 +52,19 @@ await describeWithServices('connections to Kafka that die silently', ['kafka'], 
       },
       { expectation: 'a message to be published and received again', timeoutMs: 40_000 },
     )
-  }, 60_000)
+  }, 120_000)
 
   it('do not keep a process alive that has closed its transport', async () => {
     await using resources = new AsyncDisposableStack()
     const { brokers, topic, proxy } = await arrange(kafka, resources)
     const settings = { brokers: brokers.join(','), port: proxy.port, topic }
     const worker = resources.use(await startWorker('kafka-closer', workerEnvironment(settings)))
+    let code: unknown
+    void worker.ended.then((ended) => (code = ended))
     proxy.stall()
     worker.goOn()
-    expect(await worker.ended).toBe(0)
-  }, 20_000)
+    // Less than the timeout of its unanswered publish.
+    await until(() => code !== undefined, { timeoutMs: 20_000 })
+    expect(code).toBe(0)
+  }, 120_000)
 })

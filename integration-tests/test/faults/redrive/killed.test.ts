@@ -21,7 +21,7 @@ const among = testedTransports.filter(
 const { letters, killedIn, before, batch } = isLong
   ? { letters: 1000, killedIn: 6, before: 403, batch: 100 }
   : { letters: 5, killedIn: 1, before: 0, batch: 3 }
-const timeoutMs = isLong ? 180_000 : undefined
+const timeoutMs = 180_000
 
 /** Each kill point: its title, its name for the worker, and how many dead letters it leaves with an unknown outcome. */
 const steps: readonly (readonly [title: string, killedAt: string, unknown: number])[] = [

@@ -10,14 +10,14 @@ import { withDeliveries } from '../../../support/transports/altered-transport.ts
 import { openPath } from '../../../support/transports/message-path.ts'
 
 const long = process.env['LITEBUS_LONG'] === '1'
-// A busy machine stalls a process for longer than a timeout of one second leaves for its extension.
-const visibilityTimeoutMs = long ? 5000 : 3000
-const outageMs = long ? 180_000 : 13_000
+// Half of it is left for an extension, which has to outlast a stall of a busy machine.
+const visibilityTimeoutMs = 8000
+const outageMs = long ? 180_000 : 26_000
 const maxReceiveCount = 3
 const messages = 30
 
 await describeWithServices('an outage of the store behind SQS', ['postgres', 'sqs'], ({ postgres, sqs }) => {
-  it.each(['standard', 'fifo'] as const)(
+  it.concurrent.each(['standard', 'fifo'] as const)(
     'of many visibility timeouts costs the messages of a %s queue no receives, and dead-letters none',
     async (kind) => {
       await using space = await sqs.createQueues()

@@ -40,8 +40,9 @@ await describeWithServices('a worker that is cut off from PostgreSQL', ['postgre
     await eventually(
       async () => {
         expect((await pool.query('select from litebus.owner')).rowCount).toBe(1)
+        expect(events).toEqual(['first 1'])
       },
-      { expectation: 'the first worker to be registered' },
+      { expectation: 'the first worker to be registered and in its handler' },
     )
     proxy.refuse()
     proxy.cut()

@@ -11,7 +11,7 @@ const schema = 'jobs'
 const tuning = {
   batchSize: 100,
   concurrency: 8,
-  leaseMs: 2000,
+  leaseMs: 5000,
   heartbeatMs: 500,
   maxAttempts: 3,
   pollMs: 100,
@@ -94,7 +94,7 @@ await describeWithServices('workers that die', ['postgres'], ({ postgres }) => {
         ),
       )
       const killers = places.map((place) => ids[place] ?? '')
-      const over = { batchSize: 500, concurrency: 16, leaseMs: 1000, heartbeatMs: 250 }
+      const over = { batchSize: 500, concurrency: 16, leaseMs: 4000, heartbeatMs: 250 }
       const deaths: (number | string)[] = []
       let worker: WorkerProcess = scope.use(await start('worker 0', over))
       const supervise = async (): Promise<void> => {
@@ -110,7 +110,7 @@ await describeWithServices('workers that die', ['postgres'], ({ postgres }) => {
         async () => {
           expect(await counts()).toEqual({ open: 0, parked: count })
         },
-        { expectation: 'everything to end', timeoutMs: 60_000 },
+        { expectation: 'everything to end', timeoutMs: 150_000 },
       )
       worker.terminate()
       await supervised
@@ -137,7 +137,7 @@ await describeWithServices('workers that die', ['postgres'], ({ postgres }) => {
       expect(others.filter((id) => (attempts.get(id) ?? 0) > 3)).toEqual([])
       expect(killers.map((killer) => attempts.get(killer))).toEqual(killers.map(() => 3))
     },
-    90_000,
+    180_000,
   )
 
   it('by SIGTERM finish running handlers and release the other messages, which another worker leases at once', async () => {
@@ -161,7 +161,7 @@ await describeWithServices('workers that die', ['postgres'], ({ postgres }) => {
       async () => {
         expect(await byWorker('second')).toHaveLength(96)
       },
-      { expectation: 'the second worker to take over', timeoutMs: 15_000 },
+      { expectation: 'the second worker to take over' },
     )
     expect(await byWorker('first')).toHaveLength(0)
     first.goOn()

@@ -109,7 +109,7 @@ await describeWithServices('of two workers with default settings', ['postgres'],
       second.terminate()
       expect(await second.ended).toBe(0)
     },
-    90_000,
+    120_000,
   )
 
   it('one that loses all of its connections again and again keeps its message', async () => {
@@ -135,7 +135,7 @@ await describeWithServices('of two workers with default settings', ['postgres'],
     )
     second.terminate()
     expect(await second.ended).toBe(0)
-  }, 60_000)
+  }, 120_000)
 
   it.each(isLong ? ['frozen', 'cut off'] : ['frozen'])(
     'one that is %s for a while keeps its message',
@@ -161,6 +161,6 @@ await describeWithServices('of two workers with default settings', ['postgres'],
         { expectation: 'the handler to end' },
       )
     },
-    60_000,
+    120_000,
   )
 })

@@ -57,6 +57,7 @@ await describeWithServices(
       const operations = createServiceOperations({ storage: bus.storage })
       for (const filter of [{ to: 'search' }, { ids: [id] }])
         await operations.replay({ ...filter, actor: 'ada', reason: 'history' })
+      await bus.drain()
       expect(await read()).toBe('for all\n0 0\n')
     }, 120_000)
   },

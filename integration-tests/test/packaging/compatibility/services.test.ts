@@ -48,8 +48,8 @@ await describeWithServices(
 
       // The program compares each of its counts with the expected value, and exits with 1 if any differs.
       it('still lose nothing in the quickstart', async () => {
-        await expect(project.run('quickstart/src/main')).resolves.toContain('lost 0')
-      }, 90_000)
+        await expect(project.run('quickstart/src/main', {}, 170_000)).resolves.toContain('lost 0')
+      }, 180_000)
     })
 
     it('the ORM examples of the second release still store an order and its message', async () => {

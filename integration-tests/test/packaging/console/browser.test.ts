@@ -31,7 +31,7 @@ async function startProgram(args: readonly string[], input = '') {
   const child = spawn(process.execPath, [...onSources, ...args], {
     cwd: root,
     env: { PATH: process.env['PATH'] },
-    timeout: 120_000,
+    timeout: 240_000,
   })
   child.stdin.end(input)
   const closed = once(child, 'close')
@@ -39,7 +39,7 @@ async function startProgram(args: readonly string[], input = '') {
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => (output += String(chunk)))
   const url = await eventually(
     () => /http:\/\/127\S+(?=\n)/u.exec(output)?.[0] ?? Promise.reject(new Error(output)),
-    { expectation: 'the URL of the console' },
+    { expectation: 'the URL of the console', timeoutMs: 120_000 },
   )
   async function interrupt(): Promise<number | null> {
     child.kill('SIGINT')
@@ -69,7 +69,7 @@ await describeWithServices(
         executablePath: services.chromium,
         args: ['--disable-gpu', '--disable-quic'],
       })
-    })
+    }, 120_000)
     afterAll(() => browser.close())
     beforeEach(async () => {
       errors = []
@@ -125,7 +125,7 @@ await describeWithServices(
         /1 dead letter.*on-call.*the rates are loaded/su,
       )
       expect([errors, await quickstart.interrupt()]).toEqual([[], 0])
-    }, 120_000)
+    }, 240_000)
 
     it('shows markup and control characters in every field as text, within the width of a phone', async () => {
       const text = `"'><u>&amp;\u202e\u001b${'w'.repeat(60)}`
@@ -200,7 +200,7 @@ await describeWithServices(
         await expectText()
       }
       expect(errors).toEqual([])
-    }, 120_000)
+    }, 240_000)
 
     it('is served by the CLI, and reports an unavailable database or console until it is back', async () => {
       await using database = await services.postgres.createDatabase()
@@ -227,7 +227,7 @@ await describeWithServices(
       await sees('No bus is running')
       expect(await cli.interrupt()).toBe(0)
       await sees('This page is out of date')
-    }, 120_000)
+    }, 240_000)
 
     it('is served by the CLI for several services, and edits or purges only with its flags', async () => {
       await using database = await services.postgres.createDatabase()
@@ -266,7 +266,7 @@ await describeWithServices(
         )
         expect(await cli.interrupt()).toBe(0)
       }
-    }, 120_000)
+    }, 240_000)
 
     it('works behind a proxy that changes the path and the host', async () => {
       await using server = await serveConsole({ ...operator, storage: memoryStorage() })

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
 import pg from 'pg'
-import { uuidV7 } from '@litebus/core'
+import { systemClock, uuidV7, type Clock } from '@litebus/core'
 import type { NewMessage } from '@litebus/core/adapter'
 import {
   eventually,
@@ -12,7 +12,7 @@ import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
 
 const schema = freshSchema()
 const request = { owner: 'w', limit: 10, leaseMs: 60_000, maxAttempts: 3 }
-const limits = { connectTimeoutMs: 1500, statementTimeoutMs: 1500 }
+const limitMs = 15_000
 const message = (): NewMessage => ({
   id: uuidV7(),
   contractName: 'a',
@@ -32,18 +32,26 @@ interface Line extends AsyncDisposable {
   readonly proxy: TcpProxy
   readonly pool: pg.Pool
   readonly storage: PostgresStorage
+  /** How many times faster new timers of the storage run. Raised only while no response can arrive. */
+  readonly timers: { speed: number }
 }
 
 /** A storage whose every byte goes through a proxy. */
-async function openLine(max = 2): Promise<Line> {
+async function openLine(max = 2, statementTimeoutMs = limitMs): Promise<Line> {
   const scope = new AsyncDisposableStack()
   const proxy = scope.use(await startTcpProxy({ port: Number(new URL(databaseUrl()).port) }))
   const pool = new pg.Pool({ connectionString: proxy.through(databaseUrl()), max })
   pool.on('error', () => undefined)
   scope.defer(() => pool.end())
-  const storage = scope.use(postgresStorage({ pool, schema, listen: false, ...limits }))
+  const timers = { speed: 1 }
+  const clock: Clock = {
+    ...systemClock,
+    schedule: (delayMs, callback) => systemClock.schedule(delayMs / timers.speed, callback),
+  }
+  const limits = { connectTimeoutMs: limitMs, statementTimeoutMs }
+  const storage = scope.use(postgresStorage({ pool, schema, listen: false, clock, ...limits }))
   await storage.inbox.probe()
-  return { proxy, pool, storage, [Symbol.asyncDispose]: () => scope.disposeAsync() }
+  return { proxy, pool, storage, timers, [Symbol.asyncDispose]: () => scope.disposeAsync() }
 }
 
 describe('a network that silently drops packets', () => {
@@ -53,6 +61,7 @@ describe('a network that silently drops packets', () => {
     await inbox.append([message()])
     const leases = (await inbox.lease(request)).envelopes.map(({ lease }) => lease)
     line.proxy.stall()
+    line.timers.speed = 15
     await expect(inbox.renew(leases, 60_000)).rejects.toMatchObject(unavailable)
     await expect(inbox.settle(leases.map((lease) => ({ kind: 'succeeded', lease })))).rejects.toMatchObject(
       unavailable,
@@ -67,9 +76,8 @@ describe('a network that silently drops packets', () => {
   it('times out the lookup of one message as quickly as the settle before it', async () => {
     await using line = await openLine()
     line.proxy.stall()
-    await expect(line.storage.inbox.get(uuidV7())).rejects.toThrow(
-      `within ${String(limits.statementTimeoutMs)} ms`,
-    )
+    line.timers.speed = 15
+    await expect(line.storage.inbox.get(uuidV7())).rejects.toThrow(`within ${String(limitMs)} ms`)
     line.proxy.resume()
     line.proxy.cut()
   })
@@ -78,19 +86,21 @@ describe('a network that silently drops packets', () => {
     await using line = await openLine(1)
     const { inbox } = line.storage
     line.proxy.stallOpen()
+    line.timers.speed = 15
     await expect(inbox.append([message()])).rejects.toMatchObject(unavailable)
+    line.timers.speed = 1
     const [result] = await inbox.append([message()])
     expect(result?.status).toBe('inserted')
   })
 
   it('does not end what a handler does in its transaction', async () => {
-    await using line = await openLine()
+    await using line = await openLine(2, 4000)
     const { inbox } = line.storage
     await inbox.append([message()])
     const [leased] = (await inbox.lease(request)).envelopes
     if (leased === undefined) throw new Error('expected a message')
     const result = await inbox.completeInTransaction(leased.lease, async (transaction) => {
-      await transaction.query('select pg_sleep(2.5)')
+      await transaction.query('select pg_sleep(5)')
     })
     expect(result).toBe('applied')
   })
