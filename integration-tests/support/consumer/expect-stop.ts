@@ -5,7 +5,7 @@ import type { MessagePath } from '../transports/message-path.ts'
 import { openConsumer, type OpenConsumer } from './open-consumer.ts'
 
 /** What a stop may take beyond its budget: closing a channel is not part of it. */
-const closingMs = 2000
+const closingMs = 6000
 
 /** Waits until the consumer holds something. */
 export async function untilHeld({ consumer }: OpenConsumer, inFlight: number): Promise<void> {

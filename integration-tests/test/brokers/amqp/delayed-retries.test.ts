@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals'
 import { createConsumer, type Consumer, type ConsumerOptions } from '@litebus/consumer'
-import { defineHandler, retry } from '@litebus/core'
+import { defineHandler, retry, systemClock } from '@litebus/core'
 import { amqpTransport } from '@litebus/transport-amqp'
 import { connect } from 'amqplib'
 import { allQueues } from '../../../../packages/transport-amqp/src/topology/delay-queues.ts'
@@ -10,6 +10,7 @@ import { eventually } from '../../../support/services/index.ts'
 import { contractHeaders, orderBody, orderPlaced } from '../../../support/transports/message-path.ts'
 import { keepLog } from '../../../support/transports/open-source.ts'
 
+const holdLimitMs = 60_000
 const brokerDelayed: ConsumerOptions['retry'] = {
   mode: 'brokerDelayed',
   ordering: 'allowReorder',
@@ -85,9 +86,11 @@ await describeWithServices('a retry through a delay of RabbitMQ', ['rabbitmq'], 
       },
       { expectation: 'the queue of the delay to be full' },
     )
+    let skippedMs = 0
+    const clock = { ...systemClock, monotonic: () => systemClock.monotonic() + skippedMs }
     const log = keepLog()
     const handled: string[] = []
-    const start = async (holdLimitMs: number): Promise<Consumer> => {
+    const start = async (): Promise<Consumer> => {
       const consumer = createConsumer({
         transport,
         source: work,
@@ -97,6 +100,7 @@ await describeWithServices('a retry through a delay of RabbitMQ', ['rabbitmq'], 
           deadLetterDestination: dead,
         },
         holdLimitMs,
+        clock,
         restartDelayMs: 100,
         logger: log.logger,
         handlers: [
@@ -112,7 +116,7 @@ await describeWithServices('a retry through a delay of RabbitMQ', ['rabbitmq'], 
       await consumer.start()
       return consumer
     }
-    await using impatient = await start(1500)
+    await using impatient = await start()
     expect(await send('a', 0)).toBe('confirmed')
     await eventually(
       () => {
@@ -121,6 +125,7 @@ await describeWithServices('a retry through a delay of RabbitMQ', ['rabbitmq'], 
       { expectation: 'intake to pause', intervalMs: 5 },
     )
     expect(log.text()).toMatch(/handoff failed.*BROKER_REFUSED/u)
+    skippedMs = holdLimitMs
     await eventually(
       () => {
         expect(impatient.counts().returned).toBeGreaterThan(0)
@@ -135,7 +140,7 @@ await describeWithServices('a retry through a delay of RabbitMQ', ['rabbitmq'], 
       },
       { expectation: 'the original to be in its queue' },
     )
-    await using patient = await start(60_000)
+    await using patient = await start()
     await eventually(
       () => {
         expect(patient.pausedBy).toEqual(['handoff'])
@@ -178,13 +183,16 @@ await describeWithServices('a retry through a delay of RabbitMQ', ['rabbitmq'], 
     const admin = await connect(vhost.url)
     const channel = await admin.createChannel()
     await using transport = amqpTransport({ url: vhost.url, topology })
+    let skippedMs = 0
+    const clock = { ...systemClock, monotonic: () => systemClock.monotonic() + skippedMs }
     const log = keepLog()
     let fails = true
     await using consumer: Consumer = createConsumer({
       transport,
       source: work,
       retry: { ...brokerDelayed, deadLetterDestination: dead },
-      holdLimitMs: 1500,
+      holdLimitMs,
+      clock,
       restartDelayMs: 100,
       logger: log.logger,
       handlers: [
@@ -208,6 +216,7 @@ await describeWithServices('a retry through a delay of RabbitMQ', ['rabbitmq'], 
       { expectation: 'intake to pause' },
     )
     expect(log.text()).toMatch(/handoff failed.*DESTINATION_MISSING|UNROUTABLE/u)
+    skippedMs = holdLimitMs
     await eventually(
       () => {
         expect(consumer.counts()).toMatchObject({ returned: 1, acked_retry: 0, acked_dead_letter: 0 })

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals'
-import { reject, retry } from '@litebus/core'
+import { reject, retry, systemClock } from '@litebus/core'
 import type { PublishOutcome } from '@litebus/core/adapter'
 import { expectTerminals } from '../../../support/consumer/expect-terminals.ts'
 import { openConsumer } from '../../../support/consumer/open-consumer.ts'
@@ -200,7 +200,9 @@ await describeTransports('the settlement of a consumer', ({ profile, withPath })
   if (profile.kinds.plain.perMessageAck) {
     it('holds a message too large to copy, pauses intake with the reason, returns it once, and consumes nothing more', () =>
       withPath(async (path) => {
-        const subject = await openConsumer(path, { maxMessageBytes: 0, holdLimitMs: 1500 })
+        let skippedMs = 0
+        const clock = { ...systemClock, monotonic: () => systemClock.monotonic() + skippedMs }
+        const subject = await openConsumer(path, { maxMessageBytes: 0, holdLimitMs: 60_000, clock })
         await subject.put({ messageId: 'large', body: unpublishable })
         await subject.consumer.start()
         await eventually(
@@ -210,6 +212,7 @@ await describeTransports('the settlement of a consumer', ({ profile, withPath })
           { expectation: 'intake to pause', intervalMs: 5 },
         )
         expect(subject.text()).toMatch(/handoff failed.*MESSAGE_TOO_LARGE/u)
+        skippedMs = 60_000
         await eventually(
           async () => {
             expect(subject.consumer.counts()).toMatchObject({ deliveries: 1, returned: 1, inFlight: 0 })

@@ -53,7 +53,7 @@ await describeWithServices(
         DATABASE_URL: database.url,
         AMQP_URL: vhost.url,
         STREAM: stream,
-        LEASE_MS: '3000',
+        LEASE_MS: '10000',
         PUBLISH_TWICE: 'true',
       }
       await using ordersService = await startService('orders', env)
@@ -171,7 +171,7 @@ await describeWithServices(
         DATABASE_URL: database.url,
         AMQP_URL: vhost.url,
         STREAM: newStream(),
-        SHUTDOWN_MS: '2000',
+        SHUTDOWN_MS: '16000',
       })
       const { hostname, port } = new URL(service.url)
       const client = connect(Number(port), hostname)

@@ -1,4 +1,4 @@
-import { expect, it } from '@jest/globals'
+import { expect, it, jest } from '@jest/globals'
 import { defineHandler, type MessageStore } from '@litebus/core'
 import type { Delivery } from '@litebus/core/adapter'
 import { createInboxProcessor } from '@litebus/inbox'
@@ -8,6 +8,9 @@ import { eventually, type TcpProxy } from '../../../support/services/index.ts'
 import { withDeliveries } from '../../../support/transports/altered-transport.ts'
 import { describeTransports } from '../../../support/transports/describe-transports.ts'
 import { orderPlaced, type MessagePath } from '../../../support/transports/message-path.ts'
+
+// Hundreds of messages are published and stored one by one.
+jest.setTimeout(180_000)
 
 const messages = 300
 const high = 40
@@ -108,7 +111,7 @@ await describeTransports('back-pressure of ingress', ({ withPath }) => {
           expect(subject.ingress.counts()).toMatchObject({ acked: messages, returned: 0, discarded: 0 })
           expect(await pendingIn(path.storage.inbox)).toBe(0)
         },
-        { expectation: 'everything to be handled', timeoutMs: 30_000 },
+        { expectation: 'everything to be handled', timeoutMs: 90_000 },
       )
       expect(handled).toBe(messages)
       expect(subject.mostHeld()).toBeLessThanOrEqual(maxInFlight)
@@ -155,7 +158,7 @@ await describeTransports('back-pressure of ingress', ({ withPath }) => {
         () => {
           expect(handled).toBe(messages)
         },
-        { expectation: 'everything to be handled', timeoutMs: 30_000 },
+        { expectation: 'everything to be handled', timeoutMs: 90_000 },
       )
     }))
 

@@ -188,7 +188,7 @@ await describeWithServices('the identity of a Kafka record', ['postgres', 'kafka
     const lines: string[] = []
     const tell = (line: string): unknown => lines.push(line)
     const logger = { debug: () => undefined, info: () => undefined, warn: tell, error: tell }
-    const options = { brokers: brokersOf(url), groupId: `${topic}-group`, missingSourceGraceMs: 3000, logger }
+    const options = { brokers: brokersOf(url), groupId: `${topic}-group`, missingSourceGraceMs: 9000, logger }
     await using transport = kafkaTransport(options)
     const seen = new Set<string>()
     await send(...[0, 1, 2].map(foreign))

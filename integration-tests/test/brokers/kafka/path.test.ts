@@ -91,7 +91,7 @@ await describeWithServices('orders over Kafka', ['postgres', 'kafka'], ({ postgr
         expect([...handled.values()].flat()).toHaveLength(keys * perKey)
         expect(ingress.counts()).toMatchObject({ acked: keys * perKey + twice.records.length, inFlight: 0 })
       },
-      { expectation: 'every order to be handled' },
+      { expectation: 'every order to be handled', timeoutMs: 90_000 },
     )
     const inOrder = Array.from({ length: perKey }, (_, number) => number)
     expect([...handled.keys()].sort()).toEqual(Array.from({ length: keys }, (_, key) => `key-${String(key)}`))

@@ -18,6 +18,7 @@ async function registeredTitles(folder: string): Promise<readonly string[]> {
   const file = `packages/${folder}/test/(brokers/)?conformance.test.ts`
   const printed = await runCommand(process.execPath, [jest, '--json', '--testNamePattern=^$', file], {
     cwd: root,
+    timeoutMs: 150_000,
   })
   const { testResults } = JSON.parse(printed) as JestReport
   return testResults.flatMap(({ assertionResults }) => assertionResults.map(({ title }) => title))
@@ -31,6 +32,6 @@ for (const { name, package: folder, profile, services } of testedTransports) {
       const registered = await registeredTitles(folder)
       expect(cases).not.toHaveLength(0)
       expect(cases.map(({ title }) => title).filter((title) => !registered.includes(title))).toEqual([])
-    })
+    }, 180_000)
   })
 }

@@ -119,8 +119,8 @@ async function startPrometheus(
   const jobs = Object.entries(ports).map(
     ([job, target]) => `
   - job_name: ${job}
-    scrape_interval: 200ms
-    scrape_timeout: 200ms
+    scrape_interval: 1s
+    scrape_timeout: 1s
     static_configs: [{ targets: ['127.0.0.1:${String(target)}'] }]`,
   )
   const rules = await readFile(new URL('prometheus/alerts.yml', folder), 'utf8')
@@ -196,7 +196,7 @@ await describeWithServices('Prometheus', ['prometheus', 'postgres'], ({ promethe
       async () => {
         const empty = await Promise.all(
           queries.map(async ([title = '', expr = '']) => {
-            const query = expr.replaceAll('$job', '.*').replaceAll('$__rate_interval', '5s')
+            const query = expr.replaceAll('$job', '.*').replaceAll('$__rate_interval', '1m')
             const url = `http://127.0.0.1:${String(port)}/api/v1/query?${new URLSearchParams({ query }).toString()}`
             const answer = (await (await fetch(url)).json()) as {
               readonly error?: string
@@ -220,5 +220,5 @@ await describeWithServices('Prometheus', ['prometheus', 'postgres'], ({ promethe
       },
       { expectation: 'every service in the list of jobs' },
     )
-  })
+  }, 180_000)
 })

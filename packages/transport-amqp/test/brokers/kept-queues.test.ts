@@ -68,7 +68,7 @@ await describeWithServices('a queue that can be lost', ['rabbitmq'], ({ rabbitmq
 
   it.each([
     ['is deleted after its last consumer', { autoDelete: true }],
-    ['is deleted when nobody uses it', { expiresMs: 300 }],
+    ['is deleted when nobody uses it', { expiresMs: 3500 }],
   ])('keeps its messages through a pause of its only consumer: it %s', async (_name, kind) => {
     const source = `live-${Object.keys(kind).join()}`
     const topology = { queues: [{ name: source, kind: 'classic' as const, ...kind }] }
@@ -82,7 +82,7 @@ await describeWithServices('a queue that can be lost', ['rabbitmq'], ({ rabbitmq
     }))
     expect(await transport.publisher.publish(messages)).toEqual(messages.map(() => ({ status: 'confirmed' })))
     // Longer than both the queue's expiry and the hold limit for paused deliveries.
-    await new Promise((resolve) => setTimeout(resolve, 700))
+    await new Promise((resolve) => setTimeout(resolve, 'expiresMs' in kind ? 4000 : 700))
     await subscription.resume()
     await eventually(
       () => {

@@ -22,10 +22,12 @@ await describeWithServices(
       await using transport = amqpTransport({
         url: node.url,
         ...quick,
-        publishTimeoutMs: 1500,
+        publishTimeoutMs: 4000,
         topology: { queues: [{ name: 'blocked', kind: 'classic' }] },
         telemetry: sdk.telemetry,
       })
+      // Connects and declares outside the timeout of the first publish.
+      await transport.probe()
       const held: Delivery[] = []
       await transport.consumer.subscribe({ source: 'blocked', maxInFlight: 5 }, (delivery) => {
         held.push(delivery)

@@ -170,7 +170,6 @@ await describeWithServices('the AMQP transport under faults', ['rabbitmq'], ({ r
       },
       {
         expectation: 'the silence to be noticed',
-        timeoutMs: 20_000,
       },
     )
     proxy.resume()
@@ -178,7 +177,7 @@ await describeWithServices('the AMQP transport under faults', ['rabbitmq'], ({ r
       async () => {
         expect(await transport.publisher.publish([to(queue, 'after')])).toEqual([{ status: 'confirmed' }])
       },
-      { expectation: 'a publish to be confirmed', timeoutMs: 20_000 },
+      { expectation: 'a publish to be confirmed' },
     )
     await eventually(
       () => {

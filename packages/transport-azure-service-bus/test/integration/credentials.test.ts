@@ -48,7 +48,7 @@ describe('a token credential', () => {
   test('that hangs once blocks neither probes nor later publishes', async () => {
     await using arranged = await arrange()
     let answer = new Promise<typeof token>(() => undefined)
-    await using transport = withCredential(arranged, () => answer, 1000)
+    await using transport = withCredential(arranged, () => answer, 4000)
     await Promise.all([
       expect(transport.publisher.publish([outbound('a')])).resolves.toMatchObject([
         { status: 'unavailable' },

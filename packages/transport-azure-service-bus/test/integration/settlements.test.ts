@@ -47,7 +47,7 @@ describe.each([false, true])('settlements of one turn (sessions: %s)', (sessions
       () => {
         expect(server.counts('q/$DeadLetterQueue').ready).toBe(8)
       },
-      { expectation: 'eight dead letters', timeoutMs: 10_000 },
+      { expectation: 'eight dead letters' },
     )
   })
 })

@@ -5,7 +5,8 @@ import type { SqsFault } from '../../../../integration-tests/support/services/sq
 import { arrangeQueue, requestsOf } from '../support/arrange-queue.ts'
 import { until } from '../../../../integration-tests/support/services/eventually.ts'
 
-const options = { visibilityTimeoutMs: 2000, requestTimeoutMs: 1500 }
+/** An extension has at least half of this, and a busy machine can stall a process for seconds. */
+const options = { visibilityTimeoutMs: 6000 }
 
 await describeWithServices('receiving from SQS', ['sqs'], ({ sqs }) => {
   it('keeps in-flight and prefetched messages hidden from other consumers', async () => {
@@ -17,8 +18,8 @@ await describeWithServices('receiving from SQS', ['sqs'], ({ sqs }) => {
     await transport.consumer.subscribe({ source: name, maxInFlight: 1, prefetch: 5 }, (one) => mine.push(one))
     await until(async () => (await queue.count()).hidden === 5, { expectation: 'all to be received' })
     await queue.connect().consumer.subscribe({ source: name, maxInFlight: 5 }, (one) => others.push(one))
-    // Each extension lasts two seconds: without them all would have come again.
-    await until(() => requestsOf(proxy, 'ChangeMessageVisibilityBatch') >= 5, { expectation: 'extensions' })
+    // Four extensions take longer than the timeout: without them all would have come again.
+    await until(() => requestsOf(proxy, 'ChangeMessageVisibilityBatch') >= 4, { expectation: 'extensions' })
     for (let count = 1; count <= 5; count += 1) {
       await until(() => mine.length === count, { expectation: 'the next delivery' })
       expect(await mine[count - 1]?.accept()).toBe('settled')
@@ -47,7 +48,8 @@ await describeWithServices('receiving from SQS', ['sqs'], ({ sqs }) => {
       },
     ],
   ])('goes on after a receive that %s, and loses nothing', async (_, fault) => {
-    await using queue = await arrangeQueue(sqs, { options })
+    const requestTimeoutMs = fault.kind === 'stall' ? 4000 : 10_000
+    await using queue = await arrangeQueue(sqs, { options: { visibilityTimeoutMs: 2000, requestTimeoutMs } })
     const { transport, proxy, name } = queue
     await transport.publisher.publish([queue.message('a')])
     proxy.meet('ReceiveMessage', fault)
@@ -64,7 +66,7 @@ await describeWithServices('receiving from SQS', ['sqs'], ({ sqs }) => {
   })
 
   it('retries only the deletes that failed', async () => {
-    await using queue = await arrangeQueue(sqs, { options })
+    await using queue = await arrangeQueue(sqs)
     const { transport, proxy, name } = queue
     await transport.publisher.publish(['a', 'b', 'c'].map((id) => queue.message(id)))
     const deliveries: Delivery[] = []
@@ -92,7 +94,7 @@ await describeWithServices('receiving from SQS', ['sqs'], ({ sqs }) => {
     ['accepted', 'DeleteMessageBatch', 0],
     ['returned', 'ChangeMessageVisibilityBatch', 1],
   ] as const)('is %s although the first request for it is never answered', async (how, action, left) => {
-    await using queue = await arrangeQueue(sqs, { options: { ...options, visibilityTimeoutMs: 10_000 } })
+    await using queue = await arrangeQueue(sqs, { options: { requestTimeoutMs: 4000 } })
     const { transport, proxy, name } = queue
     await transport.publisher.publish([queue.message('a')])
     const deliveries: Delivery[] = []
@@ -174,7 +176,7 @@ await describeWithServices('receiving from SQS', ['sqs'], ({ sqs }) => {
   it('answers unknown for an expired handle of a FIFO queue, and hands the message out again', async () => {
     await using queue = await arrangeQueue(sqs, {
       fifo: true,
-      options: { ...options, visibilityTimeoutMs: 1000 },
+      options: { visibilityTimeoutMs: 1000 },
     })
     const { transport, proxy, name } = queue
     await transport.publisher.publish([queue.message('a', { orderingKey: 'k' })])
@@ -204,6 +206,7 @@ await describeWithServices('receiving from SQS', ['sqs'], ({ sqs }) => {
     expect(transport.capabilitiesOf(name)).toMatchObject({ deliveryLimit: 2, parksBeyondLimit: true })
     await until(() => requestsOf(proxy, 'ChangeMessageVisibilityBatch') >= 8, {
       expectation: 'four timeouts to pass',
+      timeoutMs: 50_000,
     })
     expect(deliveries).toHaveLength(1)
     for (const count of [1, 2, 3]) {

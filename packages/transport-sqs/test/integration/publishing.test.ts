@@ -113,7 +113,8 @@ await describeWithServices('publishing to SQS', ['sqs'], ({ sqs }) => {
       0,
     ],
   ])('a service that %s gives each message its own outcome', async (_, fault, expected, stored) => {
-    await using queue = await arrangeQueue(sqs, { options: { requestTimeoutMs: 1500 } })
+    const requestTimeoutMs = fault.kind === 'stall' ? 4000 : 10_000
+    await using queue = await arrangeQueue(sqs, { options: { requestTimeoutMs } })
     queue.proxy.meet('SendMessageBatch', fault)
     expect(await outcomesOf(queue, [queue.message('a'), queue.message('b')])).toEqual(expected)
     expect((await queue.count()).ready).toBe(stored)
@@ -139,7 +140,7 @@ await describeWithServices('publishing to SQS', ['sqs'], ({ sqs }) => {
   })
 
   it('keeps a message ambiguous if its first attempt failed with a server error', async () => {
-    await using queue = await arrangeQueue(sqs, { options: { publishTimeoutMs: 1000 } })
+    await using queue = await arrangeQueue(sqs)
     queue.proxy.meet('SendMessageBatch', withEntry('0', { Code: 'InternalError', SenderFault: false }))
     queue.proxy.meet('SendMessageBatch', { kind: 'refuse', status: 400, code: 'InvalidMessageContents' })
     expect(await outcomesOf(queue, [queue.message('a')])).toEqual(['ambiguous SQS_InvalidMessageContents'])
