@@ -5,7 +5,7 @@ import { createServiceOperations } from '@litebus/operations'
 import { postgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
 import { postgresTransport } from '@litebus/transport-postgres'
 import pg from 'pg'
-import { postgres, until } from '../../../support/services/index.ts'
+import { eventually, postgres, until } from '../../../support/services/index.ts'
 
 const placed = defineContract<number>({ name: 'placed', version: 1, stream: 'orders' })
 const job = defineContract<number>({ name: 'job', version: 1 })
@@ -101,7 +101,7 @@ it('requests wait on a full server, doctor reports it, and the pool grows when t
 
 it('a timeout on a full server names connections and the option', async () => {
   await allow(0)
-  await using storage = postgresStorage({ connection, connectTimeoutMs: 1500 })
+  await using storage = postgresStorage({ connection, connectTimeoutMs: 4000 })
   const text = /no more connections.*lower max/u
   await expect(storage.transaction(() => Promise.resolve())).rejects.toThrow(text)
   await expect(storage.inbox.probe()).rejects.toThrow(text)
@@ -154,13 +154,20 @@ it('a storage and a transport share a listener, restore it, and can close separa
         [role],
       )
     ).rows
-  await until(async () => (await listeners())[0]?.count === '2')
-  await admin.query('select pg_terminate_backend($1, 5000)', [(await listeners())[0]?.pid])
-  await until(async () => (await listeners())[0]?.count === '2')
-  const [{ pid } = {}] = await listeners()
+  // A listener is not listed while it runs a statement, so its id and its locks come from one query.
+  const listenerWith = (count: string) =>
+    eventually(
+      async () => {
+        const rows = await listeners()
+        expect(rows).toMatchObject([{ count }])
+        return rows[0]?.pid
+      },
+      { expectation: `one listener with a lock count of ${count}` },
+    )
+  await admin.query('select pg_terminate_backend($1, 30000)', [await listenerWith('2')])
+  const pid = await listenerWith('2')
   await broker.close()
-  await until(async () => (await listeners())[0]?.count === '1')
-  expect(await listeners()).toMatchObject([{ pid }])
+  expect(await listenerWith('1')).toBe(pid)
 })
 
 it('reads the state in one statement, but a locked table holds up only its own reader', async () => {
@@ -189,7 +196,7 @@ it('on a full server, uses the connections that the application has returned to 
   await allow(2)
   const pool = new pg.Pool({ connectionString: connection })
   scope.defer(() => pool.end())
-  await using storage = postgresStorage({ pool, connectTimeoutMs: 2000 })
+  await using storage = postgresStorage({ pool, connectTimeoutMs: 4000 })
   const select = () => storage.transaction((transaction) => transaction.query('select 1'))
   const clients = [await pool.connect(), await pool.connect()]
   await expect(select()).rejects.toThrow('no more connections')

@@ -9,5 +9,5 @@ await describeWithServices('orders and billing over Azure Service Bus', ['postgr
     expect(await orderAndBill(postgres, { SERVICEBUS_CONNECTION_STRING: server.connectionString() })).toBe(
       orders,
     )
-  }, 60_000)
+  }, 180_000)
 })

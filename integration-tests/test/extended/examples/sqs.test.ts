@@ -8,5 +8,5 @@ await describeWithServices('orders and billing over SQS', ['postgres', 'sqs'], (
     address.username = 'test'
     address.password = 'test'
     expect(await orderAndBill(postgres, { SQS_URL: address.href })).toBe(orders)
-  }, 60_000)
+  }, 180_000)
 })

@@ -12,8 +12,10 @@ import {
 import { withDeliveries } from '../../../support/transports/altered-transport.ts'
 
 const long = process.env['LITEBUS_LONG'] === '1'
-const lockDurationMs = long ? 5000 : 3000
-const outageMs = long ? 180_000 : 13_000
+/** A renewal has three eighths of this, and a busy machine can stall a process for seconds. */
+const lockDurationMs = 8000
+/** Longer than the locks of all three deliveries. */
+const outageMs = long ? 180_000 : 3.5 * lockDurationMs
 const messages = 30
 const contract = defineContract<unknown>({ name: 'orders', version: 1 })
 

@@ -123,7 +123,7 @@ describe.each(storageKinds)('a batch handler in %s', (kind) => {
     await using scope = new AsyncDisposableStack()
     const { calls, until } = await run(scope, {
       count: 4,
-      handler: { maxAttempts: 1, timeoutMs: 1500 },
+      handler: { maxAttempts: 1, timeoutMs: kind === 'memory' ? 1500 : 4000 },
       worker: { abortWaitMs: 100, timeoutBudget: false },
       act: (numbers) => (numbers.includes(2) ? Promise.withResolvers<undefined>().promise : undefined),
     })
@@ -137,7 +137,7 @@ describe.each(storageKinds)('a batch handler in %s', (kind) => {
     const { bus, calls } = await run(scope, {
       count: 4,
       keys: 1,
-      worker: { graceMs: 1 },
+      worker: { graceMs: 1, abortWaitMs: 10_000 },
       async act(_, signal) {
         started.resolve(undefined)
         await once(signal, 'abort')

@@ -145,7 +145,7 @@ it('starts no further message after the timeout, and then runs each alone', asyn
     async (_, { signal }) => {
       if ((calls += 1) === 1 && !signal.aborted) await once(signal, 'abort')
     },
-    { worker: { executionBudgetMs: 2000 } },
+    { worker: { executionBudgetMs: 5000 } },
   )
   expect([calls, commits]).toEqual([21, 20])
 })

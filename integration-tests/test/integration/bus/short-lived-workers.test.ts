@@ -2,6 +2,7 @@ import { once } from 'node:events'
 import { describe, expect, it, jest } from '@jest/globals'
 import { createBus, type BusOptions } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
+import { manualClock } from '@litebus/conformance'
 import {
   defineBatchHandler,
   defineContract,
@@ -166,9 +167,24 @@ describe.each(storageKinds)('in %s', (kind) => {
 
   it('runOnce releases and reports a job that does not fit, whatever the graceMs', async () => {
     await using service = await openService()
-    const bus = service.bus({ handlers: [endless([])], worker: { graceMs: 600_000 } })
+    const clock = manualClock(Date.now())
+    let [isRunning, hasEnded] = [false, false]
+    const handler = defineHandler({
+      contract: job,
+      async handle(_, { signal }) {
+        isRunning = true
+        await once(signal, 'abort')
+        isRunning = false
+        signal.throwIfAborted()
+      },
+    })
+    const bus = service.bus({ clock, handlers: [handler], worker: { graceMs: 600_000 } })
     const { id: messageId } = await bus.send(job, 1)
-    expect(await bus.runOnce({ timeoutMs: 3000 })).toEqual({
+    const run = bus.runOnce({ timeoutMs: 12_000 })
+    void Promise.allSettled([run]).then(() => (hasEnded = true))
+    // Time passes quickly only while the job runs, so that a slow store cannot use up the run.
+    await until(() => clock.advance(isRunning ? 100 : 1).then(() => hasEnded))
+    expect(await run).toEqual({
       unhandled: 1,
       unpublished: 0,
       unfinished: [{ messageId, contractName: 'job' }],
@@ -182,7 +198,7 @@ describe.each(storageKinds)('in %s', (kind) => {
     const warnings: (LogFields | undefined)[] = []
     const options: Partial<BusOptions<unknown>> = {
       handlers: [endless(attempts)],
-      worker: { graceMs: 0, backoff: { kind: 'fixed', initialDelayMs: 3_600_000 } },
+      worker: { graceMs: 0, abortWaitMs: 10_000, backoff: { kind: 'fixed', initialDelayMs: 3_600_000 } },
       logger: { ...silentLogger, warn: (_, fields) => void warnings.push(fields) },
     }
     const last = service.bus(options)
@@ -209,7 +225,7 @@ describe.each(storageKinds)('in %s', (kind) => {
         signal.throwIfAborted()
       },
     })
-    const options = { handlers: [handler], worker: { graceMs: 0, concurrency: 1 } }
+    const options = { handlers: [handler], worker: { graceMs: 0, abortWaitMs: 10_000, concurrency: 1 } }
     await service.bus(options).sendBatch(
       job,
       Array.from({ length: 20 }, (_, message) => ({ message })),

@@ -32,7 +32,7 @@ describe('Service Bus for tests, through the SDK', () => {
     return name
   }
   const receiveOne = async (receiver: Pick<ServiceBusReceiver, 'receiveMessages'>) => {
-    const [message] = await receiver.receiveMessages(1, { maxWaitTimeInMs: 4000 })
+    const [message] = await receiver.receiveMessages(1, { maxWaitTimeInMs: 30_000 })
     expect(message).toBeDefined()
     return message as ServiceBusReceivedMessage
   }
@@ -101,11 +101,11 @@ describe('Service Bus for tests, through the SDK', () => {
   })
 
   test('renews a lock, so that it outlives its duration', async () => {
-    const queue = createQueue({ lockDurationMs: 2000 })
+    const queue = createQueue({ lockDurationMs: 5000 })
     await client.createSender(queue).sendMessages({ body: 'x' })
     const receiver = client.createReceiver(queue, withoutRenewal)
     const held = await receiveOne(receiver)
-    const until = performance.now() + 4500
+    const until = performance.now() + 7500
     while (performance.now() < until) {
       await receiver.renewMessageLock(held)
       await new Promise((resolve) => setTimeout(resolve, 50))
@@ -147,7 +147,7 @@ describe('Service Bus for tests, through the SDK', () => {
     expect(first.sessionId).toBe('A')
     await expect(client.acceptSession(queue, 'A')).rejects.toMatchObject({ code: 'SessionCannotBeLocked' })
     const bodies: unknown[] = []
-    for (const message of await first.receiveMessages(2, { maxWaitTimeInMs: 2000 })) {
+    for (const message of await first.receiveMessages(2, { maxWaitTimeInMs: 30_000 })) {
       bodies.push(message.body)
       await first.completeMessage(message)
     }

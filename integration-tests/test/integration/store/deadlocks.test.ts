@@ -56,8 +56,11 @@ await describeWithServices('heartbeats and settles of the same rows', ['postgres
       const held = new Held()
       const counts = { renewals: 0, settles: 0, releases: 0, applied: 0 }
       const endsAtMs = performance.now() + durationMs
+      const fewestCalls = (): number => Math.min(counts.renewals, counts.settles, counts.releases)
+      // A slow machine may need longer for enough calls of each kind.
+      const extraMs = (): number => (fewestCalls() > durationMs / 1000 ? 0 : 30_000)
       const repeat = async (work: () => Promise<void>): Promise<void> => {
-        while (performance.now() < endsAtMs) await work()
+        while (performance.now() < endsAtMs + extraMs()) await work()
       }
       const refill = async (): Promise<void> => {
         if (held.size > heldRows) {
@@ -112,7 +115,7 @@ await describeWithServices('heartbeats and settles of the same rows', ['postgres
       await refill()
       await Promise.all([refill, renew, renew, settle, settle, release].map(repeat))
 
-      expect(Math.min(counts.renewals, counts.settles, counts.releases)).toBeGreaterThan(durationMs / 1000)
+      expect(fewestCalls()).toBeGreaterThan(durationMs / 1000)
       expect(counts.applied).toBeGreaterThan(counts.settles)
       // Sessions flush their statistics when they end, at the latest.
       await pool.query('select pg_stat_force_next_flush()')

@@ -63,7 +63,7 @@ describe('a storage', () => {
         const { rows } = await reader.query(`select 1 from "${schema}".sleeper`)
         expect(rows).toHaveLength(1)
       },
-      { expectation: 'the process to ask for notifications', timeoutMs: 10_000 },
+      { expectation: 'the process to ask for notifications' },
     )
     stop.abort()
     await waiting.catch(() => undefined)

@@ -56,7 +56,7 @@ it.each(migrations.slice(0, -1))(
 
 it('gives up after maintenanceTimeoutMs, and names the backup', async () => {
   await using scope = new AsyncDisposableStack()
-  const { inbox, storage } = await install(scope, 2, { maintenanceTimeoutMs: 2000 })
+  const { inbox, storage } = await install(scope, 2, { maintenanceTimeoutMs: 5000 })
   const backup = await startBackup(scope, inbox.queue)
   await expect(storage.schema.migrate()).rejects.toThrow(backup.name)
   expect(await storage.schema.version()).toMatchObject({ installed: 2 })

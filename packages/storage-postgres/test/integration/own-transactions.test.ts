@@ -58,7 +58,7 @@ it('frees the keys of a requeue whose machine vanished between two statements', 
       const { envelopes } = await inbox.lease({ ...request, onKeyDeadLetter: 'skip' })
       expect(envelopes.map((envelope) => envelope.message.id)).toEqual([waits.id])
     },
-    { expectation: 'the key to be leased again', timeoutMs: 10_000 },
+    { expectation: 'the key to be leased again' },
   )
   await client.end().catch(() => undefined)
 })
@@ -84,7 +84,7 @@ it('frees the message and the key of handlers whose machine vanished before thei
     consumer.dedup.completeInTransaction({ key: 'vanished', generation }, work),
   ])
   expect(ends).toMatchObject([{ status: 'rejected' }, { status: 'rejected' }])
-  const patience = { expectation: 'others to get it', timeoutMs: 10_000 }
+  const patience = { expectation: 'others to get it' }
   await eventually(async () => {
     const { envelopes } = await inbox.lease({ ...request, leaseMs: 500, tenants: [''] })
     await inbox.settle(envelopes.map(({ lease }) => ({ kind: 'succeeded', lease })))
@@ -261,6 +261,8 @@ it('passes the slot of an aborted handler to the next one, even if it never ends
 it('waits no longer for a handler slot than for a connection', async () => {
   const pool = new pg.Pool({ connectionString: databaseUrl(), max: 2 })
   const small = postgresStorage({ pool, schema, listen: false, connectTimeoutMs: 2000 })
+  // Opens the connection outside the short timeout.
+  await pool.query('select')
   await inbox.append([message(), message()])
   const { envelopes } = await inbox.lease(request)
   const [first, second] = envelopes.map(({ lease }) => lease)
@@ -327,10 +329,10 @@ it('finds a message that is due at a time although its writer was held up beyond
     async () => {
       expect(await round()).toContain(held.id)
     },
-    { expectation: 'the message to be found', timeoutMs: 8000, intervalMs: 5 },
+    { expectation: 'the message to be found', intervalMs: 5 },
   )
   await operator.end()
-}, 20_000)
+})
 
 it('is unavailable while its limit of pending rows is reached, and refuses only a batch that never fits', async () => {
   await storage.outbox.purge({}, { all: true })
@@ -348,6 +350,5 @@ it('is unavailable while its limit of pending rows is reached, and refuses only 
   await storage.outbox.purge({}, { all: true })
   await eventually(() => limited.outbox.append([message()]), {
     expectation: 'the rows to be counted anew',
-    timeoutMs: 10_000,
   })
 })

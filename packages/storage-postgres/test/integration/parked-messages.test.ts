@@ -69,7 +69,7 @@ it.each([{}, { orderingKey: 'k' }])(
           parkedMessages: [{ id: written.id, contractName: 'a', code: 'LEASE_EXPIRED' }],
         })
       },
-      { expectation: 'the lease to run out', timeoutMs: 10_000 },
+      { expectation: 'the lease to run out' },
     )
   },
 )

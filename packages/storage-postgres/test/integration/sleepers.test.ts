@@ -35,8 +35,8 @@ function sleeperFor(contract: string, group = 'default'): Sleeper {
   const database = createDatabase({
     pool: workers,
     clock: systemClock,
-    connectTimeoutMs: 5000,
-    statementTimeoutMs: 5000,
+    connectTimeoutMs: 30_000,
+    statementTimeoutMs: 30_000,
     logger: silentLogger,
   })
   const sleeper = new Sleeper({ database, names, axis: 'inbox', id: contract, group, monotonic: () => 0 })

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals'
 import pg from 'pg'
 import { uuidV7 } from '@litebus/core'
 import type { NewMessage } from '@litebus/core/adapter'
-import { eventually } from '../../../../integration-tests/support/services/index.ts'
+import { eventually, until } from '../../../../integration-tests/support/services/index.ts'
 import { postgresStorage } from '../../src/index.ts'
 import { poolWith } from '../pool-with.ts'
 import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
@@ -10,6 +10,7 @@ import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
 const schema = freshSchema()
 const storage = postgresStorage({ connection: databaseUrl(), schema, listen: false })
 const admin = new pg.Pool({ connectionString: databaseUrl(), max: 2 })
+const statementTimeoutMs = 4000
 const request = { owner: 'w', limit: 10, leaseMs: 60_000, maxAttempts: 1 }
 const message = (over: Partial<NewMessage> = {}): NewMessage => ({
   id: uuidV7(),
@@ -39,7 +40,7 @@ async function untilServerEnded(part: string): Promise<void> {
       )
       expect(rows).toEqual([])
     },
-    { expectation: 'the server to end the statement', timeoutMs: 10_000 },
+    { expectation: 'the server to end the statement' },
   )
 }
 
@@ -49,6 +50,10 @@ async function givenUpAtLock(table: string, call: () => Promise<unknown>): Promi
   await locker.query(`begin; lock table "${schema}".${table} in access exclusive mode`)
   try {
     await expect(call()).rejects.toMatchObject({ code: 'STORE_UNAVAILABLE' })
+    // The timeout of the server starts later than that of the client, when the statement arrives.
+    const recentWaits = `select from pg_locks where pg_backend_pid() = any (pg_blocking_pids(pid))
+      and waitstart > clock_timestamp() - interval '${String(statementTimeoutMs)} milliseconds'`
+    await until(async () => (await locker.query(recentWaits)).rowCount === 0)
   } finally {
     await locker.query('rollback')
     locker.release()
@@ -60,7 +65,7 @@ it('leases nothing for a call that timed out while it waited for a lock', async 
     connection: databaseUrl(),
     schema,
     listen: false,
-    statementTimeoutMs: 1500,
+    statementTimeoutMs,
   })
   // The first lease call sweeps first, and that sweep would be the one to wait for the lock.
   await impatient.inbox.lease(request)
@@ -76,7 +81,7 @@ it('claims no key for a call that timed out while it waited for a lock', async (
     connection: databaseUrl(),
     schema,
     listen: false,
-    statementTimeoutMs: 1500,
+    statementTimeoutMs,
   })
   await impatient.dedup.probe()
   await givenUpAtLock('dedup', () => impatient.dedup.claim('k', 60_000))
