@@ -132,7 +132,8 @@ await describeWithServices('partitions of a Kafka topic', ['kafka'], ({ kafka })
       .subscribe({ source: topic, maxInFlight: 1 }, receive)
       .catch((error: unknown) => error)
     expect(isLiteBusError(refused, 'TOPOLOGY_MISMATCH')).toBe(true)
-    expect(String(refused)).toMatch(/offset 0, .*found 4 to 6/u)
+    // KafkaJS commits -2 when its fetch is out of range, which may be before the transport reads the offset.
+    expect(String(refused)).toMatch(/offset (?:0|-2), .*found 4 to 6/u)
     await connect({ onOffsetOutOfRange: 'earliest' }).consumer.subscribe(
       { source: topic, maxInFlight: 1 },
       receive,
