@@ -1,11 +1,13 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { expect, it } from '@jest/globals'
+import { postgresStorage } from '@litebus/storage-postgres'
 import pg from 'pg'
 import { startWorker } from '../../../support/processes/worker-process.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 import {
   eventually,
   startTcpProxy,
+  until,
   type ServiceNode,
   type TcpProxy,
 } from '../../../support/services/index.ts'
@@ -124,6 +126,8 @@ await describeWithServices('while the database', ['startPostgresNode'], ({ start
       const node = scope.use(await startPostgresNode({ settings: { max_connections: '30' } }))
       const proxy = scope.use(await startTcpProxy({ port: node.port }))
       await administer(node.url, ['create table business (id uuid)'])
+      const installer = postgresStorage({ connection: node.url, schema: 'load' })
+      await installer.schema.migrate().finally(() => installer.close())
       const url = proxy.through(node.url)
       const load = scope.use(
         await startWorker('outage-load', {
@@ -135,19 +139,20 @@ await describeWithServices('while the database', ['startPostgresNode'], ({ start
       const untilMore = (handled: number) =>
         eventually(
           async () => {
-            expect((await look()).handled.length).toBeGreaterThan(handled)
+            const report = await look()
+            expect(report.handled.length).toBeGreaterThan(handled)
+            expect(report.isHealthy).toBe(true)
+            return report
           },
           { expectation: 'more messages to be handled', timeoutMs: 60_000 },
         )
-      await untilMore(100)
 
-      const before = await look()
+      const before = await untilMore(100)
       const end = await begin({ node, proxy })
       await delay(outageMs)
+      await until(async () => (await look()).refused > before.refused)
       const during = await look()
-      const refused = during.refused - before.refused
-      expect(refused).toBeGreaterThan(0)
-      expect([before.isHealthy, during.isHealthy]).toEqual([true, false])
+      expect(during.isHealthy).toBe(false)
       await end()
       await untilMore(during.handled.length + 200)
       await load.ask('stop producing')
