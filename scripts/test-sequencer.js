@@ -3,6 +3,7 @@ import { groupByPackage } from './test-groups.js'
 
 const longFiles = [
   /(?:conformance|broken-\w+|examples|tarballs|installs)\.test\.ts$/u,
+  /\/docs\/(?:nestjs|site)\.test\.ts$/u,
   /\/model\/\w+\.test\.ts$/u,
   /\/compatibility\/(?:\w+-releases?|services)\.test\.ts$/u,
   /\/faults\/\w+\/(?:dying-\w+|three-services|large-backlog)\.test\.ts$/u,

@@ -6,7 +6,7 @@ export interface Gate {
   readonly environment?: Readonly<Record<string, string>>
   /** Gates without which this one cannot tell anything: it is counted as failed when one of them failed. */
   readonly needs?: readonly string[]
-  /** Whether the next gates start while this one runs; none of them may need it. */
+  /** Whether the next gates start while this one runs at the lowest priority; none of them may need it. */
   readonly inBackground?: boolean
   /** Where the command leaves Jest's results as JSON; then its tests are counted instead of the gate. */
   readonly jestResults?: string

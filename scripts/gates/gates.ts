@@ -21,26 +21,29 @@ const check: Gate = {
   args: ['run', ...staticChecks, '--continue=always', '--concurrency=3'],
   environment: { TURBO_TELEMETRY_DISABLED: '1', TURBO_NO_UPDATE_NOTIFIER: '1' },
   needs: ['build'],
+  inBackground: true,
 }
 
 /** The gates that run the stages, in order. Jest writes its results into the folder `results`. */
 export function gatesOf(stages: readonly Stage[], results: string): readonly Gate[] {
   const has = (stage: Stage): boolean => stages.includes(stage)
-  // One Jest run for all of these, so that each server starts once.
-  const serviceTiers = stages.filter((stage) => stage !== 'unit' && stage !== 'check')
+  /** One Jest run for the selected ones of these tiers, so that each server starts once. */
+  const jest = (tiers: readonly Stage[], ...options: readonly string[]): Gate[] => {
+    const selected = tiers.filter(has)
+    if (selected.length === 0) return []
+    const run = script('jest', ...options, '--selectProjects', ...selected)
+    return [countingTests({ ...run, name: selected.join('+') }, results)]
+  }
   return [
     // The other stages run on the sources, and need not wait for the build.
     { ...script('build'), inBackground: !has('check') && !has('packaging') },
     ...(has('unit') ? [countingTests(script('unit'), results)] : []),
+    ...jest(['integration']),
+    // Alone: its compilers and installers would stall tests with short timeouts, and the checks replace the build.
+    ...jest(['packaging']),
     ...(has('check') ? [check] : []),
-    ...(serviceTiers.length > 0
-      ? [
-          countingTests(
-            { ...script('jest', '--selectProjects', ...serviceTiers), name: serviceTiers.join('+') },
-            results,
-          ),
-        ]
-      : []),
+    // These tests often wait for a timer or a server, which leaves time for another worker and for the checks.
+    ...jest(['extended', 'brokers', 'faults'], '--maxWorkers=4'),
   ]
 }
 

@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process'
+import { constants, setPriority } from 'node:os'
 import type { Gate, GateResult } from './gate.ts'
 import { jestCounts } from './jest-counts.ts'
 
@@ -50,12 +51,14 @@ interface Execution {
 }
 
 /* `close` and not `exit`: the output is whole only then. A program that cannot be started is a failed gate. */
-function execute({ command, args, environment }: Gate, print: Print): Promise<Execution> {
+function execute({ command, args, environment, inBackground }: Gate, print: Print): Promise<Execution> {
   return new Promise((resolve) => {
     const child = spawn(command, args, {
       env: { ...process.env, ...environment },
       stdio: ['ignore', 'pipe', 'pipe'],
     })
+    if (inBackground === true && child.pid !== undefined)
+      setPriority(child.pid, constants.priority.PRIORITY_LOW)
     let output = ''
     for (const stream of [child.stdout, child.stderr]) {
       stream.setEncoding('utf8').on('data', (text: string) => {

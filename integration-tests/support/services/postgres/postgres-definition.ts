@@ -4,7 +4,7 @@ import { findPostgresBinaries } from './postgres-binaries.ts'
 import { postgresDatabases } from './postgres-databases.ts'
 import { probePostgres, startPostgresNode } from './start-postgres-node.ts'
 
-/** Five test files share the server, and together they can exceed the default of 100. */
+/** Several test files share the server, and together they can exceed the default of 100. */
 const maxConnections = '400'
 
 export const postgresDefinition: ServiceDefinition = {
