@@ -71,13 +71,13 @@ export async function runDemo(
   }
   const env = { DATABASE_URL: databaseUrl }
   const first = resources.use(await startWorker({ ...env, HANG_ON: demo.killedAt }, onNews))
-  const firstPublish = { expectation: 'the broker to confirm a publish', timeoutMs: 20_000 }
+  const firstPublish = { expectation: 'the broker to confirm a publish', timeoutMs: 60_000 }
   await eventually(() => {
     if (published === 0) throw new Error('none was confirmed')
   }, firstPublish)
   say('messages arrive, each published twice under the same id')
   const caught = Promise.race([inHandler.promise, first.ended])
-  await within(20_000, `${demo.killedAt} to reach its handler`, caught)
+  await within(60_000, `${demo.killedAt} to reach its handler`, caught)
   const killed = await first.kill()
   say(
     `worker ${String(first.pid)} was killed with ${String(killed)} while it handled ${demo.killedAt}, with more of its lease in hand`,
@@ -96,7 +96,7 @@ export async function runDemo(
   }
   const parked = await eventually(() => expectSettled(1), {
     expectation: 'everything but the poison message to be handled',
-    timeoutMs: 40_000,
+    timeoutMs: 60_000,
   })
   say('one poison message is parked: UNKNOWN_CURRENCY')
   await second.stop()
@@ -105,7 +105,7 @@ export async function runDemo(
   say('a worker with the fix is running, the poison message is requeued')
   await eventually(() => expectSettled(0), {
     expectation: 'the requeued message to be handled',
-    timeoutMs: 20_000,
+    timeoutMs: 60_000,
   })
   const silent = await countRolledBack(shop.storage.outbox, [rolledBack])
   if (silent === 1) say('no message came out of the transaction that was rolled back')

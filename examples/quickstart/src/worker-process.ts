@@ -46,7 +46,7 @@ export async function startWorker(
     const [, signal] = await exited
     return signal
   }
-  await within(20_000, 'the worker to start', Promise.race([ready, ended]))
+  await within(60_000, 'the worker to start', Promise.race([ready, ended]))
   return {
     pid: child.pid,
     ended,

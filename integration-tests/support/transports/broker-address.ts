@@ -39,7 +39,7 @@ export function connectTo(
     case 'aws_sqs':
       return sqsTransport({
         clientOptions: sqsSettings(url),
-        visibilityTimeoutMs: 3000,
+        visibilityTimeoutMs: 5000,
         receiveWaitMs: 1000,
         reconnect: { initialDelayMs: 10, maxDelayMs: 200 },
       })

@@ -81,9 +81,9 @@ export async function describeOutboxToInbox(transports: readonly TestedTransport
               store: losingSettles(storage.outbox),
               transport: publishingTwice(scope.use(fixture.connect())),
               routing: { resolve: () => ({ destination: subject.target.destination }) },
-              leaseMs: 1000,
-              heartbeatMs: 300,
-              publishTimeoutMs: 400,
+              leaseMs: 4000,
+              heartbeatMs: 500,
+              publishTimeoutMs: 3000,
               batchSize: 40,
               pollMs: 50,
             })

@@ -30,7 +30,7 @@ export async function connectTo(
       return sqsTransport({
         clientOptions: sqsSettings(url),
         logger,
-        visibilityTimeoutMs: 5000,
+        visibilityTimeoutMs: 8000,
         receiveWaitMs: 2000,
       })
     }

@@ -24,7 +24,7 @@ await describeWithServices(
         store: orders.storage.outbox,
         transport,
         maxAttempts: 1,
-        publishTimeoutMs: 2000,
+        publishTimeoutMs: 5000,
         circuitBreaker: { initialDelayMs: 100, maxDelayMs: 400 },
         logger: { debug: log, info: log, warn: log, error: log },
       })

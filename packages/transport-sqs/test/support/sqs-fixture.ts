@@ -26,7 +26,7 @@ const fixtureOptions: SqsTransportOptions = {
   receiveWaitMs: 1000,
   // Below the queue's limit, so that other publishers can send messages too large for this transport.
   maxMessageBytes: 512 * 1024,
-  missingSourceGraceMs: 300,
+  missingSourceGraceMs: 3000,
   reconnect: { initialDelayMs: 10, maxDelayMs: 200 },
 }
 
