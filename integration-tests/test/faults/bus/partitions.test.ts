@@ -11,7 +11,8 @@ const placed = defineContract<number>({ name: 'placed', version: 1, stream: 'ord
 const ping = defineContract<number>({ name: 'ping', version: 1 })
 const logger = silentLogger
 const patience = { timeoutMs: 180_000, intervalMs: 200 }
-const entries = Array.from({ length: 10_000 }, (_, n) => ({
+const events = process.env['LITEBUS_LONG'] === '1' ? 10_000 : 4000
+const entries = Array.from({ length: events }, (_, n) => ({
   message: n,
   options: { tenantId: `${'abc'.charAt(n % 3)}${String(n % 4)}`, orderingKey: `k${String(n % 5)}` },
 }))
@@ -25,7 +26,7 @@ async function query(url: string, text: string): Promise<{ n: number }[]> {
 const byKey = (numbers: readonly number[]) => Map.groupBy(numbers, (n) => JSON.stringify(entries[n]?.options))
 
 await describeWithServices('two instances on three partitions', ['rabbitmq'], ({ rabbitmq }) => {
-  it('handle 10 000 keyed events once, in order and in the right database, while a server is killed and restarted', async () => {
+  it('handle keyed events once, in order and in the right database, while a server is killed and restarted', async () => {
     await using vhost = await rabbitmq.createVhost()
     await using a = await (await postgres()).createDatabase()
     await using b = await startPostgresNode()
@@ -74,10 +75,10 @@ await describeWithServices('two instances on three partitions', ['rabbitmq'], ({
     await until(async () => (await first.health()).parts.every(({ status }) => status === 'up'), patience)
     await orders.start()
 
-    await orders.publishBatch(placed, entries.slice(0, 6000))
+    await orders.publishBatch(placed, entries.slice(0, events * 0.6))
     await halfway.promise
     await b.kill()
-    await orders.publishBatch(placed, entries.slice(6000))
+    await orders.publishBatch(placed, entries.slice(events * 0.6))
     await first.send(ping, 1, { tenantId: 'c0' })
     await until(() => pings.length > 0, patience)
     await until(async () => {

@@ -8,7 +8,7 @@ import { until } from '../../../support/services/index.ts'
 import { startTcpProxy } from '../../../support/services/tcp-proxy.ts'
 import { openServices, placed } from '../../../support/transports/postgres-services.ts'
 
-const events = 10_000
+const events = process.env['LITEBUS_LONG'] === '1' ? 10_000 : 4000
 const keys = 50
 const victims = ['billing', 'orders', 'shipping', 'billing']
 const patience = { timeoutMs: 400_000 }
@@ -17,7 +17,7 @@ await describeWithServices(
   'the PostgreSQL transport behind PgBouncer',
   ['postgres', 'startPgbouncer'],
   ({ startPgbouncer }) => {
-    it('takes 10,000 events to two services once and in key order, through kills and cut connections', async () => {
+    it('takes events to two services once and in key order, through kills and cut connections', async () => {
       await using scope = await openServices()
       const { url, pool } = scope
       const pooler = scope.use(await startPgbouncer(url))
