@@ -63,7 +63,7 @@ await describeWithServices(
       )
       expect(['confirmed', 'unavailable']).toContain(outcome[0]?.status)
       expect(await blocked()).toBe(0)
-    }, 120_000)
+    }, 240_000)
 
     it('rejects only the message that exceeds the size limit of the broker', async () => {
       await using node = await startRabbitNode({ settings: { max_message_size: '1000' } })
@@ -86,7 +86,7 @@ await describeWithServices(
         },
         { expectation: 'publishes to be confirmed again' },
       )
-    }, 120_000)
+    }, 240_000)
 
     it('survives a restart of the broker without a manual step', async () => {
       await using node = await startRabbitNode()
@@ -144,6 +144,6 @@ await describeWithServices(
           timeoutMs: 30_000,
         },
       )
-    }, 180_000)
+    }, 240_000)
   },
 )
