@@ -14,6 +14,7 @@ export const releases = {
   third: 'cc33ec99e16909d8b606c628a2fe6be6005b2532',
   fourth: '63acc5911b5bba6c6d7671bd471795adc71fc927',
   fifth: '399caadaea940e051375b4c470017e637fccc15b',
+  sixth: 'c401f62c7ac07cc6507bbf07b65ad5c88961cf76',
 } as const
 
 /** The packages, examples and documentation of a release, in a temporary folder. */

@@ -18,8 +18,9 @@ const second = await checkOutRelease(releases.second)
 const third = await checkOutRelease(releases.third)
 const fourth = await checkOutRelease(releases.fourth)
 const fifth = await checkOutRelease(releases.fifth)
+const sixth = await checkOutRelease(releases.sixth)
 afterAll(async () => {
-  for (const release of [second, third, fourth, fifth]) await release[Symbol.asyncDispose]()
+  for (const release of [second, third, fourth, fifth, sixth]) await release[Symbol.asyncDispose]()
 })
 
 const laterReleases = [
@@ -62,6 +63,16 @@ const laterReleases = [
       '{packages/*/README,docs/*/!(transactions|components|nestjs|custom-adapters)}.md',
     ),
     withServices: await releasedExamples(fifth, '{README,docs/guides/{transactions,components}}.md'),
+  },
+  {
+    name: 'sixth',
+    release: sixth,
+    entryPointCount: 38,
+    withoutServices: await releasedExamples(
+      sixth,
+      '{packages/*/README,docs/*/!(transactions|components|nestjs|custom-adapters)}.md',
+    ),
+    withServices: await releasedExamples(sixth, '{README,docs/guides/{transactions,components}}.md'),
   },
 ]
 

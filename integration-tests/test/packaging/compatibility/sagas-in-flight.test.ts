@@ -63,18 +63,25 @@ if (begins) {
 await bus.stop()
 `
 
-it('sagas in flight finish after an upgrade from the fifth release, and after a rollback to it', async () => {
-  await using release = await checkOutRelease(releases.fifth)
-  await using fifth = await createExampleProject(release.folder)
-  await using current = await createExampleProject()
-  for (const project of [fifth, current]) await project.add({ name: 'service', code })
-  const handOver = async (from: typeof fifth, to: typeof fifth): Promise<string[]> => {
-    await using database = await server.createDatabase()
-    await from.run('service', { DATABASE_URL: database.url, BEGINS: 'yes' })
-    return (await to.run('service', { DATABASE_URL: database.url })).trim().split('\n')
-  }
-  const finished = ['command failed,noted', 'failure failed,noted', 'timeout due']
-  expect(await handOver(fifth, current)).toEqual([...finished, 'unkeyed paid', 'kept noted'])
+it.each([
   // That release itself lets a message without its business key overtake.
-  expect(await handOver(current, fifth)).toEqual([...finished, expect.any(String), 'kept noted'])
-}, 120_000)
+  ['fifth', expect.any(String)],
+  ['sixth', 'unkeyed paid'],
+] as const)(
+  'sagas in flight finish after an upgrade from the %s release, and after a rollback to it',
+  async (name, unkeyed) => {
+    await using release = await checkOutRelease(releases[name])
+    await using released = await createExampleProject(release.folder)
+    await using current = await createExampleProject()
+    for (const project of [released, current]) await project.add({ name: 'service', code })
+    const handOver = async (from: typeof current, to: typeof current): Promise<string[]> => {
+      await using database = await server.createDatabase()
+      await from.run('service', { DATABASE_URL: database.url, BEGINS: 'yes' })
+      return (await to.run('service', { DATABASE_URL: database.url })).trim().split('\n')
+    }
+    const finished = ['command failed,noted', 'failure failed,noted', 'timeout due']
+    expect(await handOver(released, current)).toEqual([...finished, 'unkeyed paid', 'kept noted'])
+    expect(await handOver(current, released)).toEqual([...finished, unkeyed, 'kept noted'])
+  },
+  120_000,
+)

@@ -50,7 +50,7 @@ await pool.end()
 console.log(JSON.stringify({ sent, lines: lines.filter(([text, fields]) => !['NO', 'LATER'].includes(fields?.code) && !/block|delayed message/.test(text)) }))
 `
 
-test.each(['second', 'third', 'fourth', 'fifth'] as const)(
+test.each(['second', 'third', 'fourth', 'fifth', 'sixth'] as const)(
   'an instance of the %s release works beside a new service under load across the migration and a rollback',
   async (name) => {
     await using scope = new AsyncDisposableStack()
