@@ -1,9 +1,9 @@
-import { mkdtemp, readdir, readFile, realpath, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { linkModules, linkThirdParty } from '../readmes/link-modules.ts'
 import { runCommand } from '../services/run-command.ts'
+import { sharedFolder } from '../services/run-folder.ts'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 
@@ -17,36 +17,32 @@ export const releases = {
   sixth: 'c401f62c7ac07cc6507bbf07b65ad5c88961cf76',
 } as const
 
-/** The packages, examples and documentation of a release, in a temporary folder. */
-export interface ReleaseCheckout extends AsyncDisposable {
+/** The packages, examples and documentation of a release, in a folder that tests share and must not change. */
+export interface ReleaseCheckout {
   /** Laid out like the repository. `createExampleProject(folder)` runs programs on its packages. */
   readonly folder: string
 }
 
 /**
- * Extracts a release from the git history. Its packages import each other, and take third-party modules from the
- * current package of the same name, or else from `integration-tests`.
+ * Extracts a release from the git history, once per run. Its packages import each other, and take third-party modules
+ * from the current package of the same name, or else from `integration-tests`.
  */
 export async function checkOutRelease(commit: string): Promise<ReleaseCheckout> {
+  return { folder: await sharedFolder(`release-${commit}`, (folder) => extract(commit, folder)) }
+}
+
+async function extract(commit: string, folder: string): Promise<void> {
   await requireCommit(commit)
-  const folder = await realpath(await mkdtemp(join(tmpdir(), 'litebus-release-')))
-  const remove = (): Promise<void> => rm(folder, { recursive: true, force: true })
-  try {
-    const archive = join(folder, 'release.tar')
-    const paths = ['packages', 'examples', 'docs', 'README.md']
-    await runCommand('git', ['archive', `--output=${archive}`, commit, ...paths], { cwd: root })
-    await runCommand('tar', ['-xf', archive], { cwd: folder })
-    await markVersions(folder)
-    await linkModules(folder, folder)
-    for (const name of await readdir(join(folder, 'packages'))) {
-      const modules = join('packages', name, 'node_modules')
-      await linkThirdParty(join(root, modules), join(folder, modules))
-    }
-  } catch (error) {
-    await remove()
-    throw error
+  const archive = join(folder, 'release.tar')
+  const paths = ['packages', 'examples', 'docs', 'README.md']
+  await runCommand('git', ['archive', `--output=${archive}`, commit, ...paths], { cwd: root })
+  await runCommand('tar', ['-xf', archive], { cwd: folder })
+  await markVersions(folder)
+  await linkModules(folder, folder)
+  for (const name of await readdir(join(folder, 'packages'))) {
+    const modules = join('packages', name, 'node_modules')
+    await linkThirdParty(join(root, modules), join(folder, modules))
   }
-  return { folder, [Symbol.asyncDispose]: remove }
 }
 
 async function requireCommit(commit: string): Promise<void> {

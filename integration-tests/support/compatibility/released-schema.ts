@@ -19,7 +19,7 @@ export async function withReleasedStorage(
   { pool, ...place }: Installation,
   code: string,
 ): Promise<string> {
-  await using release = await checkOutRelease(String(Object.values(releases)[version - 1]))
+  const release = await checkOutRelease(String(Object.values(releases)[version - 1]))
   const { connectionString, options } = pool.options
   const program = `
     import { postgresStorage } from '@litebus/storage-postgres'
@@ -29,7 +29,7 @@ export async function withReleasedStorage(
     ${code}
     await storage.close()
     await pool.end()`
-  return await runCommand(process.execPath, [...onSources, '--input-type=module', '--eval', program], {
+  return runCommand(process.execPath, [...onSources, '--input-type=module', '--eval', program], {
     cwd: release.folder,
   })
 }

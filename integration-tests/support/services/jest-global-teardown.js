@@ -1,3 +1,4 @@
 export default async function endServices() {
   await globalThis.litebusKeeper?.[Symbol.asyncDispose]()
+  await globalThis.litebusRunFolder?.[Symbol.asyncDispose]()
 }

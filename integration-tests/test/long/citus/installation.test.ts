@@ -57,7 +57,7 @@ await describeWithServices(
       const addresses = Object.fromEntries(
         workers.map((node) => [node.host + String(node.port), admin.cluster.workerAddress(node)]),
       )
-      await using release = await checkOutRelease(releases.fifth)
+      const release = await checkOutRelease(releases.fifth)
       await using project = await createExampleProject(release.folder)
       const code = `
         import { createBus } from '@litebus/bus'

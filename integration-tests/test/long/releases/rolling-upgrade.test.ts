@@ -22,9 +22,7 @@ await describeWithServices('two services of the fifth release', ['postgres', 'ra
       const pool = scope.adopt(new pg.Pool({ connectionString: url }), (open) => open.end())
       await pool.query(`create table effects (instance text, service text, n int, at serial);
       create table running (instance text); create table counter as select 0 as n, true as is_open`)
-      const fifth = scope.use(
-        await createExampleProject(scope.use(await checkOutRelease(releases.fifth)).folder),
-      )
+      const fifth = scope.use(await createExampleProject((await checkOutRelease(releases.fifth)).folder))
       const current = scope.use(await createExampleProject())
       for (const project of [fifth, current]) await project.add({ name: 'service', code })
 

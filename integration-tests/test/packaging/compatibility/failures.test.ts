@@ -24,7 +24,7 @@ await bus.stop()
 
 it('a dead letter of the third release gets its reaction, and its completions answer a wait', async () => {
   await using database = await server.createDatabase()
-  await using release = await checkOutRelease(releases.third)
+  const release = await checkOutRelease(releases.third)
   await using project = await createExampleProject(release.folder)
   const charge = defineJob<number>({ name: 'charge', version: 1 })
   const reaction = Promise.withResolvers()

@@ -23,7 +23,7 @@ export type { GoneOptions } from '@litebus/core'
 const resources = new AsyncDisposableStack()
 afterAll(() => resources.disposeAsync())
 
-const release = resources.use(await checkOutRelease(releases.first))
+const release = await checkOutRelease(releases.first)
 const onRelease = resources.use(await createExampleProject(release.folder))
 const project = resources.use(await createExampleProject())
 const withoutServices = await releasedExamples(release, 'packages/*/README.md')

@@ -1,6 +1,6 @@
 import { cp } from 'node:fs/promises'
 import { join } from 'node:path'
-import { afterAll, describe, expect, it } from '@jest/globals'
+import { describe, expect, it } from '@jest/globals'
 import { comparableOutput } from '../../../support/compatibility/comparable-output.ts'
 import { checkOutRelease, releases } from '../../../support/compatibility/release-checkout.ts'
 import {
@@ -19,9 +19,6 @@ const third = await checkOutRelease(releases.third)
 const fourth = await checkOutRelease(releases.fourth)
 const fifth = await checkOutRelease(releases.fifth)
 const sixth = await checkOutRelease(releases.sixth)
-afterAll(async () => {
-  for (const release of [second, third, fourth, fifth, sixth]) await release[Symbol.asyncDispose]()
-})
 
 const laterReleases = [
   {

@@ -27,7 +27,7 @@ console.log(JSON.stringify([...seen.sort(), answer]))
 
 test('an instance of the third release runs debounced and unique jobs, and leaves a due series alone', async () => {
   await using database = await server.createDatabase()
-  await using release = await checkOutRelease(releases.third)
+  const release = await checkOutRelease(releases.third)
   await using project = await createExampleProject(release.folder)
   const job = defineContract<string>({ name: 'job', version: 1 })
   const seen: string[] = []

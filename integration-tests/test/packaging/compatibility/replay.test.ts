@@ -34,7 +34,7 @@ await describeWithServices(
     it('skips a replay for another service, and handles one for all', async () => {
       await using database = await postgres.createDatabase()
       await using vhost = await rabbitmq.createVhost()
-      await using release = await checkOutRelease(releases.fourth)
+      const release = await checkOutRelease(releases.fourth)
       await using project = await createExampleProject(release.folder)
       await project.add({ name: 'reader', code })
       const stream = `s${crypto.randomUUID().slice(0, 8)}`

@@ -70,7 +70,7 @@ it.each([
 ] as const)(
   'sagas in flight finish after an upgrade from the %s release, and after a rollback to it',
   async (name, unkeyed) => {
-    await using release = await checkOutRelease(releases[name])
+    const release = await checkOutRelease(releases[name])
     await using released = await createExampleProject(release.folder)
     await using current = await createExampleProject()
     for (const project of [released, current]) await project.add({ name: 'service', code })

@@ -24,7 +24,7 @@ await describeWithServices(
       let release: ReleaseCheckout
       let project: ExampleProject
       beforeAll(async () => {
-        release = resources.use(await checkOutRelease(commit))
+        release = await checkOutRelease(commit)
         project = resources.use(await createExampleProject())
         await addExampleApplications(project, release)
       })
@@ -53,7 +53,7 @@ await describeWithServices(
     })
 
     it('the ORM examples of the second release still store an order and its message', async () => {
-      await using release = await checkOutRelease(releases.second)
+      const release = await checkOutRelease(releases.second)
       const examples = await releasedExamples(release, 'docs/how-to/your-transaction.md')
       expect(await runTransactionExamples(examples, services.postgres)).toEqual({ orders: 7, messages: 7 })
     }, 120_000)

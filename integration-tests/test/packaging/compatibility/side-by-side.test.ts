@@ -59,9 +59,7 @@ test.each(['second', 'third', 'fourth', 'fifth', 'sixth'] as const)(
     await pool.query(
       'create table effects (at serial, release text, n int); create table samples (id text, record json); create table finish ()',
     )
-    const project = scope.use(
-      await createExampleProject(scope.use(await checkOutRelease(releases[name])).folder),
-    )
+    const project = scope.use(await createExampleProject((await checkOutRelease(releases[name])).folder))
     await project.add({ name: 'old', code: oldInstance })
     const running = project.run('old', { DATABASE_URL: url }, 170_000)
     const finish = () => pool.query('insert into finish default values').then(() => running)

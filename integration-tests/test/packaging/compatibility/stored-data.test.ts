@@ -21,7 +21,7 @@ const cases = Object.entries(releases)
 test.each(cases)(
   'encrypted messages, jobs, timers and sagas continue after $title release',
   async ({ commit, isRollback }) => {
-    await using release = await checkOutRelease(commit)
+    const release = await checkOutRelease(commit)
     await using released = await createExampleProject(release.folder)
     await using current = await createExampleProject()
     for (const project of [released, current]) await project.add({ name: 'service', code })

@@ -10,7 +10,7 @@ import { eventually, postgres } from '../../../support/services/index.ts'
 const server = await postgres()
 const resources = new AsyncDisposableStack()
 afterAll(() => resources.disposeAsync())
-const release = resources.use(await checkOutRelease(releases.fourth))
+const release = await checkOutRelease(releases.fourth)
 const fourth = resources.use(await createExampleProject(release.folder))
 
 const hour = 3_600_000
