@@ -94,7 +94,6 @@ export async function sendThrough(folder: string, run: MessageRun): Promise<void
       DATABASE_URL: run.databaseUrl ?? '',
       PLACES: JSON.stringify(run.places),
     },
-    timeoutMs: 40_000,
   })
   const found = printed.split('\n').filter((line) => line.startsWith('{'))
   const expected = expectedOutput(run.places)

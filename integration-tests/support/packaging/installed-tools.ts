@@ -1,0 +1,48 @@
+/* Runs the console and the CLI of an installed project. */
+import { writeFile } from 'node:fs/promises'
+import { createRequire } from 'node:module'
+import { dirname, join } from 'node:path'
+import { documentOf, handlerOf } from '../contracts/check-documents.ts'
+import type { PostgresService } from '../services/index.ts'
+import { runCommand } from '../services/run-command.ts'
+import { consoleProgram } from './console-program.ts'
+import type { InstalledProject } from './installed-project.ts'
+
+export const node22 = join(
+  dirname(createRequire(import.meta.url).resolve('node-22/package.json')),
+  'bin/node',
+)
+
+/** Serves the console from the ESM and the CommonJS build, on the oldest Node that is supported. */
+export async function serveConsoleFrom(
+  { folder }: InstalledProject,
+  scope: string,
+): Promise<readonly string[]> {
+  const run = (load: string, ...flags: readonly string[]): Promise<string> =>
+    runCommand(node22, [...flags, '--eval', consoleProgram(load, scope)], { cwd: folder })
+  return [
+    await run('await import', '--input-type=module'),
+    await run('require', '--input-type=commonjs', '--no-experimental-require-module'),
+  ]
+}
+
+/** Runs the command that loads WebAssembly. */
+export async function checkContracts({ folder }: InstalledProject): Promise<string> {
+  const file = join(folder, 'billing.json')
+  await writeFile(
+    file,
+    JSON.stringify(documentOf('billing', { handlers: [handlerOf({ name: 'bill', version: 1 })] })),
+  )
+  return runCommand(node22, [join(folder, 'node_modules/.bin/litebus'), 'contracts', file])
+}
+
+/** Runs the installed command on the oldest Node that is supported. */
+export async function listDeadLetters(
+  { folder }: InstalledProject,
+  postgres: PostgresService,
+): Promise<string> {
+  await using database = await postgres.createDatabase()
+  const litebus = [join(folder, 'node_modules/.bin/litebus'), '--database', database.url]
+  await runCommand(node22, [...litebus, 'migrate'])
+  return await runCommand(node22, [...litebus, 'dead-letters', 'groups'])
+}

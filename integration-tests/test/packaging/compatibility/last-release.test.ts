@@ -1,0 +1,3 @@
+import { describeReleasedTypes, laterReleases } from '../../../support/compatibility/later-releases.ts'
+
+describeReleasedTypes(laterReleases.slice(-1))
