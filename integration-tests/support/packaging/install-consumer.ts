@@ -1,6 +1,7 @@
 import { mkdir, writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { runCommand } from '../services/run-command.ts'
+import { sharedFolder } from '../services/run-folder.ts'
 import type { PackedPackage } from './pack-packages.ts'
 
 export interface ConsumerRequest {
@@ -29,6 +30,27 @@ export async function installConsumer({ folder, names, packed }: ConsumerRequest
     cwd: folder,
     timeoutMs: 300_000,
   })
+}
+
+/**
+ * Like {@link installConsumer}, but unpacks each tarball only once per run. npm installs the
+ * dependencies from tarballs that hold only the manifests, and the files are then added as hard links. Through a symbolic
+ * link, a package would not resolve its imports in this project.
+ */
+export async function linkConsumer({ folder, names, packed }: ConsumerRequest): Promise<void> {
+  const unpacked = await Promise.all(closure(names, packed).map(unpack))
+  await installConsumer({ folder, names, packed: new Map(unpacked.map((one) => [one.name, one])) })
+  for (const { name, files } of unpacked)
+    await runCommand('cp', ['-Rlf', `${files}/.`, join(folder, 'node_modules', name)])
+}
+
+/** The folder with the files of a package, and a tarball of its manifest. */
+async function unpack(one: PackedPackage): Promise<PackedPackage & { readonly files: string }> {
+  const folder = await sharedFolder(basename(one.tarball), async (cwd) => {
+    await runCommand('tar', ['-xf', one.tarball], { cwd })
+    await runCommand('tar', ['-czf', 'manifest.tgz', 'package/package.json'], { cwd })
+  })
+  return { ...one, tarball: join(folder, 'manifest.tgz'), files: join(folder, 'package') }
 }
 
 /** A package with everything of ours that it declares, directly or through another. */

@@ -11,8 +11,9 @@ import {
   prepareTypeCheck,
 } from '../../../support/packaging/check-types.ts'
 import { program } from '../../../support/packaging/inbox-program.ts'
-import { closure, installConsumer } from '../../../support/packaging/install-consumer.ts'
+import { closure, installConsumer, linkConsumer } from '../../../support/packaging/install-consumer.ts'
 import { broughtBy, installedPackages } from '../../../support/packaging/installed-packages.ts'
+import { node22 } from '../../../support/packaging/installed-tools.ts'
 import { exportsByImport, exportsByRequire } from '../../../support/packaging/load-package.ts'
 import { sizeBudgets } from '../../../support/packaging/size-budgets.ts'
 import { builtPackages, packPackages, type PackedPackage } from '../../../support/packaging/pack-packages.ts'
@@ -21,7 +22,6 @@ import { removeProjects } from '../../../support/packaging/remove-projects.ts'
 import { runCommand } from '../../../support/services/run-command.ts'
 
 const names = await builtPackages()
-const node22 = join(dirname(createRequire(import.meta.url).resolve('node-22/package.json')), 'bin/node')
 const adapterTypes = ['@types/node', '@types/pg']
 /* Libraries that a package uses inside, none of them an SDK. A new one is a decision, and is written down here. */
 const libraries: ReadonlyMap<string, readonly string[]> = new Map([
@@ -51,7 +51,7 @@ const installs = new Map<string, Promise<void>>()
 
 /** Installs a package into its consumer, once for all tests. */
 function installAlone(name: string): Promise<void> {
-  const install = installs.get(name) ?? installConsumer({ folder: consumerOf(name), names: [name], packed })
+  const install = installs.get(name) ?? linkConsumer({ folder: consumerOf(name), names: [name], packed })
   installs.set(name, install)
   return install
 }
@@ -130,21 +130,17 @@ describe('all packages', () => {
     await expect(tested).resolves.toBeUndefined()
   }, 120_000)
 
-  test.each(['esm', 'cjs'] as const)(
-    'work from one file that a bundler made, as %s',
-    async (format) => {
-      // NestJS itself can be bundled only with a list of its optional packages.
-      const included = names.filter((name) => name !== '@litebus/nestjs')
-      // Used as a whole, each package is in the bundle with all it has.
-      const all = included.map((name, index) => `import * as m${String(index)} from '${name}'\n`).join('')
-      const count = `[${included.map((_, index) => `m${String(index)}`).join()}].length`
-      const bundled = `${all}${program}\nvoid handleOne().then((seen) => console.log(seen.join(), ${count}))`
-      expect(await runBundled(consumerOf('all'), bundled, format)).toBe(
-        `Pending,7 ${String(included.length)}\n`,
-      )
-    },
-    60_000,
-  )
+  test.each(['esm', 'cjs'] as const)('work from one file that a bundler made, as %s', async (format) => {
+    // NestJS itself can be bundled only with a list of its optional packages.
+    const included = names.filter((name) => name !== '@litebus/nestjs')
+    // Used as a whole, each package is in the bundle with all it has.
+    const all = included.map((name, index) => `import * as m${String(index)} from '${name}'\n`).join('')
+    const count = `[${included.map((_, index) => `m${String(index)}`).join()}].length`
+    const bundled = `${all}${program}\nvoid handleOne().then((seen) => console.log(seen.join(), ${count}))`
+    expect(await runBundled(consumerOf('all'), bundled, format)).toBe(
+      `Pending,7 ${String(included.length)}\n`,
+    )
+  })
 
   test.each(names)('have the same exports of %s as its own installation', async (name) => {
     const node = process.execPath
@@ -179,20 +175,16 @@ describe.each([
     })`
   beforeAll(() => installAlone(installed), 300_000)
 
-  test.each(['esm', 'cjs'] as const)(
-    'looks for it on first use in a bundle, as %s',
-    async (format) => {
-      const bundled = `import { kafkaTransport } from '@litebus/transport-kafka'${connect}`
-      expect(await runBundled(folder(), bundled, format)).toMatch(printed)
-    },
-    60_000,
-  )
+  test.each(['esm', 'cjs'] as const)('looks for it on first use in a bundle, as %s', async (format) => {
+    const bundled = `import { kafkaTransport } from '@litebus/transport-kafka'${connect}`
+    expect(await runBundled(folder(), bundled, format)).toMatch(printed)
+  })
 
   test('looks for it on first use in the CommonJS build', async () => {
     const script = `const { kafkaTransport } = require('@litebus/transport-kafka')${connect}`
     const args = ['--no-experimental-require-module', '--input-type=commonjs', '--eval', script]
     expect(await runCommand(process.execPath, args, { cwd: folder() })).toMatch(printed)
-  }, 60_000)
+  })
 })
 
 describe('the SQS transport without the SNS client', () => {
@@ -218,5 +210,5 @@ describe('the SQS transport without the SNS client', () => {
     expect(await runBundled(folder(), bundled, 'cjs')).toMatch(
       /^TRANSPORT_UNAVAILABLE.*\nOPTIONS_INVALID.*npm install @aws-sdk\/client-sns.*\n$/u,
     )
-  }, 60_000)
+  })
 })
