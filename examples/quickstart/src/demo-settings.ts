@@ -6,16 +6,14 @@ const stream = `quickstart-${crypto.randomUUID().slice(0, 8)}`
 /** The event of the example services, on a stream that nothing else on a real broker subscribes to. */
 export const orderPlaced: MessageContract<Order> = defineContract({ ...original, stream })
 
-/** Numbers of the demonstration: short leases, so that nobody waits a minute for a recovery. */
+/** Numbers and names of the demonstration. */
 export const demo: {
   readonly orders: 40
-  readonly leaseMs: 2000
   readonly killedAt: 'order-020'
   readonly stream: string
   readonly queue: string
 } = Object.freeze({
   orders: 40,
-  leaseMs: 2000,
   killedAt: 'order-020',
   stream,
   queue: `billing.from.${stream}`,

@@ -84,7 +84,7 @@ export async function runDemo(
   )
 
   const second = resources.use(await startWorker(env, onNews))
-  say(`worker ${String(second.pid)} takes over when the leases expire`)
+  say(`worker ${String(second.pid)} takes over when the first has been gone for 10 to 15 seconds`)
   const expectSettled = async (parked: number): Promise<number> => {
     const counts = await inbox.statusCounts()
     const waiting = counts.awaiting + counts.leased + counts.retryScheduled
@@ -96,7 +96,8 @@ export async function runDemo(
   }
   const parked = await eventually(() => expectSettled(1), {
     expectation: 'everything but the poison message to be handled',
-    timeoutMs: 60_000,
+    // Longer than a lease, which ends even if nobody notices the crash.
+    timeoutMs: 120_000,
   })
   say('one poison message is parked: UNKNOWN_CURRENCY')
   await second.stop()

@@ -1,7 +1,6 @@
 import { createBus } from '@litebus/bus'
 import { postgresStorage } from '@litebus/storage-postgres'
 import { invoiceHandler } from './billing.ts'
-import { demo } from './demo-settings.ts'
 
 /** What a worker tells the process that started it. */
 export type WorkerNews =
@@ -19,7 +18,6 @@ const bus = createBus({
   service: 'billing',
   storage: postgresStorage({ connection }),
   handlers: [invoiceHandler({ hangOn, knownCurrency, onBegin })],
-  worker: { leaseMs: demo.leaseMs, pollMs: 100 },
 })
 
 // Whoever started this process is gone: nobody would end it any more.
