@@ -2,18 +2,18 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { gatesOf } from './gates/gates.ts'
-import { describeResult, summarize } from './gates/report-gates.ts'
-import { runGates } from './gates/run-gates.ts'
-import { describeOtherStages, readStages } from './gates/stages.ts'
+import { stagesOf } from './stages/plan.ts'
+import { describeResult, summarize } from './stages/report.ts'
+import { runStages } from './stages/run-stages.ts'
+import { describeOtherParts, readSelection } from './stages/selection.ts'
 
-const stages = readStages(process.argv.slice(2))
+const stages = readSelection(process.argv.slice(2))
 const folder = mkdtempSync(join(tmpdir(), 'litebus-test-'))
 process.once('exit', () => {
   rmSync(folder, { recursive: true, force: true })
 })
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(signal, () => process.exit(1))
 
-const results = await runGates(gatesOf(stages, folder), (text) => process.stdout.write(text))
+const results = await runStages(stagesOf(stages, folder), (text) => process.stdout.write(text))
 if (results.some(({ failed }) => failed > 0)) process.exitCode = 1
-console.log(`\n${describeOtherStages(stages)}${results.map(describeResult).join('')}${summarize(results)}`)
+console.log(`\n${describeOtherParts(stages)}${results.map(describeResult).join('')}${summarize(results)}`)

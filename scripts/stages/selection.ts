@@ -9,26 +9,26 @@ const requirements = {
   packaging: 'RabbitMQ, Java 17, Maven, the npm registry and the full git history',
 }
 
-export type Stage = keyof typeof requirements
+export type Part = keyof typeof requirements
 
-const allStages = Object.keys(requirements) as readonly Stage[]
+const allParts = Object.keys(requirements) as readonly Part[]
 
 /** The stages that the command line names. Without any, the quick ones, which need only Node. */
-export function readStages(args: readonly string[]): readonly Stage[] {
+export function readSelection(args: readonly string[]): readonly Part[] {
   const names = args.filter((arg) => arg !== '--')
   const unknown = names.filter((name) => name !== 'all' && !Object.hasOwn(requirements, name))
   if (unknown.length > 0) {
     throw new Error(
-      `expected all or any of ${allStages.join(', ')}, found ${unknown.join(', ')}: use \`pnpm jest <path>\` for single files`,
+      `expected all or any of ${allParts.join(', ')}, found ${unknown.join(', ')}: use \`pnpm jest <path>\` for single files`,
     )
   }
   if (names.length === 0) return ['unit', 'integration']
-  return allStages.filter((stage) => names.includes('all') || names.includes(stage))
+  return allParts.filter((stage) => names.includes('all') || names.includes(stage))
 }
 
 /** Lists the stages that were not selected, with their commands and requirements. */
-export function describeOtherStages(selected: readonly Stage[]): string {
-  const lines = allStages
+export function describeOtherParts(selected: readonly Part[]): string {
+  const lines = allParts
     .filter((stage) => !selected.includes(stage))
     .map(
       (stage) =>

@@ -1,29 +1,29 @@
 import { spawn } from 'node:child_process'
 import { constants, setPriority } from 'node:os'
-import type { Gate, GateResult } from './gate.ts'
-import { jestCounts } from './jest-counts.ts'
+import type { Stage, StageResult } from './stage.ts'
+import { jestCounts } from './jest-results.ts'
 
 type Print = (text: string) => void
 
-/** Starts gates in their order, all of them even if one fails, and prints their output as it arrives. */
-export async function runGates(gates: readonly Gate[], print: Print): Promise<readonly GateResult[]> {
-  const results: GateResult[] = []
+/** Starts stages in their order, all of them even if one fails, and prints their output as it arrives. */
+export async function runStages(stages: readonly Stage[], print: Print): Promise<readonly StageResult[]> {
+  const results: StageResult[] = []
   const running: Promise<void>[] = []
-  const run = async (gate: Gate): Promise<void> => {
-    const broken = (gate.needs ?? []).filter((need) =>
+  const run = async (stage: Stage): Promise<void> => {
+    const broken = (stage.needs ?? []).filter((need) =>
       results.some(({ name, failed }) => name === need && failed > 0),
     )
-    results.push(broken.length > 0 ? unrun(gate, broken) : await runGate(gate, print))
+    results.push(broken.length > 0 ? unrun(stage, broken) : await runStage(stage, print))
   }
-  for (const gate of gates) {
-    if (gate.inBackground === true) running.push(run(gate))
-    else await run(gate)
+  for (const stage of stages) {
+    if (stage.inBackground === true) running.push(run(stage))
+    else await run(stage)
   }
   await Promise.all(running)
   return results
 }
 
-function unrun({ name }: Gate, broken: readonly string[]): GateResult {
+function unrun({ name }: Stage, broken: readonly string[]): StageResult {
   return {
     name,
     seconds: 0,
@@ -33,16 +33,16 @@ function unrun({ name }: Gate, broken: readonly string[]): GateResult {
   }
 }
 
-async function runGate(gate: Gate, print: Print): Promise<GateResult> {
-  print(`--- ${gate.name}\n`)
+async function runStage(stage: Stage, print: Print): Promise<StageResult> {
+  print(`--- ${stage.name}\n`)
   const started = performance.now()
-  const { succeeded, output } = await execute(gate, print)
+  const { succeeded, output } = await execute(stage, print)
   const seconds = (performance.now() - started) / 1000
   const counts =
-    gate.jestResults === undefined
+    stage.jestResults === undefined
       ? { passed: succeeded ? 1 : 0, failed: succeeded ? 0 : 1 }
-      : await jestCounts(gate.jestResults, succeeded)
-  return { name: gate.name, seconds, output, ...counts }
+      : await jestCounts(stage.jestResults, succeeded)
+  return { name: stage.name, seconds, output, ...counts }
 }
 
 interface Execution {
@@ -50,8 +50,8 @@ interface Execution {
   readonly output: string
 }
 
-/* `close` and not `exit`: the output is whole only then. A program that cannot be started is a failed gate. */
-function execute({ command, args, environment, inBackground }: Gate, print: Print): Promise<Execution> {
+/* `close` and not `exit`: the output is whole only then. A program that cannot be started is a failed stage. */
+function execute({ command, args, environment, inBackground }: Stage, print: Print): Promise<Execution> {
   return new Promise((resolve) => {
     const child = spawn(command, args, {
       env: { ...process.env, ...environment },

@@ -3,19 +3,19 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
-import type { Gate, GateResult } from '../../../../scripts/gates/gate.ts'
-import { describeResult, summarize } from '../../../../scripts/gates/report-gates.ts'
-import { runGates } from '../../../../scripts/gates/run-gates.ts'
+import type { Stage, StageResult } from '../../../../scripts/stages/stage.ts'
+import { describeResult, summarize } from '../../../../scripts/stages/report.ts'
+import { runStages } from '../../../../scripts/stages/run-stages.ts'
 
 let folder: string
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'litebus-gates-'))
+  folder = await mkdtemp(join(tmpdir(), 'litebus-stages-'))
 })
 afterAll(async () => {
   await rm(folder, { recursive: true, force: true })
 })
 
-function gate(name: string, code: string, more: Partial<Gate> = {}): Gate {
+function stage(name: string, code: string, more: Partial<Stage> = {}): Stage {
   return {
     name,
     command: process.execPath,
@@ -25,31 +25,31 @@ function gate(name: string, code: string, more: Partial<Gate> = {}): Gate {
   }
 }
 
-function run(...gates: readonly Gate[]): Promise<readonly GateResult[]> {
-  return runGates(gates, () => undefined)
+function run(...stages: readonly Stage[]): Promise<readonly StageResult[]> {
+  return runStages(stages, () => undefined)
 }
 
-const pass = gate('pass', '')
-const fail = gate('fail', 'process.exit(3)')
+const pass = stage('pass', '')
+const fail = stage('fail', 'process.exit(3)')
 
-describe('the runner of the gates', () => {
-  test('runs all gates and sums them up, whichever fails', async () => {
-    const results = await run(fail, pass, gate('pass too', ''))
+describe('the runner of the stages', () => {
+  test('runs all stages and sums them up, whichever fails', async () => {
+    const results = await run(fail, pass, stage('pass too', ''))
     expect(results.map(({ failed }) => failed)).toEqual([1, 0, 0])
     expect(summarize(results)).toBe('2 passed, 1 failed')
   })
 
-  test('waits for a gate in the background, and counts it', async () => {
+  test('waits for a stage in the background, and counts it', async () => {
     expect(summarize(await run(pass, { ...fail, inBackground: true }))).toBe('1 passed, 1 failed')
   })
 
-  test('prints the output of a gate while it is still running', async () => {
+  test('prints the output of a stage while it is still running', async () => {
     const file = join(folder, 'printed')
     const untilPrinted = `
       console.error('progress')
       setInterval(() => fs.existsSync(${JSON.stringify(file)}) && process.exit(0), 10)
       setTimeout(() => process.exit(1), 20_000)`
-    const results = await runGates([gate('waits', untilPrinted)], (text) => {
+    const results = await runStages([stage('waits', untilPrinted)], (text) => {
       if (text.includes('progress')) writeFileSync(file, '')
     })
     expect(summarize(results)).toBe('1 passed, 0 failed')
@@ -57,25 +57,25 @@ describe('the runner of the gates', () => {
 
   test('names each failed test file once in the closing report', async () => {
     const results = await run(
-      gate('jest', 'console.log("FAIL unit a\\nPASS unit b\\nFAIL a"); process.exit(1)'),
+      stage('jest', 'console.log("FAIL unit a\\nPASS unit b\\nFAIL a"); process.exit(1)'),
     )
     expect(results.map(describeResult).join('')).toMatch(/^FAILED {2}jest .* s\nFAIL unit a\n$/)
   })
 
-  test('shows only the NOT RUN lines of a gate that passed', async () => {
+  test('shows only the NOT RUN lines of a stage that passed', async () => {
     const [result] = await run(
-      gate('pass', 'console.log("fine"); console.error("NOT RUN: Kafka: set KAFKA_URL")'),
+      stage('pass', 'console.log("fine"); console.error("NOT RUN: Kafka: set KAFKA_URL")'),
     )
     if (result === undefined) throw new Error('expected one result')
     expect(describeResult(result)).toMatch(/^passed {2}pass .* s\nNOT RUN: Kafka: set KAFKA_URL\n$/)
   })
 
-  test('fails a gate without running it when its prerequisite failed', async () => {
+  test('fails a stage without running it when its prerequisite failed', async () => {
     const results = await run(fail, { ...pass, needs: ['fail'] })
     expect(results[1]).toMatchObject({ passed: 0, failed: 1, output: 'NOT RUN: pass: needs fail\n' })
   })
 
-  test('counts a program that is not there as a failed gate', async () => {
+  test('counts a program that is not there as a failed stage', async () => {
     const [result] = await run({ name: 'gone', command: join(folder, 'no-such-program'), args: [] })
     expect(result).toMatchObject({ passed: 0, failed: 1 })
   })
@@ -107,6 +107,8 @@ describe('the runner of the gates', () => {
   ])('counts Jest results: %s', async (...[title, results, code, summary]) => {
     const jestResults = join(folder, `${title}.json`)
     if (results !== undefined) await writeFile(jestResults, JSON.stringify(results))
-    expect(summarize(await run(gate('jest', `process.exit(${String(code)})`, { jestResults })))).toBe(summary)
+    expect(summarize(await run(stage('jest', `process.exit(${String(code)})`, { jestResults })))).toBe(
+      summary,
+    )
   })
 })

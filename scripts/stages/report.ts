@@ -1,7 +1,7 @@
-import type { GateResult } from './gate.ts'
+import type { StageResult } from './stage.ts'
 
-/** The closing report of a gate: one line, then what was not run and the test files or turbo tasks that failed. */
-export function describeResult({ name, seconds, passed, failed, output }: GateResult): string {
+/** The closing report of a stage: one line, then what was not run and the test files or turbo tasks that failed. */
+export function describeResult({ name, seconds, passed, failed, output }: StageResult): string {
   const line = `${failed === 0 ? 'passed' : 'FAILED'}  ${name.padEnd(24)} ${seconds.toFixed(1).padStart(6)} s`
   const counts = passed + failed === 1 ? '' : `  ${String(passed)} passed, ${String(failed)} failed`
   const notes = new Set(output.match(/^(?:\S+: )?NOT RUN.*$|^FAIL \w+ .*$|^Failed: .*$/gm))
@@ -9,7 +9,7 @@ export function describeResult({ name, seconds, passed, failed, output }: GateRe
 }
 
 /** The last line of the test command. */
-export function summarize(results: readonly GateResult[]): string {
+export function summarize(results: readonly StageResult[]): string {
   const sum = (part: 'passed' | 'failed'): string =>
     String(results.reduce((total, one) => total + one[part], 0))
   return `${sum('passed')} passed, ${sum('failed')} failed`

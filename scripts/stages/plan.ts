@@ -1,6 +1,6 @@
 import { join } from 'node:path'
-import type { Gate } from './gate.ts'
-import type { Stage } from './stages.ts'
+import type { Stage } from './stage.ts'
+import type { Part } from './selection.ts'
 
 /** Tasks of `turbo.json`. */
 const staticChecks = [
@@ -15,7 +15,7 @@ const staticChecks = [
   'api',
 ]
 
-const check: Gate = {
+const check: Stage = {
   name: 'check',
   command: 'turbo',
   args: ['run', ...staticChecks, '--continue=always', '--concurrency=3'],
@@ -24,11 +24,11 @@ const check: Gate = {
   inBackground: true,
 }
 
-/** The gates that run the stages, in order. Jest writes its results into the folder `results`. */
-export function gatesOf(stages: readonly Stage[], results: string): readonly Gate[] {
-  const has = (stage: Stage): boolean => stages.includes(stage)
+/** The stages that run the stages, in order. Jest writes its results into the folder `results`. */
+export function stagesOf(stages: readonly Part[], results: string): readonly Stage[] {
+  const has = (stage: Part): boolean => stages.includes(stage)
   /** One Jest run for the selected ones of these tiers, so that each server starts once. */
-  const jest = (tiers: readonly Stage[], ...options: readonly string[]): Gate[] => {
+  const jest = (tiers: readonly Part[], ...options: readonly string[]): Stage[] => {
     const selected = tiers.filter(has)
     if (selected.length === 0) return []
     const run = script('jest', ...options, '--selectProjects', ...selected)
@@ -48,11 +48,11 @@ export function gatesOf(stages: readonly Stage[], results: string): readonly Gat
 }
 
 /** Runs a script of the root `package.json`. */
-function script(name: string, ...args: readonly string[]): Gate {
+function script(name: string, ...args: readonly string[]): Stage {
   return { name, command: process.execPath, args: ['--run', name, '--', ...args] }
 }
 
-function countingTests(gate: Gate, results: string): Gate {
-  const jestResults = join(results, `${gate.name}.json`)
-  return { ...gate, args: [...gate.args, '--json', `--outputFile=${jestResults}`], jestResults }
+function countingTests(stage: Stage, results: string): Stage {
+  const jestResults = join(results, `${stage.name}.json`)
+  return { ...stage, args: [...stage.args, '--json', `--outputFile=${jestResults}`], jestResults }
 }
