@@ -2,7 +2,7 @@ import Sequencer from '@jest/test-sequencer'
 import { groupByPackage } from './test-groups.js'
 
 const longFiles = [
-  /(?:conformance|broken-\w+|examples|tarballs|installs)\.test\.ts$/u,
+  /(?:conformance|broken-\w+|examples|tarballs|installs?|upgrades)\.test\.ts$/u,
   /\/docs\/(?:nestjs|site)\.test\.ts$/u,
   /\/model\/\w+\.test\.ts$/u,
   /\/compatibility\/(?:\w+-releases?|services)\.test\.ts$/u,

@@ -26,11 +26,7 @@ jobs:
           persist-credentials: false
       - run: npx --yes pnpm@12 test
 
-  stage:
-    strategy:
-      fail-fast: false
-      matrix:
-        stage: [check, extended, brokers, faults, packaging]
+  gate:
     runs-on: ubuntu-24.04
     timeout-minutes: 40
     steps:
@@ -39,4 +35,19 @@ jobs:
           fetch-depth: 0 # The compatibility tests take released code from the history.
           persist-credentials: false
       - uses: ./.github/actions/setup
-      - run: .ci/tools npx --yes pnpm@12 test ${{ matrix.stage }}
+      - run: .ci/tools npx --yes pnpm@12 test check gate
+
+  area:
+    strategy:
+      fail-fast: false
+      matrix:
+        area: [model, storage, bus, transports, delivery, compatibility, packages, docs]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 40
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # The compatibility tests take released code from the history.
+          persist-credentials: false
+      - uses: ./.github/actions/setup
+      - run: .ci/full ${{ matrix.area }}

@@ -1,6 +1,7 @@
 import { join } from 'node:path'
+import { areas, filesOf, gateFiles } from './areas.ts'
 import type { Stage } from './stage.ts'
-import type { Part } from './selection.ts'
+import { slowTiers, type Part } from './selection.ts'
 
 /** Tasks of `turbo.json`. */
 const staticChecks = [
@@ -18,33 +19,31 @@ const staticChecks = [
 const check: Stage = {
   name: 'check',
   command: 'turbo',
-  args: ['run', ...staticChecks, '--continue=always', '--concurrency=3'],
+  args: ['run', ...staticChecks, '--continue=always', '--concurrency=2'],
   environment: { TURBO_TELEMETRY_DISABLED: '1', TURBO_NO_UPDATE_NOTIFIER: '1' },
   needs: ['build'],
   inBackground: true,
 }
 
-/** The stages that run the stages, in order. Jest writes its results into the folder `results`. */
-export function stagesOf(stages: readonly Part[], results: string): readonly Stage[] {
-  const has = (stage: Part): boolean => stages.includes(stage)
-  /** One Jest run for the selected ones of these tiers, so that each server starts once. */
-  const jest = (tiers: readonly Part[], ...options: readonly string[]): Stage[] => {
-    const selected = tiers.filter(has)
-    if (selected.length === 0) return []
-    const run = script('jest', ...options, '--selectProjects', ...selected)
-    return [countingTests({ ...run, name: selected.join('+') }, results)]
-  }
-  return [
-    // The other stages run on the sources, and need not wait for the build.
-    { ...script('build'), inBackground: !has('check') && !has('packaging') },
-    ...(has('unit') ? [countingTests(script('unit'), results)] : []),
-    ...jest(['integration']),
-    // Alone: its compilers and installers would stall tests with short timeouts, and the checks replace the build.
-    ...jest(['packaging']),
-    ...(has('check') ? [check] : []),
-    // These tests often wait for a timer or a server, which leaves time for another worker and for the checks.
-    ...jest(['extended', 'brokers', 'faults'], '--maxWorkers=4'),
-  ]
+/** The stages that run these parts, in order. Jest writes its results into the folder `results`. */
+export function stagesOf(parts: readonly Part[], results: string): readonly Stage[] {
+  const jest = (name: Part, ...args: readonly string[]): Stage =>
+    countingTests({ ...script('jest', ...args), name }, results)
+  const tier = (name: Part): Stage => jest(name, '--selectProjects', name)
+  // These tests often wait for a timer or a server, which leaves time for another worker.
+  const files = (name: Part, paths: readonly string[]): Stage =>
+    jest(name, '--maxWorkers=4', '--runTestsByPath', ...paths)
+  const selected = [
+    countingTests(script('unit'), results),
+    tier('integration'),
+    check,
+    files('gate', gateFiles),
+    ...areas.map((area) => files(`area:${area}`, filesOf(area))),
+    ...slowTiers.map(tier),
+  ].filter(({ name }) => parts.some((part) => part === name))
+  // The unit and integration tests run on the sources, and need not wait for the build.
+  const inBackground = parts.every((part) => part === 'unit' || part === 'integration')
+  return [{ ...script('build'), inBackground }, ...selected]
 }
 
 /** Runs a script of the root `package.json`. */

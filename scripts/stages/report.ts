@@ -8,6 +8,15 @@ export function describeResult({ name, seconds, passed, failed, output }: StageR
   return `${line}${counts}\n${[...notes].map((note) => `${note}\n`).join('')}`
 }
 
+/** The ten slowest test files of a stage. */
+export function describeSlowestFiles({ name, files = [] }: StageResult): string {
+  const lines = files
+    .toSorted((one, other) => other.seconds - one.seconds)
+    .slice(0, 10)
+    .map(({ path, seconds }) => `${seconds.toFixed(1).padStart(8)} s  ${path}\n`)
+  return lines.length === 0 ? '' : `Slowest files of ${name}:\n${lines.join('')}\n`
+}
+
 /** The last line of the test command. */
 export function summarize(results: readonly StageResult[]): string {
   const sum = (part: 'passed' | 'failed'): string =>

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process'
-import { constants, setPriority } from 'node:os'
+import { rm } from 'node:fs/promises'
 import type { Stage, StageResult } from './stage.ts'
-import { jestCounts } from './jest-results.ts'
+import { readJestResults } from './jest-results.ts'
 
 type Print = (text: string) => void
 
@@ -35,13 +35,15 @@ function unrun({ name }: Stage, broken: readonly string[]): StageResult {
 
 async function runStage(stage: Stage, print: Print): Promise<StageResult> {
   print(`--- ${stage.name}\n`)
+  // The results of an earlier run must not count for this one.
+  if (stage.jestResults !== undefined) await rm(stage.jestResults, { force: true })
   const started = performance.now()
   const { succeeded, output } = await execute(stage, print)
   const seconds = (performance.now() - started) / 1000
   const counts =
     stage.jestResults === undefined
       ? { passed: succeeded ? 1 : 0, failed: succeeded ? 0 : 1 }
-      : await jestCounts(stage.jestResults, succeeded)
+      : await readJestResults(stage.jestResults, succeeded)
   return { name: stage.name, seconds, output, ...counts }
 }
 
@@ -51,14 +53,12 @@ interface Execution {
 }
 
 /* `close` and not `exit`: the output is whole only then. A program that cannot be started is a failed stage. */
-function execute({ command, args, environment, inBackground }: Stage, print: Print): Promise<Execution> {
+function execute({ command, args, environment }: Stage, print: Print): Promise<Execution> {
   return new Promise((resolve) => {
     const child = spawn(command, args, {
       env: { ...process.env, ...environment },
       stdio: ['ignore', 'pipe', 'pipe'],
     })
-    if (inBackground === true && child.pid !== undefined)
-      setPriority(child.pid, constants.priority.PRIORITY_LOW)
     let output = ''
     for (const stream of [child.stdout, child.stderr]) {
       stream.setEncoding('utf8').on('data', (text: string) => {

@@ -1,39 +1,39 @@
-/** The static checks and the Jest projects, each with what it needs. */
-const requirements = {
-  unit: 'Node only',
-  integration: 'Node only',
-  extended: 'the full git history',
-  check: 'actionlint, for the workflows',
-  brokers: 'RabbitMQ, Java 17 and Maven; for a few files kcat, amqp-tools, pika and Prometheus',
-  faults: 'RabbitMQ, Java 17, Maven and PgBouncer',
-  packaging: 'RabbitMQ, Java 17, Maven, the npm registry and the full git history',
-}
+/* The command line of `pnpm test`. */
+import { areas, type Area } from './areas.ts'
 
-export type Part = keyof typeof requirements
+/** The tiers that need more than Node. The gate and the areas divide their files. */
+export const slowTiers = ['extended', 'brokers', 'faults', 'packaging'] as const
 
-const allParts = Object.keys(requirements) as readonly Part[]
+/** A tier, the static checks, the files of the gate, or an area. */
+export type Part = 'unit' | 'integration' | (typeof slowTiers)[number] | 'check' | 'gate' | `area:${Area}`
 
-/** The stages that the command line names. Without any, the quick ones, which need only Node. */
+const quickTiers: readonly Part[] = ['unit', 'integration']
+const allAreas = areas.map((area): Part => `area:${area}`)
+const everything: readonly Part[] = [...quickTiers, 'check', 'gate', ...allAreas]
+
+const partsByName = new Map<string, readonly Part[]>([
+  ['all', everything],
+  ...[...slowTiers, ...everything].map((part) => [part, [part]] as const),
+  ['area:all', allAreas],
+])
+
+/** The parts that the command line names. Without any, the tiers that need only Node. */
 export function readSelection(args: readonly string[]): readonly Part[] {
   const names = args.filter((arg) => arg !== '--')
-  const unknown = names.filter((name) => name !== 'all' && !Object.hasOwn(requirements, name))
-  if (unknown.length > 0) {
-    throw new Error(
-      `expected all or any of ${allParts.join(', ')}, found ${unknown.join(', ')}: use \`pnpm jest <path>\` for single files`,
-    )
-  }
-  if (names.length === 0) return ['unit', 'integration']
-  return allParts.filter((stage) => names.includes('all') || names.includes(stage))
+  if (names.length === 0) return quickTiers
+  return names.flatMap((name) => {
+    const parts = partsByName.get(name)
+    if (parts !== undefined) return parts
+    const [expected, found] = name.startsWith('area:')
+      ? [`one of the areas ${areas.join(', ')}`, name.slice('area:'.length)]
+      : [`one of ${[...partsByName.keys()].join(', ')}`, name]
+    throw new Error(`expected ${expected}, found ${found}: use \`pnpm jest <path>\` for single files`)
+  })
 }
 
-/** Lists the stages that were not selected, with their commands and requirements. */
+/** Names the parts that were not selected. */
 export function describeOtherParts(selected: readonly Part[]): string {
-  const lines = allParts
-    .filter((stage) => !selected.includes(stage))
-    .map(
-      (stage) =>
-        `  pnpm ${(stage === 'check' ? stage : `test ${stage}`).padEnd(17)} needs ${requirements[stage]}\n`,
-    )
-  if (lines.length === 0) return ''
-  return `Not part of this run (\`pnpm test:all\` runs everything, see CONTRIBUTING.md):\n${lines.join('')}\n`
+  const others = everything.filter((part) => !selected.includes(part))
+  if (others.length === 0) return ''
+  return `Not selected: ${others.join(', ')}.\nCONTRIBUTING.md says what they need, and when to run them.\n\n`
 }

@@ -3,6 +3,7 @@ import { createBus } from '@litebus/bus'
 import { defineContract, defineHandler, defineTransactionalHandler, retry } from '@litebus/core'
 import { postgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
 import pg from 'pg'
+import { laterReleases } from '../../../support/compatibility/later-releases.ts'
 import { checkOutRelease, releases } from '../../../support/compatibility/release-checkout.ts'
 import { createExampleProject } from '../../../support/readmes/example-project.ts'
 import { eventually, postgres } from '../../../support/services/index.ts'
@@ -50,7 +51,7 @@ await pool.end()
 console.log(JSON.stringify({ sent, lines: lines.filter(([text, fields]) => !['NO', 'LATER'].includes(fields?.code) && !/block|delayed message/.test(text)) }))
 `
 
-test.each(['second', 'third', 'fourth', 'fifth', 'sixth'] as const)(
+test.each(laterReleases)(
   'an instance of the %s release works beside a new service under load across the migration and a rollback',
   async (name) => {
     await using scope = new AsyncDisposableStack()

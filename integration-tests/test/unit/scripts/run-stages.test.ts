@@ -1,10 +1,10 @@
 import { writeFileSync } from 'node:fs'
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import type { Stage, StageResult } from '../../../../scripts/stages/stage.ts'
-import { describeResult, summarize } from '../../../../scripts/stages/report.ts'
+import { describeResult, describeSlowestFiles, summarize } from '../../../../scripts/stages/report.ts'
 import { runStages } from '../../../../scripts/stages/run-stages.ts'
 
 let folder: string
@@ -27,6 +27,15 @@ function stage(name: string, code: string, more: Partial<Stage> = {}): Stage {
 
 function run(...stages: readonly Stage[]): Promise<readonly StageResult[]> {
   return runStages(stages, () => undefined)
+}
+
+/** Stands for Jest: writes its results, if any, and exits. */
+function jestStage(results: object | undefined, code = 0): Stage {
+  const jestResults = join(folder, 'results.json')
+  const write = `fs.writeFileSync(...${JSON.stringify([jestResults, JSON.stringify(results)])})`
+  return stage('jest', `${results === undefined ? '' : write}; process.exit(${String(code)})`, {
+    jestResults,
+  })
 }
 
 const pass = stage('pass', '')
@@ -86,6 +95,7 @@ describe('the runner of the stages', () => {
     numPendingTests: 0,
     numTodoTests: 0,
     numRuntimeErrorTestSuites: 0,
+    testResults: [],
   }
   test.each([
     ['its tests', { ...none, numPassedTests: 7, numFailedTests: 2 }, 1, '7 passed, 2 failed'],
@@ -104,11 +114,34 @@ describe('the runner of the stages', () => {
     ['a failure outside of tests', { ...none, numPassedTests: 7 }, 1, '7 passed, 1 failed'],
     ['no test at all', none, 0, '0 passed, 1 failed'],
     ['no result at all', undefined, 0, '0 passed, 1 failed'],
-  ])('counts Jest results: %s', async (...[title, results, code, summary]) => {
-    const jestResults = join(folder, `${title}.json`)
-    if (results !== undefined) await writeFile(jestResults, JSON.stringify(results))
-    expect(summarize(await run(stage('jest', `process.exit(${String(code)})`, { jestResults })))).toBe(
-      summary,
-    )
+  ])('counts Jest results: %s', async (_, results, code, summary) => {
+    expect(summarize(await run(jestStage(results, code)))).toBe(summary)
+  })
+
+  test('does not count the results of an earlier run', async () => {
+    await writeFile(join(folder, 'results.json'), JSON.stringify({ ...none, numPassedTests: 7 }))
+    expect(summarize(await run(jestStage(undefined)))).toBe('0 passed, 1 failed')
+  })
+
+  test('lists the slowest files first, also those of a group', async () => {
+    const inGroup = (file: string, duration: number) => ({ ancestorTitles: [file, 'a suite'], duration })
+    const testResults = [
+      { name: resolve('alone.test.ts'), startTime: 1000, endTime: 3500 },
+      {
+        name: resolve('group.cjs'),
+        assertionResults: [
+          inGroup('quick.test.ts', 100),
+          inGroup('slow.test.ts', 2000),
+          inGroup('slow.test.ts', 1000),
+        ],
+      },
+    ]
+    const results = await run(pass, jestStage({ ...none, numPassedTests: 4, testResults }))
+    expect(results.map(describeSlowestFiles).join('').trim().split(/\n */)).toEqual([
+      'Slowest files of jest:',
+      '3.0 s  slow.test.ts',
+      '2.5 s  alone.test.ts',
+      '0.1 s  quick.test.ts',
+    ])
   })
 })

@@ -1,40 +1,66 @@
 import { execFileSync } from 'node:child_process'
 import { globSync } from 'node:fs'
-import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
+import { relative } from 'node:path'
 import { describe, expect, test } from '@jest/globals'
+import { areas, filesOf } from '../../../../scripts/stages/areas.ts'
 import { stagesOf } from '../../../../scripts/stages/plan.ts'
 import { describeOtherParts, readSelection } from '../../../../scripts/stages/selection.ts'
+import { readPage, root } from '../../../support/readmes/pages.ts'
 
-const root = fileURLToPath(new URL('../../../..', import.meta.url))
+const stagesFor = (...args: string[]) => stagesOf(readSelection(args), '')
+const namesFor = (...args: string[]) => stagesFor(...args).map(({ name }) => name)
+
+/** The files that Jest runs with these arguments. */
+function listTests(...args: string[]): string[] {
+  const listing = ['--run', 'jest', '--', '--listTests', '--json', ...args]
+  const output = execFileSync(process.execPath, listing, { cwd: root, encoding: 'utf8', stdio: 'pipe' })
+  return (JSON.parse(output) as string[]).map((file) => relative(root, file))
+}
 
 describe('the test command', () => {
-  test('runs the tiers that need only Node by default, and says what the others need', () => {
-    const stages = readSelection([])
-    expect(stagesOf(stages, '').map(({ name }) => name)).toEqual(['build', 'unit', 'integration'])
-    expect(describeOtherParts(stages)).toMatch(/pnpm test brokers +needs RabbitMQ/)
+  test('runs the tiers that need only Node by default, and names the other parts', () => {
+    expect(namesFor()).toEqual(['build', 'unit', 'integration'])
+    expect(describeOtherParts(readSelection([]))).toContain('Not selected: check, gate, area:model')
   })
 
-  test('rejects an unknown stage instead of running fewer tests', () => {
+  test('rejects an unknown part or area instead of running fewer tests', () => {
     expect(() => readSelection(['unit', 'broker'])).toThrow('found broker:')
+    expect(() => readSelection(['area:unit'])).toThrow(/the areas model, .*found unit:/)
   })
 
-  test.each(['check', 'packaging'] as const)('finishes the build before %s', (stage) => {
-    expect(stagesOf([stage], '')[0]).toMatchObject({ name: 'build', inBackground: false })
+  test.each(['check', 'packaging', 'gate', 'area:packages'])('finishes the build before %s', (part) => {
+    expect(stagesFor('unit', part)[0]).toMatchObject({ name: 'build', inBackground: false })
   })
 
-  test('runs every test file exactly once with all stages, except the long tests', () => {
-    const listed = stagesOf(readSelection(['all']), '')
-      .filter(({ jestResults }) => jestResults !== undefined)
-      .flatMap(({ command, args }) => {
-        const listing = [...args.filter((arg) => !arg.startsWith('--outputFile')), '--listTests']
-        return JSON.parse(
-          execFileSync(command, listing, { cwd: root, encoding: 'utf8', stdio: 'pipe' }),
-        ) as string[]
-      })
-    const files = globSync('{packages/*,integration-tests}/test/**/*.test.ts', { cwd: root })
-      .filter((file) => !file.includes('/test/long/'))
-      .map((file) => join(root, file))
-    expect(listed.toSorted()).toEqual(files.toSorted())
+  test('runs the gate and every area for a release', () => {
+    expect(namesFor('all')).toEqual(
+      namesFor('unit', 'integration', 'check', 'gate', ...areas.map((area) => `area:${area}`)),
+    )
+  })
+})
+
+describe('the areas', () => {
+  test('leave no test file out: each belongs to the gate, to one area, or to the long tests', () => {
+    const named = stagesFor('gate', 'area:all').flatMap(({ args }) =>
+      args.filter((arg) => arg.endsWith('.test.ts')),
+    )
+    const files = globSync('{packages/*,examples/*,benchmarks,integration-tests,scripts}/**/*.test.ts', {
+      cwd: root,
+      exclude: (path) => /(?:^|\/)(?:node_modules|dist)$/.test(path),
+    }).filter((file) => !/^(?:packages\/[^/]+|integration-tests)\/test\/long\//.test(file))
+    expect([...listTests('--selectProjects', 'unit', 'integration'), ...named].toSorted()).toEqual(
+      files.toSorted(),
+    )
+    // Jest would silently leave out a file that none of its projects has.
+    expect(listTests('--runTestsByPath', ...named).toSorted()).toEqual(named.toSorted())
+  })
+
+  test.each(areas)('include %s, which has tests and a row in the guide', (area) => {
+    expect(filesOf(area)).not.toEqual([])
+    expect(readPage('CONTRIBUTING.md')).toContain(`\n| \`${area}\` `)
+  })
+
+  test('all run on GitHub', () => {
+    expect(readPage('.github/workflows/checks.yml')).toContain(`area: [${areas.join(', ')}]`)
   })
 })

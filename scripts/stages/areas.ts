@@ -1,0 +1,47 @@
+/* Divides the tests that `pnpm test` does not run between `.ci/run` and `.ci/full`. CONTRIBUTING.md says when to run an area. */
+import { globSync } from 'node:fs'
+import { join } from 'node:path'
+
+/** What `.ci/run` adds to `pnpm test` and the static checks, for every commit. */
+export const gateFiles: readonly string[] = [
+  'integration-tests/test/brokers/end-to-end/outbox-to-inbox.test.ts',
+  'integration-tests/test/faults/bus/three-services.test.ts',
+  'integration-tests/test/faults/store/dying-workers.test.ts',
+  'integration-tests/test/packaging/compatibility/last-release.test.ts',
+  'integration-tests/test/packaging/compatibility/stored-data.test.ts',
+  'integration-tests/test/packaging/packages/installs.test.ts',
+  'packages/storage-postgres/test/extended/conformance.test.ts',
+  'packages/storage-postgres/test/extended/upgrades.test.ts',
+]
+
+const tiers = '{extended,brokers,faults}'
+
+/** The folders of each area. Divide an area that takes more than about 15 minutes on two cores. */
+const folders = {
+  model: ['integration-tests/test/extended/model'],
+  storage: [
+    `packages/{storage-*,saga,cli}/test/${tiers}`,
+    `integration-tests/test/${tiers}/{store,operations,encryption}`,
+  ],
+  bus: [`integration-tests/test/${tiers}/{bus,contracts,examples,telemetry}`],
+  transports: [
+    `packages/transport-*/test/${tiers}`,
+    `integration-tests/test/${tiers}/{amqp,kafka,sqs,servicebus,postgres-transport,repository,services}`,
+  ],
+  delivery: [`integration-tests/test/${tiers}/{consumer,ingress,redrive,end-to-end}`],
+  compatibility: ['integration-tests/test/packaging/compatibility'],
+  packages: ['packages/*/test/packaging', 'integration-tests/test/packaging/packages'],
+  docs: ['integration-tests/test/packaging/{docs,console}'],
+}
+
+export type Area = keyof typeof folders
+
+export const areas = Object.keys(folders) as readonly Area[]
+
+/** The test files in the folders of an area, without those of the gate. */
+export function filesOf(area: Area): readonly string[] {
+  const patterns = folders[area].map((folder) => `${folder}/**/*.test.ts`)
+  return globSync(patterns, { cwd: join(import.meta.dirname, '../..') })
+    .filter((file) => !gateFiles.includes(file))
+    .toSorted()
+}
