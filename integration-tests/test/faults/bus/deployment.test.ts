@@ -1,4 +1,3 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { expect, test } from '@jest/globals'
 import { createBus } from '@litebus/bus'
 import { defineContract } from '@litebus/core'
@@ -15,7 +14,6 @@ const opened = defineContract({ name: 'opened', version: 1 })
 const closed = defineContract({ name: 'closed', version: 1 })
 const keyOf = (n: number) => `key-${String(n % 20)}`
 const webhookOf = (n: number) => webhookBodies[n % webhookBodies.length]
-const outageMs = 10_000
 
 await describeWithServices('two default buses', ['postgres', 'rabbitmq'], ({ postgres, rabbitmq }) => {
   test('lose nothing through a new handler, an invalid payload, a kill and a worker that is cut off', async () => {
@@ -25,6 +23,7 @@ await describeWithServices('two default buses', ['postgres', 'rabbitmq'], ({ pos
     const proxy = scope.use(await startTcpProxy({ port: Number(new URL(url).port) }))
     const pool = scope.adopt(new pg.Pool({ connectionString: url }), (open) => open.end())
     await pool.query('create table effects (at serial, worker text, key text, n int, webhook text)')
+    await pool.query('create table warnings (worker text, text text)')
     const { inbox } = scope.use(postgresStorage({ pool, schema: 'receiver' }))
     const start = async (NAME: string, CONTRACTS: string, STORE_URL = url) =>
       scope.use(
@@ -82,7 +81,11 @@ await describeWithServices('two default buses', ['postgres', 'rabbitmq'], ({ pos
     await untilWorking('cut off')
     proxy.refuse()
     proxy.cut()
-    await Promise.all([send(20), delay(outageMs)])
+    await send(20)
+    await until('the worker that is cut off to give up its leases', async () => {
+      const { rows } = await pool.query("select text from warnings where worker = 'cut off'")
+      expect(rows).toContainEqual({ text: expect.stringContaining('running handlers are aborted') })
+    })
     proxy.accept()
 
     await until('the invalid message to be the only dead letter', async () => {

@@ -32,8 +32,8 @@ test('work continues when the most active instance is frozen, and the next one k
   }
 
   for (const fault of ['freeze', 'kill'] as const) {
-    do await runJob()
-    while (handledBy.length < 10 || new Set(handledBy.slice(-10)).size > 1)
+    // A stall ends the lead, and work must continue then too. `fleet-polling.test.ts` tests the lead on a manual clock.
+    for (let job = 0; job < 15; job += 1) await runJob()
     const leader = handledBy.at(-1) ?? -1
     await workers[leader]?.[fault]()
     // A lease that was under way would hold the job until it is recovered, which other tests cover.

@@ -13,11 +13,14 @@ import { postgresStorage, type PostgresTransaction } from '@litebus/storage-post
 import { amqpTransport } from '@litebus/transport-amqp'
 import pg from 'pg'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
-import { startPostgresNode, until } from '../../../support/services/index.ts'
+import { startPostgresNode, startTcpProxy, until } from '../../../support/services/index.ts'
 
-const outageMs = process.env['LITEBUS_LONG'] === '1' ? 180_000 : 15_000
+/** The long run lets the saga timeouts expire on the real clock. */
+const isLong = process.env['LITEBUS_LONG'] === '1'
 const patience = { timeoutMs: 180_000, intervalMs: 500 }
 const tenants = ['a1', 'b1', 'b2', 'c1']
+/** The order of the tenant b1 that is paid during the outage, and whose timeout then expires. */
+const lateOrder = 4
 
 const placed = defineContract<number>({ name: 'placed', version: 1, stream: 'orders' })
 const charge = defineContract<number>({ name: 'charge', version: 1, receiver: 'billing' })
@@ -39,7 +42,7 @@ const checkout = defineSaga({
       key: String,
       async handle(order, saga) {
         await saga.send(charge, order)
-        saga.setTimeout('unpaid', { afterMs: Math.max(20_000, outageMs / 3) })
+        saga.setTimeout('unpaid', { afterMs: isLong ? 60_000 : 3_600_000 })
         return order
       },
     }),
@@ -67,7 +70,8 @@ await describeWithServices('one of three servers', ['rabbitmq'], ({ rabbitmq }) 
     await using a = await startPostgresNode()
     await using b = await startPostgresNode()
     await using c = await startPostgresNode()
-    const urls: Record<string, string> = { a: a.url, b: b.url, c: c.url }
+    await using wayToB = await startTcpProxy({ port: b.port })
+    const urls: Record<string, string> = { a: a.url, b: wayToB.through(b.url), c: c.url }
     for (const url of Object.values(urls))
       await numbers(url, 'create table effect (position serial, tenant text, kind text, n integer)')
     const effects = (tenant: string, kind: string) =>
@@ -116,6 +120,7 @@ await describeWithServices('one of three servers', ['rabbitmq'], ({ rabbitmq }) 
       })
     await using first = instance()
     await using second = instance()
+    let isLateOrderCharged = false
     await using billing = createBus({
       service: 'billing',
       storage: postgresStorage({ connection: c.url, logger }),
@@ -125,8 +130,9 @@ await describeWithServices('one of three servers', ['rabbitmq'], ({ rabbitmq }) 
         defineHandler({
           contract: charge,
           // Delayed, so that some payments are under way when the server dies.
-          async handle(order, { publish }) {
-            await publish(paid, order, { afterMs: 1000 })
+          async handle(order, { publish, tenantId }) {
+            if (tenantId === 'b1' && order === lateOrder) isLateOrderCharged = true
+            else await publish(paid, order, { afterMs: 1000 })
           },
         }),
       ],
@@ -151,9 +157,14 @@ await describeWithServices('one of three servers', ['rabbitmq'], ({ rabbitmq }) 
     })()
     try {
       await untilEnded(tenants, 3)
+      await until(() => isLateOrderCharged, patience)
       await b.kill()
-      await sleep(outageMs)
-      await untilEnded(['a1', 'c1'], orders.length)
+      wayToB.refuse()
+      await untilEnded(['a1', 'c1'], orders.length + 3)
+      // It waits in home behind the orders of its key.
+      await billing.publish(paid, lateOrder, { tenantId: 'b1', orderingKey: 'k' })
+      if (isLong) await sleep(180_000)
+      await untilEnded(['a1', 'c1'], orders.length + 3)
       expect(await Promise.all([first.health(), second.health()])).toMatchObject([
         { status: 'up' },
         { status: 'up' },
@@ -163,6 +174,14 @@ await describeWithServices('one of three servers', ['rabbitmq'], ({ rabbitmq }) 
       ).toMatch(/wait for the partition of their tenant[^.]*b1/u)
 
       await b.start()
+      // The earlier orders have ended, so the oldest timer is that of the late one.
+      const expired = await numbers(
+        b.url,
+        `update litebus_shop.timer set due_at = now() where (key, tenant) = (
+        select key, tenant from litebus_shop.timer where tenant = 'b1' and fired_at is null order by set_at limit 1) returning 1 as n`,
+      )
+      expect(expired).toHaveLength(1)
+      wayToB.accept()
       await untilEnded(tenants, orders.length)
       await until(async () => {
         const before = await countWrapped('inbox_message')

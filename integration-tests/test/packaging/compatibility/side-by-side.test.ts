@@ -88,7 +88,7 @@ test.each(laterReleases)(
       async handle(n, { attempt, transaction, send, schedule }) {
         // Later messages of the key fall asleep behind a retry.
         if (attempt === 1 && (isFailing || n % 21 === 0))
-          return retry({ code: 'BUSY', afterMs: isFailing ? 2000 : 50 })
+          return retry({ code: 'BUSY', afterMs: isFailing ? 3_600_000 : 50 })
         await transaction.query("insert into effects (release, n) values ('new', $1)", [n])
         await (n % 2 === 0
           ? send(mail, n, { orderingKey: String(n % 5) })
@@ -123,6 +123,9 @@ test.each(laterReleases)(
     await untilRowsSleep(true)
     await rolledBack.stop()
     isFailing = false
+    await pool.query(
+      `update litebus.inbox_queue set due_at = now() where due_at > now() and failures @> '[{"k": "BUSY"}]'`,
+    )
     await untilRowsSleep(false)
     await untilMoreBy('old')
     const bus = deploy()
