@@ -8,9 +8,11 @@ import {
   silentLogger as logger,
   systemClock,
 } from '@litebus/core'
-import { sqlRequests } from '@litebus/core/adapter'
+import { sqlRequests, type LeaseRequest } from '@litebus/core/adapter'
+import { createServiceOperations } from '@litebus/operations'
 import { postgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
 import pg from 'pg'
+import { by } from '../../../support/operations/in-memory.ts'
 import { until } from '../../../support/services/eventually.ts'
 import { postgres } from '../../../support/services/index.ts'
 
@@ -33,10 +35,15 @@ afterEach(() => scope.disposeAsync())
 const isEmpty = async () => (await client.query('select from litebus.inbox_queue')).rowCount === 0
 
 /** An instance that has made a claim. It has no periodic poll, so a lost wake-up fails the test. */
-async function startInstance(handle?: Handle, worker: BusOptions<PostgresTransaction>['worker'] = {}) {
+async function startInstance(
+  handle?: Handle,
+  worker: BusOptions<PostgresTransaction>['worker'] = {},
+  beforePoll?: (request: LeaseRequest) => Promise<void>,
+) {
   const storage = postgresStorage({ connection: url, logger })
   const [claimed, handled] = [new Set<unknown>(), [] as string[]]
   const lease: typeof storage.inbox.lease = async (request) => {
+    if (beforePoll && !request.claim) await beforePoll(request)
     const batch = await storage.inbox.lease(request)
     if (request.claim)
       for (const { message } of batch.envelopes) claimed.add(JSON.parse(Buffer.from(message.body).toString()))
@@ -148,6 +155,25 @@ it.each([
   })
   await until(() => handled.includes('unusual'))
   expect(claimed).not.toContain('unusual')
+})
+
+it('claims nothing of a contract between reading its pause and the next poll', async () => {
+  const gate = Promise.withResolvers<undefined>()
+  let knowsPause = false
+  const { bus, handled } = await startInstance(undefined, {}, async ({ group, paused }) => {
+    if (paused === undefined || group === sqlRequests.group) return
+    knowsPause = true
+    await gate.promise
+  })
+  scope.defer(gate.resolve.bind(undefined, undefined))
+  const operations = createServiceOperations({ storage: bus.storage })
+  await operations.pause({ contract: job.name, ...by })
+  await until(() => knowsPause)
+  const { id } = await bus.send(job, 'held')
+  gate.resolve(undefined)
+  await bus.drain()
+  expect(handled).not.toContain('held')
+  expect(await bus.storage.inbox.get(id)).toMatchObject({ state: 'awaiting', attempts: 0 })
 })
 
 it('sends and delivers if the function is missing', async () => {
