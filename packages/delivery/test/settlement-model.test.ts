@@ -179,7 +179,7 @@ describe('settling a delivery', () => {
       }),
       { numRuns: 1000 },
     )
-  }, 60_000)
+  })
 
   it('keeps the counts consistent at each step, with one terminal per delivery, however settlements interleave', async () => {
     await fc.assert(
@@ -208,5 +208,5 @@ describe('settling a delivery', () => {
       }),
       { numRuns: 200 },
     )
-  }, 60_000)
+  })
 })

@@ -4,8 +4,9 @@ import { createHost } from '../src/index.ts'
 const [how] = process.argv.slice(2)
 let alive: NodeJS.Timeout | undefined
 const host = createHost({
-  shutdownBudgetMs: 200,
-  exitAfterMs: 50,
+  // Each limit is short only where it has to expire.
+  shutdownBudgetMs: how === 'stuck' ? 200 : 60_000,
+  exitAfterMs: how === 'cleanly' ? 60_000 : 50,
   logger: {
     debug: () => undefined,
     info: () => undefined,

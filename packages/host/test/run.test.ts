@@ -92,7 +92,7 @@ describe('run', () => {
       output += chunk.toString()
       if (output === 'started\n') child.kill('SIGTERM')
     })
-    const [code] = (await once(child, 'exit')) as [number | null]
+    const [code] = (await once(child, 'close')) as [number | null]
     expect([code, output]).toEqual([exitCode, lines])
   })
 })

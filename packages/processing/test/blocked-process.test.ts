@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals'
-import { systemClock, StoreUnavailableError, type MessageStore } from '@litebus/core'
+import { manualClock } from '@litebus/conformance'
+import { StoreUnavailableError, type MessageStore } from '@litebus/core'
 import { sleep } from '@litebus/core/adapter'
 import { bench, benchOn, gate, succeed } from './arrange.ts'
 
@@ -7,18 +8,22 @@ const terms = { leaseMs: 60, heartbeatMs: 15, pollMs: 5, maxAttempts: 3 } as con
 
 describe('a handler that blocks its process for longer than its lease', () => {
   it('runs once, and its success counts', async () => {
-    const { add, processor, seen, stateOf } = benchOn(systemClock)
+    const clock = manualClock()
+    // Time in which no timer can fire.
+    let blockedMs = 0
+    const { add, processor, seen, stateOf } = benchOn({
+      ...clock,
+      now: () => clock.now() + blockedMs,
+      monotonic: () => clock.monotonic() + blockedMs,
+    })
     const [id = ''] = await add(undefined)
-    const ended = gate()
     const subject = processor(async () => {
-      const until = performance.now() + 4 * terms.leaseMs
-      while (performance.now() < until);
-      await sleep(systemClock, 4 * terms.pollMs)
-      ended.open()
+      blockedMs += 4 * terms.leaseMs
+      await sleep(clock, 4 * terms.pollMs)
       return succeed()
     }, terms)
     subject.start()
-    await ended.promise
+    await clock.advance(terms.leaseMs)
     expect(await subject.drain()).toBe(true)
     await subject.stop()
     expect(seen.map(({ attempt }) => attempt)).toEqual([1])

@@ -1,8 +1,11 @@
 import { expect, it } from '@jest/globals'
 import { silentLogger, systemClock, type Transport } from '@litebus/core'
 import type { TransportCapabilities } from '@litebus/core/adapter'
+import { useVirtualTime } from '../../../integration-tests/support/time/virtual-time.ts'
 import { brokerPlace, type DeadLetterPlace } from '../src/index.ts'
 import { approval, bench, source } from './arrange.ts'
+
+useVirtualTime()
 
 function withCapabilities(transport: Transport, over: Partial<TransportCapabilities>): Transport {
   return { ...transport, capabilitiesOf: (name) => ({ ...transport.capabilitiesOf(name), ...over }) }

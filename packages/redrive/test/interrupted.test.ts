@@ -1,6 +1,9 @@
 import { describe, expect, it } from '@jest/globals'
+import { useVirtualTime } from '../../../integration-tests/support/time/virtual-time.ts'
 import { brokerPlace, storePlace } from '../src/index.ts'
 import { approval, bench, source, type Bench } from './arrange.ts'
+
+useVirtualTime()
 
 const fast = { approval: approval(), watchMs: 0, ratePerSecond: 1e6 }
 

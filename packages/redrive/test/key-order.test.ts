@@ -1,8 +1,11 @@
 import { expect, it } from '@jest/globals'
 import { wireHeaders, type Transport } from '@litebus/core'
 import { hopHeaders } from '@litebus/core/adapter'
+import { useVirtualTime } from '../../../integration-tests/support/time/virtual-time.ts'
 import { brokerPlace } from '../src/index.ts'
 import { approval, bench, source } from './arrange.ts'
+
+useVirtualTime()
 
 const pace = { approval: approval(), watchMs: 0, ratePerSecond: 1e6 }
 

@@ -1,8 +1,11 @@
 import { describe, expect, it } from '@jest/globals'
 import { systemClock, type Transport } from '@litebus/core'
 import type { Delivery } from '@litebus/core/adapter'
+import { useVirtualTime } from '../../../integration-tests/support/time/virtual-time.ts'
 import { brokerPlace, createRedrive, memoryAudit } from '../src/index.ts'
 import { approval, bench, source } from './arrange.ts'
+
+useVirtualTime()
 
 describe('the list of dead letters', () => {
   it('groups those of a store and of a broker by cause, and leaves each where it is', async () => {

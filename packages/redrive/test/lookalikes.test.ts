@@ -1,8 +1,11 @@
 import { describe, expect, it } from '@jest/globals'
 import { wireHeaders, type InboundMessage, type Transport } from '@litebus/core'
 import type { Delivery, OutboundMessage } from '@litebus/core/adapter'
+import { useVirtualTime } from '../../../integration-tests/support/time/virtual-time.ts'
 import { brokerPlace } from '../src/index.ts'
 import { approval, bench, source } from './arrange.ts'
+
+useVirtualTime()
 
 type Letter = Partial<InboundMessage>
 

@@ -63,7 +63,7 @@ it('keeps its rate over 10 000 dead letters, and audits each of them', async () 
   expect(
     new Set(audit.records.filter(({ step }) => step === 'settled').map(({ letterId }) => letterId)).size,
   ).toBe(count)
-}, 60_000)
+})
 
 it('does not wait for its rate limit once it is aborted', async () => {
   const { parkRows, redrive } = bench()

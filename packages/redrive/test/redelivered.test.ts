@@ -1,7 +1,10 @@
 import { expect, it } from '@jest/globals'
 import type { TransportConsumer } from '@litebus/core/adapter'
+import { useVirtualTime } from '../../../integration-tests/support/time/virtual-time.ts'
 import { brokerPlace } from '../src/index.ts'
 import { approval, bench, source } from './arrange.ts'
+
+useVirtualTime()
 
 it('moves a dead letter once if it is redelivered while held, and also moves an identical one', async () => {
   const { transport, redrive, ready } = bench()

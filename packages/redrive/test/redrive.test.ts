@@ -1,7 +1,10 @@
 import { describe, expect, it } from '@jest/globals'
 import { idOfDelivery, type MessageStore, type Transport } from '@litebus/core'
+import { useVirtualTime } from '../../../integration-tests/support/time/virtual-time.ts'
 import { brokerPlace, type Redrive, type RedriveReport } from '../src/index.ts'
 import { approval, bench, credentials, source } from './arrange.ts'
+
+useVirtualTime()
 
 const fast = { approval: approval(), watchMs: 50, ratePerSecond: 1e6 }
 

@@ -1,6 +1,9 @@
 import { expect, it } from '@jest/globals'
+import { useVirtualTime } from '../../../integration-tests/support/time/virtual-time.ts'
 import { brokerPlace } from '../src/index.ts'
 import { bench, source } from './arrange.ts'
+
+useVirtualTime()
 
 it.each([
   [2, []],

@@ -1,7 +1,10 @@
 import { expect, it, jest } from '@jest/globals'
 import type { InboundMessage, Transport } from '@litebus/core'
 import type { OutboundMessage, TransportConsumer } from '@litebus/core/adapter'
+import { useVirtualTime } from '../../../integration-tests/support/time/virtual-time.ts'
 import type { BrokerPlaceOptions } from '../src/index.ts'
+
+useVirtualTime()
 
 const fs = await import('node:fs')
 const disk = {

@@ -1,8 +1,11 @@
 import { expect, it } from '@jest/globals'
 import { systemClock, type Clock } from '@litebus/core'
 import type { Subscription, TransportConsumer } from '@litebus/core/adapter'
+import { useVirtualTime } from '../../../integration-tests/support/time/virtual-time.ts'
 import { brokerPlace } from '../src/index.ts'
 import { approval, bench, source } from './arrange.ts'
+
+useVirtualTime()
 
 const fast = { approval: approval(), watchMs: 0, ratePerSecond: 1e6 }
 const maxHoldMs = 1_200_000

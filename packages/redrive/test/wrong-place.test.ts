@@ -3,8 +3,11 @@ import { manualClock } from '@litebus/conformance'
 import { systemClock, TransportUnavailableError } from '@litebus/core'
 import { hopHeaders } from '@litebus/core/adapter'
 import { memoryTransport } from '@litebus/transport-memory'
+import { useVirtualTime } from '../../../integration-tests/support/time/virtual-time.ts'
 import { brokerPlace } from '../src/index.ts'
 import { approval, bench, source } from './arrange.ts'
+
+useVirtualTime()
 
 it('redrives to the origin queue in another account, not to the local queue of the same name', async () => {
   const { broker, park, ready, redrive } = bench()

@@ -6,12 +6,15 @@ import {
   registerSuite,
   storeConformance,
 } from '@litebus/conformance'
+import { useVirtualTime } from '../../../integration-tests/support/time/virtual-time.ts'
 import {
   memoryBinding,
   memoryBusBinding,
   memoryDedupBinding,
   memoryOperationsBinding,
 } from './memory-fixture.ts'
+
+useVirtualTime()
 
 registerSuite(storeConformance(memoryBinding), { describe, it })
 registerSuite(dedupConformance(memoryDedupBinding), { describe, it })

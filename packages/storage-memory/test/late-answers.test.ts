@@ -1,6 +1,9 @@
 import { expect, it } from '@jest/globals'
 import { storeConformance, type StoreFixture, type StorePair } from '@litebus/conformance'
+import { useVirtualTime } from '../../../integration-tests/support/time/virtual-time.ts'
 import { memoryBinding } from './memory-fixture.ts'
+
+useVirtualTime()
 
 /** A correct storage whose lease calls sometimes take longer than the checker's leases last. */
 function answeringLate(fixture: StoreFixture): StoreFixture {
@@ -23,7 +26,7 @@ function answeringLate(fixture: StoreFixture): StoreFixture {
 it('the checker does not count a lease that had expired on arrival as a concurrent run', async () => {
   const { cases } = storeConformance(
     { ...memoryBinding, open: async (scope) => answeringLate(await memoryBinding.open(scope)) },
-    { checkerMs: 60_000, seed: 1 },
+    { checkerMs: process.env['LITEBUS_LONG'] === '1' ? 60_000 : 6000, seed: 1 },
   )
   const checker = cases.find(({ title }) => title.includes('while workers die'))
   await expect(checker?.run()).resolves.toBeUndefined()

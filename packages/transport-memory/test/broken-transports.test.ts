@@ -1,6 +1,7 @@
 import { beforeAll, describe, expect, it } from '@jest/globals'
 import { transportConformance, type BoundCase, type TransportProfile } from '@litebus/conformance'
 import type { Transport } from '@litebus/core'
+import { startVirtualTime } from '../../../integration-tests/support/time/virtual-time.ts'
 import { memoryProfile, openMemoryFixture } from './memory-fixture.ts'
 import { brokenDeliveries } from './broken/deliveries.ts'
 import { brokenPublishers } from './broken/publishers.ts'
@@ -98,12 +99,14 @@ describe('the transport suite', () => {
     const run = async ({ fault, title, entry }: (typeof trials)[number]): Promise<void> => {
       outcomes.set(`${fault} | ${title}`, await outcomeOf(entry))
     }
+    await using scope = new AsyncDisposableStack()
+    scope.use(startVirtualTime({ turnsPerMs: 1 }))
     // Cases about delays go first, alone: beside the others, a message that comes at once may seem to be delayed.
     const isTimed = ({ title }: { readonly title: string }): boolean => /before (its|the) delay/.test(title)
     for (const trial of trials.filter(isTimed)) await run(trial)
     // The rest run concurrently: many faults are detected only by a timeout.
     await Promise.all(trials.filter((trial) => !isTimed(trial)).map(run))
-  }, 120_000)
+  })
 
   it.each(broken.flatMap(({ fault, noticedBy }) => noticedBy.map((title) => ({ fault, title }))))(
     'detects a transport that $fault, in "$title"',

@@ -1,6 +1,10 @@
 import { describe, it } from '@jest/globals'
 import { registerSuite, transportConformance } from '@litebus/conformance'
+import { useVirtualTime } from '../../../integration-tests/support/time/virtual-time.ts'
 import { memoryProfile, openMemoryFixture } from './memory-fixture.ts'
+
+// Some cases publish in every turn until the transport has reconnected.
+useVirtualTime({ turnsPerMs: 1 })
 
 for (const stress of [false, true]) {
   registerSuite(

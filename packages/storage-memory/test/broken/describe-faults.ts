@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals'
 import type { BoundSuite } from '@litebus/conformance'
+import { useVirtualTime } from '../../../../integration-tests/support/time/virtual-time.ts'
 import { isFound } from './is-found.ts'
 
 /** Something with one fault, and the cases that find it. */
@@ -30,6 +31,8 @@ export function describeFaults<B extends Broken>({
   broken,
 }: FaultySuite<B>): void {
   describe(`a ${subject} with one fault`, () => {
+    useVirtualTime()
+
     it.each(faults.flatMap((fault) => fault.foundBy.map((title) => ({ name: fault.name, title, fault }))))(
       'that $name fails: $title',
       async ({ title, fault }) => {
@@ -37,7 +40,6 @@ export function describeFaults<B extends Broken>({
         expect(entry?.title).toBe(title)
         expect(entry !== undefined && (await isFound(entry))).toBe(true)
       },
-      30_000,
     )
   })
 
