@@ -1,9 +1,11 @@
 import ts from 'typescript'
 import type { ImportModel, SourceModel } from './package-model.ts'
 
+const parsing = { languageVersion: ts.ScriptTarget.Latest, jsDocParsingMode: ts.JSDocParsingMode.ParseNone }
+
 /** Every way by which a module names another: import, export from, import(), require(), import types, import =. */
 export function readSource(path: string, text: string): SourceModel {
-  const file = ts.createSourceFile(path, text, ts.ScriptTarget.Latest, true, ts.ScriptKind.TS)
+  const file = ts.createSourceFile(path, text, parsing, false, ts.ScriptKind.TS)
   const imports: ImportModel[] = []
   let topLevelAwait = false
   const add = (specifier: ts.Node | undefined, typeOnly: boolean): void => {
@@ -17,7 +19,7 @@ export function readSource(path: string, text: string): SourceModel {
       add(ts.isLiteralTypeNode(node.argument) ? node.argument.literal : undefined, true)
     else if (ts.isExternalModuleReference(node)) add(node.expression, false)
     else if (ts.isModuleDeclaration(node)) add(node.name, true)
-    else if (ts.isCallExpression(node) && isModuleCall(node)) add(node.arguments[0], false)
+    else if (ts.isCallExpression(node) && isModuleCall(node, file)) add(node.arguments[0], false)
     if (!inFunction && isAwait(node)) topLevelAwait = true
     ts.forEachChild(node, (child) => {
       visit(child, inFunction || ts.isFunctionLike(node) || ts.isClassStaticBlockDeclaration(node))
@@ -36,10 +38,10 @@ function isTypeOnlyExport(declaration: ts.ExportDeclaration): boolean {
   return declaration.isTypeOnly
 }
 
-function isModuleCall({ expression }: ts.CallExpression): boolean {
+function isModuleCall({ expression }: ts.CallExpression, file: ts.SourceFile): boolean {
   if (expression.kind === ts.SyntaxKind.ImportKeyword) return true
   if (ts.isIdentifier(expression)) return expression.text === 'require'
-  return ts.isPropertyAccessExpression(expression) && expression.getText() === 'require.resolve'
+  return ts.isPropertyAccessExpression(expression) && expression.getText(file) === 'require.resolve'
 }
 
 function isAwait(node: ts.Node): boolean {

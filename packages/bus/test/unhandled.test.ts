@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals'
 import { defineHandler } from '@litebus/core'
+import { coarseClock } from '../../../integration-tests/support/time/coarse-clock.ts'
 import { contractNamed, fixture, headersOf } from './fixture.ts'
 
 const placed = { headers: headersOf('placed'), orderingKey: 'order-7' }
@@ -32,7 +33,7 @@ describe('a delivery of an unknown contract', () => {
 
   it('becomes a dead letter after 24 hours', async () => {
     await using f = fixture()
-    await f.start(['placed'], { worker: { pollMs: 600_000 } })
+    await f.start(['placed'], { clock: coarseClock(f.clock, 300_000), worker: { pollMs: 600_000 } })
     await f.deliver(one, refunded)
     await f.clock.advance(23.9 * 3_600_000)
     expect(await f.deadLetters()).toEqual([])

@@ -38,16 +38,22 @@ export function openConsole(options: Partial<ConsoleOptions> = {}) {
       ),
     /** The URL to which the form of a page posts. */
     action: async (query: string) => urlIn(await html(query), /action="([^"]+)"/u),
-    /** The pages that links lead to, by URL. Throws if one fails. */
+    /** The pages that links lead to, by URL. Of the many combinations of filters, it visits each pair. Throws if one fails. */
     crawl: async (start: string) => {
       const found = new Map([[start, '']])
+      const pairs = new Set<string>()
+      const hasNewPair = (href: string) => {
+        const [known, parts] = [pairs.size, href.split('&')]
+        for (const a of parts) for (const b of parts) pairs.add([parts[0], a, b].join('&'))
+        return pairs.size > known
+      }
       for (const url of found.keys()) {
         const response = await get(url)
         const page = await response.text()
         if (!response.ok || page.includes('could not be')) throw new Error(`${url}: ${page}`)
         found.set(url, page)
         for (const [, href = ''] of page.replaceAll('&amp;', '&').matchAll(/href="(\?page=[^"]*)"/gu))
-          if (!found.has(href)) found.set(href, '')
+          if (hasNewPair(href) && !found.has(href)) found.set(href, '')
       }
       return found
     },

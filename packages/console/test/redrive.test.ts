@@ -1,4 +1,7 @@
 import { describe, expect, it } from '@jest/globals'
+import { uuidV7 } from '@litebus/core'
+import { memoryAudit } from '@litebus/redrive'
+import { memoryStorage } from '@litebus/storage-memory'
 import { openConsole, startService, urlIn } from './arrange.ts'
 
 const plan = '?page=redrive'
@@ -62,15 +65,27 @@ describe('a redrive', () => {
   })
 
   it('is refused if dead letters beyond its limit have replaced planned ones', async () => {
-    await using service = await arrange(0)
-    const { inbox } = service.storage
-    const ids = await service.park(10_001)
+    const storage = { ...memoryStorage(), redriveAudit: memoryAudit() }
+    const { inbox } = storage
+    const { action, post, shows } = openConsole({ storage })
+    const ids = Array.from({ length: 10_001 }, () => uuidV7())
+    const park = async (limit: number) => {
+      const { envelopes } = await inbox.lease({ owner: 'w', limit, leaseMs: 600_000, maxAttempts: 9 })
+      await inbox.settle(
+        envelopes.map(({ lease }) => ({ kind: 'deadLettered', lease, category: 'UNKNOWN', code: 'CLOSED' })),
+      )
+    }
+    const body = Buffer.from('{}')
+    await inbox.append(ids.map((id) => ({ id, contractName: 'order', contractVersion: 1, body })))
+    await park(10_000)
+    await park(1)
     // The plan then has the newest dead letter, so its time limit excludes none.
     await inbox.requeue({ ids: ids.slice(0, 1), states: ['parked'] }, { limit: 1 })
-    await service.one.shows('', 'Dead letters 10,001 ')
-    const url = await service.one.action(plan)
+    await park(1)
+    await shows('', 'Dead letters 10,001 ')
+    const url = await action(plan)
     await inbox.purge({ ids: ids.slice(5000, 5001), states: ['parked'] }, { limit: 1 })
-    expect((await service.one.post(url, approval(10_000))).status).toBe(409)
+    expect((await post(url, approval(10_000))).status).toBe(409)
   })
 
   it("is refused to the application's user", async () => {

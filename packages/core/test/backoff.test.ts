@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals'
-import { fc } from '../../../integration-tests/support/random/fast-check.ts'
+import { fc, runsOf } from '../../../integration-tests/support/random/fast-check.ts'
 import type { BackoffOptions } from '../src/index.ts'
 import { backoffDelayMs, backoffFaults, clampTimerMs, maxTimerMs, resolveReconnect } from '../src/adapter.ts'
 
@@ -28,7 +28,7 @@ describe('backoffDelayMs', () => {
           expect(delay >= 0 && delay <= maxTimerMs).toBe(true)
         },
       ),
-      { numRuns: 5000 },
+      { numRuns: runsOf(5000) },
     )
   })
 

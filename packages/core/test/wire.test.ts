@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals'
-import { fc } from '../../../integration-tests/support/random/fast-check.ts'
+import { fc, runsOf } from '../../../integration-tests/support/random/fast-check.ts'
 import { InboxIngressError, type Headers, type HeaderValue, type InboundMessage } from '../src/index.ts'
 import {
   checkHeaderBounds,
@@ -174,7 +174,7 @@ describe('readHeaders', () => {
         })
         expect(refused === undefined || refused instanceof InboxIngressError).toBe(true)
       }),
-      { numRuns: 5000 },
+      { numRuns: runsOf(5000) },
     )
   })
 })

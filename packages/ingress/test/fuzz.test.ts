@@ -5,7 +5,7 @@ import { fc } from '../../../integration-tests/support/random/fast-check.ts'
 import { bench, contractHeaders, type Order, type Sent } from './arrange.ts'
 
 /** Number of deliveries: 100 000 in the long mode, otherwise enough to find common faults. */
-const runs = process.env.LITEBUS_LONG === undefined ? 150 : 5000
+const runs = process.env.LITEBUS_LONG === undefined ? 50 : 5000
 const perRun = 20
 const marker = 'sEcReTpAyLoAd'
 

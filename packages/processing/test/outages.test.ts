@@ -9,7 +9,10 @@ describe('during an outage of a handler dependency', () => {
     const { add, clock, logged, processor, storage } = bench()
     await add(...Array.from({ length: 100 }, () => undefined))
     let isAway = true
-    const subject = processor(() => (isAway ? away : succeed()), { timeoutBudget: { refillMs: 86_400_000 } })
+    const subject = processor(() => (isAway ? away : succeed()), {
+      pollMs: 60_000,
+      timeoutBudget: { refillMs: 86_400_000 },
+    })
     subject.start()
     for (let minute = 0; minute < 120; minute++) await clock.advance(60_000)
     expect((await storage.inbox.statusCounts()).parked).toBe(10)

@@ -2,6 +2,7 @@ import { describe, expect, it } from '@jest/globals'
 import { manualClock } from '@litebus/conformance'
 import { silentLogger, uuidV7, type MessageStore } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
+import { coarseClock } from '../../../integration-tests/support/time/coarse-clock.ts'
 import { createProcessor, type ProcessorTuning } from '../src/index.ts'
 import { benchOn, succeed } from './arrange.ts'
 
@@ -14,7 +15,7 @@ interface Bench {
   readonly start: (retention?: ProcessorTuning['retention']) => ReturnType<typeof createProcessor>
 }
 
-function bench(isVolatile: boolean): Bench {
+function bench(isVolatile: boolean, stepMs = 0): Bench {
   const clock = manualClock()
   const store = { ...memoryStorage({ clock }).inbox, isVolatile } as unknown as MessageStore
   const warnings: string[] = []
@@ -25,7 +26,7 @@ function bench(isVolatile: boolean): Bench {
     warnings,
     start(retention) {
       const dispatcher = { dispatch: () => ({ kind: 'succeeded' }) as const }
-      const options = { store, dispatcher, logger, clock, pollMs: 3_600_000 }
+      const options = { store, dispatcher, logger, clock: coarseClock(clock, stepMs), pollMs: 3_600_000 }
       const processor = createProcessor(retention === undefined ? options : { ...options, retention })
       processor.start()
       return processor
@@ -35,7 +36,7 @@ function bench(isVolatile: boolean): Bench {
 
 describe('background retention of a processor', () => {
   it('deletes payloads after a week and identities after a month, but no pending messages', async () => {
-    const { clock, store, start } = bench(false)
+    const { clock, store, start } = bench(false, 1_800_000)
     const [done, waiting] = [uuidV7(), uuidV7()]
     const body = Buffer.from('{}')
     const message = { contractName: 'c', contractVersion: 1, body }

@@ -89,6 +89,7 @@ it('an owner never trusts its leases while it counts as dead, and recovers, howe
     let connection = connect()
     await clock.advance(stepMs)
     for (const round of rounds) {
+      const trustedAt: number[] = []
       trips = [...round]
       connection.drop()
       for (let calmMs = 0; calmMs < 4 * timeoutMs; calmMs = trips.length > 0 ? 0 : calmMs + stepMs) {
@@ -96,8 +97,10 @@ it('an owner never trusts its leases while it counts as dead, and recovers, howe
         owner.guard().then((guard) => guards.add(guard), String)
         await clock.advance(stepMs)
         for (const guard of guards) if (guard.isValid()) inUse.add(guard)
-        expect(database.isGone() && [...inUse].some(({ revoked }) => !revoked.aborted)).toBe(false)
+        if (database.isGone() && [...inUse].some(({ revoked }) => !revoked.aborted))
+          trustedAt.push(clock.monotonic())
       }
+      expect(trustedAt).toEqual([])
       expect([database.hasLockedRow(), (await owner.guard()).isValid()]).toEqual([true, true])
     }
   })

@@ -1,11 +1,14 @@
-import { describe, expect, it } from '@jest/globals'
+import { beforeAll, describe, expect, it } from '@jest/globals'
 import { createBus } from '@litebus/bus'
 import { defineContract, silentLogger } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
 import type { StandardSchemaV1 } from '@standard-schema/spec'
 import { type } from 'arktype'
 import { z } from 'zod'
+import { reserveComparisonMemory } from '../../../../packages/cli/test/reserve-memory.ts'
 import { documentOf, findingsOf, handlerOf } from '../../../support/contracts/check-documents.ts'
+
+beforeAll(reserveComparisonMemory)
 
 type Verdict = 'compatible' | 'conflict' | 'unchecked'
 /** The same schema in zod and, as a definition, in ArkType. */
@@ -235,22 +238,37 @@ it('does not trust the export of an unknown library to be complete', async () =>
 it('passes no pair of these schemas for which one of the messages is a counterexample', async () => {
   const cases = [...convert(([schema]) => schema), ...ofZod]
   const schemas = [...new Set(cases.flatMap(([, writer, reader]) => [writer, reader]))] as z.ZodType[]
+  const messages = JSON.parse(JSON.stringify(cases.map((one) => one[4]))) as unknown[]
+  const parsed = schemas.map((schema) => {
+    const results = messages.map((one) => schema.safeParse(one))
+    return {
+      schema,
+      shapes: (['input', 'output'] as const).map((io) =>
+        z.toJSONSchema(schema, { io, unrepresentable: 'any' }),
+      ),
+      sends: results.map(({ data }, at) => JSON.stringify(data) === JSON.stringify(messages[at])),
+      refuses: results.map(({ success }) => !success),
+    }
+  })
+  // Many cases build equal schemas, and the cost is quadratic.
+  const parties = [
+    ...new Map(parsed.map((one) => [JSON.stringify([one.shapes, one.sends, one.refuses]), one])).values(),
+  ]
+  const writers = parties.filter(({ sends }) => sends.includes(true))
   const findings = await findingsOf(
-    ...schemas.map((schema, index) => documentOf(`w${String(index)}`, { publishes: [eventOf(schema)] })),
-    ...schemas.map((schema, index) =>
-      documentOf(`r${String(index)}`, { handlers: [handlerOf(eventOf(schema))] }),
+    ...writers.map(({ schema }, w) => documentOf(`w${String(w)}`, { publishes: [eventOf(schema)] })),
+    ...parties.map(({ schema }, r) =>
+      documentOf(`r${String(r)}`, { handlers: [handlerOf(eventOf(schema))] }),
     ),
   )
   const reported = new Set(findings.map(({ writer, reader = '' }) => writer + reader))
-  const messages = JSON.parse(JSON.stringify(cases.map((one) => one[4]))) as unknown[]
-  const missed = schemas.flatMap((writer, w) => {
-    const sent = messages.filter((one) => JSON.stringify(writer.safeParse(one).data) === JSON.stringify(one))
-    return schemas
+  const missed = writers.flatMap(({ shapes, sends }, w) =>
+    parties
       .filter(
-        (reader, r) =>
-          !reported.has(`w${String(w)}r${String(r)}`) && sent.some((one) => !reader.safeParse(one).success),
+        ({ refuses }, r) =>
+          !reported.has(`w${String(w)}r${String(r)}`) && sends.some((isSent, at) => isSent && refuses[at]),
       )
-      .map((reader) => [z.toJSONSchema(writer), z.toJSONSchema(reader)])
-  })
+      .map((reader) => [shapes, reader.shapes]),
+  )
   expect(missed).toEqual([])
 }, 240_000)
