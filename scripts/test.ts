@@ -11,7 +11,7 @@ const folder = join(import.meta.dirname, '../node_modules/.cache/test-results')
 mkdirSync(folder, { recursive: true })
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(signal, () => process.exit(1))
 
-const results = await runStages(partsOf(parts, folder), (text) => process.stdout.write(text))
+const results = await runStages(stagesOf(parts, folder), (text) => process.stdout.write(text))
 if (results.some(({ failed }) => failed > 0)) process.exitCode = 1
 const report = [
   ...results.map(describeSlowestFiles),
