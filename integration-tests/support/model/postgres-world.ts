@@ -1,19 +1,18 @@
 /*
- * PostgreSQL on a clock that skips idle time. The database follows it, because the schema `model` shadows the time functions.
+ * PostgreSQL on a clock that skips idle time.
  * No time is skipped while a statement runs, so a slow machine does not make leases expire.
  */
 import { setImmediate, setTimeout } from 'node:timers/promises'
-import { noTelemetry, silentLogger, type Clock } from '@litebus/core'
+import { noTelemetry, silentLogger } from '@litebus/core'
 import { postgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
 import { postgresTransport } from '@litebus/transport-postgres'
 import pg from 'pg'
+import { databaseClock } from '../services/postgres/database-clock.ts'
 import { postgresBroker, transportSchema } from './postgres-broker.ts'
 import { backUp } from './postgres-backup.ts'
-import { createTimerQueue } from './timer-queue.ts'
 import { Wire } from './wire.ts'
 import type { World } from './worlds.ts'
 
-const searchPath = 'model,pg_catalog,pg_temp'
 /** Without timeouts, a call that is starved stays so, and the model reports it. */
 const timeouts = {
   connectTimeoutMs: 86_400_000,
@@ -28,19 +27,13 @@ const schemas = `^([ab](_.*)?|${transportSchema})$`
 const tables = `select format('%I.%I', schemaname, tablename) from pg_tables
   where schemaname ~ '${schemas}|^model$' and tablename not like '%migration' order by tablename desc`
 
-const connectionTo = (url: string) => ({ connectionString: url, options: `-c search_path=${searchPath}` })
+const connectionTo = (url: string) => ({ connectionString: url })
 
-/** Installs the clock, the application's tables and the schemas of the services in an empty database. */
+/** Installs the application's tables and the schemas of the services in an empty database. */
 export async function prepareDatabase(url: string, services: readonly string[]): Promise<void> {
-  const shadows = ['clock_timestamp', 'now', 'statement_timestamp', 'transaction_timestamp'].map(
-    (
-      name,
-    ) => `create function model.${name}() returns timestamptz language plpgsql ${name === 'clock_timestamp' ? 'volatile' : 'stable'}
-      as $$ begin return pg_catalog.${name}() + coalesce(pg_sequence_last_value('model.skipped_ms'), 0) * interval '1 ms'; end $$;`,
-  )
   const pool = new pg.Pool(connectionTo(url))
   try {
-    await pool.query(`create schema model; create sequence model.skipped_ms minvalue 0; ${shadows.join('')}
+    await pool.query(`create schema model;
       create table model.row (id integer); create table model.account (id integer primary key)`)
     await using transport = postgresTransport({ pool, schema: transportSchema })
     await transport.schema.migrate()
@@ -48,9 +41,6 @@ export async function prepareDatabase(url: string, services: readonly string[]):
       await using storage = postgresStorage({ pool, schema, logger: silentLogger })
       await storage.schema.migrate()
     }
-    await pool.query(`do $$ declare name text; begin
-      for name in select oid::regprocedure from pg_proc where pronamespace::regnamespace::text ~ '${schemas}' and proconfig::text like '%search_path%'
-      loop execute format('alter function %s set search_path = ${searchPath}', name); end loop; end $$`)
     // Otherwise the plans of a history would depend on the statistics of earlier ones.
     await pool.query(`do $$ declare name text; begin
       for name in ${tables} loop execute format('alter table %s set (autovacuum_enabled = off)', name); end loop; end $$`)
@@ -81,8 +71,7 @@ export async function postgresWorld(url: string): Promise<World> {
     for name in ${tables}
     loop execute case when pg_total_relation_size(name) > 250000 then 'truncate ' else 'delete from ' end || name; end loop;
     for name in select format('%I.%I', schemaname, sequencename) from pg_sequences where schemaname ~ '${schemas}'
-    loop execute format('alter sequence %s restart', name); end loop;
-    perform setval('model.skipped_ms', 0); end $$`)
+    loop execute format('alter sequence %s restart', name); end loop; end $$`)
   const totalReads = async (): Promise<number> =>
     Number(
       (
@@ -92,19 +81,11 @@ export async function postgresWorld(url: string): Promise<World> {
       ).rows[0]?.sum,
     )
   const earlierReads = await totalReads()
-  let skippedMs = 0
   let repairs = 0
-  const monotonic = (): number => performance.now() + skippedMs
-  const timers = createTimerQueue(monotonic)
-  const ticker = setInterval(timers.fireDue, 20)
-  const clock: Clock = { now: () => Date.now() + skippedMs, monotonic, schedule: timers.schedule }
+  const clock = await databaseClock(url)
   const wire = new Wire(clock)
 
-  const skip = async (ms: number): Promise<void> => {
-    skippedMs += ms
-    await wire.holdDuring(client.query("select setval('model.skipped_ms', $1)", [skippedMs]))
-    timers.fireDue()
-  }
+  const skip = (ms: number): Promise<void> => wire.holdDuring(clock.advance(ms))
   const activity = async (): Promise<'idle' | 'blocked' | 'running'> => {
     if (wire.busy > 0) await wire.answered(20)
     const isSlow = wire.busy > 0
@@ -168,7 +149,7 @@ export async function postgresWorld(url: string): Promise<World> {
     },
     async pass(ms, isDone) {
       // Busy time counts only in part: enough to end the wait for a system that never rests.
-      const elapsed = (): number => skippedMs + performance.now() / 10
+      const elapsed = (): number => clock.advancedMs() + performance.now() / 10
       for (const end = elapsed() + ms; elapsed() < end;) {
         const state = await activity()
         if (isDone?.()) return
@@ -177,7 +158,7 @@ export async function postgresWorld(url: string): Promise<World> {
         // A long wait takes growing steps, which saves most polls.
         const leastMs = wire.delayed > 0 ? 1 : Math.min(isDone ? 1000 : 5000, 100 + (ms - leftMs) / 2)
         const stepMs = Math.ceil(
-          Math.max(1, Math.min(leftMs, Math.max(leastMs, timers.nextAt() - monotonic()))),
+          Math.max(1, Math.min(leftMs, Math.max(leastMs, clock.nextTimerAt() - clock.monotonic()))),
         )
         await skip(stepMs)
         if (state === 'blocked') await setTimeout(Math.max(0, stepMs / speedBesideLocks - 20))
@@ -185,7 +166,7 @@ export async function postgresWorld(url: string): Promise<World> {
     },
     jump: skip,
     async [Symbol.asyncDispose]() {
-      clearInterval(ticker)
+      await clock[Symbol.asyncDispose]()
       await client.end()
     },
   }
