@@ -28,24 +28,22 @@ export interface GatedStore extends AsyncDisposable {
   ) => Promise<T>
 }
 
-/** Opens a store in a database of its own. */
-export async function openGatedStore(): Promise<GatedStore> {
-  const database = await migratedDatabase()
-  const pool = new pg.Pool({ connectionString: database.url, max: 6 })
-  const operator = new pg.Client({ connectionString: database.url })
-  await operator.connect()
-  const storage = postgresStorage({ pool, schema, listen: false })
-
+/** {@link GatedStore.during} for a lease function. `operator` holds the gate; `installer` must be outside a transaction. */
+export function gateIn(
+  operator: pg.Client,
+  name: string,
+  installer: Pick<pg.Pool, 'query'> = operator,
+): GatedStore['during'] {
   const putGate = async ({ before }: GatePlace): Promise<void> => {
-    const { rows } = await pool.query<{ definition: string }>(
+    const { rows } = await installer.query<{ definition: string }>(
       `select pg_get_functiondef(p.oid) as definition from pg_proc p join pg_namespace n on n.oid = p.pronamespace
       where n.nspname = $1 and p.proname = $2`,
-      [schema, 'inbox_lease'],
+      [schema, name],
     )
     const definition = rows[0]?.definition ?? ''
     expect(definition).toMatch(before)
     const stands = `if p_owner like 'slow%' then perform pg_advisory_xact_lock(${String(gate)}); end if;\n  $&`
-    await pool.query(definition.replace(before, stands))
+    await installer.query(definition.replace(before, stands))
   }
   const untilSlowStands = (): Promise<void> =>
     eventually(
@@ -58,20 +56,31 @@ export async function openGatedStore(): Promise<GatedStore> {
       },
       { expectation: 'the slow owner to stand between its steps' },
     )
+  return async (place, slow, meanwhile) => {
+    await putGate(place)
+    await operator.query(`select pg_advisory_lock(${String(gate)})`)
+    const leased = slow()
+    await untilSlowStands()
+    await meanwhile()
+    await operator.query(`select pg_advisory_unlock(${String(gate)})`)
+    return leased
+  }
+}
+
+/** Opens a store in a database of its own. */
+export async function openGatedStore(): Promise<GatedStore> {
+  const database = await migratedDatabase()
+  const pool = new pg.Pool({ connectionString: database.url, max: 6 })
+  const operator = new pg.Client({ connectionString: database.url })
+  await operator.connect()
+  const storage = postgresStorage({ pool, schema, listen: false })
+
   return {
     schema,
     url: database.url,
     storage,
     operator,
-    async during(place, slow, meanwhile) {
-      await putGate(place)
-      await operator.query(`select pg_advisory_lock(${String(gate)})`)
-      const leased = slow()
-      await untilSlowStands()
-      await meanwhile()
-      await operator.query(`select pg_advisory_unlock(${String(gate)})`)
-      return leased
-    },
+    during: gateIn(operator, 'inbox_lease', pool),
     async [Symbol.asyncDispose]() {
       await storage.close()
       await pool.end()

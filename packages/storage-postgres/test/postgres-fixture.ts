@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto'
+import { setTimeout } from 'node:timers/promises'
 import pg from 'pg'
 import type {
   BusStorageBinding,
@@ -11,6 +12,7 @@ import type {
 } from '@litebus/conformance'
 import { noTelemetry, silentLogger, systemClock, type Clock, type Telemetry } from '@litebus/core'
 import { postgres, type TestDatabase } from '../../../integration-tests/support/services/index.ts'
+import { databaseClock } from '../../../integration-tests/support/services/postgres/database-clock.ts'
 import { startTcpProxy } from '../../../integration-tests/support/services/tcp-proxy.ts'
 import { postgresStorage, type PostgresStorage, type PostgresTransaction } from '../src/index.ts'
 
@@ -69,7 +71,29 @@ export type OpenDatabase = (scope: Scope) => Promise<Access>
 /** A {@link migratedDatabase} that ends with the case. */
 export const ownDatabase: OpenDatabase = async (scope) => ({ owner: scope.use(await migratedDatabase()).url })
 
-function openStorage(scope: Scope, { owner, worker = owner }: Access): Opened {
+/** How time passes in a case. */
+interface Time {
+  /** The clock of the storages. */
+  readonly clock: Clock
+  readonly pass: (ms: number) => Promise<void>
+}
+
+/** Provides the time of one case, on the database with this URL. */
+export type OpenTime = (scope: Scope, url: string) => Time | Promise<Time>
+
+/** For cases that hold however long a step takes. */
+export const realTime = (): Time => ({ clock: systemClock, pass: (ms) => setTimeout(ms) })
+
+/** Leases and delays end when the case lets time pass. Timers stay real, so that a step times no statement out. */
+const heldTime: OpenTime = async (scope, url) => {
+  const held = scope.use(await databaseClock(url, { held: true }))
+  return {
+    clock: { ...systemClock, now: () => held.now(), monotonic: () => held.monotonic() },
+    pass: held.advance,
+  }
+}
+
+function openStorage(scope: Scope, { owner, worker = owner }: Access, time = realTime()): Opened {
   // The repair pass would hide a lost wake-up from every case.
   const telemetry: Telemetry = {
     ...noTelemetry,
@@ -81,7 +105,7 @@ function openStorage(scope: Scope, { owner, worker = owner }: Access): Opened {
   scope.defer(() => {
     if (repairs > 0) throw new Error(`expected no repaired wake-up, found ${String(repairs)}`)
   })
-  const open = (clock: Clock = systemClock): Required<PostgresStorage> =>
+  const open = (clock = time.clock): Required<PostgresStorage> =>
     scope.use(
       postgresStorage({ connection: worker, listen: owner, schema: migratedSchema, clock, telemetry }),
     )
@@ -111,17 +135,21 @@ function openStorage(scope: Scope, { owner, worker = owner }: Access): Opened {
       })
       return client
     },
-    pass: (ms: number) => new Promise((resolve) => setTimeout(resolve, ms)),
+    pass: time.pass,
   }
 }
 
 /** A clock that is off by this much. */
-function skewedBy(offsetMs: number): Clock {
-  return { ...systemClock, now: () => systemClock.now() + offsetMs }
+function skewedBy(offsetMs: number, { clock }: Time): Clock {
+  return { ...clock, now: () => clock.now() + offsetMs }
 }
 
 /** The PostgreSQL store, in a fresh database per fixture. */
-export const postgresBinding = (adapter: string, openDatabase = ownDatabase): StoreBinding => ({
+export const postgresBinding = (
+  adapter: string,
+  openDatabase = ownDatabase,
+  openTime = heldTime,
+): StoreBinding => ({
   adapter,
   capabilities: {
     ...capabilities,
@@ -140,7 +168,8 @@ export const postgresBinding = (adapter: string, openDatabase = ownDatabase): St
   },
   async open(scope) {
     const access = await openDatabase(scope)
-    const { storage, open, ...rest } = openStorage(scope, access)
+    const time = await openTime(scope, access.owner)
+    const { storage, open, ...rest } = openStorage(scope, access, time)
     const pair = ({ inbox, outbox }: PostgresStorage): StorePair => ({ inbox, outbox })
     return {
       ...pair(storage),
@@ -166,8 +195,8 @@ export const postgresBinding = (adapter: string, openDatabase = ownDatabase): St
           },
         }
       },
-      now: () => performance.now(),
-      skewed: (offsetMs: number) => Promise.resolve(pair(open(skewedBy(offsetMs)))),
+      now: () => time.clock.monotonic(),
+      skewed: (offsetMs: number) => Promise.resolve(pair(open(skewedBy(offsetMs, time)))),
     }
   },
 })
@@ -177,12 +206,14 @@ export const postgresDedupBinding = (openDatabase = ownDatabase): DedupBinding =
   adapter: 'postgres',
   capabilities,
   async open(scope) {
-    const { storage, open, ...rest } = openStorage(scope, await openDatabase(scope))
+    const access = await openDatabase(scope)
+    const time = await heldTime(scope, access.owner)
+    const { storage, open, ...rest } = openStorage(scope, access, time)
     return {
       store: storage.dedup,
       ...rest,
       another: () => Promise.resolve(open().dedup),
-      skewed: (offsetMs: number) => Promise.resolve(open(skewedBy(offsetMs)).dedup),
+      skewed: (offsetMs: number) => Promise.resolve(open(skewedBy(offsetMs, time)).dedup),
     }
   },
 })

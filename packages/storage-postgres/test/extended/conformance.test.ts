@@ -3,7 +3,6 @@ import {
   dedupConformance,
   operationsConformance,
   registerSuite,
-  storeConformance,
   type StoreSuiteOptions,
 } from '@litebus/conformance'
 import pg from 'pg'
@@ -14,15 +13,16 @@ import {
   databaseUrl,
   freshSchema,
   migratedSchema,
-  postgresBinding,
+  ownDatabase,
   postgresDedupBinding,
   postgresOperationsBinding,
 } from '../postgres-fixture.ts'
+import { postgresStoreSuite } from '../store-suite.ts'
 
 const isLong = process.env['LITEBUS_LONG'] === '1'
 const options: StoreSuiteOptions = isLong ? { checkerMs: 600_000, raceRows: 20_000 } : {}
 
-registerSuite(storeConformance(postgresBinding('postgres'), options), { describe, it })
+registerSuite(postgresStoreSuite('postgres', ownDatabase, options), { describe, it })
 registerSuite(dedupConformance(postgresDedupBinding()), { describe, it })
 registerSuite(operationsConformance(postgresOperationsBinding), { describe, it })
 
@@ -54,10 +54,10 @@ if (isLong) {
       it('runs against that server version', async () => {
         expect(await versionOf(server.url)).toBe(version)
       })
-      const binding = postgresBinding(`postgres ${String(version)}`, async (scope) => ({
+      const suite = postgresStoreSuite(`postgres ${String(version)}`, async (scope) => ({
         owner: scope.use(await server.openSpace(freshSchema(), migratedSchema)).url,
       }))
-      registerSuite(storeConformance(binding), { describe, it })
+      registerSuite(suite, { describe, it })
     })
   }
 }

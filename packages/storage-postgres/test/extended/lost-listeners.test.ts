@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
 import { registerSuite, storeConformance } from '@litebus/conformance'
 import pg from 'pg'
-import { migratedDatabase, postgresBinding } from '../postgres-fixture.ts'
+import { migratedDatabase, postgresBinding, realTime } from '../postgres-fixture.ts'
 
 const { url } = await migratedDatabase()
 const client = new pg.Client({ connectionString: url })
@@ -31,8 +31,10 @@ afterAll(async () => {
 
 // Longer than the lock of an owner may be missing.
 const checkerMs = process.env['LITEBUS_LONG'] === '1' ? 600_000 : 15_000
-const binding = postgresBinding('postgres that closes listening connections', () =>
-  Promise.resolve({ owner: url }),
+const binding = postgresBinding(
+  'postgres that closes listening connections',
+  () => Promise.resolve({ owner: url }),
+  realTime,
 )
 const suite = storeConformance(binding, { checkerMs })
 const cases = suite.cases.filter(({ title }) => title.startsWith('randomized checker: holds with few keys'))

@@ -1,14 +1,9 @@
 import { describe, it } from '@jest/globals'
-import { dedupConformance, registerSuite, storeConformance } from '@litebus/conformance'
+import { dedupConformance, registerSuite } from '@litebus/conformance'
 import pg from 'pg'
 import { describeWithServices } from '../../../../integration-tests/support/services/describe-with-services.ts'
-import {
-  migratedSchema,
-  ownDatabase,
-  postgresBinding,
-  postgresDedupBinding,
-  type OpenDatabase,
-} from '../postgres-fixture.ts'
+import { migratedSchema, ownDatabase, postgresDedupBinding, type OpenDatabase } from '../postgres-fixture.ts'
+import { postgresStoreSuite } from '../store-suite.ts'
 
 const role = 'litebus_worker'
 const isLong = process.env['LITEBUS_LONG'] === '1'
@@ -35,7 +30,7 @@ await describeWithServices(
       const entrance = Object.assign(new URL(owner), { username: role, password: role })
       return { owner, worker: scope.use(await startPgbouncer(entrance.href)).url }
     }
-    const suite = storeConformance(postgresBinding('postgres', throughPooler))
+    const suite = postgresStoreSuite('postgres', throughPooler)
     // What a pooler and missing rights can change; the long mode runs everything.
     const touched = suite.cases.filter(({ title }) =>
       /^(?:append|caller's transaction|completion|settle|work signal)/.test(title),
