@@ -6,6 +6,7 @@ import { postgresStorage } from '@litebus/storage-postgres'
 import pg from 'pg'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 import { until } from '../../../support/services/index.ts'
+import { databaseClock } from '../../../support/services/postgres/database-clock.ts'
 
 const report = defineContract<string>({ name: 'report', version: 1 })
 const defaultPoolSize = 20
@@ -16,6 +17,7 @@ await describeWithServices(
   ({ postgres, startPgbouncer }) => {
     it('does not stop renewals, and is named by errors and by doctor', async () => {
       await using database = await postgres.migratedDatabase('litebus')
+      await using clock = await databaseClock(database.url)
       await using pooler = await startPgbouncer(database.url)
       const release = Promise.withResolvers<undefined>()
       const signals: AbortSignal[] = []
@@ -31,10 +33,10 @@ await describeWithServices(
         storage: postgresStorage({
           connection: pooler.url,
           listen: database.url,
-          statementTimeoutMs: 3000,
           logger,
         }),
-        worker: { leaseMs: 8000 },
+        worker: { leaseMs: 60_000 },
+        clock,
         handlers: [handler],
         logger,
       })
@@ -48,9 +50,18 @@ await describeWithServices(
         await client.connect()
         await client.query('begin')
       }
-      // These outlast the lease.
-      for (let count = 0; count < 3; count++)
-        await expect(bus.transaction(() => Promise.resolve())).rejects.toThrow('default_pool_size')
+      const direct = scope.adopt(new pg.Pool({ connectionString: database.url }), (pool) => pool.end())
+      const outlastLease = async (): Promise<void> => {
+        const renewed = "select from litebus.inbox_queue where lease_expires_at > now() + interval '45 s'"
+        for (let count = 0; count < 5; count++) {
+          await clock.advance(15_000)
+          await until(async () => (await direct.query(renewed)).rowCount === 1)
+        }
+      }
+      await Promise.all([
+        expect(bus.transaction(() => Promise.resolve())).rejects.toThrow('default_pool_size'),
+        outlastLease(),
+      ])
       const operations = createServiceOperations({
         storage: scope.use(postgresStorage({ connection: database.url })),
       })

@@ -4,14 +4,15 @@ import { postgresStorage } from '@litebus/storage-postgres'
 import pg from 'pg'
 import { startWorker, type WorkerProcess } from '../../../support/processes/worker-process.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
-import { eventually, type PostgresService } from '../../../support/services/index.ts'
+import { eventually, until, type PostgresService } from '../../../support/services/index.ts'
 import { environmentOf, job, type Job } from '../../../fixtures/workers/job.ts'
+import { databaseClock } from '../../../support/services/postgres/database-clock.ts'
 
 const schema = 'jobs'
 const tuning = {
   batchSize: 100,
   concurrency: 8,
-  leaseMs: 5000,
+  leaseMs: 600_000,
   heartbeatMs: 500,
   maxAttempts: 3,
   pollMs: 100,
@@ -26,6 +27,7 @@ interface Run {
 
 async function bench(postgres: PostgresService, scope: AsyncDisposableStack) {
   const database = scope.use(await postgres.migratedDatabase(schema))
+  const clock = scope.use(await databaseClock(database.url, { held: true }))
   const pool = new pg.Pool({ connectionString: database.url, max: 4 })
   scope.defer(() => pool.end())
   const storage = scope.use(postgresStorage({ pool, schema, listen: false }))
@@ -42,7 +44,14 @@ async function bench(postgres: PostgresService, scope: AsyncDisposableStack) {
     start: (name: string, over: Partial<typeof tuning> & { readonly waits?: boolean } = {}) => {
       const { waits = false, ...tuned } = over
       const settings = { url: database.url, schema, name, waits, tuning: { ...tuning, ...tuned } }
-      return startWorker('store-worker', environmentOf(settings))
+      return startWorker('store-worker', { ...environmentOf(settings), PGAPPNAME: name })
+    },
+    /** Waits for the last statements of a dead worker, which can still renew or take leases, and lets all leases expire. */
+    expireLeasesOf: async (name: string) => {
+      const sessions =
+        'select from pg_stat_activity where datname = current_database() and application_name = $1'
+      await until(async () => (await pool.query(sessions, [name])).rowCount === 0)
+      await clock.advance(tuning.leaseMs)
     },
     runs: async () =>
       (await pool.query<Run>('select message_id, attempt, worker, ended from runs order by at')).rows,
@@ -56,7 +65,7 @@ async function bench(postgres: PostgresService, scope: AsyncDisposableStack) {
 await describeWithServices('workers that die', ['postgres'], ({ postgres }) => {
   it('by SIGKILL in a handler leave the message to another one, which runs it as attempt two once the lease has expired', async () => {
     await using scope = new AsyncDisposableStack()
-    const { accept, counts, runs, start, storage } = await bench(postgres, scope)
+    const { accept, counts, expireLeasesOf, runs, start, storage } = await bench(postgres, scope)
     const [id = ''] = await accept('hang')
     const first = scope.use(await start('first'))
     await eventually(
@@ -67,6 +76,7 @@ await describeWithServices('workers that die', ['postgres'], ({ postgres }) => {
     )
     const second = scope.use(await start('second'))
     await first.kill()
+    await expireLeasesOf('first')
     await eventually(
       async () => {
         expect(await counts()).toEqual({ open: 0, parked: 0 })
@@ -86,7 +96,7 @@ await describeWithServices('workers that die', ['postgres'], ({ postgres }) => {
     'because of %d messages lose only those: the others of the batch of 500 lose at most two attempts',
     async (count) => {
       await using scope = new AsyncDisposableStack()
-      const { accept, counts, runs, start, storage } = await bench(postgres, scope)
+      const { accept, counts, expireLeasesOf, runs, start, storage } = await bench(postgres, scope)
       const places = [250, 100, 400].slice(0, count)
       const ids = await accept(
         ...Array.from({ length: 500 }, (_, index) =>
@@ -94,7 +104,7 @@ await describeWithServices('workers that die', ['postgres'], ({ postgres }) => {
         ),
       )
       const killers = places.map((place) => ids[place] ?? '')
-      const over = { batchSize: 500, concurrency: 16, leaseMs: 4000, heartbeatMs: 250 }
+      const over = { batchSize: 500, concurrency: 16, heartbeatMs: 250 }
       const deaths: (number | string)[] = []
       let worker: WorkerProcess = scope.use(await start('worker 0', over))
       const supervise = async (): Promise<void> => {
@@ -102,6 +112,7 @@ await describeWithServices('workers that die', ['postgres'], ({ postgres }) => {
           const ended = await worker.ended
           deaths.push(ended)
           if (ended !== 'SIGKILL') return
+          await expireLeasesOf(`worker ${String(deaths.length - 1)}`)
           worker = scope.use(await start(`worker ${String(deaths.length)}`, over))
         }
       }

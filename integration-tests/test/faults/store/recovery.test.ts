@@ -6,9 +6,10 @@ import { postgresStorage } from '@litebus/storage-postgres'
 import pg from 'pg'
 import { startWorker } from '../../../support/processes/worker-process.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
-import { eventually, type PostgresService } from '../../../support/services/index.ts'
+import { eventually, until, type PostgresService } from '../../../support/services/index.ts'
 import { startTcpProxy } from '../../../support/services/tcp-proxy.ts'
 import { environmentOf, job, type Job, type WorkerSettings } from '../../../fixtures/workers/job.ts'
+import { databaseClock } from '../../../support/services/postgres/database-clock.ts'
 
 const isLong = process.env['LITEBUS_LONG'] === '1'
 const count = 100
@@ -29,7 +30,7 @@ async function bench(postgres: PostgresService, scope: AsyncDisposableStack) {
   scope.defer(() => pool.end())
   const storage = scope.use(postgresStorage({ pool, listen: false }))
   await pool.query(
-    'create table runs (message_id uuid, attempt int, worker text, ended boolean default false, at timestamptz default clock_timestamp())',
+    'create table runs (message_id uuid, attempt int, worker text, ended boolean default false, at timestamptz default current_timestamp)',
   )
   const inbox = createInbox({ store: storage.inbox, contracts: [job] })
   const outbox = createOutbox({ store: storage.outbox, contracts: [job] })
@@ -70,10 +71,13 @@ await describeWithServices('of two workers with default settings', ['postgres'],
   it.each(axes.flatMap((axis) => ways.map((way) => ({ axis, ...way }))))(
     `one that is killed leaves its ${String(count)} one-second messages in the $axis to the other, which $how`,
     async ({ axis, over, waitMs }) => {
-      // On a shared machine, require only less than the one-minute lease.
-      const mostMs = isLong ? waitMs + 1.3 * allMs : 55_000
+      // Only the long run measures the time.
+      const mostMs = isLong ? waitMs + 1.3 * allMs : 110_000
       await using scope = new AsyncDisposableStack()
-      const { store, pool, runs, start } = await bench(postgres, scope)
+      const { store, pool, runs, start, url } = await bench(postgres, scope)
+      // On a held clock, the lease of a minute cannot expire.
+      const clock =
+        isLong || 'tuning' in over ? undefined : scope.use(await databaseClock(url, { held: true }))
       await store(axis, 'take a second', count)
       const first = await start('first', { axis, ...over })
       const startedAt = performance.now()
@@ -91,6 +95,11 @@ await describeWithServices('of two workers with default settings', ['postgres'],
       const second = await start('second', { axis, ...over })
       // Process startup beyond the lease duration does not count as recovery time.
       const lateMs = Math.max(0, performance.now() - killedAt - waitMs)
+      if (clock !== undefined) {
+        const missed = 'select from litebus.owner group by owner having every(missed_at is not null)'
+        await until(async () => (await pool.query(missed)).rowCount !== 0)
+        await clock.advance(waitMs)
+      }
       await eventually(
         async () => {
           expect(await ended()).toBe(count)

@@ -1,6 +1,7 @@
 import { once } from 'node:events'
 import { describe, expect, it } from '@jest/globals'
 import { createBus, type BusOptions } from '@litebus/bus'
+import { manualClock } from '@litebus/conformance'
 import {
   defineBatchHandler,
   defineContract,
@@ -8,7 +9,9 @@ import {
   postpone,
   reject,
   silentLogger,
+  systemClock,
   type BatchHandlerOptions,
+  type Clock,
   type HandlerResult,
 } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
@@ -30,13 +33,14 @@ interface Scenario {
   readonly act?: (numbers: number[], signal: AbortSignal) => Result
   readonly handler?: Partial<BatchHandlerOptions<number>>
   readonly worker?: BusOptions<unknown>['worker']
+  readonly clock?: Clock
 }
 
 describe.each(storageKinds)('a batch handler in %s', (kind) => {
   /** Commits a backlog. Each job sends an effect, which arrives only if its batch commits. */
   async function run(
     scope: AsyncDisposableStack,
-    { count, keys, otherAt, act, handler, worker = {} }: Scenario,
+    { count, keys, otherAt, act, handler, worker = {}, clock = systemClock }: Scenario,
   ) {
     const storage = scope.use(await testStorage(kind)).open()
     const calls: number[][] = []
@@ -63,7 +67,7 @@ describe.each(storageKinds)('a batch handler in %s', (kind) => {
         handle: (n, { tenantId }) => void effects.push({ n, tenantId }),
       }),
     ]
-    const bus = scope.use(createBus({ storage, handlers, worker, logger: silentLogger }))
+    const bus = scope.use(createBus({ storage, handlers, worker, clock, logger: silentLogger }))
     // A lease that runs during the commit would see only a part of the backlog.
     await bus.prepare()
     await bus.transaction(async (transaction) => {
@@ -83,7 +87,7 @@ describe.each(storageKinds)('a batch handler in %s', (kind) => {
       )
     const effectsOf = (tenant: string) =>
       effects.filter(({ tenantId }) => tenantId === tenant).map(({ n }) => n)
-    return { bus, calls, attempts, until, effectsOf }
+    return { bus, calls, attempts, until, effects, effectsOf }
   }
 
   it.each([7, 150])('fills batches of %i from one key, in order', async (maxMessages) => {
@@ -121,12 +125,28 @@ describe.each(storageKinds)('a batch handler in %s', (kind) => {
 
   it('isolates a message that hangs', async () => {
     await using scope = new AsyncDisposableStack()
-    const { calls, until } = await run(scope, {
+    const clock = manualClock(Date.now())
+    let hanging: AbortSignal | undefined
+    const { bus, calls, effects, until } = await run(scope, {
       count: 4,
-      handler: { maxAttempts: 1, timeoutMs: kind === 'memory' ? 1500 : 4000 },
-      worker: { abortWaitMs: 100, timeoutBudget: false },
-      act: (numbers) => (numbers.includes(2) ? Promise.withResolvers<undefined>().promise : undefined),
+      clock,
+      handler: { maxAttempts: 1, timeoutMs: 10_000 },
+      worker: { abortWaitMs: 20, timeoutBudget: false },
+      act(numbers, signal) {
+        if (!numbers.includes(2)) return undefined
+        hanging = signal
+        return Promise.withResolvers<undefined>().promise
+      },
     })
+    await eventually(
+      async () => {
+        // Time passes quickly only while the hanging call runs alone.
+        const isAlone = effects.length === calls.filter((numbers) => !numbers.includes(2)).length
+        await clock.advance(hanging?.aborted === false && isAlone ? 2000 : 10)
+        expect(await bus.storage.inbox.statusCounts()).toMatchObject({ parked: 1, awaiting: 0, leased: 0 })
+      },
+      { expectation: 'the hanging calls to time out' },
+    )
     await until(3, 1)
     expect(calls.map(({ length }) => length)).toEqual([4, 1, 1, 1, 1])
   })

@@ -1,5 +1,6 @@
 import { describe, expect, it, jest } from '@jest/globals'
 import { createBus } from '@litebus/bus'
+import { manualClock } from '@litebus/conformance'
 import {
   defineContract,
   defineHandler,
@@ -20,27 +21,35 @@ it.each([{}, { maxPerCommit: 2 }])(
   async (options) => {
     await using data = await testStorage('PostgreSQL')
     const attempts: number[] = []
-    const open = (seconds: number) =>
+    let running: AbortSignal | undefined
+    const open = (seconds: number, clock = systemClock) =>
       createBus({
         storage: data.open(),
         logger,
+        clock,
         worker: { graceMs: 1, abortWaitMs: 2000, concurrency: 1 },
         handlers: [
           defineTransactionalHandler({
             contract: job,
             ...options,
-            async handle(_, { attempt, transaction }) {
+            async handle(_, { attempt, signal, transaction }) {
+              running = signal
               attempts.push(attempt)
               await (transaction as PostgresTransaction).query('select pg_sleep($1)', [seconds])
             },
           }),
         ],
       })
-    await using first = open(60)
+    const clock = manualClock(Date.now())
+    await using first = open(60, clock)
     await first.sendBatch(job, [{ message: 'a' }, { message: 'b' }])
     await first.start()
     await until(() => attempts.length > 0)
-    expect(await first.stop()).toMatchObject({ outcome: 'forced' })
+    const stopped = first.stop()
+    await until(() => clock.advance(1).then(() => running?.aborted === true))
+    // The second half of abortWaitMs is for the rollback and the release.
+    await clock.advance(1500)
+    expect(await stopped).toMatchObject({ outcome: 'forced' })
     await using second = open(0)
     await second.drain()
     expect(attempts).toEqual([1, 1, 1])

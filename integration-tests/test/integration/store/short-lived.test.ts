@@ -19,9 +19,8 @@ await describeWithServices(
   ({ postgres }) => {
     /** Opens a database with a writer, and runs processes on it that know nothing of each other. */
     async function arrange(scope: AsyncDisposableStack) {
-      const { url } = scope.use(await postgres.createDatabase())
-      const { inbox: store, schema } = scope.use(postgresStorage({ connection: url, listen: false }))
-      await schema.migrate()
+      const { url } = scope.use(await postgres.migratedDatabase())
+      const { inbox: store } = scope.use(postgresStorage({ connection: url, listen: false }))
       const handled: string[] = []
       const handler = defineHandler({ contract, handle: ({ id }) => void handled.push(id) })
       const run = async (work: Work, tuning: ProcessorTuning = {}): Promise<readonly string[]> => {

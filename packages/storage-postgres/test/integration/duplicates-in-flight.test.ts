@@ -40,7 +40,7 @@ interface Caller extends AsyncDisposable {
  * An application with an open transaction. A statement that waits for another one fails, and aborts the transaction.
  */
 async function openCaller(): Promise<Caller> {
-  const client = new pg.Client({ connectionString: databaseUrl(), statement_timeout: 5000 })
+  const client = new pg.Client({ connectionString: databaseUrl(), lock_timeout: 5000 })
   await client.connect()
   await client.query('begin')
   return {

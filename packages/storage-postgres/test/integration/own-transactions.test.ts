@@ -1,7 +1,9 @@
 import { afterAll, expect, it, jest } from '@jest/globals'
 import pg from 'pg'
-import { uuidV7 } from '@litebus/core'
+import { manualClock } from '@litebus/conformance'
+import { systemClock, uuidV7 } from '@litebus/core'
 import type { NewMessage } from '@litebus/core/adapter'
+import { createTimerQueue } from '../../../../integration-tests/support/model/timer-queue.ts'
 import { eventually } from '../../../../integration-tests/support/services/index.ts'
 import { postgresStorage, type PostgresStorageOptions } from '../../src/index.ts'
 import { poolWith } from '../pool-with.ts'
@@ -157,18 +159,24 @@ it('keeps the result of a job out of the SQL text, which the server logs if the 
 
 it('accepts a response that arrived while the event loop was blocked beyond the statement timeout', async () => {
   await using scope = new AsyncDisposableStack()
-  const statementTimeoutMs = 2000
-  const block = jest.fn(() =>
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, statementTimeoutMs + 50),
-  )
+  const statementTimeoutMs = 60_000
+  let blockedMs = 0
+  const timers = createTimerQueue(() => blockedMs)
+  const clock = { ...systemClock, schedule: timers.schedule }
+  // As after a blocked event loop, the timers run first, and the response is read later in the same turn.
+  const block = jest.fn((read: () => void) => {
+    setImmediate(read)
+    for (; blockedMs <= 2 * statementTimeoutMs; blockedMs += 1000) timers.fireDue()
+  })
   const pool = poolWith(
     scope.adopt(new pg.Pool({ connectionString: databaseUrl() }), (own) => own.end()),
-    (statement, send) => {
-      if (statement.text.includes("set_config('litebus.endings'")) queueMicrotask(block)
-      return send(statement)
+    async (statement, send) => {
+      const response = await send(statement)
+      if (statement.text.includes("set_config('litebus.endings'")) await new Promise<void>(block)
+      return response
     },
   )
-  const blocked = scope.use(postgresStorage({ pool, schema, listen: false, statementTimeoutMs }))
+  const blocked = scope.use(postgresStorage({ pool, schema, listen: false, statementTimeoutMs, clock }))
   await inbox.append([message()])
   const [leased] = (await inbox.lease(request)).envelopes
   if (leased === undefined) throw new Error('expected a message')
@@ -260,19 +268,24 @@ it('passes the slot of an aborted handler to the next one, even if it never ends
 
 it('waits no longer for a handler slot than for a connection', async () => {
   const pool = new pg.Pool({ connectionString: databaseUrl(), max: 2 })
-  const small = postgresStorage({ pool, schema, listen: false, connectTimeoutMs: 2000 })
-  // Opens the connection outside the short timeout.
-  await pool.query('select')
+  const clock = manualClock()
+  const small = postgresStorage({ pool, schema, listen: false, connectTimeoutMs: 2000, clock })
   await inbox.append([message(), message()])
   const { envelopes } = await inbox.lease(request)
   const [first, second] = envelopes.map(({ lease }) => lease)
   if (first === undefined || second === undefined) throw new Error('expected two messages')
   const goOn = Promise.withResolvers<undefined>()
+  const started = Promise.withResolvers<undefined>()
   const running = small.inbox.completeInTransaction(first, async () => {
+    started.resolve(undefined)
     await goOn.promise
   })
+  await started.promise
   const complete = () => small.inbox.completeInTransaction(second, () => Promise.resolve())
-  await expect(complete()).rejects.toMatchObject({ code: 'STORE_UNAVAILABLE' })
+  await Promise.all([
+    expect(complete()).rejects.toMatchObject({ code: 'STORE_UNAVAILABLE' }),
+    clock.advance(2000),
+  ])
   goOn.resolve(undefined)
   expect(await running).toBe('applied')
   expect(await complete()).toBe('applied')

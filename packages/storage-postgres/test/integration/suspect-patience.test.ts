@@ -1,35 +1,24 @@
-import { afterEach, beforeEach, expect, it } from '@jest/globals'
+import { expect, it } from '@jest/globals'
 import { manualClock } from '@litebus/conformance'
 import { uuidV7 } from '@litebus/core'
-import { postgresStorage, type PostgresStorage } from '../../src/index.ts'
+import { databaseClock } from '../../../../integration-tests/support/services/postgres/database-clock.ts'
+import { postgresStorage } from '../../src/index.ts'
 import { messagesOf } from '../gated-lease.ts'
-import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
-
-let schema: string
-let storage: PostgresStorage
-
-beforeEach(() => {
-  schema = freshSchema()
-})
-
-afterEach(async () => {
-  await storage.close()
-  await dropSchema(schema)
-})
+import { migratedDatabase, migratedSchema as schema } from '../postgres-fixture.ts'
 
 const request = { owner: 'worker', limit: 10, leaseMs: 600_000, maxAttempts: 2 } as const
 const aMessage = () => ({ id: uuidV7(), contractName: 'a', contractVersion: 1, body: Buffer.from('{}') })
 
 it('waits for held leases, and blocks other leases for at most suspectPatienceMs', async () => {
+  await using database = await migratedDatabase()
   const clock = manualClock()
-  storage = postgresStorage({
-    connection: databaseUrl(),
+  await using storage = postgresStorage({
+    connection: database.url,
     schema,
     listen: false,
     suspectPatienceMs: 60_000,
     clock,
   })
-  await storage.schema.migrate()
   const { inbox, outbox } = storage
   const look = async (store: typeof inbox): Promise<number> => (await store.lease(request)).envelopes.length
   await outbox.append([aMessage()])
@@ -59,11 +48,13 @@ it.each([
     [true, false],
   ],
 ])('detects the last suspect of %j', async (keys, more) => {
-  storage = postgresStorage({ connection: databaseUrl(), schema, listen: false })
-  await storage.schema.migrate()
+  await using database = await migratedDatabase()
+  await using clock = await databaseClock(database.url)
+  await using storage = postgresStorage({ connection: database.url, schema, listen: false, clock })
   const { inbox } = storage
   await inbox.append(keys.flatMap((key) => messagesOf(key, 1)))
-  expect((await inbox.lease({ ...request, leaseMs: 50 })).envelopes).toHaveLength(keys.length)
+  expect((await inbox.lease(request)).envelopes).toHaveLength(keys.length)
+  await clock.advance(request.leaseMs)
   const told: boolean[] = []
   while (told.length < keys.length) {
     const { envelopes, withheld = false } = await inbox.lease(request)

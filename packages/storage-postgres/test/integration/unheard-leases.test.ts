@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals'
 import pg from 'pg'
+import { manualClock } from '@litebus/conformance'
 import { uuidV7 } from '@litebus/core'
 import type { NewMessage } from '@litebus/core/adapter'
 import { eventually, until } from '../../../../integration-tests/support/services/index.ts'
@@ -10,7 +11,9 @@ import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
 const schema = freshSchema()
 const storage = postgresStorage({ connection: databaseUrl(), schema, listen: false })
 const admin = new pg.Pool({ connectionString: databaseUrl(), max: 2 })
-const statementTimeoutMs = 4000
+/** The client measures it on `clock`, and the server in real time. */
+const statementTimeoutMs = 1000
+const clock = manualClock()
 const request = { owner: 'w', limit: 10, leaseMs: 60_000, maxAttempts: 1 }
 const message = (over: Partial<NewMessage> = {}): NewMessage => ({
   id: uuidV7(),
@@ -49,10 +52,16 @@ async function givenUpAtLock(table: string, call: () => Promise<unknown>): Promi
   const locker = await admin.connect()
   await locker.query(`begin; lock table "${schema}".${table} in access exclusive mode`)
   try {
-    await expect(call()).rejects.toMatchObject({ code: 'STORE_UNAVAILABLE' })
+    const waits = 'select from pg_locks where pg_backend_pid() = any (pg_blocking_pids(pid))'
+    await Promise.all([
+      expect(call()).rejects.toMatchObject({ code: 'STORE_UNAVAILABLE' }),
+      until(async () => (await locker.query(waits)).rowCount !== 0).then(() =>
+        clock.advance(statementTimeoutMs),
+      ),
+    ])
     // The timeout of the server starts later than that of the client, when the statement arrives.
-    const recentWaits = `select from pg_locks where pg_backend_pid() = any (pg_blocking_pids(pid))
-      and waitstart > clock_timestamp() - interval '${String(statementTimeoutMs)} milliseconds'`
+    const recentWaits = `${waits} and not granted
+      and coalesce(waitstart, 'infinity') > clock_timestamp() - interval '${String(statementTimeoutMs)} milliseconds'`
     await until(async () => (await locker.query(recentWaits)).rowCount === 0)
   } finally {
     await locker.query('rollback')
@@ -66,9 +75,12 @@ it('leases nothing for a call that timed out while it waited for a lock', async 
     schema,
     listen: false,
     statementTimeoutMs,
+    clock,
   })
   // The first lease call sweeps first, and that sweep would be the one to wait for the lock.
-  await impatient.inbox.lease(request)
+  await eventually(() => impatient.inbox.lease(request), {
+    expectation: 'a call within the timeout of the server',
+  })
   await storage.inbox.append([message(), message({ orderingKey: 'k' })])
   await givenUpAtLock('inbox_queue', () => impatient.inbox.lease(request))
   await untilServerEnded('inbox_lease')
@@ -82,6 +94,7 @@ it('claims no key for a call that timed out while it waited for a lock', async (
     schema,
     listen: false,
     statementTimeoutMs,
+    clock,
   })
   await impatient.dedup.probe()
   await givenUpAtLock('dedup', () => impatient.dedup.claim('k', 60_000))

@@ -4,6 +4,10 @@ import { silentLogger, wireHeaders } from '@litebus/core'
 import type { Delivery, OutboundMessage, SubscribeOptions } from '@litebus/core/adapter'
 import pg from 'pg'
 import { postgres, until } from '../../../../integration-tests/support/services/index.ts'
+import {
+  databaseClock,
+  type DatabaseClock,
+} from '../../../../integration-tests/support/services/postgres/database-clock.ts'
 import { startTcpProxy } from '../../../../integration-tests/support/services/tcp-proxy.ts'
 import { postgresTransport, type PostgresTransportOptions } from '../../src/index.ts'
 import { groupOf } from '../../src/rows.ts'
@@ -11,9 +15,11 @@ import { groupOf } from '../../src/rows.ts'
 const resources = new AsyncDisposableStack()
 let url: string
 let pool: pg.Pool
+let clock: DatabaseClock
 
 beforeAll(async () => {
   url = resources.use(await (await postgres()).createDatabase()).url
+  clock = resources.use(await databaseClock(url))
   pool = new pg.Pool({ connectionString: url, options: '-c search_path="litebus-transport"' })
   resources.defer(() => pool.end())
 })
@@ -94,10 +100,11 @@ it('gives a second reader the same key of another tenant, however long the key i
 it('renews a lease, and revokes its delivery when the store has ended it', async () => {
   await using queue = await openQueue()
   await queue.publish('1')
-  const { next, acceptNext } = await queue.read({ leaseMs: 20_000 }, { maxInFlight: 1 })
+  const { next, acceptNext } = await queue.read({ leaseMs: 40_000, clock }, { maxInFlight: 1 })
   const delivery = await next()
   const change = (sql: string) => pool.query(`${sql} group_name = $1`, [groupOf(queue.name)])
   await change("update transport_outbox_queue set lease_expires_at = '3000-01-01' where")
+  await clock.advance(10_000)
   await until(
     async () =>
       (await change("select from transport_outbox_queue where lease_expires_at < '3000-01-01' and"))
@@ -109,13 +116,14 @@ it('renews a lease, and revokes its delivery when the store has ended it', async
   await change(
     "update transport_outbox_queue set owner = 'other', attempts = 5000, lease_expires_at = now() where",
   )
+  await clock.advance(10_000)
   expect(await acceptNext(1)).toBe('1')
   expect(await delivery.accept()).toBe('revoked')
 })
 
 it.each([
   ['its session', { leaseMs: 600_000, ownerTimeoutMs: 2000 }],
-  ['its leases', { leaseMs: 3000, listen: false }],
+  ['its leases', { leaseMs: 600_000, listen: false }],
 ] as const)(
   'revokes the deliveries of a reader that cannot renew %s, and another takes over',
   async (_, options) => {
@@ -124,7 +132,7 @@ it.each([
     let revocations = 0
     await queue.publish('1 2')
     const first = await queue.read(
-      { ...options, connection: proxy.through(url) },
+      { ...options, connection: proxy.through(url), clock },
       { onRevoked: () => (revocations += 1) },
     )
     const delivery = await first.next()
@@ -135,7 +143,9 @@ it.each([
     )
     proxy.refuse()
     proxy.cut()
-    await until(() => revocations > 0)
+    // A process measures the timeout of its session in real time, so a stall can have revoked earlier deliveries.
+    if ('listen' in options) await clock.advance(options.leaseMs)
+    await until(() => revocations > 0 && delivery.isLost?.() === true)
     expect(await delivery.accept()).toBe('revoked')
     expect(await (await queue.read()).acceptNext(2)).toBe('1 2')
   },
