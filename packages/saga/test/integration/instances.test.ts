@@ -209,7 +209,7 @@ describe.each(storageKinds)('the instances of a saga in %s', (kind) => {
       encryption,
       middleware: [
         ({ contract }, next) =>
-          isSlow && contract.name === noted.name ? postpone({ afterMs: hour }) : next(),
+          isSlow && contract.name === noted.name ? postpone({ afterMs: hour / 20 }) : next(),
       ],
     })
     const shop = { orderingKey: 'shop' }
