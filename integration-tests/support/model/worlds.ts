@@ -6,7 +6,7 @@ import type { Clock } from '@litebus/core'
 import { memoryStorage, type MemoryStorage, type MemoryTransaction } from '@litebus/storage-memory'
 import type { Broker } from './brokers.ts'
 import type { Packages } from './previous-packages.ts'
-import { createTimerQueue } from './timer-queue.ts'
+import { createTimerQueue } from '../time/timer-queue.ts'
 import type { Link } from './wire.ts'
 
 export interface World extends AsyncDisposable {

@@ -5,7 +5,7 @@
  */
 import type { Clock } from '@litebus/core'
 import pg from 'pg'
-import { createTimerQueue } from '../../model/timer-queue.ts'
+import { createTimerQueue } from '../../time/timer-queue.ts'
 
 interface DatabaseClockOptions {
   /**

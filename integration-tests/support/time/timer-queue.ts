@@ -1,7 +1,7 @@
 import { AsyncResource } from 'node:async_hooks'
 import type { Clock } from '@litebus/core'
 
-/** The timers of a clock that the model drives. Their times are rounded up to 10 ms, so that one turn serves many. */
+/** The timers of a clock that a test drives. Their times are rounded up to 10 ms, so that one turn serves many. */
 export function createTimerQueue(monotonic: () => number) {
   const timers = new Set<{ at: number; callback: () => void }>()
   const schedule: Clock['schedule'] = (delayMs, callback) => {
