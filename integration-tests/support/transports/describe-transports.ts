@@ -6,6 +6,8 @@ import { openPath, type MessagePath } from './message-path.ts'
 import { testedTransports, type PreparedBroker, type TestedTransport } from './tested-transports.ts'
 
 const isLong = process.env['LITEBUS_LONG'] === '1'
+/** Long for a stall, and short enough to be renewed several times in the outages of the long run. */
+const patientHoldMs = 40_000
 
 /** What a matrix is defined with. */
 export interface TransportUnderTest {
@@ -21,6 +23,11 @@ export interface TransportUnderTest {
   readonly share: <T>(cases: readonly T[]) => readonly T[]
   /** Opens a broker and an empty PostgreSQL schema, hands both to `work`, and closes everything afterwards. */
   readonly withPath: (work: (path: MessagePath) => Promise<void>) => Promise<void>
+  /**
+   * Like `withPath`, but the broker takes no delivery back from a stalled consumer. For tests that count deliveries, and do
+   * not wait for an abandoned one to come again.
+   */
+  readonly withPatientPath: TransportUnderTest['withPath']
 }
 
 /** Describes the same tests for every transport, or for some of them, each with a PostgreSQL behind it. */
@@ -50,6 +57,10 @@ export async function describeTransports(
         if (broker === undefined) throw new Error('expected the broker to be prepared before a test runs')
         return broker
       }
+      const withPath = async (work: (path: MessagePath) => Promise<void>, holdMs?: number): Promise<void> => {
+        const database = await provided.postgres.migratedDatabase()
+        await openPath({ database, open: (test) => prepared().open(test, holdMs) }, work)
+      }
       define({
         profile,
         address: () => {
@@ -59,10 +70,8 @@ export async function describeTransports(
         },
         membership: async (source) => prepared().membership?.(source),
         share: (cases) => cases.filter((_, index) => isLong || index % 2 === turn % 2),
-        async withPath(work) {
-          const database = await provided.postgres.migratedDatabase()
-          await openPath({ database, open: prepared().open }, work)
-        },
+        withPath: (work) => withPath(work),
+        withPatientPath: (work) => withPath(work, patientHoldMs),
       })
     })
   }

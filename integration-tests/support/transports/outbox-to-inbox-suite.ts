@@ -28,12 +28,26 @@ function publishingTwice(transport: Transport): Transport {
 }
 
 /** Loses the responses to the first settles, like a connection that breaks after a publish. */
-function losingSettles(store: MessageStore<PostgresTransaction>): MessageStore<PostgresTransaction> {
+function losingSettles({ pool, storage: { outbox } }: MessagePath) {
+  const leases: string[] = []
   let lost = 0
+  const store: MessageStore<PostgresTransaction> = {
+    ...outbox,
+    settle(outcomes) {
+      if (lost++ >= 2) return outbox.settle(outcomes)
+      leases.push(...outcomes.map(({ lease }) => `${lease.sequence}/${lease.generation}`))
+      return Promise.reject(new Error('connection reset'))
+    },
+  }
   return {
-    ...store,
-    settle: (outcomes) =>
-      lost++ < 2 ? Promise.reject(new Error('connection reset')) : store.settle(outcomes),
+    store,
+    /** Ends the leases of those settles, and no others. */
+    expireLeases: () =>
+      pool.query(
+        `update litebus.outbox_queue set lease_expires_at = now()
+         where lease_expires_at > now() and seq || '/' || generation = any($1)`,
+        [leases],
+      ),
   }
 }
 
@@ -65,25 +79,28 @@ const nothingLeft = { awaiting: 0, leased: 0, retryScheduled: 0, parked: 0 }
 export async function describeOutboxToInbox(transports: readonly TestedTransport[]): Promise<void> {
   await describeTransports(
     'outbox to broker to ingress to inbox to handler, in two services',
-    ({ withPath, profile }) => {
+    ({ withPatientPath, profile }) => {
       it(
         'runs each handler once per logical send, despite duplicate publishes and deliveries, with trace and correlation intact',
         () =>
-          withPath(async (path) => {
+          withPatientPath(async (path) => {
             const { pool, scope, fixture, storage } = path
             const billing = scope.use(postgresStorage({ pool, schema: 'billing' }))
             await billing.schema.migrate()
             await pool.query(
               'create table effects (message_id uuid, order_id text, correlation text, trace text, body jsonb)',
             )
-            const subject = await openIngress(path, { inboxStore: billing.inbox, identity: 'message' })
+            const subject = await openIngress(path, {
+              inboxStore: billing.inbox,
+              identity: 'message',
+              settlementBudgetMs: 60_000,
+            })
+            const losing = losingSettles(path)
             const relay = createOutboxProcessor({
-              store: losingSettles(storage.outbox),
+              store: losing.store,
               transport: publishingTwice(scope.use(fixture.connect())),
               routing: { resolve: () => ({ destination: subject.target.destination }) },
-              leaseMs: 4000,
               heartbeatMs: 500,
-              publishTimeoutMs: 3000,
               batchSize: 40,
               pollMs: 50,
             })
@@ -120,6 +137,7 @@ export async function describeOutboxToInbox(transports: readonly TestedTransport
 
             await eventually(
               async () => {
+                await losing.expireLeases()
                 expect(await billing.inbox.statusCounts()).toMatchObject(nothingLeft)
                 const { rows } = await pool.query<{ n: number }>('select count(*)::int as n from effects')
                 expect(rows[0]?.n).toBe(ids.length)
@@ -133,7 +151,7 @@ export async function describeOutboxToInbox(transports: readonly TestedTransport
                 const leastEach = profile.kinds.plain.deduplication ? 1 : 2
                 expect(deliveries).toBeGreaterThanOrEqual(ids.length * leastEach)
               },
-              { expectation: 'one effect per committed order', timeoutMs: 60_000 },
+              { expectation: 'one effect per committed order', timeoutMs: 120_000 },
             )
             const { rows } = await pool.query<{ order_id: string; correlation: string; trace: string }>(
               'select order_id, correlation, trace from effects',
@@ -145,7 +163,7 @@ export async function describeOutboxToInbox(transports: readonly TestedTransport
               expect([correlation, trace]).toEqual([`correlation-${String(index)}`, traceparent(index)])
             }
           }),
-        90_000,
+        180_000,
       )
     },
     transports,

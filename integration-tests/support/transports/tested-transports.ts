@@ -23,8 +23,11 @@ import type { Provided, ServiceName } from '../services/describe-with-services.t
 
 /** A broker that is ready for the tests of a file. */
 export interface PreparedBroker {
-  /** Opens a place for one test, which ends with its scope. */
-  readonly open: (scope: Scope) => Promise<TransportFixture>
+  /**
+   * Opens a place for one test, which ends with its scope. `holdMs` replaces the short visibility timeout of SQS, session of
+   * Kafka or lock of Service Bus.
+   */
+  readonly open: (scope: Scope, holdMs?: number) => Promise<TransportFixture>
   /** Where other processes find it, if they can. */
   readonly address?: BrokerAddress
   /**
@@ -63,7 +66,8 @@ function sqsQueues(kind: 'standard' | 'fifo'): TestedTransport {
     async prepare(scope, { sqs }) {
       const queues = scope.use(await sqs.createQueues())
       return {
-        open: (test) => openSqsFixture(test, queues, kind),
+        open: (test, holdMs) =>
+          openSqsFixture(test, queues, kind, holdMs === undefined ? {} : { visibilityTimeoutMs: holdMs }),
         address: { system: 'aws_sqs', url: queues.url },
       }
     },
@@ -103,7 +107,7 @@ export const testedTransports: readonly TestedTransport[] = [
     async prepare(scope, { kafka }) {
       const topics = scope.use(await kafka.createTopics())
       return {
-        open: (test) => openKafkaFixture(test, topics, { partitions: 2 }),
+        open: (test, sessionTimeoutMs) => openKafkaFixture(test, topics, { partitions: 2, sessionTimeoutMs }),
         address: { system: 'kafka', url: topics.url },
         membership: (source) => groupMembership(topics.url, `${source}-group`),
       }
@@ -120,7 +124,7 @@ export const testedTransports: readonly TestedTransport[] = [
     async prepare(scope) {
       const server = scope.use(await startServiceBus(serverOptions))
       return {
-        open: (test) => openServiceBusFixture(test, 'queue', { server }),
+        open: (test, shortLockMs) => openServiceBusFixture(test, 'queue', { server, shortLockMs }),
         address: { system: 'servicebus', url: server.connectionString() },
       }
     },

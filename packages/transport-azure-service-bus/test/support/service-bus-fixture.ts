@@ -50,13 +50,15 @@ export interface ServiceBusFixtureSetup {
   readonly server?: ServiceBusPlace
   /** @defaultValue none */
   readonly options?: FixtureOptions
+  /** The lock duration of a `limited` destination. @defaultValue 12 000 */
+  readonly shortLockMs?: number | undefined
 }
 
 /** Its entities are deleted with the scope. */
 export async function openServiceBusFixture(
   scope: Scope,
   kind: SourceKind,
-  { server: shared, options: given = {} }: ServiceBusFixtureSetup = {},
+  { server: shared, options: given = {}, shortLockMs = 12_000 }: ServiceBusFixtureSetup = {},
 ): Promise<TransportFixture> {
   const server: ServiceBusPlace = shared ?? scope.use(await startServiceBus(serverOptions))
   /* What was given back or revoked counts as ready again. */
@@ -73,7 +75,7 @@ export async function openServiceBusFixture(
         requiresSession: hasSessions(wanted, kind),
         maxDeliveryCount: wanted === 'limited' ? limit + 1 : 1000,
         // Not declared to the transport, which must detect it.
-        ...(wanted === 'limited' ? { lockDurationMs: 12_000 } : {}),
+        ...(wanted === 'limited' ? { lockDurationMs: shortLockMs } : {}),
       }
       const source = sourceOf(destination, kind)
       if (kind === 'subscription') await server.createTopic(destination, { consumer: options })

@@ -22,7 +22,6 @@ const fixtureOptions: KafkaTransportOptions = {
   missingSourceGraceMs: 300,
   fetchMaxWaitMs: 50,
   heartbeatIntervalMs: 200,
-  sessionTimeoutMs: 6000,
   commitIntervalMs: 2,
   reconnect: { initialDelayMs: 10, maxDelayMs: 200 },
 }
@@ -43,13 +42,15 @@ export interface KafkaFixtureOptions {
   readonly partitions: number
   /** @defaultValue KafkaJS, through a proxy of the fixture's own */
   readonly access?: KafkaAccess
+  /** @defaultValue 6000, for tests that wait until a member is removed */
+  readonly sessionTimeoutMs?: number | undefined
 }
 
 /** Topics of its own; they are deleted with the space. */
 export async function openKafkaFixture(
   scope: Scope,
   space: TestTopics,
-  { partitions, access: given }: KafkaFixtureOptions,
+  { partitions, access: given, sessionTimeoutMs = 6000 }: KafkaFixtureOptions,
 ): Promise<TransportFixture> {
   const [broker = ''] = brokersOf(space.url)
   const port = Number(broker.split(':')[1])
@@ -77,6 +78,7 @@ export async function openKafkaFixture(
       held.watch(
         kafkaTransport({
           ...fixtureOptions,
+          sessionTimeoutMs,
           ...access.options,
           groupId: groupOf,
         }),
