@@ -1,5 +1,10 @@
 import { randomBytes } from 'node:crypto'
+import type { Clock } from '@litebus/core'
+import type { Timer } from '@litebus/core/adapter'
 import type { Message } from 'rhea'
+
+/** Times locks, scheduled messages and duplicate detection. */
+export type EntityClock = Pick<Clock, 'now' | 'schedule'>
 
 /** How a queue, or a subscription of a topic, behaves. */
 export interface EntityOptions {
@@ -59,6 +64,8 @@ export interface Entity {
   readonly options: Required<EntityOptions>
   readonly deadLetters: Entity | undefined
   readonly counts: EntityCounts
+  /** Infinity if nothing is locked. */
+  readonly nextLockExpiry: number
   /** Its sequence number; undefined for a duplicate, which is dropped. */
   enqueue(message: Message, scheduledAt?: number): number | undefined
   receiveDeadLetter(stored: StoredMessage, source: string): void
@@ -85,7 +92,12 @@ export interface Entity {
 
 const noSession = ''
 
-export function createEntity(name: string, given: EntityOptions = {}, parks = true): Entity {
+export function createEntity(
+  name: string,
+  clock: EntityClock,
+  given: EntityOptions = {},
+  parks = true,
+): Entity {
   const options = {
     lockDurationMs: 30_000,
     maxDeliveryCount: 10,
@@ -94,22 +106,22 @@ export function createEntity(name: string, given: EntityOptions = {}, parks = tr
     keepsLocksOfClosedLinks: false,
     ...given,
   }
-  const deadLetters = parks ? createEntity(`${name}/$deadletterqueue`, {}, false) : undefined
+  const deadLetters = parks ? createEntity(`${name}/$deadletterqueue`, clock, {}, false) : undefined
   /** By session; an entity without sessions has one line. */
   const lines = new Map<string, StoredMessage[]>()
   const locks = new Map<string, MessageLock>()
   const sessions = new Map<string, SessionLock>()
-  const scheduled = new Map<number, { readonly stored: StoredMessage; readonly timer: NodeJS.Timeout }>()
+  const scheduled = new Map<number, { readonly stored: StoredMessage; readonly timer: Timer }>()
   const seen = new Map<string, number>()
   const listeners = new Set<() => void>()
-  const timers = new Set<NodeJS.Timeout>()
+  const timers = new Set<Timer>()
   let sequence = 0
 
-  const later = (delayMs: number, act: () => void): NodeJS.Timeout => {
-    const timer = setTimeout(() => {
+  const later = (delayMs: number, act: () => void): Timer => {
+    const timer = clock.schedule(delayMs, () => {
       timers.delete(timer)
       act()
-    }, delayMs)
+    })
     timers.add(timer)
     return timer
   }
@@ -150,9 +162,9 @@ export function createEntity(name: string, given: EntityOptions = {}, parks = tr
     isHeld: () => boolean,
     expire: () => void,
   ): void => {
-    later(Math.max(1, lock.lockedUntil - Date.now()), () => {
+    later(Math.max(1, lock.lockedUntil - clock.now()), () => {
       if (!isHeld()) return
-      if (lock.lockedUntil > Date.now()) expireAt(lock, isHeld, expire)
+      if (lock.lockedUntil > clock.now()) expireAt(lock, isHeld, expire)
       else expire()
     })
   }
@@ -173,7 +185,7 @@ export function createEntity(name: string, given: EntityOptions = {}, parks = tr
   }
   const isDuplicate = (id: string | undefined): boolean => {
     if (options.duplicateWindowMs === 0 || id === undefined) return false
-    const now = Date.now()
+    const now = clock.now()
     for (const [known, at] of seen) {
       if (at + options.duplicateWindowMs > now) break
       seen.delete(known)
@@ -191,10 +203,14 @@ export function createEntity(name: string, given: EntityOptions = {}, parks = tr
       const ready = [...lines.values()].reduce((sum, line) => sum + line.length, 0)
       return { ready, locked: locks.size, scheduled: scheduled.size }
     },
+    get nextLockExpiry() {
+      const held = options.requiresSession ? [...sessions.values()] : [...locks.values()]
+      return Math.min(...held.map(({ lockedUntil }) => lockedUntil))
+    },
     enqueue(message, scheduledAt = 0) {
       if (isDuplicate(message.message_id as string | undefined)) return undefined
       sequence += 1
-      const stored: StoredMessage = { message, sequence, enqueuedAt: Date.now(), deliveryCount: 0 }
+      const stored: StoredMessage = { message, sequence, enqueuedAt: clock.now(), deliveryCount: 0 }
       const delayMs = scheduledAt - stored.enqueuedAt
       if (delayMs <= 0) {
         append(stored)
@@ -205,7 +221,7 @@ export function createEntity(name: string, given: EntityOptions = {}, parks = tr
       const activate = (): void => {
         scheduled.delete(scheduledAs)
         sequence += 1
-        append(Object.assign(stored, { sequence, enqueuedAt: Date.now() }))
+        append(Object.assign(stored, { sequence, enqueuedAt: Math.max(scheduledAt, clock.now()) }))
         announce()
       }
       scheduled.set(scheduledAs, { stored, timer: later(delayMs, activate) })
@@ -217,7 +233,7 @@ export function createEntity(name: string, given: EntityOptions = {}, parks = tr
       announce()
     },
     cancelScheduled(of) {
-      clearTimeout(scheduled.get(of)?.timer)
+      scheduled.get(of)?.timer.cancel()
       return scheduled.delete(of)
     },
     peek(from, limit) {
@@ -230,7 +246,7 @@ export function createEntity(name: string, given: EntityOptions = {}, parks = tr
       const stored = next(session)
       if (stored === undefined) return undefined
       const token = randomBytes(16).toString('hex')
-      const lock: MessageLock = { token, stored, owner, lockedUntil: Date.now() + options.lockDurationMs }
+      const lock: MessageLock = { token, stored, owner, lockedUntil: clock.now() + options.lockDurationMs }
       locks.set(token, lock)
       if (session !== undefined) return lock
       expireAt(
@@ -257,14 +273,14 @@ export function createEntity(name: string, given: EntityOptions = {}, parks = tr
     renew(token) {
       const lock = locks.get(token)
       if (lock === undefined) return undefined
-      lock.lockedUntil = Date.now() + options.lockDurationMs
+      lock.lockedUntil = clock.now() + options.lockDurationMs
       return lock.lockedUntil
     },
     acceptSession(asked, wanted) {
       if (wanted !== undefined && sessions.has(wanted)) return 'held'
       const id = wanted ?? [...lines.keys()].find((session) => !sessions.has(session))
       if (id === undefined) return undefined
-      const session: SessionLock = { ...asked, id, lockedUntil: Date.now() + options.lockDurationMs }
+      const session: SessionLock = { ...asked, id, lockedUntil: clock.now() + options.lockDurationMs }
       sessions.set(id, session)
       expireAt(
         session,
@@ -279,7 +295,7 @@ export function createEntity(name: string, given: EntityOptions = {}, parks = tr
     renewSession(id) {
       const session = sessions.get(id)
       if (session === undefined) return undefined
-      session.lockedUntil = Date.now() + options.lockDurationMs
+      session.lockedUntil = clock.now() + options.lockDurationMs
       return session.lockedUntil
     },
     release(owner) {
@@ -298,7 +314,7 @@ export function createEntity(name: string, given: EntityOptions = {}, parks = tr
       return () => listeners.delete(callback)
     },
     close() {
-      for (const timer of timers) clearTimeout(timer)
+      for (const timer of timers) timer.cancel()
       deadLetters?.close()
     },
   }

@@ -1,5 +1,5 @@
 import type { Message } from 'rhea'
-import { createEntity, type Entity, type EntityOptions } from './entity.ts'
+import { createEntity, type Entity, type EntityClock, type EntityOptions } from './entity.ts'
 
 /** What a subscription takes of its topic: every part that is named must be equal. */
 interface CorrelationFilter {
@@ -41,13 +41,13 @@ interface Topic extends SendTarget {
 
 const deadLetterSuffix = /\/\$deadletterqueue$/
 
-export function createNamespace(): Namespace {
+export function createNamespace(clock: EntityClock): Namespace {
   const entities = new Map<string, Entity>()
   const topics = new Map<string, Topic>()
   const createSubscription: Namespace['createSubscription'] = (topic, name, { filter, ...options }) => {
     const subscriptions = topics.get(keyOf(topic))?.subscriptions
     if (subscriptions === undefined) return false
-    const entity = createEntity(`${topic}/Subscriptions/${name}`, options)
+    const entity = createEntity(`${topic}/Subscriptions/${name}`, clock, options)
     entities.set(keyOf(entity.name), entity)
     subscriptions.push({ entity, filter })
     return true
@@ -56,7 +56,7 @@ export function createNamespace(): Namespace {
     createSubscription,
     countSubscriptions: (topic) => topics.get(keyOf(topic))?.subscriptions.length ?? 0,
     createQueue(name, options) {
-      const queue = createEntity(name, options)
+      const queue = createEntity(name, clock, options)
       entities.set(keyOf(name), queue)
       return queue
     },

@@ -10,7 +10,7 @@ import rhea, {
 } from 'rhea'
 import { serveAdministration } from './administration.ts'
 import { createAuthorization, type AccessKeys, type Authorization } from './authorization.ts'
-import type { EntityCounts, EntityOptions, SettlementKind } from './entity.ts'
+import type { Entity, EntityClock, EntityCounts, EntityOptions, SettlementKind } from './entity.ts'
 import { isNext, noFaults, type ServiceBusFaults, type ServiceBusOperations } from './faults.ts'
 import { manage } from './management.ts'
 import { createNamespace, type TopicSubscription } from './namespace.ts'
@@ -22,6 +22,8 @@ export interface ServiceBusServerOptions {
   readonly maxMessageBytes?: number
   /** Rights by key name. @defaultValue every key may do everything */
   readonly keys?: AccessKeys
+  /** Times locks, scheduled messages and duplicate detection. @defaultValue real time */
+  readonly clock?: EntityClock
 }
 
 /**
@@ -42,6 +44,8 @@ export interface ServiceBusServer extends AsyncDisposable {
   remove(name: string): void
   /** Messages of a queue, a subscription or a sub-queue, by its path. */
   counts(path: string): EntityCounts
+  /** When the first lock of a message or session of a source expires; infinity if nothing is locked. */
+  nextLockExpiry(path: string): number
   /** Destroys the connections that are open now. */
   cutConnections(): void
   /** Ends the links that receive, of one source where it is named; connections stay. */
@@ -50,9 +54,22 @@ export interface ServiceBusServer extends AsyncDisposable {
 
 const managementSuffix = /\/?\$management$/i
 
+/** Not `systemClock`: the server also runs in a process of its own, where the packages may not be built. */
+const realTime: EntityClock = {
+  now: () => Date.now(),
+  schedule(delayMs, callback) {
+    const timer = setTimeout(callback, delayMs)
+    return {
+      cancel() {
+        clearTimeout(timer)
+      },
+    }
+  },
+}
+
 export async function startServiceBus(options: ServiceBusServerOptions = {}): Promise<ServiceBusServer> {
-  const { maxMessageBytes = 262_144 } = options
-  const namespace = createNamespace()
+  const { maxMessageBytes = 262_144, clock = realTime } = options
+  const namespace = createNamespace(clock)
   const faults = noFaults()
   const operations: ServiceBusOperations = {
     attaches: 0,
@@ -254,6 +271,12 @@ export async function startServiceBus(options: ServiceBusServerOptions = {}): Pr
       ;(connection as unknown as { readonly socket: Socket }).socket.destroy(new Error('cut by the test'))
     }
   }
+  const sourceAt = (path: string): Entity => {
+    const entity = namespace.source(path)
+    if (entity === undefined)
+      throw new Error(`expected an entity ${path} at the Service Bus of the test, found none`)
+    return entity
+  }
 
   return {
     port,
@@ -278,12 +301,8 @@ export async function startServiceBus(options: ServiceBusServerOptions = {}): Pr
           entity,
         )
     },
-    counts(path) {
-      const entity = namespace.source(path)
-      if (entity === undefined)
-        throw new Error(`expected an entity ${path} at the Service Bus of the test, found none`)
-      return entity.counts
-    },
+    counts: (path) => sourceAt(path).counts,
+    nextLockExpiry: (path) => sourceAt(path).nextLockExpiry,
     cutConnections,
     endReceivers(path) {
       const entity = path === undefined ? undefined : namespace.source(path)

@@ -99,7 +99,7 @@ export function deliveredMessage(stored: StoredMessage, lockedUntil?: number): M
     'x-opt-enqueue-sequence-number': wrap.wrap_long(stored.sequence),
     'x-opt-enqueued-time': wrap.wrap_timestamp(stored.enqueuedAt),
   }
-  if (scheduledAt(stored.message) > Date.now()) annotations['x-opt-message-state'] = scheduledState
+  if (scheduledAt(stored.message) > stored.enqueuedAt) annotations['x-opt-message-state'] = scheduledState
   if (stored.deadLetterSource !== undefined) annotations['x-opt-deadletter-source'] = stored.deadLetterSource
   if (lockedUntil !== undefined) annotations['x-opt-locked-until'] = wrap.wrap_timestamp(lockedUntil)
   return { ...stored.message, delivery_count: stored.deliveryCount, message_annotations: annotations }

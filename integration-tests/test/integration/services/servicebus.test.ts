@@ -1,22 +1,25 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { ServiceBusClient, type ServiceBusReceivedMessage, type ServiceBusReceiver } from '@azure/service-bus'
+import { manualClock } from '@litebus/conformance'
 import { eventually } from '../../../support/services/index.ts'
 import {
   startServiceBus,
   type ServiceBusServer,
 } from '../../../support/services/servicebus/start-service-bus.ts'
 
-const retryOptions = { maxRetries: 0, timeoutInMs: 5000 }
+const retryOptions = { maxRetries: 0, timeoutInMs: 30_000 }
 const withoutRenewal = { maxAutoLockRenewalDurationInMs: 0 }
 
 /** The server for tests, seen by the SDK without LiteBus: what it enforces is what the service enforces. */
 describe('Service Bus for tests, through the SDK', () => {
+  const clock = manualClock()
   let server: ServiceBusServer
   let client: ServiceBusClient
   let queues = 0
 
   beforeAll(async () => {
     server = await startServiceBus({
+      clock,
       keys: { all: ['Send', 'Listen'], sender: ['Send'], listener: ['Listen'] },
     })
     client = new ServiceBusClient(server.connectionString(), { retryOptions })
@@ -95,6 +98,7 @@ describe('Service Bus for tests, through the SDK', () => {
     await client.createSender(queue).sendMessages({ body: 'x' })
     const receiver = client.createReceiver(queue, withoutRenewal)
     const late = await receiveOne(receiver)
+    await clock.advance(200)
     const again = await receiveOne(receiver)
     expect(again.deliveryCount).toBe(1)
     await expect(receiver.completeMessage(late)).rejects.toMatchObject({ code: 'MessageLockLost' })
@@ -105,11 +109,9 @@ describe('Service Bus for tests, through the SDK', () => {
     await client.createSender(queue).sendMessages({ body: 'x' })
     const receiver = client.createReceiver(queue, withoutRenewal)
     const held = await receiveOne(receiver)
-    const until = performance.now() + 7500
-    while (performance.now() < until) {
-      await receiver.renewMessageLock(held)
-      await new Promise((resolve) => setTimeout(resolve, 50))
-    }
+    await clock.advance(4999)
+    await receiver.renewMessageLock(held)
+    await clock.advance(4999)
     await receiver.completeMessage(held)
     expect(server.counts(queue)).toEqual({ ready: 0, locked: 0, scheduled: 0 })
   })
@@ -117,18 +119,19 @@ describe('Service Bus for tests, through the SDK', () => {
   test('schedules, cancels and shows messages', async () => {
     const queue = createQueue()
     const sender = client.createSender(queue)
-    const soon = new Date(Date.now() + 2000)
+    const soon = new Date(clock.now() + 2000)
     await sender.scheduleMessages({ body: 'later', messageId: 'later' }, soon)
-    // Far enough away to be cancelled in time, however busy this machine is.
-    const far = new Date(Date.now() + 60_000)
-    const [never] = await sender.scheduleMessages([{ body: 'never' }], far)
+    const [never] = await sender.scheduleMessages([{ body: 'never' }], soon)
     if (never !== undefined) await sender.cancelScheduledMessages(never)
     await sender.sendMessages({ body: 'batched', messageId: 'batched', scheduledEnqueueTimeUtc: soon })
     const receiver = client.createReceiver(queue, withoutRenewal)
     const shown = await receiver.peekMessages(5)
     expect(shown.map(({ messageId }) => messageId)).toEqual(['later', 'batched'])
+    await clock.advance(1999)
+    expect(server.counts(queue)).toEqual({ ready: 0, locked: 0, scheduled: 2 })
+    await clock.advance(1)
+    expect(server.counts(queue)).toEqual({ ready: 2, locked: 0, scheduled: 0 })
     const first = await receiveOne(receiver)
-    expect(Date.now()).toBeGreaterThanOrEqual(soon.getTime() - 1)
     await receiver.completeMessage(first)
     expect(new Set([first.messageId, (await receiveOne(receiver)).messageId])).toEqual(
       new Set(['later', 'batched']),
@@ -152,7 +155,7 @@ describe('Service Bus for tests, through the SDK', () => {
       await first.completeMessage(message)
     }
     expect(bodies).toEqual([1, 3])
-    expect((await first.renewSessionLock()).getTime()).toBeGreaterThan(Date.now())
+    expect((await first.renewSessionLock()).getTime()).toBeGreaterThan(clock.now())
     const second = await client.acceptNextSession(queue, withoutRenewal)
     expect(second.sessionId).toBe('B')
     const waiting = client.acceptNextSession(queue, withoutRenewal)

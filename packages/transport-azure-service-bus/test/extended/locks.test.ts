@@ -1,15 +1,27 @@
 import { describe, expect, test } from '@jest/globals'
+import { manualClock } from '@litebus/conformance'
 import { eventually } from '../../../../integration-tests/support/services/index.ts'
+import { passTimeWithRenewals } from '../../../../integration-tests/support/services/servicebus/pass-time.ts'
 import { arrange, outbound, untilDelivered } from '../support/arrange.ts'
 
-/** A renewal has three eighths of this, and a busy machine can stall a process for seconds. */
 const lockDurationMs = 10_000
 const declared = { lockDurationMs }
-const long = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 2.5 * lockDurationMs))
+
+/** A server and a transport on one manual clock. */
+async function arrangeLocks(
+  queue: Parameters<typeof arrange>[0] & { readonly lockDurationMs: number },
+  options: Parameters<typeof arrange>[1] = {},
+) {
+  const clock = manualClock()
+  const arranged = await arrange(queue, { ...options, clock })
+  const source = { clock, server: arranged.server, source: 'q', lockDurationMs: queue.lockDurationMs }
+  const passLocks = (count: number) => passTimeWithRenewals(source, count * queue.lockDurationMs)
+  return { ...arranged, clock, passLocks }
+}
 
 describe('locks', () => {
   test('are renewed while held, for messages without an id and for two with the same one', async () => {
-    await using arranged = await arrange(declared, declared)
+    await using arranged = await arrangeLocks(declared, declared)
     const { client, server } = arranged
     await client
       .createSender('q')
@@ -21,7 +33,7 @@ describe('locks', () => {
       },
       { expectation: 'three deliveries' },
     )
-    await long()
+    await arranged.passLocks(2.5)
     expect(deliveries).toHaveLength(3)
     const ids = new Set(deliveries.map(({ deliveryId }) => deliveryId))
     expect(ids.size).toBe(2)
@@ -30,7 +42,7 @@ describe('locks', () => {
   })
 
   test('of a session are renewed while one of its messages is held', async () => {
-    await using arranged = await arrange(
+    await using arranged = await arrangeLocks(
       { ...declared, requiresSession: true },
       { ...declared, sessionIdleMs: 50, entities: [{ name: 'q', sessions: true }] },
     )
@@ -42,14 +54,14 @@ describe('locks', () => {
       },
       { expectation: 'a delivery' },
     )
-    await long()
+    await arranged.passLocks(2.5)
     expect(await deliveries[0]?.accept()).toBe('settled')
     expect(arranged.server.counts('q')).toEqual({ ready: 0, locked: 0, scheduled: 0 })
   })
 
   test('of a session are renewed in time where they are shorter than was declared', async () => {
     const shortestMs = 5000
-    await using arranged = await arrange(
+    await using arranged = await arrangeLocks(
       { requiresSession: true, lockDurationMs: shortestMs },
       { entities: [{ name: 'q', sessions: true }] },
     )
@@ -61,13 +73,13 @@ describe('locks', () => {
       },
       { expectation: 'a delivery' },
     )
-    await new Promise((resolve) => setTimeout(resolve, 1.5 * shortestMs))
+    await arranged.passLocks(1.5)
     expect(await deliveries[0]?.accept()).toBe('settled')
     expect(deliveries).toHaveLength(1)
   })
 
   test('that are lost prevent settlement, are logged, and cause a redelivery', async () => {
-    await using arranged = await arrange(declared, declared)
+    await using arranged = await arrangeLocks(declared, declared)
     const { deliveries } = await arranged.receive('q')
     await arranged.transport.publisher.publish([outbound('lost')])
     await eventually(
@@ -77,6 +89,7 @@ describe('locks', () => {
       { expectation: 'a delivery' },
     )
     arranged.server.faults.refuseRenewals = 1000
+    await arranged.clock.advance(lockDurationMs)
     await eventually(
       () => {
         expect(deliveries).toHaveLength(2)
@@ -101,11 +114,13 @@ describe('locks', () => {
   })
 
   test('whose loss is detected only at settlement are logged too', async () => {
-    await using arranged = await arrange({ lockDurationMs: 600 })
+    await using arranged = await arrangeLocks({ lockDurationMs: 600 })
     const { deliveries } = await arranged.receive('q', {}, (delivery) => {
       if (delivery.redelivered) void delivery.accept()
     })
     await arranged.transport.publisher.publish([outbound('lost')])
+    await untilDelivered(deliveries, 1)
+    await arranged.clock.advance(600)
     await untilDelivered(deliveries, 2)
     expect(await deliveries[0]?.accept()).toBe('revoked')
     expect(arranged.warnings).toEqual(['the lock of a delivery was lost; the message will be redelivered'])
@@ -114,7 +129,7 @@ describe('locks', () => {
 
 describe('a pause that the service is slow to confirm', () => {
   test('keeps the locks of what is held', async () => {
-    await using arranged = await arrange()
+    await using arranged = await arrangeLocks(declared)
     await arranged.transport.publisher.publish([outbound('first'), outbound('second')])
     const { deliveries, subscription } = await arranged.receive('q')
     await untilDelivered(deliveries, 2)

@@ -1,19 +1,22 @@
-import { describe, expect, test } from '@jest/globals'
-import type { Transport } from '@litebus/core'
+import { describe, expect, jest, test } from '@jest/globals'
+import { manualClock } from '@litebus/conformance'
+import { systemClock, type Transport } from '@litebus/core'
 import { azureServiceBusTransport } from '@litebus/transport-azure-service-bus'
+import { until } from '../../../../integration-tests/support/services/index.ts'
 import { arrange, outbound, type Arrangement } from '../support/arrange.ts'
 
 const token = { token: 'token', expiresOnTimestamp: Date.now() + 3_600_000 }
+const answerTimeoutMs = 20_000
 const confirmed = [{ status: 'confirmed' }]
 
 function withCredential(
   { server }: Arrangement,
   getToken: () => Promise<typeof token>,
-  answerTimeoutMs = 10_000,
+  clock = systemClock,
 ): Transport {
   // The SDK writes the host into a connection string, and has no other switch for plain TCP.
   const host = `127.0.0.1:${String(server.port)};UseDevelopmentEmulator=true;Rest=`
-  return azureServiceBusTransport({ namespace: { host, credential: { getToken } }, answerTimeoutMs })
+  return azureServiceBusTransport({ namespace: { host, credential: { getToken } }, answerTimeoutMs, clock })
 }
 
 describe('a connection string', () => {
@@ -48,13 +51,16 @@ describe('a token credential', () => {
   test('that hangs once blocks neither probes nor later publishes', async () => {
     await using arranged = await arrange()
     let answer = new Promise<typeof token>(() => undefined)
-    await using transport = withCredential(arranged, () => answer, 4000)
+    const getToken = jest.fn(() => answer)
+    const clock = manualClock()
+    await using transport = withCredential(arranged, getToken, clock)
     await Promise.all([
       expect(transport.publisher.publish([outbound('a')])).resolves.toMatchObject([
         { status: 'unavailable' },
       ]),
       expect(transport.probe('q')).rejects.toMatchObject({ code: 'TRANSPORT_UNAVAILABLE' }),
       expect(transport.browser?.browse('q', 1)).rejects.toMatchObject({ code: 'TRANSPORT_UNAVAILABLE' }),
+      until(() => getToken.mock.calls.length > 0).then(() => clock.advance(answerTimeoutMs)),
     ])
     answer = Promise.resolve(token)
     expect(await transport.publisher.publish([outbound('a')])).toEqual(confirmed)

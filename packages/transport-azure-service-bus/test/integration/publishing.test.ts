@@ -1,7 +1,7 @@
 import { ServiceBusClient } from '@azure/service-bus'
 import { describe, expect, test } from '@jest/globals'
 import { azureServiceBusTransport } from '@litebus/transport-azure-service-bus'
-import { eventually, startTcpProxy } from '../../../../integration-tests/support/services/index.ts'
+import { eventually, startTcpProxy, until } from '../../../../integration-tests/support/services/index.ts'
 import { arrange, outbound, untilDelivered } from '../support/arrange.ts'
 
 describe('publishing to Service Bus', () => {
@@ -81,7 +81,8 @@ describe('publishing to Service Bus', () => {
     )
     server.faults.throttleSends = 1
     expect(await publishing).toMatchObject([{ status: 'ambiguous' }])
-    expect(server.faults.throttleSends).toBe(0)
+    // The SDK has no clock to replace. After a stall, its retry times out before the service has read it.
+    await until(() => server.faults.throttleSends === 0, { expectation: 'the retry to be refused' })
   })
 
   test.each([

@@ -1,7 +1,11 @@
 import { describe, expect, test } from '@jest/globals'
+import { manualClock } from '@litebus/conformance'
 import { silentLogger } from '@litebus/core'
 import { eventually } from '../../../../integration-tests/support/services/index.ts'
 import { arrange, outbound, untilDelivered } from '../support/arrange.ts'
+
+/** For thousands of messages on a busy machine. The SDK measures `answerTimeoutMs` in real time. */
+const timeoutMs = 100_000
 
 describe('a consumer that would stall', () => {
   test('opens a new link if waiting messages are not delivered, and keeps its held messages', async () => {
@@ -76,8 +80,12 @@ describe('a consumer that would stall', () => {
 
   test.each(['lock', 'answer'])('keeps receiving after a delivery whose %s was lost', async (lost) => {
     // The service holds locks for a minute; only the transport treats the first one as lost.
-    const lockDurationMs = lost === 'lock' ? 1000 : 60_000
-    await using arranged = await arrange({}, { watchMs: 600_000, lockDurationMs })
+    const clock = manualClock()
+    const lockDurationMs = 1000
+    await using arranged = await arrange(
+      { lockDurationMs: 60_000 },
+      { clock, lockDurationMs, answerTimeoutMs: timeoutMs },
+    )
     const { server, transport } = arranged
     const { deliveries } = await arranged.receive('q', { maxInFlight: 100 }, (delivery) => {
       if (delivery.message.messageId !== 'first') void delivery.accept()
@@ -86,27 +94,23 @@ describe('a consumer that would stall', () => {
     else server.faults.loseDispositionAnswers = 1
     await transport.publisher.publish([outbound('first')])
     await untilDelivered(deliveries, 1)
-    await eventually(
-      () => {
-        expect(
-          arranged.warnings.includes('the lock of a delivery was lost; the message will be redelivered'),
-        ).toBe(lost === 'lock')
-      },
-      { expectation: 'the lock to be lost only where it is not renewed' },
-    )
+    if (lost === 'lock') await clock.advance(lockDurationMs)
+    expect(
+      arranged.warnings.includes('the lock of a delivery was lost; the message will be redelivered'),
+    ).toBe(lost === 'lock')
     void deliveries[0]?.accept()
     await transport.publisher.publish(Array.from({ length: 2200 }, (_, index) => outbound(String(index))))
     await eventually(
       () => {
         expect(new Set(deliveries.map(({ message }) => message.messageId)).size).toBe(2201)
       },
-      { expectation: 'all others' },
+      { expectation: 'all others', timeoutMs },
     )
     server.cutConnections()
   })
 
   test('keeps receiving while one delivery is held and thousands are settled', async () => {
-    await using arranged = await arrange()
+    await using arranged = await arrange({}, { clock: manualClock(), answerTimeoutMs: timeoutMs })
     let first = true
     let settled = 0
     const { deliveries } = await arranged.receive('q', { maxInFlight: 100 }, (delivery) => {
@@ -119,14 +123,15 @@ describe('a consumer that would stall', () => {
       () => {
         expect(settled).toBe(4999)
       },
-      { expectation: 'all others to be settled' },
+      { expectation: 'all others to be settled', timeoutMs },
     )
     expect(await deliveries[0]?.accept()).toBe('settled')
     expect(arranged.server.counts('q')).toEqual({ ready: 0, locked: 0, scheduled: 0 })
   })
 
   test('retries a deleted entity with backoff, then reports a failure', async () => {
-    await using arranged = await arrange({}, { missingSourceGraceMs: 1500 })
+    // With a fixed jitter the number of attempts has a bound, and a stall can only lower it.
+    await using arranged = await arrange({}, { missingSourceGraceMs: 1500, random: () => 0.5 })
     const failures: unknown[] = []
     await arranged.receive('q', { onFailure: (error) => failures.push(error) })
     arranged.server.remove('q')

@@ -1,5 +1,6 @@
 import { ServiceBusClient } from '@azure/service-bus'
 import { expect } from '@jest/globals'
+import type { ManualClock } from '@litebus/conformance'
 import type { Transport } from '@litebus/core'
 import type { Delivery, OutboundMessage, SubscribeOptions, Subscription } from '@litebus/core/adapter'
 import {
@@ -7,6 +8,7 @@ import {
   type AzureServiceBusTransportOptions,
 } from '@litebus/transport-azure-service-bus'
 import { eventually } from '../../../../integration-tests/support/services/index.ts'
+import { passTimeUntilClosed } from '../../../../integration-tests/support/services/servicebus/pass-time.ts'
 import {
   startServiceBus,
   type ServiceBusServer,
@@ -28,12 +30,12 @@ export interface Arrangement extends AsyncDisposable {
 
 type Declared = Parameters<ServiceBusServer['createQueue']>[1]
 
-/** With one queue `q`. */
+/** With one queue `q`. The server shares the clock of the transport. */
 export async function arrange(
   queue: Declared = {},
-  options: Partial<AzureServiceBusTransportOptions> = {},
+  options: Partial<AzureServiceBusTransportOptions> & { readonly clock?: ManualClock } = {},
 ): Promise<Arrangement> {
-  const server = await startServiceBus()
+  const server = await startServiceBus(options.clock === undefined ? {} : { clock: options.clock })
   server.createQueue('q', queue)
   const warnings: string[] = []
   const note = (text: string): void => {
@@ -64,7 +66,8 @@ export async function arrange(
       return { deliveries, subscription }
     },
     async [Symbol.asyncDispose]() {
-      await Promise.all([transport.close(), client.close()])
+      const closing = Promise.all([transport.close(), client.close()])
+      await (options.clock === undefined ? closing : passTimeUntilClosed(options.clock, closing))
       await server[Symbol.asyncDispose]()
     },
   }
