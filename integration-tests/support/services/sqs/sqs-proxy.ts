@@ -2,6 +2,8 @@ import { once } from 'node:events'
 import { createServer, request as httpRequest, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
+import { ChangeMessageVisibilityCommand } from '@aws-sdk/client-sqs'
+import { withSqs } from './sqs-client.ts'
 import { createSqsRules, refuse, type JsonObject, type SqsAnswer } from './sqs-rules.ts'
 import { hideAstral, showAstral } from './astral-text.ts'
 import { askSns, refuseSns } from './sns-rules.ts'
@@ -40,6 +42,10 @@ export interface SqsProxy extends AsyncDisposable {
   meet(action: string, ...faults: readonly SqsFault[]): void
   /** Every request of an action meets a fault, until it is called without one. */
   always(action: string, fault?: SqsFault): void
+  /** Skips time for the messages that were received here. Those whose visibility timeout ends become visible. */
+  skip(ms: number): Promise<void>
+  /** The shortest time for which one of those messages is still hidden; infinity if none is. */
+  leastHiddenMs(): number
 }
 
 /** Starts it on a port of its own. */
@@ -120,6 +126,13 @@ export async function startSqsProxy(target: string): Promise<SqsProxy> {
       if (fault === undefined) lasting.delete(action)
       else lasting.set(action, fault)
     },
+    async skip(ms) {
+      for (const expired of rules.skip(ms))
+        await withSqs(target, (client) =>
+          client.send(new ChangeMessageVisibilityCommand({ ...expired, VisibilityTimeout: 0 })),
+        )
+    },
+    leastHiddenMs: () => rules.leastHiddenMs(),
     async [Symbol.asyncDispose]() {
       await (closing ??= close())
     },

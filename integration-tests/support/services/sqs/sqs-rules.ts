@@ -14,6 +14,10 @@ export interface SqsRules {
     request: { readonly action: string; readonly body: JsonObject },
     passOn: (body: JsonObject) => Promise<SqsAnswer>,
   ): Promise<SqsAnswer>
+  /** Moves time on, and returns the unsettled receives that expire by that. */
+  skip(ms: number): readonly { readonly QueueUrl: string; readonly ReceiptHandle: string }[]
+  /** The time until the first unsettled receive expires, without extensions that are still unanswered. */
+  leastHiddenMs(): number
 }
 
 /** An error of the service. */
@@ -36,7 +40,10 @@ interface Entry {
 
 interface Receive {
   readonly atMs: number
+  readonly queueUrl: string
   endsAtMs: number
+  /** `endsAtMs` once the server has answered; 0 after a delete. */
+  confirmedUntilMs: number
 }
 
 const longestHoldMs = 12 * 3_600_000
@@ -48,6 +55,9 @@ const id = /^[!-~]{1,128}$/u
 /** Remembers what was received, to know which handles have expired. */
 export function createSqsRules(): SqsRules {
   const receives = new Map<string, Receive>()
+  let skippedMs = 0
+  const nowMs = (): number => performance.now() + skippedMs
+  const hidden = () => [...receives].filter(([, { confirmedUntilMs }]) => confirmedUntilMs > nowMs())
 
   const sendFault = ({
     entry,
@@ -80,7 +90,7 @@ export function createSqsRules(): SqsRules {
   }): string | undefined => {
     const receive = receives.get(entry.ReceiptHandle ?? '')
     if (receive === undefined) return 'ReceiptHandleIsInvalid'
-    const now = performance.now()
+    const now = nowMs()
     // On a standard queue an old handle is answered with success, whatever it does.
     if (isFifo && receive.endsAtMs < now) return 'ReceiptHandleIsInvalid'
     if (entry.VisibilityTimeout === undefined) return undefined
@@ -96,11 +106,26 @@ export function createSqsRules(): SqsRules {
   const remember = (body: JsonObject, { body: answer }: SqsAnswer): void => {
     const { VisibilityTimeout = 30 } = body as { readonly VisibilityTimeout?: number }
     const { Messages = [] } = answer as { readonly Messages?: readonly { readonly ReceiptHandle: string }[] }
-    const now = performance.now()
+    const now = nowMs()
+    const endsAtMs = now + VisibilityTimeout * 1000
+    const queueUrl = String(body['QueueUrl'])
     for (const { ReceiptHandle } of Messages)
-      receives.set(ReceiptHandle, { atMs: now, endsAtMs: now + VisibilityTimeout * 1000 })
+      receives.set(ReceiptHandle, { atMs: now, queueUrl, endsAtMs, confirmedUntilMs: endsAtMs })
+  }
+  const confirm = ({ ReceiptHandle = '', VisibilityTimeout }: Entry): void => {
+    const receive = receives.get(ReceiptHandle)
+    if (receive !== undefined)
+      receive.confirmedUntilMs = VisibilityTimeout === undefined ? 0 : receive.endsAtMs
   }
   return {
+    skip(ms) {
+      const before = hidden()
+      skippedMs += ms
+      return before
+        .filter(([, { endsAtMs }]) => endsAtMs <= nowMs())
+        .map(([ReceiptHandle, { queueUrl }]) => ({ QueueUrl: queueUrl, ReceiptHandle }))
+    },
+    leastHiddenMs: () => Math.min(...hidden().map(([, { confirmedUntilMs }]) => confirmedUntilMs)) - nowMs(),
     async apply({ action, body }, passOn) {
       const faultOf = faultsOf[action]
       if (faultOf === undefined) {
@@ -114,11 +139,16 @@ export function createSqsRules(): SqsRules {
         const Code = faultOf({ entry, isFifo })
         return Code === undefined ? [] : [{ Id: entry.Id, Code, SenderFault: true, Message: Code }]
       })
-      if (wrong.length === 0) return await passOn(body)
+      if (wrong.length === 0) {
+        const answer = await passOn(body)
+        entries.forEach(confirm)
+        return answer
+      }
       const refused = new Set(wrong.map(({ Id }) => Id))
       const sound = entries.filter(({ Id }) => !refused.has(Id))
       const answer =
         sound.length === 0 ? { status: 200, body: {} } : await passOn({ ...body, Entries: sound })
+      sound.forEach(confirm)
       const { Failed = [] } = answer.body as { readonly Failed?: readonly object[] }
       return { ...answer, body: { ...answer.body, Failed: [...Failed, ...wrong] } }
     },

@@ -1,15 +1,17 @@
 import { expect, it } from '@jest/globals'
 import { createConsumer } from '@litebus/consumer'
 import { defineHandler, reject } from '@litebus/core'
-import { arrangeQueue } from '../../../../packages/transport-sqs/test/support/arrange-queue.ts'
+import { arrangeQueue, requestsOf } from '../../../../packages/transport-sqs/test/support/arrange-queue.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 import { createSqsQueue } from '../../../support/services/sqs/sqs-client.ts'
-import { eventually } from '../../../support/services/index.ts'
+import { sqsTime } from '../../../support/services/sqs/sqs-time.ts'
+import { eventually, until } from '../../../support/services/index.ts'
 import { contractHeaders, orderBody, orderPlaced } from '../../../support/transports/message-path.ts'
 
 await describeWithServices('a consumer of SQS', ['sqs'], ({ sqs }) => {
   it('resumes after an outage that left a dead-letter publish unanswered and its original visible again', async () => {
-    await using queue = await arrangeQueue(sqs, { options: { visibilityTimeoutMs: 2000 } })
+    const time = sqsTime()
+    await using queue = await arrangeQueue(sqs, { options: time.options })
     const { name, proxy, transport, client } = queue
     const dead = `${name}-dead`
     await createSqsQueue(client, { name: dead })
@@ -29,6 +31,8 @@ await describeWithServices('a consumer of SQS', ['sqs'], ({ sqs }) => {
       await consumer.stop({ budgetMs: 0 })
     })
     await consumer.start()
+    await until(() => requestsOf(proxy, 'SendMessageBatch') > 1, { expectation: 'a dead-letter publish' })
+    await time.expire(proxy)
     await eventually(
       () => {
         expect(consumer.counts().unresolved).toBeGreaterThan(0)

@@ -5,14 +5,15 @@ import { openIngress } from '../../../support/ingress/open-ingress.ts'
 import { openFragileStore, storeOutages } from '../../../support/ingress/store-outages.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 import { countSqsMessages, createSqsQueue, withSqs } from '../../../support/services/sqs/sqs-client.ts'
+import { startSqsProxy } from '../../../support/services/sqs/sqs-proxy.ts'
+import { sqsTime } from '../../../support/services/sqs/sqs-time.ts'
 import { eventually } from '../../../support/services/index.ts'
 import { withDeliveries } from '../../../support/transports/altered-transport.ts'
 import { openPath } from '../../../support/transports/message-path.ts'
 
 const long = process.env['LITEBUS_LONG'] === '1'
-// Half of it is left for an extension, which has to outlast a stall of a busy machine.
-const visibilityTimeoutMs = 8000
-const outageMs = long ? 180_000 : 26_000
+/** The long run lets the visibility timeouts pass in real time. */
+const realOutageMs = 210_000
 const maxReceiveCount = 3
 const messages = 30
 
@@ -21,8 +22,10 @@ await describeWithServices('an outage of the store behind SQS', ['postgres', 'sq
     'of many visibility timeouts costs the messages of a %s queue no receives, and dead-letters none',
     async (kind) => {
       await using space = await sqs.createQueues()
+      await using proxy = await startSqsProxy(space.url)
+      const time = sqsTime()
       const open: Parameters<typeof openPath>[0]['open'] = (scope) =>
-        openSqsFixture(scope, space, kind, { visibilityTimeoutMs })
+        openSqsFixture(scope, { url: proxy.url, prefix: space.prefix }, kind, time.options)
       await openPath({ database: await postgres.migratedDatabase(), open }, async (path) => {
         const end = kind === 'fifo' ? '.fifo' : ''
         const name = `${space.prefix}${randomUUID().slice(0, 8)}`
@@ -38,7 +41,8 @@ await describeWithServices('an outage of the store behind SQS', ['postgres', 'sq
           source: { source, destination: source },
           inboxStore: fragile.storage.inbox,
           maxInFlightMessages: 16,
-          executionBudgetMs: 500,
+          settlementBudgetMs: 60_000,
+          clock: time.options.clock,
           wrap: (transport) =>
             withDeliveries(transport, (delivery) => {
               receives.push(delivery.deliveryCount ?? Number.NaN)
@@ -54,7 +58,8 @@ await describeWithServices('an outage of the store behind SQS', ['postgres', 'sq
           },
           { expectation: 'intake to pause' },
         )
-        await new Promise((resolve) => setTimeout(resolve, outageMs))
+        if (long) await new Promise((resolve) => setTimeout(resolve, realOutageMs))
+        else await time.passWithExtensions(proxy, maxReceiveCount + 0.5)
         await endOutage?.()
         await eventually(
           () => {
@@ -70,6 +75,6 @@ await describeWithServices('an outage of the store behind SQS', ['postgres', 'sq
         })
       })
     },
-    outageMs + 90_000,
+    realOutageMs + 90_000,
   )
 })

@@ -2,15 +2,17 @@ import { expect, it } from '@jest/globals'
 import type { Delivery, SubscriptionState } from '@litebus/core/adapter'
 import { describeWithServices } from '../../../../integration-tests/support/services/describe-with-services.ts'
 import type { SqsFault } from '../../../../integration-tests/support/services/sqs/sqs-proxy.ts'
+import { sqsTime } from '../../../../integration-tests/support/services/sqs/sqs-time.ts'
 import { arrangeQueue, requestsOf } from '../support/arrange-queue.ts'
 import { until } from '../../../../integration-tests/support/services/eventually.ts'
 
-/** An extension has at least half of this, and a busy machine can stall a process for seconds. */
-const options = { visibilityTimeoutMs: 6000 }
+/** Expires only when a test skips it, and before the visibility timeout. */
+const requestTimeoutMs = 20_000
 
 await describeWithServices('receiving from SQS', ['sqs'], ({ sqs }) => {
   it('keeps in-flight and prefetched messages hidden from other consumers', async () => {
-    await using queue = await arrangeQueue(sqs, { options })
+    const time = sqsTime()
+    await using queue = await arrangeQueue(sqs, { options: time.options })
     const { transport, proxy, name } = queue
     await transport.publisher.publish(Array.from({ length: 5 }, (_, index) => queue.message(String(index))))
     const mine: Delivery[] = []
@@ -18,8 +20,8 @@ await describeWithServices('receiving from SQS', ['sqs'], ({ sqs }) => {
     await transport.consumer.subscribe({ source: name, maxInFlight: 1, prefetch: 5 }, (one) => mine.push(one))
     await until(async () => (await queue.count()).hidden === 5, { expectation: 'all to be received' })
     await queue.connect().consumer.subscribe({ source: name, maxInFlight: 5 }, (one) => others.push(one))
-    // Four extensions take longer than the timeout: without them all would have come again.
-    await until(() => requestsOf(proxy, 'ChangeMessageVisibilityBatch') >= 4, { expectation: 'extensions' })
+    await until(() => mine.length === 1, { expectation: 'the first delivery' })
+    await time.passWithExtensions(proxy, 2)
     for (let count = 1; count <= 5; count += 1) {
       await until(() => mine.length === count, { expectation: 'the next delivery' })
       expect(await mine[count - 1]?.accept()).toBe('settled')
@@ -48,8 +50,9 @@ await describeWithServices('receiving from SQS', ['sqs'], ({ sqs }) => {
       },
     ],
   ])('goes on after a receive that %s, and loses nothing', async (_, fault) => {
-    const requestTimeoutMs = fault.kind === 'stall' ? 4000 : 10_000
-    await using queue = await arrangeQueue(sqs, { options: { visibilityTimeoutMs: 2000, requestTimeoutMs } })
+    const time = sqsTime()
+    const options = fault.kind === 'stall' ? { ...time.options, requestTimeoutMs } : time.options
+    await using queue = await arrangeQueue(sqs, { options })
     const { transport, proxy, name } = queue
     await transport.publisher.publish([queue.message('a')])
     proxy.meet('ReceiveMessage', fault)
@@ -59,6 +62,13 @@ await describeWithServices('receiving from SQS', ['sqs'], ({ sqs }) => {
       { source: name, maxInFlight: 5, onStateChange: (state) => states.push(state) },
       (one) => deliveries.push(one),
     )
+    if (fault.kind === 'stall') {
+      await until(() => requestsOf(proxy, 'ReceiveMessage') > 0)
+      await time.expire(proxy)
+    } else if (fault.kind !== 'refuse') {
+      await until(() => requestsOf(proxy, 'ReceiveMessage') > 1, { expectation: 'the next receive' })
+      await time.expire(proxy)
+    }
     await until(() => deliveries.length === 1, { expectation: 'the message' })
     expect(await deliveries[0]?.accept()).toBe('settled')
     expect(states).toContain('recovering')
@@ -94,7 +104,8 @@ await describeWithServices('receiving from SQS', ['sqs'], ({ sqs }) => {
     ['accepted', 'DeleteMessageBatch', 0],
     ['returned', 'ChangeMessageVisibilityBatch', 1],
   ] as const)('is %s although the first request for it is never answered', async (how, action, left) => {
-    await using queue = await arrangeQueue(sqs, { options: { requestTimeoutMs: 4000 } })
+    const { options } = sqsTime()
+    await using queue = await arrangeQueue(sqs, { options: { ...options, requestTimeoutMs } })
     const { transport, proxy, name } = queue
     await transport.publisher.publish([queue.message('a')])
     const deliveries: Delivery[] = []
@@ -105,14 +116,18 @@ await describeWithServices('receiving from SQS', ['sqs'], ({ sqs }) => {
     await subscription.pause()
     proxy.meet(action, { kind: 'stall' })
     const [delivery] = deliveries
-    expect(await (how === 'accepted' ? delivery?.accept() : delivery?.returnToQueue())).toBe('settled')
+    const result = how === 'accepted' ? delivery?.accept() : delivery?.returnToQueue()
+    await until(() => requestsOf(proxy, action) > 0)
+    await options.clock.skip(requestTimeoutMs)
+    expect(await result).toBe('settled')
     expect(requestsOf(proxy, action)).toBe(2)
     const { ready, hidden } = await queue.count()
     expect(ready + hidden).toBe(left)
   })
 
   it('holds messages that arrive during a pause, so that pauses do not raise the receive count', async () => {
-    await using queue = await arrangeQueue(sqs, { options: { ...options, receiveWaitMs: 20_000 } })
+    const time = sqsTime()
+    await using queue = await arrangeQueue(sqs, { options: { ...time.options, receiveWaitMs: 20_000 } })
     const { transport, proxy, name } = queue
     const deliveries: Delivery[] = []
     const subscription = await transport.consumer.subscribe({ source: name, maxInFlight: 5 }, (one) =>
@@ -121,12 +136,8 @@ await describeWithServices('receiving from SQS', ['sqs'], ({ sqs }) => {
     await until(() => requestsOf(proxy, 'ReceiveMessage') === 1, { expectation: 'a receive that waits' })
     await subscription.pause()
     await transport.publisher.publish([queue.message('a')])
-    await until(
-      () => {
-        return requestsOf(proxy, 'ChangeMessageVisibilityBatch') >= 3
-      },
-      { expectation: 'the message to be held, and extended' },
-    )
+    await until(() => Number.isFinite(proxy.leastHiddenMs()), { expectation: 'the message to be received' })
+    await time.passWithExtensions(proxy, 2)
     expect(deliveries).toEqual([])
     await subscription.resume()
     await until(() => deliveries.length === 1, { expectation: 'the message' })
@@ -174,19 +185,15 @@ await describeWithServices('receiving from SQS', ['sqs'], ({ sqs }) => {
   })
 
   it('answers unknown for an expired handle of a FIFO queue, and hands the message out again', async () => {
-    await using queue = await arrangeQueue(sqs, {
-      fifo: true,
-      options: { visibilityTimeoutMs: 1000 },
-    })
+    const time = sqsTime()
+    await using queue = await arrangeQueue(sqs, { fifo: true, options: time.options })
     const { transport, proxy, name } = queue
     await transport.publisher.publish([queue.message('a', { orderingKey: 'k' })])
     const deliveries: Delivery[] = []
     proxy.always('ChangeMessageVisibilityBatch', { kind: 'refuse', status: 500, code: 'InternalError' })
     await transport.consumer.subscribe({ source: name, maxInFlight: 5 }, (one) => deliveries.push(one))
     await until(() => deliveries.length === 1, { expectation: 'the message' })
-    await until(async () => (await queue.count()).ready === 1 || requestsOf(proxy, 'ReceiveMessage') > 2, {
-      expectation: 'it to be visible',
-    })
+    await time.expire(proxy)
     expect(await deliveries[0]?.accept()).toBe('unknown')
     proxy.always('ChangeMessageVisibilityBatch')
     await until(() => deliveries.length === 2, { expectation: 'the message again' })
@@ -198,16 +205,15 @@ await describeWithServices('receiving from SQS', ['sqs'], ({ sqs }) => {
     await using dead = await arrangeQueue(sqs)
     const arn = `arn:aws:sqs:us-east-1:000000000000:${dead.name}`
     const RedrivePolicy = JSON.stringify({ deadLetterTargetArn: arn, maxReceiveCount: 3 })
-    await using queue = await arrangeQueue(sqs, { attributes: { RedrivePolicy }, options })
+    const time = sqsTime()
+    await using queue = await arrangeQueue(sqs, { attributes: { RedrivePolicy }, options: time.options })
     const { transport, name, proxy } = queue
     await transport.publisher.publish([queue.message('a')])
     const deliveries: Delivery[] = []
     await transport.consumer.subscribe({ source: name, maxInFlight: 5 }, (one) => deliveries.push(one))
     expect(transport.capabilitiesOf(name)).toMatchObject({ deliveryLimit: 2, parksBeyondLimit: true })
-    await until(() => requestsOf(proxy, 'ChangeMessageVisibilityBatch') >= 8, {
-      expectation: 'four timeouts to pass',
-      timeoutMs: 50_000,
-    })
+    await until(() => deliveries.length > 0, { expectation: 'the message' })
+    await time.passWithExtensions(proxy, 4)
     expect(deliveries).toHaveLength(1)
     for (const count of [1, 2, 3]) {
       await until(() => deliveries.length === count, { expectation: 'the delivery' })

@@ -1,4 +1,5 @@
 import { expect, it } from '@jest/globals'
+import { manualClock } from '@litebus/conformance'
 import type { OutboundMessage } from '@litebus/core/adapter'
 import { describeWithServices } from '../../../../integration-tests/support/services/describe-with-services.ts'
 import { sqsSettings } from '../../../../integration-tests/support/services/sqs/sqs-client.ts'
@@ -113,10 +114,14 @@ await describeWithServices('publishing to SQS', ['sqs'], ({ sqs }) => {
       0,
     ],
   ])('a service that %s gives each message its own outcome', async (_, fault, expected, stored) => {
-    const requestTimeoutMs = fault.kind === 'stall' ? 4000 : 10_000
-    await using queue = await arrangeQueue(sqs, { options: { requestTimeoutMs } })
+    const clock = manualClock()
+    const requestTimeoutMs = 4000
+    await using queue = await arrangeQueue(sqs, { options: { clock, requestTimeoutMs } })
     queue.proxy.meet('SendMessageBatch', fault)
-    expect(await outcomesOf(queue, [queue.message('a'), queue.message('b')])).toEqual(expected)
+    const outcomes = outcomesOf(queue, [queue.message('a'), queue.message('b')])
+    await until(() => requestsOf(queue.proxy, 'SendMessageBatch') > 0)
+    if (fault.kind === 'stall') await clock.advance(requestTimeoutMs)
+    expect(await outcomes).toEqual(expected)
     expect((await queue.count()).ready).toBe(stored)
     expect(requestsOf(queue.proxy, 'SendMessageBatch')).toBe(1)
   })
