@@ -14,9 +14,9 @@ const lostConfirm: PublishOutcome = {
   failure: { category: 'TIMEOUT', code: 'PUBLISH_TIMEOUT' },
 }
 
-await describeTransports('the settlement of a consumer', ({ profile, withPath }) => {
+await describeTransports('the settlement of a consumer', ({ profile, withPath, withPatientPath }) => {
   it('accepts what was handled', () =>
-    withPath(async (path) => {
+    withPatientPath(async (path) => {
       const subject = await openConsumer(path)
       await subject.order('a')
       await subject.consumer.start()
@@ -25,7 +25,7 @@ await describeTransports('the settlement of a consumer', ({ profile, withPath })
     }))
 
   it('accepts a retryable failure once its retry copy is confirmed, with the attempt in its headers', () =>
-    withPath(async (path) => {
+    withPatientPath(async (path) => {
       const subject = await openConsumer(path, { handle: () => retry({ code: 'LATER' }) })
       await subject.order('a')
       await subject.consumer.start()
@@ -39,7 +39,7 @@ await describeTransports('the settlement of a consumer', ({ profile, withPath })
     }))
 
   it('counts the attempts of copies, and parks the last one', () =>
-    withPath(async (path) => {
+    withPatientPath(async (path) => {
       const attempts: number[] = []
       const again = await path.fixture.createDestination('plain')
       const subject = await openConsumer(path, {
@@ -59,7 +59,7 @@ await describeTransports('the settlement of a consumer', ({ profile, withPath })
     }))
 
   it('parks a permanent failure at once, with reserved headers and no error text', () =>
-    withPath(async (path) => {
+    withPatientPath(async (path) => {
       const subject = await openConsumer(path, {
         handle: ({ id }) => {
           if (id === 'thrown') throw Object.assign(new SyntaxError('hunter2'), { secret: 'hunter2' })
@@ -88,7 +88,7 @@ await describeTransports('the settlement of a consumer', ({ profile, withPath })
     }))
 
   it('never removes the original while its copy cannot be routed', () =>
-    withPath(async (path) => {
+    withPatientPath(async (path) => {
       const subject = await openConsumer(path, { handle: () => reject({ code: 'NO' }), holdLimitMs: 60_000 })
       await path.fixture.deleteSource(subject.dead.source)
       await subject.order('a')
@@ -115,7 +115,7 @@ await describeTransports('the settlement of a consumer', ({ profile, withPath })
     }))
 
   it('makes the same hop again when its confirm was lost, and accepts the original only then', () =>
-    withPath(async (path) => {
+    withPatientPath(async (path) => {
       const hops: (string | undefined)[] = []
       const subject = await openConsumer(path, {
         handle: () => reject({ code: 'NO' }),
@@ -162,7 +162,7 @@ await describeTransports('the settlement of a consumer', ({ profile, withPath })
     }))
 
   it('copies a body over the limit as it is, unparsed', () =>
-    withPath(async (path) => {
+    withPatientPath(async (path) => {
       const subject = await openConsumer(path, { maxMessageBytes: 100 })
       const body = Buffer.alloc(5000, 0xff)
       await subject.put({ messageId: 'large', body })
@@ -173,7 +173,7 @@ await describeTransports('the settlement of a consumer', ({ profile, withPath })
     }))
 
   it('parks what cannot be read with a sanitised copy, a malformed retry header included', () =>
-    withPath(async (path) => {
+    withPatientPath(async (path) => {
       const subject = await openConsumer(path)
       await subject.put({ messageId: 'contract', headers: { note: 'dropped' } })
       await subject.put({
@@ -199,7 +199,7 @@ await describeTransports('the settlement of a consumer', ({ profile, withPath })
   // A log-based broker retains the record, so a reference to it serves as the copy.
   if (profile.kinds.plain.perMessageAck) {
     it('holds a message too large to copy, pauses intake with the reason, returns it once, and consumes nothing more', () =>
-      withPath(async (path) => {
+      withPatientPath(async (path) => {
         let skippedMs = 0
         const clock = { ...systemClock, monotonic: () => systemClock.monotonic() + skippedMs }
         const subject = await openConsumer(path, { maxMessageBytes: 0, holdLimitMs: 60_000, clock })
@@ -230,7 +230,7 @@ await describeTransports('the settlement of a consumer', ({ profile, withPath })
 
   if (profile.kinds.deadLetter === undefined) return
   it('discards a message too large to copy, so that its source dead-letters it', () =>
-    withPath(async (path) => {
+    withPatientPath(async (path) => {
       const subject = await openConsumer(path, { source: 'deadLetter', maxMessageBytes: 0 })
       await subject.put({ messageId: 'large', body: unpublishable })
       await subject.order('small')

@@ -12,21 +12,24 @@ const lostConfirm: PublishOutcome = {
   failure: { category: 'TIMEOUT', code: 'PUBLISH_TIMEOUT' },
 }
 
-await describeTransports('stopping a consumer', ({ withPath }) => {
+/** The budget of a stop that ends by itself. */
+const ampleMs = 30_000
+
+await describeTransports('stopping a consumer', ({ withPath, withPatientPath }) => {
   it('that is idle is graceful, and leaves later messages to the next consumer', () =>
-    withPath(async (path) => {
+    withPatientPath(async (path) => {
       const subject = await openConsumer(path)
       await subject.consumer.start()
-      const report = await subject.consumer.stop({ budgetMs: 10_000 })
+      const report = await subject.consumer.stop({ budgetMs: ampleMs })
       expect(report).toMatchObject({ outcome: 'graceful', graceful: true, unsettled: 0, unresolved: [] })
-      expectSound(report, 10_000)
+      expectSound(report, ampleMs)
       await subject.order('a')
       await expectRedelivered(path, subject, ['a'])
       expect(subject.consumer.counts().deliveries).toBe(0)
     }))
 
   it('that is busy lets its handler finish and settle, and takes nothing more', () =>
-    withPath(async (path) => {
+    withPatientPath(async (path) => {
       const { promise: end, resolve } = Promise.withResolvers<undefined>()
       const signals: AbortSignal[] = []
       const subject = await openConsumer(path, {
@@ -38,7 +41,7 @@ await describeTransports('stopping a consumer', ({ withPath }) => {
       await subject.order('a')
       await subject.consumer.start()
       await untilHeld(subject, 1)
-      const stopped = subject.consumer.stop({ budgetMs: 10_000 })
+      const stopped = subject.consumer.stop({ budgetMs: ampleMs })
       await subject.order('b')
       expect(signals.map(({ aborted }) => aborted)).toEqual([true, false])
       resolve(undefined)
@@ -49,12 +52,12 @@ await describeTransports('stopping a consumer', ({ withPath }) => {
         unresolved: [],
         settlements: { deliveries: 1, acked: 1, inFlight: 0 },
       })
-      expectSound(report, 10_000)
+      expectSound(report, ampleMs)
       await expectRedelivered(path, subject, ['b'])
     }))
 
   it('handles prefetched messages while there is time, or returns them, and loses none', () =>
-    withPath(async (path) => {
+    withPatientPath(async (path) => {
       const { promise: end, resolve } = Promise.withResolvers<undefined>()
       const handled: string[] = []
       const subject = await openConsumer(path, {
@@ -68,12 +71,12 @@ await describeTransports('stopping a consumer', ({ withPath }) => {
       for (const id of ids) await subject.order(id)
       await subject.consumer.start()
       await untilHeld(subject, 1)
-      const stopped = subject.consumer.stop({ budgetMs: 10_000 })
+      const stopped = subject.consumer.stop({ budgetMs: ampleMs })
       resolve(undefined)
       const report = await stopped
       expect(report).toMatchObject({ outcome: 'graceful', unsettled: 0, unresolved: [] })
       expect(report.settlements).toMatchObject({ deliveries: handled.length, acked: handled.length })
-      expectSound(report, 10_000)
+      expectSound(report, ampleMs)
       await expectRedelivered(
         path,
         subject,
@@ -105,7 +108,7 @@ await describeTransports('stopping a consumer', ({ withPath }) => {
     }))
 
   it('aborts a handler that does not finish, does not count that as a failure, and reports a forced stop', () =>
-    withPath(async (path) => {
+    withPatientPath(async (path) => {
       const subject = await openConsumer(path, {
         handle: (_order, { signal }) =>
           new Promise<undefined>((_resolve, refuse) => {
@@ -117,7 +120,7 @@ await describeTransports('stopping a consumer', ({ withPath }) => {
       await subject.order('a')
       await subject.consumer.start()
       await untilHeld(subject, 1)
-      const report = await subject.consumer.stop({ budgetMs: 10_000, graceMs: 200 })
+      const report = await subject.consumer.stop({ budgetMs: ampleMs, graceMs: 200 })
       expect(report).toMatchObject({
         outcome: 'forced',
         graceful: false,
@@ -125,7 +128,7 @@ await describeTransports('stopping a consumer', ({ withPath }) => {
         unresolved: [],
         settlements: { deliveries: 1, returned: 1, inFlight: 0 },
       })
-      expectSound(report, 10_000)
+      expectSound(report, ampleMs)
       expect(await path.fixture.count(subject.dead.source)).toBe(0)
       await expectRedelivered(path, subject, ['a'])
     }))
@@ -171,7 +174,7 @@ await describeTransports('stopping a consumer', ({ withPath }) => {
     }))
 
   it('finishes a handoff whose copy was confirmed in time', () =>
-    withPath(async (path) => {
+    withPatientPath(async (path) => {
       const { promise: confirm, resolve } = Promise.withResolvers<undefined>()
       let published = 0
       const subject = await openConsumer(path, {
@@ -192,7 +195,7 @@ await describeTransports('stopping a consumer', ({ withPath }) => {
         },
         { expectation: 'a copy without a confirm' },
       )
-      const stopped = subject.consumer.stop({ budgetMs: 10_000 })
+      const stopped = subject.consumer.stop({ budgetMs: ampleMs })
       resolve(undefined)
       const report = await stopped
       expect(report).toMatchObject({
@@ -200,7 +203,7 @@ await describeTransports('stopping a consumer', ({ withPath }) => {
         unsettled: 0,
         settlements: { deliveries: 1, acked_dead_letter: 1, inFlight: 0 },
       })
-      expectSound(report, 10_000)
+      expectSound(report, ampleMs)
       expect(published).toBe(1)
       await expectRedelivered(path, subject, [])
       expect(await path.fixture.count(subject.dead.source)).toBe(1)

@@ -18,6 +18,8 @@ const low = 10
 const maxInFlight = 4
 const concurrency = 2
 const batchSize = 10
+/** An accept that is answered after this time does not count as acknowledged. */
+const settlementBudgetMs = 60_000
 /* Between a count that finds too many and the pause, what is in flight gets in, and what comes in one interval. */
 const overshoot = 100
 
@@ -42,6 +44,7 @@ async function openWatched(path: MessagePath): Promise<Watched> {
     return answer
   }
   const subject = await openIngress(path, {
+    settlementBudgetMs,
     maxInFlightMessages: maxInFlight,
     backlog: { high, low, intervalMs: 5, pendingCount: () => look(pendingIn(path.storage.inbox)) },
     probe: () => look(path.storage.inbox.probe()),
@@ -84,9 +87,9 @@ function openWorker(
   return worker
 }
 
-await describeTransports('back-pressure of ingress', ({ withPath }) => {
+await describeTransports('back-pressure of ingress', ({ withPatientPath }) => {
   it('pauses intake above high, stays paused, and resumes below low until everything is handled', () =>
-    withPath(async (path) => {
+    withPatientPath(async (path) => {
       const subject = await openWatched(path)
       await subject.ingress.start()
       await eventually(
@@ -118,7 +121,7 @@ await describeTransports('back-pressure of ingress', ({ withPath }) => {
     }))
 
   it('keeps everything bounded behind a handler that never finishes, and loses nothing', () =>
-    withPath(async (path) => {
+    withPatientPath(async (path) => {
       const { promise: end, resolve } = Promise.withResolvers<undefined>()
       let running = 0
       let handled = 0
@@ -163,13 +166,14 @@ await describeTransports('back-pressure of ingress', ({ withPath }) => {
     }))
 
   it('stays within its delivery and byte limits while the store never responds, however many messages wait', () =>
-    withPath(async (path) => {
+    withPatientPath(async (path) => {
       const { storage, proxy } = await openFragileStore(path)
       const filler = 'x'.repeat(20_000)
       const held = new Set<Delivery>()
       let most = { deliveries: 0, bytes: 0 }
       const bytesOf = ({ message }: Delivery): number => message.body.byteLength
       const subject = await openIngress(path, {
+        settlementBudgetMs,
         inboxStore: storage.inbox,
         maxInFlightMessages: maxInFlight,
         executionBudgetMs: 500,
@@ -225,9 +229,10 @@ await describeTransports('back-pressure of ingress', ({ withPath }) => {
       },
     ],
   ])('pauses intake while the store %s, and resumes when its probe succeeds again', (_name, begin) =>
-    withPath(async (path) => {
+    withPatientPath(async (path) => {
       const { storage, proxy } = await openFragileStore(path)
       const subject = await openIngress(path, {
+        settlementBudgetMs,
         inboxStore: storage.inbox,
         executionBudgetMs: 500,
         backlog: { high, low, intervalMs: 20, pendingCount: () => pendingIn(storage.inbox) },

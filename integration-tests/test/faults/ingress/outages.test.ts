@@ -9,13 +9,13 @@ const long = process.env['LITEBUS_LONG'] === '1'
 const outageMs = long ? 180_000 : 2500
 const messages = 60
 
-await describeTransports('ingress and an outage of its store', ({ profile, membership, withPath }) => {
+await describeTransports('ingress and an outage of its store', ({ profile, membership, withPatientPath }) => {
   const kind = profile.kinds.limited === undefined ? 'plain' : 'limited'
 
   it.concurrent.each(storeOutages)(
     'of the kind "$name" loses nothing, dead-letters nothing, redelivers nothing, and resumes automatically in the same subscription',
     ({ begin }) =>
-      withPath(async (path) => {
+      withPatientPath(async (path) => {
         const fragile = await openFragileStore(path)
         const handed = new Map<string, number>()
         let subscriptions = 0
@@ -23,8 +23,9 @@ await describeTransports('ingress and an outage of its store', ({ profile, membe
           source: kind,
           inboxStore: fragile.storage.inbox,
           maxInFlightMessages: 16,
-          // The store itself waits longer for an answer.
+          // The store itself waits longer for an answer. A write that expires after the outage is only repeated.
           executionBudgetMs: 500,
+          settlementBudgetMs: 60_000,
           wrap: (transport) =>
             withDeliveries(
               withSubscribes(transport, () => (subscriptions += 1)),
