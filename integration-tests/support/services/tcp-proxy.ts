@@ -6,6 +6,8 @@ export interface TcpProxy extends AsyncDisposable {
   readonly port: number
   /** How many client connections are open now. */
   readonly connections: number
+  /** How many chunks `loseAnswers` has dropped. */
+  readonly lostAnswers: number
   /** The target's address with host and port replaced by the proxy's. */
   through(url: string): string
   /** Resets every open connection; new ones are still accepted. */
@@ -40,6 +42,7 @@ export async function startTcpProxy({ host = '127.0.0.1', port, tap }: TcpProxyT
   const mute = new WeakSet<Socket>()
   let stalled = false
   let refusing = false
+  let lostAnswers = 0
   const listener = createServer({ pauseOnConnect: true }, (client) => {
     if (refusing) {
       client.on('error', () => undefined).resetAndDestroy()
@@ -50,7 +53,10 @@ export async function startTcpProxy({ host = '127.0.0.1', port, tap }: TcpProxyT
     pairs.add(pair)
     if (tap !== undefined) client.on('data', tap())
     forward(client, server, () => true)
-    forward(server, client, () => !mute.has(server))
+    forward(server, client, () => {
+      if (mute.has(server)) lostAnswers += 1
+      return !mute.has(server)
+    })
     client.once('close', () => pairs.delete(pair))
     if (!stalled) client.resume()
     if (stalled) server.pause()
@@ -71,6 +77,9 @@ export async function startTcpProxy({ host = '127.0.0.1', port, tap }: TcpProxyT
     port: ownPort,
     get connections() {
       return pairs.size
+    },
+    get lostAnswers() {
+      return lostAnswers
     },
     through(url) {
       const own = new URL(url)

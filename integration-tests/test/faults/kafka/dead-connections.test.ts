@@ -43,7 +43,8 @@ await describeWithServices('connections to Kafka that die silently', ['kafka'], 
       const [outcome] = await transport.publisher.publish([message])
       return outcome?.status
     }
-    await publish('before')
+    // The short timeout is for the dead connection. If it expires here, there may be no connection yet.
+    await until(async () => (await publish('before')) === 'confirmed')
     proxy.stallOpen()
     await eventually(
       async () => {

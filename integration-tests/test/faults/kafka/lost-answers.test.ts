@@ -36,7 +36,9 @@ await describeWithServices('a publisher to Kafka', ['kafka'], ({ kafka }) => {
       await reached(() => load.confirmed.size, (messages / cuts) * (cut + random() * 0.8))
       // The request arrives and is stored, but its response never comes, so the outcome is unknown.
       proxy.loseAnswers()
-      await new Promise((resolve) => setTimeout(resolve, random() * 20))
+      // A connection that opens later keeps its answers, and a load that has ended gets none.
+      const answers = (): number => proxy.lostAnswers + load.confirmed.size
+      if (load.confirmed.size < messages) await reached(answers, answers() + 1)
       proxy.cut()
       if (cut % 3 !== 0) continue
       // Every third outage lasts until the client gives up: the next write must not look like a retry of that request.
