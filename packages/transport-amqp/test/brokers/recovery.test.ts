@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import { afterAll, beforeAll, expect, it } from '@jest/globals'
+import { afterAll, beforeAll, expect, it, jest } from '@jest/globals'
 import { isLiteBusError } from '@litebus/core'
 import type { Delivery, OutboundMessage } from '@litebus/core/adapter'
 import { amqpTransport } from '@litebus/transport-amqp'
@@ -16,6 +16,24 @@ function to(destination: string, messageId: string, parts: Partial<OutboundMessa
 }
 
 const quick = { reconnect: { initialDelayMs: 10, maxDelayMs: 100 }, missingSourceGraceMs: 300 } as const
+
+/** amqplib counts missed heartbeats with `setInterval`. This fakes nothing else. */
+function fakeIntervals(): Disposable {
+  jest.useFakeTimers({
+    doNotFake: [
+      'Date',
+      'hrtime',
+      'performance',
+      'nextTick',
+      'queueMicrotask',
+      'setImmediate',
+      'clearImmediate',
+      'setTimeout',
+      'clearTimeout',
+    ],
+  })
+  return { [Symbol.dispose]: () => void jest.useRealTimers() }
+}
 
 await describeWithServices('the AMQP transport under faults', ['rabbitmq'], ({ rabbitmq }) => {
   let vhost: TestVhost
@@ -150,7 +168,10 @@ await describeWithServices('the AMQP transport under faults', ['rabbitmq'], ({ r
     await using proxy = await startTcpProxy({ port: Number(new URL(vhost.url).port || 5672) })
     const queue = name('silent')
     await channel.assertQueue(queue)
-    await using transport = amqpTransport({ url: proxy.through(vhost.url), ...quick, heartbeatSeconds: 1 })
+    using timers = new DisposableStack()
+    timers.use(fakeIntervals())
+    const heartbeatSeconds = 30
+    await using transport = amqpTransport({ url: proxy.through(vhost.url), ...quick, heartbeatSeconds })
     const seen: Delivery[] = []
     const states: string[] = []
     await transport.consumer.subscribe(
@@ -162,10 +183,12 @@ await describeWithServices('the AMQP transport under faults', ['rabbitmq'], ({ r
     )
     await transport.publisher.publish([to(queue, 'before')])
     proxy.stall()
-    const [during] = await transport.publisher.publish([to(queue, 'during')])
-    expect(during?.status).toBe('ambiguous')
+    let during: string | undefined
+    void transport.publisher.publish([to(queue, 'during')]).then(([outcome]) => (during = outcome?.status))
     await eventually(
-      () => {
+      async () => {
+        await jest.advanceTimersByTimeAsync(heartbeatSeconds * 1000)
+        expect(during).toBe('ambiguous')
         expect(states).toContain('recovering')
       },
       {
