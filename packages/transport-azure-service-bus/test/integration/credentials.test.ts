@@ -50,7 +50,8 @@ describe('a token credential', () => {
 
   test('that hangs once blocks neither probes nor later publishes', async () => {
     await using arranged = await arrange()
-    let answer = new Promise<typeof token>(() => undefined)
+    const hanging = Promise.withResolvers<typeof token>()
+    let answer = hanging.promise
     const getToken = jest.fn(() => answer)
     const clock = manualClock()
     await using transport = withCredential(arranged, getToken, clock)
@@ -64,5 +65,7 @@ describe('a token credential', () => {
     ])
     answer = Promise.resolve(token)
     expect(await transport.publisher.publish([outbound('a')])).toEqual(confirmed)
+    // The SDK's timers for the abandoned calls would keep the process alive.
+    hanging.reject(new Error('no token'))
   })
 })
