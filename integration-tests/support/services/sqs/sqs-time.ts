@@ -1,5 +1,5 @@
 import { until } from '../eventually.ts'
-import { skippingClock } from '../skipping-clock.ts'
+import { skippingClock } from '../../time/skipping-clock.ts'
 import type { SqsProxy } from './sqs-proxy.ts'
 
 const visibilityTimeoutMs = 60_000
