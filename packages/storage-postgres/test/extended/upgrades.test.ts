@@ -104,9 +104,11 @@ it('each released upgrade still results in the tables of its release', async () 
   const tablesOf = async (url: string) =>
     (await readDefinitions(url)).filter(({ kind }) => kind !== 'function' && kind !== 'trigger')
   await migrateToRelease(1, { pool: stepped.pool })
-  for (const { version, statements } of migrations.slice(1, releasedVersions.length)) {
+  const names = namesOf('litebus', '')
+  for (const { version, tables, statements } of migrations.slice(1, releasedVersions.length)) {
     await migrateToRelease(version, { pool: released.pool })
-    for (const text of statements?.(namesOf('litebus', '')) ?? []) await stepped.pool.query(text)
+    const newTables = Object.values(tables?.(names) ?? {}).flat()
+    for (const text of [...newTables, ...(statements?.(names) ?? [])]) await stepped.pool.query(text)
     expect(await tablesOf(stepped.url)).toEqual(await tablesOf(released.url))
   }
 })
