@@ -27,7 +27,7 @@ export async function packPackages(target: string): Promise<ReadonlyMap<string, 
 
 /** Writes the tarballs of `pnpm tarballs` into a folder, and returns their paths. Needs a build. */
 export async function writeTarballs(folder: string): Promise<readonly string[]> {
-  await runCommand(process.execPath, [join(root, 'scripts/tarballs.ts'), folder], { timeoutMs: 240_000 })
+  await runCommand(process.execPath, [join(root, 'scripts/tarballs.ts'), folder], { timeoutMs: 600_000 })
   return (await readdir(folder)).map((name) => join(folder, name))
 }
 

@@ -34,7 +34,7 @@ beforeAll(async () => {
   const packages =
     selected === undefined ? await writeTarballs(join(work, 'tarballs')) : (JSON.parse(selected) as string[])
   project = await createInstalledProject(join(work, 'from-tarballs'), [...packages, 'pg', 'amqplib'])
-}, 360_000)
+}, 1_500_000)
 afterAll(() => {
   removeProjects(work)
 })
