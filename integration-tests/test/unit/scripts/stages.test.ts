@@ -39,7 +39,7 @@ describe('the test command', () => {
   })
 })
 
-describe('the areas', () => {
+describe('the areas of scripts/stages/areas.ts', () => {
   test('leave no test file out: each belongs to the gate, to one area, or to the long tests', () => {
     const named = stagesFor('gate', 'area:all').flatMap(({ args }) =>
       args.filter((arg) => arg.endsWith('.test.ts')),
