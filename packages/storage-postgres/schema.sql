@@ -6,7 +6,7 @@
 --
 -- Generated: run test/integration/schema-file.test.ts with LITEBUS_UPDATE_SCHEMA=1. The comments are in test/schema-comments.
 
--- Version 6, checksum e2a803490ca5646865a6a3a58fe0654b5af18a99e44c8db90ee8214a9b3da391
+-- Version 7, checksum 5726173e11daabd74224b467021bb6cda7db1f30f6d44b97eaa088237f00a9f8
 
 -- ======== 1. Sequences ========
 
@@ -48,6 +48,7 @@ CREATE TABLE litebus.inbox_message (
   priority smallint,                         -- As in inbox_queue; null means normal
   original_body bytea,                       -- The payload before an operator corrected it
   has_steps boolean,                         -- Whether it may have rows in inbox_step
+  step_writer text,                          -- The writer of its last step
   PRIMARY KEY (seq)
 ) WITH (autovacuum_vacuum_insert_scale_factor=0.05);
 
@@ -107,6 +108,7 @@ CREATE TABLE litebus.inbox_queue (
   extra_runs integer,                        -- Runs that used no attempt, and continue the backoff
   aborted_runs integer,                      -- Runs that a stop has aborted
   is_awaited boolean,                        -- A saga waits for the report of this job
+  parent_id uuid,                            -- The job that its end wakes
   PRIMARY KEY (seq)
 ) WITH (fillfactor=34, autovacuum_vacuum_scale_factor=0.01, autovacuum_vacuum_threshold=1000, autovacuum_analyze_scale_factor=0.05, autovacuum_vacuum_cost_delay=0);
 
@@ -138,6 +140,9 @@ END), to_timestamp(((seq)::double precision / (1000000)::double precision))), se
 
 -- Returns the first remaining row of a key to the line.
 CREATE TRIGGER wake_key AFTER DELETE ON litebus.inbox_queue FOR EACH ROW WHEN (old.is_anchor) EXECUTE FUNCTION litebus.inbox_wake_key();
+
+-- Stores a wake-up for the parent of a job that has ended.
+CREATE TRIGGER wake_parent AFTER DELETE ON litebus.inbox_queue FOR EACH ROW WHEN ((old.parent_id IS NOT NULL)) EXECUTE FUNCTION litebus.inbox_wake_parent();
 
 -- Makes a job that leaves the queue report at the commit, unless it has reported by then.
 CREATE TRIGGER saga_defer_report AFTER DELETE ON litebus.inbox_queue FOR EACH ROW WHEN (old.is_awaited) EXECUTE FUNCTION litebus.saga_defer_report();
@@ -206,7 +211,7 @@ CREATE TRIGGER cancel_steps AFTER INSERT ON litebus.inbox_dead FOR EACH ROW WHEN
 -- Copies a dead letter to inbox_failure.
 CREATE TRIGGER keep_failure BEFORE DELETE ON litebus.inbox_dead FOR EACH ROW EXECUTE FUNCTION litebus.inbox_keep_failure();
 
--- Makes a redriven message read its failed children again.
+-- Makes a redriven message try its failed steps and read its failed children again.
 CREATE TRIGGER reopen_steps AFTER DELETE ON litebus.inbox_dead FOR EACH ROW EXECUTE FUNCTION litebus.inbox_reopen_steps();
 
 -- Gives a redriven row its group, tenant and priority.
@@ -458,24 +463,38 @@ CREATE INDEX saga_status ON litebus.saga USING btree (status, id);
 CREATE TRIGGER citus_mark BEFORE INSERT OR DELETE OR UPDATE ON litebus.saga FOR EACH STATEMENT EXECUTE FUNCTION litebus.citus_mark();
 ALTER TABLE litebus.saga DISABLE TRIGGER citus_mark;
 
--- The steps of resumable handlers. Their times are by the clock of the bus.
+-- The steps and signals of workflows. The times of steps are by the clock of the bus.
 CREATE TABLE litebus.inbox_step (
   id uuid NOT NULL,                          -- Id of the message
-  started_at timestamp with time zone NOT NULL, -- When its successful run or its wait began
-  ended_at timestamp with time zone,         -- Null while it waits
-  due_at timestamp with time zone,           -- The end of a sleep
-  position integer NOT NULL,                 -- Orders the steps by their last write. For a correction, the number of corrections
-  has_failures boolean,                      -- Whether a child has ended without a result
-  kind text NOT NULL,                        -- step, sleep, children or correction
-  name text COLLATE "C" NOT NULL,            -- Given by the handler; empty for a correction
+  started_at timestamp with time zone NOT NULL, -- When it began, or the signal was sent
+  ended_at timestamp with time zone,         -- Null while it waits, or if it has failed
+  due_at timestamp with time zone,           -- The end of a sleep, the deadline of its children, or the time of its next attempt
+  position integer NOT NULL,                 -- Orders the steps by their last write, and the signals by their commit. For a correction, the number of corrections
+  has_failures boolean,                      -- Whether a redrive reopens it
+  kind text NOT NULL,                        -- step, sleep, children, signal or correction
+  name text COLLATE "C" NOT NULL,            -- Given by the handler; empty for a correction, and a UUID for a signal
   children uuid[],                           -- Ids of its child jobs
-  value text,                                -- Its value or the ends of its children, as JSON that may be encrypted
+  value text,                                -- Its value, its error or the ends of its children, as JSON that may be encrypted
+  writer text,                               -- The kind of handler that wrote it: workflow or resumable
+  attempts integer,                          -- The attempts that its work has used
+  failure_code text,                         -- The code of its last failed attempt
+  signals text[],                            -- The names of the signals that end this sleep, or the name of this signal
+  received integer,                          -- The position of the signal that it has received
   PRIMARY KEY (id, name)
 );
 
 -- Makes Citus use two-phase commit. Its triggers are disabled on other servers.
 CREATE TRIGGER citus_mark BEFORE INSERT ON litebus.inbox_step FOR EACH STATEMENT EXECUTE FUNCTION litebus.citus_mark();
 ALTER TABLE litebus.inbox_step DISABLE TRIGGER citus_mark;
+
+-- Jobs that got a signal, or whose child has ended. The next lease of their group checks if they can continue.
+CREATE TABLE litebus.inbox_wake_up (
+  group_name text COLLATE "C" NOT NULL,      -- Handler group; empty for the default group
+  id uuid NOT NULL,                          -- Id of the job
+  nonce uuid NOT NULL DEFAULT gen_random_uuid(), -- Keeps concurrent writers apart
+  is_forced boolean NOT NULL,                -- Whether the job becomes due whatever its steps are
+  PRIMARY KEY (group_name, id, nonce)
+) WITH (autovacuum_vacuum_scale_factor=0, autovacuum_vacuum_threshold=1000, autovacuum_vacuum_cost_delay=0);
 
 -- Jobs that will report to a saga instance.
 CREATE TABLE litebus.saga_job (
@@ -1107,6 +1126,7 @@ declare
   v_generation bigint;
   v_ended integer := 0;
   v_parked bigint := 0;
+  v_has_woken boolean := false;
 begin
   if current_setting('transaction_isolation') <> 'read committed' then
       raise exception using errcode = 'LB001',
@@ -1128,7 +1148,7 @@ begin
     from "litebus"."inbox_queue" q cross join lateral (
           select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
             (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-            and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+            and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
             and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
           from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
         where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between (timestamptz 'epoch' + p_from * interval '1 microsecond') and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false
@@ -1186,7 +1206,7 @@ begin
         from "litebus"."inbox_queue" q cross join lateral (
               select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
                 (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-                and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+                and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
                 and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
               from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
             where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between v_front and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and q.seq not in (select unnest(v_seqs)) and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
@@ -1212,7 +1232,7 @@ begin
             and not exists (select from "litebus"."inbox_dead" d where d.lane = q.lane and d.blocks offset 0))) as is_single from "litebus"."inbox_queue" q cross join lateral (
           select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
             (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-            and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+            and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
             and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
           from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
           where q.seq = u.seq and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
@@ -1259,7 +1279,7 @@ begin
                     from "litebus"."inbox_queue" q cross join lateral (
                           select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
                             (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-                            and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+                            and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
                             and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
                           from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
                                   where (q.lane, q.seq) >= (v_row.lane, least(coalesce(t.safe_from, 0), v_row.seq)) and q.lane <= v_row.lane order by q.lane, q.seq limit 1)
@@ -1278,7 +1298,7 @@ begin
                     from "litebus"."inbox_queue" q cross join lateral (
                           select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
                             (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-                            and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+                            and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
                             and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
                           from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
                                   where (q.lane, q.seq) >= (v_row.lane, least(coalesce(t.safe_from, 0), v_row.seq)) and q.lane <= v_row.lane order by q.lane, q.seq limit v_window + 1) r) k;
@@ -1331,7 +1351,7 @@ begin
                           select q.seq from "litebus"."inbox_queue" q cross join lateral (
                             select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
                               (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-                              and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+                              and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
                               and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
                             from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
                           where (q.lane, q.seq) >= (v_row.lane, v_key.seqs[1]) and q.lane <= v_row.lane and q.lease_expires_at is null and (select coalesce((case when strpos(m.metadata, '"sagaInstance":{') > 0 then ("litebus"."inbox_json_members"(m.metadata) ->> 'sagaInstance')::jsonb end),
@@ -1379,7 +1399,7 @@ begin
                               select q.seq from "litebus"."inbox_queue" q cross join lateral (
                                 select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
                                   (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-                                  and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+                                  and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
                                   and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
                                 from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
                               where (q.lane, q.seq) >= (v_row.lane, v_key.seqs[1]) and q.lane <= v_row.lane and q.lease_expires_at is null and m.is_wanted
@@ -1541,7 +1561,7 @@ begin
         where q.ctid = any (v_tids)
         returning q.seq, q.attempts, q.first_failure_at, q.aborted_runs
       )
-      select l.seq::text, concat_ws(' ', l.attempts, case when p_tells_aborts then l.aborted_runs end),
+      select l.seq::text, concat_ws(' ', l.attempts, case when p_tells_aborts then coalesce(coalesce(l.aborted_runs, 0) || ' ' || m.step_writer, l.aborted_runs::text) end),
         (date_part('epoch', l.first_failure_at) * 1000)::bigint::text, m.id::text,
         (date_part('epoch', m.created_at) * 1000)::bigint::text, nullif(m.tenant, ''), m.contract_name,
         m.contract_version::text, m.ordering_key, m.idempotency_key, m.metadata, m.trace, m.body
@@ -1614,6 +1634,15 @@ begin
     if v_lost is not null then v_ended := "litebus"."inbox_end_leases"(v_lost); end if;
   end end_lost_leases;
 
+  -- Make the workflows due that can continue. The next call leases them.
+  <<apply_wake_ups>>
+  begin
+    if exists (select from "litebus"."inbox_wake_up" w where w.group_name = p_group) then
+      v_has_woken := "litebus"."inbox_apply_wake_ups"(p_group);
+      if v_has_woken then v_next_due := v_now; end if;
+    end if;
+  end apply_wake_ups;
+
   -- The last row has no message. It tells the caller where and when to continue.
   <<return_header>>
   begin
@@ -1621,7 +1650,7 @@ begin
       'generation', coalesce(v_generation, 0), 'sequence', v_sequence, 'now', (date_part('epoch', v_now) * 1000000)::bigint,
       'front', (date_part('epoch', coalesce(v_front, v_now)) * 1000000)::bigint, 'unscopedFront', (date_part('epoch', v_unscoped) * 1000000)::bigint,
       'nextDue', (date_part('epoch', v_next_due) * 1000000)::bigint, 'tenant', v_tenant, 'suspects', v_suspects[:200]::text[], 'parked', v_parked,
-      'more', v_is_full or v_has_dropped or v_steps >= 1000 or v_ended > 0 or v_exhausted is not null
+      'more', v_is_full or v_has_dropped or v_has_woken or v_steps >= 1000 or v_ended > 0 or v_exhausted is not null
         or p_limits is not null and (v_generation is not null or cardinality(v_lanes) > 0 and v_suspects is null),
       'hasWaiting', v_anchors is not null or v_front_waits is true and v_generation is null,
       'isFull', v_is_full, 'bytesLeft', v_bytes_left, 'hasPriorities', v_has_priorities, 'visits', v_visits, 'xmin', v_xmin,
@@ -1650,7 +1679,7 @@ begin
   o_seqs := array(select q.seq from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
     where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
@@ -1666,7 +1695,7 @@ begin
           select coalesce(q.tenant, q.line_tenant) as tenant from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
         where q.group_name || '' = p_group and q.priority = p_priority and not q.is_asleep and coalesce(q.tenant, q.line_tenant) > t.tenant and true and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now
@@ -1682,7 +1711,7 @@ begin
           select coalesce(q.tenant, q.line_tenant) as tenant from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
         where q.group_name || '' = p_group and q.priority = p_priority and not q.is_asleep and coalesce(q.tenant, q.line_tenant) > t.tenant and coalesce(q.tenant, q.line_tenant) <= p_last_tenant and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now
@@ -1695,7 +1724,7 @@ begin
         cross join lateral (select from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
         where q.group_name || '' = p_group and q.priority = p_priority and not q.is_asleep and coalesce(q.tenant, q.line_tenant) = u.tenant and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now
@@ -1707,7 +1736,7 @@ begin
     select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) into o_unscoped from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
     where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between greatest(p_front, p_unscoped_from) and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and coalesce(q.tenant, q.line_tenant) is null and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false
@@ -1716,7 +1745,7 @@ begin
     o_seqs := array(select q.seq from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
     where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between o_unscoped and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and coalesce(q.tenant, q.line_tenant) is null and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
@@ -1725,7 +1754,7 @@ begin
         cross join lateral (select q.seq from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
         where q.group_name || '' = p_group and q.priority = p_priority and not q.is_asleep and coalesce(q.tenant, q.line_tenant) = u.tenant and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now
@@ -1762,7 +1791,7 @@ begin
     from (select q.seq, m.tenant from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
     where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0)) and (q.due_at > v_now) is not true
@@ -1774,7 +1803,7 @@ begin
       where q.seq = any (array(select q.seq from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
     where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0)) and (q.due_at > v_now) is not true
@@ -1803,7 +1832,7 @@ begin
       case when u.tenant = '' then p_front else (select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) as place from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
         where q.group_name || '' = p_group and q.priority = p_priority and not q.is_asleep and coalesce(q.tenant, q.line_tenant) = u.tenant and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between (timestamptz 'epoch' + u.start * interval '1 microsecond') and v_now
@@ -1821,7 +1850,7 @@ begin
       select q.seq from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
         where q.group_name || '' = p_group and q.priority = p_priority and not q.is_asleep and coalesce(q.tenant, q.line_tenant) = a.tenant and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between a.place and v_now
@@ -1866,7 +1895,7 @@ begin
     cross join lateral (select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) as place from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
         where q.group_name || '' = p_group and q.priority = p_priority and not q.is_asleep and coalesce(q.tenant, q.line_tenant) = u.tenant and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between v_from and v_now
@@ -2183,7 +2212,7 @@ begin
   for v_row in select q.seq, q.lane from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
     where q.seq = any (p_seqs) and q.lease_expires_at is null and (q.group_name = p_group and q.attempts = 0 and q.due_at is null and q.priority = 0 and not q.is_asleep
@@ -2217,7 +2246,7 @@ begin
     v_has_declined := exists (select from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
     where q.seq = any (p_seqs) and q.lease_expires_at is null and (q.group_name = p_group and q.attempts = 0 and q.due_at is null and q.priority = 0 and not q.is_asleep
@@ -2318,7 +2347,7 @@ begin
   select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) into v_low from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
     where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between (timestamptz 'epoch' + p_low * interval '1 microsecond') and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and true
@@ -2329,7 +2358,7 @@ begin
     select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) into v_front from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
     where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between greatest(v_low, v_start) and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and q.lease_expires_at is null and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
@@ -2338,7 +2367,7 @@ begin
       select q.seq from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
     where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between v_low and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) < coalesce(v_front, v_now) and q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end
@@ -2349,7 +2378,7 @@ begin
       select q.seq from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
     where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between v_low and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and q.lease_expires_at is null and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) < coalesce(v_front, v_now)
@@ -2396,7 +2425,7 @@ begin
       select from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null)
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
       where q.seq = h.seq and (q.is_asleep or coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) < p_low and q.priority = p_priority and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null))
@@ -3331,33 +3360,44 @@ begin
 end $function$;
 
 -- Writes a step, unless the lease is lost.
-CREATE OR REPLACE FUNCTION litebus.inbox_save_step(p_seq bigint, p_generation bigint, p_owner text, p_id uuid, p_name text, p_kind text, p_position integer, p_started_at timestamp with time zone, p_ended_at timestamp with time zone, p_due_at timestamp with time zone, p_children uuid[], p_has_failures boolean, p_value text)
+CREATE OR REPLACE FUNCTION litebus.inbox_save_step(p_seq bigint, p_generation bigint, p_owner text, p_id uuid, p_name text, p_kind text, p_position integer, p_started_at timestamp with time zone, p_ended_at timestamp with time zone, p_due_at timestamp with time zone, p_children uuid[], p_has_failures boolean, p_value text, p_writer text DEFAULT NULL::text, p_attempts integer DEFAULT NULL::integer, p_failure_code text DEFAULT NULL::text, p_signals text[] DEFAULT NULL::text[], p_received integer DEFAULT NULL::integer)
  RETURNS text
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
  SET jit TO 'off'
  SET plan_cache_mode TO 'force_generic_plan'
 AS $function$
+declare
+  v_is_new boolean;
+  v_attempts integer;
 begin
-  perform from "litebus"."inbox_queue" q
+  select q.attempts into v_attempts from "litebus"."inbox_queue" q
   where q.seq = p_seq and (q.generation = p_generation and q.owner = p_owner) is true for update;
   if not found then return 'lost'; end if;
-  update "litebus"."inbox_message" m set has_steps = true where m.seq = p_seq and m.has_steps is null;
-  insert into "litebus"."inbox_step" (id, started_at, ended_at, due_at, position, has_failures, kind, name, children, value)
-  values (p_id, p_started_at, p_ended_at, p_due_at, p_position, p_has_failures, p_kind, p_name, p_children, p_value)
+  update "litebus"."inbox_message" m set has_steps = true, step_writer = p_writer
+  where m.seq = p_seq and (m.has_steps is null or m.step_writer is distinct from p_writer);
+  insert into "litebus"."inbox_step" (id, started_at, ended_at, due_at, position, has_failures, kind, name, children, value,
+    writer, attempts, failure_code, signals, received)
+  values (p_id, p_started_at, p_ended_at, p_due_at, p_position, p_has_failures, p_kind, p_name, p_children, p_value,
+    p_writer, p_attempts, p_failure_code, p_signals, p_received)
   on conflict do nothing;
-  if not found then
-    update "litebus"."inbox_step" s set ended_at = p_ended_at, position = p_position, has_failures = p_has_failures, value = p_value
+  v_is_new := found;
+  if not v_is_new then
+    update "litebus"."inbox_step" s set ended_at = p_ended_at, due_at = p_due_at, position = p_position, has_failures = p_has_failures, value = p_value,
+      writer = p_writer, attempts = p_attempts, failure_code = p_failure_code, signals = p_signals, received = p_received
     where s.id = p_id and s.name = p_name and s.ended_at is null;
     if not found then return 'lost'; end if;
-  elsif p_ended_at is null and p_kind <> 'step' then
-    update "litebus"."inbox_queue" q set attempts = 1 where q.seq = p_seq and q.attempts > 1;
+  elsif p_children is not null then
+    perform "litebus"."inbox_watch_children"(p_id, p_children);
+  end if;
+  if v_attempts > 1 and (p_ended_at is null and v_is_new and p_kind <> 'step' or p_ended_at is not null and p_writer = 'workflow') then
+    update "litebus"."inbox_queue" q set attempts = 1, losses = 0 where q.seq = p_seq;
   end if;
   return 'applied';
 end $function$;
 
 -- Cancels the unfinished child jobs of a message.
-CREATE OR REPLACE FUNCTION litebus.inbox_cancel_children(p_id uuid, p_by_operator boolean)
+CREATE OR REPLACE FUNCTION litebus.inbox_cancel_children(p_id uuid, p_by_operator boolean, p_step text DEFAULT NULL::text)
  RETURNS void
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
@@ -3367,7 +3407,7 @@ CREATE OR REPLACE FUNCTION litebus.inbox_cancel_children(p_id uuid, p_by_operato
  SET work_mem TO '32MB'
 AS $function$
 declare
-  v_ids uuid[] := array(select unnest(s.children) from "litebus"."inbox_step" s where s.id = p_id);
+  v_ids uuid[] := array(select unnest(s.children) from "litebus"."inbox_step" s where s.id = p_id and (s.name = p_step) is not false);
   v_seqs bigint[];
 begin
   -- Each round follows the children that have moved to another group.
@@ -3424,14 +3464,15 @@ declare
   v_id uuid;
 begin
   if new.body is not null then
-    update "litebus"."inbox_message" m set has_steps = true where m.seq = old.seq;
-    perform "litebus"."inbox_cancel_children"(old.id, false);
     -- A run whose lease has expired must not store a step for the former payload.
     update "litebus"."inbox_queue" q set generation = null, owner = null where q.seq = old.seq and q.lease_expires_at is null;
+    if old.step_writer = 'workflow' then return null; end if;
+    update "litebus"."inbox_message" m set has_steps = true, step_writer = null where m.seq = old.seq;
+    perform "litebus"."inbox_cancel_children"(old.id, false);
     insert into "litebus"."inbox_step" as s (id, started_at, position, kind, name) values (old.id, now(), 1, 'correction', '')
     on conflict (id, name) do update set position = s.position + 1;
   end if;
-  delete from "litebus"."inbox_step" s where s.id = old.id and (s.name <> '' or new.body is null);
+  delete from "litebus"."inbox_step" s where s.id = old.id and (s.kind not in ('correction', 'signal') or new.body is null);
   return null;
 end $function$;
 
@@ -3450,9 +3491,13 @@ AS $function$
 declare
   v_id uuid;
 begin
+  -- Waits for the senders of signals.
+  perform from "litebus"."inbox_message" m where m.seq = new.seq for share;
   v_id := (select m.id from "litebus"."inbox_message" m where m.seq = new.seq and m.has_steps);
   if v_id is null then return null; end if;
-  update "litebus"."inbox_message" m set has_steps = true where m.id = new.moved_to and m.has_steps is null and m.body is not null;
+  update "litebus"."inbox_message" m set has_steps = true,
+    step_writer = (select o.step_writer from "litebus"."inbox_message" o where o.seq = new.seq and new.rerun_id is null)
+  where m.id = new.moved_to and m.has_steps is null and m.body is not null;
   if found and new.rerun_id is null then
     update "litebus"."inbox_step" s set id = new.moved_to where s.id = v_id;
   elsif found then
@@ -3484,7 +3529,7 @@ begin
   return null;
 end $function$;
 
--- Makes a redriven message read its failed children again.
+-- Makes a redriven message try its failed steps and read its failed children again.
 CREATE OR REPLACE FUNCTION litebus.inbox_reopen_steps()
  RETURNS trigger
  LANGUAGE plpgsql
@@ -3501,8 +3546,156 @@ declare
 begin
   v_id := (select m.id from "litebus"."inbox_message" m where m.seq = old.seq and m.has_steps);
   if v_id is null then return null; end if;
+  update "litebus"."inbox_step" s set has_failures = null, value = null, attempts = null, failure_code = null
+  where s.id = v_id and s.has_failures and s.kind = 'step';
   update "litebus"."inbox_step" s set ended_at = null where s.id = v_id and s.has_failures;
   return null;
+end $function$;
+
+-- Stores a signal for an unfinished job.
+CREATE OR REPLACE FUNCTION litebus.inbox_signal(p_id uuid, p_contract text, p_tenant text, p_signal_id text, p_name text, p_value text, p_max_count integer, p_max_bytes bigint)
+ RETURNS text
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+AS $function$
+declare
+  v_seq bigint;
+  v_moved_to uuid;
+  v_count integer;
+  v_bytes bigint;
+begin
+  for v_round in 1..100 loop
+    -- Unlike a lock, an update also keeps senders apart under repeatable read.
+    update "litebus"."inbox_message" m set has_steps = true
+    where m.id = p_id and (m.contract_name = p_contract and m.tenant = p_tenant) is true returning m.seq into v_seq;
+    if not found then return 'notFound'; end if;
+    if exists (select from "litebus"."inbox_step" s where s.id = p_id and s.name = p_signal_id) then return 'alreadySent'; end if;
+    exit when exists (select from "litebus"."inbox_queue" q where q.seq = v_seq);
+    v_moved_to := (select d.moved_to from "litebus"."inbox_done" d where d.seq = v_seq);
+    if v_moved_to is null then return 'alreadyEnded'; end if;
+    p_id := v_moved_to;
+  end loop;
+  select count(*) + 1, coalesce(sum(octet_length(s.value)), 0) + octet_length(p_value) into v_count, v_bytes
+  from "litebus"."inbox_step" s where s.id = p_id and s.kind = 'signal';
+  if v_count > p_max_count or v_bytes > p_max_bytes then return 'full'; end if;
+  insert into "litebus"."inbox_step" (id, started_at, position, kind, name, signals, value)
+  values (p_id, clock_timestamp(), v_count, 'signal', p_signal_id, array[p_name], p_value);
+  perform "litebus"."inbox_wake_job"(p_id, false);
+  return 'sent';
+end $function$;
+
+-- Makes the ends of jobs wake their parent.
+CREATE OR REPLACE FUNCTION litebus.inbox_watch_children(p_id uuid, p_children uuid[])
+ RETURNS boolean
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+AS $function$
+declare
+  v_seqs bigint[] := array(select m.seq from "litebus"."inbox_message" m where m.id = any (p_children));
+begin
+  update "litebus"."inbox_queue" set parent_id = p_id where seq = any (array(
+    select q.seq from "litebus"."inbox_queue" q where q.seq = any (v_seqs) and q.parent_id is distinct from p_id for update skip locked));
+  return (select count(*) from "litebus"."inbox_queue" q where q.seq = any (v_seqs) and q.parent_id = p_id) = cardinality(p_children);
+end $function$;
+
+-- Stores a wake-up, and notifies its group.
+CREATE OR REPLACE FUNCTION litebus.inbox_wake_job(p_id uuid, p_is_forced boolean)
+ RETURNS void
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+AS $function$
+declare
+  v_group text := (select coalesce(m.group_name,
+    case when starts_with(m.metadata, '{"group":"') then split_part(m.metadata, '"', 4) else '' end) from "litebus"."inbox_message" m where m.id = p_id);
+begin
+  if v_group is null then return; end if;
+  insert into "litebus"."inbox_wake_up" (group_name, id, is_forced) values (v_group, p_id, p_is_forced);
+  perform pg_notify('litebus_18213e5d618036a7', concat_ws(':', 'inbox', nullif(t.group_name, ''))) from "litebus"."sleeper" t
+  where t.axis = 'inbox' and t.group_name = v_group and t.expires_at > clock_timestamp() limit 1;
+end $function$;
+
+-- Stores a wake-up for the parent of a job that has ended.
+CREATE OR REPLACE FUNCTION litebus.inbox_wake_parent()
+ RETURNS trigger
+ LANGUAGE plpgsql
+ SECURITY DEFINER
+ SET search_path TO 'pg_catalog', 'pg_temp'
+AS $function$
+begin
+  perform "litebus"."inbox_wake_job"(old.parent_id, false);
+  return null;
+end $function$;
+
+-- Makes the woken jobs of a group due if they can continue.
+CREATE OR REPLACE FUNCTION litebus.inbox_apply_wake_ups(p_group text)
+ RETURNS boolean
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET enable_hashjoin TO 'off'
+ SET enable_sort TO 'off'
+ SET plan_cache_mode TO 'force_generic_plan'
+AS $function$
+declare
+  v_job record;
+  v_step record;
+  v_seq bigint;
+  v_children uuid[];
+  v_delay interval;
+  v_has_changed boolean := false;
+begin
+  for v_job in
+    select w.id, bool_or(w.is_forced) as is_forced, array_agg(w.nonce order by w.is_forced desc) as nonces
+    from (select w.* from "litebus"."inbox_wake_up" w where w.group_name = p_group order by w.id limit 1000) w group by w.id
+  loop
+    v_seq := (select m.seq from "litebus"."inbox_message" m where m.id = v_job.id);
+    perform from "litebus"."inbox_queue" q where q.seq = v_seq and q.generation is null for update skip locked;
+    if found then
+      v_delay := case when v_job.is_forced then interval '0' end;
+      <<steps>>
+      for v_step in select s.children, s.signals from "litebus"."inbox_step" s
+        where s.id = v_job.id and s.ended_at is null and s.kind in ('sleep', 'children')
+      loop
+        exit when v_delay = interval '0';
+        if v_step.children is null then
+          continue when not exists (select from "litebus"."inbox_step" g where g.id = v_job.id and g.kind = 'signal'
+      and g.position <> all (array(select r.received from "litebus"."inbox_step" r where r.id = v_job.id and r.received is not null)) and g.signals && v_step.signals);
+        else
+          v_children := v_step.children;
+          v_delay := interval '1 minute';
+          -- Children start in their order, so the last one tends to end last.
+          for v_index in reverse cardinality(v_children)..1 loop
+            continue steps when exists (select from "litebus"."inbox_queue" q
+              where q.seq = (select m.seq from "litebus"."inbox_message" m where m.id = v_children[v_index]) and q.parent_id = v_job.id);
+          end loop;
+        end if;
+        v_delay := interval '0';
+      end loop;
+      update "litebus"."inbox_queue" q set due_at = clock_timestamp() + v_delay, queued_at = clock_timestamp()
+      where q.seq = v_seq and (q.due_at > clock_timestamp() + v_delay) is true;
+    elsif exists (select from "litebus"."inbox_queue" q where q.seq = v_seq) then
+      v_job.nonces := v_job.nonces[2:];
+    end if;
+    delete from "litebus"."inbox_wake_up" where ctid = any (array(select w.ctid from "litebus"."inbox_wake_up" w
+      where w.group_name = p_group and w.id = v_job.id and w.nonce = any (v_job.nonces) for update skip locked));
+    v_has_changed := v_has_changed or found;
+  end loop;
+  return v_has_changed;
 end $function$;
 
 -- Makes Citus use two-phase commit. Its triggers are disabled on other servers.

@@ -428,6 +428,7 @@ export type {
 export type { SagaHost } from './api/sagas/any-saga.ts'
 export { type JobRecord, type JobStore } from './ports/job-store.ts'
 export { type StepRecord, type StepStore } from './ports/step-store.ts'
+export type { NewSignal, SignalOutcome, SignalRecord, WorkflowStore } from './ports/workflow-store.ts'
 export { bodyDigest, isSameBody } from './engine-kit/encryption/body-digest.ts'
 export { readSagaInstance, type SagaInstance } from './api/sagas/saga-instance.ts'
 export type { PipelinedCapabilities } from './ports/transport.ts'

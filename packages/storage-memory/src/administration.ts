@@ -139,6 +139,7 @@ export function stripPayload(row: Row): void {
   row.originalBody = undefined
   row.result = undefined
   row.steps = undefined
+  row.signals = undefined
   const { id, contractName, contractVersion, createdAt, tenantId, idempotencyKey, trace } = row.message
   row.message = {
     id,

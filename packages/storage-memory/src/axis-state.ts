@@ -7,6 +7,8 @@ import { blocksKey, insertInOrder, laneIdOf, type Lane } from './lane.ts'
 import type { Row } from './row.ts'
 import { History } from './history.ts'
 
+const untried = { hasFailures: undefined, value: undefined, attempts: undefined, failureCode: undefined }
+
 /** Everything one axis holds. The operations work on it synchronously, so each of them is atomic. */
 export class AxisState {
   readonly axis: Axis
@@ -14,7 +16,10 @@ export class AxisState {
   readonly byKey: Map<string, Row> = new Map<string, Row>()
   readonly groups: Map<string, GroupQueue> = new Map<string, GroupQueue>()
   readonly history: History = new History()
+  /** The jobs that may be able to continue, and whether that is certain. */
+  readonly wakeUps: Map<Row, boolean> = new Map<Row, boolean>()
   queued = 0
+  onWakeUp: (() => void) | undefined
   onDeadLetter: ((row: Row, now: number) => void) | undefined
   onSuccess: ((row: Row, now: number) => void) | undefined
   /** Called when an unfinished row is deleted. */
@@ -72,8 +77,16 @@ export class AxisState {
     else this.queueOf(row.message).due.push(row)
   }
 
+  /** Stores a wake-up, which a later lease call applies. */
+  wake(row: Row, isForced = false): void {
+    this.wakeUps.set(row, isForced || this.wakeUps.get(row) === true)
+    this.onWakeUp?.()
+  }
+
   /** Takes a row out of the queue. */
   dequeue(row: Row, place: 'dead' | 'done' | 'gone'): void {
+    if (row.parent !== undefined) this.wake(row.parent)
+    row.parent = undefined
     this.queued -= 1
     row.place = place
     row.progress = undefined
@@ -125,7 +138,8 @@ export class AxisState {
     this.history.keep(row)
     row.isSetAside = false
     for (const [name, step] of row.steps ?? [])
-      if (step.hasFailures) row.steps?.set(name, { ...step, endedAt: undefined })
+      if (step.hasFailures)
+        row.steps?.set(name, { ...step, endedAt: undefined, ...(step.kind === 'step' && untried) })
     this.unblock(row)
   }
 

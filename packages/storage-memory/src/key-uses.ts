@@ -27,10 +27,10 @@ export function keyUsesOf({ byId, history }: AxisState): KeyUse[] {
     ),
     ...usesOf(
       'retained',
-      rows.flatMap(({ result, progress, steps }) => [
+      rows.flatMap(({ result, progress, steps, signals }) => [
         result,
         progress,
-        ...[...(steps?.values() ?? [])].map(({ value }) => value),
+        ...[...(steps?.values() ?? []), ...(signals?.values() ?? [])].map(({ value }) => value),
       ]),
     ),
     ...usesOf(

@@ -27,6 +27,7 @@ import type { ResolvedOptions } from './options.ts'
 import { countRefundedRun, fenced, release, renew, settle, succeed } from './settle.ts'
 import type { MemoryTransaction, Transactions } from './transaction.ts'
 import type { MemoryWorkSignal } from './work-signal.ts'
+import { applyWakeUps } from './wake-ups.ts'
 
 /** What the two stores of one storage share, and what each has of its own. */
 export interface StoreParts {
@@ -75,6 +76,7 @@ export function createMemoryStore(parts: StoreParts): MessageStore<MemoryTransac
     },
     async lease(request) {
       signal.seen()
+      applyWakeUps(state, request, clock.now())
       return batchAtLimit(state, request, clock.now()) ?? leaser.lease(request)
     },
     get: (id) =>

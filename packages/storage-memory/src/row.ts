@@ -1,5 +1,12 @@
 import type { Priority, StoredMessage } from '@litebus/core'
-import type { Timing, FailureRecord, MessageState, RefundedRun, StepRecord } from '@litebus/core/adapter'
+import type {
+  Timing,
+  FailureRecord,
+  MessageState,
+  RefundedRun,
+  SignalRecord,
+  StepRecord,
+} from '@litebus/core/adapter'
 
 /** Where a row is; a message is in exactly one place. */
 type Place = 'queue' | 'dead' | 'done' | 'gone'
@@ -29,6 +36,12 @@ export interface Row {
   timing?: Timing
   movedTo?: string | undefined
   steps?: Map<string, StepRecord> | undefined
+  /** The `writer` of its last step. */
+  stepWriter?: StepRecord['writer']
+  /** By their id. One whose transaction is open has `isPending`. */
+  signals?: Map<string, SignalRecord & { isPending: boolean }> | undefined
+  /** The job that its end wakes. */
+  parent?: Row | undefined
   /** Resolves when the transaction of `completeIn` has ended. */
   completing?: Promise<void> | undefined
   place: Place

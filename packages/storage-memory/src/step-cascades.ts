@@ -1,4 +1,5 @@
 /* What the fate of a message means for its steps and child jobs. */
+import type { StepRecord } from '@litebus/core/adapter'
 import { cancelledByOperator } from '@litebus/core/internal'
 import type { AxisState } from './axis-state.ts'
 import type { Row } from './row.ts'
@@ -6,20 +7,26 @@ import { succeed } from './settle.ts'
 
 /** Passes a move, a cancellation or a purge on, after a row has ended. */
 export function cascadeEnd(state: AxisState, row: Row, now: number): void {
-  if (row.steps === undefined) return
+  if ((row.steps ?? row.signals) === undefined) return
   const byOperator = row.place === 'dead' && row.failures.at(-1)?.code === cancelledByOperator.code
   if (byOperator || row.isCancelled === true || row.place === 'gone')
-    cancelChildren(state, row, now, byOperator)
+    cancelChildren(state, row.steps?.values(), now, byOperator)
   const successor = state.byId.get(row.movedTo ?? '')
   if (successor?.payload !== 'stored' || successor.steps !== undefined) return
-  successor.steps = row.steps
+  const { steps, stepWriter, signals } = row
+  Object.assign(successor, { steps, stepWriter, signals })
   row.steps = undefined
+  row.signals = undefined
 }
 
-/** Makes a corrected row start afresh. */
+/** Makes a corrected row start afresh, unless it is a workflow. */
 export function resetSteps(state: AxisState, row: Row, now: number): void {
-  cancelChildren(state, row, now, false)
   row.lostLease = undefined
+  if (row.stepWriter === 'workflow') return
+  const steps = [...(row.steps?.values() ?? [])]
+  cancelChildren(state, steps, now, false)
+  if (steps.some(({ children, endedAt }) => children && endedAt === undefined)) state.wake(row, true)
+  row.stepWriter = undefined
   const position = (row.steps?.get('')?.position ?? 0) + 1
   row.steps = new Map([['', { name: '', kind: 'correction', position, startedAt: now }]])
 }
@@ -30,8 +37,14 @@ export function copyCorrections(state: AxisState, { steps, movedTo = '' }: Row):
   if (correction && copy) copy.steps = new Map([['', correction]])
 }
 
-function cancelChildren(state: AxisState, { steps }: Row, now: number, byOperator: boolean): void {
-  const ids = new Set([...(steps?.values() ?? [])].flatMap(({ children = [] }) => children))
+/** Cancels the unfinished children of some steps. */
+export function cancelChildren(
+  state: AxisState,
+  steps: Iterable<StepRecord> | undefined,
+  now: number,
+  byOperator: boolean,
+): void {
+  const ids = new Set([...(steps ?? [])].flatMap(({ children = [] }) => children))
   const rows: Row[] = []
   for (const id of ids) {
     const row = state.byId.get(id)

@@ -5,24 +5,25 @@ import {
   type StepRecord,
   type StepStore,
 } from '@litebus/core/adapter'
-import type { StoreParts } from './memory-store.ts'
 import { fenced, wait } from './settle.ts'
 import type { MemoryTransaction, OpenTransaction } from './transaction.ts'
+import { createMemoryWorkflows, watchChildren, type WorkflowParts } from './workflows.ts'
 
 /** Builds the steps of an inbox. */
-export function createMemorySteps({
-  state,
-  signal,
-  transactions,
-  options: { clock },
-}: Pick<StoreParts, 'state' | 'signal' | 'transactions' | 'options'>): StepStore<MemoryTransaction> {
+export function createMemorySteps(parts: WorkflowParts): StepStore<MemoryTransaction> {
+  const { state, signal, transactions } = parts
+  const { clock } = parts.options
   const save = (lease: Lease, step: StepRecord, transaction?: OpenTransaction): SettleResult => {
     const row = fenced(state, lease)
     const former = row?.steps?.get(step.name)
     if (row === undefined || former?.endedAt !== undefined) return 'leaseLost'
     const end = (isCommitted: boolean): void => {
       if (!isCommitted) return
-      if (former === undefined && step.endedAt === undefined && step.kind !== 'step') row.attempts = 1
+      const isNew = former === undefined
+      if (step.endedAt === undefined ? isNew && step.kind !== 'step' : step.writer === 'workflow')
+        Object.assign(row, { attempts: 1, losses: 0 })
+      if (isNew) watchChildren(state, row, step.children ?? [])
+      row.stepWriter = step.writer
       row.steps = (row.steps ?? new Map<string, StepRecord>()).set(step.name, step)
     }
     if (transaction === undefined) end(true)
@@ -30,6 +31,7 @@ export function createMemorySteps({
     return 'applied'
   }
   return {
+    workflows: createMemoryWorkflows(parts),
     read: (id) =>
       Promise.resolve(
         [...(state.byId.get(id)?.steps?.values() ?? [])].sort((a, b) => a.position - b.position),

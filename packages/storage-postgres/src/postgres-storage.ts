@@ -293,7 +293,7 @@ function openStorage(
       ownerSession,
       schema,
       lateCalls: lateCalls[axis],
-      migrated: () => migrated(),
+      migrated: (run?: Run) => migrated(run),
       checkedServers,
       binding,
       watch,

@@ -79,7 +79,7 @@ export interface StoreParts {
   /** Rejects if this package does not support the schema; queries only until the check has passed. */
   readonly ready: (run: Run) => Promise<void>
   /** The part of `ready` that a read needs. */
-  readonly migrated: () => Promise<void>
+  readonly migrated: (run?: Run) => Promise<void>
   readonly watch: PartitionWatch
   /** Whether the schema check has passed, so that `ready` sends no query. */
   readonly isReady: () => boolean
@@ -120,7 +120,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
   const { maxPendingRows } = options
   const pending = maxPendingRows === undefined ? undefined : createPendingLimit(context, maxPendingRows)
   const groups = new GroupLeasings(context)
-  const idleGroups = createIdleGroups(context)
+  const idleGroups = createIdleGroups({ ...context, installation: parts.installation })
   const readSchema =
     (by: Database): Run =>
     (text, values) =>
@@ -254,6 +254,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
   const jobParts = {
     ...context,
     installation: parts.installation,
+    binding: parts.binding,
     ready: parts.migrated,
     wake: () => {
       signals.raiseAll()

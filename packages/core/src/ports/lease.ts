@@ -51,6 +51,8 @@ export interface LeasedEnvelope {
   readonly firstFailureAt?: Date
   /** The number of its runs that a stop has aborted, if any. */
   readonly abortedRuns?: number
+  /** True if the message has steps with a `writer`, whose effects another handler would repeat. */
+  readonly hasSteps?: boolean
   /** True if the message lost its last leases. It runs alone, since it may be crashing its process. */
   readonly suspect: boolean
 }

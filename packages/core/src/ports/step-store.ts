@@ -1,4 +1,5 @@
 import type { Lease, SettleResult } from './lease.ts'
+import type { WorkflowStore } from './workflow-store.ts'
 
 /** One named step of a message. Its times are by the clock of the bus, in milliseconds since the epoch. */
 export interface StepRecord {
@@ -8,28 +9,41 @@ export interface StepRecord {
   readonly kind: 'step' | 'sleep' | 'children' | 'correction'
   /** Orders the steps by their last write. */
   readonly position: number
-  /** When its successful run or its wait began. */
+  /** When it began. */
   readonly startedAt: number
   /** Absent while it waits, or if it has failed. */
   readonly endedAt?: number | undefined
-  /** The end of a sleep. */
+  /** The end of a sleep, the deadline of its children, or the time of its next attempt. */
   readonly dueAt?: number | undefined
   /** The ids of its child jobs. */
   readonly children?: readonly string[] | undefined
-  /** Whether a child has ended without a result. A redrive of the message then removes `endedAt`. */
+  /**
+   * Whether a redrive of the message reopens it. That removes `endedAt`, and from a failed `step` also `hasFailures`, `value`,
+   * `attempts` and `failureCode`.
+   */
   readonly hasFailures?: boolean | undefined
   /** Its value, which may be encrypted. */
   readonly value?: string | undefined
+  /** The kind of handler that wrote it. With one, the later leases of its message have `hasSteps`. */
+  readonly writer?: 'workflow' | 'resumable' | undefined
+  /** The attempts that its work has used. */
+  readonly attempts?: number | undefined
+  /** The code of its last failed attempt. */
+  readonly failureCode?: string | undefined
+  /** The names of the signals that end this sleep early. */
+  readonly signals?: readonly string[] | undefined
+  /** The position of the signal that it has received. */
+  readonly received?: number | undefined
 }
 
 /**
- * The steps of resumable handlers. They follow a message that is forwarded, and are deleted with its payload or when that is
- * corrected. A correction or cancellation of the message also cancels its unfinished children.
+ * The steps of messages. They follow a message that is forwarded, and are deleted with its payload. A cancellation of the message
+ * cancels its unfinished children. So does a correction, which also deletes the steps, unless a workflow wrote the last one.
  */
 export interface StepStore<TTransaction = unknown> {
   /** The steps of a row, by position. */
   read(id: string): Promise<readonly StepRecord[]>
-  /** Adds or replaces a step. The first write of a wait for time or children resets the attempts of the message. */
+  /** Adds or replaces a step. The first write of a wait, and the end of a workflow's step, reset the attempts of the message. */
   save(lease: Lease, step: StepRecord, transaction?: TTransaction): Promise<SettleResult>
   /** Runs work and saves the step that it returns, in one transaction. That uses the connections of `group`. */
   saveInTransaction(
@@ -39,6 +53,8 @@ export interface StepStore<TTransaction = unknown> {
   ): Promise<SettleResult>
   /** Whether the transaction of a failed step is gone, as with its connection. A refused statement does not count. Never rejects. */
   isLost?(transaction: TTransaction): Promise<boolean>
+  /** What workflows need besides. A store without it may ignore the members of a step from `writer` on. */
+  readonly workflows?: WorkflowStore<TTransaction>
   /** Makes the messages of released leases due now. Returns the ids of those that are not released yet, or locked. */
   wake(leases: readonly Lease[]): Promise<readonly string[]>
 }

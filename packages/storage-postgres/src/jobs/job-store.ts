@@ -1,8 +1,9 @@
 import type { JobRecord, JobStore } from '@litebus/core/adapter'
 import { failuresOf } from '../admin/query.ts'
-import type { Database } from '../database/database.ts'
+import type { Database, Run } from '../database/database.ts'
 import { isLockTimeout } from '../database/translate-error.ts'
 import { lockChangedRows } from '../operations/change-messages.ts'
+import type { PartitionBinding } from '../partition/binding.ts'
 import { selectionSql } from '../admin/selection-sql.ts'
 import { cancelledSend, isTrigger, withDeleted } from '../schema/current/timer-tables.ts'
 import type { AxisNames, Names } from '../schema/names.ts'
@@ -12,8 +13,9 @@ export interface JobParts {
   readonly database: Database
   readonly axis: AxisNames
   readonly installation: Names
+  readonly binding: PartitionBinding
   /** Rejects while the schema is not migrated. */
-  readonly ready: () => Promise<void>
+  readonly ready: (run?: Run) => Promise<void>
   /** Wakes the processors of this process. */
   readonly wake: () => void
 }

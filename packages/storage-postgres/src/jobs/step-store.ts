@@ -1,7 +1,7 @@
 import { TransactionEndedError } from '@litebus/core'
 import type { Lease, StepRecord, StepStore } from '@litebus/core/adapter'
 import { milliseconds } from '../admin/query.ts'
-import { plainArray } from '../database/array-literal.ts'
+import { plainArray, textArray } from '../database/array-literal.ts'
 import { evaluate, HeldTransactionEnded, holdTransaction } from '../database/callers-transaction.ts'
 import { completeWith } from '../database/complete-with.ts'
 import { isMarked } from '../database/database.ts'
@@ -10,20 +10,16 @@ import { statement } from '../database/statement.ts'
 import { sqlStateOf } from '../database/translate-error.ts'
 import { writeTime } from '../schema/current/function-parts.ts'
 import type { JobParts } from './job-store.ts'
+import { createWorkflowStore } from './workflow-store.ts'
 
 const doing = 'save a step'
 
 /** Builds the steps of an inbox. */
-export function createStepStore({
-  database,
-  axis,
-  installation,
-  ready,
-  wake,
-}: JobParts): StepStore<PostgresTransaction> {
+export function createStepStore(parts: JobParts): StepStore<PostgresTransaction> {
+  const { database, axis, installation, ready, wake } = parts
   const save = `${axis.fn('save_step')}($1::text::bigint, $2::text::bigint, $3::text, $4::text::uuid, $5::text, $6::text,
     $7::text::integer, $8::text::timestamptz, $9::text::timestamptz, $10::text::timestamptz, $11::text::uuid[],
-    $12::text::boolean, $13::text)`
+    $12::text::boolean, $13::text, $14::text, $15::text::integer, $16::text, $17::text::text[], $18::text::integer)`
   const saveIn = async (transaction: PostgresTransaction, values: readonly unknown[]): Promise<string> => {
     const held = holdTransaction(transaction, { doing, atOnce: true })
     try {
@@ -35,6 +31,7 @@ export function createStepStore({
     }
   }
   return {
+    workflows: createWorkflowStore(parts),
     async read(id) {
       await ready()
       const rows = await database.read(
@@ -43,8 +40,9 @@ export function createStepStore({
         `select json_strip_nulls(json_build_object('name', name, 'kind', kind, 'position', position,
           'startedAt', ${milliseconds('started_at')}::bigint, 'endedAt', ${milliseconds('ended_at')}::bigint,
           'dueAt', ${milliseconds('due_at')}::bigint,
-          'children', children, 'hasFailures', has_failures))::text, value
-        from ${installation.step} where id = $1::uuid order by position`,
+          'children', children, 'hasFailures', has_failures, 'writer', writer, 'attempts', attempts,
+          'failureCode', failure_code, 'signals', signals, 'received', received))::text, value
+        from ${installation.step} where id = $1::uuid and kind <> 'signal' order by position`,
         [id],
       )
       return rows.map(([json, value]) => ({
@@ -107,5 +105,13 @@ function valuesOf({ sequence, generation, owner, id }: Lease, step: StepRecord):
   const { name, kind, position, startedAt, endedAt, dueAt, children, hasFailures, value } = step
   const times = [startedAt, endedAt, dueAt].map((ms) => (ms === undefined ? ms : new Date(ms).toISOString()))
   const ofStep = [name, kind, position, ...times, children && plainArray(children), hasFailures, value]
-  return [sequence, generation, owner, id, ...ofStep.map((one) => one?.toString() ?? null)]
+  const { writer, attempts, failureCode, signals, received } = step
+  const ofWorkflow = [writer, attempts, failureCode, signals && textArray(signals), received]
+  return [
+    sequence,
+    generation,
+    owner,
+    id,
+    ...[...ofStep, ...ofWorkflow].map((one) => one?.toString() ?? null),
+  ]
 }

@@ -83,7 +83,7 @@ export async function decodeLeased(
     const row = rows[index]
     if (row === undefined) continue
     const [sequence, runs, firstFailure] = row
-    const [attempt, abortedRuns] = runs?.includes(' ') === true ? runs.split(' ') : [runs]
+    const [attempt, abortedRuns = '0', stepWriter] = runs?.includes(' ') === true ? runs.split(' ') : [runs]
     const lease = shortLived({ id: String(row[3]), sequence: String(sequence), owner, generation })
     let message: StoredMessage
     try {
@@ -93,7 +93,8 @@ export async function decodeLeased(
       continue
     }
     const envelope = shortLived({ lease, message, attempt: Number(attempt), suspect })
-    if (abortedRuns !== undefined) Object.assign(envelope, { abortedRuns: Number(abortedRuns) })
+    if (stepWriter !== undefined) Object.assign(envelope, { hasSteps: true })
+    if (abortedRuns !== '0') Object.assign(envelope, { abortedRuns: Number(abortedRuns) })
     envelopes.push(
       firstFailure == null ? envelope : { ...envelope, firstFailureAt: new Date(Number(firstFailure)) },
     )

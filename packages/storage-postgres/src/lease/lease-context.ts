@@ -12,6 +12,7 @@ import { NotAdmitted, tenantLimitsArgument, withinLimits } from './limit-stateme
 import type { ParkedMessages } from './parked-messages.ts'
 import type { LostResponses } from './lost-responses.ts'
 import type { TenantRotation } from './tenant-rotation.ts'
+import { knowsWorkflows } from '../schema/current/line.ts'
 
 /** Dependencies of the leasing operations. */
 export interface LeaseContext {
@@ -55,7 +56,7 @@ export function filterArguments(request: LeaseRequest): readonly unknown[] {
     storedGroup(request.group),
     request.tenants ?? null,
     request.contracts ?? null,
-    selectorSet(request.handles),
+    selectorSet(request.handles, knowsWorkflows),
     selectorSet(
       request.paused?.map((name): ContractSelector => ({ name })).concat(request.except ?? []) ??
         request.except,
@@ -65,12 +66,12 @@ export function filterArguments(request: LeaseRequest): readonly unknown[] {
 }
 
 /** A JSON object with the keys `version:name` and `*:name`. They are sorted, so that equal sets share a scan position. */
-function selectorSet(selectors: readonly ContractSelector[] | undefined): string | null {
+function selectorSet(selectors: readonly ContractSelector[] | undefined, ...flags: string[]): string | null {
   if (selectors === undefined) return null
   const keys = selectors.flatMap(({ name, versions = ['*'] }) =>
     versions.map((version) => `${String(version)}:${name}`),
   )
-  return JSON.stringify(Object.fromEntries(keys.sort().map((key) => [key, true])))
+  return JSON.stringify(Object.fromEntries([...keys.sort(), ...flags].map((key) => [key, true])))
 }
 
 /** How the function `lease` is called. */

@@ -5,6 +5,7 @@ import {
   type DedupStore,
   type ServiceClaim,
   type ServiceProfile,
+  type StepStore,
   type TimerStore,
 } from '@litebus/core/adapter'
 import { lentBehind, LibraryClient, type RunInLibrary } from '../database/library-client.ts'
@@ -139,6 +140,21 @@ export function storageFor<TTransaction extends object>(
     > = store
     const completeBatch = store.completeBatchInTransaction?.bind(store)
     const { sagas, steps } = store
+    const stepsOf = ({ workflows, ...plain }: StepStore<PostgresTransaction>): StepStore<TTransaction> => ({
+      ...plain,
+      isLost: async (transaction) =>
+        !isOpen(library, transaction) || (plain.isLost?.(clientOf(transaction)) ?? false),
+      save: async (lease, step, transaction) =>
+        plain.save(lease, step, transaction === undefined ? undefined : clientOf(transaction)),
+      saveInTransaction: (lease, work, options) => plain.saveInTransaction(lease, lent(work), options),
+      ...(workflows && {
+        workflows: {
+          ...workflows,
+          signal: async (signal, transaction) =>
+            workflows.signal(signal, transaction === undefined ? undefined : clientOf(transaction)),
+        },
+      }),
+    })
     return {
       ...own,
       ...(sagas && {
@@ -156,16 +172,7 @@ export function storageFor<TTransaction extends object>(
           remove: async (key, transaction) => sagas.remove(key, clientOf(transaction)),
         },
       }),
-      ...(steps && {
-        steps: {
-          ...steps,
-          isLost: async (transaction) =>
-            !isOpen(library, transaction) || (steps.isLost?.(clientOf(transaction)) ?? false),
-          save: async (lease, step, transaction) =>
-            steps.save(lease, step, transaction === undefined ? undefined : clientOf(transaction)),
-          saveInTransaction: (lease, work, options) => steps.saveInTransaction(lease, lent(work), options),
-        },
-      }),
+      ...(steps && { steps: stepsOf(steps) }),
       ...(completeBatch && {
         completeBatchInTransaction: (leases, work, options) => completeBatch(leases, lent(work), options),
       }),

@@ -4,6 +4,7 @@ import { version3 } from './upgrades/v3.ts'
 import { version4 } from './upgrades/v4.ts'
 import { version5 } from './upgrades/v5.ts'
 import { version6 } from './upgrades/v6.ts'
+import { version7 } from './upgrades/v7.ts'
 
 /** All versions, oldest first. The first has no statements, since a new installation gets the current schema. */
 export const migrations: readonly Migration[] = [
@@ -21,6 +22,7 @@ export const migrations: readonly Migration[] = [
   version4,
   version5,
   version6,
+  version7,
 ]
 
 /** The version that this package works with. */

@@ -70,8 +70,10 @@ export interface Names {
   readonly sagaJob: string
   /** Their deferred trigger. */
   readonly sagaReportTrigger: string
-  /** The steps of resumable handlers. */
+  /** The steps and signals of workflows. */
   readonly step: string
+  /** The workflows that may be able to continue. */
+  readonly wakeUp: string
   /** The owning service. */
   readonly service: string
   /** The place of the store among the partitions of that service. */
@@ -196,6 +198,7 @@ export function namesOf(schemaName: string, prefix: string, relocations?: Reloca
     sagaJob: qualify('saga_job'),
     sagaReportTrigger: relocations?.get('saga_report_plain') ?? `${schema}.saga_report_plain`,
     step: qualify('inbox_step'),
+    wakeUp: qualify('inbox_wake_up'),
     service: qualify('service'),
     partition: qualify('partition'),
     partitionTenant: qualify('partition_tenant'),

@@ -7,6 +7,17 @@ export function hasEnding({ result, movedTo }: Lease): boolean {
   return (result ?? movedTo) !== undefined
 }
 
+/** A `jsonb` value has at most 256 MiB. */
+const lengthPerPortion = 16 * 2 ** 20
+
+/** Divides leases so that the results of each part fit into one statement. */
+export function inPortions(leases: readonly Lease[]): Iterable<readonly Lease[]> {
+  let length = 0
+  return Map.groupBy(leases, ({ result = '' }) =>
+    Math.floor((length += result.length) / lengthPerPortion),
+  ).values()
+}
+
 /** The argument of {@link recordEndings}. */
 export function endingsOf(leases: readonly Lease[]): string {
   const endings = leases

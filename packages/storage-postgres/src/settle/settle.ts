@@ -8,7 +8,7 @@ import {
 import type { Database, Run } from '../database/database.ts'
 import type { AxisNames } from '../schema/names.ts'
 import { byOwner, leaseArrays, leaseKey } from './lease-arrays.ts'
-import { endingsOf, hasEnding, recordEndings, runTimesOf } from './endings.ts'
+import { endingsOf, hasEnding, inPortions, recordEndings, runTimesOf } from './endings.ts'
 
 type Failed = Exclude<SettleOutcome, { readonly kind: 'succeeded' }>
 
@@ -46,7 +46,7 @@ export async function settle(
     const applied: string[] = []
     for (const part of parts) applied.push(...(await part(run)))
     const withResult = succeeded.filter((lease) => hasEnding(lease) && applied.includes(leaseKey(lease)))
-    if (withResult.length > 0) await run(recordEndings(axis, '$1::text'), [endingsOf(withResult)])
+    for (const some of inPortions(withResult)) await run(recordEndings(axis, '$1::text'), [endingsOf(some)])
     return applied
   }
   const together = async (run: Run): Promise<string[]> => {

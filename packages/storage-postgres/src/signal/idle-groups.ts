@@ -3,7 +3,7 @@ import { coalesce, defaultGroup } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
 import { storedGroup } from '../database/group-name.ts'
 import { lanePrefix } from '../schema/current/group-parts.ts'
-import type { AxisNames } from '../schema/names.ts'
+import type { AxisNames, Names } from '../schema/names.ts'
 
 /** An idle group still leases this often, which advances its scan positions and runs its housekeeping. */
 const ownLeaseMs = 60_000
@@ -19,19 +19,25 @@ export interface IdleGroups {
   leased(group: string, batch: LeaseBatch): void
 }
 
-/** Leased rows and all rows with an ordering key count as work, so the query need not know the rules of leasing. */
+/** Wake-ups, leased rows and all rows with an ordering key count as work, so the query need not know the rules of leasing. */
 export function createIdleGroups({
   database,
-  axis: { queue },
+  axis: { axis, queue },
+  installation,
   monotonic,
 }: {
   readonly database: Database
   readonly axis: AxisNames
+  readonly installation: Names
   readonly monotonic: () => number
 }): IdleGroups {
   const idleUntil = new Map<string, number>()
   let restsUntil = Number.NEGATIVE_INFINITY
   let slowReads = 0
+  const wakeUp =
+    axis === 'inbox'
+      ? `(select 0 from ${installation.wakeUp} w where w.group_name = p_group order by w.id limit 1)`
+      : 'null'
   // Each subquery is ordered like its index. Taking a transaction id fails on a demoted server, as a sweep would.
   const text = `select p_group, (date_part('epoch', (
         select q.due_at from ${queue} q where q.group_name = p_group and q.due_at is not null and q.lane is null
@@ -40,7 +46,7 @@ export function createIdleGroups({
         (select q.seq from ${queue} q where q.group_name = p_group and q.due_at is null and q.lane is null
           order by q.seq + 0 limit 1),
         (select q.seq from ${queue} q where q.lane > ${lanePrefix} and q.lane < ${lanePrefix} || ':'
-          order by q.lane, q.seq limit 1))::text,
+          order by q.lane, q.seq limit 1), ${wakeUp})::text,
       (date_part('epoch', clock_timestamp() - statement_timestamp()) * 1000)::text, pg_current_xact_id()::text
     from unnest($1::text[]) g(p_group)`
   const read = coalesce(async (groups: readonly string[]) => {

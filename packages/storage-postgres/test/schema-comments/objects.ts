@@ -107,7 +107,12 @@ export const objectComments: Record<string, string> = {
   inbox_reset_steps: 'Deletes the steps of a message whose payload is deleted or corrected',
   inbox_move_steps: 'Passes steps on to the row that replaces their message',
   inbox_cancel_steps: 'Passes a cancellation on to the child jobs',
-  inbox_reopen_steps: 'Makes a redriven message read its failed children again',
+  inbox_reopen_steps: 'Makes a redriven message try its failed steps and read its failed children again',
+  inbox_signal: 'Stores a signal for an unfinished job',
+  inbox_watch_children: 'Makes the ends of jobs wake their parent',
+  inbox_wake_job: 'Stores a wake-up, and notifies its group',
+  inbox_wake_parent: 'Stores a wake-up for the parent of a job that has ended',
+  inbox_apply_wake_ups: 'Makes the woken jobs of a group due if they can continue',
   citus_mark: 'Makes Citus use two-phase commit. Its triggers are disabled on other servers',
   citus_prepare: 'Hands citus_marker to Citus, and enables one trigger per call',
 }

@@ -1,18 +1,33 @@
-/** The comments on the table of steps. */
+/** The comments on the tables of workflows. */
 export const stepTables: Record<string, [table: string, columns: Record<string, string>]> = {
   inbox_step: [
-    'The steps of resumable handlers. Their times are by the clock of the bus',
+    'The steps and signals of workflows. The times of steps are by the clock of the bus',
     {
       id: 'Id of the message',
-      started_at: 'When its successful run or its wait began',
-      ended_at: 'Null while it waits',
-      due_at: 'The end of a sleep',
-      position: 'Orders the steps by their last write. For a correction, the number of corrections',
-      has_failures: 'Whether a child has ended without a result',
-      kind: 'step, sleep, children or correction',
-      name: 'Given by the handler; empty for a correction',
+      started_at: 'When it began, or the signal was sent',
+      ended_at: 'Null while it waits, or if it has failed',
+      due_at: 'The end of a sleep, the deadline of its children, or the time of its next attempt',
+      position:
+        'Orders the steps by their last write, and the signals by their commit. For a correction, the number of corrections',
+      has_failures: 'Whether a redrive reopens it',
+      kind: 'step, sleep, children, signal or correction',
+      name: 'Given by the handler; empty for a correction, and a UUID for a signal',
       children: 'Ids of its child jobs',
-      value: 'Its value or the ends of its children, as JSON that may be encrypted',
+      value: 'Its value, its error or the ends of its children, as JSON that may be encrypted',
+      writer: 'The kind of handler that wrote it: workflow or resumable',
+      attempts: 'The attempts that its work has used',
+      failure_code: 'The code of its last failed attempt',
+      signals: 'The names of the signals that end this sleep, or the name of this signal',
+      received: 'The position of the signal that it has received',
+    },
+  ],
+  inbox_wake_up: [
+    'Jobs that got a signal, or whose child has ended. The next lease of their group checks if they can continue',
+    {
+      group_name: 'Handler group; empty for the default group',
+      id: 'Id of the job',
+      nonce: 'Keeps concurrent writers apart',
+      is_forced: 'Whether the job becomes due whatever its steps are',
     },
   ],
 }

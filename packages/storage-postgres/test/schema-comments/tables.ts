@@ -44,6 +44,7 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
       priority: 'As in inbox_queue; null means normal',
       original_body: 'The payload before an operator corrected it',
       has_steps: 'Whether it may have rows in inbox_step',
+      step_writer: 'The writer of its last step',
     },
   ],
   inbox_queue: [
@@ -71,6 +72,7 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
       priority: '0 normal, 1 high, 2 low',
       progress: 'The progress of a job',
       was_released: 'Tells a postponed row from a delayed one',
+      parent_id: 'The job that its end wakes',
       is_awaited: 'A saga waits for the report of this job',
       turn_runs: 'Runs that its key has had in its current turn',
       extra_runs: 'Runs that used no attempt, and continue the backoff',

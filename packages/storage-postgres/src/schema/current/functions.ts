@@ -31,6 +31,7 @@ import { findTenantsFunction, tenantFrontFunction } from './tenant-front.ts'
 import { unblockTimerFunction } from './timer-dead-letters.ts'
 import { timerFunctions } from './timer-functions.ts'
 import { triggerFunctions } from './timer-triggers.ts'
+import { wakeUpFunctions } from './wake-ups.ts'
 
 /** Creates or replaces every function but `enqueue`. A replaced function keeps its privileges and triggers. */
 export function currentFunctions(names: Names): readonly string[] {
@@ -43,6 +44,7 @@ export function currentFunctions(names: Names): readonly string[] {
     announceFailureFunction(names),
     ...sagaFunctions(names),
     ...stepFunctions(names),
+    ...wakeUpFunctions(names),
     enterPartitionFunction(names),
     // A movable store has a fence of its own, and no package before version 5 opens one.
     ...(names.isMovable

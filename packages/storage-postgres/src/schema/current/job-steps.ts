@@ -1,4 +1,4 @@
-/* The steps of resumable handlers. Triggers tie them to their message, so that they also cover the statements of released packages. */
+/* The steps of workflows and resumable handlers. Triggers tie them to their message, so that they also cover the statements of released packages. */
 import { cancelledByOperator } from '@litebus/core/internal'
 import { literal, type Names } from '../names.ts'
 import { cancelAsOperator, leasingSettings, onePlan } from './function-parts.ts'
@@ -15,17 +15,23 @@ export function stepFunctions(names: Names): readonly string[] {
     drop_steps: `delete from ${step} s where s.id = old.id;
   return null;`,
     reset_steps: `if new.body is not null then
-    update ${message} m set has_steps = true where m.seq = old.seq;
-    perform ${cancelChildren}(old.id, false);
     -- A run whose lease has expired must not store a step for the former payload.
     update ${queue} q set generation = null, owner = null where q.seq = old.seq and q.lease_expires_at is null;
+    if old.step_writer = 'workflow' then return null; end if;
+    update ${message} m set has_steps = true, step_writer = null where m.seq = old.seq;
+    perform ${cancelChildren}(old.id, false);
+    perform ${inbox.fn('wake_job')}(old.id, true) from ${step} s where s.id = old.id and s.children is not null and s.ended_at is null;
     insert into ${step} as s (id, started_at, position, kind, name) values (old.id, now(), 1, 'correction', '')
     on conflict (id, name) do update set position = s.position + 1;
   end if;
-  delete from ${step} s where s.id = old.id and (s.name <> '' or new.body is null);
+  delete from ${step} s where s.id = old.id and (s.kind not in ('correction', 'signal') or new.body is null);
   return null;`,
-    move_steps: `${idOf('new')}
-  update ${message} m set has_steps = true where m.id = new.moved_to and m.has_steps is null and m.body is not null;
+    move_steps: `-- Waits for the senders of signals.
+  perform from ${message} m where m.seq = new.seq for share;
+  ${idOf('new')}
+  update ${message} m set has_steps = true,
+    step_writer = (select o.step_writer from ${message} o where o.seq = new.seq and new.rerun_id is null)
+  where m.id = new.moved_to and m.has_steps is null and m.body is not null;
   if found and new.rerun_id is null then
     update ${step} s set id = new.moved_to where s.id = v_id;
   elsif found then
@@ -38,6 +44,8 @@ export function stepFunctions(names: Names): readonly string[] {
   perform ${cancelChildren}(v_id, tg_argv[0] = 'operator');
   return null;`,
     reopen_steps: `${idOf('old')}
+  update ${step} s set has_failures = null, value = null, attempts = null, failure_code = null
+  where s.id = v_id and s.has_failures and s.kind = 'step';
   update ${step} s set ended_at = null where s.id = v_id and s.has_failures;
   return null;`,
   }
@@ -82,25 +90,38 @@ export function stepTriggers({ inbox }: Names): readonly string[] {
 function saveFunction({ inbox, step }: Names): string {
   return `create or replace function ${inbox.fn('save_step')}(
   p_seq bigint, p_generation bigint, p_owner text, p_id uuid, p_name text, p_kind text, p_position integer,
-  p_started_at timestamptz, p_ended_at timestamptz, p_due_at timestamptz, p_children uuid[], p_has_failures boolean, p_value text
+  p_started_at timestamptz, p_ended_at timestamptz, p_due_at timestamptz, p_children uuid[], p_has_failures boolean, p_value text,
+  p_writer text default null, p_attempts integer default null, p_failure_code text default null, p_signals text[] default null,
+  p_received integer default null
 ) returns text
 language plpgsql volatile
 set enable_seqscan = off set jit = off ${onePlan}
 as $litebus$
+declare
+  v_is_new boolean;
+  v_attempts integer;
 begin
-  perform from ${inbox.queue} q
+  select q.attempts into v_attempts from ${inbox.queue} q
   where q.seq = p_seq and (q.generation = p_generation and q.owner = p_owner) is true for update;
   if not found then return 'lost'; end if;
-  update ${inbox.message} m set has_steps = true where m.seq = p_seq and m.has_steps is null;
-  insert into ${step} (id, started_at, ended_at, due_at, position, has_failures, kind, name, children, value)
-  values (p_id, p_started_at, p_ended_at, p_due_at, p_position, p_has_failures, p_kind, p_name, p_children, p_value)
+  update ${inbox.message} m set has_steps = true, step_writer = p_writer
+  where m.seq = p_seq and (m.has_steps is null or m.step_writer is distinct from p_writer);
+  insert into ${step} (id, started_at, ended_at, due_at, position, has_failures, kind, name, children, value,
+    writer, attempts, failure_code, signals, received)
+  values (p_id, p_started_at, p_ended_at, p_due_at, p_position, p_has_failures, p_kind, p_name, p_children, p_value,
+    p_writer, p_attempts, p_failure_code, p_signals, p_received)
   on conflict do nothing;
-  if not found then
-    update ${step} s set ended_at = p_ended_at, position = p_position, has_failures = p_has_failures, value = p_value
+  v_is_new := found;
+  if not v_is_new then
+    update ${step} s set ended_at = p_ended_at, due_at = p_due_at, position = p_position, has_failures = p_has_failures, value = p_value,
+      writer = p_writer, attempts = p_attempts, failure_code = p_failure_code, signals = p_signals, received = p_received
     where s.id = p_id and s.name = p_name and s.ended_at is null;
     if not found then return 'lost'; end if;
-  elsif p_ended_at is null and p_kind <> 'step' then
-    update ${inbox.queue} q set attempts = 1 where q.seq = p_seq and q.attempts > 1;
+  elsif p_children is not null then
+    perform ${inbox.fn('watch_children')}(p_id, p_children);
+  end if;
+  if v_attempts > 1 and (p_ended_at is null and v_is_new and p_kind <> 'step' or p_ended_at is not null and p_writer = 'workflow') then
+    update ${inbox.queue} q set attempts = 1, losses = 0 where q.seq = p_seq;
   end if;
   return 'applied';
 end $litebus$`
@@ -109,11 +130,11 @@ end $litebus$`
 /** The triggers of the cancelled rows continue with the grandchildren. */
 function cancelChildrenFunction({ inbox, step }: Names): string {
   const { message, queue, done } = inbox
-  return `create or replace function ${inbox.fn('cancel_children')}(p_id uuid, p_by_operator boolean) returns void
+  return `create or replace function ${inbox.fn('cancel_children')}(p_id uuid, p_by_operator boolean, p_step text default null) returns void
 ${leasingSettings}
 as $litebus$
 declare
-  v_ids uuid[] := array(select unnest(s.children) from ${step} s where s.id = p_id);
+  v_ids uuid[] := array(select unnest(s.children) from ${step} s where s.id = p_id and (s.name = p_step) is not false);
   v_seqs bigint[];
 begin
   -- Each round follows the children that have moved to another group.

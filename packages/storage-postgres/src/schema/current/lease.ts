@@ -41,7 +41,7 @@ const maxSteps = '1000'
  * - `p_priority`: null means `normal`, from a caller that reads no other line. If another has rows, it leases nothing.
  * - `p_turns`, `p_starts`, `p_passes_suspects`: for tenant limits, see `tenant_front`.
  * - `p_runs_per_turn`: the runs that a key gets before it goes to the back.
- * - `p_tells_aborts`: append the aborted runs, if any, to `o_attempts`. Released callers rely on the number of columns.
+ * - `p_tells_aborts`: append the aborted runs and the writer of steps, if any, to `o_attempts`. Released callers rely on the number of columns.
  */
 export function leaseFunction(shared: Names, names: AxisNames): string {
   return sql`
@@ -87,6 +87,7 @@ declare
   v_generation bigint;
   v_ended integer := 0;
   v_parked bigint := 0;
+  v_has_woken boolean := false;
 begin
   ${isolationGuard}
 
@@ -101,6 +102,8 @@ begin
   ${recordKeys(names)}
 
   ${endLostLeases(names)}
+
+  ${names.axis === 'inbox' ? applyWakeUps(shared) : '-- An outbox has no workflows to wake.'}
 
   ${returnHeader()}
 end $litebus$`
@@ -219,6 +222,10 @@ function chooseRows(names: AxisNames): string {
 }
 
 function writeLeases(names: AxisNames): string {
+  const remarks =
+    names.axis === 'inbox'
+      ? "coalesce(coalesce(l.aborted_runs, 0) || ' ' || m.step_writer, l.aborted_runs::text)"
+      : 'l.aborted_runs'
   const { queue } = names
   const wakes = 'q.is_asleep and q.seq in (select unnest(v_woken))'
   return step(
@@ -241,7 +248,7 @@ function writeLeases(names: AxisNames): string {
         where q.ctid = any (v_tids)
         returning q.seq, q.attempts, q.first_failure_at, q.aborted_runs
       )
-      select l.seq::text, concat_ws(' ', l.attempts, case when p_tells_aborts then l.aborted_runs end),
+      select l.seq::text, concat_ws(' ', l.attempts, case when p_tells_aborts then ${remarks} end),
         (date_part('epoch', l.first_failure_at) * 1000)::bigint::text, m.id::text,
         (date_part('epoch', m.created_at) * 1000)::bigint::text, nullif(m.tenant, ''), m.contract_name,
         m.contract_version::text, m.ordering_key, m.idempotency_key, m.metadata, m.trace, m.body
@@ -268,6 +275,20 @@ function endLostLeases(names: AxisNames): string {
   )
 }
 
+function applyWakeUps({ inbox, wakeUp }: Names): string {
+  return step(
+    {
+      name: 'apply_wake_ups',
+      purpose: 'Make the workflows due that can continue. The next call leases them.',
+    },
+    sql`
+    if exists (select from ${wakeUp} w where w.group_name = p_group) then
+      v_has_woken := ${inbox.fn('apply_wake_ups')}(p_group);
+      if v_has_woken then v_next_due := v_now; end if;
+    end if;`,
+  )
+}
+
 function returnHeader(): string {
   return step(
     {
@@ -279,7 +300,7 @@ function returnHeader(): string {
       'generation', coalesce(v_generation, 0), 'sequence', v_sequence, 'now', ${micros('v_now')},
       'front', ${micros('coalesce(v_front, v_now)')}, 'unscopedFront', ${micros('v_unscoped')},
       'nextDue', ${micros('v_next_due')}, 'tenant', v_tenant, 'suspects', v_suspects[:200]::text[], 'parked', v_parked,
-      'more', v_is_full or v_has_dropped or v_steps >= ${maxSteps} or v_ended > 0 or v_exhausted is not null
+      'more', v_is_full or v_has_dropped or v_has_woken or v_steps >= ${maxSteps} or v_ended > 0 or v_exhausted is not null
         or p_limits is not null and (v_generation is not null or cardinality(v_lanes) > 0 and v_suspects is null),
       'hasWaiting', v_anchors is not null or v_front_waits is true and v_generation is null,
       'isFull', v_is_full, 'bytesLeft', v_bytes_left, 'hasPriorities', v_has_priorities, 'visits', v_visits, 'xmin', v_xmin,

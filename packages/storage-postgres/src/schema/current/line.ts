@@ -40,14 +40,21 @@ export const lineNames = 'p_priority, p_limits'
 /** True for rows `q` that scan positions cover. With tenant limits, each tenant has a position of its own. */
 export const isScanned: string = `(p_limits is null or ${tenantOfRow} is null)`
 
+/** The key in `p_handles` of a caller that knows workflows. Packages from before version 7 would repeat their steps. */
+export const knowsWorkflows = 'workflows'
+
 /** Queue rows `q` with `m.is_wanted` by the filter, `m.tenant`, and `m.bytes`, which is read without loading a large body. */
-export function rowsWithMessages({ queue, message }: AxisNames): string {
+export function rowsWithMessages({ axis, queue, message }: AxisNames): string {
+  const isKnown =
+    axis === 'inbox'
+      ? ` and (m.step_writer is distinct from 'workflow' or p_handles -> '${knowsWorkflows}' is not null)`
+      : ''
   const selected = (set: string): string =>
     `coalesce(${set} -> (m.contract_version || ':' || m.contract_name), ${set} -> ('*:' || m.contract_name))`
   return `${queue} q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or ${selected('p_handles')} is not null)
+        and (p_handles is null or ${selected('p_handles')} is not null${isKnown})
         and (p_except is null or ${selected('p_except')} is null) as is_wanted
       from ${message} m where m.seq = q.seq offset 0) m`
 }

@@ -31,7 +31,7 @@ export function messageTables(names: AxisNames): readonly string[] {
   causation_id text,
   source_id text,
   priority smallint,
-  original_body bytea${ofInbox('has_steps boolean')}
+  original_body bytea${ofInbox('has_steps boolean')}${ofInbox('step_writer text')}
 ) with (autovacuum_vacuum_insert_scale_factor = 0.05)`,
     // Cheaper to write and to read than the default; servers can be built without it.
     `do $litebus$ begin
@@ -68,7 +68,7 @@ end $litebus$`,
   was_released boolean,
   turn_runs smallint,
   extra_runs integer,
-  aborted_runs integer${ofInbox('is_awaited boolean')}
+  aborted_runs integer${ofInbox('is_awaited boolean')}${ofInbox('parent_id uuid')}
 ) with (
   fillfactor = 34,
   autovacuum_vacuum_scale_factor = 0.01,

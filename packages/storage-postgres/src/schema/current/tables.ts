@@ -16,6 +16,7 @@ export function currentTables(names: Names): readonly string[] {
     ...timerTables(names),
     ...sagaTables(names),
     stepTable(names),
+    wakeUpTable(names),
     ...operationTables(names),
     ...contentColumns(names).map(
       ([table, column]) => `alter table ${table} alter column ${column} set statistics 0`,
@@ -244,8 +245,23 @@ function stepTable({ step }: Names): string {
   name text collate "C",
   children uuid[],
   value text,
+  writer text,
+  attempts integer,
+  failure_code text,
+  signals text[],
+  received integer,
   primary key (id, name)
 )`
+}
+
+function wakeUpTable({ wakeUp }: Names): string {
+  return `create table ${wakeUp} (
+  group_name text collate "C",
+  id uuid,
+  nonce uuid default gen_random_uuid(),
+  is_forced boolean not null,
+  primary key (group_name, id, nonce)
+) with (autovacuum_vacuum_scale_factor = 0, autovacuum_vacuum_threshold = 1000, autovacuum_vacuum_cost_delay = 0)`
 }
 
 function operationTables(names: Names): readonly string[] {

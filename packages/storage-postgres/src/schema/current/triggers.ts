@@ -53,6 +53,11 @@ function jobTriggers(names: Names): readonly Trigger[] {
   execute function ${names.fn('saga_report')}()`,
     ],
     [6, ...stepTriggers(names)],
+    [
+      7,
+      `create or replace trigger wake_parent after delete on ${inbox.queue} for each row
+  when (old.parent_id is not null) execute function ${inbox.fn('wake_parent')}()`,
+    ],
   ]
 }
 

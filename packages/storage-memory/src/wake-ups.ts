@@ -1,0 +1,39 @@
+import type { SignalRecord } from '@litebus/core/adapter'
+import type { AxisState } from './axis-state.ts'
+import type { Row } from './row.ts'
+import { wait } from './settle.ts'
+
+const copyResultsMs = 60_000
+
+/** Makes the woken jobs of a group due if they can continue. A job with a lease keeps its wake-up. */
+export function applyWakeUps(state: AxisState, request: { readonly group?: string }, now: number): void {
+  for (const [row, isForced] of state.wakeUps) {
+    const queue = state.queueOf(row.message)
+    if (queue !== state.queueOf(request) || (row.lease ?? row.lostLease) !== undefined) continue
+    state.wakeUps.delete(row)
+    const delayMs = isForced ? 0 : delayOf(state, row)
+    if (row.place !== 'queue' || row.dueAt <= now + delayMs) continue
+    queue.due.remove([row])
+    wait(state, row, now, delayMs)
+  }
+}
+
+/** The committed signals that no step has received, the oldest first. */
+export function unreceivedSignals({ steps, signals }: Row, names?: readonly string[]): SignalRecord[] {
+  const received = new Set([...(steps?.values() ?? [])].map((step) => step.received))
+  return [...(signals?.values() ?? [])].flatMap(({ isPending, ...signal }) =>
+    isPending || received.has(signal.position) || names?.includes(signal.name) === false ? [] : signal,
+  )
+}
+
+function delayOf(state: AxisState, row: Row): number {
+  let delayMs = Number.POSITIVE_INFINITY
+  for (const { endedAt, children, signals } of row.steps?.values() ?? []) {
+    if (endedAt !== undefined) continue
+    if (signals !== undefined && unreceivedSignals(row, signals).length > 0) return 0
+    if (children === undefined) continue
+    if (children.findLast((id) => state.byId.get(id)?.parent === row) === undefined) return 0
+    delayMs = copyResultsMs
+  }
+  return delayMs
+}

@@ -1,0 +1,99 @@
+import type { NewSignal, SignalOutcome, WorkflowStore } from '@litebus/core/adapter'
+import type { AxisState } from './axis-state.ts'
+import type { StoreParts } from './memory-store.ts'
+import { tenantOf, type Row } from './row.ts'
+import { cancelChildren } from './step-cascades.ts'
+import type { MemoryTransaction, OpenTransaction } from './transaction.ts'
+import { unreceivedSignals } from './wake-ups.ts'
+
+/** What steps and signals need of an inbox. */
+export type WorkflowParts = Pick<StoreParts, 'state' | 'signal' | 'transactions' | 'options'>
+
+const lockOf = (id: string): string => `signals\0${id}`
+
+/** Builds the signals and wake-ups of an inbox. */
+export function createMemoryWorkflows(parts: WorkflowParts): WorkflowStore<MemoryTransaction> {
+  const { state, signal, transactions, options } = parts
+  const withRow = <T>(id: string, use: (row: Row) => T): Promise<T | undefined> => {
+    const row = state.byId.get(id)
+    return Promise.resolve(row && use(row))
+  }
+  state.onWakeUp = () => {
+    signal.raise()
+  }
+  return {
+    async signal(pending, given) {
+      const transaction = given === undefined ? transactions.begin() : transactions.use(given)
+      try {
+        return await transaction.write(async () => storeSignal(parts, await pending, transaction))
+      } finally {
+        if (given === undefined) transaction.commit()
+      }
+    },
+    readSignals: async (id, { names, limit }) =>
+      (await withRow(id, (row) => unreceivedSignals(row, names).slice(0, limit))) ?? [],
+    hasSender: (id) => Promise.resolve(transactions.isLocked(lockOf(id))),
+    watchChildren: async (id, children) =>
+      (await withRow(id, (row) => watchChildren(state, row, children))) === true,
+    measureChildren(children) {
+      const rows = children.flatMap((id) => state.byId.get(id) ?? [])
+      return Promise.resolve({
+        bytes: rows.reduce((sum, { result = '' }) => sum + Buffer.byteLength(result), 0),
+        endedAt: rows.reduce((last, { endedAt = 0 }) => Math.max(last, endedAt), 0),
+      })
+    },
+    cancelChildren: (id, step) =>
+      withRow(id, ({ steps }) => {
+        const chosen = [...(steps?.values() ?? [])].filter(({ name }) => name === (step ?? name))
+        cancelChildren(state, chosen, options.clock.now(), false)
+      }),
+    keepFailures: (id, names) =>
+      withRow(id, ({ steps }) => {
+        for (const step of names.flatMap((name) => steps?.get(name) ?? []))
+          steps?.set(step.name, { ...step, hasFailures: undefined })
+      }),
+    wake: (id) =>
+      withRow(id, (row) => {
+        state.wake(row, true)
+      }),
+  }
+}
+
+/** See `WorkflowStore.watchChildren`. */
+export function watchChildren(state: AxisState, parent: Row, children: readonly string[]): boolean {
+  const rows = children.flatMap((id) => state.byId.get(id) ?? []).filter(({ place }) => place === 'queue')
+  for (const row of rows) row.parent = parent
+  return rows.length === children.length
+}
+
+async function storeSignal(
+  parts: WorkflowParts,
+  given: NewSignal,
+  transaction: OpenTransaction,
+): Promise<SignalOutcome | 'full'> {
+  const { state, transactions, options } = parts
+  const { id, jobId, jobName, tenantId = '', name, value, limits } = given
+  await transactions.takeTurn(lockOf(jobId), transaction)
+  const { pending } = transactions.use(transaction)
+  const row =
+    state.byId.get(jobId) ?? pending.find((one) => one.state === state && one.row.message.id === jobId)?.row
+  if (row?.message.contractName !== jobName || tenantOf(row) !== tenantId) return 'notFound'
+  if (row.signals?.has(id) === true) return 'alreadySent'
+  if (row.movedTo !== undefined) return storeSignal(parts, { ...given, jobId: row.movedTo }, transaction)
+  if (row.place !== 'queue') return 'alreadyEnded'
+  row.signals ??= new Map()
+  const { signals } = row
+  const earlier = [...signals.values()]
+  const bytes = [...earlier, given].reduce((sum, one) => sum + Buffer.byteLength(one.value), 0)
+  if (earlier.length >= limits.count || bytes > limits.bytes) return 'full'
+  // The clock has only milliseconds.
+  const sentAt = Math.max(options.clock.now(), (earlier.at(-1)?.sentAt ?? 0) + 0.001)
+  const signal = { position: earlier.length + 1, name, sentAt, value, isPending: true }
+  signals.set(id, signal)
+  transaction.ends.push((isCommitted) => {
+    signal.isPending = false
+    if (isCommitted) state.wake(state.byId.get(row.movedTo ?? '') ?? row)
+    else signals.delete(id)
+  })
+  return 'sent'
+}

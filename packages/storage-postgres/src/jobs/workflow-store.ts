@@ -1,0 +1,98 @@
+import { TransactionEndedError } from '@litebus/core'
+import type { NewSignal, SignalOutcome, WorkflowStore } from '@litebus/core/adapter'
+import { textArray } from '../database/array-literal.ts'
+import { evaluate, HeldTransactionEnded, holdTransaction } from '../database/callers-transaction.ts'
+import type { PostgresTransaction } from '../database/postgres-client.ts'
+import { micros } from '../schema/current/function-parts.ts'
+import { unreceivedSignals } from '../schema/current/wake-ups.ts'
+import type { JobParts } from './job-store.ts'
+
+/** Builds the signals and wake-ups of an inbox. */
+export function createWorkflowStore(parts: JobParts): WorkflowStore<PostgresTransaction> {
+  const { database, axis, installation, ready, wake } = parts
+  return {
+    signal: async (signal, transaction) => (await sendSignal(parts, signal, transaction)) as SignalOutcome,
+    async readSignals(id, { names, limit }) {
+      await ready()
+      const rows = await database.read(
+        'read signals',
+        `select g.position::text, g.signals[1], ${micros('g.started_at')}::text, g.value
+        ${unreceivedSignals(installation, '$1::uuid')} and (g.signals && $2::text::text[]) is not false
+        order by g.position limit $3::integer`,
+        [id, names === undefined ? null : textArray(names), limit],
+      )
+      return rows.map(([position, name, sentAt, value]) => ({
+        position: Number(position),
+        name: String(name),
+        sentAt: Number(sentAt) / 1000,
+        value: String(value),
+      }))
+    },
+    async hasSender(id) {
+      const unlocked = await database.run(
+        'read signals',
+        `select null from ${axis.message} where id = $1::uuid for share skip locked`,
+        [id],
+      )
+      return unlocked.length === 0
+    },
+    async watchChildren(id, children) {
+      const [[areWatched] = []] = await database.run(
+        'watch child jobs',
+        `select ${axis.fn('watch_children')}($1::uuid, $2::uuid[])::text`,
+        [id, children],
+      )
+      return areWatched === 'true'
+    },
+    async measureChildren(children) {
+      const [[bytes, endedAt] = []] = await database.read(
+        'read child jobs',
+        `select sum(e.bytes)::text, ${micros('max(e.ended_at)')}::text from ${axis.message} m cross join lateral (
+          select octet_length(d.result) as bytes, d.ended_at from ${axis.done} d where d.seq = m.seq
+          union all select 0, x.ended_at from ${axis.dead} x where x.seq = m.seq offset 0) e
+        where m.id = any ($1::uuid[])`,
+        [children],
+      )
+      return { bytes: Number(bytes), endedAt: Number(endedAt) / 1000 }
+    },
+    async cancelChildren(id, step) {
+      await database.contended({ doing: 'cancel child jobs', lock: id }, (run) =>
+        run(`select ${axis.fn('cancel_children')}($1::uuid, false, $2::text)::text`, [id, step ?? null]),
+      )
+    },
+    async keepFailures(id, steps) {
+      await database.run(
+        'save a step',
+        `update ${installation.step} set has_failures = null where id = $1::uuid and name = any ($2::text::text[])`,
+        [id, textArray(steps)],
+      )
+    },
+    async wake(id) {
+      await database.run('wake a job', `select ${axis.fn('wake_job')}($1::uuid, true)::text`, [id])
+      wake()
+    },
+  }
+}
+
+async function sendSignal(
+  { database, axis, binding, ready, wake }: JobParts,
+  signal: Promise<NewSignal>,
+  transaction: PostgresTransaction | undefined,
+): Promise<string> {
+  const doing = 'send a signal'
+  const call = `${axis.fn('signal')}($1::text::uuid, $2::text, $3::text, $4::text, $5::text, $6::text, $7::text::integer, $8::text::bigint)`
+  const held = transaction && holdTransaction(transaction, { doing, atOnce: false })
+  try {
+    const { jobId, jobName, tenantId = '', id, name, value, limits } = await signal
+    const values = [jobId, jobName, tenantId, id, name, value, String(limits.count), String(limits.bytes)]
+    await ready(held?.run)
+    if (held !== undefined) return await held.write(...binding.guard([evaluate(call), values], [], 'callers'))
+    const [[answer] = []] = await database.transaction(doing, (run) => run(`select ${call}`, values))
+    wake()
+    return String(answer)
+  } catch (error) {
+    throw error instanceof HeldTransactionEnded ? new TransactionEndedError() : error
+  } finally {
+    held?.release()
+  }
+}

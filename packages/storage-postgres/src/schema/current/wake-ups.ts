@@ -1,0 +1,151 @@
+/*
+ * Signals and the ends of children wake their job through the table `inbox_wake_up`. They only insert into it. An update of the
+ * job's queue row would deadlock with batches, fail under repeatable read, and be overwritten by the release of a running job.
+ */
+import type { Names } from '../names.ts'
+import { notifyGroup } from './append-wake.ts'
+import { leasingSettings } from './function-parts.ts'
+import { lineSettings } from './line.ts'
+import { groupOf } from './message-columns.ts'
+
+const wakeUpsPerCall = '1000'
+
+/** The functions that store and apply wake-ups. */
+export function wakeUpFunctions(names: Names): readonly string[] {
+  return [wakeJob, wakeParent, watchChildren, signal, applyWakeUps].map((create) => create(names))
+}
+
+/** The `from` and `where` clauses for the signals `g` of a job that no step has received. */
+export function unreceivedSignals({ step }: Names, id: string): string {
+  return `from ${step} g where g.id = ${id} and g.kind = 'signal'
+      and g.position <> all (array(select r.received from ${step} r where r.id = ${id} and r.received is not null))`
+}
+
+function wakeJob(names: Names): string {
+  const { inbox, wakeUp, sleeper } = names
+  return `create or replace function ${inbox.fn('wake_job')}(p_id uuid, p_is_forced boolean) returns void
+${leasingSettings}
+as $litebus$
+declare
+  v_group text := (select ${groupOf('m')} from ${inbox.message} m where m.id = p_id);
+begin
+  if v_group is null then return; end if;
+  insert into ${wakeUp} (group_name, id, is_forced) values (v_group, p_id, p_is_forced);
+  perform ${notifyGroup(names, inbox)} from ${sleeper} t
+  where t.axis = 'inbox' and t.group_name = v_group and t.expires_at > clock_timestamp() limit 1;
+end $litebus$`
+}
+
+/** A trigger, so that the wake-up commits with the end of the child, whoever ends it. */
+function wakeParent({ inbox }: Names): string {
+  return `create or replace function ${inbox.fn('wake_parent')}() returns trigger
+language plpgsql volatile security definer set search_path = pg_catalog, pg_temp
+as $litebus$
+begin
+  perform ${inbox.fn('wake_job')}(old.parent_id, false);
+  return null;
+end $litebus$`
+}
+
+function watchChildren({ inbox }: Names): string {
+  const { message, queue } = inbox
+  return `create or replace function ${inbox.fn('watch_children')}(p_id uuid, p_children uuid[]) returns boolean
+${leasingSettings}
+as $litebus$
+declare
+  v_seqs bigint[] := array(select m.seq from ${message} m where m.id = any (p_children));
+begin
+  update ${queue} set parent_id = p_id where seq = any (array(
+    select q.seq from ${queue} q where q.seq = any (v_seqs) and q.parent_id is distinct from p_id for update skip locked));
+  return (select count(*) from ${queue} q where q.seq = any (v_seqs) and q.parent_id = p_id) = cardinality(p_children);
+end $litebus$`
+}
+
+/** Senders lock the message, which leases and settlements do not need. */
+function signal({ inbox, step }: Names): string {
+  const { message, queue, done } = inbox
+  return `create or replace function ${inbox.fn('signal')}(
+  p_id uuid, p_contract text, p_tenant text, p_signal_id text, p_name text, p_value text, p_max_count integer, p_max_bytes bigint
+) returns text
+${leasingSettings}
+as $litebus$
+declare
+  v_seq bigint;
+  v_moved_to uuid;
+  v_count integer;
+  v_bytes bigint;
+begin
+  for v_round in 1..100 loop
+    -- Unlike a lock, an update also keeps senders apart under repeatable read.
+    update ${message} m set has_steps = true
+    where m.id = p_id and (m.contract_name = p_contract and m.tenant = p_tenant) is true returning m.seq into v_seq;
+    if not found then return 'notFound'; end if;
+    if exists (select from ${step} s where s.id = p_id and s.name = p_signal_id) then return 'alreadySent'; end if;
+    exit when exists (select from ${queue} q where q.seq = v_seq);
+    v_moved_to := (select d.moved_to from ${done} d where d.seq = v_seq);
+    if v_moved_to is null then return 'alreadyEnded'; end if;
+    p_id := v_moved_to;
+  end loop;
+  select count(*) + 1, coalesce(sum(octet_length(s.value)), 0) + octet_length(p_value) into v_count, v_bytes
+  from ${step} s where s.id = p_id and s.kind = 'signal';
+  if v_count > p_max_count or v_bytes > p_max_bytes then return 'full'; end if;
+  insert into ${step} (id, started_at, position, kind, name, signals, value)
+  values (p_id, clock_timestamp(), v_count, 'signal', p_signal_id, array[p_name], p_value);
+  perform ${inbox.fn('wake_job')}(p_id, false);
+  return 'sent';
+end $litebus$`
+}
+
+/** Waits for no lock. A job that is leased or locked keeps one wake-up. Returns whether the caller should lease again. */
+function applyWakeUps(names: Names): string {
+  const { inbox, step, wakeUp } = names
+  const { message, queue } = inbox
+  return `create or replace function ${inbox.fn('apply_wake_ups')}(p_group text) returns boolean
+${lineSettings}
+as $litebus$
+declare
+  v_job record;
+  v_step record;
+  v_seq bigint;
+  v_children uuid[];
+  v_delay interval;
+  v_has_changed boolean := false;
+begin
+  for v_job in
+    select w.id, bool_or(w.is_forced) as is_forced, array_agg(w.nonce order by w.is_forced desc) as nonces
+    from (select w.* from ${wakeUp} w where w.group_name = p_group order by w.id limit ${wakeUpsPerCall}) w group by w.id
+  loop
+    v_seq := (select m.seq from ${message} m where m.id = v_job.id);
+    perform from ${queue} q where q.seq = v_seq and q.generation is null for update skip locked;
+    if found then
+      v_delay := case when v_job.is_forced then interval '0' end;
+      <<steps>>
+      for v_step in select s.children, s.signals from ${step} s
+        where s.id = v_job.id and s.ended_at is null and s.kind in ('sleep', 'children')
+      loop
+        exit when v_delay = interval '0';
+        if v_step.children is null then
+          continue when not exists (select ${unreceivedSignals(names, 'v_job.id')} and g.signals && v_step.signals);
+        else
+          v_children := v_step.children;
+          v_delay := interval '1 minute';
+          -- Children start in their order, so the last one tends to end last.
+          for v_index in reverse cardinality(v_children)..1 loop
+            continue steps when exists (select from ${queue} q
+              where q.seq = (select m.seq from ${message} m where m.id = v_children[v_index]) and q.parent_id = v_job.id);
+          end loop;
+        end if;
+        v_delay := interval '0';
+      end loop;
+      update ${queue} q set due_at = clock_timestamp() + v_delay, queued_at = clock_timestamp()
+      where q.seq = v_seq and (q.due_at > clock_timestamp() + v_delay) is true;
+    elsif exists (select from ${queue} q where q.seq = v_seq) then
+      v_job.nonces := v_job.nonces[2:];
+    end if;
+    delete from ${wakeUp} where ctid = any (array(select w.ctid from ${wakeUp} w
+      where w.group_name = p_group and w.id = v_job.id and w.nonce = any (v_job.nonces) for update skip locked));
+    v_has_changed := v_has_changed or found;
+  end loop;
+  return v_has_changed;
+end $litebus$`
+}
