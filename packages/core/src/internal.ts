@@ -20,6 +20,7 @@ export {
 export { warnOfMissingInternal, type SdkInternal } from './util/logging/missing-internal.ts'
 export { createLogThrottle, type LogThrottle } from './util/logging/log-throttle.ts'
 export {
+  wiringKey,
   wiringOf,
   withWiring,
   type ProcessorWiring,
@@ -81,6 +82,13 @@ export { appendTimers } from './store-kit/stores/append-timers.ts'
 export { announceFailedSteps, nextTimerCall, timerCallsOf } from './api/handlers/timer-calls.ts'
 export { timerLimits } from './store-kit/stores/timer-limits.ts'
 export { refuseMisspelt } from './engine-kit/writers/option-names.ts'
+export {
+  stepHostKey,
+  type AttemptDecision,
+  type FailedAttempt,
+  type StepAttempts,
+  type StepHost,
+} from './api/jobs/step-attempts.ts'
 export { defaultMaxMessageBytes } from './engine-kit/writers/message-writer.ts'
 export {
   groupWaitingInstruments,

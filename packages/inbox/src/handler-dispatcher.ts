@@ -12,12 +12,13 @@ import {
   type LeasedEnvelope,
   type RegisteredHandler,
 } from '@litebus/core/adapter'
-import { isPostponed, isTransactionEndedByHandler, reasonOfResult } from '@litebus/core/internal'
+import { isPostponed, isTransactionEndedByHandler, reasonOfResult, wiringOf } from '@litebus/core/internal'
 import type { DispatchContext, Dispatcher, DispatchOutcome } from '@litebus/processing'
 import { batchingOf, handleTogether, type HandlerBatches } from './batching.ts'
 import { dispatchInTransaction, noTransactionReporter } from './dispatch-in-transaction.ts'
-import type { DispatchSteps } from './dispatch-steps.ts'
+import type { DispatchSteps, Outcome } from './dispatch-steps.ts'
 import { createDuplicateWaits } from './duplicate-waits.ts'
+import { createStepFence } from './features/workflows.ts'
 import { handlerOf } from './handler-overrides.ts'
 import { MessageContext } from './message-context.ts'
 import { tellFailedAfterwards } from './open-completion.ts'
@@ -71,12 +72,15 @@ export function createHandlerDispatcher<TTransaction, TRow extends DecodedMessag
   const lines = createBoundedLines({ clock })
   const now = (): Date => new Date(clock.now())
   const waitIfDuplicate = createDuplicateWaits(waited, givenUp, random)
+  const waitAfter = (messageId: string, error: unknown): Outcome =>
+    steps.waitAfter(error) ?? waitIfDuplicate(messageId, error)
+  const fence = createStepFence(clock, givenUp)
   const onNoTransaction = noTransactionReporter(givenUp)
   const contextOf = (
     { handler, envelope, row, dispatch }: HandlerCall<TTransaction, TRow>,
     transaction?: TTransaction,
   ): MessageContext<TTransaction> => {
-    const parts = { dispatch, store, now }
+    const parts = { dispatch, store, now, waitAfter }
     const context = new MessageContext(
       handler,
       envelope,
@@ -96,6 +100,8 @@ export function createHandlerDispatcher<TTransaction, TRow extends DecodedMessag
   ): Promise<DispatchOutcome> | DispatchOutcome => {
     const { contract, message } = row
     const handler = registry.find(contract.name, contract.version)
+    const fenced = fence(handler, envelope)
+    if (fenced !== undefined) return fenced
     const call = { handler, envelope, row, dispatch: context }
     if (handler.transactional === true) {
       const inTransaction = async (transaction: TTransaction): Promise<DispatchOutcome> => {
@@ -108,7 +114,7 @@ export function createHandlerDispatcher<TTransaction, TRow extends DecodedMessag
         context,
         handle: inTransaction,
         onNoTransaction,
-      }).catch((error: unknown) => steps.waitAfter(error) ?? waitIfDuplicate(envelope.message.id, error))
+      }).catch((error: unknown) => waitAfter(envelope.message.id, error))
     }
     const own = contextOf(call)
     const result = handler.handle(message, own)
@@ -171,6 +177,12 @@ export function createHandlerDispatcher<TTransaction, TRow extends DecodedMessag
     async dispatch(envelopes, context, spans) {
       const [{ lease, message: first }] = envelopes
       const handler = handlerOf(registry, first) as Required<RegisteredHandler<TTransaction>>
+      // The batch is then split.
+      const fenced = fence(
+        handler,
+        envelopes.find(({ hasSteps }) => hasSteps),
+      )
+      if (fenced !== undefined) return fenced
       const decoded = await Promise.all(
         envelopes.map(async (envelope) => ({ envelope, row: await steps.decode(envelope.message) })),
       )
@@ -242,6 +254,8 @@ interface HandlerCall<TTransaction, TRow> {
 
 function outcomeOf(result: HandlerResult): DispatchOutcome {
   const failed = failureOfResult(result)
+  const keyError = result?.kind === 'retry' ? wiringOf(result).keyError : undefined
+  if (keyError !== undefined) return { kind: 'unavailable', delayMs: 0, keyError }
   if (isPostponed(result))
     return {
       kind: 'unavailable',

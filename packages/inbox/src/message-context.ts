@@ -1,7 +1,9 @@
 import type { ClockContext, HandlingContext, StoredMessage, TraceContext } from '@litebus/core'
 import type { Lease, LeasedEnvelope, RegisteredHandler } from '@litebus/core/adapter'
-import { leaseKey, setSagaCause, storedMessageKey } from '@litebus/core/internal'
+import { leaseKey, setSagaCause, stepHostKey, storedMessageKey } from '@litebus/core/internal'
 import type { DispatchContext } from '@litebus/processing'
+import type { Outcome } from './dispatch-steps.ts'
+import { stepHostOf } from './features/workflows.ts'
 import { HandlerCompletion, type CompletionTerms } from './open-completion.ts'
 
 /** The inputs of a handler context, besides handler and message. */
@@ -9,6 +11,8 @@ export interface ContextParts<TTransaction>
   extends Omit<CompletionTerms<TTransaction>, 'lease'>, ClockContext {
   /** The transaction that completes the message, if any. */
   readonly transaction?: TTransaction
+  /** Decides on an error of rolled-back work, and rejects if that uses an attempt. */
+  readonly waitAfter: (messageId: string, error: unknown) => Outcome
 }
 
 /**
@@ -38,6 +42,8 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
   declare readonly transaction?: TTransaction
   readonly #dispatch: DispatchContext
   readonly #store: CompletionTerms<TTransaction>['store']
+  readonly #handler: Pick<RegisteredHandler<TTransaction>, 'acceptsSteps'>
+  readonly #waitAfter: ContextParts<TTransaction>['waitAfter']
   readonly #lease: Lease
   readonly #message: StoredMessage
   /** Created when the handler first calls `completeIn`. */
@@ -45,12 +51,14 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
 
   /** Copies the message's metadata. */
   constructor(
-    { name }: Pick<RegisteredHandler<TTransaction>, 'name'>,
+    handler: Pick<RegisteredHandler<TTransaction>, 'name' | 'acceptsSteps'>,
     { message, attempt, lease }: LeasedEnvelope,
-    { dispatch, store, transaction, now }: ContextParts<TTransaction>,
+    { dispatch, store, transaction, now, waitAfter }: ContextParts<TTransaction>,
   ) {
     this.messageId = message.originalId ?? message.id
-    this.handler = name
+    this.handler = handler.name
+    this.#handler = handler
+    this.#waitAfter = waitAfter
     this.contract = { name: message.contractName, version: message.contractVersion }
     this.attempt = attempt
     this.headers = message.headers ?? {}
@@ -84,6 +92,11 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
     Object.defineProperty(this.prototype, storedMessageKey, {
       get(this: MessageContext<unknown>) {
         return this.#message
+      },
+    })
+    Object.defineProperty(this.prototype, stepHostKey, {
+      get(this: MessageContext<unknown>) {
+        return stepHostOf(this.#handler, this.#dispatch, (error) => this.#waitAfter(this.#message.id, error))
       },
     })
     Object.defineProperty(this.prototype, leaseKey, {

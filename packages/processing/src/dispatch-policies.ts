@@ -49,7 +49,7 @@ export function createDispatchPolicies(base: DispatchPolicy, { overrides }: Disp
 }
 
 /** A handler does not inherit a `maxDelayMs` that would shorten its own initial delay. */
-function mergeBackoff(inherited: BackoffOptions, own: BackoffOptions): BackoffOptions {
+export function mergeBackoff(inherited: BackoffOptions, own: BackoffOptions): BackoffOptions {
   const { maxDelayMs = Infinity, ...uncapped } = inherited
   return { ...((own.initialDelayMs ?? 0) > maxDelayMs ? uncapped : inherited), ...definedOptions(own) }
 }

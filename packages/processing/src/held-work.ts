@@ -1,6 +1,13 @@
 import type { Clock } from '@litebus/core'
 import type { Lease, LeasedEnvelope, LeaseGuard } from '@litebus/core/adapter'
-import { bodyBytes, withTimeoutOr } from '@litebus/core/internal'
+import {
+  bodyBytes,
+  stepHostKey,
+  withTimeoutOr,
+  type AttemptDecision,
+  type FailedAttempt,
+  type StepAttempts,
+} from '@litebus/core/internal'
 import type { DispatchPolicies, DispatchPolicy } from './dispatch-policies.ts'
 import type { DispatchContext, DispatchOutcome } from './dispatcher.ts'
 
@@ -14,6 +21,8 @@ export interface WorkTerms {
   readonly stopping: AbortSignal
   /** Runs the `afterDispatch` hook. */
   readonly completing: (work: HeldWork) => Promise<DispatchOutcome>
+  /** Decides on a failed attempt of a step. */
+  readonly decideStep: (work: HeldWork, attempt: FailedAttempt) => AttemptDecision
 }
 
 /** A completion waits in an open transaction, whose connection or locks the settle of its predecessor may need. */
@@ -36,7 +45,7 @@ interface LeaseValidity {
  */
 export class HeldWork {
   /** The row. */
-  readonly envelope: LeasedEnvelope
+  envelope: LeasedEnvelope
   /** The pass that counts it. */
   readonly pass: Pass
   /** Local expiry of the lease, by the monotonic clock. */
@@ -194,6 +203,22 @@ export class HeldWork {
     return this.#terms.completing(this)
   }
 
+  /** What a workflow needs to give each step its own attempts and timeout. */
+  stepAttempts(): StepAttempts {
+    const { executionBudgetMs: timeoutMs } = this.policy
+    return {
+      timeoutMs,
+      decide: (attempt) => this.#terms.decideStep(this, attempt),
+      setTimed: (isTimed) => {
+        if (!this.cancelled)
+          this.endsAt = isTimed ? this.#terms.clock.monotonic() + timeoutMs : Number.MAX_VALUE
+      },
+      restart: () => {
+        if (this.envelope.attempt > 1) this.envelope = { ...this.envelope, attempt: 1 }
+      },
+    }
+  }
+
   /** Shares the signals of the first row of its batch, so that aborting any row aborts the batch. */
   join(first: HeldWork): void {
     this.#context = first.#context
@@ -238,6 +263,10 @@ class WorkContext implements DispatchContext {
 
   completing(): Promise<DispatchOutcome> {
     return this.#work.completing()
+  }
+
+  get [stepHostKey](): StepAttempts {
+    return this.#work.stepAttempts()
   }
 
   get isEnding(): boolean {

@@ -7,6 +7,8 @@ import type { PassSummary } from './held-work.ts'
 export interface ProcessorMetrics {
   /** Counts a finished pass. */
   passed(summary: PassSummary): void
+  /** Counts a failed attempt of a workflow's step. */
+  stepFailed(): void
   /** Counts a fault of the loop. */
   readonly loopError: () => void
   /** Records the duration of one dispatch in milliseconds. */
@@ -43,6 +45,9 @@ export function createProcessorMetrics(
       count(instruments.persistSkipped, summary.outcomeLost)
       count(instruments.persistRejected, summary.outcomeLost)
       count(instruments.persistFailed, summary.persistFailed)
+    },
+    stepFailed() {
+      count(instruments.failed, 1)
     },
     loopError() {
       count(instruments.loopErrors, 1)

@@ -99,6 +99,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     policies: createDispatchPolicies(options, options.dispatcher),
     stopping: stopping.signal,
     completing: (work) => afterSuccess(work, { ...options, errorLog }),
+    decideStep: (work, attempt) => runner.decideStep(work, attempt),
   }
   const isIdle = (): boolean => (held.size === 0 && leaseCalls.size === 0) || hasEnded
   /** True while the loop waits for capacity. While it waits for work, a freed slot need not trigger a poll. */

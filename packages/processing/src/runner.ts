@@ -1,4 +1,4 @@
-import type { ErrorContext, Failure } from '@litebus/core'
+import type { ErrorContext } from '@litebus/core'
 import { backoffDelayMs, type SettleOutcome, type LeasedEnvelope } from '@litebus/core/adapter'
 import {
   hasTenantRate,
@@ -11,6 +11,7 @@ import {
 } from '@litebus/core/internal'
 import { abandon, abortedByStop, createDispatch, notRun, overBudget, wasStopped } from './dispatch.ts'
 import type { DispatchOutcome } from './dispatcher.ts'
+import { createFailures, type Failures } from './failures.ts'
 import type { HeldWork, WorkResult } from './held-work.ts'
 import { createOverdueShare } from './overdue-share.ts'
 import { createPlainContracts } from './plain-contracts.ts'
@@ -22,7 +23,7 @@ import type { ReleaseCallback, SettleCallback } from './settler.ts'
 import { timeoutBudgetOf } from './timeout-budgets.ts'
 
 /** Runs queued rows, at most `concurrency` at a time, and hands their outcomes to the settler. */
-export interface Runner {
+export interface Runner extends Pick<Failures, 'decideStep'> {
   /** Rows being dispatched. */
   readonly running: number
   /** Slots that no dispatch uses. */
@@ -92,9 +93,7 @@ export function createRunner(options: RunnerOptions): Runner {
     for (const behind of queue.cutKey(work)) giveBack(behind, delayMs)
   }
   const refunds = createRefunds(options, giveBack)
-  /** Whether a message whose last attempt has failed runs again, because `timeoutBudget` allows no more dead letters. */
-  const isKeptAlive = ({ policy }: HeldWork, { category }: Failure): boolean =>
-    policy.override?.timeoutBudget !== false && timeouts?.applies(category) === true && !timeouts.take()
+  const failures = createFailures(options, timeouts)
   /** Drops a row whose lease was lost. If this processor has leased the row again, the newer lease is released. */
   const leave = (work: HeldWork): void => {
     giveBackRestOfKey(work)
@@ -137,26 +136,9 @@ export function createRunner(options: RunnerOptions): Runner {
       done(work, resultOf[settled.kind])
     }
   }
-  const tellError = (
-    { envelope: { message, attempt } }: HeldWork,
-    outcome: DispatchOutcome,
-    next: ErrorContext['next'],
-  ): void => {
-    if (!('error' in outcome) || outcome.error === undefined) return
-    const { id: messageId, contractName: name, contractVersion: version, tenantId, correlationId } = message
-    if (next === 'retry') {
-      const { failure } = outcome
-      options.errorLog.triedAgain({ messageId, contract: name, attempt, failure }, outcome.error)
-    }
-    options.onError(outcome.error, {
-      messageId,
-      contract: { name, version },
-      attempt,
-      failure: outcome.failure,
-      next,
-      ...(tenantId === undefined ? {} : { tenantId }),
-      ...(correlationId === undefined ? {} : { correlationId }),
-    })
+  const tellError = (work: HeldWork, outcome: DispatchOutcome, next: ErrorContext['next']): void => {
+    if ('error' in outcome)
+      failures.report(work, outcome.error, { attempt: work.envelope.attempt, failure: outcome.failure, next })
   }
   /** Handles a completion of unknown result. The last attempt is left to expire, which dead-letters it if it had failed. */
   const unconfirmed = (work: HeldWork, outcome: DispatchOutcome): void => {
@@ -221,14 +203,14 @@ export function createRunner(options: RunnerOptions): Runner {
     if (settlement.kind === 'release') {
       const delayMs = announceRelease(work.envelope, outcome, settlement.delayMs)
       giveBack(work, delayMs)
-      giveBackRestOfKey(work, delayMs)
+      // A postponed message can be woken or cancelled, and its key then continues before that time.
+      giveBackRestOfKey(work, 'isPostponed' in outcome ? undefined : delayMs)
       return
     }
     const { outcome: settled } = settlement
     if (settled.kind === 'succeeded') timeouts?.succeeded()
     // Rejected messages bypass the timeout budget: a retry would not help.
-    if (settled.kind === 'deadLettered' && outcome.kind === 'failed' && isKeptAlive(work, settled)) {
-      options.onKeptAlive(work.envelope.message.id, settled)
+    if (settled.kind === 'deadLettered' && outcome.kind === 'failed' && failures.keepsAlive(work, settled)) {
       tellError(work, outcome, 'retry')
       refunds.keptAlive(work, outcome.retryAfterMs)
       return
@@ -379,6 +361,7 @@ export function createRunner(options: RunnerOptions): Runner {
     get outcomes() {
       return outcomes
     },
+    decideStep: failures.decideStep,
     pump,
     release,
     releaseQueued,

@@ -81,7 +81,7 @@ function failureOf(
 }
 
 /** The requested delay, clamped to the store's range; the backoff if it is missing or `NaN` (from a bad header). */
-function delayOf(askedMs: unknown, attempt: number, { backoff, random }: SettlementPolicy): number {
+export function delayOf(askedMs: unknown, attempt: number, { backoff, random }: SettlementPolicy): number {
   if (isDelay(askedMs)) return boundedDelayMs(askedMs)
   return backoffDelayMs(attempt, backoff, random)
 }

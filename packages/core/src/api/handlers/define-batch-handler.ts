@@ -52,6 +52,7 @@ const shape: OptionShape<BatchHandlerOptions<unknown>> = {
   backoff: handlerShape.backoff,
   timeoutBudget: handlerShape.timeoutBudget,
   timeoutMs: handlerShape.timeoutMs,
+  acceptsSteps: handlerShape.acceptsSteps,
   maxMessages: optional.integer(defaultMaxMessages, { min: 1, max: 1000 }),
   skipMiddleware: handlerShape.transactional,
   handle: 'function',

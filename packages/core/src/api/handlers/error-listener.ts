@@ -15,6 +15,8 @@ export interface ErrorContext {
   readonly failure: Failure
   /** What happens next: another attempt, or none. */
   readonly next: 'retry' | 'deadLetter'
+  /** The step of a workflow that has failed. `attempt` and `next` are then its own: the workflow may catch its final failure. */
+  readonly step?: string
   /** Tenant of the message. */
   readonly tenantId?: string
   /** Its correlation id. */

@@ -20,6 +20,7 @@ export const handlerShape: OptionShape<MessageHandler<unknown>> = {
     checks.that(typeof value === 'boolean', `expected ${name} to be true or false, found ${typeof value}`)
   }),
   maxPerCommit: optional.integer(undefined, { min: 1, max: 1000 }),
+  acceptsSteps: 'boolean?',
   batch: 'any?',
   handle: 'function',
 }
@@ -32,6 +33,7 @@ const methodNames: ReadonlySet<string> = new Set([
   'timeoutBudget',
   'timeoutMs',
   'maxPerCommit',
+  'acceptsSteps',
   'batch',
 ])
 

@@ -16,7 +16,7 @@ export interface RetryResult {
   readonly afterMs?: number
   /** Set by `postpone`: this run does not count as an attempt. */
   readonly isPostponed?: boolean
-  /** Set by a saga that postpones the message. */
+  /** Set by a saga or workflow that postpones the message. */
   readonly hold?: Hold
 }
 

@@ -40,6 +40,12 @@ export interface MessageHandler<T, TTransaction = unknown> {
    * @defaultValue 1
    */
   readonly maxPerCommit?: number
+  /**
+   * Runs a message even if a workflow has stored steps for it, and so repeats their effects. Otherwise such a message waits.
+   * `defineWorkflow` sets it. Inbox only.
+   * @defaultValue false
+   */
+  readonly acceptsSteps?: boolean
   /** Set by `defineBatchHandler`. `handle` then gets only the messages that run alone. */
   readonly batch?: HandlerBatching<TTransaction>
   /** Handles the message. Returns nothing, `retry(...)`, `postpone(...)` or `reject(...)`; a throw is a failure. */

@@ -10,6 +10,10 @@ export interface Wiring extends ProcessorWiring {
   readonly sagaRequests?: string | undefined
   /** Of a saga's rejection: the dead letter causes no reaction and blocks no key. */
   readonly isRepeatedStart?: true
+  /** Of a postponement: the error of the encryption key that the message waits for. */
+  readonly keyError?: unknown
+  /** For a workflow in NestJS, whose bus sends like the context of the running handler or step. */
+  readonly busSendsAsStep?: true
 }
 
 /** The wiring of every processor. The objects are only identities. */

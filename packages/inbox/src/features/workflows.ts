@@ -1,0 +1,53 @@
+import { postpone, type Clock } from '@litebus/core'
+import { deploymentDelayMs, type GivenUpLog, type Hold, type LeasedEnvelope } from '@litebus/core/adapter'
+import { stepHostKey, withWiring, type StepAttempts, type StepHost } from '@litebus/core/internal'
+import type { DispatchContext, DispatchOutcome } from '@litebus/processing'
+import type { Outcome } from '../dispatch-steps.ts'
+
+interface StepOption {
+  readonly acceptsSteps?: boolean
+}
+
+const hold: Hold = {
+  detail: 'unclaimed',
+  text: 'A workflow has begun it, but its handler has no steps and would repeat their effects.',
+  remedy:
+    'Deploy the workflow again, or cancel the message. To run it from its start, set acceptsSteps on the handler.',
+}
+
+/** Returns a check that postpones a message with steps, unless its handler accepts them. */
+export function createStepFence(
+  clock: Clock,
+  givenUp: GivenUpLog,
+): (handler: StepOption, envelope: LeasedEnvelope | undefined) => DispatchOutcome | undefined {
+  return ({ acceptsSteps }, envelope) => {
+    if (envelope?.hasSteps !== true || acceptsSteps === true) return undefined
+    const { id: messageId, contractName, createdAt } = envelope.message
+    const failure = { category: 'CONFIGURATION', code: 'HANDLER_WITHOUT_STEPS' } as const
+    const fields = { contractName, remedy: hold.remedy }
+    givenUp.report({ ...failure, as: 'skipped', messageId, place: 'inbox', fields })
+    return {
+      kind: 'unavailable',
+      delayMs: deploymentDelayMs(createdAt, clock.now()),
+      isPostponed: true,
+      hold,
+    }
+  }
+}
+
+/** `waitAfter` is the error handler of a transactional dispatch, which rethrows the errors that use an attempt. */
+export function stepHostOf(
+  { acceptsSteps = false }: StepOption,
+  dispatch: DispatchContext & { readonly [stepHostKey]?: StepAttempts },
+  waitAfter: (error: unknown) => Outcome,
+): StepHost {
+  return {
+    attempts: dispatch[stepHostKey],
+    acceptsSteps,
+    async waitAfter(error) {
+      const outcome = await Promise.resolve(waitAfter(error)).catch(() => undefined)
+      if (outcome?.kind !== 'unavailable') return undefined
+      return withWiring(postpone({ afterMs: outcome.delayMs }), { keyError: outcome.keyError })
+    },
+  }
+}
