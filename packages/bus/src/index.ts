@@ -31,6 +31,7 @@ export {
 } from './partitions/partitioned-storage.ts'
 export { asyncApiOf, type AsyncApiDocument, type AsyncApiOptions } from './asyncapi/async-api-of.ts'
 export {
+  // eslint-disable-next-line @typescript-eslint/no-deprecated
   defineResumableHandler,
   type ResumableHandlerOptions,
 } from './features/steps/define-resumable-handler.ts'
@@ -42,3 +43,16 @@ export {
   type StepContext,
   type StepValue,
 } from './features/steps/types.ts'
+export { defineWorkflow, type WorkflowOptions } from './features/steps/define-workflow.ts'
+export type {
+  NoQueryResult,
+  Received,
+  ReceivedOneOf,
+  StepOptions,
+  WorkflowChildOptions,
+  WorkflowContext,
+} from './features/steps/workflow-types.ts'
+export { isStepError, type StepError } from './features/steps/step-error.ts'
+export { sendSignal, type SignalOptions } from './features/steps/send-signal.ts'
+export { type SignalOutcome } from '@litebus/core/adapter'
+export { waitForProgress } from './features/jobs/wait-for-progress.ts'

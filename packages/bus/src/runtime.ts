@@ -26,7 +26,8 @@ import { sagaRule, withSagas } from './features/sagas/saga-plan.ts'
 import { createSagas } from './features/sagas/sagas.ts'
 import { reportOmittedVersions } from './features/sql/omitted-versions.ts'
 import { routeWithSql, sqlRule, withSqlHandlers } from './features/sql/sql-plan.ts'
-import { createSteps, type Steps } from './features/steps/steps.ts'
+import { createSignalSender } from './features/steps/send-signal.ts'
+import { createSteps } from './features/steps/steps.ts'
 import { createStreams } from './features/streams/streams.ts'
 import type { TopologyWatch } from './features/streams/topology-watch.ts'
 import { createScheduler, type Scheduler } from './features/timers/scheduler.ts'
@@ -58,7 +59,6 @@ export interface Runtime<TTransaction> {
   readonly ingresses: ReadonlyMap<string, Ingress>
   readonly workers: readonly Worker[]
   readonly jobs: Jobs<TTransaction>
-  readonly steps: Steps<TTransaction>
   readonly scheduler: Scheduler | undefined
   readonly watch: TopologyWatch | undefined
   /** The members of the bus, except those that start and stop it. */
@@ -82,6 +82,7 @@ interface Siblings<TTransaction> {
   /** Whether the bus itself keeps messages from this partition. */
   readonly withholds: () => Promise<boolean>
   readonly runtimeOf: (partition: string | undefined) => Runtime<TTransaction>
+  readonly all: () => readonly Runtime<TTransaction>[]
   /** Attached before the built-in features. */
   readonly feature: Feature<TTransaction>
 }
@@ -125,7 +126,7 @@ export function createRuntime<TTransaction>(
   const subscriptions = createSubscriptions(plan)
 
   const jobs = createJobs(plan, subscriptions, runHandlers)
-  const steps = createSteps(plan, jobs, (from) => methodsOf(from), runHandlers === undefined)
+  const steps = createSteps(plan, jobs, (from) => methodsOf(from))
   const { inbox, readSaga, ...sagas } = createSagas(plan)
   const { watch, ...streams } = siblings?.streams ?? createStreams(plan, findPeers, logger)
   const timerWriter = createTimerWriter(plan)
@@ -165,9 +166,16 @@ export function createRuntime<TTransaction>(
     options.clock,
   )
   const timersOf = createTimers(plan, sendPipeline, (partition) => writersOf(partition).timerWriter)
+  const signalPipeline = createSendPipeline(plan, [steps, siblings?.feature ?? {}])
+  const signalsOf = createSignalSender(
+    { plan, jobs },
+    signalPipeline,
+    siblings?.all ?? (() => [{ plan, jobs }]),
+  )
   const methodsOf = (from?: HandlerContext<TTransaction>): MessageSender<TTransaction> => ({
     ...senders.methodsOf(from),
     ...timersOf(from),
+    ...signalsOf(from),
   })
   const pipeline = createHandlePipeline(plan, features, (context) => ({
     ...methodsOf(context),
@@ -188,5 +196,5 @@ export function createRuntime<TTransaction>(
     [busEncryption]: options.encryption,
   }
   const engines = { relays, ingresses, workers, scheduler, watch }
-  return { plan, logger, subscriptions, features, inbox, senders, jobs, steps, api, ...writers, ...engines }
+  return { plan, logger, subscriptions, features, inbox, senders, jobs, api, ...writers, ...engines }
 }

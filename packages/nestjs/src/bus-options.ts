@@ -1,7 +1,12 @@
-import { defineResumableHandler, type BusOptions, type OpenTransaction } from '@litebus/bus'
+import { defineResumableHandler, defineWorkflow, type BusOptions, type OpenTransaction } from '@litebus/bus'
 import { defineBatchHandler, defineHandler, systemClock, type AnyMessageHandler } from '@litebus/core'
 import { isolateLogger } from '@litebus/core/adapter'
-import { createHandleInTransaction, isJob, type HandleInTransaction } from '@litebus/core/internal'
+import {
+  createHandleInTransaction,
+  isJob,
+  withWiring,
+  type HandleInTransaction,
+} from '@litebus/core/internal'
 import { createAttemptScope, type AttemptScope } from './attempt-scope.ts'
 import type { HandlerMethod } from './discovery.ts'
 import { nestLogger } from './logger.ts'
@@ -28,8 +33,8 @@ export function busOptionsOf(
     groups: Object.fromEntries(groups),
     handlers: methods
       .map((method) =>
-        method.isResumable === true
-          ? resumableOf(method, scope, open)
+        method.steps !== undefined
+          ? handlerWithSteps(method, scope, open)
           : handlerOf(method, scope, handleInHost),
       )
       .concat(options.handlers ?? []),
@@ -53,16 +58,17 @@ export function busOptionsOf(
   }
 }
 
-function resumableOf(
-  { options, call }: HandlerMethod,
+function handlerWithSteps(
+  { options, call, steps }: HandlerMethod,
   scope: AttemptScope,
   transaction: OpenTransaction<unknown> | undefined,
 ): AnyMessageHandler {
-  const { handle, ...rest } = defineResumableHandler({
-    ...options,
-    ...(transaction && { transaction }),
-    handle: call,
-  })
+  const given = { ...options, ...(transaction && { transaction }), handle: call }
+  const { handle, ...rest } =
+    // eslint-disable-next-line @typescript-eslint/no-deprecated -- for `OnResumable`
+    steps === 'workflow'
+      ? defineWorkflow(withWiring(given, { busSendsAsStep: true }))
+      : defineResumableHandler(given)
   return handlerOf({ options: rest, isBatch: false, call: handle as HandlerMethod['call'] }, scope, undefined)
 }
 

@@ -12,8 +12,11 @@ import { declareGroup, declareHandler, type Declaration } from './metadata.ts'
 /** The options of `defineHandler`. */
 export type OnMessageOptions = Omit<MessageHandler<unknown>, 'contract' | 'handle' | 'batch'>
 
-/** The options of `defineResumableHandler`. The module's `transactionHost` opens the transactions of steps. */
-export type OnResumableOptions = Omit<OnMessageOptions, 'transactional' | 'maxPerCommit'>
+/** The options of `defineWorkflow`. The module's `transactionHost` opens the transactions of steps. */
+export type OnWorkflowOptions = Omit<OnMessageOptions, 'transactional' | 'maxPerCommit' | 'acceptsSteps'>
+
+/** The options of `defineResumableHandler`. */
+export type OnResumableOptions = OnWorkflowOptions
 
 /** The options of `defineBatchHandler`. */
 export type OnBatchOptions = Omit<BatchHandlerOptions<unknown>, 'contract' | 'handle'>
@@ -53,12 +56,26 @@ export function OnMessage<T>(contract: MessageContract<T>, options?: OnMessageOp
   return decorator({ isBatch: false, options: { ...options, contract } })
 }
 
-/** Makes a method the resumable handler of a job. It returns the result. */
+/** Makes a method the workflow of a job. It returns the result. */
+export function OnWorkflow<T, TReturned>(
+  contract: JobContract<T, unknown, unknown, TReturned>,
+  options?: OnWorkflowOptions,
+): HandlerDecorator<T, TReturned>
+/** Makes a method a workflow. It is called with the payload and a `WorkflowContext`. */
+export function OnWorkflow<T>(contract: MessageContract<T>, options?: OnWorkflowOptions): HandlerDecorator<T>
+export function OnWorkflow<T>(
+  contract: MessageContract<T>,
+  options?: OnWorkflowOptions,
+): HandlerDecorator<T> {
+  return decorator({ isBatch: false, steps: 'workflow', options: { ...options, contract } })
+}
+
+/** Makes a method the resumable handler of a job. It returns the result. @deprecated Use `OnWorkflow`. */
 export function OnResumable<T, TReturned>(
   contract: JobContract<T, unknown, unknown, TReturned>,
   options?: OnResumableOptions,
 ): HandlerDecorator<T, TReturned>
-/** Makes a method a handler with steps. It is called with the payload and a `ResumableContext`. */
+/** Makes a method a handler with steps. It is called with the payload and a `ResumableContext`. @deprecated Use `OnWorkflow`. */
 export function OnResumable<T>(
   contract: MessageContract<T>,
   options?: OnResumableOptions,
@@ -67,7 +84,7 @@ export function OnResumable<T>(
   contract: MessageContract<T>,
   options?: OnResumableOptions,
 ): HandlerDecorator<T> {
-  return decorator({ isBatch: false, isResumable: true, options: { ...options, contract } })
+  return decorator({ isBatch: false, steps: 'resumable', options: { ...options, contract } })
 }
 
 /** Makes a method the handler of several messages in one transaction of the storage, like `defineBatchHandler`. */

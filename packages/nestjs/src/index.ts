@@ -4,13 +4,16 @@ export {
   HandlerGroup,
   OnBatch,
   OnMessage,
+  // eslint-disable-next-line @typescript-eslint/no-deprecated
   OnResumable,
   OnSchedule,
+  OnWorkflow,
   type HandlerDecorator,
   type OnBatchOptions,
   type OnMessageOptions,
   type OnResumableOptions,
   type OnScheduleOptions,
+  type OnWorkflowOptions,
 } from './decorators.ts'
 export { LiteBusHealthIndicator, type LiteBusHealth } from './health.ts'
 export { LiteBusModule } from './module.ts'

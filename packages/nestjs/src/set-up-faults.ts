@@ -33,14 +33,14 @@ export function methodFaults(method: HandlerMethod, module: LiteBusModuleOptions
 }
 
 function transactionFaults(
-  { implementation, options: { transactional, maxPerCommit = 1 }, isBatch, isResumable }: HandlerMethod,
+  { implementation, options: { transactional, maxPerCommit = 1 }, isBatch, steps }: HandlerMethod,
   { storage, transactionHost = false, sendOnly }: LiteBusModuleOptions,
 ): string[] {
   if (sendOnly === true) return []
   // A run that waits never returns, so a transaction around it would stay open.
-  if (isResumable === true && transactionHost !== false && types.isProxy(implementation))
+  if (steps !== undefined && transactionHost !== false && types.isProxy(implementation))
     return [
-      'expected a resumable method that no decorator such as @Transactional() wraps, found a wrapped one; remove the decorator, and use context.transactionalStep',
+      'expected a method with steps that no decorator such as @Transactional() wraps, found a wrapped one; remove the decorator, and use context.transactionalStep',
     ]
   if (maxPerCommit > 1 && transactionHost !== false)
     return [

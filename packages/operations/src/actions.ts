@@ -137,7 +137,10 @@ async function planOf(context: ServiceContext, request: Action): Promise<Plan> {
       const { body, note } = await checkCorrection(context, { axis, id }, request.body)
       const steps = (await context.storage[axis].steps?.read(id)) ?? []
       const { length } = steps.filter(({ endedAt }) => endedAt !== undefined)
-      const repeats = `Finished steps that run again: ${String(length)}. Each gets a new stepId, so undo their effects first.`
+      const repeats =
+        steps.findLast(({ kind }) => kind !== 'correction')?.writer === 'workflow'
+          ? `Finished steps that stay as they are: ${String(length)}. Their effects, values and signals belong to the former payload.`
+          : `Finished steps that run again: ${String(length)}. Each gets a new stepId, so undo their effects first.`
       return {
         messages: [{ action, axis, filter: { ids: [id] }, body }],
         note,

@@ -118,9 +118,9 @@ export interface MessageDetails {
 export interface StepSummary {
   /** The name that the handler gave it. */
   readonly name: string
-  /** What it does. */
+  /** What it does. A signal, and a wait for one, count as `sleep`. */
   readonly kind: 'step' | 'sleep' | 'children'
-  /** When its successful run or its wait began. */
+  /** When it began. */
   readonly startedAt: Date
   /** Absent while it waits. */
   readonly endedAt?: Date

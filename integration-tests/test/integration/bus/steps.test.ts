@@ -102,6 +102,7 @@ describe.each(storageKinds)('resumable handlers in %s', (kind) => {
     ])
     const job = await service.start()
     const [first = '', second = ''] = (await job.steps())[1]?.children ?? []
+    await service.bus.advance(61_000)
     await service.bus.storage.inbox.purge({ states: ['succeeded', 'parked'] })
     await service.bus.jobOf(child, first).cancel()
     await service.act({ action: 'purge', ids: [second] })
@@ -259,6 +260,7 @@ describe.each(storageKinds)('resumable handlers in %s', (kind) => {
     await first.stop()
     const plain = defineHandler({
       contract: parent,
+      acceptsSteps: true,
       handle: () => (ran.push('plain'), postpone({ afterMs: 200 })),
     })
     await using second = await release({ handlers: [plain] })
@@ -324,7 +326,7 @@ const many =
 
 it.each<[string, string, Handle]>([
   ['STEP_REPEATED', '"a" again', ({ step }) => step('a', Date.now).then(() => step('a', Date.now))],
-  ['STEP_VALUE_INVALID', 'at most 65536 bytes', many(1, 'x'.repeat(70_000))],
+  ['STEP_VALUE_INVALID', 'at most 4194304 bytes', many(1, 'x'.repeat(2 ** 22))],
   ['STEP_VALUE_INVALID', 'bigint', many(1, 1n)],
   ['STEP_VALUE_INVALID', 'Map', many(1, new Map())],
   ['STEP_VALUE_INVALID', 'in all steps', many(300, 'x'.repeat(60_000))],

@@ -69,10 +69,9 @@ async function runDueWork<TTransaction>(
 
 /** Drains the scheduler and each processor of one store once. Returns whether due work was held back. */
 async function runRound<TTransaction>(
-  { plan, workers, relays, scheduler, steps }: Runtime<TTransaction>,
+  { plan, workers, relays, scheduler }: Runtime<TTransaction>,
   { deadline, isRepeated }: Limit,
 ): Promise<boolean> {
-  await steps.wakeParents()
   await scheduler?.drain(deadline, isRepeated)
   const hasLockedTimers = scheduler !== undefined && (await countDueTimers(plan.storage.given, 1)) > 0
   for (const { engine } of [...workers, ...relays]) {

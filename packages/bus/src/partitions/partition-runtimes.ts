@@ -69,6 +69,7 @@ export function assemblePartitions<TTransaction>(
       keyOf,
       withholds: () => reception.withholds(name),
       runtimeOf: (partition) => entryOf(runtimes, partition),
+      all: () => all,
       feature: {
         ...watchLayout(layout, name, plan.options),
         onSend: placement,

@@ -207,7 +207,6 @@ export async function createTestBus<TTransaction>(
         busy.add(engine)
         await engine.processPending().finally(() => busy.delete(engine))
       }
-      for (const { steps } of runtimes) if (nextDueInMs > 0 && (await steps.wakeParents())) nextDueInMs = 0
       if (nextDueInMs > 0) return
     }
     throw new InvalidOperationError(

@@ -19,7 +19,7 @@ import type { ResolvedBusOptions } from '../../bus-options.ts'
 import { progressKey } from '../../compat/symbols.ts'
 import type { HandlerGroup } from '../../groups.ts'
 import { progressWriter } from './progress.ts'
-import { encodeProgress, encodeResult } from './values.ts'
+import { encodeProgress, encodeResult, valueLimits } from './values.ts'
 
 /** A running handler learns of a cancellation by losing its lease, so groups with jobs check their leases. */
 export function jobTuning<TTransaction>({
@@ -36,7 +36,7 @@ export function jobTuning<TTransaction>({
 export function asJobHandler<TTransaction>(
   handler: AnyMessageHandler<TTransaction>,
   store: JobStore | undefined,
-  { clock, logger, encryption }: ResolvedBusOptions<TTransaction>,
+  { clock, logger, encryption, maxMessageBytes }: ResolvedBusOptions<TTransaction>,
 ): AnyMessageHandler<TTransaction> {
   const { contract } = handler
   if (store === undefined || !isJob(contract)) return handler
@@ -66,10 +66,12 @@ export function asJobHandler<TTransaction>(
     const completeIn = context.completeIn
     const keep = async (result: unknown): Promise<void> => {
       if (lease.movedTo !== undefined) return
-      const text = await encodeResult(contract, result).catch((error: unknown) => {
-        run.refusal = error
-        throw error
-      })
+      const text = await encodeResult(contract, result, valueLimits({ maxMessageBytes }).each).catch(
+        (error: unknown) => {
+          run.refusal = error
+          throw error
+        },
+      )
       lease.result = stored('result', text)
       lease.resultVersion = contract.version
     }

@@ -1,6 +1,6 @@
 import { ArgumentError, InvalidOperationError, type MessageContract } from '@litebus/core'
 import { optionFaults, type JobRecord, type JobStore } from '@litebus/core/adapter'
-import { cipherOf, coalesce, isJob, isUnfinished, readJobs } from '@litebus/core/internal'
+import { cipherOf, coalesce, isJob, isUnfinished, parseJobValue, readJobs } from '@litebus/core/internal'
 import type { MessageBus } from '../../bus-types.ts'
 import type { Feature } from '../../feature.ts'
 import type { BusPlan } from '../../plan.ts'
@@ -12,6 +12,7 @@ import { withKeptJobs } from './kept-jobs.ts'
 import { createOwnGroupWarning } from './own-group-waits.ts'
 import { statusOf } from './records.ts'
 import { withTimerCopies } from './timer-copies.ts'
+import { untilKey, type WaitOptions } from './wait-for-progress.ts'
 import { createWaiters, type Waiters } from './waiters.ts'
 
 const longestWaitMs = 2 ** 31 - 1
@@ -76,11 +77,14 @@ export function createJobs<TTransaction>(
     return {
       status: async () => (await statusOf(contract, await read(), cipher)) as JobStatus<TResult>,
       cancel: () => cancel(),
-      async wait(limits) {
+      async wait(limits: WaitOptions) {
         checkLimits(limits)
         if (transactions.current() !== undefined) throw beforeCommit('one inside a transaction')
         warnOfOwnGroup(contractName)
-        const waiting = own.waiters.wait({ id, contractName }, limits)
+        const { [untilKey]: until } = limits
+        const accepts =
+          until && (async (text: string) => until(parseJobValue(await cipher.decryptText('progress', text))))
+        const waiting = own.waiters.wait({ id, contractName, accepts }, limits)
         const running = run?.()
         const answer = await Promise.race([waiting, running?.then(() => waiting) ?? waiting])
         if (typeof answer === 'string') return { state: answer }

@@ -15,7 +15,7 @@ export function createOwnGroupWarning<TTransaction>({
     const handlers = groups.find(({ name }) => name === caller.group)?.handlers ?? []
     if (handlers.some(({ contract }) => contract.name === contractName) && once(contractName) > 0)
       isolateLogger(options.logger).warn(
-        'a handler waits for a job of its own group, which stalls once such handlers fill its slots: use context.run of defineResumableHandler, or give the job another group',
+        'a handler waits for a job of its own group, which stalls once such handlers fill its slots: use context.run of defineWorkflow, or give the job another group',
         { contractName, group: caller.group },
       )
   }

@@ -13,15 +13,17 @@ type Answer = JobRecord | undefined | 'timedOut' | 'stopped'
 interface Waiter extends PromiseWithResolvers<Answer> {
   readonly id: string
   readonly contractName: string
+  /** Whether a stored progress ends the wait. */
+  readonly accepts?: ((progress: string) => Promise<boolean>) | undefined
   /** The error of its latest read. */
   outage?: unknown
 }
 
 /** The callers of one bus that wait for jobs. */
 export interface Waiters {
-  /** Resolves with the row once it has ended, or with undefined if there is none. */
+  /** Resolves with the row once it has ended or is accepted, or with undefined if there is none. */
   wait(
-    job: Pick<Waiter, 'id' | 'contractName'>,
+    job: Pick<Waiter, 'id' | 'contractName' | 'accepts'>,
     options: Parameters<Job<unknown>['wait']>[0],
   ): Promise<Answer>
   /** Reads all awaited jobs now. Never rejects. */
@@ -54,6 +56,10 @@ export function createWaiters(store: JobStore, clock: Clock): Waiters {
         const record = records.get(waiter.id)
         waiter.outage = undefined
         if (record?.contractName !== waiter.contractName || !isUnfinished(record)) waiter.resolve(record)
+        else if (record.progress !== undefined)
+          waiter.accepts?.(record.progress).then((isAccepted) => {
+            if (isAccepted) waiter.resolve(record)
+          }, waiter.reject)
       }
     } catch (error) {
       for (const waiter of asking)

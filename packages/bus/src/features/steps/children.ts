@@ -1,71 +1,169 @@
 import type { MessageContract } from '@litebus/core'
-import type { JobRecord } from '@litebus/core/adapter'
-import { decodeResult, isUnfinished, type Cipher } from '@litebus/core/internal'
+import { optionFaults, type StepRecord } from '@litebus/core/adapter'
+import { decodeResult, isUnfinished } from '@litebus/core/internal'
+import { invalidStep } from './run-end.ts'
+import type { ChildrenCall, RunParts, StepRules } from './run-parts.ts'
+import type { WaitFor } from './run.ts'
+import type { NewStep } from './step-log.ts'
 import type { ChildOutcome } from './types.ts'
 
-/** With the largest results, one read has 16 MB. */
+const maxChildren = 10_000
 const childrenPerRead = 250
-
-/** What steps need of the jobs of their bus. */
-export interface ChildJobs {
-  /** @throws ArgumentError unless the contract is a job of this service. */
-  expectJob(contract: MessageContract<unknown>): void
-  read(ids: readonly string[]): Promise<ReadonlyMap<string, JobRecord | undefined>>
-  statusOf(
-    contract: MessageContract<unknown>,
-    record: JobRecord | undefined,
-  ): Promise<{ readonly state: string }>
-}
+/** When a parent looks for its children unless they wake it. Rows that are deleted with triggers off wake nobody. */
+const checkMs = { watched: 86_400_000, missed: 500, withoutWakeUps: 2000 }
+const childShape = {
+  priority: 'any?',
+  afterMs: 'any?',
+  at: 'any?',
+  headers: 'any?',
+  correlationId: 'any?',
+} as const
 
 /** The end of a child, copied because its row can expire first. A result keeps its text and version, for `upcastResult`. */
 type End = { readonly text: string; readonly version: number | undefined } | { readonly state: string }
 
 /** The value of a step with children. `null` stands for an unfinished one. */
-export interface Family {
+interface Family {
   readonly contract: string
   readonly ends: (End | null)[]
 }
 
-export function hasResult(end: End | null | undefined): end is Extract<End, { text: string }> {
-  return end != null && 'text' in end
+interface Parts<TTransaction> extends RunParts<TTransaction> {
+  readonly rules: StepRules<TTransaction>
 }
 
-interface Reader {
-  readonly jobs: ChildJobs
-  readonly cipher: Cipher
-  /** Gets the length of the new results so far, and throws if that is too much. */
-  readonly onRead: (length: number) => void
+/** Sends children, unless an earlier run has done that, and waits for their ends. */
+export async function runChildren<TTransaction>(
+  parts: Parts<TTransaction>,
+  step: NewStep,
+  call: ChildrenCall,
+  waitFor: WaitFor,
+): Promise<{ readonly position: number; readonly value: ChildOutcome<unknown>[] }> {
+  const { log, clock, reach } = parts
+  const { job } = call
+  const stored = log.find(step.name)
+  let record = stored ?? (await sendChildren(parts, step, call))
+  const { children: ids = [] } = record
+  const family = JSON.parse(String(record.value)) as Family
+  const { contract, ends } = family
+  if (contract !== job.name)
+    throw invalidStep(
+      `expected the job ${contract} in the step "${step.name}", as stored, found ${job.name}; give the step a new name`,
+    )
+  if (stored === undefined && ids.length > 0) await awaitChange(parts, record, ids, waitFor)
+  while (record.endedAt === undefined) {
+    const { unfinished, happenedAt } = await reach(readEnds(parts, job, record, ends))
+    const value = JSON.stringify(family)
+    if (unfinished.length > 0) {
+      if (value !== record.value) record = await log.save({ ...record, value, hasFailures: false })
+      await awaitChange(parts, record, unfinished, waitFor)
+    } else {
+      // Children that a redrive reads again already have their place.
+      if (record.hasFailures !== true) await waitFor({ dueAt: 0, happenedAt })
+      record = await log.save({ ...record, value, endedAt: clock.now(), hasFailures: !ends.every(hasResult) })
+    }
+  }
+  return { position: record.position, value: await outcomesOf(parts, job, ids, ends) }
 }
 
-/** Updates the ends of the children without a result: a failed one may have been redriven. */
-export async function readEnds(
-  { jobs, cipher, onRead }: Reader,
-  contract: MessageContract<unknown>,
-  ids: readonly string[],
-  ends: Family['ends'],
+/** The children commit with the step that lists them, so a cancellation of the parent finds them all. */
+function sendChildren<TTransaction>(
+  { log, jobs, rules, contextOf, enter }: Parts<TTransaction>,
+  step: NewStep,
+  call: ChildrenCall,
+): Promise<StepRecord> {
+  const { job, messages } = call
+  jobs.expectJob(job)
+  const count = Array.isArray(messages) ? messages.length : undefined
+  if (count === undefined || count > maxChildren)
+    throw invalidStep(
+      `step "${step.name}": expected a list of at most ${String(maxChildren)} messages, found ${String(count ?? typeof messages)}; use one step for each part`,
+    )
+  const { sender, sendKeys, timeoutMs, options } = rules.planChildren(step.name, call)
+  const faults = [...optionFaults('', options, { shape: childShape })]
+  if ('orderingKey' in Object(options))
+    faults.push(
+      'a child has no ordering key, since it could wait behind its parent; await one child after another',
+    )
+  if (faults.length > 0) throw invalidStep(`step "${step.name}": ${faults.join('; ')}`)
+  const entries = sendKeys.map((sendKey, index) => ({
+    message: messages[index],
+    ...(sendKey !== undefined && { options: { sendKey } }),
+  }))
+  return log.saveAfter(async (transaction) => {
+    const receipts = await enter('children', contextOf(sender, transaction), ({ sendBatch }) =>
+      sendBatch<unknown>(job, entries, options),
+    )
+    const family: Family = { contract: job.name, ends: receipts.map(() => null) }
+    return {
+      ...step,
+      dueAt: timeoutMs === undefined ? timeoutMs : step.startedAt + timeoutMs,
+      endedAt: count === 0 ? step.startedAt : undefined,
+      children: receipts.map(({ id }) => id),
+      value: JSON.stringify(family),
+    }
+  })
+}
+
+/** Waits until these rows may have ended. At the deadline, it cancels them. */
+async function awaitChange<TTransaction>(
+  { id, workflows, jobs, clock, reach }: Parts<TTransaction>,
+  { name, dueAt: deadline = Infinity }: StepRecord,
+  unfinished: readonly string[],
+  waitFor: WaitFor,
 ): Promise<void> {
-  const open = [...ids.entries()].filter(([index]) => !hasResult(ends[index]))
-  let length = 0
+  const areWatched = await reach(workflows?.watchChildren(id, unfinished))
+  const delayMs =
+    areWatched === undefined ? checkMs.withoutWakeUps : areWatched ? checkMs.watched : checkMs.missed
+  const dueAt = Math.min(deadline, clock.now() + delayMs)
+  while (!(await waitFor({ dueAt, polls: true }))) {
+    // Children start in their order, so the last one tends to end last.
+    const [last] = (await reach(jobs.read(unfinished.slice(-1)))).values()
+    if (last === undefined || !isUnfinished(last)) return
+  }
+  if (dueAt === deadline) await reach(workflows?.cancelChildren(id, name))
+}
+
+/** Updates the ends of the children without a result, since a failed one may have been redriven. Returns the unfinished rows. */
+async function readEnds<TTransaction>(
+  { jobs, cipher, log, workflows }: Parts<TTransaction>,
+  contract: MessageContract<unknown>,
+  { name, children = [] }: StepRecord,
+  ends: Family['ends'],
+): Promise<{ readonly unfinished: readonly string[]; readonly happenedAt: number }> {
+  const open = [...children.entries()].filter(([index]) => !hasResult(ends[index]))
+  const unfinished: string[] = []
+  let [length, happenedAt] = [0, 0]
   while (open.length > 0) {
     const some = open.splice(0, childrenPerRead)
-    const records = await jobs.read(some.map(([, id]) => id))
+    const ids = some.map(([, id]) => id)
+    const { bytes = 0, endedAt = 0 } = (await workflows?.measureChildren(ids)) ?? {}
+    happenedAt = Math.max(happenedAt, endedAt)
+    // Results that cannot fit are not loaded. Encryption at most doubles a large one.
+    log.reserve(name, length + Math.floor(bytes / 2))
+    const records = await jobs.read(ids)
     for (const [index, id] of some) {
       const record = records.get(id)
       if (record === undefined) ends[index] ??= { state: 'unknown' }
-      else if (isUnfinished(record)) ends[index] = null
-      else if (record.result === undefined) ends[index] = await jobs.statusOf(contract, record)
+      else if (isUnfinished(record)) {
+        ends[index] = null
+        unfinished.push(record.id)
+      } else if (record.result === undefined) ends[index] = await jobs.statusOf(contract, record)
       else {
         const text = await cipher.decryptText('result', record.result, 'brief')
         ends[index] = { text, version: record.resultVersion }
         length += text.length
       }
     }
-    onRead(length)
   }
+  log.reserve(name, JSON.stringify(ends).length)
+  // Without a time, the child has ended between the two reads.
+  return { unfinished, happenedAt: happenedAt || Number.MAX_VALUE }
 }
 
 /** Decodes the ends of children that have all ended. */
-export async function outcomesOf(
+async function outcomesOf<TTransaction>(
+  { rules, needsVersion }: Parts<TTransaction>,
   contract: MessageContract<unknown>,
   ids: readonly string[],
   ends: Family['ends'],
@@ -73,11 +171,15 @@ export async function outcomesOf(
   const outcomes: ChildOutcome<unknown>[] = []
   for (const [index, id] of ids.entries()) {
     const end = ends[index]
-    outcomes.push(
-      hasResult(end)
-        ? { id, state: 'succeeded', result: await decodeResult(contract, end.text, end.version) }
-        : ({ id, ...end } as ChildOutcome<unknown>),
-    )
+    if (hasResult(end)) {
+      const { text, version = contract.version } = end
+      if (version > contract.version && !rules.readsNewerResults) throw needsVersion(contract.name, version)
+      outcomes.push({ id, state: 'succeeded', result: await decodeResult(contract, text, version) })
+    } else outcomes.push({ id, ...end } as ChildOutcome<unknown>)
   }
   return outcomes
+}
+
+function hasResult(end: End | null | undefined): end is Extract<End, { text: string }> {
+  return end != null && 'text' in end
 }

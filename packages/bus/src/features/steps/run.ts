@@ -1,42 +1,66 @@
-import { isLiteBusError, postpone, reject, type Clock, type HandlerContext } from '@litebus/core'
-import { hasSqlState, onNextTurn } from '@litebus/core/internal'
+/* The event loop of one call of a handler with steps. */
+import type { Clock, HandlerContext } from '@litebus/core'
+import type { Timer } from '@litebus/core/adapter'
+import { isRetryOrReject, onNextTurn } from '@litebus/core/internal'
+import { RunEnd } from './run-end.ts'
 
-/** A serialization failure and a deadlock: the database asks to repeat the transaction. */
-const conflicts = ['40001', '40P01']
+/** A wake-up does not reach a message that has a lease, so a run that continues looks for signals and children itself. */
+const pollMs = { min: 250, perWait: 25 }
 
-/** Thrown inside a step, it ends the run without reaching the handler, whose `catch` could take it for a failed effect. */
-export class RunEnd extends Error {
-  /** Returns or throws in place of the handler. */
-  readonly outcome: () => unknown
-  constructor(outcome: () => unknown) {
-    super('the run of a resumable handler has ended')
-    this.outcome = outcome
-  }
+/** A step has finished or failed, with its place among the others. */
+export type StepOutcome<T> = { readonly position: number } & (
+  { readonly value: T } | { readonly error: Error }
+)
 
-  /** The message runs again without using an attempt. */
-  static postponed(afterMs: number): RunEnd {
-    return new RunEnd(() => postpone({ afterMs }))
-  }
-
-  /** The message becomes a dead letter, since a retry would only repeat effects. */
-  static rejected(code: string, reason: string): RunEnd {
-    return new RunEnd(() => reject({ code, reason }))
-  }
-
-  /** The attempt fails. */
-  static failed(error: unknown): RunEnd {
-    if (error instanceof RunEnd) return error
-    return new RunEnd(() => {
-      throw error
-    })
-  }
+/** What a step waits for. */
+interface Wait {
+  /** When it continues. */
+  readonly dueAt: number
+  /** When its signal or the end of its children came. Such events are due in this order, and before any time. */
+  readonly happenedAt?: number
+  /** Whether it also continues at intervals while other steps keep the run going. */
+  readonly polls?: boolean
+  /** Whether it leaves the slot even if it is due, so that limits apply to each attempt. */
+  readonly yields?: boolean
 }
 
-/** A step has finished or failed, with its place among the others, or it waits. */
-export type StepState<T> =
-  | { readonly value: T; readonly position: number }
-  | { readonly error: Error; readonly position: number }
-  | { readonly dueAt: number }
+/** Resolves with true when the wait is due, and with false for a poll. It never settles if the run ends first. */
+export type WaitFor = (wait: Wait) => Promise<boolean>
+
+/** A call of a step. */
+interface Call {
+  readonly name: string
+  /** Whether it runs code of the application, which may take any time. */
+  readonly isWork: boolean
+  /** Whether an earlier run has stored its outcome. */
+  isReplay: boolean
+}
+
+interface Waiting extends Wait {
+  readonly call: Call
+  readonly promise: StepPromise<unknown>
+  readonly since: number
+  readonly resolve: (isDue: boolean) => void
+}
+
+/** Keeps a run from being suspended while its handler awaits something outside a step. */
+export interface Patience {
+  /** The number of steps that the handler calls before that. */
+  readonly calls: number
+  readonly forMs: number
+}
+
+interface RunOptions {
+  readonly clock: Clock
+  readonly context: Pick<HandlerContext, 'signal' | 'stopping'>
+  /** Whether waits end while other steps run, and a step that has begun gets its retries after the handler has returned. */
+  readonly isConcurrent: boolean
+  readonly patience: Patience | undefined
+  /** Called once if the handler continues although its run was suspended. */
+  readonly onLate: (patience: Patience) => void
+  /** Called when the first step starts, and when the last one has ended. */
+  readonly onBusy: (isBusy: boolean) => void
+}
 
 /** Notes whether the handler has asked for its outcome. `await` calls the `then` of a subclass. */
 class StepPromise<T> extends Promise<T> {
@@ -52,28 +76,39 @@ class StepPromise<T> extends Promise<T> {
   }
 }
 
-/** One call of a resumable handler. It ends when no step is running, and the handler has ended or awaits a step that waits. */
+/** A run ends when no step is running, and the handler has ended or awaits a step that waits. */
 export class Run {
-  readonly #clock: Clock
-  readonly #context: Pick<HandlerContext, 'signal' | 'stopping'>
+  readonly #options: RunOptions
   readonly #idle: PromiseWithResolvers<RunEnd> = Promise.withResolvers()
-  readonly #finished: { readonly position: number; readonly resolve: () => void }[] = []
+  readonly #running = new Set<Call>()
+  readonly #waiting = new Set<Waiting>()
+  /** The positions of the outcomes that are being stored, by name. */
+  readonly #storing = new Map<string, number>()
+  readonly #finished: { readonly position: number; readonly deliver: () => void }[] = []
+  readonly #delivered = new Set<string>()
   readonly #errors = new Map<StepPromise<unknown>, unknown>()
   readonly #rejected = new Map<Error, StepPromise<unknown>>()
-  #running = 0
-  #replaying = 0
-  #dueAt = Number.POSITIVE_INFINITY
+  #calls = 0
+  #calledAt: number
+  #isSuspended = false
   #end: RunEnd | undefined
+  #timer: Timer | undefined
+  #afterReplay: (() => void) | undefined
   #isPlanned = false
-  #isWaiting = false
-  /** Whether it has ended only to wait. */
-  isSuspended = false
   /** Whether its outcome is the handler's own. */
   isEndedByHandler = false
+  /** Whether the handler has returned a result. */
+  hasSucceeded = false
 
-  constructor(clock: Clock, context: Pick<HandlerContext, 'signal' | 'stopping'>) {
-    this.#clock = clock
-    this.#context = context
+  constructor(options: RunOptions) {
+    this.#options = options
+    this.#calledAt = options.clock.now()
+  }
+
+  /** Whether the bus is stopping, or the dispatch was aborted. An error then says nothing about its step. */
+  get isInterrupted(): boolean {
+    const { signal, stopping } = this.#options.context
+    return signal.aborted || stopping.aborted
   }
 
   /** Calls the handler, and returns or throws what the processor gets. */
@@ -82,6 +117,7 @@ export class Run {
       try {
         const returned = await handle()
         this.isEndedByHandler = this.#end === undefined
+        this.hasSucceeded = this.isEndedByHandler && !isRetryOrReject(returned)
         this.#end ??= new RunEnd(() => {
           // A missing `await` must not drop the effect of a step.
           for (const [{ isAwaited }, error] of this.#errors)
@@ -92,8 +128,11 @@ export class Run {
         this.isEndedByHandler = this.#end === undefined
         this.#end ??= RunEnd.failed(error)
       }
+      this.#noteCall()
       this.#plan()
     }
+    this.#options.onBusy(false)
+    this.#plan()
     void call()
     return (await this.#idle.promise).outcome()
   }
@@ -103,20 +142,28 @@ export class Run {
     return this.#rejected.get(error)?.isAwaited === true
   }
 
-  /** Whether an error says nothing about the work of its step, so that the handler must not compensate it. */
-  isInterruptedBy(error: unknown): boolean {
-    const { signal, stopping } = this.#context
-    if (signal.aborted || stopping.aborted) return true
-    return (
-      error instanceof RunEnd || isLiteBusError(error, 'STORE_UNAVAILABLE') || hasSqlState(error, conflicts)
-    )
+  /** Whether the promise of a step has settled. */
+  hasDelivered(name: string): boolean {
+    return this.#delivered.has(name)
   }
 
-  /** Runs a step, unless the run is ending. `isReplay`: it has finished in an earlier run. */
-  step<T>(isReplay: boolean, work: () => Promise<StepState<T>>): Promise<T> {
-    const { signal, stopping } = this.#context
+  /** Runs an action once the handler has got all outcomes that are known. A later call replaces it. */
+  afterReplay(action: () => void): void {
+    this.#afterReplay = action
+    this.#plan()
+  }
+
+  /** Holds back later outcomes until this one is stored. */
+  expect(name: string, position: number): void {
+    this.#storing.set(name, position)
+  }
+
+  /** Runs a step, unless the run is ending. */
+  step<T>(call: Call, work: (waitFor: WaitFor) => Promise<StepOutcome<T>>): Promise<T> {
+    const { signal, stopping } = this.#options.context
+    this.#noteCall()
     if (signal.aborted) this.#end ??= RunEnd.failed(signal.reason)
-    if (stopping.aborted && !isReplay) this.#end ??= RunEnd.postponed(0)
+    if (stopping.aborted && !call.isReplay) this.#end ??= RunEnd.postponed(0)
     const result = Promise.withResolvers<T>()
     const promise = new StepPromise<T>((resolve) => {
       resolve(result.promise)
@@ -124,42 +171,63 @@ export class Run {
     // The handler may await it after another step, or not in this run.
     promise.catch(() => undefined)
     promise.isAwaited = false
-    const count = (change: number): void => {
-      this.#running += change
-      if (isReplay) this.#replaying += change
-    }
-    const call = async (): Promise<void> => {
-      count(1)
-      try {
-        const state = await work()
-        if ('dueAt' in state) {
-          this.#dueAt = Math.min(this.#dueAt, state.dueAt)
-          promise.onAwait = () => {
-            this.#isWaiting = true
-            this.#plan()
-          }
-          if (promise.isAwaited) promise.onAwait()
-        } else if ('error' in state) {
-          const { error, position } = state
-          const resolve = (): void => {
-            this.#rejected.set(error, promise)
-            result.reject(error)
-          }
-          this.#errors.set(promise, error)
-          this.#finished.push({ position, resolve })
-        } else this.#finished.push({ ...state, resolve: result.resolve.bind(undefined, state.value) })
-      } catch (error) {
-        // A stop has kept the error from the handler, so it must not use an attempt either.
-        const end = RunEnd.failed(stopping.aborted && !(error instanceof RunEnd) ? stopping.reason : error)
-        this.#errors.set(promise, end)
-        this.#end ??= end
+    const waitFor: WaitFor = (wait) =>
+      new Promise((resolve) => {
+        call.isReplay = false
+        promise.onAwait = this.#plan.bind(this)
+        this.#waiting.add({ ...wait, call, promise, resolve, since: this.#options.clock.now() })
+        this.#leave(call)
+      })
+    const finish = (outcome: StepOutcome<T>): void => {
+      if ('error' in outcome) this.#errors.set(promise, outcome.error)
+      const deliver = (): void => {
+        this.#delivered.add(call.name)
+        if ('value' in outcome) result.resolve(outcome.value)
+        else {
+          this.#rejected.set(outcome.error, promise)
+          result.reject(outcome.error)
+        }
       }
-      count(-1)
-      this.#plan()
+      this.#finished.push({ position: outcome.position, deliver })
+      this.#leave(call)
     }
-    if (this.#end === undefined) void call()
-    else this.#plan()
+    const interrupt = (error: unknown): void => {
+      // A stop has kept the error from the handler, so it must not use an attempt either.
+      const end = RunEnd.failed(stopping.aborted && !(error instanceof RunEnd) ? stopping.reason : error)
+      this.#errors.set(promise, end)
+      if (this.#finishesSteps) [this.#end, this.hasSucceeded] = [end, false]
+      this.#end ??= end
+      this.#leave(call)
+    }
+    if (this.#end === undefined) {
+      this.#enter(call)
+      work(waitFor).then(finish, interrupt)
+    } else this.#plan()
     return promise
+  }
+
+  get #finishesSteps(): boolean {
+    return this.hasSucceeded && this.#options.isConcurrent
+  }
+
+  #noteCall(): void {
+    const { clock, onLate } = this.#options
+    const now = clock.now()
+    if (this.#isSuspended) onLate({ calls: this.#calls, forMs: 1000 + 2 * (now - this.#calledAt) })
+    this.#isSuspended = false
+    this.#calls += 1
+    this.#calledAt = now
+  }
+
+  #enter(call: Call): void {
+    if (this.#running.add(call).size === 1) this.#options.onBusy(true)
+  }
+
+  #leave(call: Call): void {
+    this.#running.delete(call)
+    this.#storing.delete(call.name)
+    if (this.#running.size === 0) this.#options.onBusy(false)
+    this.#plan()
   }
 
   /** In the meantime, the handler reaches its next steps. */
@@ -168,21 +236,71 @@ export class Run {
     this.#isPlanned = true
     onNextTurn(() => {
       this.#isPlanned = false
+      this.#timer?.cancel()
       this.#continue()
     })
   }
 
-  /** Steps resolve one by one in the order in which they finished, so that each run has the same winner of a race. */
+  /** Steps resolve one by one in the order of their positions, so that each run has the same winner of a race. */
   #continue(): void {
-    if (this.#replaying > 0) return
-    const next = this.#end ? undefined : this.#finished.sort((a, b) => b.position - a.position).pop()
-    if (next !== undefined) {
-      next.resolve()
+    const running = [...this.#running]
+    if (running.some(({ isReplay }) => isReplay)) return
+    const next = this.#end ? undefined : this.#finished.sort((a, b) => b.position - a.position).at(-1)
+    if (next === undefined) {
+      this.#afterReplay?.()
+      this.#afterReplay = undefined
+      // The other calls only use the store, and may find an earlier event there.
+      if (running.every(({ isWork }) => isWork)) this.#serveWaits()
+    } else if (next.position < Math.min(...this.#storing.values())) {
+      this.#finished.pop()?.deliver()
       this.#plan()
-    } else if (this.#running === 0 && (this.#end !== undefined || this.#isWaiting)) {
-      this.isSuspended ||= this.#end === undefined
-      this.#end ??= RunEnd.postponed(this.#dueAt - this.#clock.now())
-      this.#idle.resolve(this.#end)
     }
+  }
+
+  /** Continues the first wait that is due, or else ends the run if nothing is left to do. */
+  #serveWaits(): void {
+    const { clock, isConcurrent, patience } = this.#options
+    const now = clock.now()
+    const waits = [...this.#waiting]
+      .filter(({ call }) => this.#end === undefined || (call.isWork && this.#finishesSteps))
+      .sort((a, b) => (a.happenedAt ?? Infinity) - (b.happenedAt ?? Infinity) || a.dueAt - b.dueAt)
+    const [first] = waits
+    const isPatient =
+      patience !== undefined && this.#calls <= patience.calls && !this.#end && !this.isInterrupted
+    const patientMs = isPatient ? this.#calledAt + patience.forMs - now : 0
+    const staysAlive = this.#running.size > 0 || patientMs > 0
+    const isDue = first !== undefined && first.dueAt <= (isConcurrent ? now : first.since)
+    if (isDue && !this.isInterrupted && (staysAlive || first.yields !== true)) this.#resume(first, true)
+    else if (staysAlive) this.#watch(isConcurrent && !this.isInterrupted ? waits : [], patientMs)
+    else if (this.#end !== undefined || waits.some(({ promise }) => promise.isAwaited)) {
+      this.#isSuspended ||= this.#end === undefined
+      if (first !== undefined) this.#end = RunEnd.postponed(first.dueAt - now)
+      this.#waiting.clear()
+      if (this.#end !== undefined) this.#idle.resolve(this.#end)
+    }
+  }
+
+  /** Polls, or sets a timer for the next thing to do. */
+  #watch(waits: readonly Waiting[], patientMs: number): void {
+    const { clock } = this.#options
+    const now = clock.now()
+    const polling = waits.filter(({ polls }) => polls)
+    const pollAt =
+      Math.min(...polling.map(({ since }) => since)) + pollMs.min + polling.length * pollMs.perWait
+    const delayMs = Math.min(
+      pollAt - now,
+      (waits[0]?.dueAt ?? Infinity) - now,
+      patientMs > 0 ? patientMs : Infinity,
+    )
+    if (pollAt <= now) for (const wait of polling) this.#resume(wait, false)
+    // It is short, so that a step which hangs through a stop leaves no timer behind.
+    else if (delayMs < Infinity) this.#timer = clock.schedule(Math.min(delayMs, 1000), this.#plan.bind(this))
+  }
+
+  #resume(wait: Waiting, isDue: boolean): void {
+    this.#waiting.delete(wait)
+    this.#enter(wait.call)
+    wait.resolve(isDue)
+    this.#plan()
   }
 }

@@ -1,6 +1,6 @@
 import { InvalidOperationError, isLiteBusError, type Clock, type HandlerContext } from '@litebus/core'
 import {
-  isStorableText,
+  classifyFailure,
   sleep,
   type Lease,
   type SettleResult,
@@ -8,18 +8,23 @@ import {
   type StepStore,
 } from '@litebus/core/adapter'
 import { announceCommit, type DataKey } from '@litebus/core/internal'
-import { RunEnd } from './run.ts'
+import { invalidStep, RunEnd } from './run-end.ts'
 import type { OpenTransaction } from './types.ts'
 
 const maxSteps = 1000
-const maxNameLength = 200
-/** Each run holds all values in memory. */
-const maxBytes = 16 * 2 ** 20
 const bytesPerChild = 36
 const outage = { retries: 30, pauseMs: 1000 }
 
 /** A step before it is written, with its value in clear text. */
 export type NewStep = Omit<StepRecord, 'position'>
+
+/** How the transaction of a step ends. */
+export interface TransactionTerms {
+  /** Rolls it back. @defaultValue the handler's */
+  readonly signal?: AbortSignal
+  /** Whether a refused commit is an error of the work. If it did commit, the store refuses to save that error. */
+  readonly failsWithCommit?: boolean
+}
 
 interface LogParts<TTransaction> {
   readonly store: StepStore<TTransaction>
@@ -30,6 +35,13 @@ interface LogParts<TTransaction> {
   readonly key: DataKey | undefined
   readonly open: OpenTransaction<TTransaction> | undefined
   readonly lendsTransactions: boolean
+  readonly writer: StepRecord['writer']
+  /** The limit for all values, which each run holds in memory. */
+  readonly maxBytes: number
+  /** Called before an outcome is written. */
+  readonly onOutcome: (name: string, position: number) => void
+  /** Called after the end of a step was written. */
+  readonly onFinished: () => void
   /** Logs an error that is not the fault of the message, and postpones that. */
   readonly unavailable: (error: unknown) => RunEnd
 }
@@ -39,7 +51,8 @@ export class StepLog<TTransaction> {
   readonly #parts: LogParts<TTransaction>
   readonly #steps: Map<string, StepRecord>
   readonly #claimed = new Set<string>()
-  readonly #ended = new Set<string>()
+  /** The steps with the writes of this run. */
+  readonly #latest: Map<string, StepRecord>
   /** Bytes by name, also of the steps that are running. */
   readonly #sizes: Map<string, number>
   #position: number
@@ -51,6 +64,7 @@ export class StepLog<TTransaction> {
     const steps = records.filter(({ kind }) => kind !== 'correction')
     this.#parts = parts
     this.#steps = new Map(steps.map((step) => [step.name, step]))
+    this.#latest = new Map(this.#steps)
     this.#sizes = new Map(steps.map((step) => [step.name, sizeOf(step)]))
     this.#position = steps.at(-1)?.position ?? 0
     this.corrections = records.find(({ kind }) => kind === 'correction')?.position ?? 0
@@ -62,11 +76,7 @@ export class StepLog<TTransaction> {
   }
 
   /** Reserves a name for this run. */
-  claim(name: unknown, kind: StepRecord['kind']): void {
-    if (typeof name !== 'string' || name === '' || name.length > maxNameLength || !isStorableText(name))
-      throw invalidStep(
-        `expected a step name of 1 to ${String(maxNameLength)} characters without NUL, found another value; pass a short text first`,
-      )
+  claim(name: string, kind: StepRecord['kind']): void {
     if (this.#claimed.has(name))
       throw RunEnd.rejected(
         'STEP_REPEATED',
@@ -86,9 +96,23 @@ export class StepLog<TTransaction> {
     this.#sizes.set(name, this.#sizes.get(name) ?? 0)
   }
 
-  /** Whether this run has written the end of a step. */
+  /** Whether the end of a step is written. */
   hasEnded(name: string): boolean {
-    return this.#ended.has(name)
+    return this.#latest.get(name)?.endedAt !== undefined
+  }
+
+  /** Selects among the steps as they are now. */
+  namesOf(isWanted: (step: StepRecord) => boolean): string[] {
+    return [...this.#latest.values()].filter(isWanted).map(({ name }) => name)
+  }
+
+  /** Returns the position of an outcome that is about to be written. */
+  expectOutcome(name: string): number {
+    // Children that a redrive reads again keep their place in a race.
+    const stored = this.find(name)
+    const position = stored?.hasFailures === true ? stored.position : this.nextPosition()
+    this.#parts.onOutcome(name, position)
+    return position
   }
 
   /** The place of the next outcome among the others. */
@@ -103,6 +127,7 @@ export class StepLog<TTransaction> {
 
   /** Refuses a size of a step that would make all steps too large. */
   reserve(name: string, bytes: number): void {
+    const { maxBytes } = this.#parts
     const total = [...this.#sizes.set(name, bytes).values()].reduce((sum, size) => sum + size)
     if (total > maxBytes)
       throw RunEnd.rejected(
@@ -120,24 +145,27 @@ export class StepLog<TTransaction> {
       throw step.kind === 'step' ? RunEnd.failed(error) : unavailable(error)
     })
     requireLease(result)
-    return record
+    return this.#saved(record)
   }
 
   /** Writes the step that `work` returns in the transaction of that work. */
-  async saveAfter(work: (transaction: TTransaction) => Promise<NewStep>): Promise<StepRecord> {
+  async saveAfter(
+    work: (transaction: TTransaction) => Promise<NewStep>,
+    terms: TransactionTerms = {},
+  ): Promise<StepRecord> {
     const { store, lease, group, context, open, lendsTransactions, unavailable } = this.#parts
     if (open === undefined && !lendsTransactions)
       throw RunEnd.failed(
         new InvalidOperationError(
-          'expected the option transaction on a resumable handler, since this ORM opens its own, found none; add it, as in (work) => prisma.$transaction(work), or pass transactionHost in NestJS',
+          'expected the option transaction on a handler with steps, since this ORM opens its own, found none; add it, as in (work) => prisma.$transaction(work), or pass transactionHost in NestJS',
         ),
       )
-    const { signal, stopping } = context
+    const { signal = context.signal, failsWithCommit = false } = terms
     const committed = Promise.withResolvers<boolean>()
     const reached: { isOpen?: true; hasFailed?: boolean; record?: StepRecord | undefined } = {}
     const prepare = async (transaction: TTransaction): Promise<StepRecord> => {
       // The wait for a connection can outlast the run.
-      if (signal.aborted || stopping.aborted) throw RunEnd.postponed(0)
+      if (signal.aborted || context.stopping.aborted) throw RunEnd.postponed(0)
       // An ORM may repeat its transaction.
       Object.assign(reached, { isOpen: true, hasFailed: false, record: undefined })
       announceCommit(transaction, committed.promise)
@@ -159,11 +187,13 @@ export class StepLog<TTransaction> {
           'expected the option transaction to await its work and let it throw, found that it does not',
         )
       committed.resolve(true)
-      return reached.record
+      return this.#saved(reached.record)
     } catch (error) {
       committed.resolve(false)
       // The handler only learns of work that has failed in a live transaction. The error cannot tell: an ORM may replace it.
       if (error instanceof RunEnd || reached.hasFailed === true) throw error
+      if (failsWithCommit && reached.record !== undefined && classifyFailure(error).category !== 'DEPENDENCY')
+        throw error
       throw reached.isOpen ? RunEnd.failed(error) : unavailable(error)
     }
   }
@@ -184,21 +214,21 @@ export class StepLog<TTransaction> {
 
   #recordOf(step: NewStep): StepRecord {
     this.reserve(step.name, sizeOf(step))
-    if (step.endedAt !== undefined) this.#ended.add(step.name)
-    // Children that a redrive reads again keep their place in a race.
-    const stored = this.find(step.name)
-    return { ...step, position: stored?.hasFailures === true ? stored.position : this.nextPosition() }
+    const position = step.endedAt === undefined ? this.nextPosition() : this.expectOutcome(step.name)
+    const record = { ...step, position, writer: this.#parts.writer }
+    this.#latest.set(step.name, record)
+    return record
+  }
+
+  #saved(record: StepRecord): StepRecord {
+    if (record.endedAt !== undefined) this.#parts.onFinished()
+    return record
   }
 
   #encrypted(step: StepRecord): StepRecord {
     const { key } = this.#parts
     return key && step.value ? { ...step, value: key.encrypt('step', step.value) } : step
   }
-}
-
-/** Ends the run for a wrong call. */
-export function invalidStep(reason: string): RunEnd {
-  return RunEnd.rejected('STEP_INVALID', reason)
 }
 
 /** The processor's release of a lost lease changes nothing. */

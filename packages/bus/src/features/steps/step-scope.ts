@@ -1,4 +1,4 @@
-/* Gives the sends of a step its identity and transaction, whichever object they are called on. */
+/* Gives the sends of a step its identity and transaction. */
 import { AsyncLocalStorage } from 'node:async_hooks'
 import type { HandlerContext, MessageBusContext } from '@litebus/core'
 import { idOfSend } from '@litebus/core/adapter'
@@ -12,6 +12,8 @@ export interface Frame {
   readonly handler: HandlerContext
   readonly step: HandlerContext
   readonly sendsChildren: boolean
+  /** Whether calls on the bus itself belong to it. */
+  readonly hasBusSends: boolean
   isRunning: boolean
 }
 
@@ -63,7 +65,8 @@ export function stepSends<TTransaction>(bus: object): Pick<Feature<TTransaction>
       const frame = current.getStore()
       if (frame?.bus !== bus) return outgoing
       const { from } = outgoing.options
-      const belongs = from === undefined ? frame.isRunning : from.sent === frame.handler.sent
+      const belongs =
+        from === undefined ? frame.isRunning && frame.hasBusSends : from.sent === frame.handler.sent
       return belongs ? { ...outgoing, options: { ...outgoing.options, from: frame.step } } : outgoing
     },
     onSend: [

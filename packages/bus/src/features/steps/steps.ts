@@ -1,3 +1,4 @@
+/* Attaches workflows and resumable handlers to a bus, and assembles each of their runs. */
 import {
   InvalidOperationError,
   type HandlerContext,
@@ -5,49 +6,43 @@ import {
   type MessageBusContext,
   type MessageSender,
   type StoredMessage,
-  reject,
 } from '@litebus/core'
+import type { Lease, StepStore } from '@litebus/core/adapter'
 import {
-  errorFields,
-  isolateLogger,
-  type Lease,
-  type RetryResult,
-  type StepStore,
-} from '@litebus/core/adapter'
-import {
-  announceFailedSteps,
   cipherOf,
-  createLogThrottle,
   defaultGroup,
   handlerKeyOf,
-  isRetryOrReject,
   leaseKey,
+  stepHostKey,
   storedMessageKey,
+  type StepHost,
 } from '@litebus/core/internal'
+import { progressKey } from '../../compat/symbols.ts'
 import type { Feature } from '../../feature.ts'
 import type { BusPlan } from '../../plan.ts'
-import type { ChildJobs } from './children.ts'
-import { resumeKey, type Resume } from './define-resumable-handler.ts'
-import { Failures } from './failures.ts'
-import { stepMethods, type RunParts } from './methods.ts'
-import { createParents } from './parents.ts'
-import { Run, RunEnd } from './run.ts'
+import { encodeProgress, valueLimits } from '../jobs/values.ts'
+import { namedCalls, stepMethods } from './methods.ts'
+import { createObstacles } from './obstacles.ts'
+import { receiveMethod } from './receive.ts'
+import { resumableRules } from './resumable-rules.ts'
+import { RunEnd } from './run-end.ts'
+import type { ChildJobs, RunParts } from './run-parts.ts'
+import { Run } from './run.ts'
 import { StepLog } from './step-log.ts'
-import { inStep, isInStep, stepContextOf, stepSends } from './step-scope.ts'
-
-const unavailableMs = 1000
+import { inStep, stepContextOf, stepSends } from './step-scope.ts'
+import { resumeKeys, type Resume, type StepWriter } from './with-steps.ts'
+import { workflowRules } from './workflow-rules.ts'
 
 type LeasedContext = HandlerContext & {
   readonly [leaseKey]?: Lease
   readonly [storedMessageKey]?: StoredMessage
+  readonly [stepHostKey]?: StepHost
 }
 
-/** The resumable handlers of one bus. */
+/** The handlers with steps of one bus. */
 export interface Steps<TTransaction> extends Feature<TTransaction> {
   /** What the context of each handler gets. */
   entryOf(context: HandlerContext<TTransaction>): object
-  /** Makes the jobs due whose children have ended, and returns whether there were any. */
-  wakeParents(): Promise<boolean>
 }
 
 /** `methodsOf` creates the send methods of a context. */
@@ -55,22 +50,12 @@ export function createSteps<TTransaction>(
   plan: BusPlan<TTransaction>,
   jobs: ChildJobs,
   methodsOf: (from: HandlerContext<TTransaction>) => MessageSender<TTransaction>,
-  inBackground: boolean,
 ): Steps<TTransaction> {
   const { storage, options, transactions } = plan
   const { clock } = options
   const cipher = cipherOf(options.encryption)
-  const parents = createParents(storage.inbox.steps, jobs, clock, inBackground)
-  const throttle = createLogThrottle(clock)
-  const unavailable = (error: unknown): RunEnd => {
-    const count = throttle()
-    if (count > 0)
-      isolateLogger(options.logger).warn(
-        'a resumable handler cannot reach its steps or open a transaction, so its message waits: check the database, the pool size and the encryption keys',
-        { count, ...errorFields(error) },
-      )
-    return RunEnd.postponed(unavailableMs)
-  }
+  const limits = valueLimits(options)
+  const obstaclesOf = createObstacles(plan)
   /** The key is taken first: a missing one must not fail a step that has had its effects. */
   const load = async (store: StepStore<TTransaction>, { id }: Lease, context: HandlerContext) => ({
     key: handlerKeyOf(context) ?? (await cipher.keyFor(context.tenantId, 'brief')),
@@ -82,84 +67,110 @@ export function createSteps<TTransaction>(
     ),
   })
   const resume = async (
+    writer: StepWriter,
     leased: LeasedContext,
-    ...[given, handle, open]: Parameters<Resume<TTransaction>>
+    ...[given, handle, open, hasBusSends = writer === 'resumable']: Parameters<Resume<TTransaction>>
   ): Promise<unknown> => {
-    const { [leaseKey]: lease, [storedMessageKey]: { group = defaultGroup } = {} } = leased
+    const {
+      [leaseKey]: lease,
+      [stepHostKey]: host,
+      [storedMessageKey]: { group = defaultGroup } = {},
+    } = leased
     const { steps: store } = storage.inbox
-    if (store === undefined || lease === undefined)
-      throw new InvalidOperationError(
-        'expected an inbox with steps for a resumable handler, found one without; update the storage package and @litebus/inbox',
-      )
+    if (store === undefined || lease === undefined) throw outdated()
+    const ofWorkflow = writer === 'workflow' ? requireWorkflows(store, host) : undefined
     const context = given as MessageBusContext<TTransaction>
-    parents.forget(lease.id)
+    const { unavailable, patience, onLate, ...obstacles } = obstaclesOf(lease.id, context)
+    const onBusy = (isBusy: boolean): void => ofWorkflow?.attempts.setTimed(!isBusy)
+    onBusy(true)
     const loaded = await load(store, lease, context).catch(unavailable)
     if (loaded instanceof RunEnd) return loaded.outcome()
-    const lendsTransactions = storage.supports.lentTransactions
+    const run = new Run({ clock, context, isConcurrent: writer === 'workflow', patience, onLate, onBusy })
     const log = new StepLog(
-      { store, lease, clock, group, context, key: loaded.key, open, lendsTransactions, unavailable },
+      {
+        ...{ store, lease, clock, group, context, key: loaded.key, open, unavailable },
+        lendsTransactions: storage.supports.lentTransactions,
+        // A wrapper that drops the option would be kept from its own messages.
+        writer: host?.acceptsSteps === true ? writer : undefined,
+        maxBytes: limits.total,
+        onOutcome: run.expect.bind(run),
+        onFinished: () => ofWorkflow?.attempts.restart(),
+      },
       loaded.records,
     )
-    const contextOf = (name: string, transaction?: TTransaction) =>
-      stepContextOf(context, `(step ${String(log.corrections)}:${name})`, transaction)
-    const entered = new Map<string, HandlerContext<TTransaction>>()
-    const enter: RunParts<TTransaction>['enter'] = ({ name, kind }, transaction, work) => {
-      const step = contextOf(name, transaction)
-      entered.set(name, step)
-      Object.assign(step, methodsOf(step))
-      const frame = { bus: transactions, handler: context, step, sendsChildren: kind === 'children' }
-      const lent = open === undefined ? transaction : undefined
-      return inStep(
-        frame,
-        () =>
-          transactions.runHandler(plan, lent, () => work(step) as HandlerReturn) as ReturnType<typeof work>,
-      )
-    }
-    const run = new Run(clock, context)
-    const awaited: string[] = []
-    const failures = new Failures(log)
-    announceFailedSteps(context, () => failures.names().map((name) => entered.get(name) ?? contextOf(name)))
-    const parts = { run, log, failures, clock, jobs, cipher, awaited, unavailable, enter }
-    const warn = (text: string): void => {
-      const { name: contractName } = context.contract
-      if (throttle(contractName + text) > 0) isolateLogger(options.logger).warn(text, { contractName })
-    }
-    const onLateStep = (): void => {
-      warn(
-        'a step did not run, because its handler awaited other work outside a step while a sleep or child was waiting: move that work into a step',
-      )
-    }
-    const methods = stepMethods({ ...parts, onLateStep, isInStep: () => isInStep(context) })
-    const result = await run
-      .handle(() => handle({ ...context, ...methods }))
-      .catch(async (error: unknown) => {
-        const isOwn = run.isEndedByHandler && !context.signal.aborted && !context.stopping.aborted
-        const name = isOwn ? await failures.reopen(error) : undefined
-        if (name === undefined) throw failures.originalOf(error)
-        // The later steps may have compensated it, so only the handler or an operator may repeat it.
-        return reject({
-          code: 'STEP_FAILED',
-          reason: `the handler went on after its step "${name}" had failed, and then threw; to repeat that step, redrive the message, or return retry: ${String(error)}`,
-        })
-      })
-    if (run.isEndedByHandler && isRetryOrReject(result) && result.kind === 'retry') {
-      // Only `retry` repeats a step that may have had a fallback.
-      if (result.isPostponed !== true) await failures.reopen()
-      else if (failures.areAllReplayed())
-        warn(
-          'a handler went on after a failed step, so postpone does not repeat that step: to repeat it, return retry; to wait without it, call sleep',
+    const parts: RunParts<TTransaction> = {
+      ...{ id: lease.id, context, run, log, clock, jobs, cipher, host, ...obstacles },
+      workflows: store.workflows,
+      maxValueBytes: limits.each,
+      contextOf: (name, transaction) =>
+        stepContextOf(context, `(step ${String(log.corrections)}:${name})`, transaction),
+      enter(kind, step, work) {
+        Object.assign(step, methodsOf(step))
+        const frame = {
+          bus: transactions,
+          handler: context,
+          step,
+          sendsChildren: kind === 'children',
+          hasBusSends,
+        }
+        const lent = open === undefined ? step.transaction : undefined
+        return inStep(
+          frame,
+          () =>
+            transactions.runHandler(plan, lent, () => work(step) as HandlerReturn) as ReturnType<typeof work>,
         )
+      },
     }
-    if (run.isSuspended) parents.watch(lease, awaited, (result as RetryResult).afterMs ?? 0)
-    return result
+    if (ofWorkflow === undefined) {
+      const rules = resumableRules(parts)
+      return rules.conclude(run.handle(() => handle({ ...context, ...stepMethods(parts, rules) })))
+    }
+    const all = {
+      ...parts,
+      ...ofWorkflow,
+      forgetTimerCalls: (ids: readonly string[]) => storage.inbox.forgetTimerCalls?.(ids),
+    }
+    const rules = workflowRules(all)
+    const methods = {
+      ...stepMethods(all, rules),
+      receive: receiveMethod(all, namedCalls(all, rules)),
+      ...latestProgress(all),
+    }
+    return rules.conclude(run.handle(() => handle({ ...context, ...methods })))
   }
   return {
     ...stepSends(transactions),
-    entryOf: (context) => ({ [resumeKey]: resume.bind(undefined, context) }),
-    wakeParents: () => parents.poll(),
-    flush() {
-      parents.stop()
-      return Promise.resolve()
-    },
+    entryOf: (context) => ({
+      [resumeKeys.resumable]: resume.bind(undefined, 'resumable', context),
+      [resumeKeys.workflow]: resume.bind(undefined, 'workflow', context),
+    }),
   }
+}
+
+function outdated(): Error {
+  return new InvalidOperationError(
+    'expected an inbox that supports this kind of steps, found an older one; update the storage package, @litebus/inbox and @litebus/processing',
+  )
+}
+
+function requireWorkflows<TTransaction>({ workflows }: StepStore<TTransaction>, host: StepHost | undefined) {
+  if (workflows === undefined || host?.attempts === undefined) throw outdated()
+  if (!host.acceptsSteps)
+    throw new InvalidOperationError(
+      'expected acceptsSteps on the handler that calls a workflow, found none; wrap it as { ...workflow, handle }',
+    )
+  return { workflows, attempts: host.attempts }
+}
+
+/** Each run repeats the calls of `reportProgress`. Only the last is written, so that progress does not move backwards. */
+function latestProgress<TTransaction>({ run, context }: RunParts<TTransaction>): object {
+  const { [progressKey]: write } = context as { readonly [progressKey]?: (text: string) => void }
+  if (write === undefined) return {}
+  const report = (text: string): void => {
+    run.afterReplay(write.bind(undefined, text))
+  }
+  const reportProgress = (progress: unknown): void => {
+    report(encodeProgress(progress))
+  }
+  return { reportProgress, [progressKey]: report }
 }

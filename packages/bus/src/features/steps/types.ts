@@ -36,7 +36,7 @@ export interface ResumableContext<TTransaction = unknown> extends Omit<
   MessageBusContext<TTransaction>,
   keyof MessageSender<TTransaction> | 'transaction'
 > {
-  /** Runs `work` at least once, and stores its value: JSON of up to 64 KiB. An error is thrown as a plain copy, and stored if the handler continues. */
+  /** Runs `work` at least once, and stores its value: JSON of up to `maxMessageBytes`. An error is thrown as a plain copy, and stored if the handler continues. */
   readonly step: <T>(
     name: string,
     work: (step: StepContext<TTransaction>) => T | PromiseLike<T>,

@@ -1,0 +1,27 @@
+import { ArgumentError } from '@litebus/core'
+import type { Job, JobOutcome, JobStatus } from './job.ts'
+
+/** The key of the condition in the options of `wait`, whose result type has no unfinished states. */
+export const untilKey: unique symbol = Symbol.for('litebus.untilProgress')
+
+/** The options of `wait`. */
+export type WaitOptions = Parameters<Job<unknown>['wait']>[0] & {
+  readonly [untilKey]?: (progress: unknown) => boolean
+}
+
+/**
+ * Like `job.wait`, but also returns the status of an unfinished job once its progress meets a condition. It sees only the latest
+ * progress, so the condition should also hold for later values.
+ */
+export async function waitForProgress<TResult>(
+  job: Job<TResult>,
+  until: (progress: unknown) => boolean,
+  options: { readonly timeoutMs: number; readonly signal?: AbortSignal },
+): Promise<JobStatus<TResult> | JobOutcome<TResult>> {
+  if (typeof until !== 'function')
+    throw new ArgumentError(
+      `expected a condition for the progress, found ${typeof until}; pass () => true to accept any`,
+    )
+  const limits: WaitOptions = { ...options, [untilKey]: until }
+  return job.wait(limits)
+}

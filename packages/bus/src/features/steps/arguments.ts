@@ -1,0 +1,37 @@
+/* Checks of the arguments of steps. A wrong one makes a dead letter. */
+import {
+  boundedDelayMs,
+  isStorableText,
+  optionFaults,
+  rangeFaults,
+  type OptionShape,
+} from '@litebus/core/adapter'
+import { invalidStep } from './run-end.ts'
+
+const maxNameLength = 200
+
+export function checkName(name: unknown): void {
+  if (typeof name !== 'string' || name === '' || name.length > maxNameLength || !isStorableText(name))
+    throw invalidStep(
+      `expected a step name of 1 to ${String(maxNameLength)} characters without NUL, found another value; pass a short text first`,
+    )
+}
+
+export function checkOptions<T extends object>(
+  step: string,
+  given: unknown,
+  shape: OptionShape<T>,
+): Partial<T> {
+  if (given === undefined) return {}
+  const malformed = optionFaults('', given as T, { shape })
+  const faults = malformed.length > 0 ? malformed : rangeFaults('', given as T, shape)
+  if (faults.length > 0) throw invalidStep(`step "${step}": ${faults.join('; ')}`)
+  return given as T
+}
+
+/** Returns whole milliseconds that a store accepts. A negative time has passed. */
+export function checkTimeout(step: string, timeoutMs: unknown): number {
+  if (typeof timeoutMs === 'number' && !Number.isNaN(timeoutMs)) return Math.ceil(boundedDelayMs(timeoutMs))
+  const found = typeof timeoutMs === 'number' ? 'NaN' : typeof timeoutMs
+  throw invalidStep(`expected milliseconds as the timeoutMs of "${step}", found ${found}; pass { timeoutMs }`)
+}

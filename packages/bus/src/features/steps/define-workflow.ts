@@ -1,0 +1,53 @@
+import type { ContractReturning, JobReturn, MessageHandler, MessageStore, Returning } from '@litebus/core'
+import type { OpenTransaction } from './types.ts'
+import { withSteps } from './with-steps.ts'
+import type { WorkflowContext } from './workflow-types.ts'
+
+/** Options of {@link defineWorkflow}. `maxAttempts`, `backoff` and `timeoutMs` are the defaults of each step, and apply to the code between steps. */
+export interface WorkflowOptions<T, TTransaction = unknown, TReturned = never> extends Omit<
+  MessageHandler<T, TTransaction>,
+  'handle' | 'transactional' | 'maxPerCommit' | 'batch' | 'acceptsSteps'
+> {
+  /** The contract of a job, command or event. */
+  readonly contract: ContractReturning<T, TReturned>
+  /** Types the `transaction` of steps. Only its type is used. */
+  readonly storage?: { readonly inbox: MessageStore<TTransaction> }
+  /**
+   * Opens the transactions of steps and child jobs, as in `(work) => prisma.$transaction(work)`.
+   * @defaultValue the storage opens them
+   */
+  readonly transaction?: OpenTransaction<TTransaction>
+  /** Runs from its start after each wait or failure, so its effects belong in steps. */
+  readonly handle: (
+    message: T,
+    context: WorkflowContext<TTransaction>,
+  ) => Returning<NoInfer<TReturned>> | JobReturn<NoInfer<TReturned>>
+}
+
+/**
+ * Declares a handler with named steps, sleeps, signals and child jobs. It ends as its function would in one process that never
+ * fails, where each step is a retry loop.
+ *
+ * @throws ArgumentError when contract or function are missing, or an option does not exist.
+ *
+ * @example
+ * ```ts
+ * import { defineWorkflow } from '@litebus/bus'
+ * import { defineJob } from '@litebus/core'
+ *
+ * const handler = defineWorkflow({
+ *   contract: defineJob<string, boolean>({ name: 'watch', version: 1 }),
+ *   async handle(url, { step, sleep }) {
+ *     const status = async () => (await fetch(url, { method: 'HEAD' })).status
+ *     const before = await step('before', status)
+ *     await sleep('one day', 86_400_000)
+ *     return before !== (await step('after', status))
+ *   },
+ * })
+ * ```
+ */
+export function defineWorkflow<T, TTransaction = unknown, TReturned = never>(
+  options: WorkflowOptions<T, TTransaction, TReturned>,
+): MessageHandler<T, TTransaction> {
+  return withSteps('workflow', options)
+}

@@ -1,0 +1,89 @@
+import type { Clock, MessageBusContext, MessageContract } from '@litebus/core'
+import type { JobRecord, StepRecord, WorkflowStore } from '@litebus/core/adapter'
+import type { Cipher, StepHost } from '@litebus/core/internal'
+import type { RunEnd } from './run-end.ts'
+import type { Run, StepOutcome, WaitFor } from './run.ts'
+import type { NewStep, StepLog } from './step-log.ts'
+import type { StepContext } from './types.ts'
+
+/** What steps need of the jobs of their bus. */
+export interface ChildJobs {
+  /** @throws ArgumentError unless the contract is a job of this service. */
+  expectJob(contract: MessageContract<unknown>): void
+  read(ids: readonly string[]): Promise<ReadonlyMap<string, JobRecord | undefined>>
+  statusOf(
+    contract: MessageContract<unknown>,
+    record: JobRecord | undefined,
+  ): Promise<{ readonly state: string }>
+}
+
+/** The function of a step. */
+export type Work<TTransaction, T = unknown> = (step: StepContext<TTransaction>) => T
+
+/** What the steps of one run share. */
+export interface RunParts<TTransaction> {
+  /** The row of the message. */
+  readonly id: string
+  readonly context: MessageBusContext<TTransaction>
+  readonly run: Run
+  readonly log: StepLog<TTransaction>
+  readonly clock: Clock
+  readonly jobs: ChildJobs
+  readonly cipher: Cipher
+  readonly maxValueBytes: number
+  /** These two are absent with older packages, on which only resumable handlers run. */
+  readonly workflows: WorkflowStore<TTransaction> | undefined
+  readonly host: StepHost | undefined
+  /** Awaits a call of the store. If that fails, the message waits without using an attempt. */
+  readonly reach: <T>(call: T) => Promise<Awaited<T>>
+  /** Postpones the message for an instance that knows a later version of a contract. */
+  readonly needsVersion: (contractName: string, version: number) => RunEnd
+  readonly warn: (text: string) => void
+  /** A new context for a step, without its methods. */
+  readonly contextOf: (name: string, transaction?: TTransaction) => StepContext<TTransaction>
+  /** Adds the methods to such a context, and calls work with it. */
+  readonly enter: <T>(
+    kind: StepRecord['kind'],
+    step: StepContext<TTransaction>,
+    work: Work<TTransaction, T>,
+  ) => Promise<Awaited<T>>
+}
+
+/** The arguments of `step` or `transactionalStep`. */
+export interface StepCall<TTransaction> {
+  readonly work: Work<TTransaction>
+  readonly isTransactional: boolean
+  readonly options: unknown
+}
+
+/** The arguments of `run` or `runAll`. */
+export interface ChildrenCall {
+  readonly job: MessageContract<unknown>
+  readonly messages: readonly unknown[]
+  readonly options: object
+}
+
+/** How children are sent. */
+export interface ChildrenPlan {
+  /** The step name from which their ids are derived. */
+  readonly sender: string
+  readonly sendKeys: readonly (string | undefined)[]
+  readonly timeoutMs?: number | undefined
+  /** The options that are left for the send. */
+  readonly options: object
+}
+
+/** What workflows and resumable handlers do differently. */
+export interface StepRules<TTransaction> {
+  /** The name under which a call is stored, and the failure that an earlier run has stored for it. */
+  resolve(name: string): { readonly name: string; readonly failure: StepOutcome<never> | undefined }
+  /** Precedes each step that has no stored outcome, since it may be a compensation. */
+  beforeStep(): Promise<void> | undefined
+  /** Runs a step that has no stored outcome. */
+  runStep(step: NewStep, call: StepCall<TTransaction>, waitFor: WaitFor): Promise<StepOutcome<unknown>>
+  planChildren(name: string, call: ChildrenCall): ChildrenPlan
+  /** Whether a parent reads the result of a version that it does not know. */
+  readonly readsNewerResults: boolean
+  /** Turns the outcome of the run into that of the message. */
+  conclude(running: Promise<unknown>): Promise<unknown>
+}

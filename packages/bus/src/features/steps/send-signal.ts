@@ -1,0 +1,196 @@
+import { randomUUID } from 'node:crypto'
+import {
+  ArgumentError,
+  InvalidOperationError,
+  type BusContext,
+  type ContractWithInput,
+  type HandlerContext,
+  type JobContract,
+  type MessageContract,
+  type Payload,
+} from '@litebus/core'
+import {
+  createMessageWriter,
+  definedOptions,
+  idOfSend,
+  isUuid,
+  liteBusNamespace,
+  optionFaults,
+  uuidV5,
+  type JobRecord,
+  type NewSignal,
+  type SignalOutcome,
+} from '@litebus/core/adapter'
+import { cipherOf, isUnfinished } from '@litebus/core/internal'
+import { pick } from '../../bus-options.ts'
+import type { BusPlan } from '../../plan.ts'
+import type { Outgoing, SendPipeline } from '../../send/steps.ts'
+import { valueLimits } from '../jobs/values.ts'
+import type { ChildJobs } from './run-parts.ts'
+
+const maxSignals = 1000
+const signalKey: unique symbol = Symbol.for('litebus.sendSignal')
+const shape = { job: 'object', id: 'text', key: 'text?', tenantId: 'text?', transaction: 'any?' } as const
+
+/** Options of {@link sendSignal}. */
+export interface SignalOptions<TTransaction = unknown> {
+  /** The contract of the job. */
+  readonly job: JobContract<unknown, unknown, unknown, never>
+  /** The id from the receipt of its `send`, which is also its `messageId`. */
+  readonly id: string
+  /** A job accepts each key once per signal. @defaultValue from a handler or step, the same in each attempt; otherwise a new one */
+  readonly key?: string
+  /** The tenant of the job. @defaultValue that of the handler or step, or else none */
+  readonly tenantId?: string | undefined
+  /** The transaction with which it commits. @defaultValue as for `send` */
+  readonly transaction?: TTransaction
+}
+
+/** The value of a signal in the store. `body` is in base64. */
+export interface StoredSignal {
+  readonly name: string
+  readonly version: number
+  readonly body: string
+}
+
+type Send<TTransaction> = (
+  signal: MessageContract<unknown>,
+  payload: unknown,
+  options: SignalOptions<TTransaction>,
+) => Promise<SignalOutcome>
+
+/**
+ * Stores a signal for a job of this service, until its workflow receives it. `sender` is a bus, a `LiteBusService`, or the context
+ * of a handler or step. The signal passes through send middleware, and joins the transaction that a `send` would join.
+ *
+ * @throws InvalidOperationError if the job has too many signals, has another tenant, or is still a timer.
+ */
+export async function sendSignal<TTransaction, T, TInput = T>(
+  sender: Pick<BusContext<TTransaction>, 'send'>,
+  signal: MessageContract<T> | ContractWithInput<unknown, TInput>,
+  payload: Payload<TInput>,
+  options: SignalOptions<NoInfer<TTransaction>>,
+): Promise<SignalOutcome> {
+  const source = (Object(sender) as { unwrap?: () => object }).unwrap?.() ?? sender
+  const { [signalKey]: send } = Object(source) as { readonly [signalKey]?: Send<TTransaction> }
+  if (send === undefined)
+    throw new ArgumentError(
+      'expected a bus, or the whole context of a handler or step, found another value; pass that first',
+    )
+  return send(signal, payload, options)
+}
+
+/** The store of a partition, or the only one. */
+interface Site<TTransaction> {
+  readonly plan: BusPlan<TTransaction>
+  readonly jobs: ChildJobs
+}
+
+/** Returns what {@link sendSignal} needs on the bus or, with `from`, on a context. `sites` lists all stores of the bus. */
+export function createSignalSender<TTransaction>(
+  own: Site<TTransaction>,
+  pipeline: SendPipeline<TTransaction>,
+  sites: () => readonly Site<TTransaction>[],
+): (from?: HandlerContext<TTransaction>) => object {
+  const encode = signalEncoder(own.plan)
+  const write = async (
+    outgoing: Outgoing<TTransaction>,
+    address: SignalOptions<TTransaction>,
+  ): Promise<SignalOutcome> => {
+    const { plan } = sites().find((site) => site.plan.partition === outgoing.partition) ?? own
+    const store = plan.storage.inbox.steps?.workflows
+    const transaction = plan.storage.transactionOf(outgoing.options)
+    if (store === undefined)
+      throw new InvalidOperationError(
+        'expected a storage with signals, found one without; update the storage package',
+      )
+    const inherited = (outgoing.options.from as Partial<HandlerContext> | undefined)?.transaction
+    if (transaction === undefined && (inherited !== undefined || plan.options.requireTransaction))
+      throw new InvalidOperationError(
+        'expected a transaction of this storage for the signal, found none; pass { transaction }. Nothing was written',
+      )
+    const signal = encode(outgoing, address, transaction)
+    // The store does not await it if it refuses the transaction.
+    signal.catch(() => undefined)
+    let outcome = await store.signal(signal, transaction)
+    if (outcome === 'notFound') {
+      // The id of a timer or a unique send leads to a row with another id.
+      const job = await findJob(sites(), address)
+      if (job === undefined) return outcome
+      outcome = await store.signal(
+        signal.then((one) => ({ ...one, jobId: job.id })),
+        transaction,
+      )
+      if (outcome === 'notFound' && !isUnfinished(job)) return 'alreadyEnded'
+    }
+    if (outcome !== 'full' && outcome !== 'notFound') return outcome
+    const { count, bytes } = (await signal).limits
+    throw new InvalidOperationError(
+      outcome === 'full'
+        ? `expected at most ${String(count)} signals with ${String(bytes)} bytes for the job ${address.id}, found more; send a new job for the rest, or use a saga. Nothing was written`
+        : `expected a stored job of the signal's tenant, found that ${address.id} has another tenant or is still a timer; pass its tenantId, or try again after it has fired. Nothing was written`,
+    )
+  }
+  const send = async (
+    from: HandlerContext<TTransaction> | undefined,
+    ...[contract, message, given]: Parameters<Send<TTransaction>>
+  ) => {
+    const address = definedOptions<typeof given>(Object(given) as typeof given)
+    const faults = optionFaults('', address, { shape })
+    if (faults.length > 0) throw new ArgumentError(faults.join('; '))
+    own.jobs.expectJob(address.job)
+    const id = address.id.toLowerCase()
+    if (!isUuid(id)) return 'notFound'
+    const options = definedOptions<Outgoing<TTransaction>['options']>({
+      from,
+      tenantId: address.tenantId,
+      transaction: address.transaction,
+    })
+    let outcome: SignalOutcome | undefined
+    const receipt = await pipeline({ kind: 'send', contract, message, options }, () => async (outgoing) => {
+      outcome = await write(outgoing, { ...address, id })
+      return { id, outcome: outcome === 'sent' ? outcome : 'alreadySent' }
+    })
+    return outcome ?? receipt.outcome
+  }
+  return (from) => ({ [signalKey]: send.bind(undefined, from) })
+}
+
+async function findJob<TTransaction>(
+  sites: readonly Site<TTransaction>[],
+  { job, id }: SignalOptions<TTransaction>,
+): Promise<JobRecord | undefined> {
+  const found = await Promise.all(sites.map(async ({ jobs }) => (await jobs.read([id])).get(id)))
+  return found.find((record) => record?.contractName === job.name)
+}
+
+/** A writer checks the payload as that of a message. */
+function signalEncoder<TTransaction>({ options, storage }: BusPlan<TTransaction>) {
+  const cipher = cipherOf(options.encryption)
+  const limits = { count: maxSignals, bytes: valueLimits(options).total }
+  const writers = new WeakMap<object, ReturnType<typeof createMessageWriter<TTransaction>>>()
+  return async (
+    { contract, message, options: { from, tenantId = from?.tenantId } }: Outgoing<TTransaction>,
+    { job, id: jobId, key }: SignalOptions<TTransaction>,
+    transaction: unknown,
+  ): Promise<NewSignal> => {
+    const writer =
+      writers.get(contract) ??
+      createMessageWriter('inbox', {
+        ...pick(options, 'strictPayloads', 'maxMessageBytes', 'logger'),
+        store: storage.inbox,
+        contracts: [contract],
+      })
+    writers.set(contract, writer)
+    const { name, version } = contract
+    const { body } = await writer.prepare({ contract, message })
+    const id =
+      key === undefined
+        ? from && idOfSend({ from, contractName: name, body, address: [jobId], transaction })
+        : uuidV5(liteBusNamespace, JSON.stringify(['signal', name, key]))
+    const stored: StoredSignal = { name, version, body: Buffer.from(body).toString('base64') }
+    const text = JSON.stringify(stored)
+    const value = (await cipher.keyFor(tenantId))?.encrypt('step', text) ?? text
+    return { id: id ?? randomUUID(), jobId, jobName: job.name, tenantId, name, value, limits }
+  }
+}

@@ -1,0 +1,42 @@
+import { isLiteBusError } from '@litebus/core'
+import { encodeJobValue, isRetryOrReject, jsonLossesButDates, parseJobValue } from '@litebus/core/internal'
+import { RunEnd, StepResult } from './run-end.ts'
+import type { RunParts } from './run-parts.ts'
+import type { StepOutcome } from './run.ts'
+import type { NewStep, TransactionTerms } from './step-log.ts'
+
+/**
+ * Calls the work of a step once, and stores its value. With `terms`, both happen in one transaction.
+ *
+ * @throws the error of the work, a {@link StepResult}, or a {@link RunEnd} if the work is not at fault.
+ */
+export async function tryWork<TTransaction>(
+  { log, clock, host, maxValueBytes }: RunParts<TTransaction>,
+  step: NewStep,
+  terms: TransactionTerms | undefined,
+  work: (transaction: TTransaction | undefined) => Promise<unknown>,
+): Promise<StepOutcome<unknown>> {
+  const reached: { result?: StepResult } = {}
+  const finish = async (transaction?: TTransaction): Promise<NewStep> => {
+    const value = await work(transaction)
+    if (isRetryOrReject(value)) throw (reached.result = new StepResult(value))
+    return { ...step, value: encode(step.name, value, maxValueBytes), dueAt: undefined, endedAt: clock.now() }
+  }
+  try {
+    const { position, value = '' } = await (terms ? log.saveAfter(finish, terms) : log.save(await finish()))
+    return { position, value: parseJobValue(value) }
+  } catch (error) {
+    // An ORM may replace what is thrown in its transaction.
+    if (reached.result !== undefined) throw reached.result
+    const wait = terms && (await host?.waitAfter(error))
+    throw wait === undefined ? error : new RunEnd(() => wait)
+  }
+}
+
+function encode(name: string, value: unknown, maxBytes: number): string {
+  try {
+    return encodeJobValue(value, `a value of the step "${name}"`, maxBytes, jsonLossesButDates)
+  } catch (error) {
+    throw isLiteBusError(error) ? RunEnd.rejected('STEP_VALUE_INVALID', error.message) : error
+  }
+}
