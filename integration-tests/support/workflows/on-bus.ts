@@ -1,0 +1,202 @@
+/* Runs generated programs as workflows, with crashes and stops, and compares them with the reference. */
+import { expect } from '@jest/globals'
+import {
+  defineWorkflow,
+  sendSignal,
+  type ChildOutcome,
+  type StepContext,
+  type WorkflowContext,
+} from '@litebus/bus'
+import { createTestBus } from '@litebus/bus/testing'
+import {
+  defineContract,
+  defineHandler,
+  defineJob,
+  defineTransactionalHandler,
+  postpone,
+  reject,
+  retry,
+  silentLogger as logger,
+  type MessageStore,
+} from '@litebus/core'
+import type { Lease, SettleResult, StepRecord, StepStore } from '@litebus/core/adapter'
+import { testStorage, type StorageKind } from '../storages/tested-storages.ts'
+import { defaultAttempts, evaluate, farMs, generate, hour, type Leaf, type Step } from './programs.ts'
+import { runPlain } from './reference.ts'
+
+const job = defineJob<undefined, unknown>({ name: 'program', version: 1 })
+const child = defineJob<{ id?: string; name: string }, string>({ name: 'child', version: 1 })
+const effect = defineContract<{ id: string; text: string }>({ name: 'effect', version: 1 })
+const question = defineContract<{ id: string; name: string }>({ name: 'question', version: 1 })
+const signalOf = (name: string) => defineContract<string>({ name, version: 1 })
+
+/** One call of the workflow. `unstored` has the calls of work whose outcome is not written yet, by step. */
+const newRun = () => ({ stop: new AbortController(), unstored: new Map<string, string>(), isFaulty: false })
+const newWorld = (seed: number) => ({
+  ...generate(seed),
+  seed,
+  effects: [] as string[],
+  begun: new Map<string, number>(),
+  writes: 0,
+  run: newRun(),
+})
+type World = ReturnType<typeof newWorld>
+
+/** The programs run side by side on one bus. */
+export async function expectSameAsPlain(kind: StorageKind, firstSeed: number, count: number): Promise<void> {
+  const worlds = new Map<string, World>()
+  const worldOf = (id: string) => worlds.get(id) ?? newWorld(0)
+  await using data = await testStorage(kind)
+  await using bus = await createTestBus({ ...data.forTestBus(), handlers: handlersOf(worldOf), logger })
+  injectFaults(bus.storage.inbox, worldOf)
+  for (let seed = firstSeed; seed < firstSeed + count; seed++) {
+    const { id } = await bus.send(job, undefined)
+    worlds.set(id, newWorld(seed))
+    for (const { name } of worldOf(id).leaves.filter((leaf) => leaf.kind === 'earlySignals'))
+      for (const key of ['first', 'first', 'second'])
+        await sendSignal(bus, signalOf(name), key, { job, id, key })
+  }
+  // No race may wait for its loser.
+  await bus.advance(farMs / 2)
+  const ends = await Promise.all(
+    [...worlds].map(async ([id, world]) => ({ ...world, end: await bus.jobOf(job, id).status() })),
+  )
+  await bus.advance(farMs)
+  for (const { seed, program, effects, end } of ends) {
+    const outcome =
+      'result' in end ? { result: end.result } : 'failure' in end ? { code: end.failure.code } : end
+    expect({ seed, outcome, effects: effects.sort() }).toEqual({ seed, ...(await runPlain(program)) })
+  }
+}
+
+function handlersOf(worldOf: (id: string) => World) {
+  const workflow = defineWorkflow({
+    contract: job,
+    maxAttempts: defaultAttempts,
+    backoff: { kind: 'fixed', initialDelayMs: 1000, jitter: 'none' },
+    handle(_, context) {
+      const world = worldOf(context.messageId)
+      return evaluate(world.program, (leaf) => runLeaf(leaf, context, world))
+    },
+  })
+  const stoppable: typeof workflow = {
+    ...workflow,
+    async handle(message, context) {
+      const world = worldOf(context.messageId)
+      const run = (world.run = newRun())
+      try {
+        return await workflow.handle(message, { ...context, stopping: run.stop.signal })
+      } finally {
+        // The rule's one exception: work repeats if a crash or stop has kept its outcome from being stored.
+        if (!run.isFaulty) world.effects.push(...run.unstored.values())
+      }
+    },
+  }
+  return [
+    stoppable,
+    defineHandler({ contract: effect, handle: ({ id, text }) => void worldOf(id).effects.push(text) }),
+    defineTransactionalHandler({
+      contract: question,
+      handle: async ({ id, name }, context) =>
+        void (await sendSignal(context, signalOf(name), name, { job, id })),
+    }),
+    defineHandler({
+      contract: child,
+      handle({ id, name }) {
+        if (id !== undefined) worldOf(id).effects.push(`child ${name}`)
+        return name || reject({ code: 'EMPTY' })
+      },
+    }),
+  ]
+}
+
+async function runLeaf(leaf: Leaf, context: WorkflowContext, world: World): Promise<unknown> {
+  const { step, sleep, run, runAll, messageId: id } = context
+  const { name } = leaf
+  const resultOf = (end: ChildOutcome<string>) => ('result' in end ? end.result : end.state)
+  const receive = async (label: string, timeoutMs: number) => {
+    const answer = await context.receive(name + label, signalOf(name), { timeoutMs })
+    return 'payload' in answer ? answer.payload : answer.state
+  }
+  switch (leaf.kind) {
+    case 'step': {
+      const { maxAttempts, isTransactional } = leaf
+      const options = maxAttempts === undefined ? {} : { maxAttempts }
+      const work = (own: StepContext) => attemptStep(leaf, own, world)
+      return isTransactional ? context.transactionalStep(name, work, options) : step(name, work, options)
+    }
+    case 'sleep':
+      return sleep(name, leaf.ms).then(() => name)
+    case 'postponed':
+      return step(
+        name,
+        ({ now }) => {
+          const begun = world.begun.get(name) ?? Number(now())
+          world.begun.set(name, begun)
+          return Number(now()) < begun + leaf.ms ? postpone({ afterMs: hour }) : name
+        },
+        { maxAttempts: 1 },
+      )
+    case 'earlySignals':
+      return [await receive('a', hour), await receive('b', 0), await receive('c', 0)]
+    case 'answer':
+      await step(name, ({ send }) => send(question, { id, name }, { afterMs: leaf.ms }))
+      return receive('a', farMs)
+    case 'noAnswer':
+      return [name, await receive('', leaf.ms)]
+    case 'children':
+      return (await runAll(name, child, [{ id, name }, { name: '' }, { id, name }])).map(resultOf)
+    case 'quietChild':
+      return resultOf(await run(name, child, { name }, { afterMs: leaf.ms, timeoutMs: farMs }))
+    case 'lateChild':
+      return [name, resultOf(await run(name, child, { name }, { afterMs: 2 * leaf.ms, timeoutMs: leaf.ms }))]
+    case 'farChild':
+      return run(name, child, { id, name }, { afterMs: farMs })
+  }
+}
+
+async function attemptStep(
+  { name, failures, how }: Step,
+  { attempt, send, messageId: id }: StepContext,
+  { run }: World,
+) {
+  const [label, code] = [`${name}/${String(attempt)}`, name.toUpperCase()]
+  run.unstored.set(name, `${run.unstored.get(name) ?? ''}called ${label}`)
+  await send(effect, { id, text: `sent ${label}` })
+  if (attempt > failures) return name
+  if (how === 'throw') throw Object.assign(new Error('unavailable'), { code })
+  return how === 'retry' ? retry({ code }) : reject({ code })
+}
+
+/** A crash takes the lease away and uses an attempt, so that nothing more of its run is stored. */
+function injectFaults(inbox: MessageStore, worldOf: (id: string) => World): void {
+  const { steps = {} as StepStore } = inbox
+  const plain = { ...steps }
+  const write = async (
+    lease: Lease,
+    save: (before: (step: StepRecord) => Promise<StepRecord>) => Promise<SettleResult>,
+  ) => {
+    const world = worldOf(lease.id)
+    const { run } = world
+    const fault = world.faults.get(world.writes++)
+    const crash = () =>
+      inbox.settle([{ kind: 'retry', lease, delayMs: 30_000, category: 'UNKNOWN', code: 'CRASH' }])
+    let name = ''
+    const result = await save(async (step) => {
+      name = step.name
+      run.isFaulty ||= fault !== undefined
+      if (fault === 'stop') run.stop.abort()
+      if (fault === 'crashBefore') await crash()
+      return step
+    })
+    const call = run.unstored.get(name)
+    if (result === 'applied' && call !== undefined && run.unstored.delete(name)) world.effects.push(call)
+    if (fault === 'crashAfter') await crash()
+    return result
+  }
+  steps.save = (lease, step) => write(lease, async (before) => plain.save(lease, await before(step)))
+  steps.saveInTransaction = (lease, work, options) =>
+    write(lease, (before) =>
+      plain.saveInTransaction(lease, (transaction) => work(transaction).then(before), options),
+    )
+}

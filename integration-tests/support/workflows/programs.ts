@@ -1,0 +1,180 @@
+/* Generated workflows. This file and the reference import nothing of LiteBus. */
+
+export const hour = 3_600_000
+/** Every program has ended long before this time. */
+export const farMs = 500 * hour
+export const defaultAttempts = 4
+
+export interface Step {
+  readonly kind: 'step'
+  readonly name: string
+  readonly isTransactional: boolean
+  /** The number of attempts that fail. */
+  readonly failures: number
+  readonly how: 'throw' | 'retry' | 'reject'
+  readonly maxAttempts?: number
+}
+
+/** Takes a known time and has no effect, so that a race of two has a clear winner. */
+export interface Timed {
+  readonly kind: 'sleep' | 'postponed' | 'quietChild' | 'answer' | 'noAnswer' | 'lateChild'
+  readonly name: string
+  readonly ms: number
+}
+
+export type Leaf =
+  Step | Timed | { readonly kind: 'earlySignals' | 'children' | 'farChild'; readonly name: string }
+
+const constructs = [
+  'then',
+  'then',
+  'catch',
+  'undo',
+  'wrap',
+  'finally',
+  'all',
+  'settled',
+  'limit',
+  'race',
+] as const
+export type Program =
+  | Leaf
+  | { readonly kind: (typeof constructs)[number]; readonly parts: readonly [Program, Program, ...Program[]] }
+
+/** What happens at a write of a step, by the number of that write. */
+export type Faults = ReadonlyMap<number, 'crashBefore' | 'crashAfter' | 'stop'>
+
+/** How a program has ended. The effects are sorted. */
+export interface Ending {
+  readonly outcome: unknown
+  readonly effects: readonly string[]
+}
+
+/** A branch of `all` or `limit` never fails for good: which of the others still run would depend on timing. */
+export function generate(seed: number): { program: Program; leaves: Leaf[]; faults: Faults } {
+  let state = Math.imul(seed, 2654435761) | 1
+  const below = (limit: number) => {
+    state ^= state << 13
+    state ^= state >>> 17
+    state ^= state << 5
+    return (state >>> 0) % limit
+  }
+  const pick = <const T extends readonly unknown[]>(...all: T) => all[below(all.length)] as T[number]
+  const leaves: Leaf[] = []
+  const leaf = (fields: object) => {
+    const made = { name: `s${String(leaves.length)}`, ...fields } as Leaf
+    leaves.push(made)
+    return made
+  }
+  const timed = (ms: number) =>
+    leaf({ kind: pick('sleep', 'postponed', 'quietChild', 'answer', 'noAnswer', 'lateChild'), ms })
+  const step = (mayFail: boolean) => {
+    const maxAttempts = pick(undefined, undefined, 1, 2, 6)
+    const limit = maxAttempts ?? defaultAttempts
+    const fails = mayFail && below(4) === 0
+    return leaf({
+      kind: 'step',
+      isTransactional: below(2) === 0,
+      failures: fails ? limit : pick(0, 0, below(limit)),
+      how: pick('throw', 'retry', fails ? 'reject' : 'throw'),
+      ...(maxAttempts && { maxAttempts }),
+    })
+  }
+  const race = (winner: Program, loser: Program): Program => ({
+    kind: 'race',
+    parts: pick([winner, loser], [loser, winner]),
+  })
+  const node = (depth: number, mayFail: boolean): Program => {
+    if (depth === 0 || below(8) === 0) {
+      const kind = pick('step', 'step', 'step', 'step', 'step', 'timed', 'race', 'earlySignals', 'children')
+      if (kind === 'race') return race(timed(hour), timed(3 * hour))
+      return kind === 'step' ? step(mayFail) : kind === 'timed' ? timed(4 * hour) : leaf({ kind })
+    }
+    const kind = pick(...constructs)
+    const part = (isFirst = false) =>
+      node(
+        depth - 1,
+        kind === 'settled' ||
+          (kind === 'catch' && isFirst) ||
+          (mayFail && kind !== 'all' && kind !== 'limit'),
+      )
+    if (kind === 'race') return race(part(), leaf({ kind: pick('sleep', 'noAnswer', 'farChild'), ms: farMs }))
+    return {
+      kind,
+      parts: ['catch', 'undo', 'wrap', 'finally'].includes(kind)
+        ? [part(true), part()]
+        : [part(), part(), part()],
+    }
+  }
+  const program = node(1 + below(3), true)
+  const faults = Array.from(
+    { length: below(3) },
+    () => [below(2 * leaves.length), pick('crashBefore', 'crashAfter', 'stop')] as const,
+  )
+  return { program, leaves, faults: new Map(faults) }
+}
+
+/** The control flow of a program, which is the same on both sides. */
+export async function evaluate(
+  program: Program,
+  runLeaf: (leaf: Leaf) => Promise<unknown>,
+): Promise<unknown> {
+  if (!('parts' in program)) return runLeaf(program)
+  const run = (part: Program) => evaluate(part, runLeaf)
+  const { kind, parts } = program
+  const [first, second] = parts
+  switch (kind) {
+    case 'then': {
+      const values = []
+      for (const part of parts) values.push(await run(part))
+      return values
+    }
+    case 'catch':
+    case 'undo':
+    case 'wrap':
+      try {
+        return await run(first)
+      } catch (error) {
+        const value = await run(second)
+        if (kind === 'catch') return [codeOf(error), value]
+        throw kind === 'undo' ? error : new Error('wrapped', { cause: error })
+      }
+    case 'finally':
+      try {
+        return await run(first)
+      } finally {
+        await run(second)
+      }
+    case 'all':
+      return Promise.all(parts.map(run))
+    case 'race':
+      return Promise.race(parts.map(run))
+    case 'settled':
+      return (await Promise.allSettled(parts.map(run))).map((one) =>
+        'value' in one ? one.value : codeOf(one.reason),
+      )
+    case 'limit': {
+      const limit = limiter(2)
+      return Promise.all(parts.map((part) => limit(() => run(part))))
+    }
+  }
+}
+
+/** Each step fails with a code of its own. */
+export function codeOf(error: unknown): string {
+  const { code, cause } = error as { code?: string; cause?: unknown }
+  return code ?? codeOf(cause)
+}
+
+function limiter(free: number) {
+  const waiting: (() => void)[] = []
+  return async (work: () => Promise<unknown>) => {
+    if (free-- <= 0) await new Promise<void>((resolve) => waiting.push(resolve))
+    try {
+      return await work()
+    } finally {
+      free++
+      waiting.shift()?.()
+    }
+  }
+}
