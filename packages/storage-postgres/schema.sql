@@ -6,7 +6,7 @@
 --
 -- Generated: run test/integration/schema-file.test.ts with LITEBUS_UPDATE_SCHEMA=1. The comments are in test/schema-comments.
 
--- Version 7, checksum 5726173e11daabd74224b467021bb6cda7db1f30f6d44b97eaa088237f00a9f8
+-- Version 7, checksum e9118d270dddf8184473b6b885044777346a2fb82bf94684e2a0ed4d9168cca7
 
 -- ======== 1. Sequences ========
 
@@ -3469,6 +3469,7 @@ begin
     if old.step_writer = 'workflow' then return null; end if;
     update "litebus"."inbox_message" m set has_steps = true, step_writer = null where m.seq = old.seq;
     perform "litebus"."inbox_cancel_children"(old.id, false);
+    perform "litebus"."inbox_wake_job"(old.id, true) from "litebus"."inbox_step" s where s.id = old.id and s.children is not null and s.ended_at is null;
     insert into "litebus"."inbox_step" as s (id, started_at, position, kind, name) values (old.id, now(), 1, 'correction', '')
     on conflict (id, name) do update set position = s.position + 1;
   end if;

@@ -1,7 +1,7 @@
 /* A process of three durable steps with one insert each, started by eight callers. Both sides have default options. */
 import { randomUUID } from 'node:crypto'
 import { DBOS } from '@dbos-inc/dbos-sdk'
-import { createBus, defineResumableHandler } from '@litebus/bus'
+import { createBus, defineWorkflow } from '@litebus/bus'
 import { defineContract, defineJob } from '@litebus/core'
 import { defineSaga, type SagaContext } from '@litebus/saga'
 import { postgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
@@ -45,14 +45,14 @@ export async function processSide(
 }
 
 /** One job, each of whose inserts commits with its checkpoint. */
-export async function resumableSide(
+export async function workflowSide(
   scope: AsyncDisposableStack,
   connection: string,
   processes: number,
 ): Promise<Side> {
   const contract = defineJob<number>({ name: 'process', version: 1 })
   const storage = postgresStorage({ connection })
-  const handler = defineResumableHandler({
+  const handler = defineWorkflow({
     contract,
     storage,
     async handle(n, { transactionalStep }) {

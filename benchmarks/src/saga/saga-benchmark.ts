@@ -1,7 +1,7 @@
 import type { Benchmark } from '../harness/benchmark.ts'
 import { compare, figures } from '../harness/compare.ts'
 import { measure, medianRatio } from '../harness/measure.ts'
-import { dbosSide, processSide, resumableSide } from './process-sides.ts'
+import { dbosSide, processSide, workflowSide } from './process-sides.ts'
 import { openSteps } from './step-sides.ts'
 
 /** `--keys` is the number of open instances in the second case. */
@@ -37,7 +37,7 @@ export const sagaBenchmark: Benchmark = {
       return figures(await compare(await open(own, await context.createDatabase(), processes), dbos, context))
     }
     const againstDbos = { bar: 2, ...(await compareWithDbos(processSide)) }
-    const stepsAgainstDbos = { bar: 1, ...(await compareWithDbos(resumableSide)) }
+    const stepsAgainstDbos = { bar: 1, ...(await compareWithDbos(workflowSide)) }
     const { ratio, product, floor } = few
     return {
       ratio,

@@ -1,5 +1,5 @@
-/* A service with one resumable job, its child and a message that it can send. */
-import { defineResumableHandler, type BusOptions, type ResumableContext } from '@litebus/bus'
+/* A service with one job that has steps, its child and a message that it can send. */
+import { defineResumableHandler, defineWorkflow, type BusOptions, type ResumableContext, type WorkflowContext, type WorkflowOptions } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import {
   defineContract,
@@ -29,14 +29,18 @@ export const resumable = (handle: Handle, group = 'default') =>
     handle: (n, context) => handle(context, n),
   })
 
+export type Flow = (context: WorkflowContext, n: number) => Promise<unknown>
+export const workflow = (flow: Flow, options: Omit<WorkflowOptions<number>, 'contract' | 'handle'> = {}) =>
+  defineWorkflow({ contract: parent, maxAttempts: 2, ...options, handle: (n, context) => flow(context, n) })
+
 /** A child doubles its number, unless `hangs` or `fails` has that. */
-export async function open(kind: StorageKind, handle: Handle, options: Options = {}) {
+export async function open(kind: StorageKind, handle: Handle | ReturnType<typeof workflow>, options: Options = {}) {
   const scope = new AsyncDisposableStack()
   const data = scope.use(await testStorage(kind))
   const notes: string[] = []
   const [hangs, fails] = [new Set([0]), new Set([-1])]
   const handlers = [
-    resumable(handle),
+    typeof handle === 'function' ? resumable(handle) : handle,
     defineHandler({ contract: note, handle: (text) => void notes.push(text) }),
     defineHandler({
       contract: child,

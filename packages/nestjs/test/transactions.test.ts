@@ -22,7 +22,7 @@ import {
   LiteBusModule,
   LiteBusService,
   OnMessage,
-  OnResumable,
+  OnResumable, OnWorkflow,
   provideSaga,
   type LiteBusModuleOptions,
   type TransactionHostLike,
@@ -329,15 +329,15 @@ it('sends a request from SQL to a decorated handler, beside a host and requireTr
   expect(seen).toEqual([{ id: '7' }])
 })
 
-it.each([{}, { transactionHost: false }])(
-  'joins the sends of providers to their step, with %j',
-  async (options) => {
+it.each([OnWorkflow, OnResumable].flatMap((On) => [{}, { transactionHost: false }].map((options) => [options, On.name, On] as const)))(
+  'joins the sends of providers to their step, with %j and %s',
+  async (options, _name, On) => {
     class Resuming {
       @Inject(LiteBusService) bus!: LiteBusService
-      @OnResumable(placed, { backoff: { initialDelayMs: 0 } })
-      async issue(_: Order, { transactionalStep, attempt }: ResumableContext) {
+      @On(placed, { backoff: { initialDelayMs: 0 } })
+      async issue(_: Order, { transactionalStep }: ResumableContext) {
         for (const name of 'ab') {
-          await transactionalStep(name, async () => {
+          await transactionalStep(name, async ({ attempt }) => {
             await this.bus.send(invoiced, { id: 'equal' })
             await this.bus.send(invoiced, { id: name + String(attempt) })
             if (attempt === 1 && name === 'b') fail()
@@ -357,10 +357,10 @@ it.each([{}, { transactionHost: false }])(
   },
 )
 
-it('refuses a transaction around a resumable method', async () => {
+it('refuses a transaction around a workflow', async () => {
   class Wrapped {
     @Transactional()
-    @OnResumable(placed)
+    @OnWorkflow(placed)
     issue(_: Order, { sleep }: ResumableContext) {
       return sleep('nap', 1000)
     }

@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { describe, expect, it, jest } from '@jest/globals'
 import { createBus } from '@litebus/bus'
-import { postpone, retry, silentLogger as logger, StoreUnavailableError } from '@litebus/core'
+import { DuplicateInFlightError, postpone, reject, retry, silentLogger as logger, StoreUnavailableError } from '@litebus/core'
 import type { StepStore } from '@litebus/core/adapter'
 import type { PostgresTransaction } from '@litebus/storage-postgres'
 import {
@@ -158,6 +158,20 @@ describe.each(storageKinds)('a failed step in %s', (kind) => {
     expect([await job.status(), service.notes]).toEqual([succeeded('cancelled'), []])
   })
 
+  it.each([
+    [reject({ code: 'DECLINED' }), 'failed', []],
+    [retry({ code: 'AGAIN' }), 'succeeded', ['attempt 2']],
+    [postpone({ afterMs: 1000 }), 'succeeded', ['attempt 1']],
+  ])('that returns %j rolls back, and ends the run with it', async (result, state, notes) => {
+    const results = [result]
+    await using service = await open(kind, ({ transactionalStep }) =>
+      transactionalStep('a', ({ send, attempt }) => send(note, `attempt ${String(attempt)}`).then(() => results.pop())).then(() => 'shipped'),
+    )
+    const job = await service.start()
+    await service.bus.advance(hour)
+    expect([(await job.status()).state, service.notes]).toEqual([state, notes])
+  })
+
   it('does not reset the attempts', async () => {
     const [a, b] = [failing(1), failing(9)]
     await using service = await open(kind, async ({ step }) => {
@@ -185,6 +199,8 @@ it('a short outage after the work of a step does not repeat it', async () => {
 it.each([
   ['step', new StoreUnavailableError('down')],
   ['transactionalStep', Object.assign(new Error('deadlock'), { code: '40P01', severity: 'ERROR' })],
+  ['step', Object.assign(new Error('restart'), { code: '57P01', severity: 'FATAL' })],
+  ['transactionalStep', new DuplicateInFlightError('open')],
   ['run', new Error('from middleware')],
 ] as const)('a %s that is interrupted runs again, and is not compensated', async (method, error) => {
   const compensate = jest.fn()

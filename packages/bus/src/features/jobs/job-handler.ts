@@ -19,7 +19,7 @@ import type { ResolvedBusOptions } from '../../bus-options.ts'
 import { progressKey } from '../../compat/symbols.ts'
 import type { HandlerGroup } from '../../groups.ts'
 import { progressWriter } from './progress.ts'
-import { encodeProgress, encodeResult, valueLimits } from './values.ts'
+import { encodeProgress, encodeResult, valueLimits } from '../../job-values.ts'
 
 /** A running handler learns of a cancellation by losing its lease, so groups with jobs check their leases. */
 export function jobTuning<TTransaction>({

@@ -25,7 +25,7 @@ import { cipherOf, isUnfinished } from '@litebus/core/internal'
 import { pick } from '../../bus-options.ts'
 import type { BusPlan } from '../../plan.ts'
 import type { Outgoing, SendPipeline } from '../../send/steps.ts'
-import { valueLimits } from '../jobs/values.ts'
+import { valueLimits } from '../../job-values.ts'
 import type { ChildJobs } from './run-parts.ts'
 
 const maxSignals = 1000

@@ -20,7 +20,7 @@ import {
 import { progressKey } from '../../compat/symbols.ts'
 import type { Feature } from '../../feature.ts'
 import type { BusPlan } from '../../plan.ts'
-import { encodeProgress, valueLimits } from '../jobs/values.ts'
+import { encodeProgress, valueLimits } from '../../job-values.ts'
 import { namedCalls, stepMethods } from './methods.ts'
 import { createObstacles } from './obstacles.ts'
 import { receiveMethod } from './receive.ts'

@@ -1,5 +1,5 @@
 /* A job that charges, renders and mails. Its first mail fails, and the retry repeats nothing else. */
-import { createBus, defineResumableHandler } from '@litebus/bus'
+import { createBus, defineWorkflow } from '@litebus/bus'
 import { defineHandler, defineJob, silentLogger } from '@litebus/core'
 import { startPostgresNode } from '@litebus/integration-tests/services'
 import { postgresStorage } from '@litebus/storage-postgres'
@@ -11,7 +11,7 @@ const render = defineJob<number, string>({ name: 'render', version: 1 })
 await using database = await startPostgresNode()
 const storage = postgresStorage({ connection: database.url })
 
-const billing = defineResumableHandler({
+const billing = defineWorkflow({
   contract: bill,
   storage,
   backoff: { initialDelayMs: 500 },

@@ -4,9 +4,9 @@ import { promisify } from 'node:util'
 import { expect, it } from '@jest/globals'
 import { onSources } from '../../../support/processes/on-sources.ts'
 
-const main = fileURLToPath(new URL('../../../../examples/quickstart/src/resumable-job.ts', import.meta.url))
+const main = fileURLToPath(new URL('../../../../examples/quickstart/src/workflow.ts', import.meta.url))
 
-it('the example of a resumable job charges once, and mails twice', async () => {
+it('the example of a workflow charges once, and mails twice', async () => {
   const options = { env: { PATH: process.env['PATH'] }, timeout: 100_000 }
   const { stdout } = await promisify(execFile)(process.execPath, [...onSources, main], options)
   expect(stdout.trim().split('\n')).toEqual([
