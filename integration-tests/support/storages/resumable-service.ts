@@ -1,5 +1,12 @@
 /* A service with one job that has steps, its child and a message that it can send. */
-import { defineResumableHandler, defineWorkflow, type BusOptions, type ResumableContext, type WorkflowContext, type WorkflowOptions } from '@litebus/bus'
+import {
+  defineResumableHandler,
+  defineWorkflow,
+  type BusOptions,
+  type ResumableContext,
+  type WorkflowContext,
+  type WorkflowOptions,
+} from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import {
   defineContract,
@@ -34,7 +41,11 @@ export const workflow = (flow: Flow, options: Omit<WorkflowOptions<number>, 'con
   defineWorkflow({ contract: parent, maxAttempts: 2, ...options, handle: (n, context) => flow(context, n) })
 
 /** A child doubles its number, unless `hangs` or `fails` has that. */
-export async function open(kind: StorageKind, handle: Handle | ReturnType<typeof workflow>, options: Options = {}) {
+export async function open(
+  kind: StorageKind,
+  handle: Handle | ReturnType<typeof workflow>,
+  options: Options = {},
+) {
   const scope = new AsyncDisposableStack()
   const data = scope.use(await testStorage(kind))
   const notes: string[] = []

@@ -22,7 +22,8 @@ import {
   LiteBusModule,
   LiteBusService,
   OnMessage,
-  OnResumable, OnWorkflow,
+  OnResumable,
+  OnWorkflow,
   provideSaga,
   type LiteBusModuleOptions,
   type TransactionHostLike,
@@ -329,33 +330,29 @@ it('sends a request from SQL to a decorated handler, beside a host and requireTr
   expect(seen).toEqual([{ id: '7' }])
 })
 
-it.each([OnWorkflow, OnResumable].flatMap((On) => [{}, { transactionHost: false }].map((options) => [options, On.name, On] as const)))(
-  'joins the sends of providers to their step, with %j and %s',
-  async (options, _name, On) => {
-    class Resuming {
-      @Inject(LiteBusService) bus!: LiteBusService
-      @On(placed, { backoff: { initialDelayMs: 0 } })
-      async issue(_: Order, { transactionalStep }: ResumableContext) {
-        for (const name of 'ab') {
-          await transactionalStep(name, async ({ attempt }) => {
-            await this.bus.send(invoiced, { id: 'equal' })
-            await this.bus.send(invoiced, { id: name + String(attempt) })
-            if (attempt === 1 && name === 'b') fail()
-          })
-        }
+it.each(
+  [OnWorkflow, OnResumable].flatMap((On) =>
+    [{}, { transactionHost: false }].map((options) => [options, On.name, On] as const),
+  ),
+)('joins the sends of providers to their step, with %j and %s', async (options, _name, On) => {
+  class Resuming {
+    @Inject(LiteBusService) bus!: LiteBusService
+    @On(placed, { backoff: { initialDelayMs: 0 } })
+    async issue(_: Order, { transactionalStep }: ResumableContext) {
+      for (const name of 'ab') {
+        await transactionalStep(name, async ({ attempt }) => {
+          await this.bus.send(invoiced, { id: 'equal' })
+          await this.bus.send(invoiced, { id: name + String(attempt) })
+          if (attempt === 1 && name === 'b') fail()
+        })
       }
     }
-    await using app = await application([Resuming], { options }).start()
-    const bus = getTestBus(app)
-    await bus.deliver(placed, { id: '7' })
-    expect((await bus.sent(invoiced)).map(({ payload }) => payload.id)).toEqual([
-      'equal',
-      'a1',
-      'equal',
-      'b2',
-    ])
-  },
-)
+  }
+  await using app = await application([Resuming], { options }).start()
+  const bus = getTestBus(app)
+  await bus.deliver(placed, { id: '7' })
+  expect((await bus.sent(invoiced)).map(({ payload }) => payload.id)).toEqual(['equal', 'a1', 'equal', 'b2'])
+})
 
 it('refuses a transaction around a workflow', async () => {
   class Wrapped {

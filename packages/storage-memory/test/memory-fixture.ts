@@ -113,6 +113,7 @@ export const memoryBusBinding: BusStorageBinding = {
     lineages: true,
     jobs: true,
     steps: true,
+    workflows: true,
     sagas: true,
     streamNotes: true,
     chores: true,

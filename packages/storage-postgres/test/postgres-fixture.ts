@@ -246,6 +246,7 @@ export const postgresBusBinding: BusStorageBinding = {
     lineages: true,
     jobs: true,
     steps: true,
+    workflows: true,
     sagas: true,
     streamNotes: true,
     chores: true,

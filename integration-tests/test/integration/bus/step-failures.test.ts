@@ -1,7 +1,14 @@
 import { once } from 'node:events'
 import { describe, expect, it, jest } from '@jest/globals'
 import { createBus } from '@litebus/bus'
-import { DuplicateInFlightError, postpone, reject, retry, silentLogger as logger, StoreUnavailableError } from '@litebus/core'
+import {
+  DuplicateInFlightError,
+  postpone,
+  reject,
+  retry,
+  silentLogger as logger,
+  StoreUnavailableError,
+} from '@litebus/core'
 import type { StepStore } from '@litebus/core/adapter'
 import type { PostgresTransaction } from '@litebus/storage-postgres'
 import {
@@ -165,7 +172,9 @@ describe.each(storageKinds)('a failed step in %s', (kind) => {
   ])('that returns %j rolls back, and ends the run with it', async (result, state, notes) => {
     const results = [result]
     await using service = await open(kind, ({ transactionalStep }) =>
-      transactionalStep('a', ({ send, attempt }) => send(note, `attempt ${String(attempt)}`).then(() => results.pop())).then(() => 'shipped'),
+      transactionalStep('a', ({ send, attempt }) =>
+        send(note, `attempt ${String(attempt)}`).then(() => results.pop()),
+      ).then(() => 'shipped'),
     )
     const job = await service.start()
     await service.bus.advance(hour)

@@ -62,6 +62,8 @@ export interface BusStorageCapabilities {
   readonly jobs?: boolean
   /** The inbox has `steps`. @defaultValue false */
   readonly steps?: boolean
+  /** Those have `workflows`. @defaultValue false */
+  readonly workflows?: boolean
   /** The inbox has `sagas`. @defaultValue false */
   readonly sagas?: boolean
   /** The inbox has groups and `runGroupRetention`. @defaultValue false */

@@ -1,4 +1,5 @@
 import { deepStrictEqual } from 'node:assert/strict'
+import { randomUUID } from 'node:crypto'
 import type { MessageStore } from '@litebus/core'
 import type { StepRecord } from '@litebus/core/adapter'
 import { aMessage, leaseAll, only } from '../../store/support.ts'
@@ -16,7 +17,7 @@ const finished: StepRecord = {
 const namesOf = async (inbox: MessageStore, { id }: { readonly id: string }): Promise<string[]> =>
   (await having(inbox, 'steps').steps.read(id)).map(({ name }) => name)
 
-/** The steps of resumable handlers. */
+/** The steps, signals and children of workflows. */
 export const stepCases: readonly BusCase[] = [
   {
     concern,
@@ -67,4 +68,34 @@ export const stepCases: readonly BusCase[] = [
       deepStrictEqual(await namesOf(inbox, movedParent), [])
     },
   },
+  ...(['signal', 'child'] as const).map((cause): BusCase => ({
+    concern,
+    needs: allOf('workflows'),
+    title: `a ${cause} wakes its workflow, even if that is postponed afterwards`,
+    async run({ storage }) {
+      const { inbox } = storage
+      const { steps } = having(inbox, 'steps')
+      const { workflows } = having(steps, 'workflows')
+      const [parent, child] = [await aLease(inbox), await aLease(inbox)]
+      const wait = { position: 1, startedAt: 1, writer: 'workflow' } as const
+      await steps.save(parent, { ...wait, name: 'a', kind: 'children', children: [child.id] })
+      await steps.save(parent, { ...wait, name: 'b', kind: 'sleep', signals: [finished.name] })
+      const job = { jobId: parent.id, jobName: aMessage().contractName, tenantId: undefined }
+      const send = (id: string): Promise<string> =>
+        workflows.signal(
+          Promise.resolve({ ...job, id, name: finished.name, value: '1', limits: { count: 1, bytes: 9 } }),
+        )
+      const id = randomUUID()
+      if (cause === 'child') await inbox.settle([{ kind: 'succeeded', lease: child }])
+      else
+        deepStrictEqual(
+          [await send(id), await send(id), await send(randomUUID())],
+          ['sent', 'alreadySent', 'full'],
+        )
+      deepStrictEqual(await leaseAll(inbox), [])
+      await inbox.release([parent], { delayMs: hourMs })
+      const { lease, hasSteps } = only([...(await leaseAll(inbox)), ...(await leaseAll(inbox))])
+      deepStrictEqual([lease.id, hasSteps], [parent.id, true])
+    },
+  })),
 ]
