@@ -15,13 +15,13 @@ export interface ConfluentPackage {
 }
 
 const name = '@confluentinc/kafka-javascript'
-const version = '1.10.1'
+const version = '1.11.1'
 const builder = 'node-gyp@12.4.0'
 const programs = ['npm', 'make', 'c++', 'python3'] as const
 
 /**
  * `@confluentinc/kafka-javascript`: from the folder that `LITEBUS_CONFLUENT_KAFKA` names, else built once from its
- * source, which takes minutes; later runs find it in the cache folder of the user.
+ * source, which takes about two minutes; later runs find it in the cache folder of the user.
  */
 export async function confluentPackage(): Promise<ConfluentPackage> {
   const folder = process.env['LITEBUS_CONFLUENT_KAFKA'] ?? (await builtPackage())
@@ -58,8 +58,8 @@ async function build(cache: string, target: string): Promise<void> {
       timeoutMs: 300_000,
     })
     await runCommand(
-      'nice',
-      [process.execPath, join(folder, 'node_modules', 'node-gyp', 'bin', 'node-gyp.js'), 'rebuild'],
+      process.execPath,
+      [join(folder, 'node_modules', 'node-gyp', 'bin', 'node-gyp.js'), 'rebuild'],
       {
         cwd: packageIn(folder),
         timeoutMs: 1_800_000,
@@ -68,6 +68,9 @@ async function build(cache: string, target: string): Promise<void> {
           PATH: [await oneJob(folder), dirname(process.execPath), process.env.PATH].join(delimiter),
           // Uses the system's libraries instead of downloading their sources.
           CKJS_LINKING: 'dynamic',
+          // Optimizing would take most of the time of the build.
+          CFLAGS: '-O0 -g0',
+          CXXFLAGS: '-O0 -g0',
           npm_config_nodedir: join(folder, 'node_modules', headers),
         },
       },
