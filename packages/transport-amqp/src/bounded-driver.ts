@@ -20,11 +20,17 @@ const questions = [
   'cancel',
 ] as const
 
+const deletions = ['deleteQueue', 'deleteExchange'] as const
+
 /** Wraps a connection with a timeout on each call; closes use `closeMs`. */
 export function boundDriver(driver: AmqpDriverConnection, limits: Timeout, closeMs: number): BoundConnection {
   const closing = { ...limits, limitMs: closeMs }
   const bound = (channel: AmqpDriverChannel): AmqpDriverChannel => ({
-    ...boundCalls(channel, questions, { ...limits, lost: limits.signal }),
+    ...boundCalls(
+      channel as Required<AmqpDriverChannel>,
+      [...questions, ...deletions.filter((name) => name in channel)],
+      { ...limits, lost: limits.signal },
+    ),
     on: (event, listener) => channel.on(event, listener),
     ack(message, allUpTo) {
       channel.ack(message, allUpTo)

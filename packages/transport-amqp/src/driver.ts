@@ -62,6 +62,10 @@ export interface AmqpDriverChannel extends AmqpDriverEmitter {
   assertExchange(exchange: string, type: string, options: Record<string, unknown>): Promise<unknown>
   /** Declares an exchange passively. */
   checkExchange(exchange: string): Promise<unknown>
+  /** Deletes a queue. @defaultValue `litebus verify` leaves its queues */
+  deleteQueue?(queue: string): Promise<unknown>
+  /** Deletes an exchange. @defaultValue `litebus verify` leaves its exchanges */
+  deleteExchange?(exchange: string): Promise<unknown>
   /** Binds a queue to an exchange. */
   bindQueue(queue: string, source: string, pattern: string, args: Record<string, unknown>): Promise<unknown>
   /** Binds an exchange to an exchange. */

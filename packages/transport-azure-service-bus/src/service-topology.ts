@@ -27,6 +27,7 @@ type Request<T = Properties> = (
 interface ManagedEntity extends TopologyResource {
   readonly get: Request
   readonly create: Request
+  readonly remove: Request<unknown>
 }
 
 const topicSettings = Object.freeze({ supportOrdering: true })
@@ -96,6 +97,9 @@ export function serviceBusServiceTopology(
     commandRoute: (service) => routeTo('queue', serviceNames.commands(service)),
     apply: () => run(true),
     verify: () => run(false),
+    async remove({ name }) {
+      for (const entity of entities) if (entity.name === name) await remove(entity, namespace())
+    },
     findings: () => [...findings.values()].flat(),
     async inspect(stream) {
       const name = serviceNames.stream(stream)
@@ -131,6 +135,7 @@ function entitiesOf(
       name,
       settings: topicSettings,
       get: (admin, how) => admin.getTopic(name, how),
+      remove: (admin, how) => admin.deleteTopic(name, how),
       create: (admin, how) => admin.createTopic(name, { ...topicSettings, ...how }),
     })),
     ...subscriptions.map(({ name, stream }): ManagedEntity => ({
@@ -138,6 +143,7 @@ function entitiesOf(
       name,
       settings: sourceSettings,
       get: (admin, how) => admin.getSubscription(stream, service, how),
+      remove: (admin, how) => admin.deleteSubscription(stream, service, how),
       create: (admin, how) =>
         createSource((settings) => admin.createSubscription(stream, service, { ...settings, ...how })),
     })),
@@ -146,6 +152,7 @@ function entitiesOf(
       name,
       settings: sourceSettings,
       get: (admin, how) => admin.getQueue(name, how),
+      remove: (admin, how) => admin.deleteQueue(name, how),
       create: (admin, how) => createSource((settings) => admin.createQueue(name, { ...settings, ...how })),
     })),
   ]
@@ -187,6 +194,12 @@ async function ensure(entity: ManagedEntity, namespace: Namespace, creates: bool
     await sleep(namespace.options.clock, conflictRetries.intervalMs)
   }
   throw unusable(entity.name, { code: 'a conflicting operation' })
+}
+
+async function remove(entity: ManagedEntity, namespace: Namespace): Promise<void> {
+  if ((await ask(entity, namespace, entity.remove)) !== undefined) return
+  if ((await ask(entity, namespace, entity.get)) !== undefined)
+    throw unusable(entity.name, { code: 'a conflicting operation' })
 }
 
 /** Omits the SDK's error, which holds the request with its token. */

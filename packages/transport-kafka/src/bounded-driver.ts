@@ -3,6 +3,7 @@ import type { KafkaDriver } from './driver.ts'
 
 const questions = [
   'createTopic',
+  'remove',
   'describeTopic',
   'topicId',
   'topicSetting',

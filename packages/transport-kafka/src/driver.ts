@@ -170,6 +170,8 @@ export interface KafkaDriver {
   join(request: GroupTopic, events: MembershipEvents, options?: JoinOptions): Promise<KafkaMembership>
   /** Creates a topic, unless it exists. */
   createTopic(topic: string, settings: NewTopic): Promise<void>
+  /** Deletes a `topic`, or a `group` if it exists. */
+  remove(kind: string, name: string): Promise<void>
   /** The protocol's name for an error, if it is a known response of the broker. */
   protocolErrorOf(error: unknown): string | undefined
   /** Partitions of a topic; undefined where it does not exist. */

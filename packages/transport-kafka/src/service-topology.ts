@@ -54,11 +54,11 @@ export function kafkaServiceTopology(
 
   const findings = new Map<string, readonly Finding[]>()
   const explain =
-    (permission: string, topic: string) =>
+    (permission: string, topic: string, kind = 'topic') =>
     (error: unknown): never => {
       if (isLiteBusError(error)) throw error
       const code = driver.protocolErrorOf(error) ?? ''
-      if (code.endsWith('AUTHORIZATION_FAILED')) throw missingPermission(permission, `the topic ${topic}`)
+      if (code.endsWith('AUTHORIZATION_FAILED')) throw missingPermission(permission, `the ${kind} ${topic}`)
       if (refusedSettings.test(code))
         throw new TopologyMismatchError(
           `expected Kafka to create the topic ${topic}, found ${code}; create the topics that bus.topology() lists, with settings that the cluster accepts`,
@@ -118,6 +118,10 @@ export function kafkaServiceTopology(
     ],
     apply: () => run(true),
     verify: () => run(false),
+    async remove({ kind, name }) {
+      if (kind === 'topic' && (await describe(name)) === undefined) return
+      await driver.remove(kind, name).catch(explain('Delete', name, kind))
+    },
     findings: () => [...findings.values()].flat(),
     inspect: async (stream) => ({
       exists: (await describe(serviceNames.stream(stream))) !== undefined,

@@ -115,6 +115,7 @@ export function kafkaTransport(given: KafkaTransportOptions): Transport {
     publisher,
     consumer,
     scanner: consumer.scanner,
+    useGroup: (topic, group) => void groups.set(topic, group),
     estimateDepth: (topic) => countUncommitted(topic).catch(() => undefined),
     probe,
     close,

@@ -52,6 +52,11 @@ export function memoryServiceTopology(
           dropUnrouted: true,
         })
     },
+    async remove({ kind, name }) {
+      await probe()
+      if (kind === 'queue') broker.deleteQueue(name)
+      else internals.deleteExchange?.(name)
+    },
     async verify() {
       if (resources.length > 0) await probe()
       for (const resource of resources) if (!internals.knows(resource.name)) throw missingResource(resource)

@@ -51,6 +51,12 @@ export async function readStream(
   return { exists: rows.length > 0, subscribers: rows.filter(routes).length, ...(retired > 0 && { retired }) }
 }
 
+/** Deletes a stream with its bindings. */
+export async function removeStream(connection: Connection, destination: string): Promise<void> {
+  const rows = (await readRows(connection)).filter(({ contract }) => contract === destination)
+  if (rows.length > 0) await connection.storage.subscriptions.remove(rows)
+}
+
 function routes({ group, movedFrom }: GroupSubscription): boolean {
   return group !== '' && movedFrom !== retiredMark
 }

@@ -1,9 +1,10 @@
 import type { Finding, ServiceDescription, ServiceTopology } from '@litebus/core/adapter'
 import { missingResource, serviceLayout, serviceNames } from '@litebus/core/internal'
-import { bindingOf, bindingsOfQueue, isBound, readBindings, readStream } from './bindings.ts'
+import { bindingOf, bindingsOfQueue, isBound, readBindings, readStream, removeStream } from './bindings.ts'
 import type { Connection } from './connection.ts'
 import { asTransport, outdatedSchema } from './errors.ts'
 import { checkQueues, noNotifications } from './findings.ts'
+import { createQueues } from './queues.ts'
 import { countReaders } from './readers.ts'
 
 /** A queue for each subscription and each receiver of commands. */
@@ -52,6 +53,11 @@ export function serviceTopology(connection: Connection, description: ServiceDesc
     address: () => JSON.stringify([...connection.location(), options.schema]),
     apply: () => asTransport(connection, apply),
     verify: () => asTransport(connection, verify),
+    remove: ({ kind, name }) =>
+      asTransport(connection, async () => {
+        if (kind === 'stream') await removeStream(connection, name)
+        else if (isBound(await readBindings(connection), name)) await createQueues(connection).remove(name)
+      }),
     findings: () => [...found, ...(store.isWorkSignalDegraded() ? [noNotifications] : [])],
     inspect: (stream) =>
       asTransport(connection, async () => {

@@ -2,6 +2,7 @@ import {
   ChangeMessageVisibilityBatchCommand,
   CreateQueueCommand,
   DeleteMessageBatchCommand,
+  DeleteQueueCommand,
   GetQueueAttributesCommand,
   GetQueueUrlCommand,
   ReceiveMessageCommand,
@@ -50,6 +51,7 @@ export interface SqsCalls {
   address(): Promise<string>
   urlOf(name: string): Promise<string>
   createQueue(name: string, attributes: Readonly<Record<string, string>>): Promise<unknown>
+  deleteQueue(url: string): Promise<unknown>
   attributesOf(url: string, names?: QueueAttributeName[]): Promise<Readonly<Record<string, string>>>
   send(url: string, entries: SendMessageBatchRequestEntry[]): Promise<BatchAnswer>
   receive(url: string, request: ReceiveRequest): Promise<readonly Message[]>
@@ -83,6 +85,8 @@ export function createSqsCalls(options: ResolvedSqsOptions): SqsCalls {
     },
     createQueue: (QueueName, Attributes) =>
       ask((abortSignal) => sender.send(new CreateQueueCommand({ QueueName, Attributes }), { abortSignal })),
+    deleteQueue: (QueueUrl) =>
+      ask((abortSignal) => sender.send(new DeleteQueueCommand({ QueueUrl }), { abortSignal })),
     async urlOf(name) {
       const command = new GetQueueUrlCommand({ QueueName: name })
       const { QueueUrl } = await ask((abortSignal) => sender.send(command, { abortSignal }))

@@ -36,11 +36,14 @@ export interface SnsCalls {
   arnOf(name: string): Promise<string | undefined>
   /** Creates a topic and returns its ARN. */
   createTopic(name: string, attributes: Attributes): Promise<string>
+  /** Deletes a topic with its subscriptions. */
+  deleteTopic(arn: string): Promise<void>
   /** The active subscriptions of a topic; undefined if it does not exist. */
   subscriptionsOf(topicArn: string): Promise<readonly Sns.Subscription[] | undefined>
   topicAttributes(arn: string): Promise<Attributes>
   subscriptionAttributes(arn: string): Promise<Attributes>
   subscribe(topicArn: string, queueArn: string, attributes: Attributes): Promise<unknown>
+  unsubscribe(arn: string): Promise<unknown>
   publish(topicArn: string, entries: SendMessageBatchRequestEntry[]): Promise<BatchAnswer>
   close(): void
 }
@@ -137,6 +140,10 @@ export function createSnsCalls(options: ResolvedSqsOptions): SnsCalls {
       setBounded(arns, Name, TopicArn)
       return TopicArn
     },
+    async deleteTopic(TopicArn) {
+      await ask((sns, how) => sns.deleteTopic({ TopicArn }, how))
+      arns.delete(nameOf(TopicArn))
+    },
     subscriptionsOf,
     topicAttributes: async (TopicArn) =>
       (await ask((sns, how) => sns.getTopicAttributes({ TopicArn }, how)).catch(forgetIfMissing(TopicArn)))
@@ -147,6 +154,7 @@ export function createSnsCalls(options: ResolvedSqsOptions): SnsCalls {
       ask((sns, how) => sns.subscribe({ TopicArn, Protocol: 'sqs', Endpoint, Attributes }, how)).catch(
         forgetIfMissing(TopicArn),
       ),
+    unsubscribe: (SubscriptionArn) => ask((sns, how) => sns.unsubscribe({ SubscriptionArn }, how)),
     publish(TopicArn, entries) {
       const PublishBatchRequestEntries = entries.map(({ MessageBody, ...entry }) => ({
         ...entry,

@@ -31,7 +31,7 @@ const fixedProperties = {
 }
 
 /**
- * Serves the Atom API that gets and creates entities. It shares the AMQP port, because a connection string has only
+ * Serves the Atom API that gets, creates and deletes entities. It shares the AMQP port, because a connection string has only
  * one. Returns a function that closes its connections.
  */
 export function serveAdministration(
@@ -80,6 +80,10 @@ function administer(namespace: Namespace, { method, url = '' }: IncomingMessage,
     return subscription === undefined
       ? [200, '<feed><title>Publicly Listed Services</title></feed>']
       : failure(404, 'Entity was not found.')
+  }
+  if (method === 'DELETE') {
+    namespace.remove(path)
+    return exists ? [200, ''] : failure(404, 'Entity was not found.')
   }
   if (method !== 'PUT') return failure(405, 'Not supported.')
   if (exists) return failure(409, 'The messaging entity already exists.')

@@ -86,6 +86,10 @@ export function createNamespace(clock: EntityClock): Namespace {
         ...(topics.get(key)?.subscriptions.map(({ entity }) => entity) ?? []),
       ]
       topics.delete(key)
+      for (const { subscriptions } of topics.values()) {
+        const index = subscriptions.findIndex(({ entity }) => entity === queue)
+        if (index >= 0) subscriptions.splice(index, 1)
+      }
       for (const entity of removed) {
         entities.delete(keyOf(entity.name))
         entity.close()

@@ -76,6 +76,11 @@ export interface ServiceTopology {
   apply(): Promise<void>
   /** Like `apply`, but changes nothing: a missing object is a `TopologyMismatchError`. */
   verify(): Promise<void>
+  /**
+   * For `litebus verify`: deletes one of `resources` with its messages, even if other services use it. Stop the readers first,
+   * and go through `resources` in reverse. A missing object is no error. Throws like `apply`.
+   */
+  remove?(resource: TopologyResource): Promise<void>
   /** The settings that can lose or reorder messages, as of the last `apply` or `verify`. */
   findings?(): readonly Finding[]
   /** The queues that the transport has recreated by itself since the last call. `findings` then omits them. */

@@ -240,6 +240,8 @@ export interface Transport extends AsyncDisposable {
    * subscription redelivers unacked messages before newer ones of the same queue or partition.
    */
   readonly scanner?: TransportConsumer
+  /** For redrive, on a broker with consumer groups: later subscriptions to `source` join this group instead of the configured one. */
+  useGroup?(source: string, group: string): void
   /**
    * For redrive: the numbers of undelivered messages and of consumers of a queue. Resolves to undefined if the broker
    * does not report them, for example for a name that is not a queue. Never rejects.

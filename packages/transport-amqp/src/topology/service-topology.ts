@@ -24,6 +24,7 @@ import { secretsOf } from '../socket.ts'
 import { applyTopology } from './apply-topology.ts'
 import { createQueueCheck } from './queue-check.ts'
 import { createReaderCount } from './reader-count.ts'
+import { removeResource } from './remove-resource.ts'
 import { streamMarks } from './stream-marks.ts'
 import type { TopologyState } from './topology-state.ts'
 import { queueArguments, unreachedLimit, type AmqpQueue, type AmqpTopology } from './topology.ts'
@@ -33,7 +34,7 @@ type Declarations = Required<Omit<AmqpTopology, 'mode'>>
 interface ServiceTopologySetup {
   readonly options: ResolvedAmqpOptions
   readonly connection: AmqpConnection
-  readonly state: Pick<TopologyState, 'keep' | 'recreated'>
+  readonly state: Pick<TopologyState, 'keep' | 'forget' | 'recreated'>
 }
 
 const maxRoutingKeyLength = 255
@@ -115,6 +116,10 @@ export function amqpServiceTopology(
       await run('verify')
       // The next call reports an outage or a missing queue.
       if (declarations.queues.length > 0) found = await onBroker(checkQueues).catch(() => found)
+    },
+    remove(resource) {
+      state.forget(resource.name)
+      return onBroker((driver) => removeResource(driver, resource))
     },
     findings: () => [...state.recreated.findings(), ...found],
     takeRecreated: () =>

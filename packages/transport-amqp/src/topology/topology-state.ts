@@ -15,6 +15,8 @@ export interface TopologyState {
   declareWaysTo(driver: AmqpDriverConnection, queue: string): Promise<void>
   /** Remembers declarations that a service has applied, and repeats them on every new publishing connection. */
   keep(declarations: AmqpTopology): void
+  /** No longer repeats the kept declarations that include this queue. */
+  forget(queue: string): void
   /** Repeats the kept declarations of a queue and its bindings, since it may have been deleted. */
   restore(driver: AmqpDriverConnection, queue: string): Promise<void>
   /** The kept queues that were missing when their declarations were repeated. */
@@ -101,6 +103,9 @@ export function createTopologyState(options: TopologyStateOptions): TopologyStat
     recreated,
     keep(declarations) {
       kept.add(declarations)
+    },
+    forget(queue) {
+      for (const one of kept) if (one.queues?.some(({ name }) => name === queue) === true) kept.delete(one)
     },
     async restore(driver, queue) {
       for (const declarations of kept) {

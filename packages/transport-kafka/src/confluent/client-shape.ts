@@ -81,6 +81,10 @@ export interface ConfluentAdmin {
     topics: { topic: string; numPartitions: number }[]
     timeout?: number
   }): Promise<boolean>
+  /** Deletes topics. @defaultValue `litebus verify` leaves its topics */
+  deleteTopics?(request: { topics: string[] }): Promise<unknown>
+  /** Deletes groups. @defaultValue `litebus verify` leaves its groups */
+  deleteGroups?(groups: string[]): Promise<unknown>
   /** The members of groups. @defaultValue they are not known */
   describeGroups?(
     groups: string[],

@@ -1,4 +1,5 @@
 import { createAdminCalls } from '../admin-calls.ts'
+import { deleteWith } from '../deletion.ts'
 import { WriteFailures, type KafkaDriver, type KafkaDriverProducer } from '../driver.ts'
 import { missingTopic } from '../errors.ts'
 import type { KafkaJsMessage } from '../kafkajs/client-shape.ts'
@@ -44,6 +45,7 @@ export function createConfluentDriver(options: ResolvedKafkaOptions, kafka: Conf
       const request = { topics: [{ topic, ...settings }], timeout }
       await admin.call((to) => to.createTopics?.(request) ?? Promise.reject(missingTopic(topic)))
     },
+    remove: (kind, name) => admin.call((to) => deleteWith(to, kind, name)),
     protocolErrorOf,
     async describeTopic(topic) {
       try {

@@ -155,6 +155,10 @@ export interface KafkaJsAdmin {
     topics: { topic: string; numPartitions: number }[]
     waitForLeaders: boolean
   }): Promise<boolean>
+  /** Deletes topics. @defaultValue `litebus verify` leaves its topics */
+  deleteTopics?(request: { topics: string[] }): Promise<unknown>
+  /** Deletes groups. @defaultValue `litebus verify` leaves its groups */
+  deleteGroups?(groups: string[]): Promise<unknown>
   /** Brokers of the cluster. */
   describeCluster(): Promise<{ readonly brokers: readonly unknown[] }>
   /** Partitions of topics. */

@@ -1,5 +1,6 @@
 import { withTimeout, withTimeoutOr } from '@litebus/core/internal'
 import { createAdminCalls } from '../admin-calls.ts'
+import { deleteWith } from '../deletion.ts'
 import {
   WriteFailures,
   type GroupTopic,
@@ -39,6 +40,7 @@ export function createKafkaJsDriver(
     },
     join: async (...args) => (await loaded()).join(...args),
     createTopic: async (...args) => (await loaded()).createTopic(...args),
+    remove: async (...args) => (await loaded()).remove(...args),
     protocolErrorOf,
     describeTopic: async (topic) => (await loaded()).describeTopic(topic),
     topicSetting: async (...args) => (await loaded()).topicSetting(...args),
@@ -124,6 +126,7 @@ function driverOf(options: ResolvedKafkaOptions, clients: KafkaJsClients): Kafka
       const request = { topics: [{ topic, ...settings }], waitForLeaders: false }
       await admin.call((to) => to.createTopics?.(request) ?? Promise.reject(missingTopic(topic)))
     },
+    remove: (kind, name) => admin.call((to) => deleteWith(to, kind, name)),
     protocolErrorOf,
     async describeTopic(topic) {
       try {

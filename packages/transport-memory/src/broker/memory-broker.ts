@@ -64,6 +64,8 @@ export interface MemoryBrokerInternals {
   queue(name: string): MemoryQueue | undefined
   /** The exchange, if it exists. */
   exchange?(name: string): MemoryExchangeOptions | undefined
+  /** Deletes an exchange, if it exists. */
+  deleteExchange?(name: string): void
   /** True for an existing queue or exchange. */
   knows(name: string): boolean
   /** Queues that a message goes to; undefined when its destination does not exist. */
@@ -147,6 +149,7 @@ export function memoryBroker(given: MemoryBrokerOptions = {}): MemoryBroker {
     blocked: () => blocked,
     queue: (name) => queues.get(name),
     exchange: (name) => exchanges.get(name),
+    deleteExchange: (name) => void exchanges.delete(name),
     knows: (name) => queues.has(name) || exchanges.has(name),
     route,
     store(message, targets) {

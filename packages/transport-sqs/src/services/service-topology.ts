@@ -69,6 +69,13 @@ export function sqsServiceTopology(
     eventRoute: (stream) => ({ destination: topicPrefix + awsNames.stream(stream) }),
     apply: () => run({ calls, clock, creates: true }),
     verify: () => run({ calls, clock, creates: false }),
+    async remove({ kind, name }) {
+      if (kind === 'queue') await removeQueue(calls, name)
+      else if (kind === 'topic') await removeTopic(calls, name)
+      else
+        for (const one of layout.subscriptions)
+          if (one.name === name) await unsubscribe(calls, name, one.stream)
+    },
     findings: () => [...findings.values()].flat(),
     async inspect(stream) {
       const arn = await arnOf(calls, awsNames.stream(stream))
@@ -169,7 +176,25 @@ async function createQueue(account: Account, name: string, links: QueueLinks): P
   )
 }
 
-function urlOf({ calls }: Account, name: string): Promise<string | undefined> {
+async function removeQueue(calls: SqsCalls, name: string): Promise<void> {
+  const url = await urlOf({ calls }, name)
+  if (url !== undefined) await calls.deleteQueue(url).catch(explain('sqs:DeleteQueue', name))
+}
+
+async function removeTopic(calls: SqsCalls, name: string): Promise<void> {
+  const arn = await arnOf(calls, name)
+  if (arn !== undefined) await calls.sns.deleteTopic(arn).catch(explain('sns:DeleteTopic', name))
+}
+
+async function unsubscribe(calls: SqsCalls, queue: string, topic: string): Promise<void> {
+  const topicArn = await arnOf(calls, topic)
+  if (topicArn === undefined) return
+  const all = await calls.sns.subscriptionsOf(topicArn).catch(explain('sns:ListSubscriptionsByTopic', topic))
+  const arn = all?.find(({ Endpoint = '' }) => Endpoint.endsWith(`:${queue}`))?.SubscriptionArn
+  if (arn !== undefined) await calls.sns.unsubscribe(arn).catch(explain('sns:Unsubscribe', topic))
+}
+
+function urlOf({ calls }: Pick<Account, 'calls'>, name: string): Promise<string | undefined> {
   return calls
     .urlOf(name)
     .catch((error: unknown) =>
