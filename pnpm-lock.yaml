@@ -492,6 +492,9 @@ importers:
 
   packages/cli:
     dependencies:
+      '@litebus/bus':
+        specifier: workspace:^
+        version: link:../bus
       '@litebus/console':
         specifier: workspace:^
         version: link:../console
@@ -504,6 +507,9 @@ importers:
       '@litebus/redrive':
         specifier: workspace:^
         version: link:../redrive
+      '@litebus/storage-memory':
+        specifier: workspace:^
+        version: link:../storage-memory
       '@litebus/storage-postgres':
         specifier: workspace:^
         version: link:../storage-postgres

@@ -55,6 +55,7 @@ export const architectureRules: ArchitectureRules = {
     },
     'command-line': {
       mayDependOn: [
+        'composition',
         'console',
         'contracts',
         'operations',

@@ -3,8 +3,10 @@ import type { OperationsStorage } from '@litebus/operations'
 import { postgresStorage, type PostgresStorage } from '@litebus/storage-postgres'
 import { postgresTransport, type PostgresTransport } from '@litebus/transport-postgres'
 import type { Pool } from 'pg'
+import { brokerFlags } from './broker-options.ts'
 import { isDatabaseUrl, sessionOf } from './catalog.ts'
 import { readKafkaAddress } from './kafka-address.ts'
+import { isPostgresTransport, loadTransport } from './load-transport.ts'
 import { loadAzureIdentity, loadServiceBus, loadSqs, notInstalled } from './on-demand.ts'
 import { userOf, type Settings } from './settings.ts'
 import type { Terminal } from './terminal.ts'
@@ -47,7 +49,7 @@ export function openDatabase(
 }
 
 /** Opens the PostgreSQL transport, by default in the database of the storage. */
-export function openPostgresTransport(
+function openPostgresTransport(
   { database, transportDatabase: connection = database, transportSchema: schema, maxMessageBytes }: Settings,
   logger: Logger = silentLogger,
 ): PostgresTransport {
@@ -65,6 +67,17 @@ export function openPostgresTransport(
     ...(schema === undefined ? {} : { schema }),
     ...(maxMessageBytes === undefined ? {} : { maxMessageBytes }),
   })
+}
+
+/** Opens the PostgreSQL transport of the module, or else that of the configured database. */
+export async function openPostgresQueues(settings: Settings, logger?: Logger): Promise<PostgresTransport> {
+  const transport =
+    (await loadTransport(settings)) ?? openPostgresTransport(withTransportLogin(settings), logger)
+  if (isPostgresTransport(transport)) return transport
+  await transport.close()
+  throw new UsageError(
+    `expected --transport to export a PostgreSQL transport, found one for ${transport.system}: manage its queues with the broker's tools`,
+  )
 }
 
 /** The region in the host name of a public, FIPS or VPC endpoint, or else that of the environment. */
@@ -92,19 +105,54 @@ interface OpenBroker {
   readonly user?: string | undefined
 }
 
-/** Creates the transports of the configured brokers. */
-export async function openBrokers(settings: Settings, { env }: Terminal): Promise<readonly OpenBroker[]> {
-  const { amqp, kafka, sqs, servicebus, transportDatabase, queue = [], maxMessageBytes } = settings
-  const named = [amqp, kafka, sqs, servicebus].filter((one) => one !== undefined)
-  if (named.length > 0 && queue.length === 0) {
+/** Creates the transports with which the dead letters in `queue` are read. */
+export async function openQueueBrokers(
+  settings: Settings,
+  terminal: Terminal,
+): Promise<readonly OpenBroker[]> {
+  const { transport, amqp, kafka, sqs, servicebus, queue = [] } = settings
+  if (queue.length === 0) {
+    if ((transport ?? amqp ?? kafka ?? sqs ?? servicebus) === undefined) return []
     throw new UsageError('expected the queue of dead letters with a broker, found none: pass --queue NAME')
   }
-  if (named.length === 0 && transportDatabase === undefined && queue.length > 0) {
+  const brokers = await openBrokers(settings, terminal)
+  const [first] = brokers
+  if (first === undefined)
+    throw new UsageError(`expected a broker for --queue, found none: pass ${brokerFlags}`)
+  if (transport !== undefined && first.name === 'kafka') await useRedriveGroups(first.transport, queue)
+  return brokers
+}
+
+/** A dedicated consumer group; reading commits no offsets. */
+const groupId = (topic: string): string => `litebus-redrive-${topic}`
+
+/** Joining the application's group would take partitions from its instances. */
+async function useRedriveGroups(transport: Transport, topics: readonly string[]): Promise<void> {
+  if (transport.useGroup === undefined) {
+    await transport.close()
     throw new UsageError(
-      'expected a broker for --queue, found none: pass --amqp, --kafka, --sqs, --servicebus or --transport-database',
+      'expected a transport that can read in a separate consumer group, found one without useGroup: update @litebus/transport-kafka',
     )
   }
-  const logger = silentLogger
+  for (const topic of topics) transport.useGroup(topic, groupId(topic))
+}
+
+/** The audit knows a place by its name, so a module's broker has the name that its own option gives it. */
+const brokerNames: Readonly<Record<string, string>> = {
+  rabbitmq: 'amqp',
+  aws_sqs: 'sqs',
+  postgresql: 'postgres',
+}
+
+/** Loads the transport of the module, or else creates those of the configured brokers. */
+export async function openBrokers(
+  settings: Settings,
+  { env }: Terminal,
+  logger: Logger = silentLogger,
+): Promise<readonly OpenBroker[]> {
+  const loaded = await loadTransport(settings)
+  if (loaded !== undefined) return [{ name: brokerNames[loaded.system] ?? loaded.system, transport: loaded }]
+  const { amqp, kafka, sqs, servicebus, transportDatabase, maxMessageBytes } = settings
   // Not passed to SQS, whose transport reads the size limit from the queue.
   const size = maxMessageBytes === undefined ? {} : { maxMessageBytes }
   const brokers: OpenBroker[] = []
@@ -117,8 +165,6 @@ export async function openBrokers(settings: Settings, { env }: Terminal): Promis
   if (kafka !== undefined) {
     const address = readKafkaAddress(kafka)
     const { kafkaTransport } = await import('@litebus/transport-kafka')
-    // A dedicated consumer group; reading commits no offsets.
-    const groupId = (topic: string): string => `litebus-redrive-${topic}`
     const transport = kafkaTransport({ ...address, groupId, logger, ...size })
     // Without SASL all clients share one anonymous principal, so ACLs cannot distinguish this one from the application.
     brokers.push({ name: 'kafka', transport, user: address.clientOptions.sasl?.username })
@@ -154,9 +200,9 @@ export async function openBrokers(settings: Settings, { env }: Terminal): Promis
       user,
     })
   }
-  if (transportDatabase !== undefined && queue.length > 0) {
+  if (transportDatabase !== undefined) {
     const login = process.env['PGUSER'] === undefined ? withTransportLogin(settings) : settings
-    const transport = openPostgresTransport(login)
+    const transport = openPostgresTransport(login, logger)
     brokers.push({
       name: 'postgres',
       transport,

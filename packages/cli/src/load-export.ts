@@ -3,7 +3,10 @@ import { errorType } from '@litebus/core/adapter'
 import { UsageError } from './usage-error.ts'
 
 /** Imports an option of the bus from the module that the flag of the same name has given. */
-export async function loadExport(name: 'encryption' | 'storage', path: string): Promise<unknown> {
+export async function loadExport(
+  name: 'encryption' | 'storage' | 'transport',
+  path: string,
+): Promise<unknown> {
   // The text of the error could quote a secret, and so could the path.
   const exports = (await import(pathToFileURL(path).href).catch((error: unknown) => {
     throw new UsageError(

@@ -43,6 +43,6 @@ async function main(): Promise<number> {
 
 void main().then((code) => {
   process.exitCode = code
-  // After a failed login, `pg` can leave its socket open until the server's timeout. Exit once the output is flushed.
-  if (code === 1) process.stdout.write('', () => process.stderr.write('', () => process.exit()))
+  // A module of the application can leave sockets open, and so can `pg` after a failed login. Exit once the output is flushed.
+  process.stdout.write('', () => process.stderr.write('', () => process.exit()))
 })

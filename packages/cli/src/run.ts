@@ -2,13 +2,14 @@ import { isLiteBusError } from '@litebus/core'
 import { paceDefaults, requestDefaults } from '@litebus/redrive'
 import { postgresStorageDefaults } from '@litebus/storage-postgres'
 import { Command, CommanderError } from 'commander'
+import { withBrokerOptions } from './broker-options.ts'
 import { otherSchemas } from './catalog.ts'
 import { inScope } from './command-line.ts'
 import { addConsoleCommand } from './commands/console.ts'
 import { migrate } from './commands/migrate.ts'
 import { addReplayCommand } from './commands/replay.ts'
 import { status } from './commands/status.ts'
-import { addTransportCommands, withTransportOptions } from './commands/transport.ts'
+import { addTransportCommands } from './commands/transport.ts'
 import { addContractsCommand } from './contracts/command.ts'
 import { purge, redrive } from './dead-letters/change.ts'
 import { groups, list, show, type ShowOptions } from './dead-letters/inspect.ts'
@@ -23,6 +24,7 @@ import { readSettings, secretsOf, withoutBrokers, type Settings } from './settin
 import { inOptions, masked, withoutSecrets } from './said.ts'
 import { plain, type Terminal } from './terminal.ts'
 import { UsageError } from './usage-error.ts'
+import { addVerifyCommand } from './verify/command.ts'
 
 /** The exit codes of the CLI. */
 export const exitCodes: {
@@ -32,7 +34,7 @@ export const exitCodes: {
   readonly failed: 1
   /** The request was invalid or cannot be carried out; nothing was changed. */
   readonly usage: 2
-  /** A change took effect only in part, a service or partition could not be read, or `doctor` or `contracts` found a problem. */
+  /** A change took effect only in part, a service or partition could not be read, or `doctor`, `contracts` or `verify` found a problem. */
   readonly incomplete: 3
 } = { done: 0, failed: 1, usage: 2, incomplete: 3 }
 
@@ -150,19 +152,9 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
   const letters = program
     .command('dead-letters')
     .description('dead letters of the database, and of queues with --queue')
-    .option('--amqp <url>', 'RabbitMQ (LITEBUS_AMQP_URL)')
-    .option('--kafka <brokers>', 'Kafka, comma-separated host:port (LITEBUS_KAFKA_BROKERS)')
-    .option('--sqs <url>', 'Amazon SQS (LITEBUS_SQS_URL)')
-    .option(
-      '--servicebus <connection>',
-      'Azure Service Bus, connection string or namespace host (LITEBUS_SERVICEBUS_CONNECTION_STRING)',
-    )
     .option(
       '--keeps-returned',
       'confirm that the RabbitMQ queues keep requeued messages: classic, or x-delivery-limit -1',
-    )
-    .addOption(
-      atLeast(1, '--max-message-bytes <n>', 'largest message that RabbitMQ, Kafka or Service Bus accepts'),
     )
     .addOption(several('--queue <name>', 'queue or topic of dead letters; may be repeated (LITEBUS_QUEUES)'))
     .addOption(
@@ -171,7 +163,7 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
         'user of the application; may not redrive or purge (LITEBUS_APPLICATION_USERS)',
       ),
     )
-  withTransportOptions(letters)
+  withBrokerOptions(letters)
   const withLetters = (): Globals => ({ ...globals(), ...letters.opts() })
 
   meaning(letters.command('groups').description('group dead letters by cause, largest group first')).action(
@@ -208,6 +200,7 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
   addReplayCommand(program, terminal, (work) => act(globals(), work))
   addPartitionCommands(program, terminal, (options, work) => act({ ...globals(), ...options }, work))
   addTransportCommands(program, terminal, (options, work) => act({ ...globals(), ...options }, work))
+  addVerifyCommand(program, terminal, (options, work) => act({ ...globals(), ...options }, work))
   addConsoleCommand(program, terminal, (options, work) => act({ ...globals(), ...options }, work))
   warnOfRepeats(program, terminal)
   return program

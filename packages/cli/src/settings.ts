@@ -21,6 +21,8 @@ interface GivenSettings {
   readonly tablePrefix?: string
   /** Path of a module that exports the `encryption` of the bus. */
   readonly encryption?: string
+  /** Path of a module that exports the `transport` of the bus. It replaces the addresses of brokers. */
+  readonly transport?: string
   /** RabbitMQ: URL. */
   readonly amqp?: string
   /** Kafka: comma-separated addresses, or a URL with user and password. */
@@ -57,6 +59,7 @@ const variables = {
   schema: 'LITEBUS_SCHEMA',
   tablePrefix: 'LITEBUS_TABLE_PREFIX',
   encryption: 'LITEBUS_ENCRYPTION_MODULE',
+  transport: 'LITEBUS_TRANSPORT_MODULE',
   amqp: 'LITEBUS_AMQP_URL',
   kafka: 'LITEBUS_KAFKA_BROKERS',
   sqs: 'LITEBUS_SQS_URL',
@@ -85,6 +88,7 @@ const fileShape: OptionShape<GivenSettings> = {
   schema: 'text?',
   tablePrefix: 'text?',
   encryption: 'text?',
+  transport: 'text?',
   amqp: 'text?',
   kafka: 'text?',
   sqs: 'text?',
@@ -126,12 +130,15 @@ export async function readSettings(
   return override(override(fromFile, fromEnvironment), options)
 }
 
-/** A service also overrides the schema of the weaker source, since both select the tables. So does a database with a module. */
-function override({ schema, storage, ...weaker }: Settings, stronger: Settings): Settings {
+/** A service also overrides the schema of the weaker source, since both select the tables. So does an address with a module. */
+function override({ schema, storage, transport, ...weaker }: Settings, stronger: Settings): Settings {
+  const broker =
+    stronger.amqp ?? stronger.kafka ?? stronger.sqs ?? stronger.servicebus ?? stronger.transportDatabase
   return {
     ...weaker,
     ...(schema === undefined || stronger.service !== undefined ? {} : { schema }),
     ...(storage === undefined || stronger.database !== undefined ? {} : { storage }),
+    ...(transport === undefined || broker !== undefined ? {} : { transport }),
     ...stronger,
   }
 }
@@ -176,7 +183,7 @@ export function credentialsOf({ application = [] }: Settings): Pick<OperationsOp
 
 /** The settings for the database alone. */
 export function withoutBrokers(settings: Settings): Settings {
-  const ofBrokers = ['amqp', 'kafka', 'sqs', 'servicebus', 'queue']
+  const ofBrokers = ['transport', 'amqp', 'kafka', 'sqs', 'servicebus', 'queue']
   return Object.fromEntries(Object.entries(settings).filter(([name]) => !ofBrokers.includes(name)))
 }
 

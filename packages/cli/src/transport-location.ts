@@ -23,7 +23,7 @@ function serverOf({ hostname, port }: URL): string {
  */
 export async function withoutKnownTransport(remedy: string, settings: Settings): Promise<string> {
   const shorter = remedy.replace(/ --transport-database \S+/u, '')
-  if (shorter === remedy || settings.transportDatabase !== undefined) return shorter
+  if (shorter === remedy || (settings.transport ?? settings.transportDatabase) !== undefined) return shorter
   // Only `transport` commands default to `--database`.
   if (!remedy.includes('litebus transport ')) return remedy
   const transports = await installationsOf({ ...settings, tablePrefix: 'transport_' })

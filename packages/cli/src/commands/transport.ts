@@ -1,14 +1,9 @@
-import {
-  postgresTransportDefaults,
-  type PostgresQueue,
-  type PostgresQueues,
-  type QueueDeletion,
-} from '@litebus/transport-postgres'
+import type { PostgresQueue, PostgresQueues, QueueDeletion } from '@litebus/transport-postgres'
 import type { Command } from 'commander'
-import { openPostgresTransport } from '../connections.ts'
+import { withTransportOptions } from '../broker-options.ts'
+import { openPostgresQueues } from '../connections.ts'
 import type { Settings } from '../settings.ts'
 import { ageOf, json as toJson, table, type Column, type Terminal } from '../terminal.ts'
-import { withTransportLogin } from '../transport-location.ts'
 import { UsageError } from '../usage-error.ts'
 import { migrateSchema, warningsTo } from './migrate.ts'
 
@@ -53,19 +48,6 @@ const auditColumns: readonly Column<QueueDeletion>[] = [
   { title: 'reason', value: ({ reason }) => reason },
 ]
 
-/** Adds the options that locate the PostgreSQL transport. */
-export function withTransportOptions(command: Command): Command {
-  return command
-    .option(
-      '--transport-database <url>',
-      'database of the PostgreSQL transport (LITEBUS_TRANSPORT_DATABASE_URL)',
-    )
-    .option(
-      '--transport-schema <name>',
-      `its schema, "${postgresTransportDefaults.schema}" by default (LITEBUS_TRANSPORT_SCHEMA)`,
-    )
-}
-
 /** Adds `litebus transport` and its commands. */
 export function addTransportCommands(program: Command, terminal: Terminal, act: Act): void {
   const parent = withTransportOptions(
@@ -76,7 +58,7 @@ export function addTransportCommands(program: Command, terminal: Terminal, act: 
     .description('list the queues of all services')
     .action(() =>
       act(parent.opts(), async (settings, json) => {
-        await using transport = openPostgresTransport(withTransportLogin(settings))
+        await using transport = await openPostgresQueues(settings)
         const queues = await existing(transport.queues)
         terminal.out(json ? toJson({ queues }) : table(queues, columns, terminal))
       }),
@@ -90,7 +72,7 @@ export function addTransportCommands(program: Command, terminal: Terminal, act: 
       .option('--approver <name>', 'who approves it, $USER by default')
       .action((name: string, options: Pick<Deletion, 'confirm' | 'reason' | 'approver'>) =>
         act(parent.opts(), async (settings, json) => {
-          await using transport = openPostgresTransport(withTransportLogin(settings), warningsTo(terminal))
+          await using transport = await openPostgresQueues(settings, warningsTo(terminal))
           await confirmAndDelete(transport.queues, terminal, { ...options, kind, name, json })
         }),
       )
@@ -99,7 +81,7 @@ export function addTransportCommands(program: Command, terminal: Terminal, act: 
     .description('list who has purged or removed queues, and why')
     .action(() =>
       act(parent.opts(), async (settings, json) => {
-        await using transport = openPostgresTransport(withTransportLogin(settings))
+        await using transport = await openPostgresQueues(settings)
         const entries = (await transport.queues.audit?.()) ?? []
         if (json) terminal.out(toJson({ entries }))
         else
@@ -114,7 +96,7 @@ export function addTransportCommands(program: Command, terminal: Terminal, act: 
     .option('--sql', 'print the SQL and change nothing')
     .action(({ sql = false }: { sql?: boolean }) =>
       act(parent.opts(), async (settings, json) => {
-        await using transport = openPostgresTransport(withTransportLogin(settings), warningsTo(terminal))
+        await using transport = await openPostgresQueues(settings, warningsTo(terminal))
         await migrateSchema(transport.schema, terminal, { json, sql })
       }),
     )

@@ -2,7 +2,7 @@ import { silentLogger, type Logger, type Transport } from '@litebus/core'
 import { createServiceOperations, type ServiceOperations } from '@litebus/operations'
 import { brokerPlace, createRedrive, memoryAudit, type DeadLetterPlace, type Redrive } from '@litebus/redrive'
 import { sessionOf } from '../catalog.ts'
-import { openBrokers, openStorage, type OpenStorage } from '../connections.ts'
+import { openQueueBrokers, openStorage, type OpenStorage } from '../connections.ts'
 import { credentialsOf, type Settings } from '../settings.ts'
 import { plain, type Terminal } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
@@ -54,7 +54,7 @@ export async function openTool(
     const principal = user === undefined ? {} : { principal: user }
     const places: DeadLetterPlace[] = []
     const withoutUser: string[] = []
-    for (const broker of await openBrokers(settings, terminal)) {
+    for (const broker of await openQueueBrokers(settings, terminal)) {
       const { transport } = broker
       transports.push(transport)
       const shared = {
@@ -86,7 +86,9 @@ export async function openTool(
       })
     const audit = storage?.redriveAudit ?? memoryAudit()
     if (storage === undefined) {
-      const onKafka = settings.kafka === undefined ? '' : ', so redriven Kafka records may be listed'
+      const onKafka = transports.some(({ system }) => system === 'kafka')
+        ? ', so redriven Kafka records may be listed'
+        : ''
       terminal.err(`No database is set: inbox, outbox and the redrive audit are not read${onKafka}`)
     }
     return {

@@ -1,12 +1,15 @@
 import { expect, it } from '@jest/globals'
+import { kafkaTransport } from '@litebus/transport-kafka'
 import {
   brokersOf,
   createKafkaTopic,
   kafkaClient,
+  withKafkaAdmin,
 } from '../../../../integration-tests/support/services/kafka/kafka-client.ts'
 import { describeWithServices } from '../../../../integration-tests/support/services/describe-with-services.ts'
 import { openDatabase } from '../arrange.ts'
 import { litebus } from '../run-litebus.ts'
+import { withModule } from '../transport-module.ts'
 
 /** Makes a topic with so many dead letters, and the one that they are from. */
 async function parkRecords(
@@ -58,6 +61,26 @@ await describeWithServices('litebus on a Kafka without users', ['kafka'], ({ kaf
     // The log still has them, and the audit knows that they are gone.
     expect(await redriveAs('orders')).toMatchObject({ code: 0, out: 'Nothing would move.' })
   })
+
+  it.each([{}, { groupId: 'of-the-application' }])(
+    'redrives through a module with %j as through --kafka',
+    async (group) => {
+      await using topics = await kafka.createTopics()
+      await using database = await openDatabase()
+      const { dead } = await parkRecords(topics, 3)
+      const brokers = brokersOf(topics.url).join()
+      const command = [...database.options, 'dead-letters', '--queue', dead]
+      const moved = await withModule(kafkaTransport({ brokers, ...group }), [
+        ...[...command, '--application', 'orders', 'redrive', '--offsets', '0:1-2'],
+        ...['--approver', 'ann', '--reason', 'mended', '--confirm', '2', '--watch', '0'],
+      ])
+      expect(moved).toMatchObject({ code: 0 })
+      const { groups } = await withKafkaAdmin(topics.url, (admin) => admin.listGroups())
+      expect(groups.map(({ groupId }) => groupId)).not.toContain('of-the-application')
+      const { out } = await litebus(['--json', ...command, '--kafka', brokers, 'list'])
+      expect(JSON.parse(out)).toMatchObject([{ offset: 0 }])
+    },
+  )
 
   it('reads a topic and its total without a database, which only a change needs', async () => {
     await using topics = await kafka.createTopics()
