@@ -84,7 +84,7 @@ async function verifyTransport(
   if (!hasCreated) return report.finish()
 
   const startedAt = Date.now()
-  using _progress = setInterval(() => {
+  const progress = setInterval(() => {
     report.progress('Still removing the temporary objects')
   }, progressMs)
   // A late request or a running service would create objects again.
@@ -94,6 +94,7 @@ async function verifyTransport(
   )
   await Promise.allSettled([services.sender.stop(), services.receiver.stop()])
   const left = await removeAll(planned, id)
+  clearInterval(progress)
   const doubt = isQuiet ? undefined : 'a request got no answer, and may still create one of the objects'
   const fault = left.size > 0 ? 'these objects could not be removed, and may be left:' : doubt
   report.add({
@@ -144,7 +145,7 @@ async function runCheck(
     signal,
     waiting: { expected: 'an answer of the broker', found: 'none' },
   }
-  using _progress = setInterval(() => {
+  const progress = setInterval(() => {
     const { expected, found } = attempt.waiting
     report.progress(report.textOf(`Still checking ${check.name}: waiting for ${expected}, found ${found}`))
   }, progressMs)
@@ -164,6 +165,7 @@ async function runCheck(
       detail: report.textOf(`expected ${expected} within ${String(timeout)} s, found ${found}; ${cause}`),
     }
   } finally {
+    clearInterval(progress)
     services.problem = undefined
   }
 }

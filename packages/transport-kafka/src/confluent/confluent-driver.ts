@@ -1,6 +1,6 @@
 import { createAdminCalls } from '../admin-calls.ts'
-import { deleteWith } from '../deletion.ts'
 import { WriteFailures, type KafkaDriver, type KafkaDriverProducer } from '../driver.ts'
+import { deleteWith } from '../deletion.ts'
 import { missingTopic } from '../errors.ts'
 import type { KafkaJsMessage } from '../kafkajs/client-shape.ts'
 import { messageOf } from '../kafkajs/records.ts'

@@ -116,6 +116,7 @@ export function fakeKafka(): FakeKafka {
     },
     describeTopic: () =>
       answer(fake.exists ? [...bounds.keys()].map((partition) => ({ partition, leader: 1 })) : undefined),
+    remove: () => Promise.resolve(),
     createTopic: () => Promise.reject(new Error('this Kafka creates no topics')),
     protocolErrorOf: () => undefined,
     topicSetting: () => Promise.resolve(undefined),

@@ -87,6 +87,7 @@ export function fakeFifoQueue(maxReceiveCount?: number): FakeFifoQueue {
     sns: {} as SqsCalls['sns'],
     address: () => Promise.resolve(''),
     createQueue: () => Promise.reject(new Error('this fake has one queue')),
+    deleteQueue: () => Promise.resolve(),
     urlOf: (name) => Promise.resolve(`http://fake/${name}`),
     attributesOf: () => Promise.resolve({ RedrivePolicy: JSON.stringify({ maxReceiveCount }) }),
     send: () => Promise.reject(new Error('nothing is published here')),

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { text } from 'node:stream/consumers'
@@ -8,13 +9,10 @@ import type { OutboundMessage, ServiceTopology } from '@litebus/core/adapter'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import { postgresTransport } from '@litebus/transport-postgres'
 import pg from 'pg'
-import { describeWithServices } from '../../../../integration-tests/support/services/describe-with-services.ts'
-import {
-  withDeliveries,
-  withPublishes,
-} from '../../../../integration-tests/support/transports/altered-transport.ts'
-import { litebus } from '../run-litebus.ts'
-import { verified, withModule } from '../transport-module.ts'
+import { describeWithServices } from '../../../support/services/describe-with-services.ts'
+import { withDeliveries, withPublishes } from '../../../support/transports/altered-transport.ts'
+import { litebus } from '../../../../packages/cli/test/run-litebus.ts'
+import { verified, withModule } from '../../../../packages/cli/test/transport-module.ts'
 
 type Alter = (transport: Transport) => Transport
 
@@ -40,7 +38,8 @@ const withTopology =
   (transport) => ({
     ...transport,
     topologyOf(service) {
-      const topology = transport.topologyOf!(service)
+      const topology = transport.topologyOf?.(service)
+      assert(topology)
       return { ...topology, ...alter(topology) }
     },
   })
@@ -164,7 +163,7 @@ await describeWithServices('litebus with the PostgreSQL transport', ['postgres']
       await using database = await postgres.createDatabase()
       await using transport = postgresTransport({ connection: database.url })
       await transport.queues.create('litebus-verify-other')
-      const main = fileURLToPath(new URL('../../src/main.ts', import.meta.url))
+      const main = fileURLToPath(new URL('../../../../packages/cli/src/main.ts', import.meta.url))
       using child = spawn(process.execPath, ['--conditions=@litebus/source', main, 'verify', '--json'], {
         env: { LITEBUS_TRANSPORT_DATABASE_URL: database.url },
       })
