@@ -85,7 +85,7 @@ function handlersOf(worldOf: (id: string) => World) {
       const world = worldOf(context.messageId)
       const run = (world.run = newRun())
       try {
-        return await workflow.handle(message, { ...context, stopping: run.stop.signal })
+        return (await workflow.handle(message, { ...context, stopping: run.stop.signal })) ?? undefined
       } finally {
         // The rule's one exception: work repeats if a crash or stop has kept its outcome from being stored.
         if (!run.isFaulty) world.effects.push(...run.unstored.values())

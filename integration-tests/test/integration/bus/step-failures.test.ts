@@ -209,7 +209,7 @@ it.each([
   ['step', new StoreUnavailableError('down')],
   ['transactionalStep', Object.assign(new Error('deadlock'), { code: '40P01', severity: 'ERROR' })],
   ['step', Object.assign(new Error('restart'), { code: '57P01', severity: 'FATAL' })],
-  ['transactionalStep', new DuplicateInFlightError('open')],
+  ['transactionalStep', new DuplicateInFlightError('open', [])],
   ['run', new Error('from middleware')],
 ] as const)('a %s that is interrupted runs again, and is not compensated', async (method, error) => {
   const compensate = jest.fn()

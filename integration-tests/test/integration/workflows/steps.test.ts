@@ -306,7 +306,7 @@ it.each<[string, (transaction: PostgresTransaction) => Promise<unknown>, string]
   ['loses its connection', (one) => one.query('select pg_terminate_backend(pg_backend_pid())'), 'done'],
   [
     'meets the open transaction of a frozen process',
-    () => Promise.reject(new DuplicateInFlightError('open')),
+    () => Promise.reject(new DuplicateInFlightError('open', [])),
     'done',
   ],
   [
@@ -345,10 +345,10 @@ it.each<[string, Flow]>([
     'one wait for note',
     ({ receive }) => Promise.all(['a', 'b'].map((name) => receive(name, note, { timeoutMs: hour }))),
   ],
-  // @ts-expect-error -- a query result is no value
   [
     'JSON',
     ({ transactionalStep }) =>
+      // @ts-expect-error -- a query result is no value
       transactionalStep('a', () => Promise.resolve({ command: 'UPDATE', fields: new Map() })),
   ],
 ])('a wrong call makes a dead letter that mentions %s, even if it is caught', async (text, flow) => {

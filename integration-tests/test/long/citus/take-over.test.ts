@@ -224,9 +224,9 @@ await describeWithServices('the switch from one store to citusStorage', ['startC
     for (const [change, undo, fault] of [
       [`create table ${schema}.orders ()`, `drop table ${schema}.orders`, 'found also orders'],
       [
-        `insert into ${schema}.migration (version, name) values (7, '')`,
-        `delete from ${schema}.migration where version = 7`,
-        'of version 6, found 7',
+        `insert into ${schema}.migration (version, name) values (8, '')`,
+        `delete from ${schema}.migration where version = 8`,
+        'of version 7, found 8',
       ],
       [
         `insert into ${schema}.partition values (true, 'eu', 'eu', '{eu}')`,
