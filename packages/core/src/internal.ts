@@ -153,6 +153,8 @@ export { sourceContractOf } from './engine-kit/source-contract.ts'
 export {
   channelKinds,
   descriptionFormat,
+  nonJsonKeyword,
+  omittedKeyword,
   uncheckedKeyword,
   type ChannelKind,
   type OperationFacts,

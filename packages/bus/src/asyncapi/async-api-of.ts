@@ -90,7 +90,7 @@ function describe(given: readonly Operation[]): Pick<AsyncApiDocument, 'channels
   const operations: Record<string, object> = {}
   for (const operation of given.toSorted((a, b) => (operationId(a) < operationId(b) ? -1 : 1))) {
     const { action, kind, address, contract, ...facts } = operation
-    const { name, version, schema, serializer: { contentType } = jsonSerializer } = contract
+    const { name, version, schema, serializer = jsonSerializer } = contract
     const channel = idOf(kind, address)
     const { messages } = (channels[channel] ??= {
       address: address ?? null,
@@ -98,7 +98,8 @@ function describe(given: readonly Operation[]): Pick<AsyncApiDocument, 'channels
       'x-litebus': { kind },
       messages: {},
     })
-    const message = { name, contentType, 'x-litebus': { version }, payload: schema && jsonSchemaOf(schema) }
+    const payload = schema && jsonSchemaOf(schema, serializer !== jsonSerializer)
+    const message = { name, contentType: serializer.contentType, 'x-litebus': { version }, payload }
     const pointerTo = (id: string): string => `#/channels/${channel}/messages/${id}`
     /** References within a schema start at its root, and those of AsyncAPI at the root of the document. */
     const textAt = (id: string): string =>

@@ -42,3 +42,9 @@ export const uncheckedKeyword = 'x-litebus-unchecked'
 
 /** The value of {@link uncheckedKeyword}. After a `conversion`, not even the stated type is required. */
 export type UncheckedCode = 'refinement' | 'conversion'
+
+/** Beside {@link uncheckedKeyword}: the kinds of its omitted checks, so that adding one counts as a change. */
+export const omittedKeyword = 'x-litebus-omitted'
+
+/** Beside {@link uncheckedKeyword}: a type that no JSON value has, such as `date`. Only for contracts without a serializer. */
+export const nonJsonKeyword = 'x-litebus-non-json'
