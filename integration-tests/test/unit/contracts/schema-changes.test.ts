@@ -1,14 +1,11 @@
-import { beforeAll, describe, expect, it } from '@jest/globals'
+import { describe, expect, it } from '@jest/globals'
 import { createBus } from '@litebus/bus'
 import { defineContract, silentLogger } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
 import type { StandardSchemaV1 } from '@standard-schema/spec'
 import { type } from 'arktype'
 import { z } from 'zod'
-import { reserveComparisonMemory } from '../../../../packages/cli/test/reserve-memory.ts'
 import { documentOf, findingsOf, handlerOf } from '../../../support/contracts/check-documents.ts'
-
-beforeAll(reserveComparisonMemory)
 
 type Verdict = 'compatible' | 'conflict' | 'unchecked'
 /** The same schema in zod and, as a definition, in ArkType. */
@@ -142,7 +139,7 @@ const ofZod: readonly Change<z.ZodType>[] = [
     { a: 1 },
   ],
   ['a narrower URL', z.url(), z.url({ protocol: /^https$/ }), 'unchecked', 'ftp://example.com'],
-  ['a date', z.date(), z.date(), 'unchecked', new Date(0)],
+  ['a date', z.date(), z.date(), 'conflict', new Date(0)],
   ['an open writer', z.looseObject({}), z.object({ a: z.string().optional() }), 'unchecked', { a: 1 }],
   [
     'a record becomes a union',

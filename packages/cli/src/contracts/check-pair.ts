@@ -2,6 +2,7 @@
 import { compareSchemas } from './compare-schemas.ts'
 import type { IsSubset } from './is-subset.ts'
 import type { Party } from './read-service.ts'
+import { checkValues } from './values.ts'
 
 /** What is wrong between a writer and a reader, or cannot be checked. */
 export interface Issue {
@@ -9,6 +10,8 @@ export interface Issue {
   readonly field?: string | undefined
   readonly problem: string
   readonly remedy: string
+  /** What it depends on, besides its text. @defaultValue the whole schemas of both services */
+  readonly evidence?: unknown
 }
 
 /** The handlers of one contract in one group of one file. */
@@ -107,17 +110,22 @@ export function checkPayload(writer: Party, reader: Party, isSubset: IsSubset): 
     return issue(
       'unchecked',
       `The ${writer.schema === undefined ? 'writer' : 'reader'} has no JSON Schema.`,
-      'Give the contract a schema that implements Standard JSON Schema.',
+      'Give the contract a schema that implements Standard JSON Schema; in valibot, call toStandardJsonSchema.',
     )
-  if (writer.schema === reader.schema) return []
+  const ofValues = checkValues(writer.schema, reader.schema)
+  if (writer.schema === reader.schema) return ofValues
   const remedies = {
     conflict: `Make the reader accept it first, or raise the version and add ${reader.kind === 'results' ? 'upcastResult' : 'an upcaster'}.`,
     unchecked: 'Compare the two definitions by hand.',
   }
-  return compareSchemas(writer.schema, reader.schema, isSubset).map(({ severity, field, problem }) => ({
-    severity,
-    field: field === '' ? undefined : field,
-    problem,
-    remedy: remedies[severity],
-  }))
+  const ofSchemas = compareSchemas(writer.schema, reader.schema, isSubset).map(
+    ({ severity, field, problem, evidence }) => ({
+      severity,
+      field: field === '' ? undefined : field,
+      problem,
+      remedy: remedies[severity],
+      evidence,
+    }),
+  )
+  return [...ofSchemas, ...ofValues]
 }

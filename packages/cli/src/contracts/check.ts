@@ -11,6 +11,7 @@ import {
 import type { IsSubset } from './is-subset.ts'
 import type { Party, Service } from './read-service.ts'
 import { crossesBroker, isMessage, routesOf, subjectOf, type Routes } from './routes.ts'
+import { lostFields } from './values.ts'
 
 /** An issue with the contract and services that it concerns. */
 export interface ContractFinding extends Issue {
@@ -28,22 +29,25 @@ interface Context {
   readonly now: Routes
   readonly before: Routes
   readonly isSubset: IsSubset
+  /** Whether to report what cannot be checked for old instances during a deployment. */
+  readonly isThorough: boolean
 }
 
-/** Checks the services against each other, and against what their previous releases have written. */
+/** Checks the services against each other, and against what their previous releases have written. A finding can repeat. */
 export function checkContracts(
   services: readonly Service[],
   previous: readonly Service[],
   isSubset: IsSubset,
+  isThorough = false,
 ): ContractFinding[] {
   const [now, before] = [routesOf(services), routesOf(previous)]
   const unchanged = services.filter(({ name }) => !previous.some((one) => one.name === name))
   const deployed = routesOf([...previous, ...unchanged])
-  const context = { services, now, before, isSubset }
+  const context = { services, now, before, isSubset, isThorough }
   const asPrevious =
     (side: 'writer' | 'reader') =>
     (one: ContractFinding): ContractFinding => ({ ...one, previous: side })
-  const findings = [
+  return [
     ...now.writers.flatMap((writer) => [
       ...checkWriter(writer, now, context),
       ...checkHandled(writer, context),
@@ -54,11 +58,31 @@ export function checkContracts(
       .filter(crossesBroker)
       .flatMap((writer) => checkWriter(writer, before, context))
       .map(asPrevious('writer')),
+    ...before.writers.flatMap((writer) => checkLost(writer, now)).map(asPrevious('writer')),
     ...before.readers.flatMap((readers) => checkStored(readers, context)).map(asPrevious('writer')),
     ...now.writers.flatMap((writer) => checkRollout(writer, context)).map(asPrevious('reader')),
   ]
-  const seen = new Set<string>()
-  return findings.filter((one) => seen.size < seen.add(JSON.stringify({ ...one, previous: undefined })).size)
+}
+
+/** Equal for the repeats of a finding, in either release. */
+export function keyOf({
+  severity,
+  contract,
+  version,
+  writer,
+  reader,
+  group,
+  field,
+  problem,
+}: ContractFinding): string {
+  return JSON.stringify([severity, contract, version, writer, reader, group, field, problem])
+}
+
+/** Groups the repeats, each behind its first. */
+export function withRepeats(
+  findings: readonly ContractFinding[],
+): (readonly [ContractFinding, ...ContractFinding[]])[] {
+  return [...Map.groupBy(findings, keyOf).values()] as [ContractFinding, ...ContractFinding[]][]
 }
 
 function between(
@@ -124,6 +148,33 @@ function checkStream(readers: Readers, release: Routes, now: Routes): ContractFi
   )
 }
 
+/** Finds the events and fields that a reader got from a previous writer, and will get from none. No error shows that at run time. */
+function checkLost(former: Party, now: Routes): ContractFinding[] {
+  return now.readersOf(former).flatMap((readers) => {
+    const writers = now.writersOf(readers)
+    if (writers.length === 0) {
+      if (former.isEvent !== true || checkStream(readers, now, now).length > 0) return []
+      const remedy = 'If it was renamed, first deploy the reader with a handler for the new name.'
+      return between(
+        former,
+        readers[0],
+        issue('warning', 'The reader handles it, and no writer publishes it any more.', remedy),
+      )
+    }
+    const reader = readerOf(former.version, readers)
+    const schemas = writers.flatMap(({ schema }) => schema ?? [])
+    if (reader?.schema === undefined || former.schema === undefined || schemas.length < writers.length)
+      return []
+    const issues = lostFields(reader.schema, former.schema, schemas).map((field): Issue => ({
+      severity: 'warning',
+      field,
+      problem: 'The reader uses it, and no writer declares it any more.',
+      remedy: 'Keep sending it, or first remove it from the reader.',
+    }))
+    return between(former, reader, issues)
+  })
+}
+
 /** What a previous release has read may still be in its storage. */
 function checkStored(former: Readers, { services, now, isSubset }: Context): ContractFinding[] {
   const latest = former.reduce((a, b) => (b.version > a.version ? b : a))
@@ -186,7 +237,7 @@ function checkRemoved(old: Party, services: readonly Service[]): Issue[] {
 }
 
 /** While both releases run, an old instance refuses a changed payload of its own version. Another version waits, unless it is ignored. */
-function checkRollout(writer: Party, { now, before, isSubset }: Context): ContractFinding[] {
+function checkRollout(writer: Party, { now, before, isSubset, isThorough }: Context): ContractFinding[] {
   return before.readersOf(writer).flatMap((readers) => {
     if (ignores(readers, writer.version))
       return between(
@@ -197,7 +248,7 @@ function checkRollout(writer: Party, { now, before, isSubset }: Context): Contra
     const reader = readerOf(writer.version, readers)
     const remedy =
       'Keep the old fields for one release, or first deploy a reader that accepts the new payload.'
-    const issues = reader === undefined ? [] : asWarnings(checkPayload(writer, reader, isSubset))
+    const issues = reader === undefined ? [] : asWarnings(checkPayload(writer, reader, isSubset), isThorough)
     return between(
       writer,
       reader,
@@ -206,9 +257,10 @@ function checkRollout(writer: Party, { now, before, isSubset }: Context): Contra
   })
 }
 
-/** Keeps only the conflicts, as warnings. */
-function asWarnings(issues: readonly Issue[]): Issue[] {
-  return issues
-    .filter(({ severity }) => severity === 'conflict')
-    .map((one) => ({ ...one, severity: 'warning' }))
+/** Makes warnings of the conflicts. */
+function asWarnings(issues: readonly Issue[], keepsUnchecked = false): Issue[] {
+  return issues.flatMap((one) => {
+    if (one.severity !== 'unchecked') return { ...one, severity: 'warning' }
+    return keepsUnchecked ? one : []
+  })
 }

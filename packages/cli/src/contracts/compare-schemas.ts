@@ -4,6 +4,7 @@ import { uncheckedKeyword } from '@litebus/core/internal'
 import { plain } from '../terminal.ts'
 import type { IsSubset } from './is-subset.ts'
 import { nothing, recursionKeyword, type Schema } from './read-schema.ts'
+import { isWithinBounds, refusalOf, refusedValues } from './simple-values.ts'
 
 /** A place where a reader refuses, or may refuse, what a writer allows. */
 export interface Difference {
@@ -11,9 +12,11 @@ export interface Difference {
   /** Such as `items[].price`; empty for the whole payload. */
   readonly field: string
   readonly problem: string
+  /** The schemas of that place. */
+  readonly evidence: unknown
 }
 
-interface Place {
+interface Place extends Pick<Difference, 'evidence'> {
   readonly field: string
   readonly isSubset: IsSubset
 }
@@ -28,14 +31,15 @@ const runsCode =
 
 /** Assumes that a writer sends only the fields that it declares, unless it explicitly allows others. */
 export function compareSchemas(writer: Schema, reader: Schema, isSubset: IsSubset): Difference[] {
-  const place = { field: '', isSubset }
+  const place = { field: '', isSubset, evidence: [writer, reader] }
   const differences = compare(writer, reader, place)
   return mentions(reader, recursionKeyword) && !isSame(writer, reader)
     ? [...differences, ...unchecked(place, 'The schemas are recursive, and differ.')]
     : differences
 }
 
-function compare(writer: Schema, reader: Schema, place: Place): Difference[] {
+function compare(writer: Schema, reader: Schema, given: Place): Difference[] {
+  const place = { ...given, evidence: [writer, reader] }
   if (isSame(reader, {}) || writer === nothing) return []
   if (isSame(writer, reader) && !mentions(reader, uncheckedKeyword)) return []
   if (reader === nothing) return conflict(place, 'The writer may send it, and the reader forbids it.')
@@ -61,7 +65,8 @@ function compareWithUnion(
   place: Place,
 ): Difference[] {
   const [first, ...others] = candidates.map((branch) => compare(writer, branch, place))
-  if (first === undefined) return conflict(place, mismatch(writer, reader))
+  if (first === undefined)
+    return conflict(place, writer.enum ? refusalOf(writer.enum) : mismatch(writer, reader))
   if (others.length === 0) return first
   const isAccepted = reader.oneOf === undefined && [first, ...others].some(({ length }) => length === 0)
   return isAccepted ? [] : compareValues(writer, reader, place)
@@ -74,6 +79,7 @@ function compareObjects(writer: Schema, reader: Schema, place: Place): Differenc
   const at = (name: string): Place => ({
     ...place,
     field: place.field === '' ? name : `${place.field}.${name}`,
+    evidence: [written.get(name), read.get(name), otherWritten],
   })
   const unread = [...written.keys()].filter((name) => !read.has(name))
   const ofField = (name: string): Difference[] => {
@@ -102,7 +108,10 @@ function compareObjects(writer: Schema, reader: Schema, place: Place): Differenc
     ...[...new Set([...read.keys(), ...unread, ...(reader.required ?? [])])].flatMap(ofField),
     ...compare(otherWritten, otherRead, at('*')),
     // Limits on the number and names of fields may follow from the writer's declared fields.
-    ...compareValues(rest(writer), rest(reader), place).map((one): Difference => ({
+    ...compareValues(rest(writer), rest(reader), {
+      ...place,
+      evidence: [[...written.keys()], writer.required, rest(writer), rest(reader)],
+    }).map((one): Difference => ({
       ...one,
       severity: 'unchecked',
     })),
@@ -125,20 +134,22 @@ function compareArrays(writer: Schema, reader: Schema, place: Place): Difference
 }
 
 function compareValues(writer: Schema, reader: Schema, place: Place): Difference[] {
+  const refused = refusedValues(writer, reader)
+  if (refused !== undefined) return refused.length === 0 ? [] : conflict(place, refusalOf(refused))
   if (areDisjoint(writer, reader)) return conflict(place, mismatch(writer, reader))
   if (mentions([writer, reader], uncheckedKeyword)) return unchecked(place, runsCode)
   if (isSame(writer, reader)) return []
   const shared = ['format', 'pattern', 'propertyNames'].filter((keyword) =>
     isDeepStrictEqual(writer[keyword], reader[keyword]),
   )
-  const demanded = without(reader, ...shared)
+  const [supplied, demanded] = [without(writer, ...shared), without(reader, ...shared)]
   const isExact = (schema: Schema): boolean => Object.keys(schema).every((keyword) => exact.test(keyword))
   const trustsYes = !mentions(demanded, 'format')
   const trustsNo = isExact(writer) && isExact(without(reader, 'format', 'pattern'))
   const answer =
     !(trustsYes || trustsNo) || objectKeywords.some((keyword) => mentions(demanded, keyword))
       ? undefined
-      : place.isSubset(without(writer, ...shared), demanded)
+      : (isWithinBounds(supplied, demanded) ?? place.isSubset(supplied, demanded))
   if (answer === true && trustsYes) return []
   return answer === false && trustsNo
     ? conflict(place, mismatch(writer, reader))
@@ -154,7 +165,7 @@ function branchesOf(schema: Schema): readonly Schema[] | undefined {
 }
 
 /** True only if type, constants or a discriminating field rule out a common value. */
-function areDisjoint(a: Schema, b: Schema): boolean {
+export function areDisjoint(a: Schema, b: Schema): boolean {
   if (converts(a) || converts(b)) return false
   const types = [a, b].map(({ type }) => (type === 'integer' ? 'number' : type))
   if (types.every((type) => typeof type === 'string') && types[0] !== types[1]) return true
@@ -173,11 +184,11 @@ function mismatch(writer: Schema, reader: Schema): string {
   return `The writer allows ${plain(JSON.stringify(writer), 200)}, and the reader ${plain(JSON.stringify(reader), 200)}.`
 }
 
-const conflict = ({ field }: Place, problem: string): Difference[] => [
-  { severity: 'conflict', field, problem },
+const conflict = ({ field, evidence }: Place, problem: string): Difference[] => [
+  { severity: 'conflict', field, problem, evidence },
 ]
-const unchecked = ({ field }: Place, problem: string): Difference[] => [
-  { severity: 'unchecked', field, problem },
+const unchecked = ({ field, evidence }: Place, problem: string): Difference[] => [
+  { severity: 'unchecked', field, problem, evidence },
 ]
 const converts = (schema: Schema): boolean => schema[uncheckedKeyword] === 'conversion'
 const fieldsOf = (schema: Schema): ReadonlyMap<string, Schema> =>

@@ -2,6 +2,7 @@ import { defaultGroup } from '@litebus/core/internal'
 import { plain, table, type Terminal } from '../terminal.ts'
 import type { CatalogEntry, Participant } from './catalog.ts'
 import type { ContractFinding } from './check.ts'
+import type { JudgedFinding } from './gate.ts'
 
 /** One line per writer or reader, so that a terminal cuts off no list. */
 export function catalogTable(catalog: readonly CatalogEntry[], terminal: Terminal): string {
@@ -49,8 +50,35 @@ export function catalogDiagram(catalog: readonly CatalogEntry[]): string {
   ].join('\n  ')
 }
 
+/** All findings, and their numbers. */
+export function reportOf(findings: readonly ContractFinding[]): string {
+  const count = (severity: string): string =>
+    String(findings.filter((one) => one.severity === severity).length)
+  const summary = `Conflicts: ${count('conflict')}, warnings: ${count('warning')}, unchecked: ${count('unchecked')}.`
+  return [...findings.map(findingText), summary].join('\n\n')
+}
+
+/** The findings that fail, each with the entry that would accept it. `blind` has the contracts without a JSON Schema. */
+export function gateReportOf(
+  findings: readonly JudgedFinding[],
+  unused: readonly string[],
+  blind: readonly string[],
+): string {
+  const { failed = [], accepted = [], unchanged = [] } = Object.groupBy(findings, ({ status }) => status)
+  const entryOf = ({ id, contract, field }: JudgedFinding): string =>
+    plain(JSON.stringify({ id, contract, field, reason: '' }))
+  const listed = (text: string, names: readonly string[]): string[] =>
+    names.length === 0 ? [] : [plain(`${text}: ${names.join(', ')}`, 2000)]
+  return [
+    ...listed('Without a JSON Schema, so that no change is seen', blind),
+    ...listed('Accepted entries that no longer apply, and can be removed', unused),
+    ...failed.map((one) => `${findingText(one)}\n  If it is harmless, add to --accepted: ${entryOf(one)}`),
+    `Failed: ${String(failed.length)}, accepted: ${String(accepted.length)}, unchanged: ${String(unchanged.length)}.`,
+  ].join('\n\n')
+}
+
 /** A heading with the contract and the services, then the problem and its remedy. */
-export function findingText(finding: ContractFinding): string {
+function findingText(finding: ContractFinding): string {
   const { severity, contract, version, writer, reader, group, field, previous, problem, remedy } = finding
   const release = (side: typeof previous): string => (previous === side ? ' (previous release)' : '')
   const to = reader === undefined ? '' : ` to ${nameOf(reader, group)}${release('reader')}`

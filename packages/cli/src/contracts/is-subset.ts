@@ -11,6 +11,8 @@ type Pair = Parameters<IsSubset>
 /** A call of jsoncompat 0.4 takes several milliseconds however small its schemas are, and leaks 0.7 MB. */
 const maxCalls = 2000
 const pairsPerCall = 128
+/** The leak would grow its memory in thousands of steps, each of which can cause a full garbage collection. Unused pages cost nothing. */
+const reservedBytes = 2 ** 30
 
 /** Runs a pure `check`. The first run assumes that every answer is yes, so that its questions can be asked in batches. */
 export async function withIsSubset<T>(check: (isSubset: IsSubset) => T): Promise<T> {
@@ -46,13 +48,15 @@ async function loadLibrary(): Promise<(pairs: readonly Pair[]) => boolean | unde
   const { createRequire } = await import('node:module')
   // Its default loader calls fetch, which cannot read files in Node.
   const path = createRequire(import.meta.url).resolve('jsoncompat/jsoncompat_wasm_bg.wasm')
-  library.initSync({ module: await readFile(path) })
+  const wasm = library.initSync({ module: await readFile(path) })
   let calls = 0
   return (pairs) => {
     if ((calls += 1) > maxCalls)
       throw new UsageError(
         `expected at most ${String(maxCalls)} comparisons of differing schemas, found more: check fewer files at once`,
       )
+    if (wasm.memory.buffer.byteLength < reservedBytes)
+      wasm.__wbindgen_free(wasm.__wbindgen_malloc(reservedBytes, 1), reservedBytes, 1)
     const side = (index: 0 | 1): string =>
       JSON.stringify({
         type: 'object',

@@ -12,6 +12,8 @@ export interface Routes {
   writersBeside(writer: Party): readonly Party[]
   /** The handler groups that get what a writer sends. */
   readersOf(writer: Party): readonly Readers[]
+  /** The writers that reach a handler group. */
+  writersOf(readers: Readers): readonly Party[]
 }
 
 /** A contract's name. The result of a job and the state of a saga are apart from its messages. */
@@ -54,18 +56,24 @@ export function routesOf(services: readonly Service[]): Routes {
       return [reader.address, reader.movedFrom].includes(address)
     return kind === 'stream' || kind === 'routed' ? reader.hasSource === true : reader.service === service
   }
+  const readersOf: Routes['readersOf'] = (writer) => {
+    const groups = readersBySubject.get(subjectOf(writer)) ?? []
+    // A message that reaches a service goes to all of its groups that handle the contract.
+    const reached = new Set(
+      groups.flat().flatMap((reader) => (reaches(writer, reader) ? reader.service : [])),
+    )
+    return groups.filter(([{ service }]) => reached.has(service))
+  }
+  const links = Map.groupBy(
+    writers.flatMap((writer) => readersOf(writer).map((group) => ({ writer, group }))),
+    ({ group }) => group,
+  )
   return {
     writers,
     readers,
     writersLike,
     writersBeside: (writer) => writersLike(writer).filter((one) => fileOf.get(one) === fileOf.get(writer)),
-    readersOf(writer) {
-      const groups = readersBySubject.get(subjectOf(writer)) ?? []
-      // A message that reaches a service goes to all of its groups that handle the contract.
-      const reached = new Set(
-        groups.flat().flatMap((reader) => (reaches(writer, reader) ? reader.service : [])),
-      )
-      return groups.filter(([{ service }]) => reached.has(service))
-    },
+    readersOf,
+    writersOf: (group) => links.get(group)?.map(({ writer }) => writer) ?? [],
   }
 }
