@@ -23,6 +23,7 @@ publicHoistPattern:
   - '@changesets/cli'
   - '@jest/globals'
   - '@microsoft/api-extractor'
+  - '@swc/core'
   - '@swc/jest'
   - 'dependency-cruiser'
   - 'eslint'

@@ -47,7 +47,7 @@ function writeEntries(name, exports, target) {
 function build() {
   const run = (...args) => execFileSync(process.execPath, args, { cwd: root, stdio: 'inherit' })
   run('node_modules/typescript/bin/tsc', '-b', '--noCheck')
-  run('scripts/commonjs.js')
+  run('scripts/bundle.js')
   const target = join(root, 'dist')
   rmSync(target, { recursive: true, force: true })
   for (const name of readdirSync(join(root, 'packages'))) {

@@ -25,7 +25,7 @@ it.each([
 
   // The real script and loader; compilers, transport and SDK are stubs.
   for (const path of ['package.json', 'scripts/git-install.js']) write(path, read(path))
-  for (const path of ['node_modules/typescript/bin/tsc', 'scripts/commonjs.js']) write(path)
+  for (const path of ['node_modules/typescript/bin/tsc', 'scripts/bundle.js']) write(path)
   for (const name of ['cli', transport]) {
     write(`packages/${name}/package.json`, read(`packages/${name}/package.json`))
     write(`packages/${name}/dist/cjs/index.js`)
