@@ -8,6 +8,7 @@ import { migrations } from '../schema/migrations.ts'
 import { quote, type Names } from '../schema/names.ts'
 import { createSchemaManager } from '../schema/schema-manager.ts'
 import { checkFunctionAccess } from './function-access.ts'
+import { checkStepAccess } from './step-access.ts'
 
 /** Checks permissions, the schema and autovacuum. A check is left out if an earlier finding would make it fail. */
 export async function diagnose(
@@ -42,6 +43,7 @@ export async function diagnose(
     ...(await checkRoleNames(read, applicationUsers)),
     ...(await checkPermissions(read, names, { users: applicationUsers, access: 'write' })),
     ...(await checkFunctionAccess(read, names)),
+    ...(await checkStepAccess(read, names)),
     ...(await checkAutovacuum(read)),
   ]
 }

@@ -28,6 +28,25 @@ export function grantLike(model: string, table: string): string {
   )
 }
 
+/** What the triggers on messages read of `inbox_step`, with the privileges of the role that fires them. */
+export const selectForStepTriggers = 'select (id, started_at, position, has_failures, kind, name, children)'
+
+/**
+ * Like {@link grantLike} from `inbox_done`, but only readers of payloads may read the values of steps. Other roles that
+ * change messages may read the columns that their triggers need.
+ */
+export function grantOnSteps({ inbox, step }: Names): string {
+  return forEachRow(
+    `select a.grantee, p.privilege from pg_catalog.pg_class c, pg_catalog.aclexplode(c.relacl) a, lateral (select case
+      when a.privilege_type not in ('SELECT', 'TRIGGER')
+        or pg_catalog.has_column_privilege(a.grantee, ${literal(inbox.message)}::regclass, 'body', 'select') then a.privilege_type
+      when pg_catalog.has_table_privilege(a.grantee, c.oid, 'insert, update, delete')
+        then '${selectForStepTriggers}' end) p (privilege)
+    where c.oid = ${literal(inbox.done)}::regclass and a.grantee <> c.relowner and p.privilege is not null`,
+    `format('grant %s on %s to %s', g.privilege, ${literal(step)}, ${grantee})`,
+  )
+}
+
 /**
  * Surrounds the statements of an upgrade that create functions, so that each role can do afterwards what it could before.
  *

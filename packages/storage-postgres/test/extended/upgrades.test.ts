@@ -155,6 +155,43 @@ it('a worker of version 5 may store steps', async () => {
   expect(rows).toEqual([{ inserts: true, reads: false, saves: true }])
 })
 
+it.each([
+  ['the upgrade', false],
+  ['the remedies of doctor for the released upgrade', true],
+])('after %s, only readers of payloads can read the values of steps', async (_, isWidened) => {
+  await using scope = new AsyncDisposableStack()
+  const [monitor, cleaner, reader] = [
+    await createRole(scope),
+    await createRole(scope),
+    await createRole(scope),
+  ]
+  const { pool, storage } = await open(scope)
+  await withReleasedStorage(5, { pool }, work)
+  await pool.query(`grant usage on schema litebus to ${monitor}, ${cleaner}, ${reader};
+    grant select on all tables in schema litebus to ${monitor}, ${cleaner}, ${reader};
+    grant delete on all tables in schema litebus to ${cleaner};
+    revoke select on litebus.inbox_message from ${monitor}, ${cleaner};
+    grant select (id, seq) on litebus.inbox_message to ${monitor}, ${cleaner}`)
+  if (isWidened) await migrateToRelease(6, { pool })
+  await storage.schema.migrate()
+  const diagnose = async () =>
+    ((await storage.operations.diagnose?.([])) ?? []).filter(({ check }) => check === 'permissions')
+  const findings = await diagnose()
+  expect(findings.map(({ problem }) => problem.split(' ')[1])).toEqual(
+    isWidened ? [monitor, cleaner].sort() : [],
+  )
+  for (const { remedy } of findings) await pool.query(remedy.replace('Run:', ''))
+  expect(await diagnose()).toEqual([])
+
+  const readAs = (role: string) => pool.query(`set local role ${role}; select value from litebus.inbox_step`)
+  await readAs(reader)
+  for (const role of [monitor, cleaner]) await expect(readAs(role)).rejects.toThrow('permission denied')
+  // Its trigger deletes the steps.
+  await pool.query(
+    `update litebus.inbox_message set has_steps = true; set local role ${cleaner}; delete from litebus.inbox_message`,
+  )
+})
+
 it('a role that may only append gets the new functions for that, and none for leases', async () => {
   await using scope = new AsyncDisposableStack()
   const role = await createRole(scope)

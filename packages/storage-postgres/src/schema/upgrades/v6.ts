@@ -1,4 +1,4 @@
-import { grantLike, grantToWorkers, grantToWriters } from '../grants.ts'
+import { grantOnSteps, grantToWorkers, grantToWriters } from '../grants.ts'
 import type { Migration } from '../migration.ts'
 import type { Names } from '../names.ts'
 
@@ -28,7 +28,7 @@ export const version6: Migration = {
       ),
     ),
     addColumns(names.inbox.message, ['has_steps boolean']),
-    ...(names.isMovable ? [] : [grantLike(names.inbox.done, names.step)]),
+    ...(names.isMovable ? [] : [grantOnSteps(names)]),
   ],
   tables: (names) => ({ inbox_step: stepTable(names) }),
   relations: 'inbox_step',
