@@ -85,16 +85,21 @@ export function createRelays<TTransaction>(
 /** A relay follows only the pauses of contracts. It must also run under a role that cannot read them. */
 function forRelay(control: ControlStore): ControlStore {
   let known: readonly string[] = []
-  const ifDenied = (error: unknown): readonly string[] => {
+  let isReadable = true
+  const ifDenied = (error: unknown): undefined => {
     // The SQLSTATE insufficient_privilege.
-    if ((error as { cause?: { code?: unknown } } | undefined)?.cause?.code === '42501') return known
-    throw error
+    if ((error as { cause?: { code?: unknown } } | undefined)?.cause?.code !== '42501') throw error
   }
-  return {
+  const ofContracts: ControlStore = {
     desiredState: () => Promise.resolve('running'),
     setDesiredState: (...given) => control.setDesiredState(...given),
-    pausedContracts: async () => (known = (await control.pausedContracts?.().catch(ifDenied)) ?? []),
+    async pausedContracts() {
+      const read = await control.pausedContracts?.().catch(ifDenied)
+      isReadable = read !== undefined
+      return (known = read ?? known)
+    },
   }
+  return withWiring(ofContracts, { readsPauses: () => isReadable })
 }
 
 /** Retention is a task of the bus. A processor gets only `undefined`, of which it warns. */

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
+import type { MessageStore } from '@litebus/core'
 import { sleep, type LimitOverride, type ProcessorLimits, type ProcessorReport } from '@litebus/core/adapter'
-import { pollingClock } from '@litebus/core/internal'
+import { pollingClock, wiringOf } from '@litebus/core/internal'
 import type { ResolvedProcessorOptions } from './processor-options.ts'
 
 /** Processors read at every second tick of the other polls, so that their store can answer all with one statement. */
@@ -17,7 +18,10 @@ export interface OperatorControl {
   /** The limits in effect. Each change makes a new object. */
   readonly limits: () => ProcessorLimits
   /** The limits and their origin, for operators. */
-  report(): Pick<ProcessorReport, 'limits' | 'override' | 'configuredLimits' | 'pausedContracts'>
+  report(): Pick<
+    ProcessorReport,
+    'limits' | 'override' | 'configuredLimits' | 'canPauseContracts' | 'pausedContracts'
+  >
   /** Reads the desired state and limits. */
   read(): Promise<void>
   /** Reads them regularly until the signal aborts. */
@@ -27,12 +31,13 @@ export interface OperatorControl {
 /** Creates the control of a processor. Without `control`, nothing ever changes. */
 export function createOperatorControl(
   options: Pick<ResolvedProcessorOptions<never>, 'control' | 'group' | 'name' | 'clock' | 'logger'> &
-    ProcessorLimits,
+    ProcessorLimits & { readonly store: Pick<MessageStore, 'leaseFeatures'> },
   onChange: (what: 'pause' | 'limits' | 'contracts') => void,
 ): OperatorControl {
   const { control, group, clock, logger } = options
   const fields = { processor: options.name, group }
   const configuredLimits = withOverride(options)
+  const storeCanPause = options.store.leaseFeatures?.paused === true
   let limits = configuredLimits
   let override: LimitOverride | undefined
 
@@ -63,6 +68,11 @@ export function createOperatorControl(
     if (isDeepStrictEqual(contracts, operator.pausedContracts)) return
     operator.pausedContracts = contracts
     logger.info('an operator has paused or resumed a contract', { ...fields, paused: contracts.join(', ') })
+    if (!storeCanPause && contracts.length > 0)
+      logger.warn(
+        'paused contracts may keep running, because the store lacks paused in leaseFeatures: upgrade the storage package',
+        fields,
+      )
     onChange('contracts')
   }
   const operator = {
@@ -72,7 +82,12 @@ export function createOperatorControl(
     limits: () => limits,
     report: () => ({
       limits,
-      ...(operator.pausedContracts.length > 0 && { pausedContracts: operator.pausedContracts }),
+      canPauseContracts:
+        storeCanPause &&
+        control?.pausedContracts !== undefined &&
+        wiringOf(control).readsPauses?.() !== false,
+      ...(storeCanPause &&
+        operator.pausedContracts.length > 0 && { pausedContracts: operator.pausedContracts }),
       ...(override && { override, configuredLimits }),
     }),
     async read() {

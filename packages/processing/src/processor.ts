@@ -204,7 +204,8 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       const leased = await leaseCalls.run(() =>
         bytes.claim(size.maxBytes, () => leasePass(parts, { ...size, limit })),
       )
-      if (size.except === undefined) isWatched = leased.batch.isWatched === true
+      if (size.except === undefined)
+        isWatched = options.store.leaseFeatures?.isWatched === true && leased.batch.isWatched === true
       if ((size.except ?? size.claim) === undefined)
         for (const watcher of [backlog, progress]) watcher.leased(leased.batch)
       parkedByLeases += leased.batch.parked
@@ -241,11 +242,13 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     },
     lease: (claim, limit) => lease(() => ({ claim, limit, maxBytes: bytes.nextBatchBytes() })),
   })
+  const makesOffers =
+    options.store.leaseFeatures?.offer === true && wiringOf(options.dispatcher).isTooLateFor === undefined
   const leaseAhead = (): Promise<LeasedPass> =>
     lease(() => ({
       limit: Math.min(demand.limit(clock.monotonic()), prefetch.limit()),
       freeSlots: offeredSlots(),
-      ...(wiringOf(options.dispatcher).isTooLateFor === undefined && { offer: offerSlots() }),
+      ...(makesOffers && { offer: offerSlots() }),
       onePerKey: terms.policies.forbidsPrefetch,
       maxBytes: bytes.nextBatchBytes(),
     }))

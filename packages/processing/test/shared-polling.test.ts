@@ -21,6 +21,7 @@ function fleet() {
     const state = { endedAt: NaN, hasTraffic: false }
     const store: typeof storage.inbox = {
       ...storage.inbox,
+      leaseFeatures: { ...storage.inbox.leaseFeatures, isWatched: true },
       waitForWork: (signal, ms) => sleep(clock, ms, signal),
       async lease(request) {
         gaps.push(clock.monotonic() - state.endedAt)

@@ -10,16 +10,18 @@ it.each([
   ['at once if it does not', false, undefined, 2],
   ['not if nothing waits for its key', true, 'key', 1],
   ['at once if something may', false, 'key', 2],
-])('polls after a success: %s', async (_, isWatched, key, early) => {
+  ['at once if the store does not declare that it watches', 'undeclared', 'key', 2],
+])('polls after a success: %s', async (_, watches, key, early) => {
   const { add, clock, processor, storage } = bench()
   await add(key)
   let polls = 0
   const store: typeof storage.inbox = {
     ...storage.inbox,
+    leaseFeatures: watches === 'undeclared' ? {} : { isWatched: true },
     waitForWork: (signal, ms) => sleep(clock, ms, signal),
     async lease(request) {
       polls += 1
-      return { ...(await storage.inbox.lease(request)), isWatched }
+      return { ...(await storage.inbox.lease(request)), isWatched: watches !== false }
     },
   }
   await using subject = processor(succeed, { store, pollMs: 1000 })
@@ -28,6 +30,20 @@ it.each([
   expect(polls).toBe(early)
   await clock.advance(200)
   expect(polls).toBe(early)
+})
+
+it('passes plain data to a store that takes no offers', async () => {
+  const { add, clock, processor, storage } = bench()
+  await add(undefined)
+  const store: typeof storage.inbox = {
+    ...storage.inbox,
+    lease: (request) => storage.inbox.lease(structuredClone(request)),
+  }
+  const dispatch = jest.fn(succeed)
+  await using subject = processor(dispatch, { store })
+  subject.start()
+  await clock.advance(50)
+  expect(dispatch).toHaveBeenCalledTimes(1)
 })
 
 it('offers no slots while a slow handler runs, so that other instances take the next messages', async () => {

@@ -57,6 +57,7 @@ export function createMemoryStore(parts: StoreParts): MessageStore<MemoryTransac
       handles: true,
       priority: true,
       tenantLimits: true,
+      paused: true,
     },
     append: (messages, appendOptions) => appendIn(parts, messages, appendOptions),
     ownsTransaction: (transaction) => parts.transactions.owns(transaction),

@@ -298,6 +298,9 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       handles: true,
       priority: true,
       tenantLimits: true,
+      paused: true,
+      offer: true,
+      isWatched: true,
     },
     recordedBy: (telemetry) => {
       housekeeping.recordedBy(telemetry)

@@ -142,7 +142,10 @@ export function createServicePart<TTransaction>(
 
 /** Apart from what operators have set, the reports of processors change all the time, and wait for the next renewal. */
 function stateOf({ processors = [], ...instance }: ServiceInstance): object {
-  return { ...instance, controls: processors.map((one) => [one.override, one.pausedContracts]) }
+  return {
+    ...instance,
+    controls: processors.map((one) => [one.override, one.canPauseContracts, one.pausedContracts]),
+  }
 }
 
 /**

@@ -80,7 +80,7 @@ export interface LeaseRequest {
   readonly runsPerTurn?: number
   /** How many messages a polling processor offers to start at once. While it has slots to spare, a store may let its peers poll less. */
   readonly freeSlots?: number
-  /** Lets the store lease new messages under this request, until the next one. A store may ignore it. */
+  /** Lets the store lease new messages under this request, until the next one. Requires `leaseFeatures.offer`. */
   readonly offer?: SlotOffer
   /** Asks for the messages that the store has leased under an `offer`, instead of a search. */
   readonly claim?: object
@@ -120,7 +120,7 @@ export interface LeaseRequest {
   readonly handles?: readonly ContractSelector[]
   /** Only messages that match none of these. Requires `leaseFeatures.handles`. @defaultValue none */
   readonly except?: readonly ContractSelector[]
-  /** Leaves out these contracts. It comes from `pausedContracts` of the same storage. @defaultValue none */
+  /** Leaves out these contracts. A processor confirms their pause only with `leaseFeatures.paused`. @defaultValue none */
   readonly paused?: readonly string[]
   /** Aborts the call. */
   readonly signal?: AbortSignal
@@ -207,6 +207,7 @@ export interface LeaseBatch {
   readonly withheld?: boolean
   /**
    * True if a success need not be followed by a poll: `waitForWork` resolves for new messages, and for those that have waited for it.
+   * Requires `leaseFeatures.isWatched`.
    * @defaultValue false
    */
   readonly isWatched?: boolean

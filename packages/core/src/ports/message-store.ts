@@ -229,9 +229,14 @@ export interface MessageStore<TTransaction = unknown>
   readonly steps?: StepStore<TTransaction>
   /** Inbox only. @defaultValue a bus refuses `sagas` */
   readonly sagas?: SagaStore<TTransaction>
-  /** The optional members of a lease request that it supports. @defaultValue none */
+  /** The optional members of a lease request or batch that it supports. @defaultValue none */
   readonly leaseFeatures?: Readonly<
-    Partial<Record<LeaseFeature | 'handles' | 'priority' | 'tenantLimits', boolean>>
+    Partial<
+      Record<
+        LeaseFeature | 'handles' | 'priority' | 'tenantLimits' | 'paused' | 'offer' | 'isWatched',
+        boolean
+      >
+    >
   >
   /** Whether its data is lost when the process ends, so that it needs no retention. @defaultValue false */
   readonly isVolatile?: boolean

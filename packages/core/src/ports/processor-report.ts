@@ -29,6 +29,8 @@ export interface ProcessorReport {
   readonly override?: LimitOverride | undefined
   /** With `override`: the limits that its options set. */
   readonly configuredLimits?: ProcessorLimits | undefined
+  /** True if it follows the pauses of contracts, and its store declares that it applies them. */
+  readonly canPauseContracts?: boolean
   /** The paused contracts that it leaves out; absent if there are none. */
   readonly pausedContracts?: readonly string[]
   /** Whether a key continues after a dead letter. */

@@ -116,6 +116,7 @@ export const lineCases: readonly StoreCase[] = [
         [{ handles: [] }, ''],
         [{ handles: [{ name: 'a', versions: [] }] }, ''],
         [{ except: [] }, 'a1,a2,b1,b2'],
+        ...(inbox.leaseFeatures.paused === true ? [[{ handles: some, paused: ['b'] }, 'a2'] as const] : []),
       ] as const) {
         const leased = await leaseAll(inbox, filter)
         const names = leased.map(({ message }) => message.contractName + String(message.contractVersion))

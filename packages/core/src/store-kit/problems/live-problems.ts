@@ -2,7 +2,7 @@ import type { Finding } from '../../ports/instance-registry.ts'
 import type { LiveInstance } from '../../ports/operations-store.ts'
 import type { Stall } from '../stalls/find-stalls.ts'
 import type { Situation } from '../stalls/situation.ts'
-import { describeScope } from '../stores/control-log.ts'
+import { describeScope, pausedContractsOf } from '../stores/control-log.ts'
 import type { ProblemSource } from './problem-source.ts'
 
 /** The facts from which a bus derives alarms. */
@@ -22,10 +22,30 @@ export async function liveProblems(
       problem: `${actor} paused ${describeScope(group)} at ${at.toISOString()}: ${reason}`,
       remedy: `To continue, run litebus resume${group === undefined ? '' : ` ${group}`}.`,
     })),
+    ...pausedContractsOf(pauses).flatMap((contract) => checkContractPause(contract, instances)),
     // Pauses and missing workers have checks of their own.
     ...stalls
       .filter(({ cause }) => cause !== 'paused' && cause !== 'noWorker')
       .map(({ problem, remedy }): Finding => ({ check: 'workers', severity: 'error', problem, remedy })),
+  ]
+}
+
+/** Names the instances with a processor that has neither confirmed the pause nor declared that it will. */
+function checkContractPause(contract: string, instances: readonly LiveInstance[]): readonly Finding[] {
+  const [first, ...others] = instances.filter(
+    ({ processors }) =>
+      processors?.every((one) => one.canPauseContracts ?? one.pausedContracts?.includes(contract)) !== true,
+  )
+  if (first === undefined) return []
+  const more = others.length === 0 ? '' : ` and ${String(others.length)} more`
+  return [
+    {
+      check: 'workers',
+      severity: 'error',
+      problem: `The contract ${contract} is paused, but may keep running on ${first.host ?? first.id}${more}, which cannot confirm the pause.`,
+      remedy:
+        'Update @litebus/bus and the storage package there, and let their role read the table control. Until then, pause the handler group or stop those instances.',
+    },
   ]
 }
 

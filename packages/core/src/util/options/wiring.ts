@@ -4,6 +4,8 @@ export interface Wiring extends ProcessorWiring {
   readonly shortRun?: ShortRun
   /** Of its dispatcher: whether it is too late to lease or start messages of a contract in `handles`. */
   readonly isTooLateFor?: (contractName: string) => boolean
+  /** Of the `control` of a relay: whether it could read the paused contracts the last time. */
+  readonly readsPauses?: () => boolean
   /** For an ingress: the contract versions to which `storeEverything` always applies. */
   readonly storeVersions?: readonly { readonly name: string; readonly version: number }[]
   /** For the write of a delivery: the metadata of this name. */
