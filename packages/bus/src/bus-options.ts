@@ -37,6 +37,7 @@ import type { InboxProcessorOptions } from '@litebus/inbox'
 import type { IngressOptions } from '@litebus/ingress'
 import type { OutboxProcessorOptions } from '@litebus/outbox'
 import type { Schedule } from './features/timers/schedules.ts'
+import { earlierNestFaults } from './compat/earlier-nestjs.ts'
 
 /** A storage, as created by the `@litebus/storage-…` packages. */
 export interface BusStorage<TTransaction> extends Partial<AsyncDisposable> {
@@ -312,6 +313,7 @@ export function readBusOptions<TTransaction>(
     given,
     { shape: isPartitioned ? { ...shape, storage: { members: ['partitions'] } } : shape },
   )
+  checks.faults.push(...earlierNestFaults(options))
   if (checks.faults.length > 0) throw new OptionsError('bus', checks.faults)
   warnOfInheritedOptions(options)
   const { worker, relay, ingress, encryption, clock } = options

@@ -17,6 +17,7 @@ export {
   type ServiceLayout,
   type ServiceNames,
 } from './transport-kit/deliveries/service-layout.ts'
+export { processWide } from './util/process-wide.ts'
 export { warnOfMissingInternal, type SdkInternal } from './util/logging/missing-internal.ts'
 export { createLogThrottle, type LogThrottle } from './util/logging/log-throttle.ts'
 export {
@@ -134,6 +135,7 @@ export {
   announceCommit,
   commitOf,
   createTransactionScope,
+  hasTransactionScope,
   type ScopedTransaction,
   type TransactionScope,
 } from './api/handlers/transaction-scope.ts'

@@ -49,6 +49,7 @@ import { recordedDispatcher } from './recorded-dispatcher.ts'
 import { createAdmission } from './short-run.ts'
 import { createUnknownContractPolicy } from './unknown-contracts.ts'
 import { createWaits } from './waits.ts'
+import { earlierBusFaults } from './earlier-bus.ts'
 
 /** Options of {@link createInboxProcessor}. */
 export interface InboxProcessorOptions<TTransaction> extends ProcessorTuning {
@@ -123,6 +124,7 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
     { store: options.store, encryption: options.encryption, ignore, ignoreVersions, unknownContractWaitMs },
     ownRules,
   )
+  faults.push(...earlierBusFaults(given))
   if (faults.length > 0) throw new OptionsError('inbox processor', faults)
   warnOfUndefinedProcessorFilters('inbox processor', given)
   const registry = createHandlerRegistry(handlers)

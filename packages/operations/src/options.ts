@@ -14,7 +14,7 @@ import {
   type RedriveAudit,
   type WorkStore,
 } from '@litebus/core/adapter'
-import { cipherOf, encryptionRule, type Cipher } from '@litebus/core/internal'
+import { cipherOf, encryptionRule, type Cipher, processWide } from '@litebus/core/internal'
 import { memoryAudit, type Credentials, type DeadLetterPlace } from '@litebus/redrive'
 import { withReadableErrors } from './encryption/readable-errors.ts'
 import { withHiddenErrors } from './hidden-errors.ts'
@@ -115,7 +115,7 @@ function isPartitioned(given: Partial<OperationsOptions> | undefined): boolean {
   return given?.storage?.partitions !== undefined
 }
 
-const audits = new WeakMap<object, RedriveAudit>()
+const audits = processWide('redriveAudits', () => new WeakMap<object, RedriveAudit>())
 
 /** One for each storage, so that callers with and without error texts see the same redrives. */
 function auditInMemory(storage: object): RedriveAudit {

@@ -1,3 +1,4 @@
+import { processWide } from '@litebus/core/internal'
 import type { HeldLeases } from './held-work.ts'
 
 /** One processor's part of `maxHeldBytes`. */
@@ -32,7 +33,7 @@ interface Budget {
   readonly waiting: Set<() => void>
 }
 
-const budgets = new WeakMap<object, Budget>()
+const budgets = processWide('byteBudgets', () => new WeakMap<object, Budget>())
 
 /** The part of its limit that one batch of the loop may take, so that leasing overlaps with dispatching. */
 const batchShare = 1 / 4

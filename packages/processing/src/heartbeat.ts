@@ -1,5 +1,6 @@
 import type { Clock, MessageStore } from '@litebus/core'
 import type { Timer } from '@litebus/core/adapter'
+import { processWide } from '@litebus/core/internal'
 import type { HeldLeases, HeldWork } from './held-work.ts'
 import type { LeaseCalls } from './lease-calls.ts'
 import type { ErrorLog } from './error-log.ts'
@@ -44,7 +45,7 @@ export interface HeartbeatOptions {
 }
 
 /** Per store, each local processor's callback for renewing its expired leases. */
-const renewals = new WeakMap<object, Set<() => Promise<void>>>()
+const renewals = processWide('leaseRenewals', () => new WeakMap<object, Set<() => Promise<void>>>())
 
 /** Renews all held leases, queued rows included, in one statement. A hung renewal does not delay local expiry. */
 export function createHeartbeat(options: HeartbeatOptions): Heartbeat {

@@ -1,6 +1,7 @@
 /* When a processor polls next. Its store decides only whether to end the wait early. */
 import type { Clock } from '@litebus/core'
 import type { LeaseBatch } from '@litebus/core/adapter'
+import { processWide } from '@litebus/core/internal'
 
 /** A poll, and the state of its processor afterwards. */
 interface Poll {
@@ -47,7 +48,7 @@ const longestCooldownMs = 50
 const busyMs = 100
 
 /** The busy processors of each key, with the time of their last small batch. */
-const pools = new WeakMap<object, Map<object, number>>()
+const pools = processWide('sharedPolling', () => new WeakMap<object, Map<object, number>>())
 
 /**
  * Joins the processors that pass the same key. Traffic that is spread over several stores would cost a lease call per

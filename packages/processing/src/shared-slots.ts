@@ -1,6 +1,6 @@
 import type { Clock } from '@litebus/core'
 import type { Timer } from '@litebus/core/adapter'
-import { withTimeoutOr } from '@litebus/core/internal'
+import { withTimeoutOr, processWide } from '@litebus/core/internal'
 
 /** One processor's part of a shared `concurrency`. It leases only while it has a slot, so its rows never wait for another processor. */
 export interface SlotShare {
@@ -46,7 +46,7 @@ interface Pool {
   readonly waiting: Set<Member>
 }
 
-const pools = new WeakMap<object, Pool>()
+const pools = processWide('sharedSlots', () => new WeakMap<object, Pool>())
 
 /** A store that does not answer a lease call keeps a slot no longer. */
 const reservationMs = 1000

@@ -1,5 +1,6 @@
 import type { Clock, TimeoutBudgetOptions } from '@litebus/core'
 import { createTimeoutBudget } from '@litebus/core/adapter'
+import { processWide } from '@litebus/core/internal'
 
 interface BudgetOptions {
   readonly timeoutBudget: Required<TimeoutBudgetOptions> | undefined
@@ -9,7 +10,7 @@ interface BudgetOptions {
 
 type TimeoutBudget = ReturnType<typeof createTimeoutBudget>
 
-const timeoutBudgets = new WeakMap<object, TimeoutBudget>()
+const timeoutBudgets = processWide('timeoutBudgets', () => new WeakMap<object, TimeoutBudget>())
 
 /** The budget that an earlier processor with the same key has left, or else a full one. */
 export function timeoutBudgetOf({

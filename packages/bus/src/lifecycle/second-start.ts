@@ -1,9 +1,10 @@
 import { env } from 'node:process'
 import type { Logger } from '@litebus/core'
 import type { ServiceInstance } from '@litebus/core/adapter'
+import { processWide } from '@litebus/core/internal'
 
 /** Global, since a hot reload can load this module anew. Host and pid would not do: a restarted container keeps both. */
-const runningKey = Symbol.for('litebus.runningInstances')
+const running = processWide('runningInstances', () => new Set<string>())
 
 /** Counts a bus as running in this process until `stopping` aborts, and warns if a peer here has the same handlers. */
 export function warnOfSecondStart(
@@ -13,7 +14,6 @@ export function warnOfSecondStart(
 ): void {
   // Tests start replicas in one process on purpose.
   if (env['NODE_ENV'] === 'test') return
-  const running = ((globalThis as Record<symbol, Set<string> | undefined>)[runningKey] ??= new Set())
   if (stopping.aborted || running.has(own.id)) return
   running.add(own.id)
   stopping.addEventListener('abort', () => running.delete(own.id))

@@ -1,5 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { StoreUnavailableError } from '@litebus/core'
+import { processWide } from '@litebus/core/internal'
 import { PoolGate } from './pool-gate.ts'
 import type { PostgresPool } from './postgres-client.ts'
 import { admitFirst, waitIn, type Patience, type Waiters } from './waiters.ts'
@@ -47,12 +48,13 @@ interface Holding {
 }
 
 /** The slots of the calling code, in all pools. */
-const surrounding = new AsyncLocalStorage<readonly Holding[]>()
-const budgets = new WeakMap<PostgresPool, ConnectionBudget>()
+const surrounding = processWide('heldConnections', () => new AsyncLocalStorage<readonly Holding[]>())
+const budgets = processWide('connectionBudgets', () => new WeakMap<PostgresPool, ConnectionBudget>())
 
 /**
  * Divides the connections of a pool among all work that the application can prolong: its transactions, and calls that wait
- * for its locks. A freed slot goes to the share that holds the fewest, and there to the longest waiter.
+ * for its locks. A freed slot goes to the share that holds the fewest, and there to the longest waiter. Other versions
+ * of this package call its public members, and those of {@link PoolGate}.
  */
 export class ConnectionBudget {
   /** Whether such work leaves no connection to the store. */

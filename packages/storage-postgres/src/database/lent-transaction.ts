@@ -22,6 +22,11 @@ export class LentTransactionOver extends InvalidOperationError {
     )
     this.readAfterwards = readAfterwards
   }
+
+  /** A handler may pass its transaction to a storage from another copy of this package. */
+  static override [Symbol.hasInstance](value: unknown): boolean {
+    return 'readAfterwards' in Object(value)
+  }
 }
 
 /** The client of one of the store's own transactions, for as long as a handler runs. */

@@ -1,17 +1,28 @@
+import { processWide } from '@litebus/core/internal'
 import { textArray } from './array-literal.ts'
 import type { PostgresQuery, PostgresResult, PostgresTransaction } from './postgres-client.ts'
 import type { SavepointWatch } from './savepoint-watch.ts'
+
+const overMessage = 'the library refuses a statement in this transaction'
 
 /** The library no longer accepts statements in this transaction, or does not yet. Internal only. */
 export class LibraryTransactionOver extends Error {
   /** Wraps the library's error. */
   constructor(cause: unknown) {
-    super('the library refuses a statement in this transaction', { cause })
+    super(overMessage, { cause })
+  }
+
+  /** Also recognizes the error of another copy of this package. */
+  static override [Symbol.hasInstance](value: unknown): boolean {
+    return value instanceof Error && value.message === overMessage
   }
 }
 
 /** For the client of a library's handle in a transactional handler, the client that the store has lent to that library. */
-export const lentBehind: WeakMap<object, PostgresTransaction> = new WeakMap()
+export const lentBehind: WeakMap<object, PostgresTransaction> = processWide(
+  'lentClients',
+  () => new WeakMap(),
+)
 
 /** Sends one statement in a library's transaction before returning. Resolves with rows as objects keyed by column. */
 export type RunInLibrary = (text: string, values: readonly unknown[]) => PromiseLike<readonly object[]>
@@ -42,6 +53,11 @@ export class LibraryClient implements PostgresTransaction {
     this.escapeCause = escapeCause
     this.isCommittedWhole = isCommittedWhole
     this.watchSavepoints = watchSavepoints
+  }
+
+  /** The adapter of a library may come from another copy of this package than its storage, as with Citus. */
+  static [Symbol.hasInstance](value: unknown): boolean {
+    return 'isCommittedWhole' in Object(value)
   }
 
   query(

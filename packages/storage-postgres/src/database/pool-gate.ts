@@ -1,6 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { clearInterval, clearTimeout, setImmediate, setInterval, setTimeout } from 'node:timers'
 import type pg from 'pg'
+import { processWide } from '@litebus/core/internal'
 import type { PostgresPool, PostgresPoolClient } from './postgres-client.ts'
 import { isServerFull } from './translate-error.ts'
 
@@ -17,9 +18,9 @@ const limitMs = 10_000
 /** A pool keeps this many connections from one that has none, and leaves it this long to open one. */
 const handOver = { kept: 2, withinMs: 4 * probeMs }
 
-const gates = new WeakMap<PostgresPool, PoolGate>()
+const gates = processWide('poolGates', () => new WeakMap<PostgresPool, PoolGate>())
 /** By server, the last refusal of a pool that has no connection at all. */
-const starved = new Map<string, PoolGate['refusal']>()
+const starved = processWide('starvedPools', () => new Map<string, PoolGate['refusal']>())
 const outside = AsyncLocalStorage.snapshot()
 
 /**

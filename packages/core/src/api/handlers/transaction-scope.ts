@@ -5,6 +5,7 @@ import { createLogThrottle } from '../../util/logging/log-throttle.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { Logger } from '../../ports/logger.ts'
 import { createRunningTime } from '../../util/time/running-time.ts'
+import { processWide } from '../../util/process-wide.ts'
 
 /** A transaction, as the code that runs in it sees it. */
 export interface ScopedTransaction<TValue> {
@@ -57,8 +58,16 @@ interface Frame<TValue> {
  */
 const refusalMs = 60_000
 
+const scopes = processWide('transactionScopes', () => ({ exist: false }))
+
+/** Whether this process has a scope that learns of {@link announceCommit}. Those of core 1.1 and earlier do not. */
+export function hasTransactionScope(): boolean {
+  return scopes.exist
+}
+
 /** Creates a {@link TransactionScope}. */
 export function createTransactionScope<TValue>(clock: Clock, logger: Logger): TransactionScope<TValue> {
+  scopes.exist = true
   const frames = new AsyncLocalStorage<Frame<TValue>>()
   const throttle = createLogThrottle(clock, refusalMs)
   const once = createLogThrottle(clock, Number.POSITIVE_INFINITY)
@@ -151,7 +160,7 @@ function isRolledBack({ isCommitted }: Frame<unknown>): boolean {
   return isCommitted === false
 }
 
-const commits = new WeakMap<object, Promise<boolean>>()
+const commits = processWide('commits', () => new WeakMap<object, Promise<boolean>>())
 
 /** Lets the code around a handler learn the outcome of its transaction, which ends after the handler has returned. */
 export function announceCommit(transaction: unknown, committed: Promise<boolean>): void {

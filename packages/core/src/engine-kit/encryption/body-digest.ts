@@ -2,12 +2,13 @@
 import { createHash } from 'node:crypto'
 import { checkLength, digestLength } from './data-key.ts'
 import { asciiOf, envelopePrefix, isEncrypted } from './envelope.ts'
+import { processWide } from '../../util/process-wide.ts'
 
 /** The bytes at the start of an encrypted body that stand for its content. */
 export const keyedDigestBytes: number = envelopePrefix.length + digestLength
 
 /** The content of bodies that were just encrypted. It is no field of a message, which a store might write. */
-export const clearBodies: WeakMap<Uint8Array, Uint8Array> = new WeakMap()
+export const clearBodies: WeakMap<Uint8Array, Uint8Array> = processWide('clearBodies', () => new WeakMap())
 
 /** What a store keeps of a body to recognize a repeat: the keyed digest of an encrypted one, otherwise its SHA-256. */
 export function bodyDigest(body: Uint8Array): string {

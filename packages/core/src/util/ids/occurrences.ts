@@ -1,8 +1,9 @@
 import type { HandlerIdentity } from '../../api/handlers/handler-context.ts'
+import { processWide } from '../process-wide.ts'
 
 type OnRollback = (undo: () => void) => void
 
-const rollbacks = new WeakMap<object, OnRollback>()
+const rollbacks = processWide('rollbacks', () => new WeakMap<object, OnRollback>())
 
 /** Lets the writes in a transaction learn that they were rolled back. Those in other transactions keep their numbers. */
 export function announceRollbacks(transaction: object, onRollback: OnRollback): void {
@@ -10,7 +11,7 @@ export function announceRollbacks(transaction: object, onRollback: OnRollback): 
 }
 
 /** For each attempt and name, the numbers whose writes were rolled back, the lowest last. */
-const freed = new WeakMap<object, Map<string, number[]>>()
+const freed = processWide('freedOccurrences', () => new WeakMap<object, Map<string, number[]>>())
 
 /** Records that the store already had a write of this id. An earlier attempt has committed it, so no rollback frees its number. */
 export function recordRepeat({ sent }: HandlerIdentity, id: string): void {

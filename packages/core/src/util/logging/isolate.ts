@@ -83,7 +83,7 @@ export function isolateTelemetry(given: Telemetry): Telemetry {
 }
 
 /** Marks isolated ports, so that a component that receives them from its parent does not wrap them again. */
-const isolated = Symbol('isolated')
+const isolated = Symbol.for('litebus.isolated')
 
 function branded<T extends object>(port: T): T {
   Object.defineProperty(port, isolated, { value: true })

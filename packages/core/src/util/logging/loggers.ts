@@ -1,4 +1,5 @@
 import type { Logger } from '../../ports/logger.ts'
+import { processWide } from '../process-wide.ts'
 
 /** Escapes what `JSON.stringify` leaves: C1 controls, line separators and changes of text direction. */
 const escapeControls = (json: string): string =>
@@ -17,17 +18,21 @@ const write = (level: 'warn' | 'error'): Logger['warn'] => {
 }
 
 /** Writes warnings and errors to the console, one line each: the default. */
-export const consoleLogger: Logger = Object.freeze({
-  debug: () => undefined,
-  info: () => undefined,
-  warn: write('warn'),
-  error: write('error'),
-})
+export const consoleLogger: Logger = processWide('consoleLogger', () =>
+  Object.freeze({
+    debug: () => undefined,
+    info: () => undefined,
+    warn: write('warn'),
+    error: write('error'),
+  }),
+)
 
 /** A logger that drops everything. */
-export const silentLogger: Logger = Object.freeze({
-  debug: () => undefined,
-  info: () => undefined,
-  warn: () => undefined,
-  error: () => undefined,
-})
+export const silentLogger: Logger = processWide('silentLogger', () =>
+  Object.freeze({
+    debug: () => undefined,
+    info: () => undefined,
+    warn: () => undefined,
+    error: () => undefined,
+  }),
+)

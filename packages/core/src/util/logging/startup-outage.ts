@@ -5,6 +5,7 @@ import type { Clock, Timer } from '../../ports/clock.ts'
 import type { LogFields, Logger } from '../../ports/logger.ts'
 import { createLogThrottle, type LogThrottle } from './log-throttle.ts'
 import { silentLogger } from './loggers.ts'
+import { processWide } from '../process-wide.ts'
 
 /**
  * One component's handle for reporting that a storage or transport is unavailable at startup. All its users hit the
@@ -52,7 +53,7 @@ const remindMs = 60_000
 const patienceMs = 3500
 const retryMs = 2000
 
-const known = new WeakMap<object, Shared>()
+const known = processWide('startupOutages', () => new WeakMap<object, Shared>())
 
 function sharedOf(thing: object): Shared {
   const shared = known.get(thing) ?? { retrying: 0, reportedUntil: Number.NEGATIVE_INFINITY }

@@ -1,4 +1,5 @@
 import type { Span, Telemetry } from '../../ports/telemetry.ts'
+import { processWide } from '../process-wide.ts'
 
 const idleSpan: Span = Object.freeze({
   setAttributes: () => undefined,
@@ -7,9 +8,11 @@ const idleSpan: Span = Object.freeze({
 })
 
 /** Telemetry that records nothing: the default. */
-export const noTelemetry: Telemetry = Object.freeze({
-  count: () => undefined,
-  record: () => undefined,
-  observe: () => () => undefined,
-  startSpan: () => idleSpan,
-})
+export const noTelemetry: Telemetry = processWide('noTelemetry', () =>
+  Object.freeze({
+    count: () => undefined,
+    record: () => undefined,
+    observe: () => () => undefined,
+    startSpan: () => idleSpan,
+  }),
+)

@@ -1,5 +1,6 @@
 import type { Clock, Timer } from '../../ports/clock.ts'
 import { onNextTick } from './event-loop.ts'
+import { processWide } from '../process-wide.ts'
 
 /**
  * A clock on which a timer joins a pending one of the same duration. It may fire early, but never late. Loops that sleep
@@ -33,7 +34,7 @@ export function alignedClock(clock: Clock): Clock {
   }
 }
 
-const pollingClocks = new WeakMap<Clock, Clock>()
+const pollingClocks = processWide('pollingClocks', () => new WeakMap<Clock, Clock>())
 
 /** The one {@link alignedClock} of all polls on a clock. */
 export function pollingClock(clock: Clock): Clock {

@@ -1,0 +1,37 @@
+import { globSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { expect, test } from '@jest/globals'
+
+const cwd = fileURLToPath(new URL('../../../../packages', import.meta.url))
+const state =
+  /^(?:export )?(?:let |const \w+(?::.*)? =\s+(?:Symbol\(|new (?:(?:Weak)?(?:Map|Set)|AsyncLocalStorage)(?:<.*>)?\(\)))/mu
+
+/** The files of which each copy of a package may have its own state. That of a transport concerns only its SDK. */
+const ofOneCopy = [
+  // Only the copy that has written it reads it.
+  'bus/src/asyncapi/async-api-of.ts',
+  'bus/src/features/steps/step-scope.ts',
+  'core/src/api/errors/litebus-error.ts',
+  'core/src/store-kit/stores/nested-transactions.ts',
+  'inbox/src/batching.ts',
+  'saga/src/compat/read-saga.ts',
+  'storage-memory/src/partition.ts',
+  'storage-postgres/src/append/undoable-writes.ts',
+  'storage-postgres/src/database/callers-transaction.ts',
+  'storage-postgres/src/database/savepoint-watch.ts',
+  // Another copy repeats a warning, query, listener or connection.
+  'core/src/util/logging/missing-internal.ts',
+  'operations/src/partitions/availability.ts',
+  'processing/src/queue-gauges.ts',
+  'storage-postgres/src/database/{check-out,orphans,server-errors,transaction-status}.ts',
+  'storage-postgres/src/libraries/{knex,prisma,sequelize}.ts',
+  'storage-postgres/src/signal/shared-client.ts',
+]
+
+test('module state uses processWide or Symbol.for, unless it is listed as that of one copy', () => {
+  const files = globSync('*/src/**/*.ts', { cwd }).filter(
+    (file) => !file.startsWith('transport-') && state.test(readFileSync(join(cwd, file), 'utf8')),
+  )
+  expect(files.sort()).toEqual(globSync(ofOneCopy, { cwd }).sort())
+})
