@@ -31,6 +31,7 @@ const folders = {
   delivery: [`integration-tests/test/${tiers}/{consumer,ingress,redrive,end-to-end}`],
   compatibility: ['integration-tests/test/packaging/compatibility'],
   packages: ['packages/*/test/packaging', 'integration-tests/test/packaging/packages'],
+  versions: ['integration-tests/test/packaging/versions'],
   docs: ['integration-tests/test/packaging/{docs,console}'],
 }
 

@@ -1,4 +1,4 @@
-import { mkdtemp, stat, writeFile } from 'node:fs/promises'
+import { mkdtemp, readFile, stat, writeFile } from 'node:fs/promises'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
@@ -140,6 +140,32 @@ describe('all packages', () => {
     expect(await runBundled(consumerOf('all'), bundled, format)).toBe(
       `Pending,7 ${String(included.length)}\n`,
     )
+  })
+
+  test('load a bus and its storage from a few files', async () => {
+    const code = `
+      const load = (url, context, next) => (console.log(url), next(url, context))
+      process.getBuiltinModule('module').registerHooks({ load })
+      await Promise.all([import('@litebus/bus'), import('@litebus/storage-postgres')])`
+    const urls = await runCommand(process.execPath, ['--input-type=module', '--eval', code], {
+      cwd: consumerOf('all'),
+    })
+    expect(urls.match(/@litebus/g)?.length).toBeLessThan(30)
+  })
+
+  test('let a bundler drop what a program does not use', async () => {
+    const code = `import { defineContract } from '@litebus/core'\nconsole.log(defineContract({ name: 'a', version: 1 }).name)`
+    expect(await runBundled(consumerOf('all'), code, 'esm')).toBe('a\n')
+    expect(await readFile(join(consumerOf('all'), 'bundle.mjs'), 'utf8')).not.toContain('createMessageWriter')
+  })
+
+  test.each([
+    [[], /at readBusOptions \(.*@litebus\/bus\/dist\//],
+    [['--enable-source-maps'], /at readBusOptions \(.*@litebus\/bus\/src\/bus-options\.ts:\d/],
+    [['--enable-source-maps', '--no-experimental-require-module'], /@litebus\/bus\/src\/bus-options\.ts:\d/],
+  ])('have readable stack traces with %j', async (flags, frame) => {
+    const args = [...flags, '--input-type=commonjs', '--eval', "require('@litebus/bus').createBus({})"]
+    await expect(runCommand(process.execPath, args, { cwd: consumerOf('all') })).rejects.toThrow(frame)
   })
 
   test.each(names)('have the same exports of %s as its own installation', async (name) => {
