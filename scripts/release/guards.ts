@@ -1,3 +1,4 @@
+import { globSync } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
 import { git } from './git.ts'
 import type { Manifest, ReleasedPackage } from './packages.ts'
@@ -7,6 +8,14 @@ export function refuse(faults: readonly string[]): void {
   if (faults.length === 0) return
   console.error(faults.join('\n'))
   process.exit(1)
+}
+
+/** Until the changesets are applied, the packages have the versions of earlier code, and their ranges admit it. */
+export function pendingChangesets(root: string): readonly string[] {
+  const files = globSync('.changeset/*.md', { cwd: root }).filter((file) => !file.endsWith('README.md'))
+  return files.length === 0
+    ? []
+    : [`expected a prepared release, found ${files.join(', ')}: run \`npx pnpm@12 release:prepare\` first`]
 }
 
 /** The git tag of a package's version, if it exists. */

@@ -7,7 +7,7 @@ import { mkdtemp, readFile, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { readChannel, type Channel } from './channels.ts'
-import { refuse, unfrozenMigrations, unreleasedChanges } from './guards.ts'
+import { pendingChangesets, refuse, unfrozenMigrations, unreleasedChanges } from './guards.ts'
 import { linkTarballs } from './link-tarballs.ts'
 import { readReleasedPackages, tarballName, type ReleasedPackage } from './packages.ts'
 import { runOrExit } from './run-or-exit.ts'
@@ -38,6 +38,7 @@ async function tagAsCanary(planFile: string): Promise<void> {
 const channel = readChannel(process.argv.slice(2))
 const packages = await readReleasedPackages(root)
 expectVersions(channel, packages)
+refuse(pendingChangesets(root))
 refuse(await unfrozenMigrations())
 await runOrExit(['tsc', ['-b']], { cwd: root })
 await runOrExit([process.execPath, ['scripts/bundle.js']], { cwd: root })

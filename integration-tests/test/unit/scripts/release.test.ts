@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
 import { git, repositoryUrl } from '../../../../scripts/release/git.ts'
-import { unreleasedChanges } from '../../../../scripts/release/guards.ts'
+import { pendingChangesets, unreleasedChanges } from '../../../../scripts/release/guards.ts'
 import { rewriteLinks } from '../../../../scripts/release/link-tarballs.ts'
 import { readReleasedPackages } from '../../../../scripts/release/packages.ts'
 import { commitAll } from '../../../support/packaging/snapshot-repository.ts'
@@ -41,6 +41,13 @@ test.each([
     expect(await faults()).toHaveLength(count)
   },
 )
+
+test('a changeset that has not been applied is a fault', async () => {
+  await write('../../.changeset/config.json', {})
+  expect(pendingChangesets(root)).toEqual([])
+  await write('../../.changeset/change.md', {})
+  expect(pendingChangesets(root)).toEqual([expect.stringContaining('release:prepare')])
+})
 
 test('a change between the new version and its tag counts as published', async () => {
   await write('src/helper.ts', {})
