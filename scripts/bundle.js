@@ -29,15 +29,13 @@ async function writeCode(folder) {
   })
   const output = {
     chunkFileNames: 'chunk-[hash].js',
-    sourcemap: true,
-    // The packages include `src`.
-    sourcemapExcludeSources: true,
     comments: { jsdoc: false },
     // Stack traces keep their names, also without source maps.
     minify: false,
     minifyInternalExports: false,
   }
-  await build.write({ ...output, dir: 'dist' })
+  // The source maps refer to `src`, which the packages include.
+  await build.write({ ...output, dir: 'dist', sourcemap: true, sourcemapExcludeSources: true })
   await build.write({
     ...output,
     dir: 'dist/cjs',
