@@ -6,7 +6,7 @@
 --
 -- Generated: run test/integration/schema-file.test.ts with LITEBUS_UPDATE_SCHEMA=1. The comments are in test/schema-comments.
 
--- Version 7, checksum e9118d270dddf8184473b6b885044777346a2fb82bf94684e2a0ed4d9168cca7
+-- Version 7, checksum 6a8440013c0d7e61f66ce52daa3b0fa3255083d6824db07fb5b33fee7d2f0c33
 
 -- ======== 1. Sequences ========
 
@@ -3639,6 +3639,20 @@ begin
   return null;
 end $function$;
 
+-- Whether a group has wake-ups.
+CREATE OR REPLACE FUNCTION litebus.inbox_has_wake_ups(p_group text)
+ RETURNS boolean
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+AS $function$
+begin
+  return exists (select from "litebus"."inbox_wake_up" w where w.group_name = p_group);
+end $function$;
+
 -- Makes the woken jobs of a group due if they can continue.
 CREATE OR REPLACE FUNCTION litebus.inbox_apply_wake_ups(p_group text)
  RETURNS boolean
@@ -3661,7 +3675,7 @@ declare
   v_has_changed boolean := false;
 begin
   for v_job in
-    select w.id, bool_or(w.is_forced) as is_forced, array_agg(w.nonce order by w.is_forced desc) as nonces
+    select w.id, bool_or(w.is_forced) as is_forced, array_agg(w.nonce) as nonces
     from (select w.* from "litebus"."inbox_wake_up" w where w.group_name = p_group order by w.id limit 1000) w group by w.id
   loop
     v_seq := (select m.seq from "litebus"."inbox_message" m where m.id = v_job.id);
@@ -3690,7 +3704,9 @@ begin
       update "litebus"."inbox_queue" q set due_at = clock_timestamp() + v_delay, queued_at = clock_timestamp()
       where q.seq = v_seq and (q.due_at > clock_timestamp() + v_delay) is true;
     elsif exists (select from "litebus"."inbox_queue" q where q.seq = v_seq) then
-      v_job.nonces := v_job.nonces[2:];
+      continue when cardinality(v_job.nonces) = 1;
+      -- A new one replaces them: the holder of the lock may be deleting any of them, after an earlier check.
+      insert into "litebus"."inbox_wake_up" (group_name, id, is_forced) values (p_group, v_job.id, v_job.is_forced);
     end if;
     delete from "litebus"."inbox_wake_up" where ctid = any (array(select w.ctid from "litebus"."inbox_wake_up" w
       where w.group_name = p_group and w.id = v_job.id and w.nonce = any (v_job.nonces) for update skip locked));

@@ -120,7 +120,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
   const { maxPendingRows } = options
   const pending = maxPendingRows === undefined ? undefined : createPendingLimit(context, maxPendingRows)
   const groups = new GroupLeasings(context)
-  const idleGroups = createIdleGroups({ ...context, installation: parts.installation })
+  const idleGroups = createIdleGroups(context)
   const readSchema =
     (by: Database): Run =>
     (text, values) =>

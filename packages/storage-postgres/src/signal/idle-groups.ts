@@ -3,7 +3,7 @@ import { coalesce, defaultGroup } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
 import { storedGroup } from '../database/group-name.ts'
 import { lanePrefix } from '../schema/current/group-parts.ts'
-import type { AxisNames, Names } from '../schema/names.ts'
+import type { AxisNames } from '../schema/names.ts'
 
 /** An idle group still leases this often, which advances its scan positions and runs its housekeeping. */
 const ownLeaseMs = 60_000
@@ -22,22 +22,18 @@ export interface IdleGroups {
 /** Wake-ups, leased rows and all rows with an ordering key count as work, so the query need not know the rules of leasing. */
 export function createIdleGroups({
   database,
-  axis: { axis, queue },
-  installation,
+  axis,
   monotonic,
 }: {
   readonly database: Database
   readonly axis: AxisNames
-  readonly installation: Names
   readonly monotonic: () => number
 }): IdleGroups {
   const idleUntil = new Map<string, number>()
   let restsUntil = Number.NEGATIVE_INFINITY
   let slowReads = 0
-  const wakeUp =
-    axis === 'inbox'
-      ? `(select 0 from ${installation.wakeUp} w where w.group_name = p_group order by w.id limit 1)`
-      : 'null'
+  const { queue } = axis
+  const wakeUp = axis.axis === 'inbox' ? `case when ${axis.fn('has_wake_ups')}(p_group) then 0 end` : 'null'
   // Each subquery is ordered like its index. Taking a transaction id fails on a demoted server, as a sweep would.
   const text = `select p_group, (date_part('epoch', (
         select q.due_at from ${queue} q where q.group_name = p_group and q.due_at is not null and q.lane is null

@@ -112,6 +112,7 @@ export const objectComments: Record<string, string> = {
   inbox_watch_children: 'Makes the ends of jobs wake their parent',
   inbox_wake_job: 'Stores a wake-up, and notifies its group',
   inbox_wake_parent: 'Stores a wake-up for the parent of a job that has ended',
+  inbox_has_wake_ups: 'Whether a group has wake-ups',
   inbox_apply_wake_ups: 'Makes the woken jobs of a group due if they can continue',
   citus_mark: 'Makes Citus use two-phase commit. Its triggers are disabled on other servers',
   citus_prepare: 'Hands citus_marker to Citus, and enables one trigger per call',

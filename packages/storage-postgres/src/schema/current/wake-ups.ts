@@ -12,7 +12,7 @@ const wakeUpsPerCall = '1000'
 
 /** The functions that store and apply wake-ups. */
 export function wakeUpFunctions(names: Names): readonly string[] {
-  return [wakeJob, wakeParent, watchChildren, signal, applyWakeUps].map((create) => create(names))
+  return [wakeJob, wakeParent, watchChildren, signal, hasWakeUps, applyWakeUps].map((create) => create(names))
 }
 
 /** The `from` and `where` clauses for the signals `g` of a job that no step has received. */
@@ -96,6 +96,16 @@ begin
 end $litebus$`
 }
 
+/** A function, because a process on Citus may have been opened before the table had a shard. */
+function hasWakeUps({ inbox, wakeUp }: Names): string {
+  return `create or replace function ${inbox.fn('has_wake_ups')}(p_group text) returns boolean
+${leasingSettings}
+as $litebus$
+begin
+  return exists (select from ${wakeUp} w where w.group_name = p_group);
+end $litebus$`
+}
+
 /** Waits for no lock. A job that is leased or locked keeps one wake-up. Returns whether the caller should lease again. */
 function applyWakeUps(names: Names): string {
   const { inbox, step, wakeUp } = names
@@ -112,7 +122,7 @@ declare
   v_has_changed boolean := false;
 begin
   for v_job in
-    select w.id, bool_or(w.is_forced) as is_forced, array_agg(w.nonce order by w.is_forced desc) as nonces
+    select w.id, bool_or(w.is_forced) as is_forced, array_agg(w.nonce) as nonces
     from (select w.* from ${wakeUp} w where w.group_name = p_group order by w.id limit ${wakeUpsPerCall}) w group by w.id
   loop
     v_seq := (select m.seq from ${message} m where m.id = v_job.id);
@@ -140,7 +150,9 @@ begin
       update ${queue} q set due_at = clock_timestamp() + v_delay, queued_at = clock_timestamp()
       where q.seq = v_seq and (q.due_at > clock_timestamp() + v_delay) is true;
     elsif exists (select from ${queue} q where q.seq = v_seq) then
-      v_job.nonces := v_job.nonces[2:];
+      continue when cardinality(v_job.nonces) = 1;
+      -- A new one replaces them: the holder of the lock may be deleting any of them, after an earlier check.
+      insert into ${wakeUp} (group_name, id, is_forced) values (p_group, v_job.id, v_job.is_forced);
     end if;
     delete from ${wakeUp} where ctid = any (array(select w.ctid from ${wakeUp} w
       where w.group_name = p_group and w.id = v_job.id and w.nonce = any (v_job.nonces) for update skip locked));

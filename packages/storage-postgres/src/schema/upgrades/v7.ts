@@ -30,5 +30,5 @@ export const version7: Migration = {
     `${inbox.fn('cancel_children')}(uuid, boolean)`,
   ],
   isAdditive: true,
-  functions: 'inbox_(wake_job|wake_parent|apply_wake_ups|watch_children|signal)',
+  functions: 'inbox_(wake_job|wake_parent|(has|apply)_wake_ups|watch_children|signal)',
 }

@@ -1,0 +1,42 @@
+import { randomUUID } from 'node:crypto'
+import { expect, it } from '@jest/globals'
+import { postgres } from '../../../../integration-tests/support/services/index.ts'
+import { postgresStorage } from '../../src/index.ts'
+
+const hour = 3_600_000
+
+it('a wake-up survives a lease that is still applying an earlier one', async () => {
+  await using database = await (await postgres()).migratedDatabase()
+  await using storage = postgresStorage({ connection: database.url, listen: false })
+  const { inbox } = storage
+  const lease = async () =>
+    (await inbox.lease({ owner: 'w', limit: 100, leaseMs: hour, maxAttempts: 3 })).envelopes.map(
+      (one) => one.lease,
+    )
+  // Wake-ups have a random order.
+  const twenty = async () => {
+    await inbox.append(
+      Array.from({ length: 20 }, () => ({
+        id: randomUUID(),
+        contractName: 'a',
+        contractVersion: 1,
+        body: Buffer.from('1'),
+      })),
+    )
+    return lease()
+  }
+  const [parents, first, last] = [await twenty(), await twenty(), await twenty()]
+  for (const [index, parent] of parents.entries()) {
+    const children = [first, last].map((all) => all[index]?.id ?? '')
+    await inbox.steps?.save(parent, { name: 'a', kind: 'children', position: 1, startedAt: 0, children })
+  }
+  await inbox.release(parents, { delayMs: hour })
+  const end = (leases: typeof first) => inbox.settle(leases.map((one) => ({ kind: 'succeeded', lease: one })))
+  await end(first)
+  await storage.transaction(async (transaction) => {
+    await transaction.query("select litebus.inbox_apply_wake_ups('')")
+    await end(last)
+    expect(await lease()).toEqual([])
+  })
+  expect([...(await lease()), ...(await lease())]).toHaveLength(20)
+})
