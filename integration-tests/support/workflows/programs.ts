@@ -50,7 +50,7 @@ export interface Ending {
   readonly effects: readonly string[]
 }
 
-/** A branch of `all` or `limit` never fails for good: which of the others still run would depend on timing. */
+/** If the first branch of `all` or `limit` can fail, the others have only steps, since a workflow that has ended drops its waits. */
 export function generate(seed: number): { program: Program; leaves: Leaf[]; faults: Faults } {
   let state = Math.imul(seed, 2654435761) | 1
   const below = (limit: number) => {
@@ -68,10 +68,9 @@ export function generate(seed: number): { program: Program; leaves: Leaf[]; faul
   }
   const timed = (ms: number) =>
     leaf({ kind: pick('sleep', 'postponed', 'quietChild', 'answer', 'noAnswer', 'lateChild'), ms })
-  const step = (mayFail: boolean) => {
+  const step = (mayFail: boolean, fails = mayFail && below(4) === 0) => {
     const maxAttempts = pick(undefined, undefined, 1, 2, 6)
     const limit = maxAttempts ?? defaultAttempts
-    const fails = mayFail && below(4) === 0
     return leaf({
       kind: 'step',
       isTransactional: below(2) === 0,
@@ -84,26 +83,29 @@ export function generate(seed: number): { program: Program; leaves: Leaf[]; faul
     kind: 'race',
     parts: pick([winner, loser], [loser, winner]),
   })
-  const node = (depth: number, mayFail: boolean): Program => {
+  const node = (depth: number, mayFail: boolean, mayWait = true): Program => {
     if (depth === 0 || below(8) === 0) {
+      if (!mayWait) return step(mayFail)
       const kind = pick('step', 'step', 'step', 'step', 'step', 'timed', 'race', 'earlySignals', 'children')
       if (kind === 'race') return race(timed(hour), timed(3 * hour))
       return kind === 'step' ? step(mayFail) : kind === 'timed' ? timed(4 * hour) : leaf({ kind })
     }
     const kind = pick(...constructs)
+    const isParallel = kind === 'all' || kind === 'limit'
+    const firstFails = kind === 'catch' || (isParallel && mayFail && below(2) === 0)
     const part = (isFirst = false) =>
       node(
         depth - 1,
-        kind === 'settled' ||
-          (kind === 'catch' && isFirst) ||
-          (mayFail && kind !== 'all' && kind !== 'limit'),
+        kind === 'settled' || (firstFails && isFirst) || (mayFail && !isParallel),
+        mayWait && (isFirst || !isParallel || !firstFails),
       )
-    if (kind === 'race') return race(part(), leaf({ kind: pick('sleep', 'noAnswer', 'farChild'), ms: farMs }))
+    if (kind === 'race')
+      return mayWait ? race(part(), leaf({ kind: pick('sleep', 'noAnswer', 'farChild'), ms: farMs })) : part()
     return {
       kind,
       parts: ['catch', 'undo', 'wrap', 'finally'].includes(kind)
         ? [part(true), part()]
-        : [part(), part(), part()],
+        : [firstFails && below(2) === 0 ? step(true, true) : part(true), part(), part()],
     }
   }
   const program = node(1 + below(3), true)

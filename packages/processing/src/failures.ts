@@ -59,7 +59,12 @@ export function createFailures(options: RunnerOptions, timeouts: TimeoutBudget |
           (maxAttempts === undefined && keepsAlive(work, failure)))
       options.metrics.stepFailed()
       const next = isRetried ? 'retry' : 'deadLetter'
-      report(work, result === undefined ? error : reasonOfResult(result), { step, attempt, failure, next })
+      report(work, result === undefined ? error : (reasonOfResult(result) ?? failure.code), {
+        step,
+        attempt,
+        failure,
+        next,
+      })
       return isRetried ? { failure, delayMs } : { failure }
     },
   }

@@ -1,5 +1,5 @@
 import { randomBytes, randomUUID } from 'node:crypto'
-import { describe, expect, it } from '@jest/globals'
+import { describe, expect, it, jest } from '@jest/globals'
 import { createBus, partitionedStorage, sendSignal, waitForProgress } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import { defineContract, retry, silentLogger as logger } from '@litebus/core'
@@ -23,7 +23,8 @@ const got = (payload: unknown) => succeeded({ state: 'received', payload })
 
 describe.each(storageKinds)('a signal in %s', (kind) => {
   it('commits with its sender, counts once per key, and tells of an ended job', async () => {
-    await using service = await open(kind, waiting)
+    const warn = jest.fn()
+    await using service = await open(kind, waiting, { logger: { ...logger, warn } })
     const { bus } = service
     const { id, status } = await service.start()
     const send = (text: string, more = {}) => sendSignal(bus, note, text, { job, id, key: 'k', ...more })
@@ -37,6 +38,10 @@ describe.each(storageKinds)('a signal in %s', (kind) => {
     await send('spare', { key: 'other' })
     await bus.runUntilIdle()
     expect(await status()).toEqual(got('kept'))
+    expect(warn).toHaveBeenCalledWith(
+      expect.stringContaining('without receiving'),
+      expect.objectContaining({ messageId: id }),
+    )
     expect(
       await Promise.all(
         [{}, { key: 'new' }, { id: randomUUID() }, { id: "'" }, { job: child }].map((more) =>

@@ -256,6 +256,21 @@ it.each([
   expect([(await job.status()).state, service.notes]).toEqual([state, notes])
 })
 
+it('a step that polls without end does not hold up a workflow that has given up on it', async () => {
+  await using service = await open(
+    'memory',
+    workflow(({ step, sleep }) =>
+      Promise.race([
+        step('poll', () => postpone({ afterMs: hour / 6 })),
+        sleep('deadline', hour).then(() => 'late'),
+      ]),
+    ),
+  )
+  const job = await service.start()
+  await service.bus.advance(2 * hour)
+  expect(await job.status()).toEqual(succeeded('late'))
+})
+
 it('a retried step repeats a send of the bus, but not one of its own', async () => {
   await using service = await open(
     'memory',
@@ -349,7 +364,7 @@ it.each<[string, Flow]>([
     'JSON',
     ({ transactionalStep }) =>
       // @ts-expect-error -- a query result is no value
-      transactionalStep('a', () => Promise.resolve({ command: 'UPDATE', fields: new Map() })),
+      transactionalStep('a', () => Promise.resolve({ rows: [], rowCount: 1, types: new Map() })),
   ],
 ])('a wrong call makes a dead letter that mentions %s, even if it is caught', async (text, flow) => {
   await using service = await open(

@@ -162,7 +162,7 @@ function checkLost(former: Party, now: Routes): ContractFinding[] {
       )
     }
     const reader = readerOf(former.version, readers)
-    const schemas = writers.flatMap(({ schema }) => schema ?? [])
+    const schemas = writers.map(({ schema }) => schema).filter((schema) => schema !== undefined)
     if (reader?.schema === undefined || former.schema === undefined || schemas.length < writers.length)
       return []
     const issues = lostFields(reader.schema, former.schema, schemas).map((field): Issue => ({

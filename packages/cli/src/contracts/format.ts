@@ -64,7 +64,8 @@ export function gateReportOf(
   unused: readonly string[],
   blind: readonly string[],
 ): string {
-  const { failed = [], accepted = [], unchanged = [] } = Object.groupBy(findings, ({ status }) => status)
+  const of = (status: JudgedFinding['status']) => findings.filter((one) => one.status === status)
+  const [failed, accepted, unchanged] = [of('failed'), of('accepted'), of('unchanged')]
   const entryOf = ({ id, contract, field }: JudgedFinding): string =>
     plain(JSON.stringify({ id, contract, field, reason: '' }))
   const listed = (text: string, names: readonly string[]): string[] =>

@@ -24,7 +24,9 @@ function* sharedPlaces(place: SharedPlace): Generator<SharedPlace> {
       const inner = (name: string, a?: Schema, b?: Schema, more = {}): Iterable<SharedPlace> =>
         a && b ? sharedPlaces({ field: name, writer: a, reader: b, ...more }) : []
       for (const [name, read] of Object.entries(reader.properties ?? {}))
-        yield* inner(prefix + name, written.get(name), read, { isOptional: reader.required?.includes(name) !== true })
+        yield* inner(prefix + name, written.get(name), read, {
+          isOptional: reader.required?.includes(name) !== true,
+        })
       for (const [index, read] of reader.prefixItems?.entries() ?? [])
         yield* inner(`${field}[${String(index)}]`, writer.prefixItems?.[index] ?? writer.items, read)
       yield* inner(`${field}[]`, writer.items, reader.items)

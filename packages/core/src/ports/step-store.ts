@@ -28,7 +28,7 @@ export interface StepRecord {
   readonly writer?: 'workflow' | 'resumable' | undefined
   /** The attempts that its work has used. */
   readonly attempts?: number | undefined
-  /** The code of its last failed attempt. */
+  /** The code of its last attempt, if that has failed. */
   readonly failureCode?: string | undefined
   /** The names of the signals that end this sleep early. */
   readonly signals?: readonly string[] | undefined

@@ -90,7 +90,7 @@ async function sleep<TTransaction>(
   const delayMs = typeof until === 'object' ? Number(Object(until)) - now : until
   if (!Number.isFinite(delayMs))
     throw invalidStep(
-      `expected milliseconds or a valid Date for the sleep "${step.name}", found another value`,
+      `expected milliseconds or a valid Date for the sleep "${step.name}", found ${typeof until === 'string' ? 'text; the value of a step needs new Date(value)' : 'another value'}`,
     )
   const { dueAt = now + Math.ceil(boundedDelayMs(delayMs)) } = step
   let record = log.find(step.name)

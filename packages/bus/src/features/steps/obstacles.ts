@@ -43,7 +43,10 @@ export function createObstacles<TTransaction>({
       const text = 'Its handler cannot reach its steps or open a transaction.'
       return hold(
         unavailableMs,
-        { text, remedy: 'Check the database, the pool size and the encryption keys.' },
+        {
+          text,
+          remedy: 'Check the database, the pool size, and open transactions that have sent it a signal.',
+        },
         errorFields(error),
       )
     }

@@ -1,4 +1,4 @@
-import type { Clock, MessageBusContext, MessageContract } from '@litebus/core'
+import type { Clock, LogFields, MessageBusContext, MessageContract } from '@litebus/core'
 import type { JobRecord, StepRecord, WorkflowStore } from '@litebus/core/adapter'
 import type { Cipher, StepHost } from '@litebus/core/internal'
 import type { RunEnd } from './run-end.ts'
@@ -38,7 +38,7 @@ export interface RunParts<TTransaction> {
   readonly reach: <T>(call: T) => Promise<Awaited<T>>
   /** Postpones the message for an instance that knows a later version of a contract. */
   readonly needsVersion: (contractName: string, version: number) => RunEnd
-  readonly warn: (text: string) => void
+  readonly warn: (text: string, fields?: LogFields) => void
   /** A new context for a step, without its methods. */
   readonly contextOf: (name: string, transaction?: TTransaction) => StepContext<TTransaction>
   /** Adds the methods to such a context, and calls work with it. */

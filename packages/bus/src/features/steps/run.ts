@@ -22,6 +22,8 @@ interface Wait {
   readonly polls?: boolean
   /** Whether it leaves the slot even if it is due, so that limits apply to each attempt. */
   readonly yields?: boolean
+  /** Whether it is the backoff of a step. Unlike other waits, that goes on after the handler has ended. */
+  readonly isRetry?: boolean
 }
 
 /** Resolves with true when the wait is due, and with false for a poll. It never settles if the run ends first. */
@@ -53,7 +55,7 @@ export interface Patience {
 interface RunOptions {
   readonly clock: Clock
   readonly context: Pick<HandlerContext, 'signal' | 'stopping'>
-  /** Whether waits end while other steps run, and a step that has begun gets its retries after the handler has returned. */
+  /** Whether waits end while other steps run, and other branches go on with their steps after the handler has ended. */
   readonly isConcurrent: boolean
   readonly patience: Patience | undefined
   /** Called once if the handler continues although its run was suspended. */
@@ -95,6 +97,8 @@ export class Run {
   #timer: Timer | undefined
   #afterReplay: (() => void) | undefined
   #isPlanned = false
+  /** Whether the handler has ended, but another branch may still have to run a step, such as a refund. */
+  #lingers = false
   /** Whether its outcome is the handler's own. */
   isEndedByHandler = false
   /** Whether the handler has returned a result. */
@@ -113,11 +117,14 @@ export class Run {
 
   /** Calls the handler, and returns or throws what the processor gets. */
   async handle(handle: () => unknown): Promise<unknown> {
+    const { isConcurrent } = this.#options
     const call = async (): Promise<void> => {
       try {
         const returned = await handle()
         this.isEndedByHandler = this.#end === undefined
         this.hasSucceeded = this.isEndedByHandler && !isRetryOrReject(returned)
+        this.#lingers =
+          this.isEndedByHandler && isConcurrent && !(isRetryOrReject(returned) && returned.kind === 'retry')
         this.#end ??= new RunEnd(() => {
           // A missing `await` must not drop the effect of a step.
           for (const [{ isAwaited }, error] of this.#errors)
@@ -126,6 +133,7 @@ export class Run {
         })
       } catch (error) {
         this.isEndedByHandler = this.#end === undefined
+        this.#lingers = this.isEndedByHandler && isConcurrent
         this.#end ??= RunEnd.failed(error)
       }
       this.#noteCall()
@@ -162,8 +170,8 @@ export class Run {
   step<T>(call: Call, work: (waitFor: WaitFor) => Promise<StepOutcome<T>>): Promise<T> {
     const { signal, stopping } = this.#options.context
     this.#noteCall()
-    if (signal.aborted) this.#end ??= RunEnd.failed(signal.reason)
-    if (stopping.aborted && !call.isReplay) this.#end ??= RunEnd.postponed(0)
+    if (signal.aborted) this.#interrupt(RunEnd.failed(signal.reason))
+    if (stopping.aborted && !call.isReplay) this.#interrupt(RunEnd.postponed(0))
     const result = Promise.withResolvers<T>()
     const promise = new StepPromise<T>((resolve) => {
       resolve(result.promise)
@@ -195,19 +203,20 @@ export class Run {
       // A stop has kept the error from the handler, so it must not use an attempt either.
       const end = RunEnd.failed(stopping.aborted && !(error instanceof RunEnd) ? stopping.reason : error)
       this.#errors.set(promise, end)
-      if (this.#finishesSteps) [this.#end, this.hasSucceeded] = [end, false]
-      this.#end ??= end
+      this.#interrupt(end)
       this.#leave(call)
     }
-    if (this.#end === undefined) {
+    if (this.#end === undefined || (this.#lingers && (call.isWork || call.isReplay))) {
       this.#enter(call)
       work(waitFor).then(finish, interrupt)
     } else this.#plan()
     return promise
   }
 
-  get #finishesSteps(): boolean {
-    return this.hasSucceeded && this.#options.isConcurrent
+  /** The outcome of the handler has to wait for a run in which all branches get to their end. */
+  #interrupt(end: RunEnd): void {
+    if (this.#lingers) [this.#end, this.#lingers, this.hasSucceeded] = [end, false, false]
+    this.#end ??= end
   }
 
   #noteCall(): void {
@@ -245,7 +254,8 @@ export class Run {
   #continue(): void {
     const running = [...this.#running]
     if (running.some(({ isReplay }) => isReplay)) return
-    const next = this.#end ? undefined : this.#finished.sort((a, b) => b.position - a.position).at(-1)
+    const next =
+      this.#end && !this.#lingers ? undefined : this.#finished.sort((a, b) => b.position - a.position).at(-1)
     if (next === undefined) {
       this.#afterReplay?.()
       this.#afterReplay = undefined
@@ -262,7 +272,11 @@ export class Run {
     const { clock, isConcurrent, patience } = this.#options
     const now = clock.now()
     const waits = [...this.#waiting]
-      .filter(({ call }) => this.#end === undefined || (call.isWork && this.#finishesSteps))
+      .filter(
+        ({ call, promise, isRetry }) =>
+          this.#end === undefined ||
+          (this.#lingers && call.isWork && (isRetry === true || !promise.isAwaited)),
+      )
       .sort((a, b) => (a.happenedAt ?? Infinity) - (b.happenedAt ?? Infinity) || a.dueAt - b.dueAt)
     const [first] = waits
     const isPatient =
@@ -276,6 +290,7 @@ export class Run {
       this.#isSuspended ||= this.#end === undefined
       if (first !== undefined) this.#end = RunEnd.postponed(first.dueAt - now)
       this.#waiting.clear()
+      this.#lingers = false
       if (this.#end !== undefined) this.#idle.resolve(this.#end)
     }
   }

@@ -63,7 +63,7 @@ type Send<TTransaction> = (
  * Stores a signal for a job of this service, until its workflow receives it. `sender` is a bus, a `LiteBusService`, or the context
  * of a handler or step. The signal passes through send middleware, and joins the transaction that a `send` would join.
  *
- * @throws InvalidOperationError if the job has too many signals, has another tenant, or is still a timer.
+ * @throws ArgumentError if the job has another tenant, and InvalidOperationError if it has too many signals or is still a timer.
  */
 export async function sendSignal<TTransaction, T, TInput = T>(
   sender: Pick<BusContext<TTransaction>, 'send'>,
@@ -121,14 +121,14 @@ export function createSignalSender<TTransaction>(
         signal.then((one) => ({ ...one, jobId: job.id })),
         transaction,
       )
-      if (outcome === 'notFound' && !isUnfinished(job)) return 'alreadyEnded'
+      if (outcome === 'notFound' && isUnfinished(job))
+        throw await unreachable(sites(), job.id, (await signal).tenantId)
+      if (outcome === 'notFound') return 'alreadyEnded'
     }
-    if (outcome !== 'full' && outcome !== 'notFound') return outcome
+    if (outcome !== 'full') return outcome
     const { count, bytes } = (await signal).limits
     throw new InvalidOperationError(
-      outcome === 'full'
-        ? `expected at most ${String(count)} signals with ${String(bytes)} bytes for the job ${address.id}, found more; send a new job for the rest, or use a saga. Nothing was written`
-        : `expected a stored job of the signal's tenant, found that ${address.id} has another tenant or is still a timer; pass its tenantId, or try again after it has fired. Nothing was written`,
+      `expected at most ${String(count)} signals with ${String(bytes)} bytes for the job ${address.id}, found more; send a new job for the rest, or use a saga. Nothing was written`,
     )
   }
   const send = async (
@@ -162,6 +162,22 @@ async function findJob<TTransaction>(
 ): Promise<JobRecord | undefined> {
   const found = await Promise.all(sites.map(async ({ jobs }) => (await jobs.read([id])).get(id)))
   return found.find((record) => record?.contractName === job.name)
+}
+
+/** Why a job that exists takes no signal. */
+async function unreachable<TTransaction>(
+  sites: readonly Site<TTransaction>[],
+  id: string,
+  tenantId: string | undefined,
+): Promise<Error> {
+  const rows = await Promise.all(sites.map(({ plan }) => plan.storage.inbox.get(id)))
+  return rows.some((row) => row !== undefined && row.message.tenantId !== tenantId)
+    ? new ArgumentError(
+        `expected the tenant of the job ${id}, found another or none; pass its tenantId. Nothing was written`,
+      )
+    : new InvalidOperationError(
+        `expected a stored job, found that ${id} is still a timer; try again after it has fired. Nothing was written`,
+      )
 }
 
 /** A writer checks the payload as that of a message. */

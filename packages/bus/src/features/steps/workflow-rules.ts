@@ -70,12 +70,17 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
     async runStep(first, call, waitFor) {
       const { timeoutMs = attempts.timeoutMs, ...policy } = checkOptions(first.name, call.options, stepShape)
       for (let step = first; ;) {
-        if (step.dueAt !== undefined) await waitFor({ dueAt: step.dueAt, yields: step !== first })
+        if (step.dueAt !== undefined)
+          await waitFor({
+            dueAt: step.dueAt,
+            yields: step !== first,
+            isRetry: step.failureCode !== undefined,
+          })
         const attempt = (step.attempts ?? 0) + 1
         const outcome = await tryAttempt(parts, { ...step, attempts: attempt }, call, timeoutMs)
         if ('position' in outcome) return outcome
         const { failure, delayMs } = attempts.decide({ ...policy, ...outcome, step: step.name, attempt })
-        const used = { ...step, ...(failure && { attempts: attempt, failureCode: failure.code }) }
+        const used = { ...step, failureCode: failure?.code, ...(failure && { attempts: attempt }) }
         if (delayMs === undefined) {
           const stored = { position: log.expectOutcome(step.name), fields: fieldsOf(step.name, outcome) }
           const value = JSON.stringify([stored])
@@ -94,6 +99,7 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
           log.namesOf(({ kind, endedAt }) => kind === 'children' && endedAt === undefined).length > 0
         )
           await reach(workflows.cancelChildren(id))
+        if (run.hasSucceeded) await warnOfUnreceived(parts)
         return result
       } catch (error) {
         const step = failed.get(causesOf(error).find((one) => failed.has(one)))
@@ -107,6 +113,22 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
       }
     },
   }
+}
+
+/** Their senders were told `sent`. */
+async function warnOfUnreceived<TTransaction>({
+  id,
+  log,
+  workflows,
+  warn,
+}: WorkflowParts<TTransaction>): Promise<void> {
+  if (log.namesOf(({ signals }) => signals !== undefined).length === 0) return
+  const [signal] = await workflows.readSignals(id, { limit: 1 }).catch(() => [])
+  if (signal !== undefined)
+    warn('a workflow has ended without receiving one of its signals: litebus show lists it', {
+      messageId: id,
+      signal: signal.name,
+    })
 }
 
 type NoValue = Pick<FailedAttempt, 'result' | 'error'>

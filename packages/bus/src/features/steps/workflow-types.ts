@@ -37,7 +37,7 @@ export type ReceivedOneOf<TSignals> =
 /** Refuses the result of a query, which JSON cannot carry. */
 export type NoQueryResult<T> = 0 extends 1 & T
   ? unknown
-  : [Extract<T, { readonly command: string; readonly fields: unknown }>] extends [never]
+  : [Extract<T, { readonly rows: unknown; readonly rowCount: unknown }>] extends [never]
     ? unknown
     : { readonly 'await the query, and return its rows or nothing': never }
 
