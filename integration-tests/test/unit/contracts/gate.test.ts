@@ -117,6 +117,12 @@ it('accepts a finding with a reason, until a schema changes again', async () => 
   expect(await run(changed.extend({ more: z.int() }), reviewed)).toMatchObject(failing('no longer apply'))
 })
 
+it('reports a conflict once, although the previous reader has it too', async () => {
+  expect(await gate([orders(z.int()), billing(z.string())], both(z.string()))).toMatchObject(
+    failing('Failed: 1,'),
+  )
+})
+
 it('names the added values of an enum', async () => {
   const values = Array.from({ length: 40 }, (_, n) => `awaiting_step_${String(n)}`)
   expect(

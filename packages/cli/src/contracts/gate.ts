@@ -33,7 +33,13 @@ export function judgeContracts(
   const replaced = previous.map((one) =>
     names.has(one.name) ? one : { ...one, parties: one.parties.filter(({ action }) => action === 'send') },
   )
-  return withRepeats(checkContracts(services, replaced, isSubset, true)).map((repeats) => {
+  const all = checkContracts(services, replaced, isSubset, true)
+  const keys = new Set(all.map(keyOf))
+  // The previous release of an unchanged reader repeats each conflict as a warning.
+  const distinct = all.filter(
+    (one) => one.severity !== 'warning' || !keys.has(keyOf({ ...one, severity: 'conflict' })),
+  )
+  return withRepeats(distinct).map((repeats) => {
     const [finding] = repeats
     const id = digestOf([keyOf(finding), schemasNow(finding)])
     const isUnchanged =
