@@ -7,7 +7,7 @@ runs:
       with:
         node-version: 24
         package-manager-cache: false
-    - uses: mamba-org/setup-micromamba@v2
+    - uses: mamba-org/setup-micromamba@v3
       with:
         init-shell: none
     - run: npx --yes pnpm@12 install --frozen-lockfile

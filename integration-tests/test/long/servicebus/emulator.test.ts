@@ -11,6 +11,8 @@ import type { ServiceBusPlace } from '../../../support/services/servicebus/servi
 const sources: readonly SourceKind[] = ['queue', 'subscription', 'session queue']
 /** It takes no larger messages than the standard tier. */
 const options = { maxMessageBytes: 200_000 }
+/** The most that it accepts. */
+const maxDeliveryCount = 10
 
 await describeWithServices(
   'the Azure Service Bus transport on the official emulator',
@@ -29,8 +31,8 @@ await describeWithServices(
       registerSuite(
         transportConformance({
           adapter: `emulator, ${source}`,
-          profile: { ...serviceBusProfile(source, options), refusingDestination: false },
-          open: (scope) => openServiceBusFixture(scope, source, { server, options }),
+          profile: { ...serviceBusProfile(source, options, maxDeliveryCount), refusingDestination: false },
+          open: (scope) => openServiceBusFixture(scope, source, { server, options, maxDeliveryCount }),
         }),
         { describe, it },
       )

@@ -15,6 +15,7 @@ export type SourceKind = 'queue' | 'subscription' | 'session queue'
 
 const maxMessageBytes = 2 * 1024 * 1024
 const limit = 3
+const manyDeliveries = 1000
 
 type FixtureOptions = Omit<AzureServiceBusTransportOptions, 'connectionString' | 'namespace' | 'createClient'>
 
@@ -32,12 +33,17 @@ const hasSessions = (kind: DestinationKind, source: SourceKind): boolean =>
 const sourceOf = (destination: string, kind: SourceKind): string =>
   kind === 'subscription' ? `${destination}/Subscriptions/consumer` : destination
 
-function declaration(kind: DestinationKind, name: string, source: SourceKind): ServiceBusEntity {
+function declaration(
+  kind: DestinationKind,
+  name: string,
+  source: SourceKind,
+  most: number,
+): ServiceBusEntity {
   return {
     name,
     ...(hasSessions(kind, source) ? { sessions: true } : {}),
     ...(kind === 'deadLetter' || kind === 'limited' ? {} : { nativeDeadLetter: false }),
-    ...(kind === 'limited' ? { maxDeliveryCount: limit + 1 } : { maxDeliveryCount: 1000 }),
+    maxDeliveryCount: kind === 'limited' ? limit + 1 : most,
   }
 }
 
@@ -52,13 +58,20 @@ export interface ServiceBusFixtureSetup {
   readonly options?: FixtureOptions
   /** The lock duration of a `limited` destination. @defaultValue 12 000 */
   readonly shortLockMs?: number | undefined
+  /** Of all other destinations. @defaultValue 1000 */
+  readonly maxDeliveryCount?: number
 }
 
 /** Its entities are deleted with the scope. */
 export async function openServiceBusFixture(
   scope: Scope,
   kind: SourceKind,
-  { server: shared, options: given = {}, shortLockMs = 12_000 }: ServiceBusFixtureSetup = {},
+  {
+    server: shared,
+    options: given = {},
+    shortLockMs = 12_000,
+    maxDeliveryCount = manyDeliveries,
+  }: ServiceBusFixtureSetup = {},
 ): Promise<TransportFixture> {
   const server: ServiceBusPlace = shared ?? scope.use(await startServiceBus(serverOptions))
   /* What was given back or revoked counts as ready again. */
@@ -73,7 +86,7 @@ export async function openServiceBusFixture(
       const destination = `${prefix}-${wanted}-${String(entities.length)}`
       const options = {
         requiresSession: hasSessions(wanted, kind),
-        maxDeliveryCount: wanted === 'limited' ? limit + 1 : 1000,
+        maxDeliveryCount: wanted === 'limited' ? limit + 1 : maxDeliveryCount,
         // Not declared to the transport, which must detect it.
         ...(wanted === 'limited' ? { lockDurationMs: shortLockMs } : {}),
       }
@@ -81,8 +94,8 @@ export async function openServiceBusFixture(
       if (kind === 'subscription') await server.createTopic(destination, { consumer: options })
       else await server.createQueue(destination, options)
       scope.defer(() => server.remove(destination))
-      entities.push(declaration(wanted, destination, kind))
-      if (source !== destination) entities.push(declaration(wanted, source, kind))
+      entities.push(declaration(wanted, destination, kind, maxDeliveryCount))
+      if (source !== destination) entities.push(declaration(wanted, source, kind, maxDeliveryCount))
       return { destination, source, deadLetterSource: `${source}/$DeadLetterQueue` }
     },
     connect() {
@@ -129,13 +142,17 @@ export async function openServiceBusFixture(
 }
 
 /** What the adapter declares. */
-export function serviceBusProfile(source: SourceKind, options: FixtureOptions = {}): TransportProfile {
+export function serviceBusProfile(
+  source: SourceKind,
+  options: FixtureOptions = {},
+  maxDeliveryCount: number = manyDeliveries,
+): TransportProfile {
   const kinds: readonly DestinationKind[] = ['plain', 'ordered', 'deadLetter', 'limited']
   const transport = azureServiceBusTransport({
     connectionString: 'Endpoint=sb://127.0.0.1;SharedAccessKeyName=none;SharedAccessKey=none',
     ...fixtureOptions,
     ...options,
-    entities: kinds.map((kind) => declaration(kind, sourceOf(kind, source), source)),
+    entities: kinds.map((kind) => declaration(kind, sourceOf(kind, source), source, maxDeliveryCount)),
   })
   return {
     kinds: {
