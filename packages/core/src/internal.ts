@@ -7,6 +7,8 @@ import './node-version.ts'
 export { canClearContext, inFreshContext } from './api/handlers/fresh-context.ts'
 export { maxBufferedBytes } from './transport-kit/deliveries/delivery-ledger.ts'
 export {
+  asMissingPermission,
+  isMissingPermission,
   missingPermission,
   missingResource,
   isMissingResource,
@@ -111,6 +113,7 @@ export {
 } from './store-kit/stores/work-rules.ts'
 export { messageStates } from './api/messages/message-state.ts'
 export { stackFrames } from './api/errors/stack-frames.ts'
+export { loggableText } from './api/errors/error-type.ts'
 export { findProblems } from './store-kit/problems/find-problems.ts'
 export { liveProblems } from './store-kit/problems/live-problems.ts'
 export { summarizeVersions, versionUsesOf } from './store-kit/problems/stored-versions.ts'

@@ -20,7 +20,7 @@ import {
   type Subscription,
   type SubscribeOptions,
 } from '@litebus/core/adapter'
-import { withTimeout } from '@litebus/core/internal'
+import { loggableText, withTimeout } from '@litebus/core/internal'
 import { recordedConsumer } from './recorded-consumer.ts'
 
 /** Why intake is paused. */
@@ -35,6 +35,8 @@ export interface Intake {
   readonly state: IntakeState
   /** Current pause reasons. */
   readonly reasons: readonly PauseReason[]
+  /** Why it is recovering, if that is known. */
+  readonly fault?: string | undefined
   /**
    * Subscribes. Resolves when the broker confirms, or when it is unreachable; then retries continue in the background.
    *
@@ -101,6 +103,7 @@ export function createIntake(options: IntakeOptions): Intake {
   const reasons = new Set<PauseReason>()
   let phase: 'idle' | 'subscribed' | 'suspended' | 'recovering' = 'idle'
   let subscription: Subscription | undefined
+  let fault: string | undefined
   let end: (() => void) | undefined
   /** Conditions that must all resolve before resubscribing. */
   const conditions = new Set<SuspendedUntil>()
@@ -130,7 +133,8 @@ export function createIntake(options: IntakeOptions): Intake {
           prefetch: options.prefetch,
           maxInFlightIfSmall: options.maxInFlightIfSmall,
           orderOf: options.orderOf,
-          onFailure: () => {
+          onFailure: (error) => {
+            fault = loggableText(error)
             resolve(undefined)
           },
           onRevoked: options.onLost,
@@ -169,6 +173,7 @@ export function createIntake(options: IntakeOptions): Intake {
     logger.warn(message, { ...fields, eventId: eventRestarting, source })
   }
   const recoverFrom = (error: unknown, message: string): void => {
+    fault = loggableText(error)
     if (absence.isNews(error)) recover(message, errorFields(error))
     else phase = 'recovering'
   }
@@ -255,6 +260,9 @@ export function createIntake(options: IntakeOptions): Intake {
       // The subscription exists, but may be reconnecting or waiting for a missing source.
       return subscription?.state === 'recovering' ? 'recovering' : 'consuming'
     },
+    get fault() {
+      return phase === 'recovering' ? fault : subscription?.reason
+    },
     get reasons() {
       return [...reasons]
     },
@@ -302,15 +310,18 @@ interface Subscribed {
  * @throws TransportUnavailableError when intake is paused for another reason, or there is no subscription.
  */
 export function probeIntake(
-  { state, reasons }: Pick<Intake, 'state' | 'reasons'>,
+  { state, reasons, fault }: Pick<Intake, 'state' | 'reasons' | 'fault'>,
   source: string,
 ): Promise<void> {
   const unwanted = reasons.filter((reason) => reason !== 'operator')
   const isFine = state === 'consuming' || (state === 'paused' && unwanted.length === 0)
   if (isFine) return Promise.resolve()
   const why = state === 'paused' ? `paused by ${unwanted.join(', ')}` : state
+  const cause = fault === undefined ? '' : `: ${fault}`
   return Promise.reject(
-    new TransportUnavailableError(`expected deliveries from ${source} to be taken, found intake ${why}`),
+    new TransportUnavailableError(
+      `expected deliveries from ${source} to be taken, found intake ${why}${cause}`,
+    ),
   )
 }
 

@@ -42,7 +42,7 @@ export interface HostedPart {
    * @defaultValue an even share
    */
   readonly stopShare?: number
-  /** Health check: resolves if the part can do its work, with `'degraded'` if it needs attention. */
+  /** Health check: resolves if the part can do its work, with `'degraded'` or `{ degradedBy: reason }` if it needs attention. */
   readonly probe?: () => unknown
 }
 

@@ -10,6 +10,7 @@ import {
   type StopBudget,
 } from './host-options.ts'
 import { endProcess } from './end-process.ts'
+import { createProbe, type HealthReport } from './probe.ts'
 import { stopShareMs } from './stop-share.ts'
 import { countOpenRequests } from './http-requests.ts'
 
@@ -40,20 +41,6 @@ export interface ShutdownReport {
   readonly parts: readonly PartReport[]
 }
 
-/** Health of one part, or of all. */
-export interface HealthReport {
-  /** `up` between the end of the start and the beginning of the stop, while every part works, even if degraded. */
-  readonly status: 'up' | 'down'
-  /** Parts with a probe. */
-  readonly parts: readonly {
-    readonly name: string
-    readonly status: 'up' | 'down'
-    /** The part works, but needs an operator's attention. */
-    readonly degraded?: true
-    readonly error?: string
-  }[]
-}
-
 /** Starts parts in order and stops them in the opposite order. */
 export interface Host extends AsyncDisposable {
   /**
@@ -82,6 +69,9 @@ export interface Host extends AsyncDisposable {
 export function createHost(given: HostOptions): Host {
   const options = resolveHostOptions(given)
   const { parts, clock, logger } = options
+  const probes = parts
+    .filter((part) => part.probe !== undefined)
+    .map((part) => createProbe(part, { clock, limitMs: options.probeTimeoutMs }))
   const started: HostedPart[] = []
   let starting: Promise<void> | undefined
   let stopped: Promise<ShutdownReport> | undefined
@@ -183,29 +173,7 @@ export function createHost(given: HostOptions): Host {
     },
     stop: stopOnce,
     async health() {
-      const probed = await Promise.all(
-        parts
-          .filter((part) => part.probe !== undefined)
-          .map(async (part) => {
-            const { name } = part
-            const result = await withTimeoutOr(
-              resultOf(() => part.probe?.()),
-              { clock, limitMs: options.probeTimeoutMs },
-              late,
-            )
-            if (result.status === 'done')
-              return {
-                name,
-                status: 'up' as const,
-                ...(result.value === 'degraded' ? { degraded: true as const } : {}),
-              }
-            return {
-              name,
-              status: 'down' as const,
-              error: result.status === 'late' ? 'TIMEOUT' : errorType(result.error),
-            }
-          }),
-      )
+      const probed = await Promise.all(probes.map((probe) => probe()))
       const isRunning = hasStarted && stopped === undefined
       const canWork = isRunning && probed.every(({ status }) => status === 'up')
       return { status: canWork ? 'up' : 'down', parts: probed }

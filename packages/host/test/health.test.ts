@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals'
-import { StoreUnavailableError } from '@litebus/core'
+import { StoreUnavailableError, TransportUnavailableError } from '@litebus/core'
 import { healthHandler } from '../src/index.ts'
 import { bench, forever } from './arrange.ts'
 
@@ -35,6 +35,21 @@ describe('health', () => {
     })
   })
 
+  it('names the cause of a broker error that came too late for the previous check, until it has passed', async () => {
+    const { clock, host, part } = bench()
+    let answer = Promise.withResolvers<undefined>()
+    const subject = host([part('broker', { probe: () => answer.promise })], { probeTimeoutMs: 500 })
+    const check = async () => (await Promise.all([subject.health(), clock.advance(500)]))[0].parts
+    await check()
+    answer.reject(new TransportUnavailableError('wrong password'))
+    answer = Promise.withResolvers()
+    expect(await check()).toEqual([
+      { name: 'broker', status: 'down', error: 'TIMEOUT', reason: 'wrong password' },
+    ])
+    answer.resolve(undefined)
+    expect(await check()).toEqual([{ name: 'broker', status: 'up' }])
+  })
+
   it('probes all parts concurrently, each with a timeout', async () => {
     const { clock, host, part } = bench()
     const subject = host([part('a', { probe: forever }), part('b', { probe: forever })], {
@@ -57,6 +72,20 @@ describe('the handler of health requests', () => {
     const response = await answer(new Request(`http://service${path}`, { method }))
     return response === undefined ? undefined : [response.status, await response.text()]
   }
+
+  it('serves reasons only on request', async () => {
+    const { host, part } = bench()
+    const subject = host([part('relay', { probe: () => ({ degradedBy: 'a full queue' }) })])
+    await subject.start()
+    const served = (more: object) => [
+      200,
+      JSON.stringify({ status: 'up', parts: [{ name: 'relay', status: 'up', degraded: true, ...more }] }),
+    ]
+    expect(await ask(healthHandler(subject), '/health/ready')).toEqual(served({}))
+    expect(await ask(healthHandler(subject, { reasons: true }), '/health/ready')).toEqual(
+      served({ reason: 'a full queue' }),
+    )
+  })
 
   it('tells an orchestrator to wait, and not to restart, while a part cannot work', async () => {
     const { host, part } = bench()

@@ -117,22 +117,24 @@ export function createOutboxProcessor<TTransaction>(given: OutboxProcessorOption
   if (transport === undefined) return createProcessor({ ...tuning, dispatcher: dispatcher as Dispatcher })
 
   const cipher = cipherOf(tuning.encryption, tuning.clock).logTo(tuning.logger)
-  return createProcessor({
+  const { degradedBy, ...publishing } = createTransportDispatcher({
+    ...withDefaults(routing ?? {}, routingShape),
+    transport,
+    cipher,
+    validate: validate === undefined ? undefined : createContractRegistry(validate),
+    contentType,
+    publishTimeoutMs,
+    maxBatch: 1000,
+    breaker: resolveBreakerOptions(circuitBreaker),
+    telemetry: isolateTelemetry(tuning.telemetry),
+    clock: tuning.clock,
+    random: tuning.random,
+    logger: isolateLogger(tuning.logger),
+  })
+  const processor = createProcessor({
     ...tuning,
     ...(tuning.encryption && { encryption: cipher }),
-    dispatcher: createTransportDispatcher({
-      ...withDefaults(routing ?? {}, routingShape),
-      transport,
-      cipher,
-      validate: validate === undefined ? undefined : createContractRegistry(validate),
-      contentType,
-      publishTimeoutMs,
-      maxBatch: 1000,
-      breaker: resolveBreakerOptions(circuitBreaker),
-      telemetry: isolateTelemetry(tuning.telemetry),
-      clock: tuning.clock,
-      random: tuning.random,
-      logger: isolateLogger(tuning.logger),
-    }),
+    dispatcher: publishing,
   })
+  return Object.assign(processor, { degradedBy })
 }

@@ -25,6 +25,8 @@ export interface RouteBreakers {
   taken(message: OutboundMessage): void
   /** Destinations that refuse messages now. */
   destinations(): readonly string[]
+  /** Describes one of these refusals. */
+  describe(): string | undefined
 }
 
 /** Options of {@link createRouteBreakers}. */
@@ -50,6 +52,8 @@ const maxRefusedMessages = 10_000
 interface OpenRoute {
   readonly destination: string
   readonly circuit: Circuit
+  /** Of the last failure. */
+  code?: string
   /** Id of the current trial message. */
   trial: string | undefined
   /** All trials since the last refusal: the confirm of one may come after the next one has begun. */
@@ -91,6 +95,7 @@ export function createRouteBreakers(options: RouteBreakersOptions): RouteBreaker
     const route = routeOf(message) ?? add(message)
     const { destination, circuit } = route
     if (route.trial !== message.messageId) return circuit
+    route.code = code
     route.trial = undefined
     route.trials.clear()
     circuit.trip()
@@ -106,6 +111,10 @@ export function createRouteBreakers(options: RouteBreakersOptions): RouteBreaker
   }
   return {
     destinations: () => [...routes.values()].filter(isAwaited).map(({ destination }) => destination),
+    describe() {
+      const route = [...routes.values()].find(isAwaited)
+      return route && `${route.destination} refuses messages: ${String(route.code)}`
+    },
     silent: trip,
     waitMs(message) {
       const route = routeOf(message)

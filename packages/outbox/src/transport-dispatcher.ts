@@ -1,4 +1,12 @@
-import type { Clock, Failure, Logger, StoredMessage, Telemetry, Transport } from '@litebus/core'
+import {
+  isLiteBusError,
+  type Clock,
+  type Failure,
+  type Logger,
+  type StoredMessage,
+  type Telemetry,
+  type Transport,
+} from '@litebus/core'
 import {
   absenceOf,
   classifyFailure,
@@ -63,7 +71,9 @@ export interface TransportDispatcherOptions extends RoutingOptions {
 }
 
 /** Dispatches leased messages to a broker and waits for its confirmation of each. */
-export function createTransportDispatcher(options: TransportDispatcherOptions): Dispatcher {
+export function createTransportDispatcher(
+  options: TransportDispatcherOptions,
+): Dispatcher & { readonly degradedBy: () => string | undefined } {
   const { transport, clock, random, logger, publishTimeoutMs } = options
   const routes = createRouteBreakers({ waits: options.breaker.waits, clock, random, logger })
   const absence = absenceOf(transport, options)
@@ -71,6 +81,14 @@ export function createTransportDispatcher(options: TransportDispatcherOptions): 
     unrecorded(options.telemetry, () => transport.probe(destination))
   let checkBroker: (() => void) | undefined
   const throttle = createLogThrottle(clock, 60_000)
+  const brokerThrottle = createLogThrottle(clock, 60_000)
+  /** The outcome of a publish does not say why the broker is unavailable. */
+  const probeBroker = (): Promise<void> =>
+    probe().catch((error: unknown) => {
+      if (!isLiteBusError(error, 'TRANSPORT_CLOSED') && !absence.isReported() && brokerThrottle() > 0)
+        logger.warn('the broker is unavailable', { system: transport.system, ...errorFields(error) })
+      throw error
+    })
   const breakers = createDestinationBreakers({
     ...options.breaker,
     system: transport.system,
@@ -240,8 +258,17 @@ export function createTransportDispatcher(options: TransportDispatcherOptions): 
       const { waits } = options.breaker
       checkBroker =
         setAvailable &&
-        createBrokerWatch({ probe, waits, clock, random, limitMs: publishTimeoutMs, stopping, setAvailable })
+        createBrokerWatch({
+          probe: probeBroker,
+          waits,
+          clock,
+          random,
+          limitMs: publishTimeoutMs,
+          stopping,
+          setAvailable,
+        })
     },
+    degradedBy: () => routes.describe(),
     close: () => {
       breakers.close()
       givenUp.close()

@@ -17,6 +17,8 @@ export interface Processor extends AsyncDisposable {
    * @throws StoreUnavailableError when leasing, renewing or settling fails, InvalidOperationError after a stop.
    */
   probe(): Promise<void>
+  /** Why some messages wait although the processor is healthy, such as a destination that refuses them. */
+  degradedBy?(): string | undefined
   /** What it is doing, for operators. */
   report?(): ProcessorReport
   /** Starts the loop; it runs until stopped. */

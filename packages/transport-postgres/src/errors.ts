@@ -1,5 +1,6 @@
 import { isLiteBusError, TopologyMismatchError, type Failure } from '@litebus/core'
 import { brokerUnavailable, publishFailures } from '@litebus/core/adapter'
+import { asMissingPermission } from '@litebus/core/internal'
 import { transportCommand } from './command-line.ts'
 import type { Connection } from './connection.ts'
 
@@ -35,11 +36,12 @@ export async function asTransport<T>(connection: Connection, work: () => Promise
     if (!isLiteBusError(error, 'STORE_UNAVAILABLE')) throw error
     if (causeOf(error) !== insufficientPrivilege)
       throw brokerUnavailable('the database of the transport is unavailable', error.message, error.cause)
-    throw new TopologyMismatchError(
+    const denied = new TopologyMismatchError(
       `expected a role that may create, upgrade and use the schema "${connection.options.schema}", found that PostgreSQL denies access; ` +
         `run \`${transportCommand(connection, 'migrate')}\` as a role that is to own the schema, and grant that role to the role of each service`,
       { cause: error.cause },
     )
+    throw asMissingPermission(denied)
   }
 }
 

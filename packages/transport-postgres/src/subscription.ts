@@ -12,7 +12,7 @@ import {
   type SlotOffer,
   type SubscribeRequest,
 } from '@litebus/core/adapter'
-import { createLogThrottle } from '@litebus/core/internal'
+import { createLogThrottle, loggableText } from '@litebus/core/internal'
 import { isBound, readBindings } from './bindings.ts'
 import { keyRunLength, statementLimits } from './capabilities.ts'
 import type { Connection } from './connection.ts'
@@ -45,6 +45,8 @@ export function createQueueSubscription(
   let onRoom: (() => void) | undefined
   let checkAt = 0
   let retryAt = 0
+  /** Why the last poll has failed. */
+  let fault: string | undefined
 
   const end = (row: HeldRow, ending: Ending): Promise<SendResult> =>
     held.delete(row) ? settler.settle(row.lease, ending) : Promise.resolve('revoked')
@@ -130,13 +132,11 @@ export function createQueueSubscription(
   }
   const keepPolling = async (signal: AbortSignal): Promise<void> => {
     try {
-      // An attach can succeed while every lease fails, as on a full disk.
-      if (retryAt > clock.monotonic()) await sleep(clock, retryAt - clock.monotonic(), signal)
-      retryAt = 0
       while (!signal.aborted) await poll(signal)
     } catch (error) {
       if (signal.aborted) return
       retryAt = clock.monotonic() + pollMs / 4
+      fault = loggableText(error)
       const count = throttle(source)
       if (count > 0)
         logger.warn('a queue cannot be read; subscribing again', { source, ...errorFields(error), count })
@@ -166,14 +166,18 @@ export function createQueueSubscription(
     driver: {
       async attach(signal) {
         await detach()
+        // An attach can succeed while every lease fails, as on a full disk. Until the next try, it is recovering.
+        if (retryAt > clock.monotonic()) await sleep(clock, retryAt - clock.monotonic(), signal)
         await asTransport(connection, checkSource)
         signal.throwIfAborted()
         await readers.join(request)
         signal.throwIfAborted()
         connection.onLoss.add(reattach)
+        fault = undefined
         intake = new AbortController()
         polling = keepPolling(intake.signal)
       },
+      lossReason: () => fault,
       detach,
       async close() {
         connection.onLoss.delete(reattach)

@@ -16,7 +16,7 @@ import {
 import { setBounded } from './bounded-map.ts'
 import type { SqsCalls } from './calls.ts'
 import { sqsCapabilities } from './capabilities.ts'
-import { explained, failureOf, isMissingQueue, readFault } from './errors.ts'
+import { explained, failureOf, isAccess, isMissingQueue, readFault } from './errors.ts'
 import { writeMessage, type WrittenMessage } from './headers.ts'
 import type { ResolvedSqsOptions } from './options.ts'
 import { createPublishBatcher, type PublishBatcher, type PublishEntry } from './publish-batcher.ts'
@@ -65,7 +65,10 @@ export function createSqsPublisher({
       send: (entries) => (isTopic(name) ? calls.sns.publish(url, entries) : calls.send(url, entries)),
       onFault: (fault) => {
         if (isMissingQueue(fault)) queues.forget(name)
-        logger.debug('a publishing request failed', { queue: name, kind: fault.kind, code: fault.code })
+        const { kind, code } = fault
+        // The outcome is the same for credentials, permissions and encryption keys.
+        const level = isAccess(code) && throttle(code) > 0 ? 'warn' : 'debug'
+        logger[level]('a publishing request failed', { queue: name, kind, code, reason: explained(code) })
       },
       closed,
       // A larger message goes alone.

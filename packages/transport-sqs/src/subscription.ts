@@ -59,6 +59,7 @@ export async function createSqsSubscription(
   const held = new Set<HeldMessage>()
   let url = ''
   let failures = 0
+  let lastFault: string | undefined
   let sawLastReceive = false
   /** True while a stop still hands out last receives. */
   let isDraining = false
@@ -171,7 +172,8 @@ export async function createSqsSubscription(
     },
     onFailure(error) {
       failures += 1
-      logger.warn('receiving failed; trying again', { source, reason: explained(readFault(error).code) })
+      lastFault = explained(readFault(error).code)
+      logger.warn('receiving failed; trying again', { source, reason: lastFault })
       subscription.cancelled()
     },
   })
@@ -210,12 +212,7 @@ export async function createSqsSubscription(
         }
         if (!signal.aborted) receiver.start()
       },
-      // Safe to log: these error messages are our own and quote no request.
-      explain: (error) => ({
-        error: error as Error,
-        missing: isLiteBusError(error, 'TOPOLOGY_MISMATCH'),
-        ...(isLiteBusError(error) ? { reason: error.message } : {}),
-      }),
+      lossReason: () => lastFault,
       drain: () =>
         expectsLastReceives() || (request.holdsMany !== true && [...held].some(isLastReceive))
           ? drain()

@@ -22,6 +22,7 @@ interface Member {
     start(): unknown
     stop(budget: StopBudget): Promise<EngineReport>
     probe(): Promise<void>
+    degradedBy?(): string | undefined
   }
   readonly graceMs?: number | undefined
   readonly abortWaitMs?: number | undefined
@@ -76,6 +77,7 @@ export function enginePart(
       async probe() {
         after?.probe()
         await Promise.all(members.map(({ engine }) => engine.probe()))
+        return { degradedBy: members.flatMap(({ engine }) => engine.degradedBy?.() ?? [])[0] }
       },
       async stop(budget) {
         const reports = await Promise.all(members.map((member) => stop(member, budget)))

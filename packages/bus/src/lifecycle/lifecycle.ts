@@ -87,7 +87,7 @@ export function createLifecycle<TTransaction>(
     stop: () => (isBorrower ? undefined : transport.close()),
     async probe() {
       await transport.probe()
-      return watch?.findings().some(({ severity }) => severity === 'error') === true ? 'degraded' : undefined
+      return { degradedBy: watch?.findings().find(({ severity }) => severity === 'error')?.problem }
     },
   }
   // In start order: dependencies first.

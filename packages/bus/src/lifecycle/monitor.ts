@@ -79,7 +79,10 @@ export function createMonitor<TTransaction>(
 
   const checkHealth = async (): Promise<void> => {
     const { parts } = await health()
-    down = parts.filter(({ status }) => status === 'down')
+    // A reason changes with each attempt, and every change is written to the registry.
+    down = parts
+      .filter(({ status }) => status === 'down')
+      .map(({ name, status, error }) => ({ name, status, ...(error !== undefined && { error }) }))
   }
   const readSurvey = async (): Promise<Survey> => {
     if (source === undefined) return { causes: [] }

@@ -166,6 +166,8 @@ export interface StopReport {
 export interface Subscription {
   /** Current state. */
   readonly state: SubscriptionState
+  /** Why it is recovering, if that is known. The text has no credentials. */
+  readonly reason?: string | undefined
   /** Stops handing out deliveries; those in flight can still be settled. Resolves once no more will come. */
   pause(): Promise<void>
   /** Resumes handing out deliveries. */

@@ -6,7 +6,7 @@ import {
   type ServiceInstance,
   type TransportPublisher,
 } from '@litebus/core/adapter'
-import { withTimeoutOr } from '@litebus/core/internal'
+import { isMissingPermission, withTimeoutOr } from '@litebus/core/internal'
 import { startTasks, type Task } from '../../lifecycle/tasks.ts'
 import { valuesOf, type BusPlan } from '../../plan.ts'
 import { findAbandonedStreams } from './abandoned-streams.ts'
@@ -159,7 +159,11 @@ export function createTopologyWatch<TTransaction>(
     } catch (error) {
       if (!isLiteBusError(error, 'TOPOLOGY_MISMATCH')) throw error
       mismatches += 1
-      found.objects = [changedObject(error.message, mode === 'create')]
+      found.objects = [
+        isMissingPermission(error)
+          ? deniedCheck(error.message)
+          : changedObject(error.message, mode === 'create'),
+      ]
       logFindings()
       if (mode !== 'create') return lostQueues?.findMissing()
       await inspect()
@@ -249,6 +253,15 @@ export function createTopologyWatch<TTransaction>(
       telemetry,
     }),
     findings,
+  }
+}
+
+function deniedCheck(refusal: string): Finding {
+  return {
+    check: 'queues',
+    severity: 'error',
+    problem: `The objects on the broker can no longer be checked: ${refusal.replace(/;[^;]*$/u, '')}.`,
+    remedy: 'Restore the permission or the credentials of the service.',
   }
 }
 

@@ -30,13 +30,19 @@ const explained: ReadonlySet<string> = new Set([
 
 const maxReasonLength = 500
 
+/** The text of an error, if its code marks that as safe to log. Never throws. */
+export function loggableText(error: unknown): string | undefined {
+  try {
+    return isLiteBusError(error) && explained.has(error.code)
+      ? error.message.slice(0, maxReasonLength)
+      : undefined
+  } catch {
+    return undefined
+  }
+}
+
 /** The log fields of an error: its type, and its text if the code marks that as safe to log. Never throws. */
 export function errorFields(error: unknown): LogFields {
-  const fields = { error: errorType(error) }
-  try {
-    if (!isLiteBusError(error) || !explained.has(error.code)) return fields
-    return { ...fields, reason: error.message.slice(0, maxReasonLength) }
-  } catch {
-    return fields
-  }
+  const reason = loggableText(error)
+  return { error: errorType(error), ...(reason !== undefined && { reason }) }
 }

@@ -73,12 +73,25 @@ export function isMissingResource(error: Error): boolean {
   return missing in error
 }
 
+const denied = Symbol.for('@litebus/missing-permission')
+
 /** The broker denied a request to create or inspect an object of a service. */
 export function missingPermission(permission: string, name: string): TopologyMismatchError {
-  return new TopologyMismatchError(
+  const error = new TopologyMismatchError(
     `expected the permission ${permission} for ${name}, found that the broker denies access; grant it, or create the ` +
       "objects that bus.topology() lists and set the bus option topology: 'verify' (reads only) or 'assume' (no check)",
   )
+  return asMissingPermission(error)
+}
+
+/** Marks an error for {@link isMissingPermission}. */
+export function asMissingPermission(error: TopologyMismatchError): TopologyMismatchError {
+  return Object.defineProperty(error, denied, { value: true })
+}
+
+/** Whether the broker has denied access, which says nothing about the object. */
+export function isMissingPermission(error: Error): boolean {
+  return denied in error
 }
 
 /** An existing object has a setting that can lose or reorder messages. */

@@ -1,3 +1,4 @@
+import { loggableText } from '../../api/errors/error-type.ts'
 import { OptionsError, TransportUnavailableError } from '../../api/errors/errors.ts'
 import { isLiteBusError } from '../../api/errors/litebus-error.ts'
 import { optional, type OptionShape } from '../../util/options/option-rules.ts'
@@ -56,6 +57,8 @@ export interface SubscriptionDriver<Ref> extends SettlementDriver<Ref> {
   isAlive?(): Promise<boolean> | boolean
   /** Classifies an `attach` error. @defaultValue `missing` for a `TopologyMismatchError`, otherwise retryable */
   explain?(error: unknown): AttachFailure
+  /** Why consuming has ended, for health checks; without credentials. A failed `attach` takes precedence. */
+  lossReason?(): string | undefined
   /** Called on each state change, before the subscriber is notified. */
   onState?(state: SubscriptionState): void
 }
@@ -178,7 +181,12 @@ export interface ManagedSubscription<Ref> extends Subscription {
 
 /** Classifies an attach error when the driver has no `explain`. */
 function defaultFailure(error: unknown): AttachFailure {
-  return { error: error as Error, missing: isLiteBusError(error, 'TOPOLOGY_MISMATCH') }
+  const reason = loggableText(error)
+  return {
+    error: error as Error,
+    missing: isLiteBusError(error, 'TOPOLOGY_MISMATCH'),
+    ...(reason !== undefined && { reason }),
+  }
 }
 
 /**
@@ -214,6 +222,7 @@ export function createSubscription<Ref>(given: ManagedSubscriptionOptions<Ref>):
   let revokedWhileStopping = 0
   let watch: Timer | undefined
   let closed = false
+  let attachReason: string | undefined
 
   const isOver = (): boolean => over.signal.aborted
   const isWanted = (): boolean => !isOver() && !paused && !attached
@@ -261,6 +270,7 @@ export function createSubscription<Ref>(given: ManagedSubscriptionOptions<Ref>):
   const attach = async (lost: AbortSignal | undefined): Promise<void> => {
     const began = generation
     await askToAttach(lost)
+    attachReason = undefined
     if (isOver()) {
       if (!keepsAttachedWhileStopping) await detach()
       // An earlier close() did not cover what this late attach opened: close again.
@@ -296,6 +306,7 @@ export function createSubscription<Ref>(given: ManagedSubscriptionOptions<Ref>):
         // An attach that failed because its connection was lost is retried without classifying the error.
         if (lost?.aborted !== true) {
           const { error: reported, reason, missing, final = false } = explain(error)
+          attachReason = reason
           missingSince = missing ? (missingSince ?? clock.monotonic()) : undefined
           if (
             final ||
@@ -384,6 +395,9 @@ export function createSubscription<Ref>(given: ManagedSubscriptionOptions<Ref>):
     ended: ended.signal,
     get state() {
       return state
+    },
+    get reason() {
+      return state === 'recovering' ? (attachReason ?? driver.lossReason?.()) : undefined
     },
     get maxInFlight() {
       return ledger.maxInFlight
