@@ -109,6 +109,14 @@ export interface FetchedBatch {
   readonly records: readonly FetchedRecord[]
 }
 
+/** Offsets of a partition that hold no record to deliver. */
+export interface EmptyRange {
+  readonly partition: number
+  readonly from: bigint
+  /** The offset after the range. */
+  readonly to: bigint
+}
+
 /** An offset to commit. */
 export interface OffsetToCommit extends CommittedOffset {
   /** The partition. */
@@ -126,6 +134,8 @@ export interface MembershipEvents {
   readonly onRebalancing: () => Promise<void>
   /** Records came. The partition is not fetched again before the promise is settled. */
   readonly onRecords: (batch: FetchedBatch) => Promise<void>
+  /** The client has read past offsets that no batch reports. The records before them may come later. */
+  readonly onEmptyRange: (range: EmptyRange) => void
   /** The broker answered. */
   readonly onAnswer: () => void
   /** A connection was lost; the client opens it again and stays in the group if it can. */

@@ -13,6 +13,17 @@ export function safeText(error: unknown, options: Pick<ResolvedKafkaOptions, 'cl
   )
 }
 
+/** Why a membership has ended or could not begin, with the remedy where the broker's text has none. */
+export function membershipFault(
+  error: unknown,
+  options: Pick<ResolvedKafkaOptions, 'clientOptions'>,
+): string {
+  const text = safeText(error, options)
+  return /inconsistent group protocol|supported protocols are incompatible/iu.test(text)
+    ? `${text}; KafkaJS and Confluent's client cannot share a group, nor can different assignors: stop its other members first`
+    : text
+}
+
 /** The topic does not exist. */
 export function missingTopic(topic: string): TopologyMismatchError {
   return new TopologyMismatchError(

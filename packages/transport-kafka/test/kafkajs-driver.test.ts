@@ -55,6 +55,7 @@ async function askedFor(
         onRebalancing: () => Promise.resolve(),
         onRecords: () => Promise.resolve(),
         onAnswer: nothing,
+        onEmptyRange: nothing,
         onConnectionLost: nothing,
         onEnded: nothing,
       },

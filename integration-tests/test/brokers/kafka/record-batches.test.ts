@@ -1,8 +1,7 @@
-import { zstdCompressSync, zstdDecompressSync } from 'node:zlib'
 import { expect, it } from '@jest/globals'
 import { isLiteBusError } from '@litebus/core'
 import { kafkaTransport } from '@litebus/transport-kafka'
-import kafkajs, { type Message, type Transaction } from 'kafkajs'
+import type { Message, Transaction } from 'kafkajs'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 import {
   brokersOf,
@@ -10,13 +9,19 @@ import {
   kafkaClient,
   withKafkaAdmin,
 } from '../../../support/services/kafka/kafka-client.ts'
-import { eventually, type KafkaService } from '../../../support/services/index.ts'
+import { eventually, until, type KafkaService } from '../../../support/services/index.ts'
 
 /** A topic of one partition, with what a subscription to it is handed. */
-async function arrange(kafka: KafkaService, resources: AsyncDisposableStack) {
+async function arrange(kafka: KafkaService, resources: AsyncDisposableStack, codec = 'producer') {
   const space = resources.use(await kafka.createTopics())
   const topic = `${space.prefix}topic`
-  await withKafkaAdmin(space.url, (admin) => createKafkaTopic(admin, { topic, numPartitions: 1 }))
+  await withKafkaAdmin(space.url, (admin) =>
+    createKafkaTopic(admin, {
+      topic,
+      numPartitions: 1,
+      configEntries: [{ name: 'compression.type', value: codec }],
+    }),
+  )
   const texts: string[] = []
   const failures: unknown[] = []
   const subscribe = () =>
@@ -35,10 +40,10 @@ async function arrange(kafka: KafkaService, resources: AsyncDisposableStack) {
     resources.defer(() => producer.disconnect())
     return producer.transaction()
   }
-  const send = async (messages: Message[], compression = kafkajs.CompressionTypes.None) => {
+  const send = async (messages: Message[]) => {
     const producer = kafkaClient(space.url).producer()
     await producer.connect()
-    await producer.send({ topic, messages, compression })
+    await producer.send({ topic, messages })
     await producer.disconnect()
   }
   return { topic, texts, failures, subscribe, begin, send }
@@ -65,18 +70,20 @@ await describeWithServices('record batches of a Kafka topic', ['kafka'], ({ kafk
     expect(texts).toEqual(['last'])
   }, 60_000)
 
+  it('are read where the broker has compressed them with zstd', async () => {
+    await using resources = new AsyncDisposableStack()
+    const { texts, subscribe, send } = await arrange(kafka, resources, 'zstd')
+    const values = ['small', 'large'.repeat(100_000)]
+    await send(values.map((value) => ({ value })))
+    await subscribe()
+    await until(() => texts.length === values.length)
+    expect(texts).toEqual(values)
+  })
+
   it('fail the subscription when KafkaJS has no codec for them, with an error that says what to do', async () => {
     await using resources = new AsyncDisposableStack()
-    const { texts, failures, subscribe, send } = await arrange(kafka, resources)
-    const { CompressionCodecs: codecs, CompressionTypes } = kafkajs
-    const missing = codecs[CompressionTypes.ZSTD] as () => unknown
-    codecs[CompressionTypes.ZSTD] = () => ({
-      compress: (encoder: { readonly buffer: Buffer }) => Promise.resolve(zstdCompressSync(encoder.buffer)),
-      decompress: (buffer: Buffer) => Promise.resolve(zstdDecompressSync(buffer)),
-    })
-    await send([{ value: 'x' }], CompressionTypes.ZSTD).finally(() => {
-      codecs[CompressionTypes.ZSTD] = missing
-    })
+    const { texts, failures, subscribe, send } = await arrange(kafka, resources, 'lz4')
+    await send([{ value: 'x' }])
     // The first fetch may fail before the subscription is handed out.
     await subscribe().catch((error: unknown) => failures.push(error))
     await eventually(
@@ -87,7 +94,7 @@ await describeWithServices('record batches of a Kafka topic', ['kafka'], ({ kafk
     )
     expect(isLiteBusError(failures[0], 'TOPOLOGY_MISMATCH')).toBe(true)
     expect([String(failures[0]), texts]).toEqual([
-      expect.stringMatching(/ZSTD.*register it in CompressionCodecs/u),
+      expect.stringMatching(/LZ4.*register it in CompressionCodecs/u),
       [],
     ])
   }, 60_000)

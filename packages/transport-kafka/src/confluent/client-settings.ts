@@ -1,4 +1,3 @@
-import type { Logger } from '@litebus/core'
 import type { ResolvedKafkaOptions } from '../options.ts'
 import { consumerMetadataMaxAgeMs } from '../kafkajs/client-settings.ts'
 
@@ -53,7 +52,7 @@ export function producerSettings(options: ResolvedKafkaOptions, logger: object):
     'enable.idempotence': true,
     'enable.gapless.guarantee': true,
     acks: -1,
-    kafkaJS: { allowAutoTopicCreation: false, ...logging(logger), ...block },
+    kafkaJS: { allowAutoTopicCreation: false, ...commonBlock(logger), ...block },
   }
 }
 
@@ -78,12 +77,13 @@ export function consumerSettings(
     'topic.metadata.refresh.interval.ms': consumerMetadataMaxAgeMs,
     ...own,
     'enable.auto.commit': false,
+    'enable.partition.eof': true,
+    'auto.offset.reset': 'earliest',
     kafkaJS: {
       allowAutoTopicCreation: false,
-      fromBeginning: true,
       maxWaitTimeInMs: fetchMaxWaitMs,
       ...(isClassic ? { sessionTimeout: sessionTimeoutMs, heartbeatInterval: heartbeatIntervalMs } : {}),
-      ...logging(logger),
+      ...commonBlock(logger),
       ...block,
       groupId: group,
       autoCommit: false,
@@ -93,28 +93,10 @@ export function consumerSettings(
 
 /** Settings for an admin client. */
 export function adminSettings(options: ResolvedKafkaOptions, logger: object): ClientSettings {
-  return { ...common(options), kafkaJS: logging(logger) }
+  return { ...common(options), kafkaJS: commonBlock(logger) }
 }
 
-function logging(logger: object): ClientSettings {
-  return { logLevel: warnings, logger }
-}
-
-/** Adapts the logger for this client. Its output is logged at debug level; the adapter logs what matters itself. */
-export function clientLogger(logger: Logger, onError: (line: string) => void = () => undefined): object {
-  const say = (line: unknown): void => {
-    logger.debug('the Kafka client says', { line: String(line) })
-  }
-  const made = {
-    debug: () => undefined,
-    info: () => undefined,
-    warn: say,
-    error(line: unknown) {
-      say(line)
-      onError(String(line))
-    },
-    setLogLevel: () => undefined,
-    namespace: (): object => made,
-  }
-  return made
+/** The `kafkaJS` block of all clients. With retries, one connect would occupy a thread for over a minute. */
+function commonBlock(logger: object): ClientSettings {
+  return { logLevel: warnings, logger, retry: { retries: 0 } }
 }

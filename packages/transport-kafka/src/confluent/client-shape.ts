@@ -81,7 +81,7 @@ export interface ConfluentAdmin {
     topics: { topic: string; numPartitions: number }[]
     timeout?: number
   }): Promise<boolean>
-  /** The members of groups. @defaultValue they are not known */
+  /** @deprecated It is no longer called. */
   describeGroups?(
     groups: string[],
     options?: { timeout?: number },

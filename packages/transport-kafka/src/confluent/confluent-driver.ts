@@ -1,45 +1,54 @@
-import { createAdminCalls } from '../admin-calls.ts'
 import { WriteFailures, type KafkaDriver, type KafkaDriverProducer } from '../driver.ts'
 import { missingTopic } from '../errors.ts'
 import type { KafkaJsMessage } from '../kafkajs/client-shape.ts'
 import { messageOf } from '../kafkajs/records.ts'
 import type { ResolvedKafkaOptions } from '../options.ts'
-import { adminSettings, clientLogger, consumerSettings, producerSettings } from './client-settings.ts'
+import { createAdminQueue } from './admin-queue.ts'
+import { createClientLog } from './client-log.ts'
+import { adminSettings, consumerSettings, producerSettings } from './client-settings.ts'
 import type { ConfluentKafka, ConfluentProducer } from './client-shape.ts'
-import { isAnswer, isMissingTopic, protocolErrorOf, refusalOf } from './confluent-errors.ts'
+import { isMissingTopic, protocolErrorOf, refusalOf } from './confluent-errors.ts'
 import { joinGroup } from './membership.ts'
+import { createThreadShare, type Semaphore } from './thread-share.ts'
 
 /** `@confluentinc/kafka-javascript`. */
 export function createConfluentDriver(options: ResolvedKafkaOptions, kafka: ConfluentKafka): KafkaDriver {
   const timeout = options.connectTimeoutMs
-  const logger = clientLogger(options.logger)
-  const limits = { clock: options.clock, limitMs: options.joinTimeoutMs }
-  const admin = createAdminCalls({
-    make: () => kafka.admin(adminSettings(options, logger)),
-    isAnswer,
-    limits,
+  const { clock, logger } = options
+  const clientLogger = createClientLog(options)
+  const inThread = createThreadShare()
+  const admin = createAdminQueue({
+    make: (onError) => kafka.admin(adminSettings(options, clientLogger(onError))),
+    inThread,
+    limits: { clock, limitMs: timeout },
   })
   return {
     async openProducer() {
-      const producer = kafka.producer(producerSettings(options, logger))
-      await producer.connect()
-      return producerOf(producer)
+      // In an outage, a connect would take another thread, and fail without the cause.
+      await admin.ping()
+      const producer = kafka.producer(producerSettings(options, clientLogger()))
+      await inThread(() => producer.connect())
+      return producerOf(producer, inThread)
     },
-    join: (request, events) =>
-      joinGroup({
+    async join(request, events) {
+      await admin.ping()
+      return joinGroup({
         request,
         events,
-        joining: limits,
+        inThread,
+        logger,
+        joining: { clock, limitMs: options.joinTimeoutMs },
         patienceMs: options.closeTimeoutMs,
         makeConsumer: ({ onRebalance, onStatistics, onError }) =>
           kafka.consumer({
-            ...consumerSettings(options, request.group, clientLogger(options.logger, onError)),
+            ...consumerSettings(options, request.group, clientLogger(onError)),
             rebalance_cb: onRebalance,
             stats_cb: ({ message }: { readonly message: string }) => {
               onStatistics(message)
             },
           }),
-      }),
+      })
+    },
     async createTopic(topic, settings) {
       const request = { topics: [{ topic, ...settings }], timeout }
       await admin.call((to) => to.createTopics?.(request) ?? Promise.reject(missingTopic(topic)))
@@ -61,14 +70,16 @@ export function createConfluentDriver(options: ResolvedKafkaOptions, kafka: Conf
     },
     // This client has no API for reading topic configuration.
     topicSetting: () => Promise.resolve(undefined),
-    countMembers: (group) =>
-      admin.call(async (to) => (await to.describeGroups?.([group], { timeout }))?.groups[0]?.members.length),
+    // In 1.11.1, `describeGroups` ends the process with a segmentation fault if the broker reports an error for the group.
+    countMembers: () => Promise.resolve(undefined),
     async topicId(topic) {
       const topics = await admin.call((to) => to.fetchTopicMetadata({ topics: [topic], timeout }))
       return topics.find(({ name }) => name === topic)?.topicId?.base64
     },
     async committedOffsets({ group, topic }) {
-      const found = await admin.call((to) => to.fetchOffsets({ groupId: group, topics: [topic], timeout }))
+      const found = await admin.callCoordinator((to) =>
+        to.fetchOffsets({ groupId: group, topics: [topic], timeout }),
+      )
       const partitions = found.find(({ topic: name }) => name === topic)?.partitions ?? []
       return new Map(
         partitions
@@ -79,21 +90,24 @@ export function createConfluentDriver(options: ResolvedKafkaOptions, kafka: Conf
     },
     async offsetBounds(topic) {
       const found = await admin.call((to) => to.fetchTopicOffsets(topic, { timeout }))
+      // The client drops the error of a partition, and its offset of -1 would look like deleted records.
+      const unknown = found.find(({ low, high }) => low.startsWith('-') || high.startsWith('-'))
+      if (unknown !== undefined)
+        throw new Error(
+          `expected the offsets of partition ${String(unknown.partition)} of ${topic}, found none`,
+        )
       return new Map(
         found.map(({ partition, low, high }) => [partition, { first: BigInt(low), end: BigInt(high) }]),
       )
     },
     refusalOf,
-    async ping() {
-      await admin.call((to) => to.listTopics({ timeout }))
-      return undefined
-    },
+    ping: admin.ping,
     close: () => admin.close(),
   }
 }
 
 /** Sends each record in its own call: a failed call with several records does not report which were stored. */
-function producerOf(producer: ConfluentProducer): KafkaDriverProducer {
+function producerOf(producer: ConfluentProducer, inThread: Semaphore): KafkaDriverProducer {
   return {
     async write(topic, records) {
       const writes = await Promise.allSettled(
@@ -108,7 +122,7 @@ function producerOf(producer: ConfluentProducer): KafkaDriverProducer {
         ),
       )
     },
-    close: () => producer.disconnect(),
+    close: () => inThread(() => producer.disconnect()),
   }
 }
 

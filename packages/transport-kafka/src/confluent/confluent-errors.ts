@@ -43,6 +43,16 @@ export function isAnswer(error: unknown): boolean {
   return (codeOf(error) ?? 0) > 0
 }
 
+/**
+ * Whether an error text says that a consumer will receive nothing more: it is fenced, or the broker refuses it. The
+ * client's log has no error codes.
+ */
+export function endsMembership(text: string): boolean {
+  return /fatal error|fenced|authorization failed|inconsistent group protocol|invalid session timeout/iu.test(
+    text,
+  )
+}
+
 function codeOf(error: unknown): number | undefined {
   // A request to create topics fails with one error per topic.
   const { errors } = (error ?? {}) as { readonly errors?: readonly unknown[] }

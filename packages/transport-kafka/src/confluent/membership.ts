@@ -1,8 +1,20 @@
-import { withTimeout, withTimeoutOr, type Timeout } from '@litebus/core/internal'
+import { setMaxListeners } from 'node:events'
+import type { Logger } from '@litebus/core'
+import { untilAborted } from '@litebus/core/adapter'
+import {
+  inFreshContext,
+  warnOfMissingInternal,
+  withTimeout,
+  withTimeoutOr,
+  type Timeout,
+} from '@litebus/core/internal'
 import type { GroupTopic, KafkaMembership, MembershipEvents } from '../driver.ts'
 import { recordOf } from '../kafkajs/records.ts'
 import type { ConfluentBatchPayload, ConfluentConsumer } from './client-shape.ts'
+import { endsMembership } from './confluent-errors.ts'
 import { createConnectionWatch } from './connection-watch.ts'
+import { watchPartitionEnds } from './partition-ends.ts'
+import { createSemaphore, type Semaphore } from './thread-share.ts'
 
 /** Number of partitions whose batches may wait for buffer space concurrently. */
 const concurrentPartitions = 16
@@ -41,6 +53,9 @@ export interface MembershipSetup {
   readonly patienceMs: number
   /** Timeout for connecting and subscribing. */
   readonly joining: Timeout
+  /** Runs a call that occupies a thread. */
+  readonly inThread: Semaphore
+  readonly logger: Logger
 }
 
 /** Joins with a new consumer. The client rejoins by itself indefinitely, and reports fatal errors only in its log. */
@@ -50,11 +65,27 @@ export async function joinGroup({
   makeConsumer,
   patienceMs,
   joining,
+  inThread,
+  logger,
 }: MembershipSetup): Promise<KafkaMembership> {
   const assigned = new Set<number>()
   const paused = new Set<number>()
   const limits = { ...joining, limitMs: patienceMs }
+  const inTurn = createSemaphore(1)
   let left = false
+  /** Aborts when the present assignment ends. */
+  let generation = newGeneration()
+
+  /** One at a time: a disconnect frees the native client, even while a commit uses it. */
+  const call: Semaphore = (work, signal) => inTurn(() => inThread(work, signal), signal)
+  const leave = async (): Promise<void> => {
+    if (left) return
+    left = true
+    generation.abort()
+    // The client's lock is reentrant by async context. From within one of its callbacks, it would disconnect before its
+    // pending seeks have run, and they would end the process with an unhandled rejection.
+    await call(() => inFreshContext(() => consumer.disconnect()))
+  }
 
   const places = (partitions: Iterable<number>): { topic: string; partition: number }[] =>
     [...partitions].map((partition) => ({ topic, partition }))
@@ -65,7 +96,10 @@ export async function joinGroup({
    */
   const rewind = async (kept: readonly number[]): Promise<void> => {
     if (kept.length === 0) return
-    const committed = await withTimeout(consumer.committed(places(kept), patienceMs), limits)
+    const committed = await withTimeout(
+      call(() => consumer.committed(places(kept), patienceMs), generation.signal),
+      limits,
+    )
     for (const { partition, offset } of committed) {
       const isKnown = offset !== null && !offset.startsWith('-')
       consumer.seek({ topic, partition, offset: isKnown ? offset : beginning })
@@ -77,6 +111,9 @@ export async function joinGroup({
     const partitions = changed.filter((one) => one.topic === topic).map(({ partition }) => partition)
     const isIncremental = consumer.rebalanceProtocol() === 'COOPERATIVE'
     await withTimeoutOr(events.onRebalancing(), limits, undefined)
+    // A commit that still waits for a thread could overwrite the offsets of the next owner.
+    generation.abort()
+    generation = newGeneration()
     if (!isIncremental) assigned.clear()
     const kept = [...assigned]
     for (const partition of partitions)
@@ -97,12 +134,11 @@ export async function joinGroup({
 
   const end = (error: unknown): void => {
     if (left) return
-    left = true
-    void consumer.disconnect().catch(() => undefined)
+    void leave().catch(() => undefined)
     events.onEnded(error)
   }
   const onError = (line: string): void => {
-    if (/fatal error|fenced/iu.test(line)) end(new Error(line))
+    if (endsMembership(line)) end(new Error(line))
   }
 
   const eachBatch = async (payload: ConfluentBatchPayload): Promise<void> => {
@@ -113,7 +149,7 @@ export async function joinGroup({
     const end = BigInt(batch.highWatermark)
     // Resolve the offset first, so that a pause or seek during buffering does not make the client redeliver the batch.
     payload.resolveOffset(last)
-    await events.onRecords({
+    const buffering = events.onRecords({
       partition: batch.partition,
       askedFor: undefined,
       first: batch.messages[0] === undefined ? undefined : BigInt(batch.messages[0].offset),
@@ -121,6 +157,8 @@ export async function joinGroup({
       end: end < next ? next : end,
       records: batch.messages.map(recordOf),
     })
+    // A disconnect waits for this callback, which must not in turn wait for the thread of that disconnect.
+    await untilAborted(buffering, generation.signal).catch(() => undefined)
   }
 
   const connections = createConnectionWatch({
@@ -139,7 +177,14 @@ export async function joinGroup({
     },
   })
   const start = async (): Promise<void> => {
-    await consumer.connect()
+    await call(() => consumer.connect(), generation.signal)
+    if (left) return
+    if (!watchPartitionEnds(consumer, events.onEmptyRange))
+      warnOfMissingInternal(logger, {
+        sdk: '@confluentinc/kafka-javascript',
+        internal: '_getInternalClient',
+        effect: 'a transaction marker that retention deletes is reported as a lost record',
+      })
     await consumer.subscribe({ topics: [topic] })
     await consumer.run({
       eachBatchAutoResolve: false,
@@ -147,22 +192,21 @@ export async function joinGroup({
       eachBatch,
     })
   }
-  await withTimeout(start(), joining, () => consumer.disconnect()).catch((error: unknown) => {
-    left = true
-    void consumer.disconnect().catch(() => undefined)
+  await withTimeout(start(), joining).catch((error: unknown) => {
+    void leave().catch(() => undefined)
     throw error
   })
 
   return {
     async commit(offsets) {
-      await consumer.commitOffsets(
-        offsets.map(({ partition, offset, metadata }) => ({
-          topic,
-          partition,
-          offset: String(offset),
-          metadata,
-        })),
-      )
+      const points = offsets.map((point) => ({ ...point, topic, offset: String(point.offset) }))
+      try {
+        await call(() => consumer.commitOffsets(points), generation.signal)
+      } catch (error) {
+        // The client reports a refused fetch only once, and drops that report if it follows records.
+        if (endsMembership(String(error))) end(error)
+        throw error
+      }
     },
     seek(partition, offset) {
       if (!left) consumer.seek({ topic, partition, offset: String(offset) })
@@ -177,10 +221,13 @@ export async function joinGroup({
       const waiting = partitions.filter((partition) => paused.delete(partition))
       if (!left && waiting.length > 0) consumer.resume([{ topic, partitions: waiting }])
     },
-    async leave() {
-      if (left) return
-      left = true
-      await consumer.disconnect()
-    },
+    leave,
   }
+}
+
+/** The batches of all partitions listen to its signal. */
+function newGeneration(): AbortController {
+  const controller = new AbortController()
+  setMaxListeners(0, controller.signal)
+  return controller
 }

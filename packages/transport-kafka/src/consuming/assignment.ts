@@ -1,6 +1,6 @@
 import type { DeliveryFacts, ReturnOptions, SendResult, SubscribeOptions } from '@litebus/core/adapter'
 import { maxBufferedBytes } from '@litebus/core/internal'
-import type { FetchedBatch, FetchedRecord } from '../driver.ts'
+import type { EmptyRange, FetchedBatch, FetchedRecord } from '../driver.ts'
 import type { Committer } from './committer.ts'
 import { readDelivery, readMessage } from './delivery-facts.ts'
 import { createKeyedLine } from './keyed-line.ts'
@@ -47,6 +47,11 @@ export interface Assignment {
   readonly committer: Committer
   /** Buffers a fetched batch. Returns false, buffering nothing, if it does not start at the partition's position. */
   take(batch: FetchedBatch): boolean
+  /**
+   * Moves a partition past the range if its position is within it. A commit that stayed before the range would look like
+   * a loss once retention has deleted it.
+   */
+  skip(range: EmptyRange): void
   /** The next deliverable record, round-robin across partitions; undefined if there is none. */
   next(nowMs: number): NextRecord | undefined
   /**
@@ -167,6 +172,14 @@ export function createAssignment(
       // A batch without records can still advance the committable offset.
       if (fresh.length === 0 && progress.dirty) committer.touch()
       return true
+    },
+    skip({ partition, from, to }) {
+      const known = partitions.get(partition)
+      if (known === undefined) return
+      const { position } = known.progress
+      if (position < from || position >= to) return
+      const end = known.end > to ? known.end : to
+      assignment.take({ partition, askedFor: position, first: position, next: to, end, records: [] })
     },
     next(nowMs) {
       for (let tried = 0; tried < numbers.length; tried += 1) {

@@ -2,12 +2,14 @@ import { isLiteBusError } from '@litebus/core'
 import { backoffDelayMs, brokerUnavailable, sleep, type SubscribeOptions } from '@litebus/core/adapter'
 import { withTimeout, withTimeoutOr } from '@litebus/core/internal'
 import type { GroupTopic, KafkaDriver } from '../driver.ts'
-import { missingTopic, safeText } from '../errors.ts'
+import { membershipFault, missingTopic } from '../errors.ts'
 import type { ResolvedKafkaOptions } from '../options.ts'
 import { openGroupSession, type GroupSession, type GroupSessionEvents } from './group-session.ts'
 
 /** A member of a consumer group that joins again, however often its session ends. */
 export interface GroupMember {
+  /** Why the last session ended or could not begin; undefined from the next assignment on. */
+  readonly fault: string | undefined
   /**
    * Joins, and resolves with the first assignment.
    *
@@ -37,6 +39,9 @@ export interface GroupMemberSetup {
   readonly events: Omit<GroupSessionEvents, 'onEnded'>
 }
 
+/** Failed joins at start that are not logged: the coordinator of a new cluster is still loading. */
+const quietJoins = 4
+
 /** A member that has not joined yet. */
 export function createGroupMember({
   options,
@@ -57,6 +62,7 @@ export function createGroupMember({
   let opening = new AbortController()
   /** Topic id seen at the last assignment. */
   let lastLog: string | undefined
+  let fault: string | undefined
 
   const isOver = (): boolean => over.signal.aborted
   const pauseBetween = (attempt: number): Promise<void> =>
@@ -71,6 +77,7 @@ export function createGroupMember({
         ...request,
       })
     lastLog = log
+    fault = undefined
     events.onReady(assignment)
   }
 
@@ -104,12 +111,16 @@ export function createGroupMember({
   const reopen = (error: unknown): void => {
     session = undefined
     if (isOver() || !started) return
-    logger.warn('the membership of the group has ended; it joins again', {
-      ...request,
-      reason: safeText(error, options),
-    })
+    fault = membershipFault(error, options)
+    logger.warn('the membership of the group has ended; it joins again', { ...request, reason: fault })
     shortSessions = clock.monotonic() - joinedAt < options.sessionTimeoutMs ? shortSessions + 1 : 0
     void keepTrying()
+  }
+
+  const afterFailedJoin = (error: unknown, attempt: number): Promise<void> => {
+    fault = membershipFault(error, options)
+    logger.warn('the group could not be joined; trying again', { ...request, attempt, reason: fault })
+    return pauseBetween(attempt)
   }
 
   const keepTrying = async (): Promise<void> => {
@@ -130,9 +141,7 @@ export function createGroupMember({
           fail(error)
           break
         }
-        const reason = safeText(error, options)
-        logger.warn('the group could not be joined; trying again', { ...request, attempt, reason })
-        await pauseBetween(attempt)
+        await afterFailedJoin(error, attempt)
       }
     }
     trying = false
@@ -146,7 +155,7 @@ export function createGroupMember({
         return await open()
       } catch (error) {
         if (isLiteBusError(error) || isOver() || clock.monotonic() >= deadline) throw error
-        await pauseBetween(attempt)
+        await (attempt <= quietJoins ? pauseBetween(attempt) : afterFailedJoin(error, attempt))
       }
     }
   }
@@ -172,6 +181,9 @@ export function createGroupMember({
   }
 
   return {
+    get fault() {
+      return fault
+    },
     async start() {
       try {
         if ((await driver.describeTopic(request.topic)) === undefined) throw missingTopic(request.topic)
@@ -179,7 +191,11 @@ export function createGroupMember({
       } catch (error) {
         over.abort()
         if (isLiteBusError(error)) throw error
-        throw brokerUnavailable(`cannot consume from ${request.topic}`, safeText(error, options), error)
+        throw brokerUnavailable(
+          `cannot consume from ${request.topic}`,
+          membershipFault(error, options),
+          error,
+        )
       }
       started = true
       if (session.ended) reopen(new Error('the session ended with its first assignment'))

@@ -1,6 +1,6 @@
 import { isLiteBusError } from '@litebus/core'
 import { backoffDelayMs, sleep, type SubscribeOptions } from '@litebus/core/adapter'
-import type { FetchedBatch, GroupTopic, KafkaDriver, KafkaMembership } from '../driver.ts'
+import type { EmptyRange, FetchedBatch, GroupTopic, KafkaDriver, KafkaMembership } from '../driver.ts'
 import { offsetOutOfRange, safeText } from '../errors.ts'
 import type { ResolvedKafkaOptions } from '../options.ts'
 import { assignPartitions } from './assign-partitions.ts'
@@ -67,10 +67,13 @@ export async function openGroupSession(setup: GroupSessionSetup): Promise<GroupS
   let suspended = false
   let generation = 0
   let preparing: Promise<void> = Promise.resolve()
+  /** The latest of each partition. */
+  const emptyRanges = new Map<number, EmptyRange>()
 
   const lose = (): void => {
     generation += 1
     suspended = false
+    emptyRanges.clear()
     const lost = assignment
     assignment = undefined
     lost?.committer.end()
@@ -99,6 +102,7 @@ export async function openGroupSession(setup: GroupSessionSetup): Promise<GroupS
         logger.info('partitions are assigned', { ...request, partitions: partitions.join(' ') })
         // Commit the start offset of a group that has none, so that records deleted before being read are detected.
         found.committer.touch()
+        for (const range of emptyRanges.values()) found.skip(range)
         first.resolve(undefined)
         events.onReady(found)
         // The client remembers what was paused in the assignment before.
@@ -136,6 +140,8 @@ export async function openGroupSession(setup: GroupSessionSetup): Promise<GroupS
     const known = mine?.partitions.get(partition)
     if (mine === undefined || known === undefined) return
     if (mine.take(batch)) {
+      const range = emptyRanges.get(partition)
+      if (range !== undefined) mine.skip(range)
       await events.onRecords(mine, partition)
       return
     }
@@ -150,7 +156,7 @@ export async function openGroupSession(setup: GroupSessionSetup): Promise<GroupS
     await putRight(membership, { partition, progress, lowest, highest })
   }
 
-  /** The client has committed the offset it reset to. Commits ours again, so that the gap stays detectable. */
+  /** The client may have committed the offset it reset to. Commits ours, so that the gap stays detectable. */
   const putRight = async (
     membership: KafkaMembership,
     { partition, progress, lowest, highest }: Gap,
@@ -182,6 +188,10 @@ export async function openGroupSession(setup: GroupSessionSetup): Promise<GroupS
           reason: safeText(error, options),
         })
       }
+    },
+    onEmptyRange(range) {
+      emptyRanges.set(range.partition, range)
+      assignment?.skip(range)
     },
     onAnswer: answered,
     onConnectionLost() {
@@ -232,7 +242,13 @@ export async function openGroupSession(setup: GroupSessionSetup): Promise<GroupS
   }
 
   const membership = await joined
-  await first.promise
+  try {
+    await first.promise
+  } catch (error) {
+    // A refused start closes the transport. A member that had not left by then would hold up the group until it expires.
+    await leave().catch(() => undefined)
+    throw error
+  }
   return {
     get ended() {
       return over.signal.aborted

@@ -150,6 +150,7 @@ export async function startKafkaSubscription(
     onDelivery: setup.onDelivery,
     driver: {
       attach: () => member.start(),
+      lossReason: () => member.fault,
       // Nothing to do: unstarted records stay in their partitions, and the consumer stays in its group while paused.
       detach: () => undefined,
       giveBack: () => undefined,

@@ -1,5 +1,5 @@
 import type { FetchedBatch } from '../driver.ts'
-import type { KafkaJsBatch, KafkaJsFetchedMessage } from './client-shape.ts'
+import type { KafkaJsBatch } from './client-shape.ts'
 import { recordOf } from './records.ts'
 
 /**
@@ -18,14 +18,13 @@ export function fetchedBatch(
   batch: KafkaJsBatch,
   { askedFor, next }: Pick<FetchedBatch, 'askedFor' | 'next'>,
 ): FetchedBatch {
-  const messages = withoutAborted(batch)
   return {
     partition: batch.partition,
     askedFor,
     first: offsetOf(batch.messages[0]?.offset),
     next,
     end: BigInt(batch.highWatermark),
-    records: messages.map(recordOf),
+    records: batch.messages.map(recordOf),
   }
 }
 
@@ -58,27 +57,4 @@ export function emptyBatch({ partition, firstOffset, lastOffset, highWatermark }
 /** Parses a decimal offset. */
 export function offsetOf(digits: string | undefined): bigint | undefined {
   return digits === undefined ? undefined : BigInt(digits)
-}
-
-/**
- * Filters out records of aborted transactions, which KafkaJS delivers when several such transactions overlap, or from a
- * record whose key is four zero bytes onward. Only transactions whose abort marker is in the same fetch can be
- * detected.
- */
-function withoutAborted({ messages, rawMessages = [] }: KafkaJsBatch): readonly KafkaJsFetchedMessage[] {
-  if (!rawMessages.some(isAbortMarker)) return messages
-  const aborted = new Set<KafkaJsFetchedMessage>()
-  /** By producer id: whether its transaction at the current record was aborted. Filled by scanning backwards. */
-  const aborting = new Map<string, boolean>()
-  for (const message of rawMessages.toReversed()) {
-    const { producerId = '', inTransaction = false } = message.batchContext ?? {}
-    if (message.isControlRecord === true) aborting.set(producerId, isAbortMarker(message))
-    else if (inTransaction && aborting.get(producerId) === true) aborted.add(message)
-  }
-  return messages.filter((message) => !aborted.has(message))
-}
-
-/** Key of a control record: version and kind, two bytes each; kind 0 is an abort. */
-function isAbortMarker({ isControlRecord, key }: KafkaJsFetchedMessage): boolean {
-  return isControlRecord === true && key?.[2] === 0 && key[3] === 0
 }

@@ -11,8 +11,10 @@ import { missingTopic } from '../errors.ts'
 import type { ResolvedKafkaOptions } from '../options.ts'
 import type { KafkaJsClient, KafkaJsProducer } from './client-shape.ts'
 import { adminSettings, consumerSettings, producerSettings } from './client-settings.ts'
+import { assertCodec } from './codecs.ts'
+import { createConsumer } from './consumer-requests.ts'
 import { isAnswer, protocolErrorOf, refusalOf } from './kafkajs-errors.ts'
-import { assertCodec, loadKafkaJs } from './load-kafkajs.ts'
+import { loadKafkaJs } from './load-kafkajs.ts'
 import { joinGroup } from './membership.ts'
 import { messageOf } from './records.ts'
 import { borrowClient, createClients, type KafkaJsClients } from './own-clients.ts'
@@ -27,7 +29,11 @@ export function createKafkaJsDriver(
   options: ResolvedKafkaOptions,
   given: KafkaJsClient | undefined,
 ): KafkaDriver {
-  if (given !== undefined) return driverOf(options, borrowClient(given))
+  if (given !== undefined) {
+    // Registers zstd. A client of a compatible package works without KafkaJS.
+    loadKafkaJs().catch(() => undefined)
+    return driverOf(options, borrowClient(given))
+  }
   let loading: Promise<KafkaDriver> | undefined
   const loaded = (): Promise<KafkaDriver> =>
     (loading ??= loadKafkaJs().then((kafkajs) => driverOf(options, createClients(options, kafkajs))))
@@ -98,7 +104,7 @@ function driverOf(options: ResolvedKafkaOptions, clients: KafkaJsClients): Kafka
         requestTimeoutMs: options.sessionTimeoutMs + answerMs,
         onLost: events.onConnectionLost,
       })
-      const consumer = consuming.client.consumer(consumerSettings(options, request.group))
+      const consumer = createConsumer(consuming, consumerSettings(options, request.group), options.logger)
       try {
         const joining = joinGroup(consumer, request, {
           events,

@@ -1,7 +1,7 @@
 import { isLiteBusError, type Failure } from '@litebus/core'
 import { publishFailures, type PublishOutcome, type TransportPublisher } from '@litebus/core/adapter'
 import { createLogThrottle, collectOutcomes, createPublishCall } from '@litebus/core/internal'
-import type { DescribedPartition, KafkaDriver } from '../driver.ts'
+import { WriteFailures, type DescribedPartition, type KafkaDriver } from '../driver.ts'
 import { safeText } from '../errors.ts'
 import type { ResolvedKafkaOptions } from '../options.ts'
 import { chainOf, OutstandingPublish, type KeyChain } from './key-chains.ts'
@@ -66,7 +66,10 @@ export function createKafkaPublisher(
         topics.forget(topic)
         const count = throttle(topic)
         if (count === 0) return
-        const cause = error instanceof ProducerUnavailable ? (error.cause ?? error) : error
+        const cause =
+          error instanceof ProducerUnavailable || error instanceof WriteFailures
+            ? (error.cause ?? error)
+            : error
         const fields = { topic, reason: safeText(cause, options), count, times: count }
         logger.warn('writes failed; the producer is replaced after each failure', fields)
       },

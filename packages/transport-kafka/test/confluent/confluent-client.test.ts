@@ -46,6 +46,19 @@ describe("Confluent's client", () => {
     await subscription.stop({ budgetMs: 0 })
   })
 
+  it('is asked again if it returns no offsets for a partition, which is no loss of records', async () => {
+    const { kafka } = fakeConfluent()
+    const ends = ['-1', '9']
+    const admin: typeof kafka.admin = (config) => ({
+      ...kafka.admin(config),
+      fetchOffsets: () => Promise.resolve([{ topic: 't', partitions: [{ partition: 0, offset: '5' }] }]),
+      fetchTopicOffsets: () => Promise.resolve([{ partition: 0, low: '0', high: ends.shift() ?? '' }]),
+    })
+    await using transport = kafkaTransport({ client: confluentClient({ ...kafka, admin }), groupId: 'own' })
+    const { state } = await transport.consumer.subscribe({ source: 't', maxInFlight: 1 }, () => undefined)
+    expect([state, ends]).toEqual(['consuming', []])
+  })
+
   it('leaves session timeout and heartbeat interval to the broker with the consumer group protocol', async () => {
     const { kafka, made } = fakeConfluent()
     await using transport = kafkaTransport({

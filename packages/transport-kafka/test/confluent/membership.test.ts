@@ -1,5 +1,8 @@
+import { AsyncLocalStorage } from 'node:async_hooks'
+import { EventEmitter } from 'node:events'
 import { describe, expect, it } from '@jest/globals'
 import { manualClock, type ManualClock } from '@litebus/conformance'
+import { silentLogger } from '@litebus/core'
 import type { ConfluentBatchPayload, ConfluentConsumer } from '../../src/confluent/client-shape.ts'
 import { joinGroup, type ConsumerListeners } from '../../src/confluent/membership.ts'
 import type { FetchedBatch, KafkaMembership } from '../../src/driver.ts'
@@ -58,6 +61,8 @@ async function arrange(
     request: { group: 'g', topic: 't' },
     joining: { clock, limitMs: 60_000 },
     patienceMs: 5000,
+    inThread: (work) => work(),
+    logger: silentLogger,
     makeConsumer(given) {
       listeners = given
       return consumer
@@ -74,6 +79,7 @@ async function arrange(
         return Promise.resolve()
       },
       onAnswer: () => log.push('answer'),
+      onEmptyRange: ({ from, to }) => log.push(`empty ${String(from)} to ${String(to)}`),
       onConnectionLost: () => log.push('lost'),
       onEnded: (error) => log.push(`ended ${String(error)}`),
     },
@@ -186,6 +192,48 @@ describe("a member of a group over Confluent's client", () => {
     log.length = 0
     membership.resume([1])
     expect(log).toEqual([])
+  })
+
+  it('reports the end of a partition as empty only after its last record and its deleted offsets', async () => {
+    let lowOffset = 0
+    const native = Object.assign(new EventEmitter(), { getWatermarkOffsets: () => ({ lowOffset }) })
+    const { log } = await arrange('EAGER', { _getInternalClient: () => native } as object)
+    const emit = (event: string, offset: number) => native.emit(event, { topic: 't', partition: 0, offset })
+    emit('data', 4)
+    emit('partition.eof', 5)
+    emit('data', 2)
+    emit('partition.eof', 6)
+    lowOffset = 9
+    emit('partition.eof', 10)
+    lowOffset = -1001
+    emit('partition.eof', 11)
+    expect(log).toEqual(['empty 5 to 6', 'empty 9 to 10'])
+  })
+
+  it('drops a commit that has not begun before a rebalance', async () => {
+    const answer = Promise.withResolvers<undefined>()
+    const { membership, rebalance } = await arrange('EAGER', { commitOffsets: () => answer.promise })
+    const commits = Promise.allSettled([membership.commit([]), membership.commit([])])
+    await rebalance(revoke, 0)
+    answer.resolve(undefined)
+    expect(await commits).toMatchObject([{ status: 'fulfilled' }, { status: 'rejected' }])
+  })
+
+  it('ends when the broker refuses a commit for lack of a permission', async () => {
+    const refusal = new Error('Broker: Topic authorization failed')
+    const { log, membership } = await arrange('EAGER', { commitOffsets: () => Promise.reject(refusal) })
+    await expect(membership.commit([])).rejects.toBe(refusal)
+    expect(log).toEqual(['disconnect', `ended ${String(refusal)}`])
+  })
+
+  it('disconnects outside the async context in which the client holds its lock', async () => {
+    const lock = new AsyncLocalStorage<'held'>()
+    const seen: unknown[] = []
+    const { membership } = await arrange('EAGER', {
+      disconnect: () => Promise.resolve(void seen.push(lock.getStore())),
+    })
+    await lock.run('held', () => membership.leave())
+    expect(seen).toEqual([undefined])
   })
 
   it('disconnects and reports a fatal client error once', async () => {

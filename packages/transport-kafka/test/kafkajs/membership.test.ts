@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals'
 import { isLiteBusError } from '@litebus/core'
+import { hideAborted } from '../../src/kafkajs/aborted-records.ts'
 import { joinFake, logged, type LoggedBatch } from '../support/fake-kafkajs-consumer.ts'
 
 /** A record batch with a long compacted tail, followed by another batch. */
@@ -36,7 +37,7 @@ describe('a group member over KafkaJS', () => {
     },
   )
 
-  it('filters out the records of a transaction aborted in the same fetch, which the client delivers', async () => {
+  it('skips the transactions that the broker lists as aborted, with or without their markers', async () => {
     const by = (producerId: string, inTransaction = true) => ({
       batchContext: { producerId, inTransaction },
     })
@@ -53,11 +54,16 @@ describe('a group member over KafkaJS', () => {
       logged(4, end(0, 'aborted')),
       logged(5, end(1, 'committed')),
       logged(6, by('aborted')),
-      logged(7, by('open')),
+      logged(7, by('unmarked')),
     ]
-    const { fetch, fetched } = await joinFake([{ first: 0, last: 7, left }])
+    const abortedTransactions = [
+      { producerId: 'unmarked', firstOffset: '7' },
+      { producerId: 'aborted', firstOffset: '0' },
+    ]
+    const { messages } = hideAborted({ messages: left, abortedTransactions })
+    const { fetch, fetched } = await joinFake([{ first: 0, last: 7, left: messages }])
     await fetch()
-    expect(fetched[0]?.records.map(({ offset }) => Number(offset))).toEqual([1, 3, 6, 7])
+    expect(fetched[0]?.records.map(({ offset }) => Number(offset))).toEqual([1, 3, 6])
   })
 
   it('ignores pause, resume and seek between a client crash and its crash event', async () => {

@@ -73,6 +73,7 @@ export async function joinFake(log: readonly LoggedBatch[] = [], start = 0) {
           return Promise.resolve()
         },
         onAnswer: () => undefined,
+        onEmptyRange: () => undefined,
         onConnectionLost: () => undefined,
         onEnded: (error) => ended.push(error),
       },
