@@ -41,7 +41,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        area: [model, storage, bus, transports, delivery, compatibility, packages, docs]
+        area: [model, storage, bus, transports, conditions, delivery, compatibility, packages, docs]
     runs-on: ubuntu-24.04
     timeout-minutes: 40
     steps:

@@ -28,6 +28,7 @@ const folders = {
     `packages/transport-*/test/${tiers}`,
     `integration-tests/test/${tiers}/{amqp,kafka,sqs,servicebus,postgres-transport,repository,services}`,
   ],
+  conditions: [`integration-tests/test/${tiers}/{conditions,kafka-clients}`],
   delivery: [`integration-tests/test/${tiers}/{consumer,ingress,redrive,end-to-end}`],
   compatibility: ['integration-tests/test/packaging/compatibility'],
   packages: ['packages/*/test/packaging', 'integration-tests/test/packaging/packages'],

@@ -1,10 +1,11 @@
 import { once } from 'node:events'
 import { connect, type AddressInfo } from 'node:net'
 import { createServer, type TLSSocket } from 'node:tls'
-import { generate } from 'selfsigned'
+import { selfSigned, type Certificate } from './certificate.ts'
 
 /** A server that speaks TLS to its clients and plain TCP to its target. */
 export interface TlsProxy extends AsyncDisposable {
+  readonly port: number
   /** Its self-signed certificate for 127.0.0.1. */
   readonly certificate: string
   /** A key pair that a client may present; the proxy trusts it. */
@@ -15,17 +16,21 @@ export interface TlsProxy extends AsyncDisposable {
   through(url: string): string
 }
 
-/** Starts one with fresh certificates; with `requireClient`, it takes only clients that present theirs. */
+/** Starts one, by default with a fresh certificate; with `requireClient`, it takes only clients that present theirs. */
 export async function startTlsProxy(
   target: { readonly port: number },
-  { requireClient = false }: { readonly requireClient?: boolean } = {},
+  {
+    requireClient = false,
+    certificate,
+  }: { readonly requireClient?: boolean; readonly certificate?: Certificate } = {},
 ): Promise<TlsProxy> {
-  const [own, client] = await Promise.all([selfSigned('litebus-test'), selfSigned('litebus-test-client')])
+  const own = certificate ?? (await selfSigned('litebus-test'))
+  const client = await selfSigned('litebus-test-client')
   const open = new Set<TLSSocket>()
   let handshakes = 0
   const listener = createServer(
     {
-      key: own.private,
+      key: own.key,
       cert: own.cert,
       ca: [client.cert],
       requestCert: requireClient,
@@ -52,7 +57,8 @@ export async function startTlsProxy(
   const { port } = listener.address() as AddressInfo
   return {
     certificate: own.cert,
-    client: { key: client.private, cert: client.cert },
+    port,
+    client,
     get handshakes() {
       return handshakes
     },
@@ -68,11 +74,4 @@ export async function startTlsProxy(
       await closed
     },
   }
-}
-
-function selfSigned(name: string): ReturnType<typeof generate> {
-  return generate([{ name: 'commonName', value: name }], {
-    keyType: 'ec',
-    extensions: [{ name: 'subjectAltName', altNames: [{ type: 7, ip: '127.0.0.1' }] }],
-  })
 }

@@ -1,9 +1,10 @@
-import { existsSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { chmod, mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises'
 import { createRequire } from 'node:module'
 import { delimiter, dirname, join } from 'node:path'
 import type { ConfluentKafka } from '@litebus/transport-kafka'
 import { cacheFolder } from '../cache-folder.ts'
+import { until } from '../eventually.ts'
 import { findProgram } from '../find-program.ts'
 import { runCommand } from '../run-command.ts'
 import { ServiceMissing } from '../services.ts'
@@ -17,6 +18,7 @@ export interface ConfluentPackage {
 const name = '@confluentinc/kafka-javascript'
 const version = '1.11.1'
 const builder = 'node-gyp@12.4.0'
+const buildMs = 1_800_000
 const programs = ['npm', 'make', 'c++', 'python3'] as const
 
 /**
@@ -31,8 +33,23 @@ export async function confluentPackage(): Promise<ConfluentPackage> {
 async function builtPackage(): Promise<string> {
   const cache = cacheFolder()
   const target = join(cache, `confluent-kafka-javascript-${version}-node-${process.versions.node}`)
-  if (!existsSync(target)) await build(cache, target)
+  // Test files start together, and one build is enough.
+  const lock = `${target}.lock`
+  await mkdir(cache, { recursive: true })
+  await until(() => existsSync(target) || takeLock(lock), { timeoutMs: buildMs, intervalMs: 1000 })
+  if (!existsSync(target)) await build(cache, target).finally(() => rm(lock, { force: true }))
   return packageIn(target)
+}
+
+/** Takes it unless a living process holds it. A race only costs a second build. */
+function takeLock(file: string): boolean {
+  try {
+    process.kill(Number.parseInt(readFileSync(file, 'utf8'), 10), 0)
+    return false
+  } catch {
+    writeFileSync(file, String(process.pid))
+    return true
+  }
 }
 
 function packageIn(folder: string): string {
@@ -46,7 +63,6 @@ async function build(cache: string, target: string): Promise<void> {
     throw new ServiceMissing(
       `NOT RUN: ${name}: install ${missing.join(', ')} to build it, or name where it is installed in LITEBUS_CONFLUENT_KAFKA`,
     )
-  await mkdir(cache, { recursive: true })
   const folder = await mkdtemp(join(cache, 'building-'))
   try {
     await writeFile(join(folder, 'package.json'), '{"private":true}')
@@ -62,7 +78,7 @@ async function build(cache: string, target: string): Promise<void> {
       [join(folder, 'node_modules', 'node-gyp', 'bin', 'node-gyp.js'), 'rebuild'],
       {
         cwd: packageIn(folder),
-        timeoutMs: 1_800_000,
+        timeoutMs: buildMs,
         env: {
           ...process.env,
           PATH: [await oneJob(folder), dirname(process.execPath), process.env.PATH].join(delimiter),

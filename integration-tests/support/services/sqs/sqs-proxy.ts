@@ -42,6 +42,8 @@ export interface SqsProxy extends AsyncDisposable {
   meet(action: string, ...faults: readonly SqsFault[]): void
   /** Every request of an action meets a fault, until it is called without one. */
   always(action: string, fault?: SqsFault): void
+  /** Refuses requests that have another session token. */
+  requireToken(token: string): void
   /** Skips time for the messages that were received here. Those whose visibility timeout ends become visible. */
   skip(ms: number): Promise<void>
   /** The shortest time for which one of those messages is still hidden; infinity if none is. */
@@ -55,7 +57,12 @@ export async function startSqsProxy(target: string): Promise<SqsProxy> {
   const next = new Map<string, SqsFault[]>()
   const lasting = new Map<string, SqsFault>()
   const rules = createSqsRules()
+  let token: string | undefined
 
+  const faultOf = ({ headers }: IncomingMessage, action: string): SqsFault | undefined =>
+    token !== undefined && headers['x-amz-security-token'] !== token
+      ? { kind: 'refuse', status: 403, code: 'InvalidClientTokenId' }
+      : (next.get(action)?.shift() ?? lasting.get(action))
   const passOn = async (request: IncomingMessage, body: JsonObject): Promise<SqsAnswer> => {
     const sent = Buffer.from(hideAstral(JSON.stringify(body)))
     const passed = httpRequest({
@@ -73,7 +80,7 @@ export async function startSqsProxy(target: string): Promise<SqsProxy> {
     const action = String(request.headers['x-amz-target']).split('.').at(-1) ?? ''
     const given = parse(await text(request))
     requests.push({ action, body: given })
-    const fault = next.get(action)?.shift() ?? lasting.get(action)
+    const fault = faultOf(request, action)
     if (fault?.kind === 'stall') return
     if (fault?.kind === 'refuse') {
       answerWith(response, refuse(fault.code, fault.status))
@@ -92,7 +99,7 @@ export async function startSqsProxy(target: string): Promise<SqsProxy> {
     const fields = new URLSearchParams(await text(request))
     const action = fields.get('Action') ?? ''
     requests.push({ action, body: Object.fromEntries(fields) })
-    const fault = next.get(action)?.shift() ?? lasting.get(action)
+    const fault = faultOf(request, action)
     if (fault?.kind === 'stall') return
     const { status, xml } =
       fault?.kind === 'refuse' ? refuseSns(fault.code, fault.status) : await askSns(target, fields)
@@ -125,6 +132,9 @@ export async function startSqsProxy(target: string): Promise<SqsProxy> {
     always(action, fault) {
       if (fault === undefined) lasting.delete(action)
       else lasting.set(action, fault)
+    },
+    requireToken(required) {
+      token = required
     },
     async skip(ms) {
       for (const expired of rules.skip(ms))
