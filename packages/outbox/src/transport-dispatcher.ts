@@ -85,7 +85,7 @@ export function createTransportDispatcher(
   /** The outcome of a publish does not say why the broker is unavailable. */
   const probeBroker = (): Promise<void> =>
     probe().catch((error: unknown) => {
-      if (!isLiteBusError(error, 'TRANSPORT_CLOSED') && !absence.isReported() && brokerThrottle() > 0)
+      if (!isLiteBusError(error, 'TRANSPORT_CLOSED') && brokerThrottle() > 0 && !absence.isReported())
         logger.warn('the broker is unavailable', { system: transport.system, ...errorFields(error) })
       throw error
     })

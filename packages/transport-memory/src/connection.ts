@@ -1,3 +1,4 @@
+import { unreachable } from './errors.ts'
 import type { ResolvedMemoryOptions } from './options.ts'
 
 /** The one connection of a memory transport. */
@@ -37,7 +38,11 @@ export function createMemoryConnection(options: ResolvedMemoryOptions): MemoryCo
   }
   const stopListening = board.onDrop(() => {
     cut()
-    clock.schedule(options.reconnectDelayMs, connect)
+    clock.schedule(options.reconnectDelayMs, () => {
+      if (!closed && !internals.reachable())
+        options.logger.warn('the connection is lost; trying again', { reason: unreachable().message })
+      connect()
+    })
   })
   connect()
 

@@ -81,7 +81,7 @@ export interface ConfluentAdmin {
     topics: { topic: string; numPartitions: number }[]
     timeout?: number
   }): Promise<boolean>
-  /** @deprecated It is no longer called. */
+  /** The members of groups. @deprecated It is no longer called. */
   describeGroups?(
     groups: string[],
     options?: { timeout?: number },
