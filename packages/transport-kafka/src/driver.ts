@@ -146,7 +146,7 @@ export interface MembershipEvents {
 
 /** A member of a consumer group. */
 export interface KafkaMembership {
-  /** Commits offsets for the present assignment; rejects where the broker did not confirm all of them. */
+  /** Commits offsets for the present assignment. It rejects if that fails, unless the driver repeats it by itself. */
   commit(offsets: readonly OffsetToCommit[]): Promise<void>
   /** Fetches a partition from an offset. */
   seek(partition: number, offset: bigint): void

@@ -1,16 +1,16 @@
 import { stat } from 'node:fs/promises'
 import { expect, test } from '@jest/globals'
-import type { Delivery } from '@litebus/core/adapter'
 import { confluentClient, kafkaTransport } from '@litebus/transport-kafka'
 import { startProxiedNode } from '../../../support/kafka/proxied-node.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
-import { createKafkaTopic, withKafkaAdmin } from '../../../support/services/kafka/kafka-client.ts'
+import { brokersOf, createKafkaTopic, withKafkaAdmin } from '../../../support/services/kafka/kafka-client.ts'
 import { eventually, until } from '../../../support/services/index.ts'
+import { keepLog } from '../../../support/transports/open-source.ts'
 
 await describeWithServices(
   'in an outage of Kafka, with @confluentinc/kafka-javascript,',
   ['startKafkaCluster', 'confluentPackage'],
-  ({ confluentPackage: { KafkaJS } }) => {
+  ({ startKafkaCluster, confluentPackage: { KafkaJS } }) => {
     test('a publish ends ambiguous, and the client may still deliver it when the broker is back', async () => {
       await using resources = new AsyncDisposableStack()
       const { node, address, proxy } = resources.use(await startProxiedNode())
@@ -47,35 +47,18 @@ await describeWithServices(
       expect(await publish('after')).toBe('confirmed')
     }, 90_000)
 
-    test('unanswered commits and probes leave a thread for files', async () => {
+    test('unanswered probes leave a thread for files', async () => {
       await using resources = new AsyncDisposableStack()
-      const { node, address, proxy } = resources.use(await startProxiedNode())
-      // No call ends by itself, so a full pool stays full.
-      const never = 280_000
-      const transport = resources.use(
-        kafkaTransport({
-          client: confluentClient(
-            new KafkaJS.Kafka({ kafkaJS: { brokers: [address], requestTimeout: never } }),
-          ),
-          groupId: (topic) => topic,
-          connectTimeoutMs: never,
-          sessionTimeoutMs: never,
-        }),
-      )
-      const topics = ['a', 'b', 'c', 'd', 'e']
-      const held: Delivery[] = []
-      for (const topic of topics) {
-        await withKafkaAdmin(node.url, (admin) => createKafkaTopic(admin, { topic, numPartitions: 1 }))
-        await transport.consumer.subscribe({ source: topic, maxInFlight: 1 }, (one) => held.push(one))
-        await transport.publisher.publish([
-          { destination: topic, messageId: topic, body: Buffer.from('{}'), headers: {} },
-        ])
-      }
-      await until(() => held.length === topics.length)
-
+      const { address, proxy } = resources.use(await startProxiedNode())
+      const client = confluentClient(new KafkaJS.Kafka({ kafkaJS: { brokers: [address] } }))
       proxy.stall()
-      const commits = Promise.all(held.map((delivery) => delivery.accept()))
-      const probes = Promise.all(topics.map((topic) => transport.probe(topic)))
+      // No call ends by itself, so a full pool stays full.
+      const probes = Array.from({ length: 5 }, () =>
+        resources
+          .use(kafkaTransport({ client, connectTimeoutMs: 280_000 }))
+          .probe('missing')
+          .catch(String),
+      )
       let reads = 0
       await until(() => {
         void stat('.').then(() => (reads += 1))
@@ -83,8 +66,25 @@ await describeWithServices(
       }).finally(() => {
         proxy.resume()
       })
-      await probes
-      expect(await commits).toEqual(topics.map(() => 'settled'))
+      expect(await Promise.all(probes)).toEqual(Array(5).fill(expect.stringContaining('found none')))
+    })
+
+    test('a commit that the broker refuses is logged and repeated', async () => {
+      await using cluster = await startKafkaCluster({
+        nodes: 1,
+        settings: { 'offset.metadata.max.bytes': '1' },
+      })
+      await withKafkaAdmin(cluster.url, (admin) => createKafkaTopic(admin, { topic: 't', numPartitions: 1 }))
+      const client = confluentClient(new KafkaJS.Kafka({ kafkaJS: { brokers: brokersOf(cluster.url) } }))
+      const { logger, text } = keepLog()
+      await using transport = kafkaTransport({ client, groupId: 'g', logger })
+      await transport.consumer.subscribe({ source: 't', maxInFlight: 1 }, () => undefined)
+      await eventually(
+        () => {
+          expect(text()).toMatch(/(?:could not be committed.*?metadata string too large.*?){2}/u)
+        },
+        { expectation: 'two refusals of the first commit' },
+      )
     })
   },
 )

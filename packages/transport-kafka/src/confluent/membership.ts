@@ -1,18 +1,13 @@
 import { setMaxListeners } from 'node:events'
 import type { Logger } from '@litebus/core'
-import { untilAborted } from '@litebus/core/adapter'
-import {
-  inFreshContext,
-  warnOfMissingInternal,
-  withTimeout,
-  withTimeoutOr,
-  type Timeout,
-} from '@litebus/core/internal'
-import type { GroupTopic, KafkaMembership, MembershipEvents } from '../driver.ts'
+import { sleep, untilAborted } from '@litebus/core/adapter'
+import { inFreshContext, withTimeout, withTimeoutOr, type Timeout } from '@litebus/core/internal'
+import type { GroupTopic, KafkaMembership, MembershipEvents, OffsetToCommit } from '../driver.ts'
 import { recordOf } from '../kafkajs/records.ts'
 import type { ConfluentBatchPayload, ConfluentConsumer } from './client-shape.ts'
 import { endsMembership } from './confluent-errors.ts'
 import { createConnectionWatch } from './connection-watch.ts'
+import { nativeConsumerOf } from './native-consumer.ts'
 import { watchPartitionEnds } from './partition-ends.ts'
 import { createSemaphore, type Semaphore } from './thread-share.ts'
 
@@ -21,6 +16,9 @@ const concurrentPartitions = 16
 
 /** Numbers of the two kinds of rebalance. */
 const rebalances = { assign: -175, revoke: -174 } as const
+
+/** Pause before a failed commit is repeated. */
+const recommitMs = 2000
 
 /** Special offset: the start of the partition. */
 const beginning = '-2'
@@ -60,7 +58,7 @@ export interface MembershipSetup {
 
 /** Joins with a new consumer. The client rejoins by itself indefinitely, and reports fatal errors only in its log. */
 export async function joinGroup({
-  request: { topic },
+  request: { group, topic },
   events,
   makeConsumer,
   patienceMs,
@@ -72,11 +70,14 @@ export async function joinGroup({
   const paused = new Set<number>()
   const limits = { ...joining, limitMs: patienceMs }
   const inTurn = createSemaphore(1)
+  /** The latest commit of each partition in the present assignment. */
+  const commits = new Map<number, OffsetToCommit>()
+  let recommitting: Promise<void> | undefined
   let left = false
   /** Aborts when the present assignment ends. */
   let generation = newGeneration()
 
-  /** One at a time: a disconnect frees the native client, even while a commit uses it. */
+  /** One at a time: a disconnect frees the native client, even while another call uses it. */
   const call: Semaphore = (work, signal) => inTurn(() => inThread(work, signal), signal)
   const leave = async (): Promise<void> => {
     if (left) return
@@ -111,9 +112,10 @@ export async function joinGroup({
     const partitions = changed.filter((one) => one.topic === topic).map(({ partition }) => partition)
     const isIncremental = consumer.rebalanceProtocol() === 'COOPERATIVE'
     await withTimeoutOr(events.onRebalancing(), limits, undefined)
-    // A commit that still waits for a thread could overwrite the offsets of the next owner.
+    // A commit that still waits could overwrite the offsets of the next owner.
     generation.abort()
     generation = newGeneration()
+    commits.clear()
     if (!isIncremental) assigned.clear()
     const kept = [...assigned]
     for (const partition of partitions)
@@ -139,6 +141,30 @@ export async function joinGroup({
   }
   const onError = (line: string): void => {
     if (endsMembership(line)) end(new Error(line))
+  }
+
+  /**
+   * Resolves when the client has queued the commit. The broker's answer comes with a later batch of records, which may
+   * in turn wait for this commit.
+   */
+  const commit: KafkaMembership['commit'] = (offsets) => {
+    for (const point of offsets) commits.set(point.partition, point)
+    const points = offsets.map((point) => ({ ...point, topic, offset: String(point.offset) }))
+    return inTurn(() => consumer.commitOffsets(points), generation.signal)
+  }
+  const recommit = async (reason: string): Promise<void> => {
+    const { signal } = generation
+    await sleep(joining.clock, recommitMs, signal)
+    recommitting = undefined
+    if (signal.aborted || commits.size === 0) return
+    logger.warn('offsets could not be committed; they are tried again', { group, topic, reason })
+    await commit([...commits.values()]).catch(() => undefined)
+  }
+  const onCommitted = (error?: { readonly message: string }): void => {
+    if (!error) return
+    // The client reports a refused fetch only once, and drops that report if it follows records.
+    onError(error.message)
+    recommitting ??= recommit(error.message)
   }
 
   const eachBatch = async (payload: ConfluentBatchPayload): Promise<void> => {
@@ -179,12 +205,9 @@ export async function joinGroup({
   const start = async (): Promise<void> => {
     await call(() => consumer.connect(), generation.signal)
     if (left) return
-    if (!watchPartitionEnds(consumer, events.onEmptyRange))
-      warnOfMissingInternal(logger, {
-        sdk: '@confluentinc/kafka-javascript',
-        internal: '_getInternalClient',
-        effect: 'a transaction marker that retention deletes is reported as a lost record',
-      })
+    const native = nativeConsumerOf(consumer, logger)
+    if (native !== undefined) watchPartitionEnds(native, events.onEmptyRange)
+    native?.on('offset.commit', onCommitted)
     await consumer.subscribe({ topics: [topic] })
     await consumer.run({
       eachBatchAutoResolve: false,
@@ -198,16 +221,7 @@ export async function joinGroup({
   })
 
   return {
-    async commit(offsets) {
-      const points = offsets.map((point) => ({ ...point, topic, offset: String(point.offset) }))
-      try {
-        await call(() => consumer.commitOffsets(points), generation.signal)
-      } catch (error) {
-        // The client reports a refused fetch only once, and drops that report if it follows records.
-        if (endsMembership(String(error))) end(error)
-        throw error
-      }
-    },
+    commit,
     seek(partition, offset) {
       if (!left) consumer.seek({ topic, partition, offset: String(offset) })
     },

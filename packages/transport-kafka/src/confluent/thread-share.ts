@@ -37,7 +37,7 @@ export function createSemaphore(slots: number): Semaphore {
 let ofProcess: Semaphore | undefined
 
 /**
- * Limits the calls that occupy a thread of Node's pool until a broker answers: connects, disconnects, commits and
+ * Limits the calls that occupy a thread of Node's pool until a broker answers: connects, disconnects and
  * lookups. Files, zlib and host name lookups need that pool too, so all transports together leave one thread free. Each
  * takes at most half of the pool, so that an outage of its cluster does not stop the others.
  */

@@ -219,11 +219,16 @@ describe("a member of a group over Confluent's client", () => {
     expect(await commits).toMatchObject([{ status: 'fulfilled' }, { status: 'rejected' }])
   })
 
-  it('ends when the broker refuses a commit for lack of a permission', async () => {
-    const refusal = new Error('Broker: Topic authorization failed')
-    const { log, membership } = await arrange('EAGER', { commitOffsets: () => Promise.reject(refusal) })
-    await expect(membership.commit([])).rejects.toBe(refusal)
-    expect(log).toEqual(['disconnect', `ended ${String(refusal)}`])
+  it('repeats the latest offsets after a failed commit, and ends if a permission is missing', async () => {
+    const native = new EventEmitter()
+    const { clock, log, membership } = await arrange('EAGER', { _getInternalClient: () => native } as object)
+    for (const offset of [1n, 2n]) await membership.commit([{ partition: 0, offset, metadata: '' }])
+    const [, latest] = log.splice(0)
+    for (const message of ['Local: Timed out', 'Broker: Topic authorization failed']) {
+      native.emit('offset.commit', { message })
+      await clock.advance(60_000)
+    }
+    expect(log).toEqual([latest, 'disconnect', 'ended Error: Broker: Topic authorization failed'])
   })
 
   it('disconnects outside the async context in which the client holds its lock', async () => {
