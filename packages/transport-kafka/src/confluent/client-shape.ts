@@ -85,7 +85,7 @@ export interface ConfluentAdmin {
   deleteTopics?(request: { topics: string[] }): Promise<unknown>
   /** Deletes groups. @defaultValue `litebus verify` leaves its groups */
   deleteGroups?(groups: string[]): Promise<unknown>
-  /** The members of groups. @defaultValue they are not known */
+  /** The members of groups. @deprecated It is no longer called. */
   describeGroups?(
     groups: string[],
     options?: { timeout?: number },
