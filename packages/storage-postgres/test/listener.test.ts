@@ -1,4 +1,6 @@
+import { EventEmitter } from 'node:events'
 import { describe, expect, it } from '@jest/globals'
+import { manualClock } from '@litebus/conformance'
 import { silentLogger, type Clock } from '@litebus/core'
 import { Listener, type ListenerClient } from '../src/signal/listener.ts'
 
@@ -165,4 +167,40 @@ describe('the listener of the work signal', () => {
       await listener.close()
     })
   })
+})
+
+it('takes a pooled connection for direct only after an echo between statements, and doubts the next one again', async () => {
+  let events = new EventEmitter()
+  let isBusy = true
+  let sessions = 0
+  const clock = manualClock()
+  const answer = () => Promise.resolve(true)
+  const listener = new Listener({
+    open: () =>
+      Object.assign((events = new EventEmitter()), {
+        connect: answer,
+        query: answer,
+        end: answer,
+        isPooled: answer,
+        isBusy: () => isBusy,
+      }),
+    channel: 'work',
+    clock,
+    logger: silentLogger,
+    notify: (payload) => Promise.resolve(events.emit('notification', { payload })),
+    onDirect: () => Promise.resolve(void (sessions += 1)),
+    onWork: () => undefined,
+    apart: (work) => work(),
+  })
+  listener.start()
+  await clock.advance(20_000)
+  expect(sessions).toBe(0)
+  isBusy = false
+  await clock.advance(20_000)
+  expect(sessions).toBe(1)
+  isBusy = true
+  events.emit('end')
+  await clock.advance(20_000)
+  expect([sessions, listener.isListening]).toEqual([1, true])
+  await listener.close()
 })

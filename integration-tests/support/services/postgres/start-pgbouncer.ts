@@ -11,6 +11,7 @@ import { postgresAccount } from './postgres-account.ts'
 /** Starts a PgBouncer in transaction mode in front of a database, which it enters as the user of the URL. */
 export async function startPgbouncer(
   databaseUrl: string,
+  overrides: Readonly<Record<string, string>> = {},
 ): Promise<Pick<ServiceNode, 'url' | typeof Symbol.asyncDispose>> {
   const program = findProgram('pgbouncer') ?? '/usr/sbin/pgbouncer'
   const target = new URL(databaseUrl)
@@ -18,6 +19,9 @@ export async function startPgbouncer(
   const home = await createOwnedHome('litebus-pgbouncer-')
   const password = target.password === '' ? '' : ` password='${decodeURIComponent(target.password)}'`
   const settings = join(home.path, 'pgbouncer.ini')
+  const lines = Object.entries({ pool_mode: 'transaction', max_client_conn: '500', ...overrides }).map(
+    (entry) => entry.join(' = '),
+  )
   await chmod(home.path, 0o755)
   await writeFile(
     settings,
@@ -28,8 +32,7 @@ listen_addr = 127.0.0.1
 listen_port = ${String(port)}
 unix_socket_dir =
 auth_type = any
-pool_mode = transaction
-max_client_conn = 500
+${lines.join('\n')}
 `,
   )
   const url = `postgres://anybody@127.0.0.1:${String(port)}${target.pathname}`

@@ -3,7 +3,7 @@ import { StoreUnavailableError, type Clock, type Logger } from '@litebus/core'
 import { absenceOf } from '@litebus/core/adapter'
 import { PoolGate } from './pool-gate.ts'
 import type { PostgresPool, PostgresPoolClient } from './postgres-client.ts'
-import { fullServerRemedy, isServerFull } from './translate-error.ts'
+import { fullServerRemedy, isServerFull, sqlStateOf } from './translate-error.ts'
 
 /** How a client is taken from a pool. */
 export interface CheckOutOptions {
@@ -83,7 +83,7 @@ export function shortageOf(pool: PostgresPool): ErrorOptions & { readonly remedy
         : '',
     }
   return {
-    remedy: `; the server allows no more connections (SQLSTATE 53300): ${fullServerRemedy}`,
+    remedy: `; the server allows no more connections (SQLSTATE ${String(sqlStateOf(refusal?.error))}): ${fullServerRemedy}`,
     cause: refusal?.error,
   }
 }

@@ -10,7 +10,8 @@ import { asAfterSwitchOver, SequenceBehindError } from '../schema/sequences.ts'
 const migrateFirst = 'call `schema.migrate()` of the storage before the service starts'
 
 /** What to do about a server that refuses further connections. */
-export const fullServerRemedy = "lower max of each instance's pool, or raise max_connections"
+export const fullServerRemedy =
+  "lower max of each instance's pool, or raise max_connections (max_client_conn in PgBouncer)"
 
 /** What to do about a pooler whose server connections are all in use. */
 export const fullPoolerRemedy =
@@ -68,9 +69,14 @@ export function sqlStateOf(error: unknown): string | undefined {
   return typeof code === 'string' && /^[0-9A-Z]{5}$/.test(code) && severity !== undefined ? code : undefined
 }
 
-/** Whether a connection was refused for the limit of the server, the database or the role. */
+/** Whether a connection was refused for the limit of the server, the database, the role or PgBouncer. */
 export function isServerFull(error: unknown): error is Error {
-  return sqlStateOf(error) === '53300'
+  const state = sqlStateOf(error)
+  // PgBouncer has one SQLSTATE for all its errors, and does not translate their texts.
+  return (
+    state === '53300' ||
+    (state === '08P01' && (error as Error).message.startsWith('no more connections allowed'))
+  )
 }
 
 /** Whether an error of {@link translateError} stands for a lock timeout. */
@@ -123,7 +129,7 @@ export function translateError(error: unknown, doing: string, detail = ''): unkn
     )
   }
   if (state === '23505') return takenBy(error) ?? error
-  const known = unavailable.find(([prefix]) => state.startsWith(prefix))
+  const known = unavailable.find(([prefix]) => (isServerFull(error) ? '53300' : state).startsWith(prefix))
   if (known !== undefined) {
     return new StoreUnavailableError(
       `expected to ${doing}, ${known[1]} (SQLSTATE ${state})${state === '28000' ? remedyFor(error) : detail}`,

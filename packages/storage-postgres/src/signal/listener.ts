@@ -13,6 +13,10 @@ export interface ListenerClient {
   connect(): Promise<unknown>
   /** Runs a statement. */
   query(text: string, values?: unknown[]): Promise<unknown>
+  /** Whether it leads to a pooler, in any mode. */
+  isPooled?(): Promise<boolean>
+  /** Whether a statement of any of its users is unanswered. */
+  isBusy?(): boolean
   /** Closes the connection. */
   end(): Promise<unknown>
   /** Replaces `end` at a stop, if others may share the connection. */
@@ -55,6 +59,7 @@ interface Connection {
   readonly client: ListenerClient
   /** Aborts when the connection is abandoned, which ends all waits on it. */
   readonly ended: AbortController
+  isPooled?: boolean
   /** Called with each test notification. */
   hear: (payload: string) => void
 }
@@ -67,6 +72,8 @@ export const announcementPrefix: string = `${echoPrefix}lead:`
 
 const heartbeatMs = 15_000
 const answerMs = 5_000
+/** Limit on the test notifications of one check, while they prove nothing. */
+const maxEchoes = 5
 const firstRetryMs = 250
 const longestRetryMs = 30_000
 /** A direct connection carries the signs of life of its process, so it is replaced sooner. */
@@ -82,7 +89,7 @@ export class Listener {
   #connection: Connection | undefined
   #timer: Timer | undefined
   #failures = 0
-  /** Whether the last test notification arrived. It holds for the next connection too, which so need not wait for the pool. */
+  /** Whether the last test notification arrived. Without a pooler, it holds for the next connection, which so need not wait for the pool. */
   #isDirect = false
 
   /** Does nothing before {@link Listener.start}. */
@@ -151,6 +158,10 @@ export class Listener {
     try {
       await this.#answered(connection, client.connect())
       await this.#answered(connection, client.query(`listen ${quote(channel)}`))
+      connection.isPooled =
+        client.isPooled !== undefined && (await this.#answered(connection, client.isPooled()))
+      // Its mode may have changed.
+      if (connection.isPooled) this.#isDirect = false
       if (this.#isDirect) await this.#announce(connection)
       await this.#check(connection)
     } catch (error) {
@@ -185,11 +196,13 @@ export class Listener {
    * Rejects when the connection does not answer, or a notification does not arrive. A failure to send the test
    * notification is ignored, since it does not involve the listener.
    */
-  async #check(connection: Connection): Promise<void> {
+  async #check(connection: Connection, echoes = 1): Promise<void> {
     const payload = echoPrefix + randomUUID()
-    const heard = new Promise<void>((resolve) => {
+    // While a statement runs, a pooler in transaction mode also passes on the notifications of its session.
+    const heard = new Promise<{ readonly isProof: boolean }>((resolve) => {
       connection.hear = (found) => {
-        if (found === payload) resolve()
+        if (found === payload)
+          resolve({ isProof: connection.isPooled !== true || connection.client.isBusy?.() !== true })
       }
     })
     await this.#answered(connection, connection.client.query('select 1'))
@@ -214,8 +227,9 @@ export class Listener {
       throw error
     }
     if (this.#isDirect) return
-    this.#isDirect = true
-    await this.#announce(connection)
+    this.#isDirect = (await heard).isProof
+    if (this.#isDirect) await this.#announce(connection)
+    else if (echoes < maxEchoes) await this.#check(connection, echoes + 1)
   }
 
   async #announce(connection: Connection): Promise<void> {

@@ -41,7 +41,8 @@ const silentTicks = 3
 const maxConfirmations = 3
 /** Limit on tracked owners; the oldest are evicted first. */
 const rememberedOwners = 100
-const insufficientPrivilege = '42501'
+/** `listen` may name a role without privileges on the tables, and its default isolation level may cause a conflict. */
+const statesForPool = new Set<string | undefined>(['42501', '40001'])
 const backendColumn = 'pg_backend_pid()::text as backend'
 
 /**
@@ -110,10 +111,7 @@ export class OwnerSession {
   async begin(direct: DirectConnection): Promise<void> {
     const session = this.#table.nextSession()
     this.#locked = session
-    const result = await direct.query(
-      `select pg_advisory_lock($1::bigint), set_config('default_transaction_isolation', 'read committed', false), ${backendColumn}`,
-      [session],
-    )
+    const result = await direct.query(`select pg_advisory_lock($1::bigint), ${backendColumn}`, [session])
     if (direct.ended.aborted || this.#isClosed) return
     const backend = backendOf(result)
     this.#connection = {
@@ -185,8 +183,7 @@ export class OwnerSession {
       connection.isRegistered ||= this.#trustedUntil === Infinity
       await this.#register(connection.session, (statement) =>
         connection.query(...statement(true)).catch((error: unknown) => {
-          // `listen` may name a role without privileges on the tables.
-          if (sqlStateOf(error) !== insufficientPrivilege) throw error
+          if (!statesForPool.has(sqlStateOf(error))) throw error
           return this.#writeThroughPool(statement)
         }),
       )

@@ -13,6 +13,8 @@ interface Session {
   connected?: Promise<unknown>
   /** The last statement. `pg` has deprecated its own queue. */
   last: Promise<unknown>
+  /** Statements that are queued or running. */
+  pending: number
 }
 
 const sessions = new Set<Session>()
@@ -44,7 +46,8 @@ export function sharedClient(
   const events = new EventEmitter()
   members.set(tablePrefix, events)
   const query: ListenerClient['query'] = (text, values) => {
-    const result = session.last.then(() => client.query(text, values))
+    session.pending += 1
+    const result = session.last.then(() => client.query(text, values)).finally(() => (session.pending -= 1))
     session.last = result.catch(() => undefined)
     return result
   }
@@ -55,6 +58,14 @@ export function sharedClient(
   return {
     connect: () => (session.connected ??= client.connect()),
     query,
+    isBusy: () => session.pending > 0,
+    async isPooled() {
+      const { rows } = (await query('select pg_backend_pid()::text as pid')) as pg.QueryResult<{
+        pid: string
+      }>
+      // A pooler greets its clients with a process id of its own making.
+      return Number(rows[0]?.pid) !== (client as { readonly processID?: unknown }).processID
+    },
     on: (event: string, listener: Parameters<EventEmitter['on']>[1]) =>
       events.on(event === 'notification' ? `notification ${channel}` : event, listener),
     end,
@@ -66,7 +77,7 @@ export function sharedClient(
 }
 
 function openSession(settings: object, client: pg.Client): Session {
-  const session: Session = { settings, client, members: new Map(), last: Promise.resolve() }
+  const session: Session = { settings, client, members: new Map(), last: Promise.resolve(), pending: 0 }
   const onLost = loseSession.bind(undefined, session)
   client.on('error', onLost).on('end', onLost)
   client.on('notification', (message) => {
