@@ -94,7 +94,7 @@ export class Instance {
       message: (at: Date) => `tick ${String(at.getTime() / 1000)}`,
     }
     const { sagas, handlers: sagaJobs } = sagaPartsOf(release, environment)
-    const loans = loanPartsOf(release, environment)
+    const loans = loanPartsOf(release, environment, transport !== undefined)
     const errands = errandPartsOf(release, environment)
     const visits = visitPartsOf(release, environment)
     this.bus = (release.packages?.createBus ?? createBus)({

@@ -7,7 +7,7 @@ import { contractOf } from './contracts.ts'
 import { canRun, type Command, type History } from './history.ts'
 import { runIncident } from './incidents/commands.ts'
 import { useJob } from './jobs.ts'
-import { blockCompensation, endLoanJob, loseKey, useLoan } from './loans/commands.ts'
+import { blockCompensation, endLoanJob, loseKey, replyLate, useLoan } from './loans/commands.ts'
 import { wholeOf } from './partitions.ts'
 import { previousPackages } from './previous-packages.ts'
 import { removeAgain } from './releases.ts'
@@ -211,6 +211,7 @@ export function createCommands(history: History, system: System) {
     else if ('formerRelease' in command) await start({ ...instance.release, loans: 'former' })
     else if ('lacksLoanStep' in command) await start({ ...instance.release, lacksLoanStep: true })
     else if ('blockCompensation' in command) await blockCompensation(instance, label, system)
+    else if ('lateReply' in command) await replyLate(instance, label, system)
     else if ('keyOutageMs' in command) await loseKey(service.name, command.keyOutageMs, label, system)
     else if ('incident' in command) await runIncident(command.incident, label, system)
     else if ('trip' in command) await request(useTrip(instance, command.trip, label, journal))

@@ -163,6 +163,8 @@ export type Command = { readonly on: number } & (
   | { readonly lacksLoanStep: true }
   /** The compensation of one instance of that saga is blocked while the timeout of another is due. */
   | { readonly blockCompensation: true }
+  /** Another service answers that saga after its key has started again. */
+  | { readonly lateReply: true }
   /** That saga gets deliveries whose encryption key cannot be fetched for this long. */
   /** The partition `west` of the service is down, while another service publishes for each tenant. */
   | { readonly partitionOutageMs: number }
@@ -273,9 +275,15 @@ export function canRun(
   command: Command,
 ): boolean {
   if (
-    ['loan', 'endLoanJob', 'formerRelease', 'lacksLoanStep', 'blockCompensation', 'keyOutageMs'].some(
-      (name) => name in command,
-    )
+    [
+      'loan',
+      'endLoanJob',
+      'formerRelease',
+      'lacksLoanStep',
+      'blockCompensation',
+      'lateReply',
+      'keyOutageMs',
+    ].some((name) => name in command)
   )
     return loans === 'restart' || loans === 'once'
   if ('trip' in command) return trips === true

@@ -84,7 +84,7 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
     if ((sagaInstance ?? sagaRequests) !== undefined)
       setSagaCause(this, {
         sagaRequests,
-        sagaInstance: sagaInstance && { via: this.messageId, ...sagaInstance },
+        sagaInstance: sagaInstance && { via: message.sourceId ?? this.messageId, ...sagaInstance },
       })
   }
 

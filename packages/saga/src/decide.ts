@@ -1,6 +1,7 @@
 /* What a message, a signal and a report mean for an instance in each status. */
 import type { HandlerResult } from '@litebus/core'
-import { failurePrefix, isJob } from '@litebus/core/internal'
+import { isJob } from '@litebus/core/internal'
+import { isFailure, turnOfAsker } from './answers.ts'
 import { endOf, startTimeout, type Report, type Signal } from './contracts.ts'
 import { copyOf, decodeKept, encodeKept, wasKept } from './kept.ts'
 import type { Continuation, Definition, Route } from './options.ts'
@@ -27,11 +28,8 @@ export async function onMessage(turn: Turn, route: Route, message: unknown): Pro
 }
 
 /** Handles a message for a key that has no instance yet. */
-async function beforeStart(
-  turn: Turn,
-  { contract, start, on }: Route,
-  message: unknown,
-): Promise<HandlerResult> {
+async function beforeStart(turn: Turn, route: Route, message: unknown): Promise<HandlerResult> {
+  const { contract, start, on } = route
   const { record, runtime } = turn
   const kept = decodeKept(record.body)
   if (start !== undefined) {
@@ -40,7 +38,7 @@ async function beforeStart(
     return begin(turn, contract.name, start, message)
   }
   if (on?.ignoreMissing === true) return undefined
-  if (isFormerFailure(turn)) throw senderIsGone(turn)
+  if (isFailure(turn) && (await turnOfAsker(turn, route)) !== turn) throw senderIsGone(turn)
   if (on?.result !== undefined)
     throw new Refusal(
       'SAGA_NOT_STARTED',
@@ -59,11 +57,8 @@ async function beforeStart(
 }
 
 /** Handles a message for an instance that runs or has ended. */
-async function afterStart(
-  turn: Turn,
-  { contract, start, on }: Route,
-  message: unknown,
-): Promise<HandlerResult> {
+async function afterStart(turn: Turn, route: Route, message: unknown): Promise<HandlerResult> {
+  const { contract, start, on } = route
   const { record, runtime } = turn
   const hasEnded = record.status !== 'running'
   if (hasEnded && start !== undefined && (start.restart === true || record.progress.isKeyFree === true)) {
@@ -72,13 +67,10 @@ async function afterStart(
   }
   if (hasEnded && start?.ignoreEnded === true && on?.late === undefined)
     return turn.save(`${contract.name} (skipped)`)
-  const isFormer = on !== undefined && isFormerFailure(turn)
-  if ((hasEnded || isFormer) && on?.ignoreMissing === true && on.late === undefined) return undefined
-  if (isFormer) {
-    const former = await turn.inReplaced()
-    if (former === undefined || isFormerFailure(former)) throw senderIsGone(turn)
-    return proceed(former, contract.name, on, message)
-  }
+  const asker = on === undefined ? turn : await turnOfAsker(turn, route)
+  if ((hasEnded || asker !== turn) && on?.ignoreMissing === true && on.late === undefined) return undefined
+  if (asker === undefined) throw senderIsGone(turn)
+  if (on !== undefined && asker !== turn) return proceed(asker, contract.name, on, message)
   const isRepeat = hasEnded && start !== undefined && on?.late === undefined
   if (on !== undefined && !isRepeat) return proceed(turn, contract.name, on, message)
   if (hasEnded)
@@ -143,23 +135,14 @@ export async function onReport(
   job: Definition['jobs'][number],
   report: Report,
 ): Promise<HandlerResult> {
-  if (report.instanceId !== turn.record.id) throw senderIsGone(turn)
-  return inOrder(turn, async () => {
+  const asker = await turnOfAsker(turn, report)
+  if (asker === undefined) throw senderIsGone(turn)
+  return inOrder(asker, async () => {
     const end = await endOf(job.contract, report, turn.message.contractVersion)
-    turn.pendingJobs -= 1
-    return proceed(turn, `${job.contract.name} ${end.state}`, job, end)
+    // An earlier release has kept a replaced instance without its count.
+    asker.pendingJobs = Math.max(asker.pendingJobs - 1, 0)
+    return proceed(asker, `${job.contract.name} ${end.state}`, job, end)
   })
-}
-
-/** Whether the message tells of the failure of something that an earlier instance of this key has caused. */
-function isFormerFailure({ message: { contractName, sagaInstance: sender }, record, key }: Turn): boolean {
-  return (
-    contractName.startsWith(failurePrefix) &&
-    sender?.saga === record.saga &&
-    sender.key === key &&
-    sender.id !== record.id &&
-    (sender.via === undefined || sender.via !== record.progress.startedVia)
-  )
 }
 
 function senderIsGone({ runtime }: Turn): Refusal {

@@ -4,7 +4,7 @@
  */
 import type { HandlerResult } from '@litebus/core'
 import type { NewMessage } from '@litebus/core/adapter'
-import { findRequest, type SagaRequest } from '@litebus/core/internal'
+import type { SagaRequest } from '@litebus/core/internal'
 import { startTimeout } from './contracts.ts'
 import { copyOf, wasKept } from './kept.ts'
 import { digestOf } from './keys.ts'
@@ -24,9 +24,8 @@ export async function afterRequest(
   { contract }: Route,
   handle: () => Promise<HandlerResult>,
 ): Promise<HandlerResult> {
-  const { message, record, runtime, heldReplies } = turn
-  const { sagaRequests, replayId, sourceKey } = message
-  const request = sagaRequests === undefined ? undefined : findRequest(sagaRequests, turn.scope)
+  const { message, record, runtime, heldReplies, request } = turn
+  const { replayId, sourceKey } = message
   if (message.topic === topic) return release(turn, request)
   if (wasKept(message) || (request ?? replayId) === undefined) return handle()
   const isEarly = request !== undefined && (await isUnsent(turn, request))
@@ -103,7 +102,8 @@ function waitMsFor({ message, record, runtime }: Turn, { stepId }: SagaRequest):
   )
 }
 
-function canRestart(routes: readonly Route[]): boolean {
+/** Whether the keys of a saga recur. */
+export function canRestart(routes: readonly Route[]): boolean {
   return routes.some(({ start }) => start?.restart === true)
 }
 

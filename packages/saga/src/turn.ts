@@ -17,26 +17,27 @@ import {
   type Lease,
   type NewMessage,
   type SagaHost,
-  type SagaKey,
   type SagaRecord,
 } from '@litebus/core/adapter'
 import {
   businessKeyOf,
   encodeStep,
-  failurePrefix,
+  findRequest,
   isJob,
   isRetryOrReject,
   leaseKey,
-  replacedPrefix,
   setSagaCause,
   storedMessageKey,
   timerOfSaga,
+  type SagaRequest,
 } from '@litebus/core/internal'
 import type { Signal } from './contracts.ts'
 import { correlationOf, keptKeysOf } from './kept.ts'
 import { digestOf } from './keys.ts'
 import type { Definition } from './options.ts'
+import { asReplaced, blankOf, idAfter, viaOf } from './records.ts'
 import { outsideRole, type InRole } from './role.ts'
+import { withStep } from './sent-requests.ts'
 import type { StateCodec } from './state.ts'
 import type { SagaContext, StepMethods } from './types.ts'
 
@@ -78,6 +79,7 @@ export class Turn {
   readonly #jobIds = new Set<string>()
   #replaced: SagaRecord | undefined
   #stepId: string | undefined
+  #requests: SagaRecord['progress']['requests']
 
   /** Locks an instance, and lets `decide` act on it. */
   static take(
@@ -103,6 +105,7 @@ export class Turn {
     this.pendingJobs = record.progress.pendingJobs
     this.catchUp = record.progress.catchUp
     this.heldReplies = record.progress.heldReplies?.filter(({ until }) => until > runtime.clock.now()) ?? []
+    this.#requests = record.progress.requests
     this.#context = context
     this.#inRole = inRole
   }
@@ -113,7 +116,13 @@ export class Turn {
     return digestOf(this.runtime.outbox?.service, saga, tenantId, this.key)
   }
 
-  /** Replaces an ended instance with a blank. Its new id keeps earlier reports and failures out. */
+  /** The request of this key from which the message follows. */
+  get request(): SagaRequest | undefined {
+    const { sagaRequests } = this.message
+    return sagaRequests === undefined ? undefined : findRequest(sagaRequests, this.scope)
+  }
+
+  /** Replaces an ended instance with a blank. It gets none of the answers to its predecessor. */
   restart(): void {
     this.#replaced = this.record
     this.record = { ...blankOf(this.record, this.runtime, this.message), id: idAfter(this.record.id) }
@@ -137,8 +146,9 @@ export class Turn {
     const { runtime, record } = this
     const { messageId, tenantId, correlationId, replayId, headers, attempt, signal, now, transaction } =
       this.#context
+    const at = Math.floor(runtime.clock.now())
     const origin = runtime.outbox && {
-      step: encodeStep({ scope: this.scope, stepId: messageId, at: runtime.clock.now() }),
+      step: encodeStep({ scope: this.scope, stepId: messageId, at }),
     }
     const sagaInstance = { id: record.id, saga: record.saga, key: this.key, ...origin }
     setSagaCause(this.#context, { ...this.message, sagaInstance })
@@ -205,7 +215,11 @@ export class Turn {
       }
     })
     if (isRetryOrReject(state)) return state
-    if (origin !== undefined && writes.length > 0) this.#stepId = messageId
+    if (isStart) this.#requests = origin && { since: at, startedBy: this.request?.messageId, steps: [] }
+    if (origin !== undefined && writes.length > 0) {
+      this.#stepId = messageId
+      this.#requests = withStep(this.#requests, messageId)
+    }
     if (next.status !== 'running')
       for (const timeout of [...this.timeouts.keys(), ...this.timers.keys()])
         this.timers.set(timeout, undefined)
@@ -259,7 +273,8 @@ export class Turn {
       steps,
       catchUp,
       isKeyFree,
-      startedVia: isOrigin ? this.message.sagaInstance?.via : startedVia,
+      startedVia: isOrigin ? viaOf(this.message) : startedVia,
+      requests: this.#requests,
       ...(this.heldReplies.length > 0 && { heldReplies: this.heldReplies }),
       ...kept,
       ...keptKeysOf({ ...record, ...change }),
@@ -323,13 +338,12 @@ export class Turn {
     await this.runtime.inbox().sagas.remove(this.record, this.#context.transaction)
   }
 
-  /** Frees the key of an ended instance, and keeps its state if a `late` step may still have to compensate. */
+  /** Frees the key of an ended instance, and keeps its state if a `late` step may still get an answer. */
   async #retire(record: SagaRecord): Promise<void> {
     await this.remove()
-    const compensatesLate = this.runtime.routes.some(
-      ({ contract, on }) => contract.name.startsWith(failurePrefix) && on?.late !== undefined,
-    )
-    if (!compensatesLate || record.body === undefined) return
+    const { routes, jobs } = this.runtime
+    const hasLate = [...routes.map(({ on }) => on), ...jobs].some((step) => step?.late !== undefined)
+    if (!hasLate || record.body === undefined) return
     const { sagas } = this.runtime.inbox()
     const { transaction } = this.#context
     const replaced = asReplaced(record)
@@ -398,34 +412,5 @@ export class Turn {
       this.runtime.onRollback(() => this.#jobIds.delete(receipt.id))
     }
     return receipt
-  }
-}
-
-function asReplaced(record: SagaRecord): SagaRecord {
-  const { steps, originIds, startedVia } = record.progress
-  return {
-    ...record,
-    key: replacedPrefix + record.key,
-    progress: { steps, originIds, startedVia, timeouts: {}, pendingJobs: 0 },
-  }
-}
-
-/** A store knows a successor by its greater id, so that has to hold whatever the clocks say. */
-function idAfter(id: string): string {
-  const createdAt = Number.parseInt(id.replace('-', '').slice(0, 12), 16)
-  return uuidV7(Math.max(Date.now(), createdAt + 1))
-}
-
-function blankOf({ saga, key, tenantId }: SagaKey, { state }: Runtime, message: StoredMessage): SagaRecord {
-  return {
-    saga,
-    key,
-    tenantId,
-    id: uuidV7(),
-    status: 'waiting',
-    correlationId: correlationOf(message),
-    version: state.version,
-    body: undefined,
-    progress: { timeouts: {}, pendingJobs: 0, steps: [] },
   }
 }

@@ -1,12 +1,12 @@
 /* What clients, a partner service and operators do with the saga `loan`. */
 import { createBus, jobOf } from '@litebus/bus'
-import { silentLogger } from '@litebus/core'
+import { defineHandler, postpone, silentLogger } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
 import type { Instance } from '../application.ts'
 import { decryption } from '../encryption.ts'
 import type { Command, LoanAction } from '../history.ts'
 import type { Service, System } from '../system.ts'
-import { asked, chore, lentTo, usedIn } from './saga.ts'
+import { appraisalFor, asked, chore, inquiry, lentTo, usedIn } from './saga.ts'
 
 /** Sends messages for one of two keys. An application row tells whether each has committed. */
 export async function useLoan(
@@ -113,6 +113,49 @@ export async function loseKey(service: string, outageMs: number, key: string, sy
   for (let round = 0; round < 100 && (await partner.storage.outbox.query({ states })).records[0]; round += 1)
     await world.pass(5000)
   await system.complete(key, partner.stop())
+}
+
+/** Two instances of one key each ask another service, which answers only after the second has started. */
+export async function replyLate(
+  { bus, release: { service } }: Instance,
+  key: string,
+  system: System,
+): Promise<void> {
+  const { world, journal, connect } = system.environment
+  const { clock } = world
+  const transport = connect('appraiser')
+  if (transport === undefined) return
+  const [may, june] = [`${key} May`, `${key} June`]
+  const hasRun = (label: string): boolean => journal.loans.steps.some((step) => step.label === label)
+  const appraisal = appraisalFor(service)
+  const handler = defineHandler({
+    contract: inquiry,
+    async handle({ label }, { send }) {
+      if (!hasRun(june)) return postpone({ afterMs: 1000 })
+      await send(appraisal, { key, action: 'reply', label: `${label} reply` })
+      return undefined
+    },
+  })
+  const appraiser = createBus({
+    service: 'appraiser',
+    storage: memoryStorage({ clock }),
+    transport,
+    sends: [appraisal],
+    handlers: [handler],
+    encryption: decryption,
+    clock,
+    logger: silentLogger,
+  })
+  const sendAll = async (): Promise<void> => {
+    await appraiser.start()
+    await bus.send(lentTo(service), { key, action: 'inquire', label: may })
+    await bus.send(usedIn(service), { key, action: 'end', label: `${may} end` })
+    await bus.send(lentTo(service), { key, action: 'inquire', label: june })
+  }
+  await system.complete(key, sendAll())
+  journal.loans.inquiries.push(may, june)
+  await system.until(`${key} lacks a reply`, () => hasRun(`${may} reply`) && hasRun(`${june} reply`))
+  await system.complete(key, appraiser.stop())
 }
 
 /** Records what callers and operators are told after all work has finished. */

@@ -22,6 +22,8 @@ export class LoanJournal {
   readonly work: string[] = []
   /** The messages of each key outage in their order, and that of another tenant. */
   readonly outages: { labels: readonly string[]; bystander: string; ms: number; end: number }[] = []
+  /** The labels of the starts whose instances have asked another service. */
+  readonly inquiries: string[] = []
   /** The timeouts that were due while a compensation was blocked. */
   readonly bystanders: { label: string; end: number }[] = []
   /** Those in the saga's group at the end. */

@@ -103,6 +103,17 @@ function* compensations(journal: Journal) {
     }
 }
 
+/** A reply runs once, in the instance that has asked for it, even if its key has started again. */
+function* replies(journal: Journal) {
+  for (const asker of journal.loans.inquiries) {
+    const found = stepsOf(journal)
+      .filter(({ label }) => label === `${asker} reply`)
+      .map(({ instance }) => instance)
+      .join()
+    yield found !== asker && `the reply to ${asker} ran in ${found || 'no instance'}`
+  }
+}
+
 /** A blocked step does not hold the timeouts of another instance. */
 function* sagaIsolation(journal: Journal) {
   for (const { label, end } of journal.loans.bystanders)
@@ -157,6 +168,7 @@ export const loanRules = {
   ignoredMessages,
   sagaResults,
   compensations,
+  replies,
   sagaIsolation,
   reports,
   keyOutages,

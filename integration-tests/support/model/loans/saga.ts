@@ -16,11 +16,15 @@ export const chore = defineJob<SagaMessage>({ name: 'chore', version: 1 })
 const formerChore = defineContract<SagaMessage>({ name: 'chore', version: 1 })
 const payment = defineContract<SagaMessage>({ name: 'payment', version: 1 })
 
+export const inquiry = defineContract<SagaMessage>({ name: 'inquiry', version: 1, receiver: 'appraiser' })
+export const appraisalFor = (receiver: string) =>
+  defineContract<SagaMessage>({ name: 'appraisal', version: 1, receiver })
+
 const badCommands = ['badCommand', 'slowBadCommand']
 
 export const loanGroups = ['loan', 'desk', 'counter']
 
-export function loanPartsOf(release: Release, environment: Environment) {
+export function loanPartsOf(release: Release, environment: Environment, hasBroker: boolean) {
   const { loans, hasMovedDesk } = release
   if (loans === undefined) return { sagas: [], handlers: [], sends: [], groups: {} }
   const handle = ({ action, label }: SagaMessage) => {
@@ -34,7 +38,7 @@ export function loanPartsOf(release: Release, environment: Environment) {
     handlers: [loans === 'former' ? formerChore : chore, payment].map((contract) =>
       defineHandler({ contract, group: hasMovedDesk ? 'counter' : 'desk', handle }),
     ),
-    sends: release.lacksLoanStep ? [usedIn(release.service)] : [],
+    sends: [...(release.lacksLoanStep ? [usedIn(release.service)] : []), ...(hasBroker ? [inquiry] : [])],
     groups,
   }
 }
@@ -73,6 +77,7 @@ function sagaOf({ service, loans, lacksLoanStep }: Release, environment: Environ
     const { action } = message
     const label = `${message.label} work`
     if (badCommands.includes(action)) await saga.send(payment, { ...message, label }, { headers: { label } })
+    if (action === 'inquire') await saga.send(inquiry, message)
     if (['job', 'slowJob', 'badJob'].includes(action)) {
       const options = {
         headers: { label },
@@ -114,6 +119,7 @@ function sagaOf({ service, loans, lacksLoanStep }: Release, environment: Environ
             return postpone({ afterMs: 20_000 })
           },
         }),
+        on(appraisalFor(service), { key, handle: note, late: note }),
         on(asked, { key, handle: note, result: (state) => state }),
         on(failureOf(payment), { key: ({ message }) => message.key, handle: onFailure, late: onFailure }),
         onJob(chore, { handle: onEnd, late: onEnd }),

@@ -48,6 +48,13 @@ export const loans = [
     loan('start', 'slowBadCommand', 'end', 'start', 'badCommand'),
   ]),
   scenario(
+    'a late reply does not reach the next instance',
+    ['replies'],
+    { loans: 'restart' },
+    [{ on, lateReply: true }],
+    { broker: 'queues' },
+  ),
+  scenario(
     'a release that lacks one step keeps the order of a saga',
     ['ignoredMessages', 'sagaResults'],
     { loans: 'restart' },

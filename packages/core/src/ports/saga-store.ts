@@ -45,8 +45,19 @@ export interface SagaProgress {
   readonly catchUp?: string | undefined
   /** While it is `waiting`: the encryption keys that its kept messages need. */
   readonly keptKeys?: readonly string[]
-  /** The `via` of its start. The failures that follow from the same message are its own. */
+  /** The `via` of its start. The answers that follow from the same message are its own. */
   readonly startedVia?: string | undefined
+  /** On a bus with a transport: how it recognizes the replies to its own requests. */
+  readonly requests?:
+    | {
+        /** The time of its start. */
+        readonly since: number
+        /** The request of a predecessor from which its start follows. */
+        readonly startedBy?: string | undefined
+        /** Digests of the latest steps that have sent messages. */
+        readonly steps: readonly string[]
+      }
+    | undefined
   /** An operator has aborted it and freed its key, so the next start replaces it. */
   readonly isKeyFree?: true | undefined
 }

@@ -1,0 +1,22 @@
+/* An instance knows its requests by their steps, whose ids are the same after a restore. Its own id is not. */
+import type { SagaProgress } from '@litebus/core/adapter'
+import type { SagaRequest } from '@litebus/core/internal'
+import { digestOf } from './keys.ts'
+
+type Requests = SagaProgress['requests']
+
+const maxSteps = 50
+
+/** Adds a step that has sent messages. */
+export function withStep(requests: Requests, stepId: string): Requests {
+  return requests && { ...requests, steps: [...requests.steps, digestOf(stepId)].slice(-maxSteps) }
+}
+
+/** False if the request is not of this instance. One that an earlier release has written has no record. */
+export function mayHaveSent(requests: Requests, { stepId, messageId, at }: SagaRequest): boolean {
+  if (requests === undefined) return true
+  const { steps, since, startedBy } = requests
+  return (
+    messageId === startedBy || steps.includes(digestOf(stepId)) || (steps.length === maxSteps && at >= since)
+  )
+}
