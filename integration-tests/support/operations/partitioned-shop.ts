@@ -21,9 +21,17 @@ export const storeAt = (connection: string): BusStorage<unknown> =>
   postgresStorage({ connection, logger: silentLogger })
 
 /** A tenant belongs to the partition before its colon. */
-export function partitionsAt(urls: Readonly<Record<string, string>>): BusStorage<unknown> {
+export function partitionsAt(
+  urls: Readonly<Record<string, string>>,
+  more: { duringOutage?: 'keepInHome' } = {},
+): BusStorage<unknown> {
   const partitions = Object.fromEntries(Object.entries(urls).map(([name, url]) => [name, storeAt(url)]))
-  return partitionedStorage({ partitions, home: 'eu', partitionOf: (tenantId) => tenantId.split(':')[0] })
+  return partitionedStorage({
+    partitions,
+    home: 'eu',
+    partitionOf: (tenantId) => tenantId.split(':')[0],
+    ...more,
+  })
 }
 
 /** The service of the manual, with the database of `eu` migrated, and that of `us` empty. */

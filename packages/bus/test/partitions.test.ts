@@ -162,7 +162,7 @@ describe('receiving', () => {
     await peer.publish(placed, 4, { tenantId: 'c1', orderingKey: 'k' })
     await f.clock.advance(2000)
     expect(f.handled).toEqual(['c c1 1', 'c c1 2', 'c c1 3', 'c c1 4'])
-    expect((await storeOf(bus, 'a').inbox.query({ contracts: ['litebus.unplaced'] })).records).toHaveLength(3)
+    expect((await storeOf(bus, 'a').inbox.query({ contracts: ['litebus.unplaced'] })).records).toEqual([])
   })
 
   it.each([0, 100, 300])(

@@ -199,6 +199,7 @@ export {
   isEncrypted,
   keyIdOf,
   keyIdsOf,
+  wrapperStart,
   maxHeaderBytes,
   outcomeKeyPattern,
   payloadOf,

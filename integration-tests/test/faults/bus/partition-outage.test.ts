@@ -184,9 +184,8 @@ await describeWithServices('one of three servers', ['rabbitmq'], ({ rabbitmq }) 
       wayToB.accept()
       await untilEnded(tenants, orders.length)
       await until(async () => {
-        const before = await countWrapped('inbox_message')
         await untilEnded(tenants, orders.length + 3)
-        return (await countWrapped('inbox_message')) === before && (await countWrapped('inbox_queue')) === 0
+        return (await countWrapped('inbox_message')) === 0
       }, patience)
     } finally {
       closing.abort()

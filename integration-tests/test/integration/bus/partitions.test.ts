@@ -233,7 +233,7 @@ it(
     ])
     await inbox.lease({ owner: 'test', group, limit: 10, leaseMs: 60_000, maxAttempts: 3 })
     expect(await inbox.partition?.countUnplaced?.()).toEqual(new Map(Object.entries({ ab: 3, b: 1 })))
-    expect(await inbox.partition?.findUnplaced?.(['a', 'aa', 'ab', 'abk', 'b'])).toEqual(['ab'])
+    expect(await inbox.partition?.findUnplaced?.(['a', 'aa', 'ab', 'abk', 'b'])).toEqual(['ab', 'b'])
   },
   timeoutMs,
 )

@@ -1,11 +1,19 @@
 /* Decides whether a delivery goes to its partition, waits in home, or pauses receiving. */
-import { StoreUnavailableError, type Inbox, type InboxReceipt, type WriteItem } from '@litebus/core'
+import {
+  StoreUnavailableError,
+  type HandlerContext,
+  type Inbox,
+  type InboxReceipt,
+  type WriteItem,
+} from '@litebus/core'
 import { isolateLogger } from '@litebus/core/adapter'
-import { coalesce, createLogThrottle, isStoreOutage, withTimeoutOr } from '@litebus/core/internal'
+import { cipherOf, coalesce, createLogThrottle, isStoreOutage, withTimeoutOr } from '@litebus/core/internal'
 import { createAvailability, type Availability } from './availability.ts'
 import { entryOf } from './directory.ts'
+import { createKeptQueue } from './kept-queue.ts'
 import type { PartitionPlan } from './partition-plan.ts'
 import { createUnplacedTenants, type UnplacedTenants } from './unplaced-tenants.ts'
+import { unwrap, waitingInHome, type Wrapped } from './wrapped-delivery.ts'
 
 /** Returns no receipts if the partition is down. */
 type Write = (partition: string, items: readonly WriteItem[]) => Promise<readonly InboxReceipt[] | undefined>
@@ -15,8 +23,12 @@ export interface Reception {
   readonly unplaced: UnplacedTenants
   /** Writes new deliveries. It rejects if their partition is down, and home may not keep them. */
   readonly deliver: Write
-  /** Writes a delivery that home has kept, together with concurrent ones. Returns false if the partition is down. */
-  readonly forward: (partition: string, item: WriteItem) => Promise<boolean>
+  /** Writes a delivery that home has kept, after the older ones. It stays `behind` if those are too many for one call. */
+  readonly forward: (
+    partition: string,
+    wrapped: Wrapped,
+    context: HandlerContext,
+  ) => Promise<'forwarded' | 'behind' | 'down'>
   /** The number of deliveries in home for one partition, or for all. */
   readonly countKept: (partition?: string) => Promise<number>
   /** Rejects if that number has reached its limit. */
@@ -67,6 +79,34 @@ export function createReception<TTransaction>(
   const batches = new Map(
     [...plans.keys()].map((name) => [name, coalesce((items: readonly WriteItem[]) => write(name, items))]),
   )
+  const tenantsIn = async (name: string): Promise<string[]> =>
+    [...(await unplaced.counts()).keys()].filter((tenantId) => directory.find(tenantId) === name)
+  const queues = new Map(
+    [...plans.keys()].map((name) => [
+      name,
+      createKeptQueue({
+        home: home.storage.inbox,
+        tenants: () => tenantsIn(name),
+        write: (items) => write(name, items),
+      }),
+    ]),
+  )
+  const cipher = cipherOf(home.options.encryption)
+  /** An earlier release has encrypted whole rows, which wait for the key of their tenant. Timers must not wait with them. */
+  const canForwardAny = async (name: string): Promise<boolean> => {
+    for (const tenantId of await tenantsIn(name)) {
+      if (home.options.encryption === undefined) return true
+      const [oldest] = (await home.storage.inbox.query({ ...waitingInHome, tenants: [tenantId], limit: 1 }))
+        .records
+      try {
+        if (oldest !== undefined) await cipher.decryptMessage(oldest.message, 'brief')
+        return true
+      } catch {
+        // The worker reports the key.
+      }
+    }
+    return false
+  }
   let summed: { readonly counts?: object; readonly sums: Map<string | undefined, number> } = {
     sums: new Map(),
   }
@@ -92,7 +132,7 @@ export function createReception<TTransaction>(
   const withholds = async (name: string): Promise<boolean> => {
     if (!(await stateOf(directory.home).isUp())) return true
     const areUp = await Promise.all((await needed()).map((one) => stateOf(one).isUp()))
-    return areUp.includes(false) || (await countKept(name)) > 0
+    return areUp.includes(false) || canForwardAny(name)
   }
   return {
     unplaced,
@@ -105,8 +145,14 @@ export function createReception<TTransaction>(
       return receipts
     },
     // Without a time limit, so that a slow partition gets its messages too.
-    async forward(name, item) {
-      if (!(await stateOf(name).isUp())) return false
+    async forward(name, wrapped, context) {
+      if (!(await stateOf(name).isUp())) return 'down'
+      const outcome =
+        wrapped.key === undefined
+          ? 'alone'
+          : await entryOf(queues, name)(context.messageId, context.tenantId ?? '')
+      if (outcome !== 'alone') return outcome
+      const item = unwrap(wrapped, context)
       await entryOf(
         batches,
         name,
@@ -115,7 +161,7 @@ export function createReception<TTransaction>(
         // The fault may be that of another item.
         return write(name, [item])
       })
-      return true
+      return 'forwarded'
     },
     async assertRoom() {
       if (!(await isFull())) return

@@ -1,10 +1,11 @@
 import type { Inbox, InboxReceipt, WriteItem } from '@litebus/core'
+import { cipherOf } from '@litebus/core/internal'
 import { createInbox } from '@litebus/inbox'
 import { pick } from '../bus-options.ts'
 import { entryOf } from './directory.ts'
 import type { PartitionPlan } from './partition-plan.ts'
 import type { Reception } from './reception.ts'
-import { unplacedContracts, unplacedGroup, wrap } from './unplaced.ts'
+import { unplacedContracts, unplacedGroup, wrap } from './wrapped-delivery.ts'
 
 /** A late ack slows down all tenants of a source. Behind a small backlog, it lets the worker catch up, which ends the wrapping. */
 const smallBacklog = 100
@@ -18,8 +19,9 @@ export function createRoutingInbox<TTransaction>(
   { unplaced, deliver, assertRoom, countKept }: Reception,
 ): Inbox<never> {
   const home = entryOf(plans, directory.home)
+  const cipher = cipherOf(home.options.encryption)
   const ofWrapped = createInbox({
-    ...pick(home.options, 'logger', 'telemetry', 'encryption'),
+    ...pick(home.options, 'logger', 'telemetry'),
     store: home.storage.inbox,
     contracts: unplacedContracts,
     group: unplacedGroup,
@@ -28,22 +30,22 @@ export function createRoutingInbox<TTransaction>(
   })
   const tenantsOf = (items: readonly WriteItem[]): string[] =>
     items.flatMap(({ options }) => options?.tenantId ?? [])
-  const isKeyed = ({ options }: WriteItem): boolean => options?.orderingKey !== undefined
   const keep = async (items: readonly WriteItem[]): Promise<readonly InboxReceipt[]> => {
     const tenants = tenantsOf(items)
     const partition = directory.find(tenants[0])
     if (partition !== undefined) await assertRoom()
     const isUrgent = partition !== undefined && (await countKept(partition)) > smallBacklog
-    const receipts = await ofWrapped.acceptBatch(items.map((item) => wrap(item, home.options.clock.now())))
+    const wrapped = await Promise.all(items.map((item) => wrap(item, cipher, home.options.clock.now())))
+    const receipts = await ofWrapped.acceptBatch(wrapped)
     await unplaced.announce(tenants, isUrgent)
     return receipts
   }
   const acceptBatch = async (items: readonly WriteItem[]): Promise<InboxReceipt[]> => {
     await Promise.all(tenantsOf(items).flatMap((tenantId) => layout.followMove(tenantId) ?? []))
-    const behind = await unplaced.among(tenantsOf(items.filter(isKeyed)))
+    const behind = await unplaced.among(tenantsOf(items))
     const byPartition = Map.groupBy(items, (item) => {
       const tenantId = item.options?.tenantId
-      return isKeyed(item) && behind.has(tenantId ?? '') ? undefined : directory.find(tenantId)
+      return behind.has(tenantId ?? '') ? undefined : directory.find(tenantId)
     })
     const receipts = new Map<WriteItem, InboxReceipt | undefined>()
     for (const [partition, own] of byPartition) {

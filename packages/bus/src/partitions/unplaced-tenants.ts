@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto'
 import type { MessageStore } from '@litebus/core'
 import { sleep } from '@litebus/core/adapter'
 import type { BusPlan } from '../plan.ts'
-import { unplacedContract, unplacedGroup } from './unplaced.ts'
+import { unplacedContract, waitingInHome } from './wrapped-delivery.ts'
 
 /** How long an instance relies on the counters that it has read. */
 const maxAgeMs = 250
@@ -117,8 +117,7 @@ async function countByQuery(inbox: Pick<MessageStore, 'query'>): Promise<Counter
   do {
     const { records, next } = await inbox.query(
       {
-        groups: [unplacedGroup],
-        states: ['awaiting', 'leased', 'retryScheduled'],
+        ...waitingInHome,
         limit: 1000,
         ...(after !== undefined && { after }),
       },

@@ -1,83 +1,24 @@
 /* A delivery whose partition is unknown or down is wrapped, and stored in home. A worker passes it on as soon as it can. */
 import {
-  defineContract,
   isLiteBusError,
   postpone,
   reject,
   type HandlerContext,
   type HandlerResult,
-  type MessageContract,
-  type WriteItem,
-  type WriteOptions,
+  type MessageStore,
 } from '@litebus/core'
-import { definedOptions, deploymentDelayMs, isolateLogger, unplacedMessages } from '@litebus/core/adapter'
-import { createLogThrottle, readableVersions, wiringOf, withWiring } from '@litebus/core/internal'
+import { deploymentDelayMs, errorFields, isolateLogger } from '@litebus/core/adapter'
+import { createLogThrottle, readableVersions } from '@litebus/core/internal'
 import { createInboxProcessor } from '@litebus/inbox'
 import { pick, type ResolvedBusOptions } from '../bus-options.ts'
 import type { Worker } from '../engines.ts'
 import type { BusPlan } from '../plan.ts'
+import type { Reception } from './reception.ts'
+import { unplacedContracts, unplacedGroup, type Wrapped } from './wrapped-delivery.ts'
 
-/** What the row of a wrapped delivery cannot carry as its own metadata. */
-interface Wrapped {
-  readonly contract: Pick<MessageContract<unknown>, 'name' | 'version'>
-  /** In Base64. */
-  readonly body: string
-  readonly identity: Pick<WriteOptions, 'messageId' | 'idempotency'>
-  readonly sagaRequests?: string | undefined
-  /** Milliseconds since the epoch. */
-  readonly dueAt?: number | undefined
-}
-
-/** The handler group of wrapped deliveries. It has no subscription, so that no publisher can write to it. */
-export const unplacedGroup: string = unplacedMessages.group
-
-/** Their contract. */
-export const unplacedContract: MessageContract<Wrapped> = defineContract<Wrapped>({
-  name: unplacedMessages.contract,
-  version: 1,
-})
-
-/** The version with `dueAt`, which earlier releases would ignore. A delay in home would hold the timers of the partition. */
-const delayedContract = defineContract<Wrapped>({ name: unplacedMessages.contract, version: 2 })
-
-/** Both versions. */
-export const unplacedContracts: readonly MessageContract<Wrapped>[] = [unplacedContract, delayedContract]
-
-/** It grows with the backlog, since each wait is a write to home. */
+/** It grows with the backlog, since each wait is a write to home. The first delivery that wakes takes the others along. */
 const outageDelay = { minMs: 2000, maxMs: 60_000, perMessageMs: 2 }
-
-/** Wraps a delivery under a new id. Its partition recognizes a duplicate. */
-export function wrap({ contract: { name, version }, options = {} }: WriteItem, now: number): WriteItem {
-  const { body = new Uint8Array(), messageId, idempotency, visibility, ...metadata } = options
-  const message: Wrapped = {
-    contract: { name, version },
-    body: Buffer.from(body).toString('base64'),
-    identity: definedOptions<Wrapped['identity']>({ messageId, idempotency }),
-    sagaRequests: wiringOf(options).sagaRequests,
-    dueAt: visibility && ('at' in visibility ? visibility.at.getTime() : now + visibility.afterMs),
-  }
-  return {
-    contract: visibility === undefined ? unplacedContract : delayedContract,
-    message,
-    options: withWiring(
-      { ...metadata, body: Buffer.from(JSON.stringify(message)) },
-      { sagaRequests: undefined },
-    ),
-  }
-}
-
-function unwrap({ body, identity, sagaRequests, dueAt }: Wrapped, context: HandlerContext): WriteOptions {
-  const { messageId, sourceId, tenantId, orderingKey, correlationId, causationId, replayId, trace, headers } =
-    context
-  const options = definedOptions<WriteOptions>({
-    ...{ messageId, sourceId, tenantId, orderingKey, correlationId, causationId, replayId, trace, headers },
-    ...identity,
-    body: Buffer.from(body, 'base64'),
-    visibility: dueAt === undefined ? undefined : { at: new Date(dueAt) },
-    bodyIsValidated: true, // eslint-disable-line @typescript-eslint/no-deprecated
-  })
-  return withWiring(options, { sagaRequests })
-}
+const behindDelayMs = 100
 
 /** Returns the result that postpones a message until `partitionOf` knows its tenant, here or in another instance. */
 export function createMappingWait({
@@ -101,12 +42,28 @@ export function createMappingWait({
   }
 }
 
-interface Forwarding {
+interface Forwarding extends Pick<Reception, 'forward' | 'countKept'> {
   /** The partition of a tenant, if it has one. */
   readonly find: (tenantId: string | undefined) => Promise<string | undefined>
-  /** Returns false if the partition is down. */
-  readonly forward: (partition: string, item: WriteItem) => Promise<boolean>
-  readonly countKept: () => Promise<number>
+}
+
+/** A view of a store that deletes what has succeeded. It binds each method, since a store can be an instance of a class. */
+function withoutHistory<TTransaction>(
+  store: MessageStore<TTransaction>,
+  onError: (error: unknown) => void,
+): MessageStore<TTransaction> {
+  const settle: typeof store.settle = async (outcomes, options) => {
+    const results = await store.settle(outcomes, options)
+    const ids = outcomes.flatMap(({ kind, lease }) => (kind === 'succeeded' ? lease.id : []))
+    if (ids.length > 0) await store.purge({ ids }).catch(onError)
+    return results
+  }
+  return new Proxy(Object.create(store) as typeof store, {
+    get(_, name) {
+      const value: unknown = name === 'settle' ? settle : Reflect.get(store, name)
+      return typeof value === 'function' ? (value.bind(store) as unknown) : value
+    },
+  })
 }
 
 /** Creates the worker in home. */
@@ -124,8 +81,9 @@ export function createUnplacedWorker<TTransaction>(
     const partition = await find(context.tenantId)
     if (partition === undefined) return waitForMapping(context)
     try {
-      const item = { contract: wrapped.contract, message: undefined, options: unwrap(wrapped, context) }
-      if (await forward(partition, item)) return undefined
+      const outcome = await forward(partition, wrapped, context)
+      if (outcome === 'forwarded') return undefined
+      if (outcome === 'behind') return postpone({ afterMs: behindDelayMs })
     } catch (error) {
       if (isLiteBusError(error, 'IDEMPOTENCY_CONFLICT'))
         return reject({ code: error.code, reason: error.message })
@@ -138,7 +96,12 @@ export function createUnplacedWorker<TTransaction>(
     ...pick(options, 'clock', 'logger', 'telemetry', 'encryption', 'onError'),
     ...(control && { control }),
     name: `inbox-${unplacedGroup}`,
-    store: storage.inbox,
+    store: withoutHistory(storage.inbox, (error) => {
+      isolateLogger(options.logger).warn(
+        'forwarded deliveries stay in home until retention deletes them',
+        errorFields(error),
+      )
+    }),
     group: unplacedGroup,
     handlers: unplacedContracts.map((contract) => ({ contract, group: unplacedGroup, handle })),
     // Concurrent messages share one write.

@@ -1,5 +1,5 @@
 import { isLiteBusError, type StoredMessage } from '@litebus/core'
-import type { ContractRegistry, DecodedMessage } from '@litebus/core/adapter'
+import { unplacedMessages, type ContractRegistry, type DecodedMessage } from '@litebus/core/adapter'
 import { andThen, unreadableContract, type Cipher, type DataKey } from '@litebus/core/internal'
 
 /** A decoded message, with its key if it was encrypted. */
@@ -18,7 +18,8 @@ export function decodeStored(
     name === unreadableContract.name
       ? decryptUnreadable(message, cipher)
       : cipher.decryptMessage(message, 'brief')
-  if (decrypting === undefined && !cipher.encrypts)
+  // A kept delivery is only passed on, also while its tenant has no key.
+  if (decrypting === undefined && (!cipher.encrypts || name === unplacedMessages.contract))
     return contracts.decodeNow(name, version, message.text ?? message.body)
   return andThen(decrypting, (decrypted) =>
     // The error text and the result of a clear row need the current key.

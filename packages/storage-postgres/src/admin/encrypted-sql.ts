@@ -1,4 +1,11 @@
-import { envelopePrefix, keyedDigestBytes, maxHeaderBytes, reportPattern } from '@litebus/core/internal'
+import { unplacedMessages } from '@litebus/core/adapter'
+import {
+  envelopePrefix,
+  keyedDigestBytes,
+  maxHeaderBytes,
+  reportPattern,
+  wrapperStart,
+} from '@litebus/core/internal'
 import { membersOf } from '../schema/current/json-members.ts'
 import { literal, type AxisNames } from '../schema/names.ts'
 
@@ -19,8 +26,14 @@ export function keyOfBytes(bytes: string, start = '1'): string {
 
 const reportLineBytes = `case when m.contract_name ~ ${literal(reportPattern)} then position(decode('0a', 'hex') in m.body) end`
 
+const wrapperBytes = `case when m.contract_name = ${literal(unplacedMessages.contract)}
+  and substring(m.body for ${String(wrapperStart.length)}) = ${literal(wrapperStart)}::bytea then ${String(wrapperStart.length)} end`
+
 /** The key of a message `m`. The payload of a report follows its first line. */
-export const keyOfMessage: string = keyOfBytes('m.body', `coalesce(${reportLineBytes}, 0) + 1`)
+export const keyOfMessage: string = keyOfBytes(
+  'm.body',
+  `coalesce(${reportLineBytes}, ${wrapperBytes}, 0) + 1`,
+)
 
 /** The key of the error text or result in a report `m`. */
 export function keyOfOutcome(axis: AxisNames): string {

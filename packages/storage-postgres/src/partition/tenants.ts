@@ -2,7 +2,7 @@ import { unplacedMessages, type PartitionRecord } from '@litebus/core/adapter'
 import { textArray } from '../database/array-literal.ts'
 import type { Database, Run } from '../database/database.ts'
 import { laneIdOf } from '../database/lane-id.ts'
-import { tenantOfRow } from '../schema/current/line.ts'
+import { place, tenantOfRow } from '../schema/current/line.ts'
 import { literal, type Names } from '../schema/names.ts'
 
 /** SQL for the tenant by which a message `m` is placed. */
@@ -40,7 +40,7 @@ export async function countUnplaced(run: Run, { inbox }: Names): Promise<Readonl
   return new Map(rows.map(([tenant, count]) => [tenant ?? '', Number(count)]))
 }
 
-/** The tenants that have an unfinished wrapped delivery with an ordering key, by one index probe each. */
+/** The tenants that have an unfinished wrapped delivery, by two index probes each: a row has a lane, or is in the line. */
 export async function findUnplaced(
   run: Run,
   { inbox }: Names,
@@ -48,8 +48,14 @@ export async function findUnplaced(
 ): Promise<readonly string[]> {
   const rows = await run(
     `select t.tenant from unnest($1::text[], $2::text[]) t (tenant, prefix)
-    where starts_with((select min(q.lane) from ${inbox.queue} q where q.lane >= t.prefix), t.prefix)`,
-    [textArray(tenants), textArray(tenants.map((one) => laneIdOf(one, '', unplacedMessages.group)))],
+    where starts_with((select min(q.lane) from ${inbox.queue} q where q.lane >= t.prefix), t.prefix)
+      or (select min(${place}) from ${inbox.queue} q
+        where q.group_name || '' = $3::text and q.priority = 0 and not q.is_asleep and ${tenantOfRow} = t.tenant) is not null`,
+    [
+      textArray(tenants),
+      textArray(tenants.map((one) => laneIdOf(one, '', unplacedMessages.group))),
+      unplacedMessages.group,
+    ],
   )
   return rows.map(([tenant]) => String(tenant))
 }

@@ -4,6 +4,7 @@
  */
 import { failurePrefix } from '../../api/jobs/failure-of.ts'
 import type { StoredMessage } from '../../api/messages/new-message.ts'
+import { unplacedMessages } from '../../api/messages/unplaced.ts'
 import { sagaPrefix } from '../../api/sagas/saga-rules.ts'
 
 /** Starts all encrypted content. */
@@ -63,9 +64,17 @@ export function reportedIn(message: MessageContent): MessageContent | undefined 
 export const outcomeKeyPattern: string = `"(?:text|result)": ?"${envelopePrefix}~([^~"]+)~`
 const outcomeKey = new RegExp(outcomeKeyPattern, 'u')
 
+/** Starts the body of `unplacedMessages`. If the payload within it is encrypted, a header with its key id follows. */
+export const wrapperStart = '{"key":"'
+
 /** The distinct keys that a body needs; undefined stands for a payload in clear text. */
 export function keyIdsOf(message: MessageContent): (string | undefined)[] {
   const payload = payloadOf(message)
+  if (
+    message.contractName === unplacedMessages.contract &&
+    asciiOf(payload, wrapperStart.length) === wrapperStart
+  )
+    return [keyIdOf(payload.slice(wrapperStart.length))]
   const line = reportedIn(message) ? asciiOf(message.body, message.body.length - payload.length) : ''
   const ofPayload = payload.length === 0 ? [] : [keyIdOf(payload)]
   return [...new Set([...ofPayload, ...(outcomeKey.exec(line)?.slice(1) ?? [])])]

@@ -146,7 +146,7 @@ async function checkUnplaced({ store }: ProblemSource): Promise<readonly Finding
     {
       check: 'workers',
       severity: 'error',
-      problem: `Received messages wait for the partition of their tenant: ${largest.join(', ')}${tenants.length > 5 ? ' and more' : ''}.`,
+      problem: `Received messages wait for the partition of their tenant: ${largest.join(', ')}${tenants.length > 5 ? ' and more' : ''}. The timers of a partition wait for its messages.`,
       remedy: `Add the tenants to partitionOf or, if their partition is down, restore it, and the messages continue by themselves. List them with litebus messages --handler-group ${group}. If a tenant is gone, erase it.`,
     },
   ]
