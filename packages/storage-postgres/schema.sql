@@ -6,7 +6,7 @@
 --
 -- Generated: run test/integration/schema-file.test.ts with LITEBUS_UPDATE_SCHEMA=1. The comments are in test/schema-comments.
 
--- Version 7, checksum e9118d270dddf8184473b6b885044777346a2fb82bf94684e2a0ed4d9168cca7
+-- Version 7, checksum d8abcf1c5464288a73fa9e6d517a434bc16c85b206f02476392aa49b751a6831
 
 -- ======== 1. Sequences ========
 
@@ -1654,6 +1654,7 @@ begin
         or p_limits is not null and (v_generation is not null or cardinality(v_lanes) > 0 and v_suspects is null),
       'hasWaiting', v_anchors is not null or v_front_waits is true and v_generation is null,
       'isFull', v_is_full, 'bytesLeft', v_bytes_left, 'hasPriorities', v_has_priorities, 'visits', v_visits, 'xmin', v_xmin,
+      'hasEndedLeases', v_ended > 0,
       'xid', case when p_needs_xid then pg_current_xact_id() else pg_current_xact_id_if_assigned() end::text::bigint)::text;
     return next;
   end return_header;
@@ -2390,7 +2391,7 @@ begin
     v_repair := "litebus"."inbox_repair"(p_group, p_tenants, p_contracts, p_handles, p_except, p_policy, (timestamptz 'epoch' + p_low * interval '1 microsecond'), p_repair_cursor, p_priority, p_limits);
   end if;
   return json_build_object('low', least((date_part('epoch', v_low) * 1000000)::bigint, p_start), 'full', greatest(v_ended, v_moved) >= 1000,
-    'repair', v_repair, 'xmin', v_xmin, 'xid', pg_current_xact_id()::text)::text;
+    'hasEndedLeases', v_ended > 0, 'repair', v_repair, 'xmin', v_xmin, 'xid', pg_current_xact_id()::text)::text;
 end $function$;
 
 -- Wakes keys whose wake-up was lost, and deletes idle positions and counters.

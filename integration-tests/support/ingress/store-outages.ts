@@ -21,7 +21,7 @@ export interface OutageParts {
 
 /* Sessions keep their defaults, so those of the store have to begin again. */
 const endSessions = `select pg_terminate_backend(pid) from pg_stat_activity
-  where datname = current_database() and pid <> pg_backend_pid() and application_name = 'litebus-outage'`
+  where datname = current_database() and pid <> pg_backend_pid() and application_name like 'litebus-outage%'`
 
 /** Every one of them. */
 export const storeOutages: readonly StoreOutage[] = [

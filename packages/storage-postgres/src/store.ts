@@ -42,6 +42,7 @@ import { leaseLimited } from './lease/lease-limited.ts'
 import { hasWaitingRows, leaseOrdinary, leaseSuspect } from './lease/lease.ts'
 import { ParkedMessages } from './lease/parked-messages.ts'
 import { LostResponses } from './lease/lost-responses.ts'
+import { createStaleTransactions } from './lease/stale-transactions.ts'
 import type { PartitionWatch } from './partition/watch.ts'
 import type { ResolvedOptions } from './options.ts'
 import type { AxisNames, Names } from './schema/names.ts'
@@ -110,6 +111,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     monotonic,
     lostResponses: new LostResponses(),
     parked: new ParkedMessages(),
+    staleTransactions: createStaleTransactions(parts.lifeline.within(Infinity), axis, options),
     distrust: parts.distrust,
     standsBy: (group: string = defaultGroup) => signals.find(group)?.standsBy() === true,
     onRepaired(keys: number) {
@@ -158,6 +160,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     const result = await completeInTransaction(context, leases, {
       work,
       group: groups.groupOf(leases[0]),
+      mark: context.staleTransactions.markOf(leases[0]?.owner ?? ''),
       signal: completeOptions?.signal,
     })
     succeeded(leases)
@@ -174,6 +177,8 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     leaseSuspect: (request) => leaseSuspect(groups.of(request.group), request),
     async renew(leases, leaseMs) {
       const results = await renew(parts, leases, leaseMs)
+      // If all handlers wait for the locks of a frozen process, no lease call takes its messages over.
+      if (axis.axis === 'inbox') context.staleTransactions.end('blocking')
       if (results.includes('lost')) ended(leases[0])
       return results
     },

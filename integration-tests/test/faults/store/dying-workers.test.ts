@@ -49,7 +49,7 @@ async function bench(postgres: PostgresService, scope: AsyncDisposableStack) {
     /** Waits for the last statements of a dead worker, which can still renew or take leases, and lets all leases expire. */
     expireLeasesOf: async (name: string) => {
       const sessions =
-        'select from pg_stat_activity where datname = current_database() and application_name = $1'
+        "select from pg_stat_activity where datname = current_database() and split_part(application_name, ' lb:', 1) = $1"
       await until(async () => (await pool.query(sessions, [name])).rowCount === 0)
       await clock.advance(tuning.leaseMs)
     },

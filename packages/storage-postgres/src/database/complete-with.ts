@@ -1,6 +1,6 @@
 import { TransactionEndedByHandlerError } from '@litebus/core'
 import { commitWithClaims } from '../claim/claim-statements.ts'
-import { isMarked, type CommitSql, type Database, type Run } from './database.ts'
+import { isMarked, type CommitSql, type Database, type Run, type WorkOptions } from './database.ts'
 import type { PostgresTransaction } from './postgres-client.ts'
 import { SharedTransaction } from './shared-transaction.ts'
 import { sqlStateOf } from './translate-error.ts'
@@ -12,7 +12,7 @@ class LeaseLost extends Error {}
 export type Commit = (before: string, how: Parameters<CommitSql>[0]) => Promise<void>
 
 /** Work of the application that is completed in its own transaction. */
-export interface CompletedWork {
+export interface CompletedWork extends WorkOptions {
   /** Description of the operation, for error messages. */
   readonly doing: string
   /** The work. If it is shared, it gets {@link SharedTransaction.beforeNext}. */
@@ -24,10 +24,6 @@ export interface CompletedWork {
   readonly complete: (run: Run, commit: Commit, resetSql: string) => Promise<'applied' | 'lost' | 'ended'>
   /** Whether the work handles several messages, which run separately if it fails. */
   readonly isShared?: boolean
-  /** The handler group whose share of the pool it uses. */
-  readonly group?: string
-  /** Aborts the work. */
-  readonly signal?: AbortSignal | undefined
 }
 
 /**
@@ -36,7 +32,7 @@ export interface CompletedWork {
  */
 export async function completeWith(
   database: Database,
-  { doing, work, complete, signal, group, isShared = false }: CompletedWork,
+  { doing, work, complete, isShared = false, ...options }: CompletedWork,
 ): Promise<'applied' | 'leaseLost'> {
   // Errors of the work are rethrown as the handler's own; only the store's errors are translated.
   const handler: { failed: boolean; error: unknown } = { failed: false, error: undefined }
@@ -65,8 +61,7 @@ export async function completeWith(
         if (answer === 'ended') throw new TransactionEndedByHandlerError()
         if (answer === 'lost') throw new LeaseLost()
       },
-      signal,
-      group,
+      options,
     )
     return 'applied'
   } catch (error) {

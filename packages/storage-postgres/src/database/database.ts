@@ -13,12 +13,23 @@ import { createOrphans } from './orphans.ts'
 import { PoolGate } from './pool-gate.ts'
 import type { Row, Run } from './statement.ts'
 import { createTransactionChains, type Link } from './transaction-chains.ts'
+import { setMark } from './transaction-mark.ts'
 import { isServerFull, sqlStateOf } from './translate-error.ts'
 
 export type { Row, Run }
 
 /** Returns the SQL of a commit. If it is `chained`, it may also begin the group's next transaction. */
 export type CommitSql = (how: 'alone' | 'chained') => string
+
+/** Options of {@link Database.transactionOf}. */
+export interface WorkOptions {
+  /** Aborts the work. */
+  readonly signal?: AbortSignal | undefined
+  /** The handler group whose share of the pool it uses. */
+  readonly group?: string
+  /** Shows other processes under whose leases it runs. */
+  readonly mark?: string
+}
 
 /** The store's own connections. */
 export interface Database {
@@ -39,8 +50,7 @@ export interface Database {
   transactionOf<T>(
     doing: string,
     work: (run: Run, lent: LentTransaction, commitSql: CommitSql) => Promise<T>,
-    signal?: AbortSignal,
-    group?: string,
+    options?: WorkOptions,
   ): Promise<T>
   /** Records that handlers of a group may call {@link Database.transactionOf}. */
   expectGroup(group: string): void
@@ -143,7 +153,7 @@ export function createDatabase(source: ConnectionSource): Database {
     isAwaited: `case when clock_timestamp() < transaction_timestamp() + interval '${String(limitMs)} milliseconds'
       then true else ('the caller gave up, it is ' || clock_timestamp()::text)::boolean end`,
     endsWhenIdle: `set_config('idle_in_transaction_session_timeout', '${idleMs}', true)`,
-    transactionOf(doing, work, given, group) {
+    transactionOf(doing, work, { signal: given, group, mark } = {}) {
       let signal = given
       let isConnected = false
       const deadline = source.clock.monotonic() + source.connectTimeoutMs
@@ -168,14 +178,16 @@ export function createDatabase(source: ConnectionSource): Database {
           )
         })
         lentClients.set(lent.client, lent)
+        const beginSql =
+          mark === undefined ? beginMarked : `${beginMarked}; ${setMark(connection.client, mark)}`
         const commitSql: CommitSql = (how) => {
           isCommitSent = true
           // A late write reads its outcome in this session, which must not be part of the next transaction.
-          return how === 'chained' && !hasLateStatement && link.extend() ? `commit; ${beginMarked}` : 'commit'
+          return how === 'chained' && !hasLateStatement && link.extend() ? `commit; ${beginSql}` : 'commit'
         }
         return orphans
           .watch(connection, async () => {
-            if (!link.isBegun) await connection.run(beginMarked)
+            if (!link.isBegun) await connection.run(beginSql)
             link.onBegun()
             return inTransaction(
               connection,
@@ -208,7 +220,7 @@ export function createDatabase(source: ConnectionSource): Database {
             signal = AbortSignal.any([slot.recalled, ...(given ? [given] : [])])
           signal?.throwIfAborted()
           return await untilAborted(
-            slot.run(() => inChain(doing, group, inConnection)),
+            slot.run(() => inChain(doing, { group, mark }, inConnection)),
             signal,
           )
         } catch (error) {

@@ -18,7 +18,7 @@ const intervalMs = 1000
 const maxDescribed = 3
 
 /** The session `a`, without its query, which may contain data. */
-const session = `concat_ws(', ', coalesce('process ' || a.pid, 'a prepared transaction'), 'application ' || nullif(a.application_name, ''),
+export const describedSession = `concat_ws(', ', coalesce('process ' || a.pid, 'a prepared transaction'), 'application ' || nullif(a.application_name, ''),
   'role ' || a.usename, 'in a transaction for ' || round(extract(epoch from clock_timestamp() - a.xact_start)) || ' s')`
 
 /** The holder is at the end of a chain: the second waiter for a row is blocked by the first. */
@@ -29,10 +29,10 @@ const waitsSql = `with recursive chain(waiter, pid) as (
   ), locks as materialized (select * from pg_catalog.pg_locks l where not l.granted or l.locktype = 'tuple')
   (select distinct on (c.waiter) c.waiter::text,
       case when l.locktype in ('tuple', 'transactionid') then 'a row lock' when l.locktype = 'advisory' then 'an advisory lock' else 'a lock' end
-        || coalesce(' on ' || l.relation::regclass::text, '') || ', held by ' || ${session}
+        || coalesce(' on ' || l.relation::regclass::text, '') || ', held by ' || ${describedSession}
     from chain c join locks l on l.pid = c.waiter left join pg_catalog.pg_stat_activity a on a.pid = c.pid
     where c.pid <> c.waiter and cardinality(pg_catalog.pg_blocking_pids(c.pid)) = 0 order by c.waiter, l.relation)
-  union all (select null, ${session} from pg_catalog.pg_stat_activity a
+  union all (select null, ${describedSession} from pg_catalog.pg_stat_activity a
     where a.datname = current_database() and a.backend_xid is not null order by age(a.backend_xid) desc limit 1)`
 
 /** Creates a monitor that reads through `read`. */

@@ -13,14 +13,15 @@ export interface Link {
   readonly extend: () => boolean
 }
 
-/** Runs a transaction on a connection. Only those with equal `doing` and `group` follow each other. */
+/** Runs a transaction on a connection. Only those with equal `doing`, `group` and `mark` follow each other. */
 export type RunInChain = <T>(
   doing: string,
-  group: string | undefined,
+  kind: { readonly group: string | undefined; readonly mark: string | undefined },
   transaction: (connection: OwnConnection, link: Link) => Promise<T>,
 ) => Promise<T>
 
 interface Job extends PromiseWithResolvers<unknown> {
+  readonly mark: string | undefined
   readonly run: (connection: OwnConnection, link: Link) => Promise<unknown>
 }
 
@@ -68,7 +69,10 @@ export function createTransactionChains(
         lastCommitted = Math.max(lastCommitted, own.number)
         const { extendedAfter } = own
         // `now()` is the time at which the commit was sent. It must not precede that of a transaction that has ended.
-        const following = nextJob(lane, () => lastCommitted <= (extendedAfter ?? -1) && mayContinue())
+        const following = nextJob(
+          lane,
+          ({ mark }) => mark === first.mark && lastCommitted <= (extendedAfter ?? -1) && mayContinue(),
+        )
         if (extendedAfter === undefined) return result
         job.resolve(result)
         const next = await following
@@ -85,23 +89,23 @@ export function createTransactionChains(
       },
     )
   }
-  return (doing, group, transaction) => {
+  return (doing, { group, mark }, transaction) => {
     const name = `${doing}/${group ?? ''}`
     const lane = lanes.get(name) ?? { streak: 0 }
     lanes.set(name, lane)
-    const job: Job = { ...Promise.withResolvers(), run: AsyncLocalStorage.bind(transaction) }
+    const job: Job = { ...Promise.withResolvers(), mark, run: AsyncLocalStorage.bind(transaction) }
     if (lane.offer?.(job) !== true) startChain(doing, lane, job)
     return job.promise as ReturnType<typeof transaction>
   }
 }
 
 /** Records whether a job arrives in this turn of the event loop, and resolves with it if it is accepted. */
-function nextJob(lane: Lane, accepts: () => boolean): Promise<Job | undefined> {
+function nextJob(lane: Lane, accepts: (job: Job) => boolean): Promise<Job | undefined> {
   return new Promise((resolve) => {
     const offer = (job?: Job): boolean => {
       lane.offer = undefined
       lane.streak = job === undefined ? 0 : lane.streak + 1
-      const isTaken = accepts()
+      const isTaken = job !== undefined && accepts(job)
       resolve(isTaken ? job : undefined)
       return isTaken
     }

@@ -8,6 +8,7 @@ import { isMarked } from '../database/database.ts'
 import type { PostgresTransaction } from '../database/postgres-client.ts'
 import { statement } from '../database/statement.ts'
 import { sqlStateOf } from '../database/translate-error.ts'
+import type { LeaseContext } from '../lease/lease-context.ts'
 import { writeTime } from '../schema/current/function-parts.ts'
 import type { JobParts } from './job-store.ts'
 import { createWorkflowStore } from './workflow-store.ts'
@@ -15,7 +16,9 @@ import { createWorkflowStore } from './workflow-store.ts'
 const doing = 'save a step'
 
 /** Builds the steps of an inbox. */
-export function createStepStore(parts: JobParts): StepStore<PostgresTransaction> {
+export function createStepStore(
+  parts: JobParts & Pick<LeaseContext, 'staleTransactions'>,
+): StepStore<PostgresTransaction> {
   const { database, axis, installation, ready, wake } = parts
   const save = `${axis.fn('save_step')}($1::text::bigint, $2::text::bigint, $3::text, $4::text::uuid, $5::text, $6::text,
     $7::text::integer, $8::text::timestamptz, $9::text::timestamptz, $10::text::timestamptz, $11::text::uuid[],
@@ -62,6 +65,7 @@ export function createStepStore(parts: JobParts): StepStore<PostgresTransaction>
       let values: readonly unknown[] = []
       return completeWith(database, {
         ...options,
+        mark: parts.staleTransactions.markOf(lease.owner),
         doing,
         async work(transaction) {
           values = valuesOf(lease, await work(transaction))

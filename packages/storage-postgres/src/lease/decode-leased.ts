@@ -22,6 +22,8 @@ interface LeaseHeader {
   /** The last message sequence that was taken before the call. */
   readonly sequence: number
   readonly parked: number
+  /** Whether it has ended lost leases. A claim never does. */
+  readonly hasEndedLeases?: boolean
   readonly now: number
   /** The place of the first row that waited for this filter. */
   readonly front: number

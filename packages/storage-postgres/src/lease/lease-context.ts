@@ -11,6 +11,7 @@ import { decodeLeased, type DecodedLease, type RefetchBodies } from './decode-le
 import { NotAdmitted, tenantLimitsArgument, withinLimits } from './limit-statement.ts'
 import type { ParkedMessages } from './parked-messages.ts'
 import type { LostResponses } from './lost-responses.ts'
+import type { StaleTransactions } from './stale-transactions.ts'
 import type { TenantRotation } from './tenant-rotation.ts'
 import { knowsWorkflows } from '../schema/current/line.ts'
 
@@ -24,6 +25,7 @@ export interface LeaseContext {
   readonly lostResponses: LostResponses
   /** Identifies the messages that lease calls park. */
   readonly parked: ParkedMessages
+  readonly staleTransactions: StaleTransactions
   /** Forces a check of the schema and sequences before the next call. */
   readonly distrust: () => void
   /** Whether another process leads a group, with the filter of this one's ordinary leases. */
@@ -122,6 +124,7 @@ export async function readLeased(
     // The driver's result lives until a full garbage collection; clear it so that its strings can be freed.
     ;(rows as Row[]).length = 0
     const { unreadable, header } = leased
+    if (header.hasEndedLeases === true) context.staleTransactions.end('all')
     if (unreadable.length > 0) await context.parked.park(context, unreadable)
     if (header.parked > 0) await context.parked.find(context, owner, header.now)
     return leased

@@ -12,6 +12,7 @@ interface SweepHeader {
   readonly low: number
   readonly repair: { readonly woken: number; readonly repaired: number; readonly cursor: string } | null
   readonly full: boolean
+  readonly hasEndedLeases: boolean
   readonly xmin: string
   readonly xid: string
 }
@@ -51,6 +52,7 @@ export async function sweepWhenDue(
     ],
   )
   const header = JSON.parse(row?.[0] ?? '{}') as SweepHeader
+  if (header.hasEndedLeases) context.staleTransactions.end('all')
   const xid = Number(header.xid)
   passed.low.advance({ value: header.low, xid }, Number(header.xmin))
   passed.isSwept = true

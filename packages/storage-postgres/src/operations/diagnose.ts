@@ -8,8 +8,9 @@ import { migrations } from '../schema/migrations.ts'
 import { quote, type Names } from '../schema/names.ts'
 import { createSchemaManager } from '../schema/schema-manager.ts'
 import { checkFunctionAccess } from './function-access.ts'
+import { checkSessions } from './harmful-sessions.ts'
 
-/** Checks permissions, the schema and autovacuum. A check is left out if an earlier finding would make it fail. */
+/** Checks permissions, the schema, autovacuum and other sessions. A check is left out if an earlier finding would make it fail. */
 export async function diagnose(
   database: Database,
   names: Names,
@@ -43,6 +44,7 @@ export async function diagnose(
     ...(await checkPermissions(read, names, { users: applicationUsers, access: 'write' })),
     ...(await checkFunctionAccess(read, names)),
     ...(await checkAutovacuum(read)),
+    ...(await checkSessions(read)),
   ]
 }
 

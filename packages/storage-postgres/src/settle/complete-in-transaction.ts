@@ -10,7 +10,7 @@ import { endingsOf, hasEnding, recordEndings, runTimesOf } from './endings.ts'
 export function completeInTransaction(
   { database, axis }: { readonly database: Database; readonly axis: AxisNames },
   leases: readonly Lease[],
-  work: Pick<CompletedWork, 'work' | 'signal' | 'group'>,
+  work: Pick<CompletedWork, 'work' | 'signal' | 'group' | 'mark'>,
 ): Promise<SettleResult> {
   const complete: CompletedWork['complete'] = async (run, commit, before) => {
     const endings = leases.some(hasEnding) ? await sendEndings(run, axis, leases) : ''

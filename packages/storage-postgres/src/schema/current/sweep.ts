@@ -73,6 +73,6 @@ begin
     v_repair := ${names.fn('repair')}(${filterNames}, p_policy, ${fromMicros('p_low')}, p_repair_cursor, ${lineNames});
   end if;
   return json_build_object('low', least(${micros('v_low')}, p_start), 'full', greatest(v_ended, v_moved) >= ${portion},
-    'repair', v_repair, 'xmin', v_xmin, 'xid', pg_current_xact_id()::text)::text;
+    'hasEndedLeases', v_ended > 0, 'repair', v_repair, 'xmin', v_xmin, 'xid', pg_current_xact_id()::text)::text;
 end $litebus$`
 }
