@@ -68,17 +68,18 @@ await describeWithServices(
       // PostgreSQL reserves three connections for superusers.
       await direct.query(`create role "${name}" login password 'test' connection limit 17; grant create on database "${name}" to "${name}";
       create table invoice (n integer); grant all on invoice to "${name}"`)
-      scope.defer(
-        async () => void (await direct.query(`drop owned by "${name}" cascade; drop role "${name}"`)),
-      )
+      scope.defer(async () => {
+        await direct.query(`drop owned by "${name}" cascade; drop role "${name}"`)
+      })
       const connectionString = Object.assign(new URL(database.url), { username: name, password: 'test' }).href
       const instances = range(3).map(() => {
         const pool = scope.adopt(new pg.Pool({ connectionString, max: 4 }), (one) => one.end())
         const storage = drizzleStorage(postgresStorage({ pool, logger }), (client) => drizzle(client))
         const invoice = handlersFor(storage).defineTransactionalHandler({
           contract: order,
-          handle: async (n, { transaction }) =>
-            void (await transaction.execute(sql`insert into invoice values (${n})`)),
+          handle: async (n, { transaction }) => {
+            await transaction.execute(sql`insert into invoice values (${n})`)
+          },
         })
         return {
           db: drizzle(pool),
