@@ -206,6 +206,7 @@ export {
   isEncrypted,
   keyIdOf,
   keyIdsOf,
+  wrapperStart,
   maxHeaderBytes,
   outcomeKeyPattern,
   payloadOf,

@@ -9,8 +9,9 @@ import { quote, type Names } from '../schema/names.ts'
 import { createSchemaManager } from '../schema/schema-manager.ts'
 import { checkFunctionAccess } from './function-access.ts'
 import { checkStepAccess } from './step-access.ts'
+import { checkSessions } from './harmful-sessions.ts'
 
-/** Checks permissions, the schema and autovacuum. A check is left out if an earlier finding would make it fail. */
+/** Checks permissions, the schema, autovacuum and other sessions. A check is left out if an earlier finding would make it fail. */
 export async function diagnose(
   database: Database,
   names: Names,
@@ -45,6 +46,7 @@ export async function diagnose(
     ...(await checkFunctionAccess(read, names)),
     ...(await checkStepAccess(read, names)),
     ...(await checkAutovacuum(read)),
+    ...(await checkSessions(read)),
   ]
 }
 
