@@ -1,4 +1,5 @@
 import { untilAborted } from '@litebus/core/adapter'
+import { processWide } from '@litebus/core/internal'
 
 /** Runs work when a slot is free, in the order of the calls. If the signal aborts first, the work never runs. */
 export type Semaphore = <T>(work: () => Promise<T>, signal?: AbortSignal) => Promise<T>
@@ -34,8 +35,6 @@ export function createSemaphore(slots: number): Semaphore {
   }
 }
 
-let ofProcess: Semaphore | undefined
-
 /**
  * Limits the calls that occupy a thread of Node's pool until a broker answers: connects, disconnects and
  * lookups. Files, zlib and host name lookups need that pool too, so all transports together leave one thread free. Each
@@ -43,7 +42,7 @@ let ofProcess: Semaphore | undefined
  */
 export function createThreadShare(): Semaphore {
   const threads = Number.parseInt(process.env['UV_THREADPOOL_SIZE'] ?? '4', 10) || 1
-  const all = (ofProcess ??= createSemaphore(Math.max(1, threads - 1)))
+  const all = processWide('confluentThreads', () => createSemaphore(Math.max(1, threads - 1)))
   const own = createSemaphore(Math.max(1, Math.floor(threads / 2)))
   return (work, signal) => own(() => all(work, signal), signal)
 }
