@@ -5,7 +5,14 @@ import { postgresStorage } from '@litebus/storage-postgres'
 import pg from 'pg'
 import { withReleasedStorage } from '../../../support/compatibility/released-schema.ts'
 import { postgres, until } from '../../../support/services/index.ts'
-import { child, hour, note, parent, succeeded, workflow } from '../../../support/storages/resumable-service.ts'
+import {
+  child,
+  hour,
+  note,
+  parent,
+  succeeded,
+  workflow,
+} from '../../../support/storages/resumable-service.ts'
 
 const id = crypto.randomUUID()
 const released = (handler: string, work = '') => `
@@ -22,7 +29,11 @@ it('a job of release 1.1 continues as a workflow, which a plain handler of that 
   const { url } = scope.use(await (await postgres()).createDatabase())
   const pool = scope.adopt(new pg.Pool({ connectionString: url }), (own) => own.end())
   const resumable = `defineResumableHandler({ contract, handle: (n, { step, run }) => step('charge', () => 'old').then(() => run('pack', child, n)) })`
-  await withReleasedStorage(6, { pool }, released(resumable, `await bus.prepare(); await bus.send(contract, 2, { messageId: '${id}' })`))
+  await withReleasedStorage(
+    6,
+    { pool },
+    released(resumable, `await bus.prepare(); await bus.send(contract, 2, { messageId: '${id}' })`),
+  )
 
   let isPacked = false
   const handlers = [
@@ -39,7 +50,13 @@ it('a job of release 1.1 continues as a workflow, which a plain handler of that 
   await until(() => isPacked)
   await first.stop()
   await sendSignal(second, note, 'go', { job: parent, id })
-  await withReleasedStorage(6, { pool }, released(`defineHandler({ contract, handle: () => 'charged again' })`))
+  await withReleasedStorage(
+    6,
+    { pool },
+    released(`defineHandler({ contract, handle: () => 'charged again' })`),
+  )
   await second.start()
-  expect(await second.jobOf(parent, id).wait({ timeoutMs: 60_000 })).toMatchObject(succeeded(['old', succeeded(4)]))
+  expect(await second.jobOf(parent, id).wait({ timeoutMs: 60_000 })).toMatchObject(
+    succeeded(['old', succeeded(4)]),
+  )
 }, 300_000)
