@@ -16,7 +16,7 @@ export interface Step {
 }
 
 /** Takes a known time and has no effect, so that a race of two has a clear winner. */
-export interface Timed {
+interface Timed {
   readonly kind: 'sleep' | 'postponed' | 'quietChild' | 'answer' | 'noAnswer' | 'lateChild'
   readonly name: string
   readonly ms: number

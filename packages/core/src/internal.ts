@@ -19,7 +19,7 @@ export {
   type ServiceLayout,
   type ServiceNames,
 } from './transport-kit/deliveries/service-layout.ts'
-export { processWide } from './util/process-wide.ts'
+export { processWide } from './util/process/process-wide.ts'
 export { warnOfMissingInternal, type SdkInternal } from './util/logging/missing-internal.ts'
 export { createLogThrottle, type LogThrottle } from './util/logging/log-throttle.ts'
 export {

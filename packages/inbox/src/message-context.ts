@@ -3,7 +3,7 @@ import type { Lease, LeasedEnvelope, RegisteredHandler } from '@litebus/core/ada
 import { leaseKey, setSagaCause, stepHostKey, storedMessageKey } from '@litebus/core/internal'
 import type { DispatchContext } from '@litebus/processing'
 import type { Outcome } from './dispatch-steps.ts'
-import { stepHostOf } from './features/workflows.ts'
+import { stepHostOf } from './step-host.ts'
 import { HandlerCompletion, type CompletionTerms } from './open-completion.ts'
 
 /** The inputs of a handler context, besides handler and message. */

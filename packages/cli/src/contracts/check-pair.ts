@@ -1,26 +1,12 @@
 /* Whether one handler group can take what one writer sends. */
 import { compareSchemas } from './compare-schemas.ts'
 import type { IsSubset } from './is-subset.ts'
+import { issue, type Issue } from './issue.ts'
 import type { Party } from './read-service.ts'
 import { checkValues } from './values.ts'
 
-/** What is wrong between a writer and a reader, or cannot be checked. */
-export interface Issue {
-  readonly severity: 'conflict' | 'warning' | 'unchecked'
-  readonly field?: string | undefined
-  readonly problem: string
-  readonly remedy: string
-  /** What it depends on, besides its text. @defaultValue the whole schemas of both services */
-  readonly evidence?: unknown
-}
-
 /** The handlers of one contract in one group of one file. */
 export type Readers = readonly [Party, ...Party[]]
-
-/** Creates an issue, as a list for `flatMap`. */
-export function issue(severity: Issue['severity'], problem: string, remedy: string): Issue[] {
-  return [{ severity, problem, remedy }]
-}
 
 /** The versions that some parties write, handle or upcast. */
 export function versionsOf(parties: readonly Party[]): number[] {

@@ -1,13 +1,5 @@
-import {
-  checkPair,
-  checkPayload,
-  ignores,
-  issue,
-  readerOf,
-  versionsOf,
-  type Issue,
-  type Readers,
-} from './check-pair.ts'
+import { checkPair, checkPayload, ignores, readerOf, versionsOf, type Readers } from './check-pair.ts'
+import { issue, type Issue } from './issue.ts'
 import type { IsSubset } from './is-subset.ts'
 import type { Party, Service } from './read-service.ts'
 import { crossesBroker, isMessage, routesOf, subjectOf, type Routes } from './routes.ts'

@@ -1,6 +1,6 @@
 /* What a reader gets for the values that it accepts, or would accept before they pass through JSON. */
 import { plain } from '../terminal.ts'
-import type { Issue } from './check-pair.ts'
+import type { Issue } from './issue.ts'
 import { areDisjoint } from './compare-schemas.ts'
 import { notes, type Schema } from './read-schema.ts'
 

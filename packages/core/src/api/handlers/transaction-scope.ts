@@ -5,7 +5,7 @@ import { createLogThrottle } from '../../util/logging/log-throttle.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { Logger } from '../../ports/logger.ts'
 import { createRunningTime } from '../../util/time/running-time.ts'
-import { processWide } from '../../util/process-wide.ts'
+import { processWide } from '../../util/process/process-wide.ts'
 
 /** A transaction, as the code that runs in it sees it. */
 export interface ScopedTransaction<TValue> {

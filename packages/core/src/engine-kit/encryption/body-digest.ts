@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import { checkLength, digestLength } from './data-key.ts'
 import { asciiOf, envelopePrefix, isEncrypted } from './envelope.ts'
-import { processWide } from '../../util/process-wide.ts'
+import { processWide } from '../../util/process/process-wide.ts'
 
 /** The bytes at the start of an encrypted body that stand for its content. */
 export const keyedDigestBytes: number = envelopePrefix.length + digestLength

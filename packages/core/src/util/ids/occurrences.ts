@@ -1,5 +1,5 @@
 import type { HandlerIdentity } from '../../api/handlers/handler-context.ts'
-import { processWide } from '../process-wide.ts'
+import { processWide } from '../process/process-wide.ts'
 
 type OnRollback = (undo: () => void) => void
 

@@ -1,5 +1,5 @@
 import type { Logger } from '../../ports/logger.ts'
-import { processWide } from '../process-wide.ts'
+import { processWide } from '../process/process-wide.ts'
 
 /** Escapes what `JSON.stringify` leaves: C1 controls, line separators and changes of text direction. */
 const escapeControls = (json: string): string =>

@@ -5,7 +5,7 @@ import type { Clock, Timer } from '../../ports/clock.ts'
 import type { LogFields, Logger } from '../../ports/logger.ts'
 import { createLogThrottle, type LogThrottle } from './log-throttle.ts'
 import { silentLogger } from './loggers.ts'
-import { processWide } from '../process-wide.ts'
+import { processWide } from '../process/process-wide.ts'
 
 /**
  * One component's handle for reporting that a storage or transport is unavailable at startup. All its users hit the

@@ -1,5 +1,5 @@
 import type { Span, Telemetry } from '../../ports/telemetry.ts'
-import { processWide } from '../process-wide.ts'
+import { processWide } from '../process/process-wide.ts'
 
 const idleSpan: Span = Object.freeze({
   setAttributes: () => undefined,

@@ -1,6 +1,6 @@
 import type { Clock, Timer } from '../../ports/clock.ts'
 import { onNextTick } from './event-loop.ts'
-import { processWide } from '../process-wide.ts'
+import { processWide } from '../process/process-wide.ts'
 
 /**
  * A clock on which a timer joins a pending one of the same duration. It may fire early, but never late. Loops that sleep

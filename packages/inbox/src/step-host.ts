@@ -2,7 +2,7 @@ import { postpone, type Clock } from '@litebus/core'
 import { deploymentDelayMs, type GivenUpLog, type Hold, type LeasedEnvelope } from '@litebus/core/adapter'
 import { stepHostKey, withWiring, type StepAttempts, type StepHost } from '@litebus/core/internal'
 import type { DispatchContext, DispatchOutcome } from '@litebus/processing'
-import type { Outcome } from '../dispatch-steps.ts'
+import type { Outcome } from './dispatch-steps.ts'
 
 interface StepOption {
   readonly acceptsSteps?: boolean
