@@ -29,6 +29,7 @@ export const note = defineContract<string>({ name: 'note', version: 1 })
 export const by = { actor: 'on-call', reason: 'test' }
 export const succeeded = (result: unknown) => ({ state: 'succeeded', result })
 export const resumable = (handle: Handle, group = 'default') =>
+  // eslint-disable-next-line @typescript-eslint/no-deprecated -- it must keep working
   defineResumableHandler({
     contract: parent,
     group,

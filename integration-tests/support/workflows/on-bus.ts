@@ -97,8 +97,9 @@ function handlersOf(worldOf: (id: string) => World) {
     defineHandler({ contract: effect, handle: ({ id, text }) => void worldOf(id).effects.push(text) }),
     defineTransactionalHandler({
       contract: question,
-      handle: async ({ id, name }, context) =>
-        void (await sendSignal(context, signalOf(name), name, { job, id })),
+      handle: async ({ id, name }, context) => {
+        await sendSignal(context, signalOf(name), name, { job, id })
+      },
     }),
     defineHandler({
       contract: child,

@@ -31,6 +31,7 @@ it('the message page shows progress and result only with the permission for payl
 it('the message page lists steps and waits, without their values', async () => {
   const storage = memoryStorage()
   const contract = defineJob<number>({ name: 'report', version: 1 })
+  // eslint-disable-next-line @typescript-eslint/no-deprecated -- it must keep working
   const handler = defineResumableHandler({
     contract,
     async handle(_, { step, sleep, runAll }) {

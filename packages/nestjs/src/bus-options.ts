@@ -65,10 +65,10 @@ function handlerWithSteps(
 ): AnyMessageHandler {
   const given = { ...options, ...(transaction && { transaction }), handle: call }
   const { handle, ...rest } =
-    // eslint-disable-next-line @typescript-eslint/no-deprecated -- for `OnResumable`
     steps === 'workflow'
       ? defineWorkflow(withWiring(given, { busSendsAsStep: true }))
-      : defineResumableHandler(given)
+      : // eslint-disable-next-line @typescript-eslint/no-deprecated -- for `OnResumable`
+        defineResumableHandler(given)
   return handlerOf({ options: rest, isBatch: false, call: handle as HandlerMethod['call'] }, scope, undefined)
 }
 

@@ -331,6 +331,7 @@ it('sends a request from SQL to a decorated handler, beside a host and requireTr
 })
 
 it.each(
+  // eslint-disable-next-line @typescript-eslint/no-deprecated -- it must keep working
   [OnWorkflow, OnResumable].flatMap((On) =>
     [{}, { transactionHost: false }].map((options) => [options, On.name, On] as const),
   ),

@@ -72,6 +72,7 @@ export function tripHandlersOf({ service, trips, revision = 0 }: Release, { jour
     }).catch(() => visas.push({ label, attempt, end: 'caught' }))
   const common = { group: tripGroup, transactional: true }
   return [
+    // eslint-disable-next-line @typescript-eslint/no-deprecated -- it must keep working
     defineResumableHandler({
       contract: trip,
       group: tripGroup,

@@ -370,6 +370,7 @@ it('a handler can repeat a failed step, but not succeed by forgetting to await i
 it('a transaction that cannot open uses no attempt, and one whose answer is lost is neither caught nor repeated', async () => {
   const work = jest.fn(({ attempt }: { attempt: number }) => attempt)
   let calls = 0
+  // eslint-disable-next-line @typescript-eslint/no-deprecated -- it must keep working
   const handler = defineResumableHandler({
     contract: parent,
     async transaction(run): Promise<void> {
@@ -387,6 +388,7 @@ it('a transaction that cannot open uses no attempt, and one whose answer is lost
 
 it('a resumable handler cannot be transactional', () => {
   const options = { contract: note, transactional: true, handle: () => undefined }
+  // eslint-disable-next-line @typescript-eslint/no-deprecated -- it must keep working
   expect(() => defineResumableHandler(options)).toThrow('use context.transactionalStep')
 })
 

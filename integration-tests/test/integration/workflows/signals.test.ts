@@ -26,7 +26,8 @@ describe.each(storageKinds)('a signal in %s', (kind) => {
     const warn = jest.fn()
     await using service = await open(kind, waiting, { logger: { ...logger, warn } })
     const { bus } = service
-    const { id, status } = await service.start()
+    const sent = await service.start()
+    const { id } = sent
     const send = (text: string, more = {}) => sendSignal(bus, note, text, { job, id, key: 'k', ...more })
     await expect(
       bus.transaction(() => send('undone').then(() => Promise.reject(new Error('no')))),
@@ -37,7 +38,7 @@ describe.each(storageKinds)('a signal in %s', (kind) => {
     ])
     await send('spare', { key: 'other' })
     await bus.runUntilIdle()
-    expect(await status()).toEqual(got('kept'))
+    expect(await sent.status()).toEqual(got('kept'))
     expect(warn).toHaveBeenCalledWith(
       expect.stringContaining('without receiving'),
       expect.objectContaining({ messageId: id }),
@@ -140,9 +141,9 @@ describe.each(storageKinds)('a signal in %s', (kind) => {
         return [await next('a'), await next('b'), await next('c')]
       }),
     )
-    const { status } = await service.start()
+    const sent = await service.start()
     await service.bus.advance(hour)
-    expect(await status()).toEqual(succeeded([6, 'TEXT', 'timedOut']))
+    expect(await sent.status()).toEqual(succeeded([6, 'TEXT', 'timedOut']))
   })
 
   it('is refused if it is invalid, too much, or for a timer', async () => {
@@ -170,11 +171,12 @@ describe.each(storageKinds)('a signal in %s', (kind) => {
     }
     await using service = await open(kind, waiting, { encryption })
     const { bus } = service
-    const { id, status } = await service.start()
+    const sent = await service.start()
+    const { id } = sent
     const stored = () => bus.storage.inbox.steps?.workflows?.readSignals(id, { limit: 9 })
     for (const text of ['secret', 'spare']) await sendSignal(bus, note, text, { job, id })
     await bus.runUntilIdle()
-    expect([await status(), await stored()]).toMatchObject([
+    expect([await sent.status(), await stored()]).toMatchObject([
       got('secret'),
       [{ value: expect.not.stringContaining('"body"') }],
     ])
@@ -186,7 +188,7 @@ describe.each(storageKinds)('a signal in %s', (kind) => {
       encryption,
     }).act({ ids: [id] }, by)
     await bus.advance(2 * hour)
-    expect(await status()).toEqual(succeeded({ state: 'timedOut' }))
+    expect(await sent.status()).toEqual(succeeded({ state: 'timedOut' }))
     await bus.storage.inbox.runRetention({ retentionMs: 0 })
     expect(await stored()).toEqual([])
   })

@@ -336,7 +336,9 @@ it.each<[string, (transaction: PostgresTransaction) => Promise<unknown>, string]
     workflow(({ transactionalStep }) =>
       transactionalStep(
         'a',
-        async ({ transaction }) => void (await faults.pop()?.(transaction as PostgresTransaction)),
+        async ({ transaction }) => {
+          await faults.pop()?.(transaction as PostgresTransaction)
+        },
         { maxAttempts: 1 },
       ).then(
         () => 'done',
