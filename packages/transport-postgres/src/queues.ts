@@ -115,6 +115,8 @@ export function createQueues(connection: Connection): PostgresQueues {
     await storage.subscriptions.add(streams.map((stream) => retiredBindingOf(stream, name)))
     // The queue stays listed until it is empty. The last purge takes what a concurrent publish has added.
     const deleted = (await empty(name)) + (await empty(deadQueueOf(name)))
+    // Only readers delete acked rows, and this may have been the last.
+    await store.purge({ groups: [groupOf(name)], states: ['succeeded'] })
     await storage.subscriptions.remove(bindingsOfQueue(name))
     return deleted + (await empty(name))
   }

@@ -56,7 +56,8 @@ export function serviceTopology(connection: Connection, description: ServiceDesc
     remove: ({ kind, name }) =>
       asTransport(connection, async () => {
         if (kind === 'stream') await removeStream(connection, name)
-        else if (isBound(await readBindings(connection), name)) await createQueues(connection).remove(name)
+        else if (isBound(await readBindings(connection), name))
+          await createQueues(connection).remove(name, { reason: 'the topology of its service was removed' })
       }),
     findings: () => [...found, ...(store.isWorkSignalDegraded() ? [noNotifications] : [])],
     inspect: (stream) =>

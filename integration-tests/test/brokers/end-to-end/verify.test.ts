@@ -3,6 +3,7 @@ import { describe, expect, it } from '@jest/globals'
 import { silentLogger } from '@litebus/core'
 import { confluentClient, kafkaTransport } from '@litebus/transport-kafka'
 import kafkajs, { type AclEntry } from 'kafkajs'
+import pg from 'pg'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 import { freePort } from '../../../support/services/free-port.ts'
 import { confluentPackage } from '../../../support/services/kafka/confluent-package.ts'
@@ -129,6 +130,35 @@ await describeWithServices('litebus verify on RabbitMQ', ['rabbitmq'], () => {
       const refused = await verify(Object.assign(new URL(node.url), { password: 'wrong-secret' }).href)
       expect(refused.failed).toEqual({ connection: expect.stringMatching(/ACCESS.REFUSED/u) })
       expect(refused.out + refused.err).not.toContain('wrong-secret')
+    },
+    limitMs,
+  )
+})
+
+await describeWithServices('litebus verify on PostgreSQL', ['postgres'], ({ postgres }) => {
+  it(
+    'leaves no acked message, and names the schema that is denied',
+    async () => {
+      await using database = await postgres.createDatabase()
+      await using scope = new AsyncDisposableStack()
+      const pool = scope.adopt(new pg.Pool({ connectionString: database.url }), (one) => one.end())
+      const run = (args: string[], url = database.url) => litebus([...args, '--transport-database', url])
+      await run(['transport', 'migrate'])
+      const { code } = await run(command)
+      const { rowCount } = await pool.query('select from "litebus-transport".transport_outbox_message')
+
+      const username = new URL(database.url).pathname.slice(1)
+      await pool.query(`create role "${username}" login password 'test'`)
+      const denied = await run(
+        command,
+        Object.assign(new URL(database.url), { username, password: 'test' }).href,
+      )
+      await pool.query(`drop role "${username}"`)
+      expect([code, rowCount, verified(denied).failed]).toEqual([
+        0,
+        0,
+        { connection: expect.stringMatching(/schema "litebus-transport".*grant that role/u) },
+      ])
     },
     limitMs,
   )

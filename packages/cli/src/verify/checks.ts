@@ -51,7 +51,11 @@ async function connect({ services: { transport } }: Attempt): Promise<string> {
   await transport.loadClient?.()
   if (isPostgresTransport(transport)) {
     // The temporary services would migrate the schema, which belongs to all services.
-    const { installed, expected } = await transport.schema.version()
+    const { installed, expected } = await transport.schema.version().catch(async (error: unknown) => {
+      // The probe names the remedy for a missing permission.
+      await transport.probe()
+      throw error
+    })
     if (installed < expected)
       throw new Error(
         `expected version ${String(expected)} of the transport's schema, found ${installed === 0 ? 'none' : String(installed)}; run litebus transport migrate with the same connection options`,
