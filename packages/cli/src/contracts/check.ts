@@ -195,7 +195,13 @@ function checkStored(former: Readers, { services, now, isSubset }: Context): Con
         if (reader === undefined)
           return old === latest ? between(old, readers[0], checkPair(old, [], readers, isSubset)) : []
         const issues = checkPayload(old, reader, isSubset)
-        return between(old, reader, hasSender ? asWarnings(issues) : issues)
+        const remedy =
+          'The previous release accepted such messages, and may have stored some. Confirm that none is waiting or a dead letter, or keep accepting them.'
+        return between(
+          old,
+          reader,
+          hasSender ? asWarnings(issues).map((one) => ({ ...one, remedy })) : issues,
+        )
       }),
       ...dropped.flatMap((version) =>
         between(
