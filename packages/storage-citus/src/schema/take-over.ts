@@ -92,7 +92,8 @@ function tenantOfRow(schema: string, table: string): string {
   if (axis !== undefined)
     return `coalesce((select m.tenant from ${schema}.${axis}_message m where m.seq = r.seq), '')`
   if (/^(?:(?:inbox|outbox)_(?:message|tenant)|timer|saga|saga_job)$/u.test(table)) return 'r.tenant'
-  if (table === 'inbox_step') return `(select m.tenant from ${schema}.inbox_message m where m.id = r.id)`
+  if (['inbox_step', 'inbox_wake_up'].includes(table))
+    return `(select m.tenant from ${schema}.inbox_message m where m.id = r.id)`
   if (table === 'timer_firing') return 'r.timer_name[3]'
   return ['schedule', 'history', 'redrive', 'action'].includes(table) ? `''` : 'null'
 }
