@@ -221,7 +221,7 @@ const refused = (text: string, code = 'RESULT_INVALID') => ({
 it.each([
   [{ at: new Date(5) }, 1, succeeded({ at: new Date(5) })],
   [{ at: 'never' }, 1, refused('invalid result')],
-  [{ at: 'x'.repeat(70_000) }, 1, refused('a result of dated of at most 65536 bytes')],
+  [{ at: 'x'.repeat(4_200_000) }, 1, refused('a result of dated of at most 4194304 bytes')],
   [{ at: 1n }, 1, refused('a bigint')],
   [{ at: new Map() }, 1, refused('that JSON can carry')],
   [{ at: 5 }, 'x'.repeat(2000), refused('progress of at most 1024 bytes', 'PAYLOAD_INVALID')],
