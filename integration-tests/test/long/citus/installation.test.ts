@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals'
-import { createBus } from '@litebus/bus'
-import { defineContract, defineHandler, silentLogger as logger } from '@litebus/core'
+import { createBus, defineWorkflow, sendSignal } from '@litebus/bus'
+import { defineContract, defineHandler, defineJob, silentLogger as logger } from '@litebus/core'
 import { citusStorage, type CitusStorageOptions } from '@litebus/storage-citus'
 import { postgresStorage } from '@litebus/storage-postgres'
 import { ClusterAdmin } from '../../../support/citus/cluster-admin.ts'
@@ -14,6 +14,8 @@ import { startTcpProxy } from '../../../support/services/tcp-proxy.ts'
 jest.setTimeout(300_000)
 
 const contract = defineContract<string>({ name: 'placed', version: 1 })
+const job = defineJob<string, void>({ name: 'parent', version: 1 })
+const child = defineJob<string, string>({ name: 'child', version: 1 })
 
 async function migrate(options: CitusStorageOptions): Promise<void> {
   await using storage = citusStorage(options)
@@ -22,12 +24,26 @@ async function migrate(options: CitusStorageOptions): Promise<void> {
 
 async function expectToWork(options: CitusStorageOptions): Promise<void> {
   const handled = new Set<string>()
-  const handlers = [defineHandler({ contract, handle: (id) => void handled.add(id) })]
+  const handlers = [
+    defineHandler({ contract, handle: (id) => void handled.add(id) }),
+    defineHandler({ contract: child, handle: (text) => text }),
+    defineWorkflow({
+      contract: job,
+      async handle(text, { run, receive }) {
+        handled.add((await run('child', child, text)).state)
+        handled.add((await receive('answer', contract, { timeoutMs: 3_600_000 })).state)
+      },
+    }),
+  ]
   const storage = citusStorage(options)
   await using bus = createBus({ storage, handlers, logger })
   await bus.start()
   for (const tenantId of 'abcdef') await bus.send(contract, tenantId, { tenantId })
   await until(() => handled.size === 6)
+  const { id } = await bus.send(job, 'asked', { tenantId: 'd' })
+  await until(() => handled.has('succeeded'))
+  await sendSignal(bus, contract, 'yes', { job, id, tenantId: 'd' })
+  await until(() => handled.has('received'))
   for (const store of storage.partitions.stores.values())
     expect(await store.operations?.diagnose?.([])).toEqual([])
 }
