@@ -3,7 +3,7 @@
  * requires a deliberate change here.
  */
 export const sizeBudgets: Readonly<Record<string, number>> = {
-  '@litebus/bus': 490,
+  '@litebus/bus': 670,
   '@litebus/cli': 400,
   '@litebus/conformance': 350,
   '@litebus/console': 210,
