@@ -46,7 +46,8 @@ export async function arrange() {
       (await caller.query<{ id: string }>(`select enqueue(${list}) as id`, values)).rows[0]?.id ?? '',
     untilIdle: () =>
       until(async () => {
-        expect(await rowsOf('inbox_queue')).toEqual([])
+        // A diff of all rows at each poll would starve the workers of this process.
+        expect(await rowsOf('inbox_queue limit 1')).toEqual([])
       }),
   }
 }
