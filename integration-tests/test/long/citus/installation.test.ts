@@ -14,7 +14,7 @@ import { startTcpProxy } from '../../../support/services/tcp-proxy.ts'
 jest.setTimeout(300_000)
 
 const contract = defineContract<string>({ name: 'placed', version: 1 })
-const job = defineJob<string, void>({ name: 'parent', version: 1 })
+const job = defineJob<string>({ name: 'parent', version: 1 })
 const child = defineJob<string, string>({ name: 'child', version: 1 })
 
 async function migrate(options: CitusStorageOptions): Promise<void> {
