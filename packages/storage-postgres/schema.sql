@@ -6,7 +6,7 @@
 --
 -- Generated: run test/integration/schema-file.test.ts with LITEBUS_UPDATE_SCHEMA=1. The comments are in test/schema-comments.
 
--- Version 7, checksum 5f88855980349b87d787593ee9cef41210ce0bc76dcc3570e531de761d3a07a7
+-- Version 7, checksum a1c5a5a2d37b49435f7a374ac100f65ae649f7e445617a057663ff5d709c1e1d
 
 -- ======== 1. Sequences ========
 
@@ -563,10 +563,10 @@ CREATE TABLE litebus.lineage (
   PRIMARY KEY (contract_name, group_name)
 );
 
--- What the service has observed of its streams on the broker.
+-- Facts that the instances of a service share: what they observe on the broker, their retention settings and their contract versions.
 CREATE TABLE litebus.stream_note (
-  stream text COLLATE "C" NOT NULL,          -- Name of the stream or queue
-  fact text COLLATE "C" NOT NULL,            -- What was observed
+  stream text COLLATE "C" NOT NULL,          -- What the fact is about, such as a stream or queue
+  fact text COLLATE "C" NOT NULL,            -- Name of the fact
   value bigint NOT NULL,                     -- Its value or count
   noted_at timestamp with time zone NOT NULL DEFAULT clock_timestamp(), -- Time of the last write
   actor text,                                -- Who acknowledged an alarm
@@ -1319,21 +1319,21 @@ begin
                   v_letter bigint;
                 begin
                   select d.seq, s.sender into v_letter, v_sender from "litebus"."inbox_dead" d cross join lateral (
-                    select coalesce((case when strpos(m.metadata, '"sagaInstance":{') > 0 then ("litebus"."inbox_json_members"(m.metadata) ->> 'sagaInstance')::jsonb end),
-                          case when strpos(m.metadata, '"sagaRequests":') > 0 then (
+                    select coalesce((case when (case when strpos(m.metadata, '"sagaInstance":') > 0 then strpos(regexp_replace(m.metadata, replace('"headers":[{]("([^"~~]|~~.)*"|[^"}])*[}]', '~', chr(92)), ''), '"sagaInstance":') > 0 else false end) then ("litebus"."inbox_json_members"(m.metadata) ->> 'sagaInstance')::jsonb end),
+                          case when (case when strpos(m.metadata, '"sagaRequests":') > 0 then strpos(regexp_replace(m.metadata, replace('"headers":[{]("([^"~~]|~~.)*"|[^"}])*[}]', '~', chr(92)), ''), '"sagaRequests":') > 0 else false end) then (
                             select jsonb_build_object('saga', e[1], 'id', e[5], 'key', m.ordering_key)
                             from string_to_array(split_part(btrim("litebus"."inbox_json_members"(m.metadata) ->> 'sagaRequests', '"'), ',', 1), '.') e
                             where e[6] = left(encode(sha256(convert_to(m.ordering_key, 'UTF8')), 'hex'), 8) collate "default") end) as sender, m.ordering_key from "litebus"."inbox_message" m where m.seq = d.seq offset 0) s
                   where d.lane = v_row.lane and d.blocks and s.sender ->> 'key' = s.ordering_key collate "default" limit 1;
                   if v_sender is not null and exists (
-                    select from ((select (select coalesce((case when strpos(m.metadata, '"sagaInstance":{') > 0 then ("litebus"."inbox_json_members"(m.metadata) ->> 'sagaInstance')::jsonb end),
-                          case when strpos(m.metadata, '"sagaRequests":') > 0 then (
+                    select from ((select (select coalesce((case when (case when strpos(m.metadata, '"sagaInstance":') > 0 then strpos(regexp_replace(m.metadata, replace('"headers":[{]("([^"~~]|~~.)*"|[^"}])*[}]', '~', chr(92)), ''), '"sagaInstance":') > 0 else false end) then ("litebus"."inbox_json_members"(m.metadata) ->> 'sagaInstance')::jsonb end),
+                          case when (case when strpos(m.metadata, '"sagaRequests":') > 0 then strpos(regexp_replace(m.metadata, replace('"headers":[{]("([^"~~]|~~.)*"|[^"}])*[}]', '~', chr(92)), ''), '"sagaRequests":') > 0 else false end) then (
                             select jsonb_build_object('saga', e[1], 'id', e[5], 'key', m.ordering_key)
                             from string_to_array(split_part(btrim("litebus"."inbox_json_members"(m.metadata) ->> 'sagaRequests', '"'), ',', 1), '.') e
                             where e[6] = left(encode(sha256(convert_to(m.ordering_key, 'UTF8')), 'hex'), 8) collate "default") end) from "litebus"."inbox_message" m where m.seq = q.seq) as sender from "litebus"."inbox_queue" q
                           where (q.lane, q.seq) >= (v_row.lane, v_row.seq) and q.lane <= v_row.lane order by q.lane desc, q.seq desc limit 5000)
-                      union all (select (select coalesce((case when strpos(m.metadata, '"sagaInstance":{') > 0 then ("litebus"."inbox_json_members"(m.metadata) ->> 'sagaInstance')::jsonb end),
-                          case when strpos(m.metadata, '"sagaRequests":') > 0 then (
+                      union all (select (select coalesce((case when (case when strpos(m.metadata, '"sagaInstance":') > 0 then strpos(regexp_replace(m.metadata, replace('"headers":[{]("([^"~~]|~~.)*"|[^"}])*[}]', '~', chr(92)), ''), '"sagaInstance":') > 0 else false end) then ("litebus"."inbox_json_members"(m.metadata) ->> 'sagaInstance')::jsonb end),
+                          case when (case when strpos(m.metadata, '"sagaRequests":') > 0 then strpos(regexp_replace(m.metadata, replace('"headers":[{]("([^"~~]|~~.)*"|[^"}])*[}]', '~', chr(92)), ''), '"sagaRequests":') > 0 else false end) then (
                             select jsonb_build_object('saga', e[1], 'id', e[5], 'key', m.ordering_key)
                             from string_to_array(split_part(btrim("litebus"."inbox_json_members"(m.metadata) ->> 'sagaRequests', '"'), ',', 1), '.') e
                             where e[6] = left(encode(sha256(convert_to(m.ordering_key, 'UTF8')), 'hex'), 8) collate "default") end) from "litebus"."inbox_message" m where m.seq = q.seq) as sender from "litebus"."inbox_queue" q
@@ -1354,8 +1354,8 @@ begin
                               and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
                               and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
                             from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-                          where (q.lane, q.seq) >= (v_row.lane, v_key.seqs[1]) and q.lane <= v_row.lane and q.lease_expires_at is null and (select coalesce((case when strpos(m.metadata, '"sagaInstance":{') > 0 then ("litebus"."inbox_json_members"(m.metadata) ->> 'sagaInstance')::jsonb end),
-                              case when strpos(m.metadata, '"sagaRequests":') > 0 then (
+                          where (q.lane, q.seq) >= (v_row.lane, v_key.seqs[1]) and q.lane <= v_row.lane and q.lease_expires_at is null and (select coalesce((case when (case when strpos(m.metadata, '"sagaInstance":') > 0 then strpos(regexp_replace(m.metadata, replace('"headers":[{]("([^"~~]|~~.)*"|[^"}])*[}]', '~', chr(92)), ''), '"sagaInstance":') > 0 else false end) then ("litebus"."inbox_json_members"(m.metadata) ->> 'sagaInstance')::jsonb end),
+                              case when (case when strpos(m.metadata, '"sagaRequests":') > 0 then strpos(regexp_replace(m.metadata, replace('"headers":[{]("([^"~~]|~~.)*"|[^"}])*[}]', '~', chr(92)), ''), '"sagaRequests":') > 0 else false end) then (
                                 select jsonb_build_object('saga', e[1], 'id', e[5], 'key', m.ordering_key)
                                 from string_to_array(split_part(btrim("litebus"."inbox_json_members"(m.metadata) ->> 'sagaRequests', '"'), ',', 1), '.') e
                                 where e[6] = left(encode(sha256(convert_to(m.ordering_key, 'UTF8')), 'hex'), 8) collate "default") end) from "litebus"."inbox_message" m where m.seq = q.seq) -> 'id' = v_sender -> 'id'
@@ -1373,8 +1373,8 @@ begin
                     end park_rows;
                     update "litebus"."inbox_dead" x set blocks = false
                     where x.seq = (select d.seq from "litebus"."inbox_dead" d where d.seq = v_letter for no key update skip locked)
-                      and not exists (select from "litebus"."inbox_queue" q where (q.lane, q.seq) >= (v_row.lane, v_key.seqs[1]) and q.lane <= v_row.lane and (select coalesce((case when strpos(m.metadata, '"sagaInstance":{') > 0 then ("litebus"."inbox_json_members"(m.metadata) ->> 'sagaInstance')::jsonb end),
-                          case when strpos(m.metadata, '"sagaRequests":') > 0 then (
+                      and not exists (select from "litebus"."inbox_queue" q where (q.lane, q.seq) >= (v_row.lane, v_key.seqs[1]) and q.lane <= v_row.lane and (select coalesce((case when (case when strpos(m.metadata, '"sagaInstance":') > 0 then strpos(regexp_replace(m.metadata, replace('"headers":[{]("([^"~~]|~~.)*"|[^"}])*[}]', '~', chr(92)), ''), '"sagaInstance":') > 0 else false end) then ("litebus"."inbox_json_members"(m.metadata) ->> 'sagaInstance')::jsonb end),
+                          case when (case when strpos(m.metadata, '"sagaRequests":') > 0 then strpos(regexp_replace(m.metadata, replace('"headers":[{]("([^"~~]|~~.)*"|[^"}])*[}]', '~', chr(92)), ''), '"sagaRequests":') > 0 else false end) then (
                             select jsonb_build_object('saga', e[1], 'id', e[5], 'key', m.ordering_key)
                             from string_to_array(split_part(btrim("litebus"."inbox_json_members"(m.metadata) ->> 'sagaRequests', '"'), ',', 1), '.') e
                             where e[6] = left(encode(sha256(convert_to(m.ordering_key, 'UTF8')), 'hex'), 8) collate "default") end) from "litebus"."inbox_message" m where m.seq = q.seq) -> 'id' = v_sender -> 'id');
@@ -2583,14 +2583,14 @@ declare
 begin
   -- A repeated start or a rerun says nothing about the work that was done before.
   if new.category = 'VALIDATION' and new.code in ('SAGA_ENDED', 'SAGA_ALREADY_STARTED')
-    or exists (select from "litebus"."inbox_message" m where m.seq = new.seq and strpos(split_part(coalesce(m.metadata, ''), '"headers":{', 1), '"rerunId":') > 0) then
+    or exists (select from "litebus"."inbox_message" m where m.seq = new.seq and (case when strpos(m.metadata, '"rerunId":') > 0 then strpos(regexp_replace(m.metadata, replace('"headers":[{]("([^"~~]|~~.)*"|[^"}])*[}]', '~', chr(92)), ''), '"rerunId":') > 0 else false end)) then
     update "litebus"."inbox_dead" x set blocks = false where x.seq = new.seq and new.lane is not null;
     return null;
   end if;
   for r in
     select s.*, m.id, m.contract_version, m.tenant, m.ordering_key, m.trace, m.body, coalesce(m.group_name,
     case when starts_with(m.metadata, '{"group":"') then split_part(m.metadata, '"', 4) else '' end) as failed_in,
-      "litebus"."inbox_json_members"(m.metadata) as members, m.correlation_id, m.source_id, (case when strpos(m.metadata, '"sagaInstance":{') > 0 then ("litebus"."inbox_json_members"(m.metadata) ->> 'sagaInstance')::jsonb end) as sender,
+      "litebus"."inbox_json_members"(m.metadata) as members, m.correlation_id, m.source_id, (case when (case when strpos(m.metadata, '"sagaInstance":') > 0 then strpos(regexp_replace(m.metadata, replace('"headers":[{]("([^"~~]|~~.)*"|[^"}])*[}]', '~', chr(92)), ''), '"sagaInstance":') > 0 else false end) then ("litebus"."inbox_json_members"(m.metadata) ->> 'sagaInstance')::jsonb end) as sender,
       case when m.causation_id ~ '^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$' then m.causation_id::uuid end as cause
     from "litebus"."inbox_message" m, lateral (
       select distinct on (1) coalesce(l.lineage, s.group_name) as lineage, s.group_name, s.contract_name
@@ -3271,7 +3271,7 @@ begin
     union all (select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and q.priority = 1 and not q.is_asleep order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1000)
     union all (select q.* from "litebus"."inbox_queue" q where q.group_name = t.group_name and q.priority = 2 and not q.is_asleep order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1000)) q
     cross join lateral (select m.id, m.tenant, m.metadata from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
-    where q.seq < t.seq and m.tenant = t.tenant and not starts_with(q.contract, 'litebus.saga:') and strpos(coalesce(m.metadata, ''), '"hasSagaKey":true') = 0
+    where q.seq < t.seq and m.tenant = t.tenant and not starts_with(q.contract, 'litebus.saga:') and not (strpos(coalesce(m.metadata, ''), '"hasSagaKey":true') > 0)
       and (q.due_at is null or q.due_at <= t.created_at or q.attempts > 0 or q.was_released)), '');
 end $function$;
 

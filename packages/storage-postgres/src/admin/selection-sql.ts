@@ -99,8 +99,8 @@ export function selectionSql(axis: AxisNames, selection: RowSelection): Selectio
     ids && hasOwnId(ids),
     sourceIds &&
       anyOf([
-        ...sourceIds.map((id) => hasId({ axis, alias: 'm' }, 'sourceId', id, (text) => bind(text, 'text'))),
-        `${hasOwnId(sourceIds)} and not ${hasAnyId({ axis, alias: 'm' }, 'sourceId')}`,
+        ...sourceIds.map((id) => hasId('m', 'sourceId', id, (text) => bind(text, 'text'))),
+        `${hasOwnId(sourceIds)} and not ${hasAnyId('m', 'sourceId')}`,
       ]),
     contracts && among(columns.contract, contracts),
     tenants && among(columns.tenant, tenants),

@@ -116,7 +116,7 @@ export function isSelected(axis: AxisNames, selection: ErasureSelection, bind: B
       or (select d.result is not null from ${axis.done} d where d.seq = m.seq))
     else ${orderingKey === undefined ? 'true' : hasOrderingKey(bind(orderingKey))}
       and ${ids === undefined ? 'true' : hasOwnId(bind(plainArray(ids), 'text[]'))}
-      and ${correlationId === undefined ? 'true' : hasCorrelation(axis, correlationId, bind)} end`
+      and ${correlationId === undefined ? 'true' : hasCorrelation(correlationId, bind)} end`
 }
 
 function hasOwnId(ids: string): string {
@@ -132,8 +132,7 @@ function hasOrderingKey(key: string): string {
     and position(convert_to('"orderingKey": ' || to_json(${key})::text, 'UTF8') in m.body) between 1 and position(decode('0a', 'hex') in m.body))`
 }
 
-function hasCorrelation(axis: AxisNames, id: string, bind: Bind): string {
-  const row = { axis, alias: 'm' }
-  return `case when ${hasAnyId(row, 'correlationId')} then ${hasId(row, 'correlationId', id, bind)}
-    when ${hasAnyId(row, 'sourceId')} then ${hasId(row, 'sourceId', id, bind)} else m.id::text = ${bind(id)} end`
+function hasCorrelation(id: string, bind: Bind): string {
+  return `case when ${hasAnyId('m', 'correlationId')} then ${hasId('m', 'correlationId', id, bind)}
+    when ${hasAnyId('m', 'sourceId')} then ${hasId('m', 'sourceId', id, bind)} else m.id::text = ${bind(id)} end`
 }

@@ -2,20 +2,14 @@ import { createHash } from 'node:crypto'
 import { isUuid, type ErasureSelection, type ErasureTrail } from '@litebus/core/adapter'
 import { plainArray } from '../database/array-literal.ts'
 import type { Row, Run } from '../database/database.ts'
-import { hasId } from '../schema/current/message-columns.ts'
-import { indexedId, mentions, type MetadataId } from '../schema/current/search-indexes.ts'
+import { hasFieldText, hasId, hasIdPrefix } from '../schema/current/message-columns.ts'
+import type { MetadataId } from '../schema/current/search-indexes.ts'
 import type { AxisNames, Names } from '../schema/names.ts'
 import { isSelected } from './messages.ts'
 import { bindTo, candidatesOf, equals, type Bind } from './source.ts'
 
 /** Ids per statement. */
 const portion = 5000
-
-/** The metadata of a message `m` up to its headers, which can have any name. */
-const ownMembers = `split_part(m.metadata, '"headers":', 1)`
-
-/** Matches the rest of the metadata after a member, unless that is a header. */
-const afterHeaders = '^(,"[A-Za-z]+":"[^"]*")*[}]$'
 
 /** Identifies a selection in the audit. */
 export function nameOf({ tenant, orderingKey, correlationId, ids, encryptionKey }: ErasureSelection): string {
@@ -93,7 +87,7 @@ function isIndexed(
 ): string {
   if (orderingKey !== undefined) return equals('m.ordering_key', orderingKey, bind)
   if (correlationId === undefined) return isLinked(axis, plainArray(ids), bind)
-  const has = (field: MetadataId): string => hasId({ axis, alias: 'm' }, field, correlationId, bind)
+  const has = (field: MetadataId): string => hasId('m', field, correlationId, bind)
   return `(m.id = ${bind(isUuid(correlationId) ? correlationId : null)}::uuid or ${has('correlationId')}
     or ${axis.axis === 'inbox' ? has('sourceId') : 'false'})`
 }
@@ -101,10 +95,9 @@ function isIndexed(
 /** True for a message `m` that has one of some ids, or is a copy or follow-up of such a message. */
 function isLinked({ axis }: AxisNames, ids: string, bind: Bind): string {
   const texts = bind(ids, 'text[]')
-  const has = (field: MetadataId, isOwn = mentions(ownMembers, field)): string =>
-    `${mentions('m.metadata', field)} and ${indexedId('m.metadata', field)} = any (${texts}) and ${isOwn}`
+  const has = (field: MetadataId): string => hasIdPrefix('m', field, `any (${texts})`)
   return `(m.id = any (${bind(ids, 'uuid[]')}) or ${has('causationId')} or ${has('correlationId')}
-    or ${axis === 'inbox' ? has('sourceId', 'm.source_id is not null') : 'false'})`
+    or ${axis === 'inbox' ? has('sourceId') : 'false'})`
 }
 
 /** The messages that have the selected key without an index: timers and unique sends as `topic`, and those of sagas as `sourceKey`. */
@@ -119,7 +112,7 @@ async function* withFormerKey(
     key: { seq: 'bigint' },
     batchSize: portion,
     isCandidate: (bind) =>
-      `(strpos(${ownMembers}, ${bind(`"topic":${JSON.stringify(orderingKey)}`)}) > 0
-        or split_part(m.metadata, ${bind(`,"sourceKey":${JSON.stringify(orderingKey)}`)}, -1) ~ '${afterHeaders}') and ${isSelected(inbox, rest, bind)}`,
+      `(${hasFieldText('m', bind(`"topic":${JSON.stringify(orderingKey)}`))}
+        or ${hasFieldText('m', bind(`"sourceKey":${JSON.stringify(orderingKey)}`))}) and ${isSelected(inbox, rest, bind)}`,
   })
 }

@@ -33,7 +33,7 @@ export async function findMessages(
     if (field === 'id') return isUuid(text) ? `s.id = ${parameter(text)}::uuid` : 'false'
     if (field === 'orderingKey') return `s.ordering_key = ${parameter(text)}::text`
     if (field === 'sourceId' && axis.axis === 'outbox') return 'false'
-    return hasId({ axis, alias: 's' }, field, text, (value) => `${parameter(value)}::text`)
+    return hasId('s', field, text, (value) => `${parameter(value)}::text`)
   }
   const searches = by.map(
     (field) => `(select s.seq from ${axis.message} s

@@ -1,13 +1,14 @@
 /* A message that is queued for one receiver does not serve the others, so their replays wait until it is published. */
 import type { ReplayFilter } from '@litebus/core/adapter'
 import type { Run } from '../database/database.ts'
+import { hasField } from '../schema/current/message-columns.ts'
 import type { Names } from '../schema/names.ts'
 import { Selection, type Window } from './selection.ts'
 
 /** The `from` and `where` clauses for those messages, with their rows `d`. */
 function takenRows({ outbox: { queue, dead } }: Names, sql: Selection, window: Window): string {
   return `${sql.rows(window, `(select seq, lane from ${queue} union all select seq, lane from ${dead})`)}
-    and strpos(m.metadata, '"replayTo":') > 0 and ${sql.isSelected()}`
+    and ${hasField('m', 'replayTo')} and ${sql.isSelected()}`
 }
 
 /** Ends a window before the first of them. */

@@ -1,7 +1,12 @@
 import { receiverTopic, type ReplayFilter } from '@litebus/core/adapter'
 import { defaultGroup, failurePrefix, sagaPrefix, streamTopic } from '@litebus/core/internal'
-import { groupOf, fieldsOf } from '../schema/current/message-columns.ts'
-import { indexedId, mentions } from '../schema/current/search-indexes.ts'
+import {
+  groupOf,
+  hasField,
+  hasFieldText,
+  hasIdPrefix,
+  hasSagaKey,
+} from '../schema/current/message-columns.ts'
 import { literal, type AxisNames, type Names } from '../schema/names.ts'
 
 /** The sequences above `after`, up to and including `to`. */
@@ -60,7 +65,7 @@ export class Selection {
     const topics = topicsOf(this.#filter)
     const hasTopic =
       topics &&
-      `m.body is null or exists (select from unnest(${this.bind(topics, 'text[]')}) t(topic) where strpos(${fieldsOf('m')}, t.topic) > 0)`
+      `m.body is null or exists (select from unnest(${this.bind(topics, 'text[]')}) t(topic) where ${hasFieldText('m', 't.topic')})`
     return `(${contracts ? `m.contract_name = any (${this.bind(contracts, 'text[]')})` : 'true'} and (${hasTopic ?? 'true'}))`
   }
 
@@ -73,7 +78,7 @@ export class Selection {
       group === undefined
         ? `not exists (select from ${dead} x where x.seq = n.seq)`
         : `coalesce(n.source_id, n.id::text) <> coalesce(m.source_id, m.id::text) and ${standsForMessage(message, 'n')}
-          and (${groupOf('n')} = ${groupOf('m')} or strpos(coalesce(n.metadata, ''), '"replayId":') = 0)`
+          and (${groupOf('n')} = ${groupOf('m')} or not ${hasField('n', 'replayId')})`
     const sets = newestOnly.map((contracts) => {
       const set = this.bind(contracts, 'text[]')
       return `m.contract_name = any (${set}) and exists (select from ${message} n where n.ordering_key = m.ordering_key
@@ -96,14 +101,13 @@ export class Selection {
  */
 function standsForMessage(table: string, row: string): string {
   const distance = (alias: string): string =>
-    `case when strpos(${alias}.metadata, '"replayId":') > 0 then 2 else 0 end
-      + case when strpos(${alias}.metadata, '"hasSagaKey":true') > 0 then 1 else 0 end`
+    `case when ${hasField(alias, 'replayId')} then 2 else 0 end
+      + case when ${hasSagaKey(alias)} then 1 else 0 end`
   const id = `coalesce(${row}.source_id, ${row}.id::text)`
   const hasCloser = (link: string): string =>
     `exists (select from ${table} o where ${link} and o.tenant = ${row}.tenant and o.contract_name = ${row}.contract_name
       and o.body is not null and ${isFirstRow('o')} and (${distance('o')}, o.seq) < (${distance(row)}, ${row}.seq) offset 0)`
-  const bySource = `${mentions('o.metadata', 'sourceId')} and ${indexedId('o.metadata', 'sourceId')} = left(${id}, 100)
-    and coalesce(o.source_id = ${id}, true)`
+  const bySource = `${hasIdPrefix('o', 'sourceId', `left(${id}, 100)`)} and coalesce(o.source_id = ${id}, true)`
   const byId = `o.id = substring(${row}.source_id from '^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$')::uuid`
   return `${isFirstRow(row)} and (${distance(row)} = 0 or not (${hasCloser(byId)} or ${hasCloser(bySource)}))`
 }
@@ -115,7 +119,7 @@ export function isDelayed(row: string): string {
 
 /** False for the row of a timer, and for one that was forwarded or kept. */
 function isFirstRow(row: string): string {
-  return `${fieldsOf(row)} !~ '"(topic|originalId)":'`
+  return `not (${hasField(row, 'topic')} or ${hasField(row, 'originalId')})`
 }
 
 /** The metadata must contain one of these texts; undefined for any topic. */

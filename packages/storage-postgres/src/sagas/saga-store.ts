@@ -16,9 +16,8 @@ import { laneIdOf, laneIdSql } from '../database/lane-id.ts'
 import { olderThan } from '../database/older-than.ts'
 import type { PostgresTransaction } from '../database/postgres-client.ts'
 import { blockingLetters, rowsOfLane } from '../schema/current/function-parts.ts'
-import { membersOf } from '../schema/current/json-members.ts'
-import { groupOf } from '../schema/current/message-columns.ts'
-import { isUnkeyed, lacksSagaKey, sagaJson } from '../schema/current/sagas.ts'
+import { groupOf, hasField, hasFieldText, hasSagaKey } from '../schema/current/message-columns.ts'
+import { isUnkeyed, sagaJson } from '../schema/current/sagas.ts'
 import type { Names } from '../schema/names.ts'
 
 const keyArguments = '$1::text, $2::text, $3::text'
@@ -166,9 +165,9 @@ function payloads({ inbox }: Names): string {
 
 /** The first row of the lane `$2` that is older than the message `$1`, is not in `$4`, and has the source key that the member `$3` names. */
 function predecessor({ inbox }: Names, isSourceLane: boolean): string {
-  const isRecorded = 'strpos(m.metadata, $3::text) > 0'
+  const isRecorded = hasFieldText('m', '$3::text')
   const hasSourceKey = isSourceLane
-    ? `${isUnkeyed} and (${isRecorded} or ${membersOf(inbox, 'm.metadata')} -> 'sourceKey' is null)`
+    ? `${isUnkeyed} and (${isRecorded} or not ${hasField('m', 'sourceKey')})`
     : isRecorded
   return `coalesce((select (select m.id::text from ${inbox.queue} q
       cross join lateral (select m.id, m.metadata from ${inbox.message} m where m.seq = q.seq offset 0) m
@@ -183,7 +182,7 @@ function keptMessages({ inbox, saga }: Names): string {
   return `select m.id::text from ${inbox.message} m join ${inbox.done} d on d.seq = m.seq
     where m.id = any ($1::uuid[]) and d.moved_to is not null
       and case when exists (select from ${inbox.message} c where c.id = d.moved_to offset 0) then false
-        when ${lacksSagaKey} then exists (${waiting})
+        when not ${hasSagaKey('m')} then exists (${waiting})
         else exists (${waiting} and s.key = m.ordering_key collate "default" offset 0) end`
 }
 

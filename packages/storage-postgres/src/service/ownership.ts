@@ -2,6 +2,7 @@ import { OptionsError } from '@litebus/core'
 import type { ServiceProfile } from '@litebus/core/adapter'
 import { textArray } from '../database/array-literal.ts'
 import type { Database } from '../database/database.ts'
+import { hasField } from '../schema/current/message-columns.ts'
 import type { AxisNames, Names } from '../schema/names.ts'
 
 const doing = 'find the tables of a service'
@@ -48,7 +49,7 @@ export async function usesUnnamed(
     doing,
     `select case when idempotency_key ^@ any ($1::text[]) then 'own source'
         when strpos(idempotency_key, 'ingress:') > 0 then 'received'
-        when strpos(metadata, '"sourceId"') > 0 then 'received' else 'job' end, contract_name
+        when ${hasField('m', 'sourceId')} then 'received' else 'job' end, contract_name
     from ${sampleOf(unnamed.inbox)} union select 'sent', contract_name from ${sampleOf(unnamed.outbox)} ${timers}`,
     [textArray([service, ...sources].map((source) => `ingress:${source}:`))],
   )
@@ -65,7 +66,7 @@ export async function usesUnnamed(
 /** The newest, the waiting and the dead messages, a thousand of each. */
 function sampleOf({ message, queue, dead }: AxisNames): string {
   const sequences = [`${message} order by seq desc`, `${queue} order by seq`, `${dead} order by seq`]
-  return `${message} where seq in (${sequences.map((rows) => `(select seq from ${rows} limit 1000)`).join(' union ')})`
+  return `${message} m where seq in (${sequences.map((rows) => `(select seq from ${rows} limit 1000)`).join(' union ')})`
 }
 
 async function ownerOf(database: Database, names: Names): Promise<string | undefined> {

@@ -1,6 +1,7 @@
 import type { FireOptions, NewMessage } from '@litebus/core/adapter'
 import { timerLimits } from '@litebus/core/internal'
 import type { Run } from '../database/database.ts'
+import { hasFieldText } from '../schema/current/message-columns.ts'
 import { rowByRow } from '../schema/current/function-parts.ts'
 import {
   allWorkers,
@@ -37,9 +38,9 @@ export function createTakeDue(names: Names): TakeDue {
       select s.name, key, contract_name, tenant, due_at, set_at, message, body, deadline_at, is_unique, tick_ms,
         case when skips_overlap and fired_at is not null then ${countQueued(names, 'tick_ids')} > 0 else false end as is_skipped,
         case when fired_at is not null then recurrence end as recurrence
-      from (${sharesOf(names, isFirable)}) s, lateral (select * from ${timer}
+      from (${sharesOf(names, isFirable)}) s, lateral (select * from ${timer} m
         where ${isFirable} and ($2::boolean or fired_at is null) and ${share} >= s.name and (${share}, due_at) <= (s.name, now())
-          and (not $3::boolean or (is_unique and strpos(message, '"orderingKey":"unique:') > 0))
+          and (not $3::boolean or (is_unique and ${hasFieldText('m', `'"orderingKey":"unique:'`, 'message')}))
         order by ${share}, due_at, set_at nulls first limit ${String(timerLimits.batchSize)} for update skip locked) t
     ), batch as (
       select *, case when $1::boolean and ${allWorkers(names, 'startsTimers')} and not is_skipped then gen_random_uuid() end as firing_id

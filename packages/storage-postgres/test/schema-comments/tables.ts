@@ -290,10 +290,10 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
     },
   ],
   stream_note: [
-    'What the service has observed of its streams on the broker',
+    'Facts that the instances of a service share: what they observe on the broker, their retention settings and their contract versions',
     {
-      stream: 'Name of the stream or queue',
-      fact: 'What was observed',
+      stream: 'What the fact is about, such as a stream or queue',
+      fact: 'Name of the fact',
       value: 'Its value or count',
       noted_at: 'Time of the last write',
       actor: 'Who acknowledged an alarm',

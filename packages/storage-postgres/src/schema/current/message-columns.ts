@@ -1,10 +1,10 @@
 /*
  * The fields of a message that SQL reads. Rows that packages of schema version 3 or earlier wrote have them only in their
- * metadata, and so does an id that a text column cannot hold.
+ * metadata, and so does an id that a text column cannot hold. The metadata also has the user's headers, whose names can be
+ * those of fields, so every test on its text belongs here.
  */
+import type { StoredMessage } from '@litebus/core'
 import { isStorableText } from '@litebus/core/adapter'
-import type { AxisNames } from '../names.ts'
-import { membersOf } from './json-members.ts'
 import { indexedId, mentions, type MetadataId } from './search-indexes.ts'
 
 const idColumns: Readonly<Record<MetadataId, string>> = {
@@ -24,46 +24,53 @@ export function groupOf(row: string): string {
     case when starts_with(${row}.metadata, '{"group":"') then split_part(${row}.metadata, '"', 4) else '' end)`
 }
 
-/** A message row in a query. */
-interface MessageRow {
-  readonly axis: AxisNames
-  readonly alias: string
+/** A regular expression for the member `headers`. The schema must have no backslash, so a tilde stands for it. */
+const headersPattern = `replace('"headers":[{]("([^"~~]|~~.)*"|[^"}])*[}]', '~', chr(92))`
+
+/** The JSON text of a row without its headers. It is not parsed, since JSON types reject some header values. */
+export function fieldsOf(row: string, column = 'metadata'): string {
+  return `regexp_replace(${row}.${column}, ${headersPattern}, '')`
+}
+
+/** Whether a field of a row begins with `text`, which is SQL for a quoted name, a colon, and any part of the value. */
+export function hasFieldText(row: string, text: string, column = 'metadata'): string {
+  return `(case when strpos(${row}.${column}, ${text}) > 0 then strpos(${fieldsOf(row, column)}, ${text}) > 0 else false end)`
+}
+
+/** Whether a message row has a field. */
+export function hasField(row: string, field: keyof StoredMessage): string {
+  return hasFieldText(row, `'"${field}":'`)
+}
+
+/** Whether a message row has the business key of a saga as its ordering key. No header matches, since their values are strings. */
+export function hasSagaKey(row: string): string {
+  return `(strpos(coalesce(${row}.metadata, ''), '"hasSagaKey":true') > 0)`
 }
 
 /** True for a message row that has any id of this kind. */
-export function hasAnyId(row: MessageRow, field: MetadataId): string {
-  return `(${row.alias}.${idColumns[field]} is not null or ${hasMember(row, `'"${field}":"'`, `? '${field}'`)})`
+export function hasAnyId(row: string, field: MetadataId): string {
+  return `(${row}.${idColumns[field]} is not null or ${hasField(row, field)})`
+}
+
+/** Compares the first 100 characters of an id with `prefix`, by the search index. */
+export function hasIdPrefix(row: string, field: MetadataId, prefix: string): string {
+  const metadata = `${row}.metadata`
+  return `${mentions(metadata, field)} and ${indexedId(metadata, field)} = ${prefix} and ${hasAnyId(row, field)}`
 }
 
 /** True for a message row with this id. `bind` adds a text parameter, and returns its placeholder. */
 export function hasId(
-  row: MessageRow,
+  row: string,
   field: MetadataId,
   id: string,
   bind: (text: string | null) => string,
 ): string {
   const member = bind(`"${field}":${JSON.stringify(id)}`)
-  const metadata = `${row.alias}.metadata`
-  const inMetadata = hasMember(row, member, `@> jsonb_build_object('${field}', ${bind(JSON.stringify(id))})`)
-  return `${mentions(metadata, field)} and ${indexedId(metadata, field)} = ${indexedId(member, field)}
-    and coalesce(${row.alias}.${idColumns[field]} = ${bind(storedId(id))}, ${inMetadata})`
-}
-
-/**
- * Only metadata that contains the text is parsed, to tell a member from a header of the same name. If it is not valid, the
- * text decides.
- */
-function hasMember({ axis, alias }: MessageRow, text: string, test: string): string {
-  return `case when strpos(${alias}.metadata, ${text}) > 0
-    then coalesce(${membersOf(axis, `${alias}.metadata`)}::jsonb ${test}, true) else false end`
-}
-
-/** The metadata of a row before its headers. It is not parsed, since JSON types reject some header values. */
-export function fieldsOf(row: string): string {
-  return `split_part(coalesce(${row}.metadata, ''), '"headers":{', 1)`
+  return `${hasIdPrefix(row, field, indexedId(member, field))}
+    and coalesce(${row}.${idColumns[field]} = ${bind(storedId(id))}, ${hasFieldText(row, member)})`
 }
 
 /** Whether a rerun has stored a row. */
 export function isRerunCopy(row: string): string {
-  return `strpos(${fieldsOf(row)}, '"rerunId":') > 0`
+  return hasField(row, 'rerunId')
 }

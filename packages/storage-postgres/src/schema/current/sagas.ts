@@ -5,27 +5,25 @@ import { literal, type AxisNames, type Names } from '../names.ts'
 import { leasingSettings } from './function-parts.ts'
 import { membersOf } from './json-members.ts'
 import { lineOrder, lineSettings } from './line.ts'
+import { hasField, hasSagaKey } from './message-columns.ts'
 import { freeId } from './free-id.ts'
 
 /** Plans are cached, and may have been made while the tables were empty. */
 const settings = 'language plpgsql volatile set enable_seqscan = off'
 
-/** True for a message `m` without `hasSagaKey`. No header in the metadata can pass for it, since their values are strings. */
-export const lacksSagaKey = `strpos(coalesce(m.metadata, ''), '"hasSagaKey":true') = 0`
-
 /** True for a queue row `q` and its message `m` that lacks its business key, and was due when `t` was stored or has been tried. */
-export const isUnkeyed: string = `not starts_with(q.contract, ${literal(sagaPrefix)}) and ${lacksSagaKey}
+export const isUnkeyed: string = `not starts_with(q.contract, ${literal(sagaPrefix)}) and not ${hasSagaKey('m')}
       and (q.due_at is null or q.due_at <= t.created_at or q.attempts > 0 or q.was_released)`
 
 /** The `sagaInstance` of a message `m` as `jsonb`, or null. */
 export function sagaInstanceOf(axis: AxisNames): string {
-  return `(case when strpos(m.metadata, '"sagaInstance":{') > 0 then (${membersOf(axis, 'm.metadata')} ->> 'sagaInstance')::jsonb end)`
+  return `(case when ${hasField('m', 'sagaInstance')} then (${membersOf(axis, 'm.metadata')} ->> 'sagaInstance')::jsonb end)`
 }
 
 /** Like {@link sagaInstanceOf}, but also finds the instance of a message that leaves its service, as `keyOwnerOf` does. */
 export function causingInstanceOf(axis: AxisNames): string {
   return `coalesce(${sagaInstanceOf(axis)},
-        case when strpos(m.metadata, '"sagaRequests":') > 0 then (
+        case when ${hasField('m', 'sagaRequests')} then (
           select jsonb_build_object('saga', e[1], 'id', e[5], 'key', m.ordering_key)
           from string_to_array(split_part(btrim(${membersOf(axis, 'm.metadata')} ->> 'sagaRequests', '"'), ',', 1), '.') e
           where e[6] = left(encode(sha256(convert_to(m.ordering_key, 'UTF8')), 'hex'), 8) collate "default") end)`
