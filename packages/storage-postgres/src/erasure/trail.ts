@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { isUuid, type ErasureSelection, type ErasureTrail } from '@litebus/core/adapter'
 import { plainArray } from '../database/array-literal.ts'
 import type { Row, Run } from '../database/database.ts'
-import { hasFieldText, hasId, hasIdPrefix } from '../schema/current/message-columns.ts'
+import { fieldsOf, hasFieldText, hasId, hasIdPrefix } from '../schema/current/message-columns.ts'
 import type { MetadataId } from '../schema/current/search-indexes.ts'
 import type { AxisNames, Names } from '../schema/names.ts'
 import { isSelected } from './messages.ts'
@@ -47,7 +47,7 @@ export async function trailOf(
       await add(
         (
           bind,
-        ) => `select m.id::text, m.source_id, left(split_part(${ownMembers}, '"originalId":"', 2), 36) from ${axis.message} m
+        ) => `select m.id::text, m.source_id, left(split_part(${fieldsOf('m')}, '"originalId":"', 2), 36) from ${axis.message} m
           where m.body is not null and ${equals('m.tenant', selection.tenant, bind)} and ${condition(axis, bind)}`,
       )
   }
