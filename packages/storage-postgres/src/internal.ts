@@ -2,6 +2,7 @@
 export { clientConfig, connectionFault } from './connection.ts'
 export { statement, type Row, type Run, type StatementResult } from './database/statement.ts'
 export { sqlStateOf, translateError } from './database/translate-error.ts'
+export { owningTenant } from './partition/row-owners.ts'
 export { movableStorage, type Placement } from './postgres-storage.ts'
 export { movableUpgrade, schemaSource, tablesAfter, type SchemaSource } from './schema/source.ts'
 export { literal, quote, type Relocations } from './schema/names.ts'

@@ -2,7 +2,7 @@
  * The first partition's installation retires a single store by renaming its schema. Each partition then copies its share
  * in the transaction that installs it, before it has triggers. To the partition, that is a move: adoption does the rest.
  */
-import { quote, schemaSource, type Run } from '@litebus/storage-postgres/internal'
+import { owningTenant, quote, schemaSource, type Run } from '@litebus/storage-postgres/internal'
 import { refuse } from '../cluster/checks.ts'
 import { homePartition, partitionOfSql } from '../tenant-hash.ts'
 import { schemaOfPartition, type Partition } from './names.ts'
@@ -70,9 +70,10 @@ export async function copyShare(
       where attrelid = $1::text::regclass and attnum > 0 and not attisdropped`,
       [`${to}.${quote(table)}`],
     )
+    const tenant = owningTenant(table, (one) => `${from}.${quote(one)}`)
     await run(
-      `insert into ${to}.${quote(table)} (${String(columns)}) select ${String(columns)} from ${from}.${quote(table)} r
-      where coalesce(${partitionOfSql(tenantOfRow(from, table), '$1::integer')}, $2::text) = $2::text`,
+      `insert into ${to}.${quote(table)} (${String(columns)}) select ${String(columns)} from ${from}.${quote(table)} m
+      where coalesce(${partitionOfSql(tenant, '$1::integer')}, $2::text) = $2::text`,
       [partitions, name],
     )
   }
@@ -84,18 +85,6 @@ interface Share {
   readonly source: string
   readonly tables: readonly string[]
   readonly partitions: number
-}
-
-/** SQL for the tenant of a row `r`: empty if it belongs to home, and null if each partition needs it. A split divides rows alike. */
-function tenantOfRow(schema: string, table: string): string {
-  const [, axis] = /^(inbox|outbox)_(?:queue|done|dead|failure)$/u.exec(table) ?? []
-  if (axis !== undefined)
-    return `coalesce((select m.tenant from ${schema}.${axis}_message m where m.seq = r.seq), '')`
-  if (/^(?:(?:inbox|outbox)_(?:message|tenant)|timer|saga|saga_job)$/u.test(table)) return 'r.tenant'
-  if (['inbox_step', 'inbox_wake_up'].includes(table))
-    return `(select m.tenant from ${schema}.inbox_message m where m.id = r.id)`
-  if (table === 'timer_firing') return 'r.timer_name[3]'
-  return ['schedule', 'history', 'redrive', 'action'].includes(table) ? `''` : 'null'
 }
 
 async function relationsOf(run: Run, schema: string): Promise<string[]> {

@@ -3,6 +3,7 @@ import { textArray } from '../database/array-literal.ts'
 import type { Database, Run } from '../database/database.ts'
 import { audit } from '../operations/action-log.ts'
 import type { Names } from '../schema/names.ts'
+import { rowOwners } from './row-owners.ts'
 import { placingTenant, recordTenantsOfRows, tenantQueries } from './tenants.ts'
 
 const doing = 'split a partition'
@@ -58,18 +59,9 @@ export function createPartitionSplit(database: Database, names: Names): Partitio
     async adopt({ name, home, partitions, vacant = [] }, note) {
       await recordTenantsOfRows(database, names)
       await database.transaction(doing, async (run) => {
-        for (const table of [names.partition, names.schedule, names.history, names.redrive])
-          await run(`delete from ${table}`, [])
-        for (const { lane, failure, message } of [names.inbox, names.outbox]) {
-          // A scan position is only a shortcut. Those of the copy wait for transaction ids that its server may never reach.
-          await run(`delete from ${lane}`, [])
-          // The failures of purged messages have no tenant.
-          await run(
-            `delete from ${failure} f where not exists (select from ${message} m where m.seq = f.seq)`,
-            [],
-          )
-        }
-        await run(`delete from ${names.action} where id is distinct from $1::uuid`, [note.actionId ?? null])
+        await deleteRowsOfHome(run, names, note)
+        // A scan position is only a shortcut. Those of the copy wait for transaction ids that its server may never reach.
+        for (const { lane } of [names.inbox, names.outbox]) await run(`delete from ${lane}`, [])
         // An unfinished replay continues in both stores, whose counts are added.
         await run(`update ${names.replay} set queued = 0, blocked = 0, deleted = 0`, [])
         await run(
@@ -101,26 +93,26 @@ function surveySql({ inbox, outbox, timer, saga, step }: Names): string {
   return `select count(*)::text, sum(('x' || left(md5(r.text), 16))::bit(64)::bigint)::text from (${rows.join(' union all ')}) r (text)`
 }
 
-/** In this order, no deleted job reports to its saga, and the failures that deleted dead letters leave are deleted too. */
-function deletions({
-  inbox,
-  outbox,
-  timer,
-  timerFiring,
-  saga,
-  sagaJob,
-  partitionTenant,
-}: Names): readonly string[] {
-  const ofTenants = (table: string): string => `delete from ${table} where ${isSelected}`
-  return [
-    ...[sagaJob, saga, timer, partitionTenant].map(ofTenants),
-    `delete from ${timerFiring} where timer_name[3] = any ($1::text[])`,
-    ...[inbox, outbox].flatMap(({ message, queue, dead, done, failure, tenant }) => [
-      ...[queue, dead, done, failure].map(
-        (table) => `delete from ${table} r using ${message} m where m.seq = r.seq and ${isSelectedMessage}`,
-      ),
-      ofTenants(tenant),
-      `delete from ${message} m where ${isSelectedMessage}`,
-    ]),
-  ]
+/** Deletes the rows of the selected tenants. */
+function deletions(names: Names): readonly string[] {
+  return Object.entries(rowOwners).flatMap(([table, owner]) => {
+    if (typeof owner === 'string') return []
+    return 'tenant' in owner
+      ? `delete from ${names.table(table)} m where ${owner.tenant} = any ($1::text[])`
+      : `delete from ${names.table(table)} r using ${names.table(owner.message)} m where m.${owner.by} = r.${owner.by} and ${isSelectedMessage}`
+  })
+}
+
+/** Deletes from a copy what only home keeps, except the audit of this split. */
+async function deleteRowsOfHome(run: Run, names: Names, { actionId }: ActionNote): Promise<void> {
+  for (const [table, owner] of Object.entries(rowOwners)) {
+    const deletion = `delete from ${names.table(table)} r`
+    if (table === 'action') await run(`${deletion} where id is distinct from $1::uuid`, [actionId ?? null])
+    else if (owner === 'home') await run(deletion, [])
+    else if (owner !== 'all' && 'message' in owner)
+      await run(
+        `${deletion} where not exists (select from ${names.table(owner.message)} m where m.${owner.by} = r.${owner.by})`,
+        [],
+      )
+  }
 }

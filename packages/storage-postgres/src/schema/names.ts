@@ -46,6 +46,8 @@ export interface Names {
   readonly schema: string
   /** Whether its tables can move between servers. */
   readonly isMovable: boolean
+  /** Qualifies a table by its name without prefix. */
+  table(name: string): string
   /** Applied migrations and their manifests. */
   readonly migration: string
   /** Idle processes that have requested notifications. */
@@ -185,6 +187,7 @@ export function namesOf(schemaName: string, prefix: string, relocations?: Reloca
     prefix,
     schema,
     isMovable,
+    table: qualify,
     migration: qualify('migration'),
     sleeper: qualify('sleeper'),
     chore: qualify('chore'),
