@@ -1,14 +1,6 @@
-import { relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import ts from 'typescript'
-import {
-  describedOptions,
-  documented,
-  linkedTypes,
-  mainOptions,
-  nestedOptions,
-  sharedOptions,
-} from './options-catalogue.ts'
+import { documented, mainOptions, nestedOptions, sharedOptions } from './options-catalogue.ts'
 
 /** The generated page. */
 export const optionsPageUrl = new URL('../../../docs/reference/options.md', import.meta.url)
@@ -17,8 +9,7 @@ const introduction = `# Options
 
 <!-- Generated from the documented types. To update it, run: npx pnpm@12 docs:options -->
 
-Most applications set only the twenty [main options](#main-options). The others follow by package. Advanced options, and
-those of standalone components and tools, link to their commented declarations; the site's API reference also describes them.
+Most applications set only the twenty [main options](#main-options). The others follow by package.
 A \`?\` marks an optional member, and names that end in \`Ms\` are in milliseconds.`
 
 const conventions = `A factory reports all invalid or unknown options in one \`OptionsError\`, and treats \`undefined\` as omitted.
@@ -34,8 +25,6 @@ const busDefaults: Readonly<Record<string, string>> = {
   timeoutMs: "the group's `executionBudgetMs`, or 15 minutes",
 }
 
-const pathTo = (node: ts.Node): string =>
-  relative(fileURLToPath(new URL('.', optionsPageUrl)), node.getSourceFile().fileName)
 const linkTo = (type: string): string => `[${type}](#${type.toLowerCase()})`
 const namesOf = (members: readonly ts.Symbol[]): string => members.map(({ name }) => `\`${name}\``).join(', ')
 const listOf = (items: readonly string[]): string[] => (items.length === 0 ? [] : [items.join('\n')])
@@ -52,7 +41,7 @@ export function optionsPage(): string {
     types: Object.entries(types).map(([type, use]) => ({
       type,
       use,
-      ...readType(program, name, type),
+      members: membersOf(program, name, type),
     })),
   }))
 
@@ -77,13 +66,10 @@ export function optionsPage(): string {
   const main = new Set(mainOptions.flatMap(({ type, names }) => pick(type, names).map(declarationOf)))
 
   /** The label under which a type only names a member. */
-  function labelOf(member: ts.Symbol, type: string): string | undefined {
+  function labelOf(member: ts.Symbol): string | undefined {
     if (member.getJsDocTags(checker).some(({ name }) => name === 'deprecated')) return 'Deprecated'
     if (main.has(declarationOf(member))) return '[Main options](#main-options)'
-    if (sharedOptions.includes(member.name)) return '[Shared options](#shared-options)'
-    const node = declarationOf(member)
-    const isDescribed = describedOptions[type]?.includes(member.name) ?? true
-    return isDescribed || node === undefined ? undefined : `[Advanced options](${pathTo(node)})`
+    return sharedOptions.includes(member.name) ? '[Shared options](#shared-options)' : undefined
   }
 
   function sectionOf({
@@ -96,12 +82,10 @@ export function optionsPage(): string {
     members: readonly ts.Symbol[]
   }): string[] {
     const ownerOf = (member: ts.Symbol): string => owners.get(declarationOf(member))?.type ?? type
-    const links = [...new Set(members.map(ownerOf))]
-      .filter((owner) => owner !== type)
-      .map((owner) => (linkedTypes.has(owner) ? `\`${owner}\`` : linkTo(owner)))
+    const links = [...new Set(members.map(ownerOf))].filter((owner) => owner !== type).map(linkTo)
     const own = Map.groupBy(
       members.filter((member) => ownerOf(member) === type),
-      (member) => labelOf(member, type),
+      labelOf,
     )
     return [
       `### ${type}`,
@@ -125,15 +109,7 @@ export function optionsPage(): string {
     '## Shared options',
     conventions,
     ...listOf(pick('ProcessorOptions', sharedOptions).map((member) => itemOf(member, checker))),
-    ...packages.flatMap(({ name, types }) => [
-      `## @litebus/${name}`,
-      ...listOf(
-        types
-          .filter(({ type }) => linkedTypes.has(type))
-          .map(({ type, use, path }) => `- [\`${type}\`](${path}), for ${use}.`),
-      ),
-      ...types.filter(({ type }) => !linkedTypes.has(type)).flatMap(sectionOf),
-    ]),
+    ...packages.flatMap(({ name, types }) => [`## @litebus/${name}`, ...types.flatMap(sectionOf)]),
   ]
   return `${blocks.join('\n\n')}\n`
 }
@@ -156,26 +132,18 @@ function loadPackages(): ts.Program {
   return ts.createProgram(Object.keys(documented).map(entryOf), options, host)
 }
 
-/** The members of an exported type, and the path from the page to its declaration. */
-function readType(
-  program: ts.Program,
-  name: string,
-  type: string,
-): { members: readonly ts.Symbol[]; path: string } {
+/** The members of an exported type. */
+function membersOf(program: ts.Program, name: string, type: string): readonly ts.Symbol[] {
   const checker = program.getTypeChecker()
   const source = program.getSourceFile(entryOf(name))
   const module = source && checker.getSymbolAtLocation(source)
   const symbol = module && checker.tryGetMemberInModuleExports(type, module)
   const declared = symbol && checker.getDeclaredTypeOfSymbol(symbol)
-  const node = (declared?.aliasSymbol ?? declared?.getSymbol())?.declarations?.[0]
   const members = declared?.getProperties() ?? []
-  if (node === undefined || members.length === 0)
+  if (members.length === 0)
     throw new Error(`expected @litebus/${name} to export ${type} with members, found none`)
-  return {
-    // `sent` is the library's own record in a handler's context.
-    members: members.filter((member) => /^[a-z]/i.test(member.name) && member.name !== 'sent'),
-    path: pathTo(node),
-  }
+  // `sent` is the library's own record in a handler's context.
+  return members.filter((member) => /^[a-z]/i.test(member.name) && member.name !== 'sent')
 }
 
 function declarationOf(member: ts.Symbol): ts.Node | undefined {
