@@ -67,15 +67,17 @@ await describeWithServices(
       await expectToWork(options)
     })
 
-    it('upgrades the partitions of the fifth release, which keeps working', async () => {
-      const options = admin.options(2)
-      const workers = await admin.workers()
-      const addresses = Object.fromEntries(
-        workers.map((node) => [node.host + String(node.port), admin.cluster.workerAddress(node)]),
-      )
-      const release = await checkOutRelease(releases.fifth)
-      await using project = await createExampleProject(release.folder)
-      const code = `
+    it.each(['fifth', 'sixth'] as const)(
+      'upgrades the partitions of the %s release, which keeps working',
+      async (name) => {
+        const options = admin.options(2)
+        const workers = await admin.workers()
+        const addresses = Object.fromEntries(
+          workers.map((node) => [node.host + String(node.port), admin.cluster.workerAddress(node)]),
+        )
+        const release = await checkOutRelease(releases[name])
+        await using project = await createExampleProject(release.folder)
+        const code = `
         import { createBus } from '@litebus/bus'
         import { defineContract, defineHandler, silentLogger as logger } from '@litebus/core'
         import { citusStorage } from '@litebus/storage-citus'
@@ -88,27 +90,28 @@ await describeWithServices(
         for (const tenantId of 'abcdef') await bus.send(contract, tenantId, { tenantId })
         await bus.drain()
         console.log(new Set(handled).size, (await storage.partitions.stores.get('p1').schema.validate()).valid)`
-      await project.add({ name: 'old', code })
-      expect(await project.run('old')).toContain('6 true')
+        await project.add({ name: 'old', code })
+        expect(await project.run('old')).toContain('6 true')
 
-      await using reader = await admin.connect(await admin.nodeOf(`${options.schema}_p1`))
-      await reader.query(`begin; select from ${options.schema}_p1.inbox_done`)
-      await expect(migrate(options)).rejects.toThrow('a lock was not available')
-      await reader.query('commit')
-      await Promise.all([options, options].map(migrate))
-      const fresh = admin.options(1)
-      await migrate(fresh)
-      // The channel, the locks and the ids of shards differ between partitions.
-      const functionsOf = `select proname, prosecdef, proacl::text, md5(regexp_replace(prosrc, 'litebus_[0-9a-f]{16}|[-_]*[0-9]+', '', 'g'))
+        await using reader = await admin.connect(await admin.nodeOf(`${options.schema}_p1`))
+        await reader.query(`begin; select from ${options.schema}_p1.inbox_done`)
+        await expect(migrate(options)).rejects.toThrow('a lock was not available')
+        await reader.query('commit')
+        await Promise.all([options, options].map(migrate))
+        const fresh = admin.options(1)
+        await migrate(fresh)
+        // The channel, the locks and the ids of shards differ between partitions.
+        const functionsOf = `select proname, prosecdef, proacl::text, md5(regexp_replace(prosrc, 'litebus_[0-9a-f]{16}|[-_]*[0-9]+', '', 'g'))
         from pg_proc where pronamespace = $1::regnamespace order by 1`
-      for (const node of [undefined, ...workers])
-        expect(await admin.query(functionsOf, [`${options.schema}_p1`], node)).toEqual(
-          await admin.query(functionsOf, [`${fresh.schema}_p0`]),
-        )
-      await admin.move(`${options.schema}_p1`)
-      await expectToWork(options)
-      expect(await project.run('old')).toContain('6 true')
-    })
+        for (const node of [undefined, ...workers])
+          expect(await admin.query(functionsOf, [`${options.schema}_p1`], node)).toEqual(
+            await admin.query(functionsOf, [`${fresh.schema}_p0`]),
+          )
+        await admin.move(`${options.schema}_p1`)
+        await expectToWork(options)
+        expect(await project.run('old')).toContain('6 true')
+      },
+    )
 
     it('resumes after an interruption, with the same number of partitions only', async () => {
       const options = admin.options(2)

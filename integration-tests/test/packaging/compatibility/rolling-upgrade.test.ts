@@ -7,28 +7,29 @@ import { describeWithServices } from '../../../support/services/describe-with-se
 import { eventually } from '../../../support/services/index.ts'
 
 const code = await readFile(
-  new URL('../../../fixtures/released-programs/fifth-service.ts', import.meta.url),
+  new URL('../../../fixtures/released-programs/sixth-service.ts', import.meta.url),
   'utf8',
 )
 const timeoutMs = 400_000
 
-await describeWithServices('two services of the fifth release', ['postgres', 'rabbitmq'], (services) => {
+await describeWithServices('two services of the sixth release', ['postgres', 'rabbitmq'], (services) => {
   it(
-    'handle each message once and in order through a rolling upgrade and its rollback',
+    'handle each message and step once and in order through a rolling upgrade and its rollback',
     async () => {
       await using scope = new AsyncDisposableStack()
       const { url } = scope.use(await services.postgres.createDatabase())
       const vhost = scope.use(await services.rabbitmq.createVhost())
       const pool = scope.adopt(new pg.Pool({ connectionString: url }), (open) => open.end())
       await pool.query(`create table effects (instance text, service text, n int, at serial);
+      create table steps (instance text, name text, n int, at serial);
       create table running (instance text); create table counter as select 0 as n, true as is_open`)
-      const fifth = scope.use(await createExampleProject((await checkOutRelease(releases.fifth)).folder))
+      const sixth = scope.use(await createExampleProject((await checkOutRelease(releases.sixth)).folder))
       const current = scope.use(await createExampleProject())
-      for (const project of [fifth, current]) await project.add({ name: 'service', code })
+      for (const project of [sixth, current]) await project.add({ name: 'service', code })
 
       const numbersOf = async (query: string, ...values: unknown[]) =>
         (await pool.query<{ n: number }>(query, values)).rows.map(({ n }) => n)
-      const untilEachServiceHas = (expectation: string, query: string, ...values: unknown[]) =>
+      const untilTwoRows = (expectation: string, query: string, ...values: unknown[]) =>
         eventually(
           async () => {
             expect(await numbersOf(query, ...values)).toHaveLength(2)
@@ -48,7 +49,7 @@ await describeWithServices('two services of the fifth release', ['postgres', 'ra
         }
         scope.defer(stop)
         const work = async () =>
-          untilEachServiceHas(
+          untilTwoRows(
             `the ${name} instance to work`,
             'select from effects where instance = $1 and at > $2 group by service having count(*) > 30',
             name,
@@ -58,29 +59,50 @@ await describeWithServices('two services of the fifth release', ['postgres', 'ra
         return { work, stop }
       }
 
-      const old = await start(fifth, 'old')
+      const old = await start(sixth, 'old')
       const upgraded = await start(current, 'upgraded')
       await old.work()
       await old.stop()
       await upgraded.work()
-      const rolledBack = await start(fifth, 'rolled back')
+      await untilTwoRows(
+        'the upgraded instance to begin a shipment, and to finish one',
+        `select from steps where instance = 'upgraded' group by name`,
+      )
+      const rolledBack = await start(sixth, 'rolled back')
       await upgraded.stop()
       await rolledBack.work()
 
       const [sent = 0] = await numbersOf('update counter set is_open = false returning n')
-      await untilEachServiceHas(
+      await untilTwoRows(
         'all orders to be confirmed',
         'select from effects group by service having count(distinct n) = $1',
         sent,
       )
+      const shipments = await numbersOf('select n from generate_series(10, $1::int, 10) n', sent)
+      await eventually(
+        async () => {
+          expect(
+            await numbersOf(
+              `select n from steps group by n having array_agg(name order by at) = '{reserve,ship}' order by n`,
+            ),
+          ).toEqual(shipments)
+        },
+        { expectation: 'all orders to be shipped', timeoutMs: 90_000 },
+      )
       await rolledBack.stop()
+      const { rows } = await pool.query(
+        `select distinct string_agg(instance, ', ' order by at) as path from steps group by n`,
+      )
+      expect(rows).toEqual(
+        expect.arrayContaining([{ path: 'old, upgraded' }, { path: 'upgraded, rolled back' }]),
+      )
       const expected = await numbersOf('select n from generate_series(1, $1::int) n order by n % 5, n', sent)
       for (const service of ['billing', 'orders']) {
         expect(
           await numbersOf('select n from effects where service = $1 order by n % 5, at', service),
         ).toEqual(expected)
         expect(await numbersOf(`select version as n from litebus_${service}.migration`)).toEqual(
-          expect.arrayContaining([5, 6]),
+          expect.arrayContaining([6, 7]),
         )
       }
     },
