@@ -154,7 +154,7 @@ function openStorage(
   const { clock, logger } = resolved
   const names = namesOf(resolved.schema, resolved.tablePrefix, placement?.relocations)
   const { pool, ownPool } = openPools(resolved)
-  const source = { ...resolved, pool }
+  const source = { ...resolved, pool, ownsPool: ownPool !== undefined }
   hearIdleLosses(pool)
   const database = createDatabase(source)
   const patient = { ...source, statementTimeoutMs: resolved.maintenanceTimeoutMs }

@@ -1,5 +1,5 @@
 /* Adds claims to the statement that commits their rows. A claim that fails must not fail that write. */
-import { inDigits, type Row, type Run } from '../database/statement.ts'
+import { inlineText, type Row, type Run } from '../database/statement.ts'
 import { endsConnection, sqlStateOf } from '../database/translate-error.ts'
 
 /** A call of the function `claim`, for which a processor keeps slots. */
@@ -38,7 +38,7 @@ export async function commitWithClaims(
     await run(before + commit, [])
     return
   }
-  const columns = claims.map((claim) => claim.sql((value) => (value === null ? 'null' : inDigits(value))))
+  const columns = claims.map((claim) => claim.sql((value) => (value === null ? 'null' : inlineText(value))))
   const sent = run(`${before}savepoint litebus_claim; select null, ${columns.join(', ')}; ${commit}`, [])
   await conclude(claims, sent, async (error) => {
     // The savepoint exists only if the claim has failed, and not a statement before it or the commit.

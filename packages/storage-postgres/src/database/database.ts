@@ -7,6 +7,7 @@ import { hasConnected, shortageOf } from './check-out.ts'
 import { ConnectionBudget, requestsGroup } from './connection-budget.ts'
 import { createContended, withLockTimeout, type RunContended } from './contended.ts'
 import { createJointPoll } from './joint-poll.ts'
+import { keepAliveSql, keepSessionAlive } from './keep-alive.ts'
 import { lendTransaction, type LentTransaction } from './lent-transaction.ts'
 import { createLockMonitor } from './lock-monitor.ts'
 import { createOrphans } from './orphans.ts'
@@ -79,10 +80,8 @@ export interface Database {
 const begin = 'begin isolation level read committed'
 /** The store only computes between its own statements, so a client that is idle for longer is presumed dead. */
 const longestIdleMs = 10_000
-/** Application work may be idle for long. With the usual nine probes, the server notices a vanished host within a minute. */
-const keepAlive = 'set local tcp_keepalives_idle = 20; set local tcp_keepalives_interval = 4'
 /* A transaction-local marker: application work may end the transaction and begin another, which will not have it. */
-const beginMarked = `${begin}; ${keepAlive}; set local litebus.work = 'open'`
+const setMarker = "set local litebus.work = 'open'"
 
 /** Whether the transaction in which a statement runs is the one that {@link Database.transactionOf} has begun. */
 export const isMarked = "current_setting('litebus.work', true) = 'open'"
@@ -178,16 +177,20 @@ export function createDatabase(source: ConnectionSource): Database {
           )
         })
         lentClients.set(lent.client, lent)
-        const beginSql =
-          mark === undefined ? beginMarked : `${beginMarked}; ${setMark(connection.client, mark)}`
+        const marks = mark === undefined ? setMarker : `${setMarker}; ${setMark(connection.client, mark)}`
+        const beginSql = (): string => `${begin}; ${keepAliveSql(connection.client)}${marks}`
         const commitSql: CommitSql = (how) => {
           isCommitSent = true
           // A late write reads its outcome in this session, which must not be part of the next transaction.
-          return how === 'chained' && !hasLateStatement && link.extend() ? `commit; ${beginSql}` : 'commit'
+          return how === 'chained' && !hasLateStatement && link.extend() ? `commit; ${beginSql()}` : 'commit'
         }
         return orphans
           .watch(connection, async () => {
-            if (!link.isBegun) await connection.run(beginSql)
+            if (!link.isBegun) {
+              // Only for handlers: a process that just sends may be suspended between requests, and would lose its connections.
+              if (mark !== undefined && source.ownsPool === true) await keepSessionAlive(connection)
+              await connection.run(beginSql())
+            }
             link.onBegun()
             return inTransaction(
               connection,

@@ -15,6 +15,8 @@ import { startTimeout, type Patience } from './waiters.ts'
 export interface ConnectionSource extends Pick<CheckOutOptions, 'handlesRefusal'> {
   /** The pool. */
   readonly pool: PostgresPool
+  /** Whether the storage has created it, so that the application does not share its sessions. */
+  readonly ownsPool?: boolean
   /** The clock. */
   readonly clock: Clock
   /** Milliseconds to wait for a connection. */

@@ -40,7 +40,11 @@ export async function statement(
   return { rows: (query?.rows ?? []) as Row[], command: results.at(-1)?.command ?? '' }
 }
 
-/** SQL for a text in a query that cannot have parameters. Hexadecimal digits need no escaping under any session setting. */
-export function inDigits(text: string): string {
+/**
+ * SQL for a text in a query that cannot have parameters. Neither form needs escaping under any session setting, and the first
+ * is cheaper to plan.
+ */
+export function inlineText(text: string): string {
+  if (/^[\w-]*$/u.test(text)) return `'${text}'`
   return `convert_from(decode('${Buffer.from(text).toString('hex')}', 'hex'), 'UTF8')`
 }

@@ -1,7 +1,7 @@
 import type { Lease, SettleResult } from '@litebus/core/adapter'
 import { completeWith, type Commit, type CompletedWork } from '../database/complete-with.ts'
 import { isMarked, type Database, type Run } from '../database/database.ts'
-import { inDigits } from '../database/statement.ts'
+import { inlineText } from '../database/statement.ts'
 import { sqlStateOf } from '../database/translate-error.ts'
 import type { AxisNames } from '../schema/names.ts'
 import { endingsOf, hasEnding, recordEndings, runTimesOf } from './endings.ts'
@@ -33,7 +33,7 @@ async function sendEndings(run: Run, axis: AxisNames, leases: readonly Lease[]):
   return `${recordEndings(axis, "current_setting('litebus.endings')")}; `
 }
 
-/** Takes one round trip. A query of several statements cannot have parameters, so the values are written as digits. */
+/** Takes one round trip. A query of several statements cannot have parameters, so the values are part of its text. */
 async function completeAndCommit(
   commit: Commit,
   axis: AxisNames,
@@ -42,7 +42,7 @@ async function completeAndCommit(
 ): Promise<'applied' | 'lost' | 'ended'> {
   const sequences = leases.map(({ sequence }) => BigInt(sequence)).join(',')
   const generations = leases.map(({ generation }) => BigInt(generation)).join(',')
-  const owner = inDigits(leases[0]?.owner ?? '')
+  const owner = inlineText(leases[0]?.owner ?? '')
   try {
     await commit(
       `${before}select ${axis.fn('complete')}('{${sequences}}', '{${generations}}', ${owner}, ${isMarked}, '${runTimesOf(leases)}'); ${after}`,
