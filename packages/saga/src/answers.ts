@@ -25,8 +25,9 @@ async function belongsTo(
   answer: Route | Report,
 ): Promise<boolean> {
   if ('instanceId' in answer) return answer.instanceId === id
-  // What can start an instance is news for the key, whatever has caused it.
-  if (answer.start !== undefined && !isFailure(turn)) return true
+  // By default, what can start an instance is news for the key, whatever has caused it.
+  const byDefault = answer.start !== undefined && !isFailure(turn) ? 'current' : 'asking'
+  if ((answer.on?.instance ?? byDefault) === 'current') return true
   const { sagaInstance: sender, sourceId } = turn.message
   if (sender?.saga === saga && sender.key === turn.key) {
     if (sender.id === id) return true

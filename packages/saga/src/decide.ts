@@ -68,6 +68,11 @@ async function afterStart(turn: Turn, route: Route, message: unknown): Promise<H
   if (hasEnded && start?.ignoreEnded === true && on?.late === undefined)
     return turn.save(`${contract.name} (skipped)`)
   const asker = on === undefined ? turn : await turnOfAsker(turn, route)
+  if (asker !== turn && on?.instance === undefined && !isFailure(turn))
+    runtime.warn(
+      `a message was kept from the current instance, because it follows from an earlier one: set instance to 'asking' or 'current' in the on step for ${contract.name}`,
+      turn.message.id,
+    )
   if ((hasEnded || asker !== turn) && on?.ignoreMissing === true && on.late === undefined) return undefined
   if (asker === undefined) throw senderIsGone(turn)
   if (on !== undefined && asker !== turn) return proceed(asker, contract.name, on, message)

@@ -22,7 +22,7 @@ export interface Route {
     readonly restart?: boolean
     readonly ignoreEnded?: boolean
   }
-  readonly on?: Continuation & { readonly ignoreMissing?: boolean }
+  readonly on?: Continuation & { readonly ignoreMissing?: boolean; readonly instance?: 'asking' | 'current' }
 }
 
 /** A saga whose options are checked. */
@@ -63,6 +63,7 @@ const stepShapes = {
     handle: 'function',
     late: 'function?',
     ignoreMissing: 'boolean?',
+    instance: optional.oneOf(undefined, ['asking', 'current']),
     result: 'function?',
   },
   onJob: { handle: 'function', late: 'function?' },

@@ -102,6 +102,11 @@ export interface SagaSteps<TState, TTimeout extends string, TTransaction, TMetho
       readonly key: (message: T) => string
       /** Drops a message that precedes the start or, without `late`, follows the end. @defaultValue false */
       readonly ignoreMissing?: boolean
+      /**
+       * Which instance gets a message that follows from a request of an earlier instance of its key.
+       * @defaultValue 'asking', with a warning; 'current' if the contract also has a `start` step
+       */
+      readonly instance?: 'asking' | 'current'
       /** For a job: derives its result from the state that the step has returned. @defaultValue no result */
       readonly result?: (state: TState, message: T) => NoInfer<TResult>
     } & StepHandlers<T, TState, TTimeout, TTransaction, TMethods>,

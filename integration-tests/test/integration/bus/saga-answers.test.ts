@@ -18,7 +18,10 @@ const key = () => 'c7'
 
 describe.each(storageKinds)('answers for a recurring key, in %s', (kind) => {
   /** Each month asks once. */
-  async function arrange(way: keyof typeof questions, { hasLate = true, isChained = false } = {}) {
+  async function arrange(
+    way: keyof typeof questions,
+    { hasLate = true, isChained = false, choice = {} } = {},
+  ) {
     const scope = new AsyncDisposableStack()
     const broker = memoryBroker()
     const stores = {
@@ -26,6 +29,7 @@ describe.each(storageKinds)('answers for a recurring key, in %s', (kind) => {
       billing: scope.use(await testStorage('memory', 'billing')),
     }
     const ledger: string[] = []
+    const warnings: string[] = []
     const question = questions[way]
     const note = (text: unknown, month: string) => (ledger.push(`${month} got ${String(text)}`), month)
     const noteEnd = ({ message }: { message: unknown }, month: string) => note(message, month)
@@ -36,7 +40,7 @@ describe.each(storageKinds)('answers for a recurring key, in %s', (kind) => {
         start(due, { key, restart: true, handle: ask }),
         on(tick, { key, handle: (text, month, context) => ask(text, context).then(() => month) }),
         on(expired, { key, handle: (_, month, { complete }) => (complete(), month) }),
-        on(answered, { key, handle: note, ...(hasLate && { late: note }) }),
+        on(answered, { key, handle: note, ...choice, ...(hasLate && { late: note }) }),
         onJob(job, { handle: noteEnd, ...(hasLate && { late: noteEnd }) }),
       ],
     })
@@ -52,7 +56,7 @@ describe.each(storageKinds)('answers for a recurring key, in %s', (kind) => {
         service,
         storage: stores[service].open(),
         transport: memoryTransport({ broker }),
-        logger: silentLogger,
+        logger: { ...silentLogger, warn: (text: string) => void warnings.push(text) },
         ...options,
       })
     const billing = scope.use(
@@ -66,6 +70,7 @@ describe.each(storageKinds)('answers for a recurring key, in %s', (kind) => {
       open('shop', { sagas: [saga], sends: way === 'remote' ? [question] : [], handlers }),
     )
     return {
+      warnings,
       /** Queues `due` for a month, or else the contract of that name. All answers come behind these. */
       async run(...names: string[]) {
         for (const name of names) await shop.send({ expired, tick }[name] ?? due, name)
@@ -85,6 +90,16 @@ describe.each(storageKinds)('answers for a recurring key, in %s', (kind) => {
       expect(found).toEqual(['June got June', 'May got May', 'SAGA_ENDED'])
     },
   )
+
+  it.each([
+    [{ instance: 'current' }, 'June got May', false],
+    [{ instance: 'asking' }, 'May got May', false],
+    [{}, 'May got May', true],
+  ])('follow the choice %j of their step', async (choice, expected, warns) => {
+    await using f = await arrange('remote', { choice })
+    expect(await f.run('May', 'expired', 'June')).toEqual(['June got June', expected])
+    expect(f.warnings.join().includes('set instance to')).toBe(warns)
+  })
 
   it('become dead letters without a late step', async () => {
     await using f = await arrange('remote', { hasLate: false })
