@@ -427,6 +427,7 @@ export type {
 } from './ports/saga-store.ts'
 export type { SagaHost } from './api/sagas/any-saga.ts'
 export { type JobRecord, type JobStore } from './ports/job-store.ts'
+export { type FamilyMember, type FamilyStore, type StepOutline } from './ports/family-store.ts'
 export { type StepRecord, type StepStore } from './ports/step-store.ts'
 export type { NewSignal, SignalOutcome, SignalRecord, WorkflowStore } from './ports/workflow-store.ts'
 export { bodyDigest, isSameBody } from './engine-kit/encryption/body-digest.ts'

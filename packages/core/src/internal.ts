@@ -115,6 +115,7 @@ export {
 export { readRecordedRetention, retentionNotePrefix } from './store-kit/stores/retention-notes.ts'
 export { summaryOf } from './store-kit/stores/message-summary.ts'
 export {
+  auditedIds,
   cancelledByOperator,
   filterOfChange,
   historyRetentionMs,
@@ -180,6 +181,7 @@ export {
 export { createHandleInTransaction, type HandleInTransaction } from './api/handlers/own-transaction.ts'
 export { streamTopic } from './api/messages/stream-topic.ts'
 export {
+  addedIdsOf,
   countKinds,
   erasedSaga,
   erases,
@@ -191,7 +193,13 @@ export {
 export { RecreatedSources } from './transport-kit/deliveries/recreated-sources.ts'
 export { jsonLosses, jsonLossesButDates, jsonRefusals } from './api/contracts/json-losses.ts'
 export { failureBody, failurePrefix } from './api/jobs/failure-of.ts'
-export { isUnfinished, readJobs } from './api/jobs/read-jobs.ts'
+export {
+  isUnfinished,
+  keepsWorkflowWaiting,
+  readJobs,
+  type ChildEnd,
+  type ChildEnds,
+} from './api/jobs/read-jobs.ts'
 export { decodeResult, encodeJobValue, parseJobValue } from './api/jobs/job-result.ts'
 export { isJob, isRetryOrReject, leaseKey } from './api/jobs/job-rules.ts'
 export { idOfGroupCopy } from './util/ids/deterministic-ids.ts'

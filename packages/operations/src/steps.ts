@@ -1,5 +1,5 @@
 import { definedOptions, type MessageSummary, type StepRecord } from '@litebus/core/adapter'
-import { isUnfinished, readJobs } from '@litebus/core/internal'
+import { keepsWorkflowWaiting, readJobs } from '@litebus/core/internal'
 import type { Context } from './options.ts'
 import type { StepSummary } from './types.ts'
 
@@ -19,7 +19,7 @@ export async function stepsOf(
     const { name, kind, startedAt, endedAt, children } = step
     if (kind === 'correction') continue
     const records = endedAt === undefined && children && jobs ? await readJobs(jobs, children) : undefined
-    const unfinished = [...(records?.values() ?? [])].filter((job) => job && isUnfinished(job))
+    const unfinished = [...(records?.values() ?? [])].filter((job) => job && keepsWorkflowWaiting(job))
     summaries.push(
       definedOptions<StepSummary>({
         name,

@@ -22,7 +22,7 @@ export class AxisState {
   onWakeUp: (() => void) | undefined
   onDeadLetter: ((row: Row, now: number) => void) | undefined
   onSuccess: ((row: Row, now: number) => void) | undefined
-  /** Called when an unfinished row is deleted. */
+  /** Called when an unfinished row or a dead letter is deleted. */
   onPurge: ((row: Row) => void) | undefined
   #sequence = 0
   #generation = 0
@@ -85,8 +85,7 @@ export class AxisState {
 
   /** Takes a row out of the queue. */
   dequeue(row: Row, place: 'dead' | 'done' | 'gone'): void {
-    if (row.parent !== undefined) this.wake(row.parent)
-    row.parent = undefined
+    this.wakeParent(row)
     this.queued -= 1
     row.place = place
     row.progress = undefined
@@ -119,15 +118,24 @@ export class AxisState {
     this.onDeadLetter?.(row, now)
   }
 
+  /** Ends an unfinished row or a dead letter for good. It must not be in a heap. */
+  cancel(row: Row, now: number): void {
+    if (row.place === 'dead') this.unpark(row)
+    else this.dequeue(row, 'done')
+    row.place = 'done'
+    row.isCancelled = true
+    row.endedAt = now
+    this.onSuccess?.(row, now)
+  }
+
   /** Deletes a row permanently. */
   forget(row: Row): void {
-    if (row.place === 'queue') {
-      this.dequeue(row, 'gone')
-      this.onPurge?.(row)
-    }
-    if (row.place === 'dead') this.unpark(row)
-    this.history.forgetTexts(row.message.id)
+    const { place } = row
+    if (place === 'queue') this.dequeue(row, 'gone')
+    if (place === 'dead') this.unpark(row)
     row.place = 'gone'
+    if (place !== 'done') this.onPurge?.(row)
+    this.history.forgetTexts(row.message.id)
     this.byId.delete(row.message.id)
     const key = idempotencyScopeOf(row.message)
     if (key !== undefined) this.byKey.delete(key)
@@ -135,6 +143,7 @@ export class AxisState {
 
   /** Moves a dead letter to the history, before it is requeued or deleted. */
   unpark(row: Row): void {
+    this.wakeParent(row)
     this.history.keep(row)
     row.isSetAside = false
     for (const [name, step] of row.steps ?? [])
@@ -168,6 +177,11 @@ export class AxisState {
     const lane: Lane = { id, rows: [], leased: new Set(), letters: new Set() }
     this.queueOf(row.message).lanes.set(id, lane)
     return lane
+  }
+
+  private wakeParent(row: Row): void {
+    if (row.parent !== undefined) this.wake(row.parent)
+    row.parent = undefined
   }
 
   private dropIfEmpty(row: Row, lane: Lane): void {

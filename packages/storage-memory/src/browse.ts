@@ -19,6 +19,7 @@ import type { AxisState } from './axis-state.ts'
 import { earliest } from './lane.ts'
 import { isDue, isHeld, stateOf, tenantOf, type Row } from './row.ts'
 import { selectRows } from './select-rows.ts'
+import { setAsideChildOf } from './wake-ups.ts'
 
 /** The fields by which rows are counted. */
 export function fieldsOf(row: Row, now: number): Record<'state' | 'group' | 'contract' | 'tenant', string> {
@@ -43,8 +44,10 @@ export function itemOf(state: AxisState, row: Row, now: number): WorkItem {
   const first = lane?.rows[0] ?? row
   const keyId = keyIdOf(payloadOf(row.message))
   const outcomeKeyId = keyIdsOf(row.message).find((one) => one !== keyId)
+  const child = setAsideChildOf(state, row)
   return {
     message: summarize(row),
+    ...(child && { setAsideChild: summarize(child) }),
     letter: letter && summarize(letter),
     predecessor: first === row ? undefined : summarize(first),
     owner: isHeld(row, now) ? row.lease?.owner : undefined,
@@ -84,12 +87,19 @@ export function loadsOf(state: AxisState, now: number): { load: GroupLoad; backl
 
 /** See `WorkStore.front`. */
 export function frontOf(state: AxisState, now: number): (WorkItem & { count: number })[] {
+  const hasSetAsideChild = (row: Row): boolean => setAsideChildOf(state, row) !== undefined
   const heads = selectWork(state, {}, now).filter(
-    (row) => isDue(row, now) && (state.laneOf(row)?.rows[0] ?? row) === row,
+    (row) => (isDue(row, now) || hasSetAsideChild(row)) && (state.laneOf(row)?.rows[0] ?? row) === row,
   )
   const kinds = Map.groupBy(heads, (row) => {
     const { group = defaultGroup, contractName, contractVersion } = row.message
-    return JSON.stringify([group, contractName, contractVersion, (state.laneOf(row)?.letters.size ?? 0) > 0])
+    return JSON.stringify([
+      group,
+      contractName,
+      contractVersion,
+      hasSetAsideChild(row),
+      (state.laneOf(row)?.letters.size ?? 0) > 0,
+    ])
   })
   return [...kinds.values()].map((rows) => ({
     ...itemOf(

@@ -8,6 +8,7 @@ import {
   type WorkStore,
 } from '@litebus/core/adapter'
 import {
+  addedIdsOf,
   countKinds,
   erasedSaga,
   erases,
@@ -147,15 +148,10 @@ function kindOf({ place, payload }: Row): ErasureKind {
 }
 
 function selectedRows(state: AxisState, selection: TracedErasure): Row[] {
+  const added = addedIdsOf(selection)
   return [...state.byId.values()].filter(({ message, payload, bodyDigest = '' }) => {
     const isOfTenant = isSelected({ tenant: selection.tenant }, message)
-    if (
-      payload === 'stored' &&
-      isOfTenant &&
-      selection.followUps === true &&
-      selection.trail?.has(message.id)
-    )
-      return true
+    if (payload === 'stored' && isOfTenant && added.has(message.id)) return true
     if (payload === 'stored' && message.contractName === unreadableContract.name)
       return isSelectedDelivery(selection, withKeys(message))
     if (payload === 'stored')
@@ -183,14 +179,7 @@ function reportedKey({ contractName, body }: StoredMessage): string | undefined 
 function eraseRows(state: AxisState, rows: readonly Row[], now: number): void {
   for (const [{ due }, ofGroup] of Map.groupBy(rows, (row) => state.queueOf(row.message))) due.remove(ofGroup)
   for (const row of rows) {
-    if (row.place !== 'done') {
-      if (row.place === 'dead') state.unpark(row)
-      else state.dequeue(row, 'done')
-      row.place = 'done'
-      row.isCancelled = true
-      row.endedAt = now
-      state.onSuccess?.(row, now)
-    }
+    if (row.place !== 'done') state.cancel(row, now)
     const { group } = row.message
     row.bodyDigest = ''
     row.failures = []

@@ -167,6 +167,7 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
         ...createMemoryOperations({ axes, instances, timers, clock: resolved.clock }),
         work: workStore,
         reruns: workStore.reruns,
+        families: workStore.families,
         replays,
       },
       forService({ service }) {

@@ -7,6 +7,7 @@ import type {
   SignalRecord,
   StepRecord,
 } from '@litebus/core/adapter'
+import { cancelledByOperator } from '@litebus/core/internal'
 
 /** Where a row is; a message is in exactly one place. */
 type Place = 'queue' | 'dead' | 'done' | 'gone'
@@ -40,7 +41,7 @@ export interface Row {
   stepWriter?: StepRecord['writer']
   /** By their id. One whose transaction is open has `isPending`. */
   signals?: Map<string, SignalRecord & { isPending: boolean }> | undefined
-  /** The job that its end wakes. */
+  /** The job that its end wakes, or its redrive or purge if it is set aside. */
   parent?: Row | undefined
   /** Resolves when the transaction of `completeIn` has ended. */
   completing?: Promise<void> | undefined
@@ -115,4 +116,9 @@ export function dueAtOf(row: Row): number {
 /** Whether a row waits for a lease. */
 export function isDue(row: Row, now: number): boolean {
   return dueAtOf(row) <= now
+}
+
+/** Whether a row is a dead letter because an operator has cancelled it. */
+export function isCancelledByOperator({ place, failures }: Row): boolean {
+  return place === 'dead' && failures.at(-1)?.code === cancelledByOperator.code
 }

@@ -2,13 +2,13 @@
 import type { StepRecord } from '@litebus/core/adapter'
 import { cancelledByOperator } from '@litebus/core/internal'
 import type { AxisState } from './axis-state.ts'
-import type { Row } from './row.ts'
+import { isCancelledByOperator, type Row } from './row.ts'
 import { succeed } from './settle.ts'
 
 /** Passes a move, a cancellation or a purge on, after a row has ended. */
 export function cascadeEnd(state: AxisState, row: Row, now: number): void {
   if ((row.steps ?? row.signals) === undefined) return
-  const byOperator = row.place === 'dead' && row.failures.at(-1)?.code === cancelledByOperator.code
+  const byOperator = isCancelledByOperator(row)
   if (byOperator || row.isCancelled === true || row.place === 'gone')
     cancelChildren(state, row.steps?.values(), now, byOperator)
   const successor = state.byId.get(row.movedTo ?? '')
@@ -50,6 +50,7 @@ export function cancelChildren(
     const row = state.byId.get(id)
     if (row?.movedTo !== undefined) ids.add(row.movedTo)
     if (row?.place === 'queue' && row.completing === undefined) rows.push(row)
+    else if (row && !byOperator && isCancelledByOperator(row)) state.cancel(row, now)
   }
   for (const [{ due }, ofGroup] of Map.groupBy(rows, (row) => state.queueOf(row.message))) due.remove(ofGroup)
   for (const row of rows) {

@@ -26,13 +26,29 @@ export function unreceivedSignals({ steps, signals }: Row, names?: readonly stri
   )
 }
 
+/** A child for which a row waits, and that an operator has set aside. */
+export function setAsideChildOf(state: AxisState, row: Row): Row | undefined {
+  if (row.place !== 'queue' || row.steps === undefined) return undefined
+  const ids = new Set([...row.steps.values()].flatMap(({ children = [] }) => children))
+  for (const id of ids) {
+    const child = state.byId.get(id)
+    if (isWatched(child, row, 'dead')) return child
+    if (child?.movedTo !== undefined) ids.add(child.movedTo)
+  }
+  return undefined
+}
+
+function isWatched(child: Row | undefined, parent: Row, place: Row['place']): boolean {
+  return child?.parent === parent && child.place === place
+}
+
 function delayOf(state: AxisState, row: Row): number {
   let delayMs = Number.POSITIVE_INFINITY
   for (const { endedAt, children, signals } of row.steps?.values() ?? []) {
     if (endedAt !== undefined) continue
     if (signals !== undefined && unreceivedSignals(row, signals).length > 0) return 0
     if (children === undefined) continue
-    if (children.findLast((id) => state.byId.get(id)?.parent === row) === undefined) return 0
+    if (children.findLast((id) => isWatched(state.byId.get(id), row, 'queue')) === undefined) return 0
     delayMs = copyResultsMs
   }
   return delayMs

@@ -1,6 +1,7 @@
 import type { Clock } from '@litebus/core'
 import type {
   Axis,
+  FamilyStore,
   Listed,
   ListRange,
   RerunStore,
@@ -9,12 +10,13 @@ import type {
   WorkFilter,
   WorkStore,
 } from '@litebus/core/adapter'
-import { cancelledByOperator, isNewestFirst, timerOfSaga } from '@litebus/core/internal'
+import { auditedIds, cancelledByOperator, isNewestFirst, timerOfSaga } from '@litebus/core/internal'
 import { createActionLog } from './action-log.ts'
 import type { AxisState } from './axis-state.ts'
 import { fieldsOf, frontOf, itemOf, loadsOf, selectWork, tally, timingsOf } from './browse.ts'
 import { changedRows, changeRows } from './change-messages.ts'
 import { createMemoryErasure } from './erasure.ts'
+import { createMemoryFamilies } from './families.ts'
 import { inRange } from './list-range.ts'
 import { createMemoryReruns } from './reruns.ts'
 import type { Row } from './row.ts'
@@ -45,7 +47,7 @@ export function createMemoryWork({
   clock,
   tenants,
   transactions,
-}: Parts): WorkStore & { readonly reruns: RerunStore } {
+}: Parts): WorkStore & { readonly reruns: RerunStore; readonly families: FamilyStore } {
   const { audit, erasedBy, ...actionLists } = createActionLog(clock)
   /** Returns the ids of the messages of a change, or undefined if its object does not exist. */
   const changeService = async (
@@ -80,6 +82,7 @@ export function createMemoryWork({
     reruns: createMemoryReruns({ ...axes.inbox, transactions, timers, clock, audit }),
     ...createMemoryErasure({ axes, timers, sagas, clock, tenants, audit, erasedBy }),
     ...actionLists,
+    families: createMemoryFamilies({ ...axes.inbox, clock }),
     browse: async (axis, filter, range) =>
       (await rangeOf(axis, filter, range)).map((one) => ({
         ...one,
@@ -128,7 +131,7 @@ export function createMemoryWork({
         .slice(0, limit)
       changeRows(state, change, rows, clock.now())
       const ids = rows.toSorted((a, b) => a.sequence - b.sequence).map(({ message }) => message.id)
-      if (ids.length > 0) audit({ ...note, action, axis, messageIds: ids })
+      if (ids.length > 0) audit({ ...note, action, axis, messageIds: auditedIds(change, ids) })
       signal.raise()
       return Promise.resolve({ ids, next: rows.length < limit ? undefined : [String(rows.at(-1)?.sequence)] })
     },

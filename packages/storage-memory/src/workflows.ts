@@ -1,7 +1,7 @@
 import type { NewSignal, SignalOutcome, WorkflowStore } from '@litebus/core/adapter'
 import type { AxisState } from './axis-state.ts'
 import type { StoreParts } from './memory-store.ts'
-import { tenantOf, type Row } from './row.ts'
+import { isCancelledByOperator, tenantOf, type Row } from './row.ts'
 import { cancelChildren } from './step-cascades.ts'
 import type { MemoryTransaction, OpenTransaction } from './transaction.ts'
 import { unreceivedSignals } from './wake-ups.ts'
@@ -61,7 +61,11 @@ export function createMemoryWorkflows(parts: WorkflowParts): WorkflowStore<Memor
 
 /** See `WorkflowStore.watchChildren`. */
 export function watchChildren(state: AxisState, parent: Row, children: readonly string[]): boolean {
-  const rows = children.flatMap((id) => state.byId.get(id) ?? []).filter(({ place }) => place === 'queue')
+  const rows = children
+    .flatMap((id) => state.byId.get(id) ?? [])
+    .filter(
+      (row) => row.place === 'queue' || (parent.stepWriter === 'workflow' && isCancelledByOperator(row)),
+    )
   for (const row of rows) row.parent = parent
   return rows.length === children.length
 }

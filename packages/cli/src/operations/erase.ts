@@ -24,6 +24,7 @@ const labels: Readonly<Record<keyof ErasureCounts, string>> = {
   unfinishedMessages: 'unfinished messages',
   timers: 'timers',
   unfinishedSagas: 'unfinished sagas',
+  copiedResults: 'results in parents',
   remnants: 'remnants of retention',
 }
 const kinds = Object.keys(labels) as (keyof ErasureCounts)[]
@@ -52,8 +53,10 @@ export async function erase(invocation: Invocation<Options>): Promise<boolean> {
   let result = await operations.previewErasure(erasure)
   if (!json)
     tellDatabase({ address: (await sessionOf(settings.database ?? ''))?.address }, settings, terminal)
-  // The number of remnants changes all the time, so a script could not confirm it.
-  const count = Object.values({ ...result.erased, remnants: 0 }).reduce((sum, one) => sum + one)
+  // The number of remnants changes all the time, so a script could not confirm it. A result belongs to the row of its child.
+  const count = Object.values({ ...result.erased, remnants: 0, copiedResults: 0 }).reduce(
+    (sum, one) => sum + one,
+  )
   terminal.err(
     `Rows to erase, without remnants: ${String(count)}. They cannot be restored, redriven or replayed.`,
   )
@@ -90,7 +93,10 @@ function tellRest(
     terminal.err('Copies, follow-ups or timers of the selection have content, which needs --follow-ups.')
   if (Object.keys(remaining).length > 0) {
     const isUnfinished =
-      (remaining.unfinishedMessages ?? remaining.timers ?? remaining.unfinishedSagas) !== undefined
+      (remaining.unfinishedMessages ??
+        remaining.timers ??
+        remaining.unfinishedSagas ??
+        remaining.copiedResults) !== undefined
     const rest = {
       ...erasure,
       ...(followUps && { followUps: true }),

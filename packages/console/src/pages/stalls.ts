@@ -59,7 +59,9 @@ function nextSteps({ cause, message, encryptionKey, handlesOtherVersion }: Stall
     button(selectionUrl('messages', { axis, group, contract }), 'Show all of its contract'),
     encryptionKey !== undefined &&
       button(selectionUrl('messages', { axis, encryptionKey }), 'Show all that need the key'),
-    cause === 'blocked' && button(urlOf('blocked-keys'), 'Show blocked keys'),
+    cause === 'blocked' &&
+      message?.orderingKey !== undefined &&
+      button(urlOf('blocked-keys'), 'Show blocked keys'),
     cause === 'limited' &&
       button(selectionUrl('messages', { axis, group, state: 'leased' }), 'Show running messages'),
     ['paused', 'noWorker', 'noBroker', 'unclaimed'].includes(cause) &&

@@ -28,6 +28,8 @@ export interface ErasureCounts {
   readonly timers?: number
   /** Instances that run, wait for a job, or keep messages until their start. */
   readonly unfinishedSagas?: number
+  /** The results and error texts of selected child jobs in the steps of parents that are not selected. */
+  readonly copiedResults?: number
 }
 
 /** What to erase. */
@@ -50,4 +52,6 @@ export interface ErasureTrail {
 export interface TracedErasure extends Erasure {
   /** The `ids` of its trail, which `followUps` selects. A store records them before it erases. */
   readonly trail?: ReadonlySet<string> | undefined
+  /** Child jobs that are selected with their parents. */
+  readonly children?: ReadonlySet<string> | undefined
 }

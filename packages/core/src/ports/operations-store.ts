@@ -1,6 +1,7 @@
 import type { Axis } from '../api/messages/message-state.ts'
 import type { Finding, ServiceInstance } from './instance-registry.ts'
 import type { MessageSummary } from './message-summary.ts'
+import type { FamilyStore } from './family-store.ts'
 import type { Listed, ListRange } from './list-range.ts'
 import type { RedriveRecord } from './redrive-audit.ts'
 import type { RerunStore } from './rerun-store.ts'
@@ -90,6 +91,8 @@ export interface GroupBacklog {
 export interface OperationsStore {
   /** Runs succeeded messages again. @defaultValue unsupported */
   readonly reruns?: RerunStore
+  /** Parents and their child jobs. @defaultValue actions consider only the selected messages */
+  readonly families?: FamilyStore
   /** Browsing, actions and history. */
   readonly work?: WorkStore
   /** Whether timers name their `encryptionKey`, and sagas can be listed by it. @defaultValue false */

@@ -26,6 +26,8 @@ export interface StepRecord {
   readonly value?: string | undefined
   /** The kind of handler that wrote it. With one, the later leases of its message have `hasSteps`. */
   readonly writer?: 'workflow' | 'resumable' | undefined
+  /** The step whose outcome the handler had got last when it began. */
+  readonly follows?: string | undefined
   /** The attempts that its work has used. */
   readonly attempts?: number | undefined
   /** The code of its last attempt, if that has failed. */

@@ -55,6 +55,8 @@ export interface WorkItem {
   readonly message: MessageSummary
   /** The earliest dead letter that blocks its ordering key. */
   readonly letter?: MessageSummary | undefined
+  /** A child job for which it waits, and that an operator has set aside. */
+  readonly setAsideChild?: MessageSummary | undefined
   /** The first waiting or leased message of its ordering key, if that is another one. */
   readonly predecessor?: MessageSummary | undefined
   /** Present if it has succeeded under a release that records it. */
@@ -140,7 +142,13 @@ export interface PastFailure {
 }
 
 /** A change to messages. It leaves those that were stored after `storedBy`. */
-export type MessageChange = { readonly axis: Axis; readonly filter: WorkFilter; readonly storedBy?: Date } & (
+export type MessageChange = {
+  readonly axis: Axis
+  readonly filter: WorkFilter
+  readonly storedBy?: Date
+  /** The descendants that end with each message. They are audited with it. */
+  readonly descendants?: ReadonlyMap<string, readonly string[]>
+} & (
   | { readonly action: 'runNow' | 'cancel' | 'skip' | 'purge' }
   | { readonly action: 'correct'; readonly body: Uint8Array }
 )
@@ -231,6 +239,7 @@ export interface WorkStore {
   /**
    * The due messages without a lease and a predecessor. Those of one group and contract version, with or without a
    * `letter`, are represented by the one that has been ready longest. A store may examine only the front of each group.
+   * A message with a `setAsideChild` counts as due.
    */
   front(axis: Axis): Promise<readonly (WorkItem & { readonly count: number })[]>
   /** The message ids of up to 100 fired timers of a business key, latest first. */

@@ -48,12 +48,12 @@ export interface WorkflowStore<TTransaction = unknown> {
   hasSender(id: string): Promise<boolean>
   /**
    * Makes the ends of these rows wake a parent. Saving a new step does that for its children, but a move or redrive undoes it.
-   * Returns false if one of them is not waiting or running.
+   * Returns false if one of them is not waiting or running. For a workflow, one that an operator has set aside counts as waiting.
    */
   watchChildren(id: string, children: readonly string[]): Promise<boolean>
   /** The total size of the results of these rows, and by the store's clock the time of the last end among them, or 0. */
   measureChildren(children: readonly string[]): Promise<{ readonly bytes: number; readonly endedAt: number }>
-  /** Cancels the unfinished children of one step, or else of all. */
+  /** Cancels the unfinished children of one step, or else of all. That includes those that an operator has set aside. */
   cancelChildren(id: string, step?: string): Promise<void>
   /** Removes `hasFailures` from these steps. */
   keepFailures(id: string, steps: readonly string[]): Promise<void>

@@ -50,15 +50,18 @@ export async function deleteRows(
   )
   const unleased = `select q.seq from ${axis.queue} q where q.seq = any ($1::bigint[])
     and (q.lease_expires_at is null or q.lease_expires_at <= clock_timestamp()) order by q.seq for update skip locked`
-  if (axis.axis === 'inbox' && queued.length > 0) {
+  if (axis.axis === 'inbox') {
     // A job is cancelled first, so that it reports to its saga, and cancels its children.
     await run(
       `with q as (
         delete from ${axis.queue} q where q.seq = any (array(${unleased}))
           and (q.is_awaited or (select m.has_steps from ${axis.message} m where m.seq = q.seq))
         returning q.seq
-      ) insert into ${axis.done} (seq, ended_at, is_cancelled) select q.seq, clock_timestamp(), true from q`,
-      [queued],
+      ), x as (
+        delete from ${axis.dead} x where x.seq = any ($2::bigint[]) and (select m.has_steps from ${axis.message} m where m.seq = x.seq)
+        returning x.seq
+      ) insert into ${axis.done} (seq, ended_at, is_cancelled) select g.seq, clock_timestamp(), true from (table q union all table x) g`,
+      [queued, ended],
     )
     const cancelled = await run(
       `select d.seq::text from ${axis.done} d where d.seq = any ($1::bigint[]) and d.is_cancelled`,

@@ -1,5 +1,6 @@
 import type { ErasureSelection, TracedErasure } from '@litebus/core/adapter'
 import {
+  addedIdsOf,
   erases,
   failurePrefix,
   isSelectedDelivery,
@@ -23,11 +24,11 @@ const isUnreadable = `m.contract_name = ${literal(unreadableContract.name)} and 
 /** The messages of an axis. An erased one is a done row without payload, which neither redrive nor replay takes. */
 export function messageSource(names: AxisNames, erasure: TracedErasure): Source {
   const { axis, message, queue, dead, done } = names
-  const trail = erasure.followUps === true ? erasure.trail : undefined
+  const trail = addedIdsOf(erasure)
   const mayFollow = (bind: Bind): string =>
     `m.body is not null and ${equals('m.tenant', erasure.tenant, bind)}`
   const isCandidate = (bind: Bind): string =>
-    `(${isUnreadable} or ${isSelected(names, erasure, bind)} or m.id = any (${bind(plainArray([...(trail ?? [])]), 'uuid[]')}) and ${mayFollow(bind)})`
+    `(${isUnreadable} or ${isSelected(names, erasure, bind)} or m.id = any (${bind(plainArray([...trail]), 'uuid[]')}) and ${mayFollow(bind)})`
   const find = async (run: Run, keys: readonly Row[]): Promise<(Found & { readonly place: Row })[]> => {
     const values = [keys.map(([seq]) => seq)]
     const bind = bindTo(values)
@@ -43,7 +44,7 @@ export function messageSource(names: AxisNames, erasure: TracedErasure): Source 
     )
     return rows
       .filter(([, id, metadata, , , matches, isInScope, keyId]) => {
-        if (isInScope === 'true' && trail?.has(String(id)) === true) return true
+        if (isInScope === 'true' && trail.has(String(id))) return true
         return metadata == null
           ? matches === 'true'
           : isSelectedDelivery(erasure, { ...decodeMetadataIfAny(metadata), id: String(id), keyIds: [keyId] })

@@ -15,6 +15,13 @@ import { createWorkflowStore } from './workflow-store.ts'
 
 const doing = 'save a step'
 
+/** The arguments of `json_build_object` for a step without its value. */
+export const stepFields: string = `'name', name, 'kind', kind, 'position', position,
+  'startedAt', ${milliseconds('started_at')}::bigint, 'endedAt', ${milliseconds('ended_at')}::bigint,
+  'dueAt', ${milliseconds('due_at')}::bigint,
+  'children', children, 'hasFailures', has_failures, 'writer', writer, 'attempts', attempts,
+  'failureCode', failure_code, 'signals', signals, 'received', received, 'follows', follows, 'rewind', rewind::json`
+
 /** Builds the steps of an inbox. */
 export function createStepStore(
   parts: JobParts & Pick<LeaseContext, 'staleTransactions'>,
@@ -22,7 +29,7 @@ export function createStepStore(
   const { database, axis, installation, ready, wake } = parts
   const save = `${axis.fn('save_step')}($1::text::bigint, $2::text::bigint, $3::text, $4::text::uuid, $5::text, $6::text,
     $7::text::integer, $8::text::timestamptz, $9::text::timestamptz, $10::text::timestamptz, $11::text::uuid[],
-    $12::text::boolean, $13::text, $14::text, $15::text::integer, $16::text, $17::text::text[], $18::text::integer)`
+    $12::text::boolean, $13::text, $14::text, $15::text::integer, $16::text, $17::text::text[], $18::text::integer, $19::text)`
   const saveIn = async (transaction: PostgresTransaction, values: readonly unknown[]): Promise<string> => {
     const held = holdTransaction(transaction, { doing, atOnce: true })
     try {
@@ -40,11 +47,7 @@ export function createStepStore(
       const rows = await database.read(
         'read steps',
         // Without a join, this also works on Citus for a process that was opened before the table had a shard.
-        `select json_strip_nulls(json_build_object('name', name, 'kind', kind, 'position', position,
-          'startedAt', ${milliseconds('started_at')}::bigint, 'endedAt', ${milliseconds('ended_at')}::bigint,
-          'dueAt', ${milliseconds('due_at')}::bigint,
-          'children', children, 'hasFailures', has_failures, 'writer', writer, 'attempts', attempts,
-          'failureCode', failure_code, 'signals', signals, 'received', received))::text, value
+        `select json_strip_nulls(json_build_object(${stepFields}))::text, value
         from ${installation.step} where id = $1::uuid and kind <> 'signal' order by position`,
         [id],
       )
@@ -109,8 +112,8 @@ function valuesOf({ sequence, generation, owner, id }: Lease, step: StepRecord):
   const { name, kind, position, startedAt, endedAt, dueAt, children, hasFailures, value } = step
   const times = [startedAt, endedAt, dueAt].map((ms) => (ms === undefined ? ms : new Date(ms).toISOString()))
   const ofStep = [name, kind, position, ...times, children && plainArray(children), hasFailures, value]
-  const { writer, attempts, failureCode, signals, received } = step
-  const ofWorkflow = [writer, attempts, failureCode, signals && textArray(signals), received]
+  const { writer, attempts, failureCode, signals, received, follows } = step
+  const ofWorkflow = [writer, attempts, failureCode, signals && textArray(signals), received, follows]
   return [
     sequence,
     generation,

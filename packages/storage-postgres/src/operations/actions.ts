@@ -1,4 +1,5 @@
 import type { ServiceChange, WorkStore } from '@litebus/core/adapter'
+import { auditedIds } from '@litebus/core/internal'
 import type { Run } from '../database/database.ts'
 import { endSagaSql } from '../sagas/saga-store.ts'
 import type { Names } from '../schema/names.ts'
@@ -24,7 +25,8 @@ export function createActions(
     changeMessages: (change, note, range) =>
       write(async (run) => {
         const result = await changeMessages(run, names[change.axis], change, range)
-        if (result.ids.length > 0) await audit(run, names, { ...change, ...note, messageIds: result.ids })
+        if (result.ids.length > 0)
+          await audit(run, names, { ...change, ...note, messageIds: auditedIds(change, result.ids) })
         return result
       }),
     changeService: (change, note) =>

@@ -17,6 +17,12 @@ const readyAt = `coalesce(q.lease_expires_at, greatest(q.queued_at, q.due_at), m
 const firstOfLane = ({ queue }: AxisNames, lane: string): string =>
   `(select e.seq from ${queue} e where (e.lane, e.seq) >= (${lane}, 0) and e.lane <= ${lane} order by e.lane, e.seq limit 1)`
 
+/** The sequence of a set-aside child for which the queue row `q` of the message `m` waits. */
+const setAsideChild = ({ axis, dead }: AxisNames): string =>
+  axis === 'inbox'
+    ? `(select min(b.seq + 0) from ${dead} b where b.parent_id = m.id and q.seq is not null)`
+    : 'null::bigint'
+
 /** Creates the lists and counts of messages. `aggregate` groups by hashing, where the planner would sort the whole queue. */
 export function createBrowsing(
   read: Run,
@@ -99,18 +105,21 @@ function frontSql(names: AxisNames): string {
   const { queue, dead, message } = names
   const nextGroup = (condition: string): string =>
     `(select q.group_name from ${queue} q where not q.is_asleep and ${condition} order by q.group_name limit 1)`
+  const parents = `union (select m.seq from (select distinct b.parent_id from ${dead} b where b.parent_id is not null) b
+    join ${message} m on m.id = b.parent_id join ${queue} q on q.seq = m.seq limit ${examined})`
+  const hasSetAsideChild = `${setAsideChild(names)} is not null`
   return `with recursive g as (${nextGroup('true')} union all select n.* from g, lateral ${nextGroup('q.group_name > g.group_name')} n),
     s as (
       select l.seq from g, ${eachPriority}, lateral (select q.seq from ${queue} q
         where q.group_name = g.group_name and q.priority = p_priority and not q.is_asleep and ${place} <= now() and not ${isHeld} order by ${lineOrder} limit ${examined}) l
-      union (select q.seq from ${queue} q order by q.seq limit ${examined})
+      union (select q.seq from ${queue} q order by q.seq limit ${examined}) ${names.axis === 'inbox' ? parents : ''}
       union (select ${firstOfLane(names, 'b.lane')} from ${dead} b
         where b.lane is not null and b.blocks and exists (select from ${queue} w where w.lane = b.lane) limit ${examined}))
     select (array_agg(q.seq order by ${readyAt}, q.seq))[1] as seq, count(*) as n
     from s, lateral (select * from ${queue} q where q.seq = s.seq offset 0) q,
-      lateral (select m.created_at, m.contract_name, m.contract_version from ${message} m where m.seq = s.seq offset 0) m
-    where ${readyAt} <= now() and (q.lane is null or q.seq = ${firstOfLane(names, 'q.lane')})
-    group by q.group_name, m.contract_name, m.contract_version, exists (${blockingLetters(names, 'q.lane')} offset 0)
+      lateral (select m.id, m.created_at, m.contract_name, m.contract_version from ${message} m where m.seq = s.seq offset 0) m
+    where (${readyAt} <= now() or ${hasSetAsideChild}) and (q.lane is null or q.seq = ${firstOfLane(names, 'q.lane')})
+    group by q.group_name, m.contract_name, m.contract_version, ${hasSetAsideChild}, exists (${blockingLetters(names, 'q.lane')} offset 0)
     order by 1 limit 1000`
 }
 
@@ -129,11 +138,11 @@ async function readItems(
   const rows = await read(
     `with c as materialized (${chosen})
     select c.seq::text, c.n::text, q.lane, q.owner, q.ready_ms, q.is_set_aside::text,
-      ${summary('c.seq')}, ${summary('k.letter')}, ${summary('k.predecessor')}, q.key_id, q.outcome_key_id, q.timing
+      ${summary('c.seq')}, ${summary('k.letter')}, ${summary('k.predecessor')}, q.key_id, q.outcome_key_id, q.timing, ${summary('q.child')}
     from c, lateral (
       select q.lane, case when ${isHeld} then q.owner end as owner, not x.blocks and x.code <> ${literal(keyParked.code)} as is_set_aside,
         case when q.seq is not null then ${milliseconds(`clock_timestamp() - ${readyAt}`)} end as ready_ms, ${keyOfMessage} as key_id,
-        ${keyOfOutcome(names)} as outcome_key_id, case when d.run_ms is not null
+        ${keyOfOutcome(names)} as outcome_key_id, ${setAsideChild(names)} as child, case when d.run_ms is not null
           then json_build_object('waitMs', ${waitMsOf('d', 'm.created_at')}, 'runMs', d.run_ms, 'attempts', d.attempts)::text end as timing
       from ${joinsOf(names)} where m.seq = c.seq offset 0) q,
     lateral (select (select min(b.seq + 0) from ${names.dead} b where b.lane = q.lane and b.blocks) as letter,
@@ -156,6 +165,7 @@ async function readItems(
       keyId,
       outcomeKeyId,
       timing,
+      child,
     ]) => ({
       seq: String(seq),
       count: Number(count),
@@ -164,6 +174,7 @@ async function readItems(
         message: parse(String(message)),
         letter: letter == null ? undefined : parse(letter),
         predecessor: predecessor == null ? undefined : parse(predecessor),
+        ...(child != null && { setAsideChild: parse(child) }),
         owner: owner ?? undefined,
         readyMs: readyMs == null ? undefined : Number(readyMs),
         isSetAside: isSetAside === 'true',

@@ -16,6 +16,7 @@ import type { Names } from '../schema/names.ts'
 import { isPending, isTrigger, standsForTimer } from '../schema/current/timer-tables.ts'
 import { readActivity } from './activity.ts'
 import { diagnose } from './diagnose.ts'
+import { createFamilies } from './families.ts'
 import { enqueueCallers } from './function-access.ts'
 import { blockedKeys, findMessages, waitsFor } from './messages.ts'
 import { createActions, type Write } from './actions.ts'
@@ -69,6 +70,7 @@ export function createOperationsStore(
       },
     },
     reruns: createReruns(read, write, names),
+    families: createFamilies(readWith({ enable_seqscan: 'off' }), write, names),
     listsByEncryptionKey: true,
     schemaName: () => names.schemaName,
     find: (axis, search, range) => findMessages(read, names[axis], { ...search, ...range }),

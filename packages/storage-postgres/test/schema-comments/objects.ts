@@ -22,6 +22,8 @@ export const objectComments: Record<string, string> = {
   inbox_queue_lane_due: 'Delayed rows with a key, for gauges',
   inbox_done_payload: 'For the retention of payloads',
   inbox_done_identity: 'For the retention of ids and keys',
+  inbox_step_children: 'Finds the parent of a child job',
+  inbox_dead_parent: 'Finds the cancelled children for which a workflow waits',
   inbox_dead_lane: 'Tells whether a key is blocked',
   inbox_failure_id: 'The history of a message',
   dedup_ended: 'For retention',

@@ -19,6 +19,9 @@ export const stepTables: Record<string, [table: string, columns: Record<string, 
       failure_code: 'The code of its last failed attempt',
       signals: 'The names of the signals that end this sleep, or the name of this signal',
       received: 'The position of the signal that it has received',
+      follows: 'The step whose outcome the handler had got last when it began',
+      rewind:
+        'For a correction: the steps that an operator has made run again, with the choices for each, as JSON',
     },
   ],
   inbox_wake_up: [

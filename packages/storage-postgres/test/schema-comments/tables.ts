@@ -107,6 +107,7 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
       code: 'Code of the last failure',
       first_failure_at: firstFailure,
       failures,
+      parent_id: 'The workflow that waits until it is redriven or purged',
     },
   ],
   inbox_failure: [

@@ -1,6 +1,6 @@
 import type { MessageContract } from '@litebus/core'
 import { optionFaults, type StepRecord } from '@litebus/core/adapter'
-import { decodeResult, isUnfinished } from '@litebus/core/internal'
+import { decodeResult, type ChildEnd, type ChildEnds } from '@litebus/core/internal'
 import { invalidStep } from './run-end.ts'
 import type { ChildrenCall, RunParts, StepRules } from './run-parts.ts'
 import type { WaitFor } from './run.ts'
@@ -19,15 +19,6 @@ const childShape = {
   correlationId: 'any?',
 } as const
 
-/** The end of a child, copied because its row can expire first. A result keeps its text and version, for `upcastResult`. */
-type End = { readonly text: string; readonly version: number | undefined } | { readonly state: string }
-
-/** The value of a step with children. `null` stands for an unfinished one. */
-interface Family {
-  readonly contract: string
-  readonly ends: (End | null)[]
-}
-
 interface Parts<TTransaction> extends RunParts<TTransaction> {
   readonly rules: StepRules<TTransaction>
 }
@@ -39,12 +30,12 @@ export async function runChildren<TTransaction>(
   call: ChildrenCall,
   waitFor: WaitFor,
 ): Promise<{ readonly position: number; readonly value: ChildOutcome<unknown>[] }> {
-  const { log, clock, reach } = parts
+  const { log, clock, rules, reach } = parts
   const { job } = call
   const stored = log.find(step.name)
   let record = stored ?? (await sendChildren(parts, step, call))
   const { children: ids = [] } = record
-  const family = JSON.parse(String(record.value)) as Family
+  const family = JSON.parse(String(record.value)) as ChildEnds
   const { contract, ends } = family
   if (contract !== job.name)
     throw invalidStep(
@@ -55,7 +46,10 @@ export async function runChildren<TTransaction>(
     const { unfinished, happenedAt } = await reach(readEnds(parts, job, record, ends))
     const value = JSON.stringify(family)
     if (unfinished.length > 0) {
-      if (value !== record.value) record = await log.save({ ...record, value, hasFailures: false })
+      // The former deadline would cancel redriven children at once.
+      const { timeoutMs } = record.hasFailures === true ? rules.planChildren(step.name, call) : {}
+      const dueAt = timeoutMs === undefined ? record.dueAt : clock.now() + timeoutMs
+      if (value !== record.value) record = await log.save({ ...record, value, dueAt, hasFailures: false })
       await awaitChange(parts, record, unfinished, waitFor)
     } else {
       // Children that a redrive reads again already have their place.
@@ -94,7 +88,7 @@ function sendChildren<TTransaction>(
     const receipts = await enter('children', contextOf(sender, transaction), ({ sendBatch }) =>
       sendBatch<unknown>(job, entries, options),
     )
-    const family: Family = { contract: job.name, ends: receipts.map(() => null) }
+    const family: ChildEnds = { contract: job.name, ends: receipts.map(() => null) }
     return {
       ...step,
       dueAt: timeoutMs === undefined ? timeoutMs : step.startedAt + timeoutMs,
@@ -107,7 +101,7 @@ function sendChildren<TTransaction>(
 
 /** Waits until these rows may have ended. At the deadline, it cancels them. */
 async function awaitChange<TTransaction>(
-  { id, workflows, jobs, clock, reach }: Parts<TTransaction>,
+  { id, rules, workflows, jobs, clock, reach }: Parts<TTransaction>,
   { name, dueAt: deadline = Infinity }: StepRecord,
   unfinished: readonly string[],
   waitFor: WaitFor,
@@ -119,17 +113,17 @@ async function awaitChange<TTransaction>(
   while (!(await waitFor({ dueAt, polls: true }))) {
     // Children start in their order, so the last one tends to end last.
     const [last] = (await reach(jobs.read(unfinished.slice(-1)))).values()
-    if (last === undefined || !isUnfinished(last)) return
+    if (last === undefined || !rules.waitsFor(last)) return
   }
   if (dueAt === deadline) await reach(workflows?.cancelChildren(id, name))
 }
 
 /** Updates the ends of the children without a result, since a failed one may have been redriven. Returns the unfinished rows. */
 async function readEnds<TTransaction>(
-  { jobs, cipher, log, workflows }: Parts<TTransaction>,
+  { rules, jobs, cipher, log, workflows }: Parts<TTransaction>,
   contract: MessageContract<unknown>,
   { name, children = [] }: StepRecord,
-  ends: Family['ends'],
+  ends: ChildEnds['ends'],
 ): Promise<{ readonly unfinished: readonly string[]; readonly happenedAt: number }> {
   const open = [...children.entries()].filter(([index]) => !hasResult(ends[index]))
   const unfinished: string[] = []
@@ -145,7 +139,7 @@ async function readEnds<TTransaction>(
     for (const [index, id] of some) {
       const record = records.get(id)
       if (record === undefined) ends[index] ??= { state: 'unknown' }
-      else if (isUnfinished(record)) {
+      else if (rules.waitsFor(record)) {
         ends[index] = null
         unfinished.push(record.id)
       } else if (record.result === undefined) ends[index] = await jobs.statusOf(contract, record)
@@ -166,7 +160,7 @@ async function outcomesOf<TTransaction>(
   { rules, needsVersion }: Parts<TTransaction>,
   contract: MessageContract<unknown>,
   ids: readonly string[],
-  ends: Family['ends'],
+  ends: ChildEnds['ends'],
 ): Promise<ChildOutcome<unknown>[]> {
   const outcomes: ChildOutcome<unknown>[] = []
   for (const [index, id] of ids.entries()) {
@@ -180,6 +174,6 @@ async function outcomesOf<TTransaction>(
   return outcomes
 }
 
-function hasResult(end: End | null | undefined): end is Extract<End, { text: string }> {
+function hasResult(end: ChildEnd | null | undefined): end is Extract<ChildEnd, { text: string }> {
   return end != null && 'text' in end
 }

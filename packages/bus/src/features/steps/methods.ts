@@ -29,6 +29,7 @@ export function namedCalls<TTransaction>(
       )
     const { name, failure } = rules.resolve(given)
     const stored = log.find(name)
+    const follows = run.lastDelivered
     const isReplay =
       failure !== undefined ||
       stored?.endedAt !== undefined ||
@@ -38,7 +39,8 @@ export function namedCalls<TTransaction>(
       log.claim(name, kind)
       const prepared = isReplay ? undefined : rules.beforeStep()
       if (prepared !== undefined) await prepared
-      const outcome = failure ?? (await work(stored ?? { name, kind, startedAt: clock.now() }, waitFor))
+      const outcome =
+        failure ?? (await work(stored ?? { name, kind, follows, startedAt: clock.now() }, waitFor))
       if ('error' in outcome) log.release(name)
       return outcome
     })

@@ -4,7 +4,13 @@
  */
 import { isLiteBusError, reject, type HandlerContext } from '@litebus/core'
 import { classifyFailure } from '@litebus/core/adapter'
-import { announceFailedSteps, hasSqlState, isRetryOrReject, missingKeyOf } from '@litebus/core/internal'
+import {
+  announceFailedSteps,
+  hasSqlState,
+  isRetryOrReject,
+  isUnfinished,
+  missingKeyOf,
+} from '@litebus/core/internal'
 import { RunEnd, StepResult } from './run-end.ts'
 import type { RunParts, StepRules } from './run-parts.ts'
 import { causesOf, failuresOf, plainFieldsOf, type StoredFailure } from './step-error.ts'
@@ -42,6 +48,7 @@ export function resumableRules<TTransaction>(parts: RunParts<TTransaction>): Ste
       sendKeys: messages.map((_, index) => (context.rerunId ?? '') + String(index)),
       options,
     }),
+    waitsFor: isUnfinished,
     readsNewerResults: true,
     async conclude(running) {
       const result = await running.catch(async (error: unknown) => {

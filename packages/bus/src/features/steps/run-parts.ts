@@ -82,6 +82,8 @@ export interface StepRules<TTransaction> {
   /** Runs a step that has no stored outcome. */
   runStep(step: NewStep, call: StepCall<TTransaction>, waitFor: WaitFor): Promise<StepOutcome<unknown>>
   planChildren(name: string, call: ChildrenCall): ChildrenPlan
+  /** Whether a child has no outcome yet. */
+  waitsFor(child: JobRecord): boolean
   /** Whether a parent reads the result of a version that it does not know. */
   readonly readsNewerResults: boolean
   /** Turns the outcome of the run into that of the message. */

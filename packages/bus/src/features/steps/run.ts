@@ -103,6 +103,8 @@ export class Run {
   isEndedByHandler = false
   /** Whether the handler has returned a result. */
   hasSucceeded = false
+  /** The step whose outcome the handler has got last. */
+  lastDelivered: string | undefined
 
   constructor(options: RunOptions) {
     this.#options = options
@@ -190,6 +192,7 @@ export class Run {
       if ('error' in outcome) this.#errors.set(promise, outcome.error)
       const deliver = (): void => {
         this.#delivered.add(call.name)
+        this.lastDelivered = call.name
         if ('value' in outcome) result.resolve(outcome.value)
         else {
           this.#rejected.set(outcome.error, promise)

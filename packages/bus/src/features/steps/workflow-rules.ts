@@ -9,7 +9,13 @@ import {
   type OptionShape,
   type WorkflowStore,
 } from '@litebus/core/adapter'
-import { reasonOfResult, timerCallsOf, type FailedAttempt, type StepAttempts } from '@litebus/core/internal'
+import {
+  keepsWorkflowWaiting,
+  reasonOfResult,
+  timerCallsOf,
+  type FailedAttempt,
+  type StepAttempts,
+} from '@litebus/core/internal'
 import { checkOptions, checkTimeout } from './arguments.ts'
 import { invalidStep, RunEnd, StepResult } from './run-end.ts'
 import type { ChildrenCall, ChildrenPlan, RunParts, StepCall, StepRules } from './run-parts.ts'
@@ -90,6 +96,7 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
       }
     },
     planChildren: (name, call) => planChildren(name, call, parts.context.rerunId),
+    waitsFor: keepsWorkflowWaiting,
     readsNewerResults: false,
     async conclude(running) {
       try {
@@ -107,7 +114,7 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
         const redrive =
           step.hasFailures === true && !kept.has(step.name)
             ? 'a redrive tries it again'
-            : 'a redrive does not repeat it, since a later step may have compensated it'
+            : 'a later step may have compensated it, so only a rerun from that step repeats it'
         const reason = `the step "${step.name}" has failed at attempt ${String(step.attempts ?? 1)}; ${redrive}: ${String(error)}`
         return reject({ code: step.failureCode ?? 'STEP_FAILED', reason })
       }

@@ -1,4 +1,5 @@
 import type { JobRecord, JobStore } from '../../ports/job-store.ts'
+import { cancelledByOperator } from '../../store-kit/stores/work-rules.ts'
 import { isUuid } from '../../util/ids/uuid.ts'
 
 const idsPerRead = 1000
@@ -22,4 +23,20 @@ export async function readJobs(
 /** Whether a handler may still run for it. */
 export function isUnfinished({ state }: JobRecord): boolean {
   return state === 'awaiting' || state === 'retryScheduled' || state === 'leased'
+}
+
+/** Whether a workflow waits for this child. An operator's cancellation is no outcome, since a redrive undoes it. */
+export function keepsWorkflowWaiting(child: JobRecord): boolean {
+  return isUnfinished(child) || child.failure?.code === cancelledByOperator.code
+}
+
+/** The end of a child, copied because its row can expire first. A result keeps its text and version, for `upcastResult`. */
+export type ChildEnd =
+  | { readonly text: string; readonly version: number | undefined }
+  | { readonly state: string; readonly failure?: { readonly text?: string | undefined } }
+
+/** The value of a step with children. `null` stands for an unfinished one. */
+export interface ChildEnds {
+  readonly contract: string
+  readonly ends: (ChildEnd | null)[]
 }

@@ -131,6 +131,11 @@ export class Cipher implements EncryptionOptions {
     return Buffer.from(key.encrypt(purposeOf(stored), body, key.digest('correction', stored.body)))
   }
 
+  /** The same for a text that replaces a stored one. */
+  async encryptTextLike(purpose: string, stored: string, text: string): Promise<string> {
+    return keyIdOf(stored) === undefined ? text : (await this.#keyOf(stored, 'full')).encrypt(purpose, text)
+  }
+
   /** Returns undefined for a body in clear text. Throws or rejects as {@link DataKey.decrypt} does. */
   decryptMessage(
     message: MessageContent,

@@ -132,3 +132,8 @@ export function erasedSaga(
     },
   }
 }
+
+/** The messages that an erasure selects besides those that match it. */
+export function addedIdsOf({ followUps, trail, children }: TracedErasure): ReadonlySet<string> {
+  return new Set([...((followUps === true ? trail : undefined) ?? []), ...(children ?? [])])
+}

@@ -28,7 +28,7 @@ export interface WaitReason {
   readonly text: string
   /** What to do. Present exactly if the message is stalled: it is due, and not expected to finish without help. */
   readonly remedy?: string
-  /** For `blocked` and `behind`, the earlier message of its ordering key. */
+  /** For `blocked` and `behind`, the earlier message of its ordering key, or the child job that is set aside. */
   readonly waitsFor?: MessageSummary
   /** For `noHandler`: whether the group handles another version of the contract, and so cannot be unsubscribed. */
   readonly handlesOtherVersion?: boolean
@@ -70,6 +70,13 @@ export async function reasonOf(item: WorkItem, situation: Situation): Promise<Wa
     // A run of a key is leased together, but only a batch handler starts it together.
     return predecessor?.state === 'leased' ? behind : running
   }
+  if (item.setAsideChild !== undefined)
+    return {
+      code: 'blocked',
+      text: 'It waits for a child job that an operator has cancelled.',
+      remedy: `Redrive the child ${item.setAsideChild.id}, or purge it to let the workflow continue without its result.`,
+      waitsFor: item.setAsideChild,
+    }
   // Such a message is hardly ever due, since each turn ends with another delay.
   const isDeferred = processorsOf(situation.instances, message).some(({ deferred }) =>
     deferred?.includes(message.id),

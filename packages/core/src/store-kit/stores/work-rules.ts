@@ -16,3 +16,8 @@ export function filterOfChange({ action, filter }: MessageChange): WorkFilter {
 export function isNewestFirst({ action }: MessageChange): boolean {
   return action === 'cancel' || action === 'purge'
 }
+
+/** The messages that the audit of a change lists. */
+export function auditedIds({ descendants }: MessageChange, changed: readonly string[]): string[] {
+  return [...new Set(changed.flatMap((id) => [id, ...(descendants?.get(id) ?? [])]))]
+}

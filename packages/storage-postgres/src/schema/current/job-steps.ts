@@ -22,7 +22,7 @@ export function stepFunctions(names: Names): readonly string[] {
     perform ${cancelChildren}(old.id, false);
     perform ${inbox.fn('wake_job')}(old.id, true) from ${step} s where s.id = old.id and s.children is not null and s.ended_at is null;
     insert into ${step} as s (id, started_at, position, kind, name) values (old.id, now(), 1, 'correction', '')
-    on conflict (id, name) do update set position = s.position + 1;
+    on conflict (id, name) do update set position = s.position + 1, rewind = null;
   end if;
   delete from ${step} s where s.id = old.id and (s.kind not in ('correction', 'signal') or new.body is null);
   return null;`,
@@ -65,6 +65,14 @@ end $litebus$`,
   ]
 }
 
+/** Lead from a child to its parent, and from a parent to its children that are set aside. Other messages have no entries. */
+export function familyIndexes({ inbox, step }: Names): readonly string[] {
+  return [
+    `create index if not exists ${inbox.index('step_children')} on ${step} using gin (children) with (fastupdate = off) where children is not null`,
+    `create index if not exists ${inbox.index('dead_parent')} on ${inbox.dead} (parent_id, seq) where parent_id is not null`,
+  ]
+}
+
 /** Messages without steps fire none of them, unless they are corrected, moved, cancelled or redriven. */
 export function stepTriggers({ inbox }: Names): readonly string[] {
   const { message, done, dead } = inbox
@@ -92,7 +100,7 @@ function saveFunction({ inbox, step }: Names): string {
   p_seq bigint, p_generation bigint, p_owner text, p_id uuid, p_name text, p_kind text, p_position integer,
   p_started_at timestamptz, p_ended_at timestamptz, p_due_at timestamptz, p_children uuid[], p_has_failures boolean, p_value text,
   p_writer text default null, p_attempts integer default null, p_failure_code text default null, p_signals text[] default null,
-  p_received integer default null
+  p_received integer default null, p_follows text default null
 ) returns text
 language plpgsql volatile
 set enable_seqscan = off set jit = off ${onePlan}
@@ -107,9 +115,9 @@ begin
   update ${inbox.message} m set has_steps = true, step_writer = p_writer
   where m.seq = p_seq and (m.has_steps is null or m.step_writer is distinct from p_writer);
   insert into ${step} (id, started_at, ended_at, due_at, position, has_failures, kind, name, children, value,
-    writer, attempts, failure_code, signals, received)
+    writer, attempts, failure_code, signals, received, follows)
   values (p_id, p_started_at, p_ended_at, p_due_at, p_position, p_has_failures, p_kind, p_name, p_children, p_value,
-    p_writer, p_attempts, p_failure_code, p_signals, p_received)
+    p_writer, p_attempts, p_failure_code, p_signals, p_received, p_follows)
   on conflict do nothing;
   v_is_new := found;
   if not v_is_new then
@@ -129,7 +137,7 @@ end $litebus$`
 
 /** The triggers of the cancelled rows continue with the grandchildren. */
 function cancelChildrenFunction({ inbox, step }: Names): string {
-  const { message, queue, done } = inbox
+  const { message, queue, done, dead } = inbox
   return `create or replace function ${inbox.fn('cancel_children')}(p_id uuid, p_by_operator boolean, p_step text default null) returns void
 ${leasingSettings}
 as $litebus$
@@ -141,12 +149,14 @@ begin
   for v_round in 1..100 loop
     exit when v_ids = '{}';
     v_seqs := array(select m.seq from ${message} m where m.id = any (v_ids));
+    perform from ${dead} x where x.seq = any (v_seqs) order by x.seq for update;
     perform from ${queue} q where q.seq = any (v_seqs) order by q.seq for update;
     if p_by_operator then
       ${cancelAsOperator(inbox, 'v_seqs')};
     else
-      with q as (delete from ${queue} where seq = any (v_seqs) returning seq)
-      insert into ${done} (seq, ended_at, is_cancelled) select q.seq, clock_timestamp(), true from q;
+      with q as (delete from ${queue} where seq = any (v_seqs) returning seq),
+        x as (delete from ${dead} where seq = any (v_seqs) and code = ${literal(cancelledByOperator.code)} returning seq)
+      insert into ${done} (seq, ended_at, is_cancelled) select g.seq, clock_timestamp(), true from (table q union all table x) g;
     end if;
     v_ids := array(select d.moved_to from ${done} d where d.seq = any (v_seqs) and d.moved_to is not null);
   end loop;

@@ -100,7 +100,7 @@ end $litebus$`,
   category text not null,
   code text collate "C" not null,
   first_failure_at timestamptz,
-  failures jsonb not null
+  failures jsonb not null${ofInbox('parent_id uuid')}
 )`,
     `create index ${names.index('dead_lane')} on ${names.dead} (lane) where lane is not null and blocks`,
     // No row of the lane lives below safe_from. pending_from is the end of a run: a lease that begins when everybody

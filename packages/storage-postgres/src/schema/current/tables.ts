@@ -1,5 +1,6 @@
 import type { Names } from '../names.ts'
 import { contentColumns } from './content-statistics.ts'
+import { familyIndexes } from './job-steps.ts'
 import { messageTables } from './message-tables.ts'
 import { isFirable, isMergeable, isPending, isTrigger, share } from './timer-tables.ts'
 
@@ -17,6 +18,7 @@ export function currentTables(names: Names): readonly string[] {
     ...sagaTables(names),
     stepTable(names),
     wakeUpTable(names),
+    ...familyIndexes(names),
     ...operationTables(names),
     ...contentColumns(names).map(
       ([table, column]) => `alter table ${table} alter column ${column} set statistics 0`,
@@ -250,6 +252,8 @@ function stepTable({ step }: Names): string {
   failure_code text,
   signals text[],
   received integer,
+  follows text,
+  rewind text,
   primary key (id, name)
 )`
 }

@@ -55,8 +55,10 @@ function jobTriggers(names: Names): readonly Trigger[] {
     [6, ...stepTriggers(names)],
     [
       7,
-      `create or replace trigger wake_parent after delete on ${inbox.queue} for each row
+      ...[inbox.queue, inbox.dead].map(
+        (table) => `create or replace trigger wake_parent after delete on ${table} for each row
   when (old.parent_id is not null) execute function ${inbox.fn('wake_parent')}()`,
+      ),
     ],
   ]
 }

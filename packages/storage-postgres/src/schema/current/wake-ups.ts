@@ -2,7 +2,8 @@
  * Signals and the ends of children wake their job through the table `inbox_wake_up`. They only insert into it. An update of the
  * job's queue row would deadlock with batches, fail under repeatable read, and be overwritten by the release of a running job.
  */
-import type { Names } from '../names.ts'
+import { cancelledByOperator } from '@litebus/core/internal'
+import { literal, type Names } from '../names.ts'
 import { notifyGroup } from './append-wake.ts'
 import { leasingSettings } from './function-parts.ts'
 import { lineSettings } from './line.ts'
@@ -48,7 +49,7 @@ end $litebus$`
 }
 
 function watchChildren({ inbox }: Names): string {
-  const { message, queue } = inbox
+  const { message, queue, dead } = inbox
   return `create or replace function ${inbox.fn('watch_children')}(p_id uuid, p_children uuid[]) returns boolean
 ${leasingSettings}
 as $litebus$
@@ -57,7 +58,12 @@ declare
 begin
   update ${queue} set parent_id = p_id where seq = any (array(
     select q.seq from ${queue} q where q.seq = any (v_seqs) and q.parent_id is distinct from p_id for update skip locked));
-  return (select count(*) from ${queue} q where q.seq = any (v_seqs) and q.parent_id = p_id) = cardinality(p_children);
+  if (select count(*) from ${queue} q where q.seq = any (v_seqs) and q.parent_id = p_id) = cardinality(p_children) then return true; end if;
+  if not exists (select from ${message} m where m.id = p_id and m.step_writer = 'workflow') then return false; end if;
+  update ${dead} set parent_id = p_id where seq = any (array(select x.seq from ${dead} x
+    where x.seq = any (v_seqs) and x.code = ${literal(cancelledByOperator.code)} and x.parent_id is distinct from p_id for update skip locked));
+  return (select count(*) from ${queue} q where q.seq = any (v_seqs) and q.parent_id = p_id)
+    + (select count(*) from ${dead} x where x.seq = any (v_seqs) and x.parent_id = p_id) = cardinality(p_children);
 end $litebus$`
 }
 

@@ -1,3 +1,4 @@
+import { familyIndexes } from '../current/job-steps.ts'
 import { grantLike } from '../grants.ts'
 import type { Migration } from '../migration.ts'
 
@@ -10,7 +11,10 @@ export const version7: Migration = {
     `alter table ${names.inbox.message} add column if not exists step_writer text`,
     `alter table ${names.inbox.queue} add column if not exists parent_id uuid`,
     `alter table ${names.step} add column if not exists writer text, add column if not exists attempts integer,
-  add column if not exists failure_code text, add column if not exists signals text[], add column if not exists received integer`,
+  add column if not exists failure_code text, add column if not exists signals text[], add column if not exists received integer,
+  add column if not exists follows text, add column if not exists rewind text`,
+    `alter table ${names.inbox.dead} add column if not exists parent_id uuid`,
+    ...familyIndexes(names),
     ...(names.isMovable ? [] : [grantLike(names.inbox.queue, names.wakeUp)]),
   ],
   tables: ({ wakeUp }) => ({

@@ -1,0 +1,44 @@
+import type { StepRecord } from './step-store.ts'
+import type { MessageChange } from './work-store.ts'
+
+/** A step without its value. */
+export interface StepOutline extends Omit<StepRecord, 'value'> {
+  /** Whether it has a value. */
+  readonly hasValue: boolean
+}
+
+/** A row of an inbox, as a parent or a child. */
+export interface FamilyMember {
+  /** Id of the row. */
+  readonly id: string
+  /** The id that its sender gave it, if that differs. */
+  readonly sourceId?: string | undefined
+  /** Its contract. */
+  readonly contractName: string
+  /** Its tenant. */
+  readonly tenantId?: string | undefined
+  /** Its ordering key. */
+  readonly orderingKey?: string | undefined
+  /** Its correlation id. */
+  readonly correlationId?: string | undefined
+  /** `setAside` is a dead letter that an operator has cancelled, and `failed` any other. `cancelled` is final. */
+  readonly state: 'due' | 'delayed' | 'leased' | 'setAside' | 'failed' | 'succeeded' | 'cancelled'
+  /** The row that has replaced it in another group. */
+  readonly movedTo?: string | undefined
+  /** Whether an erasure has removed its payload. */
+  readonly isErased: boolean
+  /** Its steps, by position. */
+  readonly steps: readonly StepOutline[]
+}
+
+/** Lets operators see and change parents and their child jobs together. */
+export interface FamilyStore {
+  /** Reads the rows that exist. */
+  read(ids: readonly string[]): Promise<readonly FamilyMember[]>
+  /** The rows that have one of these ids among the children of their steps. */
+  parentsOf(ids: readonly string[]): Promise<readonly string[]>
+  /** Up to `limit` rows to which a change applies, and that have steps or a parent. */
+  select(change: MessageChange, limit: number): Promise<readonly string[]>
+  /** Replaces or removes the value of a step. Returns false if it is no longer `former`, or the row is leased. */
+  replaceValue(id: string, step: string, former: string, value: string | undefined): Promise<boolean>
+}

@@ -1,0 +1,63 @@
+import type { Clock } from '@litebus/core'
+import type { FamilyMember, FamilyStore } from '@litebus/core/adapter'
+import type { AxisState } from './axis-state.ts'
+import { changedRows } from './change-messages.ts'
+import { isCancelledByOperator, isHeld, type Row } from './row.ts'
+
+interface Parts {
+  readonly state: AxisState
+  readonly clock: Clock
+}
+
+const idOf = ({ message }: Row): string => message.id
+const childrenOf = ({ steps }: Row): string[] =>
+  [...(steps?.values() ?? [])].flatMap(({ children = [] }) => children)
+
+/** Creates the families of an inbox. */
+export function createMemoryFamilies({ state, clock }: Parts): FamilyStore {
+  return {
+    read: (ids) =>
+      Promise.resolve(ids.flatMap((id) => state.byId.get(id) ?? []).map((row) => memberOf(row, clock.now()))),
+    parentsOf(ids) {
+      const wanted = new Set(ids)
+      return Promise.resolve(
+        [...state.byId.values()].filter((row) => childrenOf(row).some((id) => wanted.has(id))).map(idOf),
+      )
+    },
+    select(change, limit) {
+      const children = new Set([...state.byId.values()].flatMap(childrenOf))
+      const rows = changedRows(state, change, clock.now()).filter(
+        ({ steps, message: { id, sourceId = id } }) =>
+          steps !== undefined || children.has(id) || children.has(sourceId),
+      )
+      return Promise.resolve(rows.slice(0, limit).map(idOf))
+    },
+    replaceValue(id, name, former, value) {
+      const { steps, lease, lostLease } = state.byId.get(id) ?? {}
+      const step = steps?.get(name)
+      const applies = step?.value === former && (lease ?? lostLease) === undefined
+      if (applies) steps?.set(name, { ...step, value })
+      return Promise.resolve(applies)
+    },
+  }
+}
+
+function memberOf(row: Row, now: number): FamilyMember {
+  const { id, sourceId, contractName, tenantId, orderingKey, correlationId } = row.message
+  return {
+    ...{ id, sourceId, contractName, tenantId, orderingKey, correlationId },
+    state: stateOf(row, now),
+    movedTo: row.movedTo,
+    isErased: row.bodyDigest === '',
+    steps: [...(row.steps?.values() ?? [])]
+      .map(({ value, ...step }) => ({ ...step, hasValue: value !== undefined }))
+      .sort((a, b) => a.position - b.position),
+  }
+}
+
+function stateOf(row: Row, now: number): FamilyMember['state'] {
+  if (row.place === 'dead') return isCancelledByOperator(row) ? 'setAside' : 'failed'
+  if (row.place === 'done') return row.isCancelled === true ? 'cancelled' : 'succeeded'
+  if (isHeld(row, now)) return 'leased'
+  return row.dueAt > now ? 'delayed' : 'due'
+}
