@@ -6,7 +6,7 @@
 --
 -- Generated: run test/integration/schema-file.test.ts with LITEBUS_UPDATE_SCHEMA=1. The comments are in test/schema-comments.
 
--- Version 7, checksum a1c5a5a2d37b49435f7a374ac100f65ae649f7e445617a057663ff5d709c1e1d
+-- Version 7, checksum efe0ac8bc88dae5b658cd4fa7114d3d28d117f3c241353b681062727a4da4dae
 
 -- ======== 1. Sequences ========
 
@@ -49,6 +49,12 @@ CREATE TABLE litebus.inbox_message (
   original_body bytea,                       -- The payload before an operator corrected it
   has_steps boolean,                         -- Whether it may have rows in inbox_step
   step_writer text,                          -- The writer of its last step
+  step_name text,                            -- Its current step, as its last run has recorded it
+  step_activity text,                        -- What that step does: running, retry, sleep, signal, children or failed
+  step_until timestamp with time zone,       -- When that wait ends at the latest
+  rerun_of uuid,                             -- With rerun_sends, the message of which it is a copy
+  rerun_sends text[],                        -- For the copy of a rerun, the only contracts that its handler may send
+  rerun_withheld jsonb,                      -- The numbers of its other sends, by handler or step and by contract
   PRIMARY KEY (seq)
 ) WITH (autovacuum_vacuum_insert_scale_factor=0.05);
 
@@ -480,6 +486,7 @@ CREATE TABLE litebus.inbox_step (
   failure_code text,                         -- The code of its last failed attempt
   signals text[],                            -- The names of the signals that end this sleep, or the name of this signal
   received integer,                          -- The position of the signal that it has received
+  attempt_log jsonb,                         -- The times and failure codes of its last attempts, unless the first has succeeded
   PRIMARY KEY (id, name)
 );
 
@@ -592,6 +599,7 @@ CREATE TABLE litebus.control (
   state text NOT NULL,                       -- paused or running
   actor text NOT NULL,                       -- Who asked for it
   reason text NOT NULL,                      -- The reason that was given
+  publishing text,                           -- For a contract, whether relays pause or continue; null means pause
   PRIMARY KEY (id)
 );
 
@@ -625,6 +633,7 @@ CREATE TABLE litebus.action (
   erasure text,                              -- For an erasure, a hash of its selection
   trail uuid[],                              -- The ids to which that selection led before its links were erased
   rerun_id uuid,                             -- Set for a rerun, which earlier packages list as runNow
+  signal text,                               -- The contract of a signal that an operator has sent, which earlier packages list as runNow
   PRIMARY KEY (at, id)
 );
 
@@ -2582,6 +2591,7 @@ declare
   v_saga_key text;
 begin
   -- A repeated start or a rerun says nothing about the work that was done before.
+  if exists (select from "litebus"."inbox_message" m where m.seq = new.seq and m.rerun_sends is not null) then return null; end if;
   if new.category = 'VALIDATION' and new.code in ('SAGA_ENDED', 'SAGA_ALREADY_STARTED')
     or exists (select from "litebus"."inbox_message" m where m.seq = new.seq and (case when strpos(m.metadata, '"rerunId":') > 0 then strpos(regexp_replace(m.metadata, replace('"headers":[{]("([^"~~]|~~.)*"|[^"}])*[}]', '~', chr(92)), ''), '"rerunId":') > 0 else false end)) then
     update "litebus"."inbox_dead" x set blocks = false where x.seq = new.seq and new.lane is not null;
@@ -3361,7 +3371,7 @@ begin
 end $function$;
 
 -- Writes a step, unless the lease is lost.
-CREATE OR REPLACE FUNCTION litebus.inbox_save_step(p_seq bigint, p_generation bigint, p_owner text, p_id uuid, p_name text, p_kind text, p_position integer, p_started_at timestamp with time zone, p_ended_at timestamp with time zone, p_due_at timestamp with time zone, p_children uuid[], p_has_failures boolean, p_value text, p_writer text DEFAULT NULL::text, p_attempts integer DEFAULT NULL::integer, p_failure_code text DEFAULT NULL::text, p_signals text[] DEFAULT NULL::text[], p_received integer DEFAULT NULL::integer)
+CREATE OR REPLACE FUNCTION litebus.inbox_save_step(p_seq bigint, p_generation bigint, p_owner text, p_id uuid, p_name text, p_kind text, p_position integer, p_started_at timestamp with time zone, p_ended_at timestamp with time zone, p_due_at timestamp with time zone, p_children uuid[], p_has_failures boolean, p_value text, p_writer text DEFAULT NULL::text, p_attempts integer DEFAULT NULL::integer, p_failure_code text DEFAULT NULL::text, p_signals text[] DEFAULT NULL::text[], p_received integer DEFAULT NULL::integer, p_attempt_log jsonb DEFAULT NULL::jsonb)
  RETURNS text
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
@@ -3378,18 +3388,24 @@ begin
   update "litebus"."inbox_message" m set has_steps = true, step_writer = p_writer
   where m.seq = p_seq and (m.has_steps is null or m.step_writer is distinct from p_writer);
   insert into "litebus"."inbox_step" (id, started_at, ended_at, due_at, position, has_failures, kind, name, children, value,
-    writer, attempts, failure_code, signals, received)
+    writer, attempts, failure_code, signals, received, attempt_log)
   values (p_id, p_started_at, p_ended_at, p_due_at, p_position, p_has_failures, p_kind, p_name, p_children, p_value,
-    p_writer, p_attempts, p_failure_code, p_signals, p_received)
+    p_writer, p_attempts, p_failure_code, p_signals, p_received, p_attempt_log)
   on conflict do nothing;
   v_is_new := found;
   if not v_is_new then
     update "litebus"."inbox_step" s set ended_at = p_ended_at, due_at = p_due_at, position = p_position, has_failures = p_has_failures, value = p_value,
-      writer = p_writer, attempts = p_attempts, failure_code = p_failure_code, signals = p_signals, received = p_received
+      writer = p_writer, attempts = p_attempts, failure_code = p_failure_code, signals = p_signals, received = p_received,
+      attempt_log = p_attempt_log
     where s.id = p_id and s.name = p_name and s.ended_at is null;
     if not found then return 'lost'; end if;
   elsif p_children is not null then
     perform "litebus"."inbox_watch_children"(p_id, p_children);
+  end if;
+  if p_ended_at is not null then
+    -- The sender of a signal may hold the message for long.
+    update "litebus"."inbox_message" set step_name = null, step_activity = null, step_until = null
+    where seq = (select m.seq from "litebus"."inbox_message" m where m.seq = p_seq and m.step_name = p_name for no key update skip locked);
   end if;
   if v_attempts > 1 and (p_ended_at is null and v_is_new and p_kind <> 'step' or p_ended_at is not null and p_writer = 'workflow') then
     update "litebus"."inbox_queue" q set attempts = 1, losses = 0 where q.seq = p_seq;

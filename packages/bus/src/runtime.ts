@@ -21,6 +21,7 @@ import { createEncryption } from './features/encryption/encryption.ts'
 import { jobRule } from './features/jobs/job-plan.ts'
 import { createJobs, type Jobs } from './features/jobs/jobs.ts'
 import { refuseProgress } from './features/jobs/progress.ts'
+import { createReruns } from './features/reruns/reruns.ts'
 import { createRetention } from './features/retention/retention.ts'
 import { sagaRule, withSagas } from './features/sagas/saga-plan.ts'
 import { createSagas } from './features/sagas/sagas.ts'
@@ -143,9 +144,11 @@ export function createRuntime<TTransaction>(
       probe: () => plan.storage.inbox.probe(),
     }))
   const scheduler = createScheduler(plan, subscriptions, logger, siblings ?? { ingresses })
+  const reruns = createReruns<TTransaction>(plan.storage.inbox.rerunCopies, logger)
   const features: readonly Feature<TTransaction>[] = [
     steps,
     siblings?.feature ?? {},
+    reruns,
     createEncryption(plan, logger),
     createRetention(plan, logger),
     jobs,
@@ -166,7 +169,7 @@ export function createRuntime<TTransaction>(
     options.clock,
   )
   const timersOf = createTimers(plan, sendPipeline, (partition) => writersOf(partition).timerWriter)
-  const signalPipeline = createSendPipeline(plan, [steps, siblings?.feature ?? {}])
+  const signalPipeline = createSendPipeline(plan, [steps, siblings?.feature ?? {}, reruns.forSignals])
   const signalsOf = createSignalSender(
     { plan, jobs },
     signalPipeline,

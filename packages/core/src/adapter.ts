@@ -405,7 +405,7 @@ export type {
   WorkItem,
   WorkStore,
 } from './ports/work-store.ts'
-export type { Rerun, RerunCandidate, RerunStore } from './ports/rerun-store.ts'
+export type { Rerun, RerunCandidate, RerunCopies, RerunStore, RerunTerms } from './ports/rerun-store.ts'
 export type {
   Erasure,
   ErasureCounts,
@@ -427,7 +427,7 @@ export type {
 } from './ports/saga-store.ts'
 export type { SagaHost } from './api/sagas/any-saga.ts'
 export { type JobRecord, type JobStore } from './ports/job-store.ts'
-export { type StepRecord, type StepStore } from './ports/step-store.ts'
+export { type CurrentStep, type StepAttempt, type StepRecord, type StepStore } from './ports/step-store.ts'
 export type { NewSignal, SignalOutcome, SignalRecord, WorkflowStore } from './ports/workflow-store.ts'
 export { bodyDigest, isSameBody } from './engine-kit/encryption/body-digest.ts'
 export { readSagaInstance, type SagaInstance } from './api/sagas/saga-instance.ts'

@@ -32,6 +32,7 @@ export function announceFailure(
   const groups = new Map(subscribersOf(contractName).map(({ group, lineage = group }) => [lineage, group]))
   const last = failures.at(-1)
   const isRepeatedStart = last?.category === repeatedStart.category && repeatedStart.codes.includes(last.code)
+  if (row.rerunTerms !== undefined) return
   if (isRepeatedStart || message.rerunId !== undefined) {
     state.skip(row)
     return

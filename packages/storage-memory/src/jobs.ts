@@ -23,6 +23,7 @@ export function createMemoryJobs(
           }),
           failure: row.place === 'dead' ? row.failures.at(-1) : undefined,
           movedTo: row.movedTo,
+          ...(row.wasRerun === true && { wasRerun: true }),
         }))
       return rows.length === ids.length ? rows : [...rows, ...(await timers.read(ids))]
     },

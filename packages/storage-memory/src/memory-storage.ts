@@ -26,6 +26,7 @@ import { createMemoryPartition, type PartitionState } from './partition.ts'
 import { createMemoryReplays } from './replays.ts'
 import { createMemorySagas } from './sagas.ts'
 import { cascadeEnd } from './step-cascades.ts'
+import { createMemoryRerunCopies } from './reruns.ts'
 import { createMemorySteps } from './steps.ts'
 import { createMemorySubscriptions } from './subscriptions.ts'
 import { createMemoryTimers, type MemoryTimers } from './timers.ts'
@@ -153,6 +154,7 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
         ...storeInTurn(partition.guardStore(store('inbox'))),
         ...timers.inbox,
         jobs,
+        rerunCopies: createMemoryRerunCopies(axes.inbox.state),
         steps: createMemorySteps({ ...axes.inbox, options: resolved, transactions }),
         sagas: sagas.store,
         partition: partition.record,

@@ -71,8 +71,9 @@ export function createMemoryStore(parts: StoreParts): MessageStore<MemoryTransac
       return leaser.completeInTransaction(moved, async (transaction) => {
         await appendIn(parts, messages, { transaction })
         // The copies of a corrected message have to absorb a repeat of its original.
+        const { bodyDigest, rerunTerms } = state.byId.get(lease.id) ?? {}
         for (const { row } of parts.transactions.use(transaction).pending)
-          row.bodyDigest = state.byId.get(lease.id)?.bodyDigest
+          Object.assign(row, { bodyDigest, rerunTerms })
       })
     },
     async lease(request) {

@@ -1,5 +1,7 @@
 import type { Priority, StoredMessage } from '@litebus/core'
 import type {
+  CurrentStep,
+  RerunTerms,
   Timing,
   FailureRecord,
   MessageState,
@@ -33,6 +35,8 @@ export interface Row {
   resultVersion?: number | undefined
   /** Whether `movedTo` is the copy of a rerun. */
   wasRerun?: boolean
+  rerunTerms?: RerunTerms | undefined
+  currentStep?: CurrentStep | undefined
   timing?: Timing
   movedTo?: string | undefined
   steps?: Map<string, StepRecord> | undefined

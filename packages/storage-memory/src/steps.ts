@@ -23,6 +23,7 @@ export function createMemorySteps(parts: WorkflowParts): StepStore<MemoryTransac
       if (step.endedAt === undefined ? isNew && step.kind !== 'step' : step.writer === 'workflow')
         Object.assign(row, { attempts: 1, losses: 0 })
       if (isNew) watchChildren(state, row, step.children ?? [])
+      if (step.endedAt !== undefined && row.currentStep?.name === step.name) row.currentStep = undefined
       row.stepWriter = step.writer
       row.steps = (row.steps ?? new Map<string, StepRecord>()).set(step.name, step)
     }
@@ -47,6 +48,11 @@ export function createMemorySteps(parts: WorkflowParts): StepStore<MemoryTransac
       } finally {
         transaction.rollback()
       }
+    },
+    setCurrent(lease, step) {
+      const row = fenced(state, lease)
+      if (row !== undefined) row.currentStep = step
+      return Promise.resolve()
     },
     wake(leases) {
       for (const row of leases.flatMap(({ id }) => state.byId.get(id) ?? [])) {

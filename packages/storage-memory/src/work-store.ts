@@ -77,7 +77,14 @@ export function createMemoryWork({
     )
   }
   return {
-    reruns: createMemoryReruns({ ...axes.inbox, transactions, timers, clock, audit }),
+    reruns: createMemoryReruns({
+      ...axes.inbox,
+      outbox: axes.outbox.state,
+      transactions,
+      timers,
+      clock,
+      audit,
+    }),
     ...createMemoryErasure({ axes, timers, sagas, clock, tenants, audit, erasedBy }),
     ...actionLists,
     browse: async (axis, filter, range) =>

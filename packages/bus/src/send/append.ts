@@ -1,6 +1,6 @@
 import type { MessageContract, SendOptions } from '@litebus/core'
 import { createMessageWriter, isolateTelemetry, type WriterOptions } from '@litebus/core/adapter'
-import { refuseMisspelt } from '@litebus/core/internal'
+import { copyForGroup, refuseMisspelt } from '@litebus/core/internal'
 import { pick, type ResolvedBusOptions } from '../bus-options.ts'
 import { distinct } from '../plan.ts'
 import type { Write } from './steps.ts'
@@ -57,7 +57,16 @@ export function createAppend<TTransaction>(
     ...target,
     contracts: distinct(target.contracts),
   })
-  return writeThrough(writer, bus)
+  const write = writeThrough(writer, bus)
+  const withhold: Write<TTransaction> = async (outgoing) => {
+    const message = await writer.prepare(outgoing)
+    const { contractName } = message
+    const [group] = target.groupsOf?.(contractName) ?? []
+    const { id } =
+      group === undefined ? message : copyForGroup(message, group, target.lineageOf?.(contractName, group))
+    return { id, outcome: 'alreadySent' }
+  }
+  return (outgoing) => (outgoing.isWithheld ? withhold : write)(outgoing)
 }
 
 /** Stores a message alone, or in a round of its batch. */

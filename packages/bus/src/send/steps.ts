@@ -6,6 +6,8 @@ import type { Slotted } from './write-rounds.ts'
 export type Outgoing<TTransaction> = Slotted<OutgoingMessage<TTransaction>> & {
   /** With a partitioned storage, set after the middleware. */
   readonly partition?: string
+  /** Set by a rerun: it gets the id that a retry would give it, but is not stored. */
+  readonly isWithheld?: true
 }
 
 /** Stores an outgoing message. */

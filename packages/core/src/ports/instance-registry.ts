@@ -71,6 +71,8 @@ export interface ServiceInstance {
   readonly marksReplays?: boolean
   /** Whether its relay addresses the events of a replay to one receiver. @defaultValue false */
   readonly addressesReplays?: boolean
+  /** Whether its handlers obey the `sends` of a rerun. @defaultValue false */
+  readonly withholdsSends?: boolean
   /** The sources that it consumes, as `Transport.readerOf` names them. */
   readonly sources: readonly string[]
   /** Names of the contracts that it handles. */

@@ -19,6 +19,8 @@ export interface JobRecord {
   readonly failure?: FailureRecord | undefined
   /** The first of the rows that replaced it in `forward`. */
   readonly movedTo?: string | undefined
+  /** Whether it has succeeded, and `movedTo` is the copy of a rerun. */
+  readonly wasRerun?: boolean | undefined
 }
 
 /**

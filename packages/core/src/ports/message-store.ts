@@ -31,6 +31,7 @@ import type {
   StatusCounts,
 } from './message-query.ts'
 import type { JobStore } from './job-store.ts'
+import type { RerunCopies } from './rerun-store.ts'
 import type { StepStore } from './step-store.ts'
 import type { SagaStore } from './saga-store.ts'
 
@@ -227,6 +228,8 @@ export interface MessageStore<TTransaction = unknown>
   readonly jobs?: JobStore
   /** Inbox only. @defaultValue resumable handlers fail */
   readonly steps?: StepStore<TTransaction>
+  /** Inbox only. @defaultValue a rerun refuses `sends` */
+  readonly rerunCopies?: RerunCopies
   /** Inbox only. @defaultValue a bus refuses `sagas` */
   readonly sagas?: SagaStore<TTransaction>
   /** The optional members of a lease request or batch that it supports. @defaultValue none */

@@ -1,4 +1,4 @@
-import type { ActionNote, WorkFilter } from './work-store.ts'
+import type { ActionNote, WorkCount, WorkFilter } from './work-store.ts'
 
 /** What decides whether a succeeded message can run again. */
 export interface RerunCandidate {
@@ -11,6 +11,10 @@ export interface RerunCandidate {
   readonly kind: 'handled' | 'rerun' | 'copy' | 'unhandled' | 'expired'
   /** The newest later message of its group and ordering key, other than a copy. */
   readonly lastOfKey?: string | undefined
+  /** The `messageId` that its handler has seen. @defaultValue `id` */
+  readonly messageId?: string | undefined
+  /** For `rerun`, its latest copy. */
+  readonly copyId?: string | undefined
 }
 
 /** One request to run messages again. */
@@ -21,6 +25,26 @@ export interface Rerun {
   readonly asNew: boolean
   /** Whether it includes the messages that have a copy. */
   readonly again: boolean
+  /** The only contracts that handlers may send. With it, a job keeps its result, and the dead letter of a copy blocks its key. */
+  readonly sends?: readonly string[] | undefined
+}
+
+/** What applies to the copy of a rerun with `sends`. It follows a copy that is forwarded. */
+export interface RerunTerms {
+  /** The row that was copied. */
+  readonly originalId: string
+  /** The only contracts that its handler may send. */
+  readonly sends: readonly string[]
+  /** The numbers of its other sends, by the handler or step that made them. */
+  readonly withheld: Readonly<Record<string, readonly WorkCount[]>>
+}
+
+/** The terms of the copies in an inbox. */
+export interface RerunCopies {
+  /** Reads those of the rows that have any. */
+  read(ids: readonly string[]): Promise<ReadonlyMap<string, RerunTerms>>
+  /** Replaces the counts of the given handlers and steps, so that a retry does not count twice. */
+  setWithheld(id: string, withheld: RerunTerms['withheld']): Promise<void>
 }
 
 /** Queues succeeded messages of an inbox again, as copies at the end of their ordering keys. */
@@ -29,6 +53,8 @@ export interface RerunStore {
   examine(ids: readonly string[]): Promise<readonly RerunCandidate[]>
   /** The number of selected messages without a payload. */
   countExpired(filter: WorkFilter): Promise<number>
+  /** The retained messages and pending timers that have one of these causation ids, by contract. @defaultValue unknown */
+  countSent?(messageIds: readonly string[]): Promise<readonly WorkCount[]>
   /** Atomically copies and audits those that can still run, and returns their number. */
   queue(ids: readonly string[], rerun: Rerun, note: ActionNote): Promise<number>
 }

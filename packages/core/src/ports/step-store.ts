@@ -34,6 +34,28 @@ export interface StepRecord {
   readonly signals?: readonly string[] | undefined
   /** The position of the signal that it has received. */
   readonly received?: number | undefined
+  /** The last attempts of its work, unless the first has succeeded. */
+  readonly attemptLog?: readonly StepAttempt[] | undefined
+}
+
+/** One call of the work of a step. */
+export interface StepAttempt {
+  /** When it began. */
+  readonly startedAt: number
+  /** Absent for the attempt with which the step has finished. */
+  readonly endedAt?: number | undefined
+  /** Absent if it has finished or postponed the step. */
+  readonly failureCode?: string | undefined
+}
+
+/** Where a message with steps stands. Of parallel steps, this is the one that began last. */
+export interface CurrentStep {
+  /** The name of the step. */
+  readonly name: string
+  /** `running` is recorded after a second. `retry`, `sleep`, `signal` and `children` are what it waits for. */
+  readonly activity: 'running' | 'retry' | 'sleep' | 'signal' | 'children' | 'failed'
+  /** When the wait ends at the latest. */
+  readonly until?: Date | undefined
 }
 
 /**
@@ -53,6 +75,8 @@ export interface StepStore<TTransaction = unknown> {
   ): Promise<SettleResult>
   /** Whether the transaction of a failed step is gone, as with its connection. A refused statement does not count. Never rejects. */
   isLost?(transaction: TTransaction): Promise<boolean>
+  /** Records the current step for operators, unless the lease is lost or the message is locked. The end of that step clears it. */
+  setCurrent?(lease: Lease, step: CurrentStep | undefined): Promise<void>
   /** What workflows need besides. A store without it may ignore the members of a step from `writer` on. */
   readonly workflows?: WorkflowStore<TTransaction>
   /** Makes the messages of released leases due now. Returns the ids of those that are not released yet, or locked. */

@@ -33,24 +33,27 @@ export function createJobStore({ database, axis, installation, ready, wake }: Jo
         // The retention of schema version 3 leaves the result until it deletes the row.
         `select m.id::text, m.contract_name, case when d.is_cancelled then 'cancelled' else ${columns.state} end,
           q.progress, case when not d.payload_deleted then d.result end, x.failures::text, d.moved_to::text,
-          coalesce(d.result_version, m.contract_version)::text ${rows}
-        union all select t.message_id::text, t.contract_name, 'awaiting', null, null, null, null, null from ${timer} t
+          coalesce(d.result_version, m.contract_version)::text, d.rerun_id::text ${rows}
+        union all select t.message_id::text, t.contract_name, 'awaiting', null, null, null, null, null, null from ${timer} t
         where t.message_id = ${wanted} and t.fired_at is null
         union all select c.id::text, substr(c.outcome, ${String(cancelledSend.length + 1)}) collate "C",
-          case when c.outcome = 'joined' then 'succeeded' else 'cancelled' end, null, null, null, c.message_id::text, null from ${timerCall} c
+          case when c.outcome = 'joined' then 'succeeded' else 'cancelled' end, null, null, null, c.message_id::text, null, null from ${timerCall} c
         where c.id = ${wanted} and (c.outcome = 'joined' or starts_with(c.outcome, '${cancelledSend}'))`,
         [...values, ids],
       )
-      return found.map(([id, contractName, state, progress, result, failures, movedTo, resultVersion]) => ({
-        id: String(id),
-        contractName: String(contractName),
-        state: state as JobRecord['state'],
-        progress: progress ?? undefined,
-        result: result ?? undefined,
-        ...(result != null && { resultVersion: Number(resultVersion) }),
-        failure: failuresOf(failures).at(-1),
-        movedTo: movedTo ?? undefined,
-      }))
+      return found.map(
+        ([id, contractName, state, progress, result, failures, movedTo, resultVersion, rerunId]) => ({
+          id: String(id),
+          contractName: String(contractName),
+          state: state as JobRecord['state'],
+          progress: progress ?? undefined,
+          result: result ?? undefined,
+          ...(result != null && { resultVersion: Number(resultVersion) }),
+          failure: failuresOf(failures).at(-1),
+          movedTo: movedTo ?? undefined,
+          ...(rerunId != null && { wasRerun: true }),
+        }),
+      )
     },
     async setProgress({ sequence, generation, owner }, progress) {
       // A longer lock is that of `completeIn`, after which the progress no longer matters.

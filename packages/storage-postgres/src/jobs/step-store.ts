@@ -22,7 +22,7 @@ export function createStepStore(
   const { database, axis, installation, ready, wake } = parts
   const save = `${axis.fn('save_step')}($1::text::bigint, $2::text::bigint, $3::text, $4::text::uuid, $5::text, $6::text,
     $7::text::integer, $8::text::timestamptz, $9::text::timestamptz, $10::text::timestamptz, $11::text::uuid[],
-    $12::text::boolean, $13::text, $14::text, $15::text::integer, $16::text, $17::text::text[], $18::text::integer)`
+    $12::text::boolean, $13::text, $14::text, $15::text::integer, $16::text, $17::text::text[], $18::text::integer, $19::text::jsonb)`
   const saveIn = async (transaction: PostgresTransaction, values: readonly unknown[]): Promise<string> => {
     const held = holdTransaction(transaction, { doing, atOnce: true })
     try {
@@ -44,7 +44,7 @@ export function createStepStore(
           'startedAt', ${milliseconds('started_at')}::bigint, 'endedAt', ${milliseconds('ended_at')}::bigint,
           'dueAt', ${milliseconds('due_at')}::bigint,
           'children', children, 'hasFailures', has_failures, 'writer', writer, 'attempts', attempts,
-          'failureCode', failure_code, 'signals', signals, 'received', received))::text, value
+          'failureCode', failure_code, 'signals', signals, 'received', received, 'attemptLog', attempt_log))::text, value
         from ${installation.step} where id = $1::uuid and kind <> 'signal' order by position`,
         [id],
       )
@@ -80,6 +80,26 @@ export function createStepStore(
         },
       })
     },
+    async setCurrent({ sequence, generation, owner }, step) {
+      // Only operators read it, so it waits for neither a lock nor the disk.
+      await database.run(
+        'record the current step',
+        `update ${axis.message} set step_name = $4::text, step_activity = $5::text, step_until = $6::text::timestamptz
+        where seq = (select m.seq from ${axis.message} m where m.seq = $1::bigint
+            and (m.step_name, m.step_activity, m.step_until) is distinct from ($4::text, $5::text, $6::text::timestamptz)
+            for no key update skip locked)
+          and exists (select from ${axis.queue} q where q.seq = $1::bigint and (q.generation = $2::bigint and q.owner = $3::text) is true)
+          and set_config('synchronous_commit', 'off', true) is not null`,
+        [
+          sequence,
+          generation,
+          owner,
+          step?.name ?? null,
+          step?.activity ?? null,
+          step?.until?.toISOString() ?? null,
+        ],
+      )
+    },
     isLost: (transaction) =>
       statement(transaction, "select ''").then(
         () => false,
@@ -109,8 +129,15 @@ function valuesOf({ sequence, generation, owner, id }: Lease, step: StepRecord):
   const { name, kind, position, startedAt, endedAt, dueAt, children, hasFailures, value } = step
   const times = [startedAt, endedAt, dueAt].map((ms) => (ms === undefined ? ms : new Date(ms).toISOString()))
   const ofStep = [name, kind, position, ...times, children && plainArray(children), hasFailures, value]
-  const { writer, attempts, failureCode, signals, received } = step
-  const ofWorkflow = [writer, attempts, failureCode, signals && textArray(signals), received]
+  const { writer, attempts, failureCode, signals, received, attemptLog } = step
+  const ofWorkflow = [
+    writer,
+    attempts,
+    failureCode,
+    signals && textArray(signals),
+    received,
+    attemptLog && JSON.stringify(attemptLog),
+  ]
   return [
     sequence,
     generation,

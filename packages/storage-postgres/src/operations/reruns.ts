@@ -1,20 +1,24 @@
 import type { RerunCandidate, RerunStore } from '@litebus/core/adapter'
 import { rerunCopy, selectionOfWork, timerLimits } from '@litebus/core/internal'
 import { selectionSql } from '../admin/selection-sql.ts'
+import { textArray } from '../database/array-literal.ts'
 import type { Run } from '../database/database.ts'
 import { laneIdSql } from '../database/lane-id.ts'
 import { decodeMetadataIfAny, encodeMetadata } from '../database/metadata.ts'
 import { olderThan } from '../database/older-than.ts'
 import { copiedColumns, copiedValues } from '../schema/current/group-parts.ts'
-import { fieldsOf, groupOf, isRerunCopy, storedId } from '../schema/current/message-columns.ts'
+import { fieldsOf, groupOf, hasIdPrefix, isRerunCopy, storedId } from '../schema/current/message-columns.ts'
 import type { Names } from '../schema/names.ts'
 import { audit } from './action-log.ts'
 import type { Write } from './actions.ts'
 
+const uuidIn = (fields: string, name: string): string =>
+  `substring(${fields} from '"${name}":"([0-9a-f-]{36})"')`
+
 /** Creates the reruns of the inbox. Bodies stay on the server. */
 export function createReruns(read: Run, write: Write, names: Names): RerunStore {
   const { message, done, queue, sequence } = names.inbox
-  const timerId = `substring(${fieldsOf('m')} from '"timerId":"([0-9a-f-]{36})"')::uuid`
+  const timerId = `${uuidIn(fieldsOf('m'), 'timerId')}::uuid`
   const kind = `case when d.payload_deleted or m.body is null then 'expired' when ${isRerunCopy('m')} then 'copy' when d.rerun_id is not null then 'rerun'
     when d.is_cancelled or d.moved_to is not null or ${timerId} is not null and (${olderThan('m.created_at', '$2')}
       or exists (select from ${names.timerFiring} f where f.id = ${timerId} and f.is_cancelled)) then 'unhandled' else 'handled' end`
@@ -22,18 +26,22 @@ export function createReruns(read: Run, write: Write, names: Names): RerunStore 
   return {
     async examine(ids) {
       const found = await read(
-        `with c as materialized (select m.seq, m.id, m.tenant, m.ordering_key, ${groupOf('m')} as group_name, ${kind} as kind ${rows}),
+        `with c as materialized (select m.seq, m.id, m.tenant, m.ordering_key, ${groupOf('m')} as group_name, ${kind} as kind,
+          ${uuidIn(fieldsOf('m'), 'originalId')} as message_id, d.moved_to ${rows}),
         k as materialized (
           select k.*, (select n.id from ${message} n where n.ordering_key = k.ordering_key and n.tenant = k.tenant
             and ${groupOf('n')} = k.group_name and not ${isRerunCopy('n')} order by n.seq desc limit 1) as id
           from (select distinct tenant, ordering_key, group_name from c where ordering_key is not null) k)
-        select c.id::text, c.kind, nullif(k.id, c.id)::text from c left join k using (tenant, ordering_key, group_name) order by c.seq`,
+        select c.id::text, c.kind, nullif(k.id, c.id)::text, c.message_id, c.moved_to::text
+        from c left join k using (tenant, ordering_key, group_name) order by c.seq`,
         [ids, timerLimits.firedMs],
       )
-      return found.map(([id, name, last]) => ({
+      return found.map(([id, name, last, messageId, copyId]) => ({
         id: String(id),
         kind: name as RerunCandidate['kind'],
         lastOfKey: last ?? undefined,
+        messageId: messageId ?? undefined,
+        copyId: copyId ?? undefined,
       }))
     },
     async countExpired(filter) {
@@ -41,6 +49,20 @@ export function createReruns(read: Run, write: Write, names: Names): RerunStore 
       return Number(
         (await read(`select count(*)::text ${sql.rows} and d.payload_deleted`, sql.values))[0]?.[0],
       )
+    },
+    async countSent(messageIds) {
+      // The rows of several groups, and those of reruns, count as one message.
+      const stored = [names.inbox, names.outbox].map(
+        (axis) => `select m.contract_name, coalesce(m.source_id, m.id::text) from ${axis.message} m
+          where ${hasIdPrefix('m', 'causationId', 'any ($1::text[])')}`,
+      )
+      const counts = await read(
+        `select s.contract_name, count(*)::text from (${stored.join(' union ')}
+          union select t.contract_name, t.message_id::text from ${names.timer} t
+          where ${uuidIn(fieldsOf('t', 'message'), 'causationId')} = any ($1::text[])) s group by 1`,
+        [messageIds],
+      )
+      return counts.map(([name, count]) => ({ name: String(name), count: Number(count) }))
     },
     queue: (ids, rerun, note) =>
       write(async (run) => {
@@ -62,16 +84,22 @@ export function createReruns(read: Run, write: Write, names: Names): RerunStore 
             select c.*, nextval($2::text::regclass) as seq
             from json_to_recordset($1::text::json) c (original bigint, id uuid, source text, metadata text)
           ), d as (
-            update ${done} d set moved_to = c.id, rerun_id = $3::uuid, result = null from c where d.seq = c.original
+            update ${done} d set moved_to = c.id, rerun_id = $3::uuid, result = case when $4::text is not null then d.result end
+            from c where d.seq = c.original
           ), q as (
             insert into ${message} as m (seq, created_at, id, source_id, metadata, group_name, contract_version, tenant, contract_name,
-              ordering_key, trace, body, correlation_id, causation_id, priority)
+              ordering_key, trace, body, correlation_id, causation_id, priority, rerun_of, rerun_sends)
             select c.seq, clock_timestamp(), c.id, c.source, c.metadata, ${groupOf('m')}, m.contract_version, m.tenant, m.contract_name,
-              m.ordering_key, m.trace, m.body, m.correlation_id, m.causation_id, m.priority
+              m.ordering_key, m.trace, m.body, m.correlation_id, m.causation_id, m.priority, m.id, $4::text::text[]
             from c join ${message} m on m.seq = c.original order by c.seq
             returning m.seq, ${laneIdSql('m.group_name')} as lane, m.group_name, m.tenant, m.priority, m.contract_name as contract)
           insert into ${queue} (seq, lane, ${copiedColumns}) select q.seq, q.lane, ${copiedValues('q.', 'q.lane')} from q order by q.seq`,
-          [JSON.stringify(copies), sequence, rerun.rerunId],
+          [
+            JSON.stringify(copies),
+            sequence,
+            rerun.rerunId,
+            rerun.sends === undefined ? null : textArray(rerun.sends),
+          ],
         )
         const messageIds = originals.map(([, id]) => String(id))
         await audit(run, names, {

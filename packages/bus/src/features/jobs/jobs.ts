@@ -70,6 +70,7 @@ export function createJobs<TTransaction>(
     const cancel = async (tried?: string): ReturnType<Job<unknown>['cancel']> => {
       const record = await read()
       if (record?.contractName !== contractName) return 'notFound'
+      if (record.wasRerun === true) return 'alreadyEnded'
       if (record.state === 'cancelled') return 'cancelled'
       if (!isUnfinished(record) || record.id === tried) return 'alreadyEnded'
       return (await own.store.cancel(record.id)) ? 'cancelled' : cancel(record.id)

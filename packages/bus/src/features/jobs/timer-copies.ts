@@ -28,7 +28,12 @@ export function withTimerCopies(
       const copies = await store.read([...origins.keys()])
       return [
         ...records,
-        ...copies.map((copy) => ({ ...copy, id: origins.get(copy.id) ?? copy.id, movedTo: copy.id })),
+        ...copies.map((copy) => ({
+          ...copy,
+          id: origins.get(copy.id) ?? copy.id,
+          movedTo: copy.id,
+          wasRerun: false,
+        })),
       ]
     },
   }

@@ -1,6 +1,7 @@
 import type { MessageContract } from '@litebus/core'
 import { optionFaults, type StepRecord } from '@litebus/core/adapter'
 import { decodeResult, isUnfinished } from '@litebus/core/internal'
+import { formerChildren } from './former-children.ts'
 import { invalidStep } from './run-end.ts'
 import type { ChildrenCall, RunParts, StepRules } from './run-parts.ts'
 import type { WaitFor } from './run.ts'
@@ -50,7 +51,7 @@ export async function runChildren<TTransaction>(
     throw invalidStep(
       `expected the job ${contract} in the step "${step.name}", as stored, found ${job.name}; give the step a new name`,
     )
-  if (stored === undefined && ids.length > 0) await awaitChange(parts, record, ids, waitFor)
+  if (stored === undefined && record.endedAt === undefined) await awaitChange(parts, record, ids, waitFor)
   while (record.endedAt === undefined) {
     const { unfinished, happenedAt } = await reach(readEnds(parts, job, record, ends))
     const value = JSON.stringify(family)
@@ -67,11 +68,12 @@ export async function runChildren<TTransaction>(
 }
 
 /** The children commit with the step that lists them, so a cancellation of the parent finds them all. */
-function sendChildren<TTransaction>(
-  { log, jobs, rules, contextOf, enter }: Parts<TTransaction>,
+async function sendChildren<TTransaction>(
+  parts: Parts<TTransaction>,
   step: NewStep,
   call: ChildrenCall,
 ): Promise<StepRecord> {
+  const { log, jobs, rules, context, contextOf, enter } = parts
   const { job, messages } = call
   jobs.expectJob(job)
   const count = Array.isArray(messages) ? messages.length : undefined
@@ -79,7 +81,13 @@ function sendChildren<TTransaction>(
     throw invalidStep(
       `step "${step.name}": expected a list of at most ${String(maxChildren)} messages, found ${String(count ?? typeof messages)}; use one step for each part`,
     )
-  const { sender, sendKeys, timeoutMs, options } = rules.planChildren(step.name, call)
+  const reading = formerChildren(parts, step, job.name)
+  const former = reading && (await reading)
+  const { sender, sendKeys, timeoutMs, options } = rules.planChildren(
+    step.name,
+    call,
+    former ? undefined : context.rerunId,
+  )
   const faults = [...optionFaults('', options, { shape: childShape })]
   if ('orderingKey' in Object(options))
     faults.push(
@@ -94,6 +102,7 @@ function sendChildren<TTransaction>(
     const receipts = await enter('children', contextOf(sender, transaction), ({ sendBatch }) =>
       sendBatch<unknown>(job, entries, options),
     )
+    if (former) return former(receipts.map(({ id }) => id))
     const family: Family = { contract: job.name, ends: receipts.map(() => null) }
     return {
       ...step,

@@ -37,9 +37,9 @@ export function resumableRules<TTransaction>(parts: RunParts<TTransaction>): Ste
         return failures.note(step, error)
       }),
     // A rerun can keep the id of its message, but must not take the former children for its own.
-    planChildren: (sender, { messages, options }) => ({
+    planChildren: (sender, { messages, options }, rerunId = '') => ({
       sender,
-      sendKeys: messages.map((_, index) => (context.rerunId ?? '') + String(index)),
+      sendKeys: messages.map((_, index) => rerunId + String(index)),
       options,
     }),
     readsNewerResults: true,

@@ -36,6 +36,8 @@ export interface RunParts<TTransaction> {
   readonly host: StepHost | undefined
   /** Awaits a call of the store. If that fails, the message waits without using an attempt. */
   readonly reach: <T>(call: T) => Promise<Awaited<T>>
+  /** The decrypted steps of another row. */
+  readonly stepsOf: (id: string) => Promise<readonly StepRecord[]>
   /** Postpones the message for an instance that knows a later version of a contract. */
   readonly needsVersion: (contractName: string, version: number) => RunEnd
   readonly warn: (text: string, fields?: LogFields) => void
@@ -81,7 +83,8 @@ export interface StepRules<TTransaction> {
   beforeStep(): Promise<void> | undefined
   /** Runs a step that has no stored outcome. */
   runStep(step: NewStep, call: StepCall<TTransaction>, waitFor: WaitFor): Promise<StepOutcome<unknown>>
-  planChildren(name: string, call: ChildrenCall): ChildrenPlan
+  /** With `rerunId`, the children differ from those of the first run. */
+  planChildren(name: string, call: ChildrenCall, rerunId: string | undefined): ChildrenPlan
   /** Whether a parent reads the result of a version that it does not know. */
   readonly readsNewerResults: boolean
   /** Turns the outcome of the run into that of the message. */

@@ -3,6 +3,7 @@ import type { Clock, HandlerContext } from '@litebus/core'
 import type { Timer } from '@litebus/core/adapter'
 import { isRetryOrReject, onNextTurn } from '@litebus/core/internal'
 import { RunEnd } from './run-end.ts'
+import { causesOf } from './step-error.ts'
 
 /** A wake-up does not reach a message that has a lease, so a run that continues looks for signals and children itself. */
 const pollMs = { min: 250, perWait: 25 }
@@ -90,6 +91,7 @@ export class Run {
   readonly #delivered = new Set<string>()
   readonly #errors = new Map<StepPromise<unknown>, unknown>()
   readonly #rejected = new Map<Error, StepPromise<unknown>>()
+  readonly #stepsByError = new Map<unknown, string>()
   #calls = 0
   #calledAt: number
   #isSuspended = false
@@ -103,6 +105,10 @@ export class Run {
   isEndedByHandler = false
   /** Whether the handler has returned a result. */
   hasSucceeded = false
+  /** The steps for which it was suspended. */
+  waitingSteps: readonly string[] = []
+  /** The step whose error has ended it. */
+  failedStep: string | undefined
 
   constructor(options: RunOptions) {
     this.#options = options
@@ -113,6 +119,11 @@ export class Run {
   get isInterrupted(): boolean {
     const { signal, stopping } = this.#options.context
     return signal.aborted || stopping.aborted
+  }
+
+  /** The step whose work has started last, among those that are running. */
+  get runningStep(): string | undefined {
+    return [...this.#running].findLast(({ isWork, isReplay }) => isWork && !isReplay)?.name
   }
 
   /** Calls the handler, and returns or throws what the processor gets. */
@@ -132,6 +143,7 @@ export class Run {
           return returned
         })
       } catch (error) {
+        this.failedStep ??= causesOf(error).flatMap((one) => this.#stepsByError.get(one) ?? [])[0]
         this.isEndedByHandler = this.#end === undefined
         this.#lingers = this.isEndedByHandler && isConcurrent
         this.#end ??= RunEnd.failed(error)
@@ -192,6 +204,7 @@ export class Run {
         this.#delivered.add(call.name)
         if ('value' in outcome) result.resolve(outcome.value)
         else {
+          this.#stepsByError.set(outcome.error, call.name)
           this.#rejected.set(outcome.error, promise)
           result.reject(outcome.error)
         }
@@ -203,6 +216,7 @@ export class Run {
       // A stop has kept the error from the handler, so it must not use an attempt either.
       const end = RunEnd.failed(stopping.aborted && !(error instanceof RunEnd) ? stopping.reason : error)
       this.#errors.set(promise, end)
+      this.failedStep ??= call.name
       this.#interrupt(end)
       this.#leave(call)
     }
@@ -289,6 +303,7 @@ export class Run {
     else if (this.#end !== undefined || waits.some(({ promise }) => promise.isAwaited)) {
       this.#isSuspended ||= this.#end === undefined
       if (first !== undefined) this.#end = RunEnd.postponed(first.dueAt - now)
+      if (first !== undefined) this.waitingSteps = waits.map(({ call }) => call.name)
       this.#waiting.clear()
       this.#lingers = false
       if (this.#end !== undefined) this.#idle.resolve(this.#end)

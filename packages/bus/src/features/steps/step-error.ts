@@ -34,12 +34,12 @@ export interface StoredFailure {
   readonly fields: object
 }
 
-/** The value of a step without an end lists its failed calls. */
+/** The value of a step without an end lists its failed calls. While it waits for a retry, that is `{ lastError }` instead. */
 export function failuresOf(
   step: Pick<StepRecord, 'kind' | 'endedAt' | 'value'> | undefined,
 ): StoredFailure[] {
-  return step?.kind === 'step' && step.endedAt === undefined
-    ? (JSON.parse(step.value ?? '[]') as StoredFailure[])
+  return step?.kind === 'step' && step.endedAt === undefined && step.value?.startsWith('[') === true
+    ? (JSON.parse(step.value) as StoredFailure[])
     : []
 }
 

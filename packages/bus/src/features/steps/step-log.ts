@@ -96,6 +96,11 @@ export class StepLog<TTransaction> {
     this.#sizes.set(name, this.#sizes.get(name) ?? 0)
   }
 
+  /** The step with the writes of this run. */
+  latest(name: string): StepRecord | undefined {
+    return this.#latest.get(name)
+  }
+
   /** Whether the end of a step is written. */
   hasEnded(name: string): boolean {
     return this.#latest.get(name)?.endedAt !== undefined

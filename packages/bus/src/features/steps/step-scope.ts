@@ -3,6 +3,7 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import type { HandlerContext, MessageBusContext } from '@litebus/core'
 import { idOfSend } from '@litebus/core/adapter'
 import type { Feature } from '../../feature.ts'
+import { asSender } from '../../send/rerun-scope.ts'
 import type { StepContext } from './types.ts'
 
 /** A step whose work has started. */
@@ -46,7 +47,7 @@ export async function inStep<T>(given: Omit<Frame, 'isRunning'>, work: () => T):
   frames.set(frame.step.sent, frame)
   try {
     // The lazy query of an ORM starts when it is awaited.
-    return await current.run(frame, async () => await work())
+    return await asSender(frame.step, () => current.run(frame, async () => await work()))
   } finally {
     frame.isRunning = false
   }

@@ -21,6 +21,7 @@ import { progressKey } from '../../compat/symbols.ts'
 import type { Feature } from '../../feature.ts'
 import type { BusPlan } from '../../plan.ts'
 import { encodeProgress, valueLimits } from '../../job-values.ts'
+import { recordingCurrentStep } from './current-step.ts'
 import { namedCalls, stepMethods } from './methods.ts'
 import { createObstacles } from './obstacles.ts'
 import { receiveMethod } from './receive.ts'
@@ -56,15 +57,17 @@ export function createSteps<TTransaction>(
   const cipher = cipherOf(options.encryption)
   const limits = valueLimits(options)
   const obstaclesOf = createObstacles(plan)
-  /** The key is taken first: a missing one must not fail a step that has had its effects. */
-  const load = async (store: StepStore<TTransaction>, { id }: Lease, context: HandlerContext) => ({
-    key: handlerKeyOf(context) ?? (await cipher.keyFor(context.tenantId, 'brief')),
-    records: await Promise.all(
+  const readSteps = async (store: StepStore<TTransaction>, id: string) =>
+    Promise.all(
       (await store.read(id)).map(async (step) => ({
         ...step,
         value: step.value && (await cipher.decryptText('step', step.value, 'brief')),
       })),
-    ),
+    )
+  /** The key is taken first: a missing one must not fail a step that has had its effects. */
+  const load = async (store: StepStore<TTransaction>, { id }: Lease, context: HandlerContext) => ({
+    key: handlerKeyOf(context) ?? (await cipher.keyFor(context.tenantId, 'brief')),
+    records: await readSteps(store, id),
   })
   const resume = async (
     writer: StepWriter,
@@ -101,6 +104,7 @@ export function createSteps<TTransaction>(
     const parts: RunParts<TTransaction> = {
       ...{ id: lease.id, context, run, log, clock, jobs, cipher, host, ...obstacles },
       workflows: store.workflows,
+      stepsOf: (id) => readSteps(store, id),
       maxValueBytes: limits.each,
       contextOf: (name, transaction) =>
         stepContextOf(context, `(step ${String(log.corrections)}:${name})`, transaction),
@@ -121,9 +125,15 @@ export function createSteps<TTransaction>(
         )
       },
     }
+    const runWith = (methods: object): Promise<unknown> =>
+      recordingCurrentStep(
+        parts,
+        (step) => store.setCurrent?.(lease, step),
+        run.handle(() => handle({ ...context, ...methods })),
+      )
     if (ofWorkflow === undefined) {
       const rules = resumableRules(parts)
-      return rules.conclude(run.handle(() => handle({ ...context, ...stepMethods(parts, rules) })))
+      return rules.conclude(runWith(stepMethods(parts, rules)))
     }
     const all = {
       ...parts,
@@ -136,7 +146,7 @@ export function createSteps<TTransaction>(
       receive: receiveMethod(all, namedCalls(all, rules)),
       ...latestProgress(all),
     }
-    return rules.conclude(run.handle(() => handle({ ...context, ...methods })))
+    return rules.conclude(runWith(methods))
   }
   return {
     ...stepSends(transactions),

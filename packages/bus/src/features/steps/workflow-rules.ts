@@ -19,6 +19,7 @@ import type { NewStep } from './step-log.ts'
 import { tryWork } from './step-work.ts'
 import type { StepOptions, WorkflowChildOptions } from './workflow-types.ts'
 
+const loggedAttempts = 10
 const stepShape: OptionShape<StepOptions> = {
   maxAttempts: optional.integer(undefined, { min: 1, max: 1_000_000 }),
   backoff: backoffRule(),
@@ -77,19 +78,35 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
             isRetry: step.failureCode !== undefined,
           })
         const attempt = (step.attempts ?? 0) + 1
-        const outcome = await tryAttempt(parts, { ...step, attempts: attempt }, call, timeoutMs)
+        const [startedAt, earlier] = [clock.now(), step.attemptLog?.slice(1 - loggedAttempts)]
+        const outcome = await tryAttempt(
+          parts,
+          { ...step, attempts: attempt, attemptLog: earlier && [...earlier, { startedAt }] },
+          call,
+          timeoutMs,
+        )
         if ('position' in outcome) return outcome
         const { failure, delayMs } = attempts.decide({ ...policy, ...outcome, step: step.name, attempt })
-        const used = { ...step, failureCode: failure?.code, ...(failure && { attempts: attempt }) }
+        const attemptLog = [
+          ...(earlier ?? []),
+          { startedAt, endedAt: clock.now(), failureCode: failure?.code },
+        ]
+        const used = {
+          ...step,
+          attemptLog,
+          failureCode: failure?.code,
+          ...(failure && { attempts: attempt }),
+        }
         if (delayMs === undefined) {
           const stored = { position: log.expectOutcome(step.name), fields: fieldsOf(step.name, outcome) }
           const value = JSON.stringify([stored])
           return fail(await log.save({ ...used, dueAt: undefined, hasFailures: true, value }), stored)
         }
-        step = await log.save({ ...used, dueAt: clock.now() + Math.ceil(boundedDelayMs(delayMs)) })
+        const value = failure && JSON.stringify({ lastError: fieldsOf(step.name, outcome) })
+        step = await log.save({ ...used, value, dueAt: clock.now() + Math.ceil(boundedDelayMs(delayMs)) })
       }
     },
-    planChildren: (name, call) => planChildren(name, call, parts.context.rerunId),
+    planChildren,
     readsNewerResults: false,
     async conclude(running) {
       try {

@@ -16,7 +16,18 @@ export async function readJobs(
   const targets = records.flatMap(({ movedTo }) => movedTo ?? [])
   const moved =
     targets.length > 0 && movesLeft > 0 ? await readJobs(store, targets, movesLeft - 1) : undefined
-  return new Map(records.map((one) => [one.id, one.movedTo === undefined ? one : moved?.get(one.movedTo)]))
+  return new Map(
+    records.map((one) => [
+      one.id,
+      one.movedTo === undefined ? one : successorOf(one, moved?.get(one.movedTo)),
+    ]),
+  )
+}
+
+/** A result that a rerun has kept stands until the copy has its own. */
+function successorOf(row: JobRecord, next: JobRecord | undefined): JobRecord | undefined {
+  if (row.wasRerun !== true) return next
+  return row.result !== undefined && next?.result === undefined ? row : next && { ...next, wasRerun: true }
 }
 
 /** Whether a handler may still run for it. */

@@ -92,7 +92,7 @@ function saveFunction({ inbox, step }: Names): string {
   p_seq bigint, p_generation bigint, p_owner text, p_id uuid, p_name text, p_kind text, p_position integer,
   p_started_at timestamptz, p_ended_at timestamptz, p_due_at timestamptz, p_children uuid[], p_has_failures boolean, p_value text,
   p_writer text default null, p_attempts integer default null, p_failure_code text default null, p_signals text[] default null,
-  p_received integer default null
+  p_received integer default null, p_attempt_log jsonb default null
 ) returns text
 language plpgsql volatile
 set enable_seqscan = off set jit = off ${onePlan}
@@ -107,18 +107,24 @@ begin
   update ${inbox.message} m set has_steps = true, step_writer = p_writer
   where m.seq = p_seq and (m.has_steps is null or m.step_writer is distinct from p_writer);
   insert into ${step} (id, started_at, ended_at, due_at, position, has_failures, kind, name, children, value,
-    writer, attempts, failure_code, signals, received)
+    writer, attempts, failure_code, signals, received, attempt_log)
   values (p_id, p_started_at, p_ended_at, p_due_at, p_position, p_has_failures, p_kind, p_name, p_children, p_value,
-    p_writer, p_attempts, p_failure_code, p_signals, p_received)
+    p_writer, p_attempts, p_failure_code, p_signals, p_received, p_attempt_log)
   on conflict do nothing;
   v_is_new := found;
   if not v_is_new then
     update ${step} s set ended_at = p_ended_at, due_at = p_due_at, position = p_position, has_failures = p_has_failures, value = p_value,
-      writer = p_writer, attempts = p_attempts, failure_code = p_failure_code, signals = p_signals, received = p_received
+      writer = p_writer, attempts = p_attempts, failure_code = p_failure_code, signals = p_signals, received = p_received,
+      attempt_log = p_attempt_log
     where s.id = p_id and s.name = p_name and s.ended_at is null;
     if not found then return 'lost'; end if;
   elsif p_children is not null then
     perform ${inbox.fn('watch_children')}(p_id, p_children);
+  end if;
+  if p_ended_at is not null then
+    -- The sender of a signal may hold the message for long.
+    update ${inbox.message} set step_name = null, step_activity = null, step_until = null
+    where seq = (select m.seq from ${inbox.message} m where m.seq = p_seq and m.step_name = p_name for no key update skip locked);
   end if;
   if v_attempts > 1 and (p_ended_at is null and v_is_new and p_kind <> 'step' or p_ended_at is not null and p_writer = 'workflow') then
     update ${inbox.queue} q set attempts = 1, losses = 0 where q.seq = p_seq;

@@ -3,6 +3,15 @@ import { hasLane } from './function-parts.ts'
 import { place, tenantOfRow } from './line.ts'
 import { searchIndexes } from './search-indexes.ts'
 
+const displayAndRerunColumns = [
+  'step_name text',
+  'step_activity text',
+  'step_until timestamptz',
+  'rerun_of uuid',
+  'rerun_sends text[]',
+  'rerun_withheld jsonb',
+]
+
 /**
  * Tables of one axis. A message is written once; what changes lives in a narrow queue row that is deleted at the
  * end. Where the row is, is its state: queue, done or dead.
@@ -31,7 +40,7 @@ export function messageTables(names: AxisNames): readonly string[] {
   causation_id text,
   source_id text,
   priority smallint,
-  original_body bytea${ofInbox('has_steps boolean')}${ofInbox('step_writer text')}
+  original_body bytea${ofInbox('has_steps boolean')}${ofInbox('step_writer text')}${displayAndRerunColumns.map(ofInbox).join('')}
 ) with (autovacuum_vacuum_insert_scale_factor = 0.05)`,
     // Cheaper to write and to read than the default; servers can be built without it.
     `do $litebus$ begin

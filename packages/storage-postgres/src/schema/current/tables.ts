@@ -250,6 +250,7 @@ function stepTable({ step }: Names): string {
   failure_code text,
   signals text[],
   received integer,
+  attempt_log jsonb,
   primary key (id, name)
 )`
 }
@@ -289,7 +290,8 @@ function operationTables(names: Names): readonly string[] {
   group_name text collate "C" not null,
   state text not null,
   actor text not null,
-  reason text not null
+  reason text not null,
+  publishing text
 )`,
     `create index ${names.index('control_group')} on ${names.control} (group_name, id)`,
     `create table ${names.limitChange} (
@@ -313,6 +315,7 @@ function operationTables(names: Names): readonly string[] {
   erasure text,
   trail uuid[],
   rerun_id uuid,
+  signal text,
   primary key (at, id)
 )`,
     `create index ${names.index('action_message')} on ${names.action} using gin (message_ids)`,

@@ -11,6 +11,12 @@ export const version7: Migration = {
     `alter table ${names.inbox.queue} add column if not exists parent_id uuid`,
     `alter table ${names.step} add column if not exists writer text, add column if not exists attempts integer,
   add column if not exists failure_code text, add column if not exists signals text[], add column if not exists received integer`,
+    `alter table ${names.inbox.message} add column if not exists step_name text, add column if not exists step_activity text,
+  add column if not exists step_until timestamptz, add column if not exists rerun_of uuid, add column if not exists rerun_sends text[],
+  add column if not exists rerun_withheld jsonb`,
+    `alter table ${names.step} add column if not exists attempt_log jsonb`,
+    `alter table ${names.control} add column if not exists publishing text`,
+    `alter table ${names.action} add column if not exists signal text`,
     ...(names.isMovable ? [] : [grantLike(names.inbox.queue, names.wakeUp)]),
   ],
   tables: ({ wakeUp }) => ({

@@ -1,0 +1,119 @@
+/* A rerun with `sends` sends those contracts as new messages, and withholds all others. */
+import { uuidV7, type HandlerContext, type HandlerResult, type HandlerReturn, type Logger, type SendReceipt } from '@litebus/core'
+import { errorFields, type Lease, type RerunCopies } from '@litebus/core/adapter'
+import { isRetryOrReject, leaseKey } from '@litebus/core/internal'
+import type { Feature } from '../../feature.ts'
+import { around } from '../../handle/pipeline.ts'
+import {
+  asSender,
+  currentSender,
+  rerunScopeOf,
+  setRerunScope,
+  type RerunScope,
+} from '../../send/rerun-scope.ts'
+import type { Outgoing, SendStep } from '../../send/steps.ts'
+import { uniqueKeyOf } from '../../send/unique-key.ts'
+
+type LeasedContext = HandlerContext & { readonly [leaseKey]?: Lease }
+type Handler<TTransaction> = Parameters<NonNullable<Feature<TTransaction>['onAdmit']>>[0]
+
+/** Creates the feature, and in `forSignals` its part of the pipeline of signals. */
+export function createReruns<TTransaction>(
+  copies: RerunCopies | undefined,
+  logger: Logger,
+): Feature<TTransaction> & { readonly forSignals: Feature<TTransaction> } {
+  if (copies === undefined) return { forSignals: {} }
+  const close = async (scope: RerunScope): Promise<void> => {
+    scope.isRunning = false
+    if (scope.withheld.size === 0) return
+    const entries = [...scope.withheld].map(
+      ([sender, { counts }]) => [sender, [...counts].map(([name, count]) => ({ name, count }))] as const,
+    )
+    await copies.setWithheld(scope.id, Object.fromEntries(entries)).catch((error: unknown) => {
+      logger.warn('the withheld sends of a rerun could not be counted', {
+        messageId: scope.id,
+        ...errorFields(error),
+      })
+    })
+  }
+  const runCopies = async (
+    rerunId: string,
+    contexts: readonly LeasedContext[],
+    next: () => HandlerReturn,
+  ) => {
+    const byId = new Map(contexts.map((context) => [context[leaseKey]?.id ?? context.messageId, context]))
+    const stored = await copies.read([...byId.keys()])
+    for (const [id, context] of byId) {
+      const terms = stored.get(id)
+      if (terms) setRerunScope(context, { ...terms, id, rerunId, withheld: new Map(), isRunning: true })
+    }
+    try {
+      return await asSender(contexts[0], async () => (await next()) as HandlerResult)
+    } finally {
+      for (const scope of contexts.flatMap((context) => rerunScopeOf(context) ?? [])) await close(scope)
+    }
+  }
+  const inScope = around<TTransaction>((contexts, next) => {
+    const rerunId = contexts[0]?.rerunId
+    return rerunId === undefined ? asSender(undefined, next) : runCopies(rerunId, contexts, next)
+  })
+  return {
+    onAdmit: (handler) => withUnmixedBatches(inScope(handler)),
+    onSend: [
+      selectSends((outgoing) =>
+        ['send', 'publish'].includes(outgoing.kind) && uniqueKeyOf(outgoing) === undefined
+          ? { ...outgoing, isWithheld: true }
+          : drop(),
+      ),
+    ],
+    forSignals: { onSend: [selectSends(drop)] },
+    describe: () => ({ withholdsSends: true }),
+  }
+}
+
+function drop(): Promise<SendReceipt> {
+  return Promise.resolve({ id: uuidV7(), outcome: 'alreadySent' })
+}
+
+function selectSends<TTransaction>(withhold: SendStep<TTransaction>): SendStep<TTransaction> {
+  return (outgoing, next) => {
+    const { from } = outgoing.options
+    const sender = rerunScopeOf(from) === undefined ? currentSender() : from
+    const scope = rerunScopeOf(sender)
+    if (sender === undefined || scope === undefined) return outgoing
+    const { name } = outgoing.contract
+    if (scope.sends.includes(name)) return asNewSend(outgoing, scope)
+    const known = scope.withheld.get(sender.handler)
+    const counts = known?.sent === sender.sent ? known.counts : new Map<string, number>()
+    scope.withheld.set(sender.handler, {
+      sent: sender.sent,
+      counts: counts.set(name, (counts.get(name) ?? 0) + 1),
+    })
+    return withhold(outgoing, next)
+  }
+}
+
+/** Ids derive from the name of the handler, so these repeat in a retry of the copy, but not those of any other run. */
+function asNewSend<TTransaction>(
+  outgoing: Outgoing<TTransaction>,
+  { rerunId }: RerunScope,
+): Outgoing<TTransaction> {
+  const { from: given } = outgoing.options
+  if (given === undefined) return outgoing
+  const from = { ...given, handler: `${given.handler} (rerun ${rerunId})`, rerunPosition: undefined }
+  return { ...outgoing, options: { ...outgoing.options, from } }
+}
+
+/** A call on the bus does not say for which message of a batch it is, so each call of the handler gets those of one rerun, or of none. */
+function withUnmixedBatches<TTransaction>(handler: Handler<TTransaction>): Handler<TTransaction> {
+  const { batch } = handler
+  if (batch === undefined) return handler
+  const handle: typeof batch.handle = (items) => {
+    const end = items.findIndex(({ context }) => context.rerunId !== items[0]?.context.rerunId)
+    if (end < 0) return batch.handle(items)
+    return Promise.resolve(batch.handle(items.slice(0, end))).then((result) =>
+      isRetryOrReject(result) ? result : handle(items.slice(end)),
+    ) as Promise<HandlerResult>
+  }
+  return { ...handler, batch: { ...batch, handle } }
+}

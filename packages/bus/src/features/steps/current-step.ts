@@ -1,0 +1,62 @@
+/* Tells operators where a message with steps stands. */
+import {
+  errorFields,
+  isStorableText,
+  type CurrentStep,
+  type StepRecord,
+  type Timer,
+} from '@litebus/core/adapter'
+import { isRetryOrReject } from '@litebus/core/internal'
+import type { RunParts } from './run-parts.ts'
+
+/** Shorter steps cost no write. */
+const checkMs = 1000
+const maxNameLength = 1000
+
+/** Records the running step at intervals, and the wait or failure with which the run ends. It passes the outcome on. */
+export async function recordingCurrentStep<TTransaction>(
+  { run, log, clock, warn }: RunParts<TTransaction>,
+  store: (step: CurrentStep | undefined) => Promise<void> | undefined,
+  outcome: Promise<unknown>,
+): Promise<unknown> {
+  let writing = Promise.resolve()
+  const write = (step: CurrentStep | undefined): Promise<void> =>
+    (writing = writing
+      .then(() => store(step))
+      .catch((error: unknown) => {
+        warn('the current step of a workflow could not be recorded', errorFields(error))
+      }))
+  const watch = (recorded?: string): Timer =>
+    clock.schedule(checkMs, () => {
+      if (run.isInterrupted) return
+      const name = run.runningStep
+      if (name !== undefined && name !== recorded) void write({ name, activity: 'running' })
+      timer = watch(name)
+    })
+  let timer = watch()
+  const end = await outcome.then(
+    (result) => (!isRetryOrReject(result) ? 'succeeded' : 'isPostponed' in result ? 'postponed' : 'failed'),
+    () => 'failed',
+  )
+  timer.cancel()
+  if (end === 'failed' && !run.isInterrupted) await write(failureAt(run.failedStep))
+  else if (end === 'postponed')
+    await write(lastWait(run.waitingSteps.flatMap((name) => log.latest(name) ?? [])))
+  return outcome
+}
+
+/** The name itself may be why the step has failed. */
+function failureAt(name: unknown): CurrentStep | undefined {
+  return typeof name === 'string' && name.length <= maxNameLength && isStorableText(name)
+    ? { name, activity: 'failed' }
+    : undefined
+}
+
+/** An earlier wait may be the loser of a race, which stays open. */
+function lastWait(waits: readonly StepRecord[]): CurrentStep | undefined {
+  const [step] = waits.toSorted((a, b) => b.startedAt - a.startedAt || b.position - a.position)
+  if (step === undefined) return undefined
+  const { name, kind, signals, dueAt } = step
+  const activity = kind === 'step' ? 'retry' : kind === 'children' ? kind : signals ? 'signal' : 'sleep'
+  return { name, activity, ...(dueAt !== undefined && { until: new Date(dueAt) }) }
+}
