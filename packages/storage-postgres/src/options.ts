@@ -37,6 +37,13 @@ export interface PostgresStorageOptions {
    */
   readonly listen?: PostgresConnection | false
   /**
+   * Whether an idle worker or relay leases a new message without a poll, if possible in the transaction that writes it.
+   * Set it to `false` in a process that may exit without `stop`, whose last message would otherwise lose an attempt and
+   * wait for `ownerTimeoutMs`. Each message then costs a poll.
+   * @defaultValue true
+   */
+  readonly leaseOnWrite?: boolean
+  /**
    * How long this process may be disconnected before others take over its messages, in milliseconds; at least 1000. It
    * aborts its handlers after 70 to 90 % of this time without contact to the database. A higher value lets handlers
    * outlast longer outages, and delays recovery from a crash. Leases still expire after `leaseMs`.
@@ -80,7 +87,7 @@ export type ResolvedOptions = Required<Omit<PostgresStorageOptions, Optional>> &
   Pick<PostgresStorageOptions, Optional>
 
 /** Options without a default. */
-type Optional = 'pool' | 'connection' | 'maxPendingRows' | 'listen'
+type Optional = 'pool' | 'connection' | 'maxPendingRows' | 'listen' | 'leaseOnWrite'
 
 function identifier(rule: DefaultedRule, maxBytes: number): DefaultedRule {
   return optional.checked(rule, (checks, name, value: string) => {
@@ -102,6 +109,7 @@ const shape: OptionShape<PostgresStorageOptions> = {
   tablePrefix: optional.nullable(identifier(optional.any(''), 30)),
   maxPendingRows: optional.integer(undefined, { min: 1 }),
   listen: optional.nullable(connectionRule),
+  leaseOnWrite: 'boolean?',
   ownerTimeoutMs: optional.nullable(optional.duration(10_000, { min: 1000 })),
   suspectPatienceMs: suspectPatienceRule,
   connectTimeoutMs: optional.nullable(optional.duration(10_000, { min: 1 })),
@@ -114,7 +122,7 @@ const shape: OptionShape<PostgresStorageOptions> = {
 
 /** Defaults of {@link PostgresStorageOptions}. */
 export const postgresStorageDefaults = defaultsOf(shape) as Required<
-  Omit<PostgresStorageOptions, 'pool' | 'connection' | 'maxPendingRows' | 'listen'>
+  Omit<PostgresStorageOptions, 'pool' | 'connection' | 'maxPendingRows' | 'listen' | 'leaseOnWrite'>
 >
 
 /** Fills in the defaults and reports every fault at once. */

@@ -119,7 +119,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     },
   }
   const administration = { database: maintenance, axis }
-  const { maxPendingRows } = options
+  const { maxPendingRows, leaseOnWrite = true } = options
   const pending = maxPendingRows === undefined ? undefined : createPendingLimit(context, maxPendingRows)
   const groups = new GroupLeasings(context)
   const idleGroups = createIdleGroups(context)
@@ -140,7 +140,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
   const claims = new Map<string, GroupClaims>()
   /** The requests of `enqueue` have rules of their own, and only a lease notices that tables have moved. */
   const claimsOf = (group: string): GroupClaims | undefined => {
-    if (axis.isMovable || group === sqlRequests.group) return undefined
+    if (!leaseOnWrite || axis.isMovable || group === sqlRequests.group) return undefined
     const guard = () => (gate.hasRunningSuspect ? undefined : parts.ownerSession.validGuard())
     if (!claims.has(group)) claims.set(group, new GroupClaims({ context, signal: signals.of(group), guard }))
     return claims.get(group)
@@ -305,7 +305,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       priority: true,
       tenantLimits: true,
       paused: true,
-      offer: true,
+      offer: leaseOnWrite,
       isWatched: true,
     },
     recordedBy: (telemetry) => {

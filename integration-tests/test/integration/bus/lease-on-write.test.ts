@@ -288,6 +288,28 @@ it('leaves the message of a script, which may exit at once, to all instances', a
   expect(claims).toBe(0)
 })
 
+it('leases only by polling with leaseOnWrite: false, and its requests are plain data', async () => {
+  const storage = postgresStorage({ connection: url, logger, leaseOnWrite: false })
+  const requests: LeaseRequest[] = []
+  const lease: typeof storage.inbox.lease = (request) => {
+    requests.push(request)
+    return storage.inbox.lease(request)
+  }
+  const handlers = [defineTransactionalHandler({ contract: job, handle: () => undefined })]
+  const bus = scope.use(
+    createBus({ storage: { ...storage, inbox: { ...storage.inbox, lease } }, handlers, logger }),
+  )
+  await bus.start()
+  const heard = await listen()
+  for (let sent = 0; sent < 3; sent += 1)
+    await until(async () => {
+      await bus.send(job, 'polled')
+      await until(isEmpty)
+      return (await heard()).length > 0
+    })
+  expect(requests.filter(({ offer, claim }) => offer ?? claim)).toEqual([])
+})
+
 it('notifies the other instances of a claimed row that a stop releases', async () => {
   const { bus } = await startInstance()
   const heard = await listen()
