@@ -28,7 +28,7 @@ export async function startContender(
     stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
   })
   benchmark.once('exit', (code) => {
-    if (code !== 0) process.exitCode = 1
+    if (code !== 0 && !benchmark.killed) process.exitCode = 1
   })
   const nextAnswer = messagesOf<Answer>(benchmark)
   return {

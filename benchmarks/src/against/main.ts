@@ -74,9 +74,10 @@ async function* round(): AsyncGenerator<{ readonly side: string; readonly rates:
     mains.map(async (main) => resources.use(await startContender(main, [name, ...selection], broker))),
   )
   for (let request: 'next' | undefined; ; request = 'next') {
-    const [ready] = await Promise.all(contenders.map((contender) => contender.ask(request)))
+    const [ready, other] = await Promise.all(contenders.map((contender) => contender.ask(request)))
     interrupted.signal.throwIfAborted()
-    if (ready === undefined) return
+    // The older checkout may have fewer sides.
+    if (ready === undefined || other === undefined) return
     yield { side: ready.name, rates: await ratesOf(contenders) }
   }
 }

@@ -1,8 +1,9 @@
 import { createBus } from '@litebus/bus'
-import type { AnyMessageHandler } from '@litebus/core'
+import { defineHandler, type AnyMessageHandler } from '@litebus/core'
 import { createInbox } from '@litebus/inbox'
 import { postgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
 import { Logger, makeWorkerUtils, run, type Runner } from 'graphile-worker'
+import pg from 'pg'
 import { PgBoss, type Db, type Job } from 'pg-boss'
 import type { BenchmarkContext, Side } from '../harness/benchmark.ts'
 import { measure, medianRatio } from '../harness/measure.ts'
@@ -24,10 +25,10 @@ interface Round {
   readonly jobs: readonly { readonly n: number }[]
 }
 
-/** Runs the one-insert job without a broker. Only graphile-worker completes a job outside the handler's transaction. */
+/** Runs the one-insert job without a broker. The plain handler and graphile-worker complete a job apart from its insert. */
 export async function compareOneInsertJobs(
   context: BenchmarkContext,
-): Promise<Record<string, { readonly perSecond: number; readonly ofBare: number }>> {
+): Promise<Record<string, Readonly<Record<'perSecond' | 'ofBare' | 'cpuMicros', number>>>> {
   await using scope = new AsyncDisposableStack()
   const url = await context.createDatabase()
   const jobs = Array.from({ length: Number(context.options['messages'] ?? 6000) }, (_, n) => ({ n }))
@@ -39,6 +40,8 @@ export async function compareOneInsertJobs(
       busSide('LiteBus, defaults', round, invoiceHandler()),
       busSide('LiteBus, shared commits', round, { ...invoiceHandler(), maxPerCommit: 20 }),
       busSide('LiteBus, batch handler', round, invoiceBatchHandler()),
+      // `bench:against` pairs the sides of two checkouts by position, so add new ones last.
+      busSide('LiteBus, plain handler', round, plainHandler(round)),
       // With defaults it fetches one job every two seconds.
       await bossSide('pg-boss, defaults', { ...round, jobs: jobs.slice(0, 3) }, {}),
       await bossSide('pg-boss, batches of 100', round, tuned),
@@ -59,9 +62,20 @@ export async function compareOneInsertJobs(
       {
         perSecond: Number(side.median.toPrecision(3)),
         ofBare: Number(medianRatio(side, measured[0] ?? side).toFixed(2)),
+        cpuMicros: Number(side.cpuMicros?.toFixed(0)),
       },
     ]),
   )
+}
+
+function plainHandler({ scope, url }: Round): AnyMessageHandler<PostgresTransaction> {
+  const pool = scope.adopt(new pg.Pool({ connectionString: url }), (open) => open.end())
+  return defineHandler({
+    contract: invoiceDue,
+    async handle({ n }) {
+      await pool.query(insertOne, [n])
+    },
+  })
 }
 
 function busSide(

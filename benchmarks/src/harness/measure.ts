@@ -6,6 +6,8 @@ export interface Measured {
   /** Units a second, in the order of the rounds. */
   readonly rates: readonly number[]
   readonly median: number
+  /** Median CPU time of this process for each unit, in microseconds. */
+  readonly cpuMicros?: number
   /** Requests for each unit in the last round, where the side counts them. */
   readonly requestsPerUnit?: number
 }
@@ -20,13 +22,17 @@ export async function measure(
 ): Promise<Measured[]> {
   const requests = new Map<Side, number>()
   const rates = sides.map((): number[] => [])
+  const cpuTimes = sides.map((): number[] => [])
   for (let round = 0; round <= rounds; round++) {
     for (const [index, side] of sides.entries()) {
       await side.prepare()
       const before = side.requests?.() ?? 0
-      const { rate, units } = await rateOf(side, seconds)
+      const { rate, units, cpuMicros } = await rateOf(side, seconds)
       if (side.requests !== undefined) requests.set(side, (side.requests() - before) / units)
-      if (round > 0) rates[index]?.push(rate)
+      if (round > 0) {
+        rates[index]?.push(rate)
+        cpuTimes[index]?.push(cpuMicros)
+      }
       say(
         `${round === 0 ? 'warm-up' : `round ${String(round)}`}  ${side.name.padEnd(28)} ${rate.toFixed(0).padStart(9)}/s`,
       )
@@ -38,6 +44,7 @@ export async function measure(
       name: side.name,
       rates: rates[index] ?? [],
       median: median(rates[index] ?? []),
+      cpuMicros: median(cpuTimes[index] ?? []),
       ...(requestsPerUnit === undefined ? {} : { requestsPerUnit }),
     }
   })
@@ -47,12 +54,13 @@ export async function measure(
 async function rateOf(
   side: Side,
   seconds: 'clock' | 'processor',
-): Promise<{ readonly rate: number; readonly units: number }> {
+): Promise<{ readonly rate: number; readonly units: number; readonly cpuMicros: number }> {
   const now = seconds === 'clock' ? () => performance.now() / 1000 : processorSeconds
   try {
-    const startedAt = now()
+    const [startedAt, cpuBefore] = [now(), processorSeconds()]
     const units = await side.run()
-    return { rate: units / (now() - startedAt), units }
+    const cpuMicros = ((processorSeconds() - cpuBefore) * 1_000_000) / units
+    return { rate: units / (now() - startedAt), units, cpuMicros }
   } finally {
     await side.end?.()
   }
