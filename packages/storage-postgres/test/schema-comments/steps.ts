@@ -18,6 +18,7 @@ export const stepTables: Record<string, [table: string, columns: Record<string, 
       attempts: 'The attempts that its work has used',
       failure_code: 'The code of its last failed attempt',
       signals: 'The names of the signals that end this sleep, or the name of this signal',
+      attempt_log: 'The times and failure codes of its last attempts, unless the first has succeeded',
       received: 'The position of the signal that it has received',
       follows: 'The step whose outcome the handler had got last when it began',
       rewind:

@@ -1,6 +1,7 @@
 import type { MessageContract } from '@litebus/core'
 import { optionFaults, type StepRecord } from '@litebus/core/adapter'
 import { decodeResult, type ChildEnd, type ChildEnds } from '@litebus/core/internal'
+import { formerChildren } from './former-children.ts'
 import { invalidStep } from './run-end.ts'
 import type { ChildrenCall, RunParts, StepRules } from './run-parts.ts'
 import type { WaitFor } from './run.ts'
@@ -41,13 +42,13 @@ export async function runChildren<TTransaction>(
     throw invalidStep(
       `expected the job ${contract} in the step "${step.name}", as stored, found ${job.name}; give the step a new name`,
     )
-  if (stored === undefined && ids.length > 0) await awaitChange(parts, record, ids, waitFor)
+  if (stored === undefined && record.endedAt === undefined) await awaitChange(parts, record, ids, waitFor)
   while (record.endedAt === undefined) {
     const { unfinished, happenedAt } = await reach(readEnds(parts, job, record, ends))
     const value = JSON.stringify(family)
     if (unfinished.length > 0) {
       // The former deadline would cancel redriven children at once.
-      const { timeoutMs } = record.hasFailures === true ? rules.planChildren(step.name, call) : {}
+      const { timeoutMs } = record.hasFailures === true ? rules.planChildren(step.name, call, undefined) : {}
       const dueAt = timeoutMs === undefined ? record.dueAt : clock.now() + timeoutMs
       if (value !== record.value) record = await log.save({ ...record, value, dueAt, hasFailures: false })
       await awaitChange(parts, record, unfinished, waitFor)
@@ -61,11 +62,12 @@ export async function runChildren<TTransaction>(
 }
 
 /** The children commit with the step that lists them, so a cancellation of the parent finds them all. */
-function sendChildren<TTransaction>(
-  { log, jobs, rules, contextOf, enter }: Parts<TTransaction>,
+async function sendChildren<TTransaction>(
+  parts: Parts<TTransaction>,
   step: NewStep,
   call: ChildrenCall,
 ): Promise<StepRecord> {
+  const { log, jobs, rules, context, contextOf, enter } = parts
   const { job, messages } = call
   jobs.expectJob(job)
   const count = Array.isArray(messages) ? messages.length : undefined
@@ -73,7 +75,13 @@ function sendChildren<TTransaction>(
     throw invalidStep(
       `step "${step.name}": expected a list of at most ${String(maxChildren)} messages, found ${String(count ?? typeof messages)}; use one step for each part`,
     )
-  const { sender, sendKeys, timeoutMs, options } = rules.planChildren(step.name, call)
+  const reading = formerChildren(parts, step, job.name)
+  const former = reading && (await reading)
+  const { sender, sendKeys, timeoutMs, options } = rules.planChildren(
+    step.name,
+    call,
+    former ? undefined : context.rerunId,
+  )
   const faults = [...optionFaults('', options, { shape: childShape })]
   if ('orderingKey' in Object(options))
     faults.push(
@@ -88,6 +96,7 @@ function sendChildren<TTransaction>(
     const receipts = await enter('children', contextOf(sender, transaction), ({ sendBatch }) =>
       sendBatch<unknown>(job, entries, options),
     )
+    if (former) return former(receipts.map(({ id }) => id))
     const family: ChildEnds = { contract: job.name, ends: receipts.map(() => null) }
     return {
       ...step,
