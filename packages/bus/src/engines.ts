@@ -94,7 +94,7 @@ function forRelay(control: ControlStore): ControlStore {
     desiredState: () => Promise.resolve('running'),
     setDesiredState: (...given) => control.setDesiredState(...given),
     async pausedContracts() {
-      const read = await control.pausedContracts?.().catch(ifDenied)
+      const read = await control.pausedContracts?.('outbox').catch(ifDenied)
       isReadable = read !== undefined
       return (known = read ?? known)
     },

@@ -108,6 +108,7 @@ export {
   contractScope,
   controlRetentionMs,
   controlsOf,
+  describeReach,
   describeScope,
   pausedContractsOf,
   pauseOf,

@@ -84,6 +84,7 @@ const selection = {
   axis,
   ...criteria,
   why,
+  step: someText,
   encryptionKey: someText,
   handledFrom: period.from,
   handledBefore: period.before,
@@ -141,11 +142,23 @@ const shapes: Readonly<
   },
   message: { axis: namedAxis, id: 'text' },
   activity: { axis: namedAxis, windowMs: optional.integer(3_600_000, { min: 60_000, max: 86_400_000 }) },
-  pause: { group: someText, contract: someText, actor: text, reason: text },
+  pause: {
+    group: someText,
+    contract: someText,
+    publishing: optional.oneOf(undefined, ['continue', 'pause']),
+    actor: text,
+    reason: text,
+  },
   rerun: {
     ...selection,
     axis: optional.oneOf(undefined, ['inbox']),
     state: optional.oneOf(undefined, ['succeeded']),
+    sends: optional.where(
+      optional.kind('list?', undefined),
+      (names: readonly unknown[]) =>
+        names.length <= 100 && names.every((name) => isStorable(name) && name !== ''),
+      'to list at most 100 names of contracts',
+    ),
     asNew: 'boolean?',
     again: 'boolean?',
     skipOvertaken: 'boolean?',

@@ -1,18 +1,24 @@
 import { ArgumentError, InvalidOperationError, uuidV7 } from '@litebus/core'
-import type { MessageSummary, RerunCandidate, RerunStore } from '@litebus/core/adapter'
-import { failurePrefix, sagaPrefix } from '@litebus/core/internal'
+import type { MessageSummary, RerunCandidate, RerunStore, WorkCount } from '@litebus/core/adapter'
+import { contractOfScope, describePause, failurePrefix, pauseOf, sagaPrefix } from '@litebus/core/internal'
 import { readRequest } from './arguments.ts'
 import { operationsOf } from './operations.ts'
 import { readOptions, type Context, type OperationsOptions } from './options.ts'
 import { covering } from './partitions/coverage.ts'
+import { describeSends, readFollowUps, refusalOfSends, type FollowUps } from './rerun-sends.ts'
 import { describeGaps } from './selection/search-payloads.ts'
 import { collect } from './selection/select-messages.ts'
 import type { ActionApproval, ActionResult, MessageSelection } from './service-types.ts'
 import { subjectOf } from './subject.ts'
 
 /** Selects succeeded messages of the inbox, and says how they run again. */
-export interface RerunRequest extends Omit<MessageSelection, 'error' | 'why'> {
-  /** Gives the handlers a new `messageId`, so that all follow-ups are sent again. @defaultValue false */
+export interface RerunRequest extends Omit<MessageSelection, 'error' | 'why' | 'step'> {
+  /**
+   * The contracts that the handlers send again, as new messages, timers, signals or child jobs. All others are withheld, so `[]`
+   * sends nothing. @defaultValue follow-ups are sent as in a retry, with a warning
+   */
+  readonly sends?: readonly string[] | undefined
+  /** Gives the handlers a new `messageId`. Without `sends`, all follow-ups are then sent again. @defaultValue false */
   readonly asNew?: boolean | undefined
   /** Includes the messages that an earlier rerun has copied. @defaultValue false */
   readonly again?: boolean | undefined
@@ -23,11 +29,19 @@ export interface RerunRequest extends Omit<MessageSelection, 'error' | 'why'> {
 /** Runs succeeded messages again. A user interface must require a permission of its own for this. */
 export interface Reruns {
   /** Counts the messages that would run, and explains the consequences and the omissions. */
-  preview(request: RerunRequest): Promise<ActionResult & { readonly countedAt: Date }>
+  preview(request: RerunRequest): Promise<
+    ActionResult & {
+      readonly countedAt: Date
+      /** What the messages have sent before, by contract. */
+      readonly sent?: readonly WorkCount[]
+      /** Why `act` would throw. */
+      readonly refusal?: string
+    }
+  >
   /**
    * Queues a copy of each message, oldest first. Without `again`, a repeated call continues with the remaining ones.
    *
-   * @throws InvalidOperationError if the redrive guard refuses.
+   * @throws InvalidOperationError if the redrive guard refuses, or a running instance would ignore `sends`.
    */
   act(request: RerunRequest, approval: ActionApproval): Promise<ActionResult>
 }
@@ -44,7 +58,11 @@ const omissions = {
 interface Plan {
   readonly store: RerunStore
   /** Oldest first. */
-  readonly batches: readonly (readonly string[])[]
+  readonly batches: readonly (readonly RerunCandidate[])[]
+  /** The copies of earlier reruns. */
+  readonly copyIds: readonly string[]
+  /** The pauses that would hold the copies, in words. */
+  readonly pauses: readonly string[]
   /** Whether a newer message of its key would not run after it. */
   readonly isOvertaken: (candidate: RerunCandidate) => boolean
   readonly counts: Readonly<Record<keyof typeof omissions | 'expired' | 'unreadable', number>>
@@ -63,42 +81,60 @@ export function createReruns(options: OperationsOptions): Reruns {
   return { preview: (request) => reruns.preview(request), act: (...given) => reruns.act(...given) }
 }
 
-function rerunsOf(context: Context, refusalOf: () => Promise<string | undefined>): Reruns {
+function rerunsOf(context: Context, refusalOfGuard: () => Promise<string | undefined>): Reruns {
+  const refusalOf = async ({ sends }: RerunRequest): Promise<string | undefined> =>
+    (await refusalOfGuard()) ?? (sends && (await refusalOfSends(context)))
   const prepare = async (given: RerunRequest, storedBy?: Date) => {
     const request = readRequest('rerun', given)
     const countedAt = storedBy ?? new Date((await context.timers?.state())?.now ?? context.clock.now())
     const planIn = (one: Context): Promise<Plan> => planOf(one, request, countedAt)
     const plans = (await context.partitioned?.each.all(planIn)) ?? [await planIn(context)]
-    const count = plans.flatMap(({ batches }) => batches).reduce((sum, ids) => sum + ids.length, 0)
-    return { request, plans, count, countedAt, notes: notesOf(request, plans, count) }
+    const selected = plans.flatMap(({ batches }) => batches.flat())
+    const followUps = await readFollowUps(
+      context,
+      selected,
+      plans.flatMap(({ copyIds }) => copyIds),
+    )
+    const notes = [
+      ...(selected.length > 0 ? consequencesOf(request, plans, selected, followUps) : []),
+      ...omissionsOf(request, plans, followUps),
+    ].filter((note) => note !== false)
+    return { request, plans, count: selected.length, countedAt, notes, sent: followUps.sent }
   }
   return {
     async preview(given) {
-      const { count, countedAt, notes } = await prepare(given)
-      const refusal = await refusalOf()
+      const { count, countedAt, notes, sent } = await prepare(given)
+      const refusal = await refusalOf(given)
       return {
         count,
         countedAt,
+        sent,
+        ...(refusal !== undefined && { refusal }),
         notes: refusal === undefined ? notes : [...notes, `It would be refused: ${refusal}.`],
       }
     },
     async act(given, approval) {
       const { actor, reason, limit = Infinity, storedBy } = readRequest('approval', approval)
-      const refusal = await refusalOf()
+      const refusal = await refusalOf(given)
       if (refusal !== undefined) throw new InvalidOperationError(`${refusal}. Nothing was changed`)
       const { request, plans, notes } = await prepare(given, storedBy)
-      const { asNew = false, again = false, skipOvertaken = false } = request
+      const { asNew = false, again = false, skipOvertaken = false, sends } = request
+      if (sends === undefined)
+        context.logger.warn(
+          'a rerun without sends can repeat or drop follow-ups: name the contracts that it is to send, or pass an empty list',
+        )
       const rerunId = uuidV7()
       const note = { actor, reason, subject: subjectOf(request), actionId: rerunId }
       let count = 0
       for (const { store, batches, isOvertaken } of plans)
-        for (const planned of batches) {
+        for (const batch of batches) {
           if (count === limit) break
+          const planned = batch.map(({ id }) => id)
           // A key may have got a message since the plan.
           const ids = skipOvertaken
             ? (await store.examine(planned)).flatMap((one) => (isOvertaken(one) ? [] : one.id))
             : planned
-          count += await store.queue(ids.slice(0, limit - count), { rerunId, asNew, again }, note)
+          count += await store.queue(ids.slice(0, limit - count), { rerunId, asNew, again, sends }, note)
         }
       return { count, notes }
     },
@@ -126,17 +162,25 @@ async function planOf(context: Context, request: RerunRequest, countedAt: Date):
     subscriptions.flatMap((one) => (one.contract.startsWith(sagaPrefix) ? one.group : [])),
   )
   const counts = { rerun: 0, copy: 0, unhandled: 0, internal: 0, overtaken: 0, expired: 0, unreadable: 0 }
+  const pauses = await context.control.pauses()
+  const holding = new Set<(typeof pauses)[number] | undefined>()
   const isRepeatable = ({ group: name, contractName }: MessageSummary): boolean => {
     const isInternal =
       sagas.has(name) || (contractName.startsWith('litebus.') && !contractName.startsWith(failurePrefix))
     counts.internal += Number(isInternal)
+    if (!isInternal)
+      holding
+        .add(pauseOf(pauses, name))
+        .add(pauses.find((one) => contractOfScope(one.group) === contractName))
     return !isInternal
   }
   const found = await collect({ ...context, work, contracts: [] }, 'inbox', selection, isRepeatable)
   const runnable: RerunCandidate[][] = []
+  const copyIds: string[] = []
   for (const batch of found.batches.toReversed())
     runnable.push(
-      (await store.examine(batch)).filter(({ kind }) => {
+      (await store.examine(batch)).filter(({ kind, copyId }) => {
+        if (kind === 'rerun' && copyId !== undefined) copyIds.push(copyId)
         if (kind === 'handled' || (kind === 'rerun' && again)) return true
         counts[kind] += 1
         return false
@@ -154,33 +198,59 @@ async function planOf(context: Context, request: RerunRequest, countedAt: Date):
       orderingKey: undefined,
       encryptionKey: undefined,
     })
-  const batches = runnable.map((batch) =>
-    batch.flatMap((one) => (skipOvertaken && isOvertaken(one) ? [] : one.id)),
-  )
-  return { store, batches, isOvertaken, counts }
+  const batches = runnable.map((batch) => batch.filter((one) => !(skipOvertaken && isOvertaken(one))))
+  return {
+    store,
+    batches,
+    isOvertaken,
+    counts,
+    copyIds,
+    pauses: pauses.filter((one) => holding.has(one)).map(describePause),
+  }
 }
 
-function notesOf(
-  { asNew = false, skipOvertaken = false, group, ids }: RerunRequest,
+function sumOf(plans: readonly Plan[], name: keyof Plan['counts']): number {
+  return plans.reduce((all, { counts }) => all + counts[name], 0)
+}
+
+function consequencesOf(
+  { asNew = false, skipOvertaken = false, group, ids, sends }: RerunRequest,
   plans: readonly Plan[],
-  count: number,
-): string[] {
-  const sum = (name: keyof Plan['counts']): number => plans.reduce((all, { counts }) => all + counts[name], 0)
-  const consequences = [
+  selected: readonly RerunCandidate[],
+  followUps: FollowUps,
+): (string | false)[] {
+  const overtaken = sumOf(plans, 'overtaken')
+  const withSteps = selected.filter(({ hasSteps }) => hasSteps).length
+  return [
     'The handlers run again with rerunId in their context. Their earlier effects are not undone.',
     (group ?? ids) === undefined &&
       'This includes every handler group of the contract. To run one, select its group.',
-    asNew
-      ? 'The handlers see a new messageId, so all their follow-ups and timers are sent again.'
-      : 'As in a retry, a follow-up is sent again only if it is new, is a unique job, or has changed and has no sendKey. A repeated call for a timer changes nothing, even with another time or payload, unless a rerun has changed that timer since, or a transactional handler first made it with a release of LiteBus without reruns. To send all again, pass asNew (--as-new).',
-    `A resumable handler repeats all its steps and sleeps, with ${asNew ? 'a new' : 'the same'} stepId. Its child jobs run again as new messages, without rerunId, and send all their follow-ups again.`,
+    ...new Set(
+      plans.flatMap(({ pauses }) => pauses.map((pause) => `The copies will wait, because ${pause}`)),
+    ),
+    ...describeSends(sends, followUps),
+    sends === undefined &&
+      (asNew
+        ? 'The handlers see a new messageId, so all their follow-ups and timers are sent again.'
+        : 'As in a retry, a follow-up is sent again only if it is new, is a unique job, or has changed and has no sendKey.'),
+    withSteps > 0 &&
+      `Workflows that repeat all their steps and waits, with ${asNew ? 'a new' : 'the same'} stepId: ${String(withSteps)}. ${sends ? 'A withheld child job keeps its former outcome' : 'Their child jobs run again as new messages, and send all their follow-ups again'}.`,
     !skipOvertaken &&
-      sum('overtaken') > 0 &&
-      `Messages that run after a newer one of their ordering key: ${String(sum('overtaken'))}. If their handler overwrites data, pass skipOvertaken (--skip-overtaken).`,
-    'Sagas keep their state, and get no second report of a job. A copy that fails causes no failureOf reaction, and its dead letter blocks no key.',
+      overtaken > 0 &&
+      `Messages that run after a newer one of their ordering key: ${String(overtaken)}. If their handler overwrites data, pass skipOvertaken (--skip-overtaken).`,
+    `If a copy fails, nothing is compensated, and its dead letter ${sends ? 'blocks its ordering key' : 'blocks no key: its redrive would run after newer messages'}.`,
   ]
+}
+
+function omissionsOf(
+  { skipOvertaken = false }: RerunRequest,
+  plans: readonly Plan[],
+  { withheld, isSample }: FollowUps,
+): (string | false)[] {
+  const sum = sumOf.bind(undefined, plans)
   return [
-    ...(count > 0 ? consequences : []),
+    ...withheld.map(({ name, count }) => `An earlier rerun has withheld ${String(count)} of ${name}.`),
+    isSample && 'The numbers of sent and withheld messages are those of a sample.',
     ...(Object.keys(omissions) as (keyof typeof omissions)[]).map(
       (name) =>
         sum(name) > 0 &&
@@ -190,5 +260,5 @@ function notesOf(
     sum('expired') > 0 &&
       `Up to ${String(sum('expired'))} left out: retention or erasure has deleted their payloads.`,
     ...describeGaps({ expired: 0, unreadable: sum('unreadable') }),
-  ].filter((note) => note !== false)
+  ]
 }

@@ -200,8 +200,10 @@ export interface AuditEntry {
 export interface PauseRequest {
   /** The handler group, or `default` for the handlers without one. @defaultValue the whole service */
   readonly group?: string | undefined
-  /** Instead of a group: a contract, in all groups and in the outbox. It is listed as the group `contract:NAME`. */
+  /** Instead of a group: a contract, in all groups. It is listed as the group `contract:NAME`. */
   readonly contract?: string | undefined
+  /** For the pause of a contract: whether its messages still leave the outbox. @defaultValue 'pause', with a warning */
+  readonly publishing?: 'continue' | 'pause' | undefined
   /** Who requests it, for the audit. */
   readonly actor: string
   /** Why, for the audit. */

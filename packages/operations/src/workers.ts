@@ -40,7 +40,10 @@ export async function listWorkers({ store, control, storage }: Context): Promise
       const pause = pauses.find((one) => one.group === group)
       // A pause or resume is confirmed when the last processor of an instance follows it.
       const holds = ({ processors }: LiveInstance): boolean =>
-        processors?.[pause ? 'every' : 'some']((one) => one.pausedContracts?.includes(contract)) === true
+        processors?.[pause ? 'every' : 'some'](
+          ({ axis, pausedContracts = [] }) =>
+            pausedContracts.includes(contract) === (axis === 'inbox' || pause?.publishing !== 'continue'),
+        ) === true
       return definedOptions<GroupStatus>({
         group,
         instances: working.length,
@@ -68,13 +71,34 @@ export async function setState(
   state: 'paused' | 'running',
   request: PauseRequest,
 ): Promise<void> {
-  const { group: named, contract = contractOfScope(named), actor, reason } = readRequest('pause', request)
+  const {
+    group: named,
+    contract = contractOfScope(named),
+    publishing,
+    actor,
+    reason,
+  } = readRequest('pause', request)
   const group = contract === undefined ? named : contractScope + contract
   if ((named ?? group) !== group)
     throw new ArgumentError('expected a group or a contract, found both: pause each separately')
+  if (contract === undefined && publishing !== undefined)
+    throw new ArgumentError(
+      'expected publishing only with a contract, found none: other pauses never stop publishing, so leave it out',
+    )
   if (contract !== undefined) await requireContract(context, contract)
   else if (group !== undefined) await requireGroup(context, group)
-  await context.control.record({ ...(group === undefined ? {} : { group }), state, actor, reason })
+  await context.control.record({
+    ...(group === undefined ? {} : { group }),
+    ...(state === 'paused' && publishing && { publishing }),
+    state,
+    actor,
+    reason,
+  })
+  if (state === 'paused' && contract !== undefined && publishing === undefined)
+    context.logger.warn(
+      "the pause of a contract also stops its publishing, so other services may time out: choose with publishing: 'continue' or 'pause'",
+      { contractName: contract },
+    )
 }
 
 /** @throws ArgumentError unless the storage has a trace of the handler group. */

@@ -31,7 +31,7 @@ export interface OperatorControl {
 /** Creates the control of a processor. Without `control`, nothing ever changes. */
 export function createOperatorControl(
   options: Pick<ResolvedProcessorOptions<never>, 'control' | 'group' | 'name' | 'clock' | 'logger'> &
-    ProcessorLimits & { readonly store: Pick<MessageStore, 'leaseFeatures'> },
+    ProcessorLimits & { readonly store: Pick<MessageStore, 'axis' | 'leaseFeatures'> },
   onChange: (what: 'pause' | 'limits' | 'contracts') => void,
 ): OperatorControl {
   const { control, group, clock, logger } = options
@@ -94,7 +94,7 @@ export function createOperatorControl(
       const [state = 'running', desired, contracts = []] = await Promise.all([
         control?.desiredState(group),
         control?.desiredLimits?.(group),
-        control?.pausedContracts?.(),
+        control?.pausedContracts?.(options.store.axis),
       ])
       operator.isKnown = true
       setPaused(state !== 'running')

@@ -57,6 +57,7 @@ export function createMemoryReruns({
             lastOfKey: last === id ? undefined : last,
             messageId: row.message.originalId,
             copyId: row.movedTo,
+            hasSteps: row.steps !== undefined,
           }
         }),
       )

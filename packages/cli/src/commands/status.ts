@@ -1,7 +1,7 @@
 import type { StatusCounts } from '@litebus/core'
 import type { SchemaInfo } from '@litebus/core/adapter'
 import { createOperations, type Overview } from '@litebus/operations'
-import { contractOfScope } from '@litebus/core/internal'
+import { contractOfScope, describeReach } from '@litebus/core/internal'
 import { openDatabase } from '../connections.ts'
 import { partitionColumn } from '../partitions/column.ts'
 import type { Settings } from '../settings.ts'
@@ -48,7 +48,7 @@ export async function status(settings: Settings, terminal: Terminal, json: boole
     terminal,
   )
   terminal.out(rows)
-  for (const { group, at, actor, reason } of pauses) {
+  for (const { group, at, actor, reason, publishing } of pauses) {
     const contract = contractOfScope(group)
     const paused =
       group === undefined
@@ -56,7 +56,11 @@ export async function status(settings: Settings, terminal: Terminal, json: boole
         : contract === undefined
           ? `Handler group ${group}`
           : `Contract ${contract}`
-    terminal.out(plain(`${paused} was paused by ${actor} at ${at.toISOString()}: ${reason}`))
+    terminal.out(
+      plain(
+        `${paused} was paused by ${actor} at ${at.toISOString()}: ${reason}${describeReach(group, publishing)}`,
+      ),
+    )
   }
   for (const { axis, awaiting, leased, retryScheduled } of axes)
     if (awaiting + leased + retryScheduled > 0)

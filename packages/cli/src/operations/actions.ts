@@ -43,7 +43,12 @@ export function changeMessages(action: keyof typeof appliesTo): (invocation: Act
 
 /** Runs the selected succeeded messages again. */
 export async function rerun(
-  invocation: Acting<Pick<RerunRequest, 'asNew' | 'again' | 'skipOvertaken'>>,
+  invocation: Acting<
+    Pick<RerunRequest, 'asNew' | 'again' | 'skipOvertaken'> & {
+      readonly send?: readonly string[]
+      readonly sendNothing?: boolean
+    }
+  >,
 ): Promise<boolean> {
   const { storage, settings, terminal, options } = invocation
   const reruns = createReruns({
@@ -53,7 +58,8 @@ export async function rerun(
     ...(await loadEncryption(settings)),
   })
   const { asNew, again, skipOvertaken } = options
-  const request = { ...(await selectionOf(invocation)), asNew, again, skipOvertaken }
+  const sends = options.sendNothing === true ? [] : options.send
+  const request = { ...(await selectionOf(invocation)), asNew, again, skipOvertaken, sends }
   const { count, isComplete } = await performWith(invocation, 'rerun', reruns.preview(request), (approval) =>
     reruns.act(request, approval),
   )

@@ -194,7 +194,13 @@ function addActions(add: Add): void {
     'payload',
   )
     .addOption(atLeast(1, '--up-to <count>', 'queue at most this many, and confirm this number instead'))
-    .option('--as-new', 'give them new ids, so that all follow-ups are sent again')
+    .addOption(
+      several('--send <contract>', 'send this contract again, and withhold all others; may be repeated'),
+    )
+    .addOption(
+      new Option('--send-nothing', 'withhold all messages, timer calls and child jobs').conflicts('send'),
+    )
+    .option('--as-new', 'give them new ids; without --send, all follow-ups are then sent again')
     .option('--again', 'include those that an earlier rerun has copied')
     .option('--skip-overtaken', 'leave out those whose ordering key has a newer message')
   guarded(onMessages('purge [ids...]', 'delete messages that are not running', changeMessages('purge')))
@@ -234,11 +240,14 @@ function addActions(add: Add): void {
     .requiredOption('--reason <text>', 'the reason, for the audit log')
     .option('--approver <name>', 'who requests it, $USER by default')
   audited(
-    add(
-      'pause [group]',
-      'pause the handlers of the service, or of one group, on all instances',
-      pause,
-    ).option('--contract <name>', 'hold this contract instead, in all groups and in the outbox'),
+    add('pause [group]', 'pause the handlers of the service, or of one group, on all instances', pause)
+      .option('--contract <name>', 'hold this contract instead, in all groups')
+      .addOption(
+        new Option(
+          '--publishing <choice>',
+          'with --contract: whether its messages still leave the outbox; pause by default',
+        ).choices(['continue', 'pause']),
+      ),
   )
   audited(
     add('resume [group]', 'end the pause of the service, or of one group', resume).option(

@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises'
-import type { GroupStatus, LiveInstance } from '@litebus/operations'
-import { contractScope, describeScope } from '@litebus/core/internal'
+import type { GroupStatus, LiveInstance, PauseRequest } from '@litebus/operations'
+import { contractOfScope, contractScope, describeReach, describeScope } from '@litebus/core/internal'
 import { quoted } from '../command-line.ts'
 import { ageOf, json as toJson, plain, table, type Column } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
@@ -13,7 +13,7 @@ export interface ControlOptions {
   readonly wait?: boolean
 }
 
-type Pausing = Invocation<ControlOptions & { readonly contract?: string }>
+type Pausing = Invocation<ControlOptions & Pick<PauseRequest, 'contract' | 'publishing'>>
 
 /** Instances read a change every two seconds, and report it within another one. */
 const confirmMs = 10_000
@@ -55,7 +55,9 @@ const groupColumns: readonly Column<GroupStatus>[] = [
   {
     title: 'paused by',
     value: ({ pause: change }) =>
-      change === undefined ? '-' : `${change.actor} at ${timeOf(change.at)}: ${change.reason}`,
+      change === undefined
+        ? '-'
+        : `${change.actor} at ${timeOf(change.at)}: ${change.reason}${describeReach(change.group, change.publishing)}`,
   },
 ]
 
@@ -82,7 +84,15 @@ export async function pause(invocation: Pausing): Promise<boolean> {
     contract: options.contract,
     actor: actorOf(invocation),
     reason: options.reason,
+    publishing: options.publishing,
   })
+  const contract = options.contract ?? contractOfScope(group)
+  if (contract !== undefined && options.publishing !== 'continue')
+    invocation.terminal.err(
+      plain(
+        `Warning: this also stops publishing ${contract}, so the services that wait for it may time out. To pause only its handlers, repeat the command with --publishing continue.`,
+      ),
+    )
   const { groups, isConfirmed } = await confirm(invocation)
   if (groups.every(({ instances }) => instances === 0))
     invocation.terminal.err(

@@ -1,4 +1,4 @@
-import { type Action, type MessageSelection, type RerunRequest } from '@litebus/operations'
+import { type Action, type MessageSelection, type Reruns } from '@litebus/operations'
 import { HttpError } from '../http/errors.ts'
 import { reasonOf, timeOf } from '../http/form.ts'
 import {
@@ -11,8 +11,6 @@ import {
   notice,
   reasonField,
   urlOf,
-  buttons,
-  choices,
 } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
 import { selectionFacts } from '../ui/filters.ts'
@@ -20,6 +18,7 @@ import { counted } from '../ui/format.ts'
 import { searchLink } from '../ui/messages.ts'
 import { pageSize, workOf, type View, type Visit } from '../visit.ts'
 import { catalog, permissionsFor, type ActionName } from './catalog.ts'
+import { rerunChoices, rerunOf } from './rerun.ts'
 import { readSelection, selectionUrl } from './selection.ts'
 
 type Name = Exclude<ActionName, 'correct'>
@@ -31,15 +30,13 @@ export async function previewPage(name: Name, visit: Visit): Promise<View> {
   const work = workOf(visit)
   const { label, noun, effect, appliesTo } = catalog[name]
   const request = requestOf(name, query, () => new Date(now))
-  const [{ count, countedAt, notes }, audit] = await read(
-    Promise.all([
-      request.action === 'rerun' ? visit.reruns.preview(rerunOf(query)) : work.preview(request),
-      work.auditLog({ limit: 1 }),
-    ]),
+  const preview: ReturnType<Reruns['preview']> =
+    request.action === 'rerun' ? visit.reruns.preview(rerunOf(query)) : work.preview(request)
+  const [{ count, countedAt, notes, sent = [], refusal }, audit] = await read(
+    Promise.all([preview, work.auditLog({ limit: 1 })]),
   )
   const isEmpty = count === 0 && appliesTo !== undefined
-  const isRefused =
-    (name === 'purge' || name === 'rerun') && (await read(work.redriveRefusal())) !== undefined
+  const isRefused = (name === 'purge' ? await read(work.redriveRefusal()) : refusal) !== undefined
   const target = new URLSearchParams(query)
   target.set('limit', String(count))
   target.set('counted', String(countedAt.getTime()))
@@ -50,7 +47,7 @@ export async function previewPage(name: Name, visit: Visit): Promise<View> {
       card(
         `${counted(count, noun)} would be ${effect}`,
         subjectOf(request),
-        name === 'rerun' && rerunChoices(visit),
+        name === 'rerun' && rerunChoices(visit, sent),
         isEmpty && notice('info', `This action applies only to ${appliesTo}.`),
         notes.length > 0 &&
           notice(
@@ -136,28 +133,6 @@ function requestOf(action: Name, query: URLSearchParams, time: () => Date): Requ
   if (action === 'runSchedule') return { action, name }
   if (action === 'unsubscribe') return { action, contract, group }
   return { action, ...readSelection(query) }
-}
-
-/** Links, so that the plan and its confirmation always follow the visible choice. */
-function rerunChoices(visit: Visit): Content {
-  const choice = (name: string, off: string, on: string): Content =>
-    buttons(
-      choices(visit, name, visit.query.get(name) === 'on' ? 'on' : 'off', ['off', 'on'], (one) =>
-        one === 'on' ? on : off,
-      ),
-    )
-  return facts({
-    'Follow-ups': choice('as-new', 'As in a retry', 'Send all again'),
-    'If its key has a newer message': choice('skip-overtaken', 'Run', 'Leave out'),
-    'If it was rerun before': choice('again', 'Leave out', 'Run'),
-  })
-}
-
-function rerunOf(query: URLSearchParams): RerunRequest {
-  const [asNew, again, skipOvertaken] = ['as-new', 'again', 'skip-overtaken'].map(
-    (name) => query.get(name) === 'on' || undefined,
-  )
-  return { ...readSelection(query), asNew, again, skipOvertaken }
 }
 
 function subjectOf(request: Request): Content {

@@ -7,6 +7,9 @@ import type { Visit } from '../visit.ts'
 import { actionNames, catalog, permissionsFor, type ActionName } from './catalog.ts'
 import { selectionUrl } from './selection.ts'
 
+/** The plan of a rerun starts with all follow-ups withheld. */
+const sendNothing = { send: '' }
+
 function isOffered({ work, access }: Visit, name: ActionName): boolean {
   return work !== undefined && permissionsFor(name).every((one) => access.permissions.includes(one))
 }
@@ -20,7 +23,10 @@ export function offer(visit: Visit, name: ActionName, query: Query): Content {
 export function messageActions(visit: Visit, { message, reason }: ExplainedMessage): Content[] {
   const { axis, id, state, orderingKey, dueAt } = message
   const on = (name: ActionName): Content => offer(visit, name, { axis, id })
-  if (state === 'succeeded') return axis === 'inbox' && message.bytes !== undefined ? [on('rerun')] : []
+  if (state === 'succeeded')
+    return axis === 'inbox' && message.bytes !== undefined && message.rerunId === undefined
+      ? [offer(visit, 'rerun', { axis, id, ...sendNothing })]
+      : []
   if (state === 'parked')
     return [
       redriveLink(visit, message),
@@ -53,7 +59,7 @@ export function selectionActions(
     .filter((name) => isOffered(visit, name) && (name !== 'rerun' || canRerun))
     .map((name) =>
       button(
-        selectionUrl(name, selection),
+        selectionUrl(name, selection, name === 'rerun' ? sendNothing : {}),
         name === 'runNow' ? 'Run all now…' : `${catalog[name].label} all…`,
       ),
     )

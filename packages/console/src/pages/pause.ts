@@ -1,8 +1,18 @@
 import type { ControlChange } from '@litebus/operations'
-import { contractOfScope } from '@litebus/core/internal'
+import { contractOfScope, describeReach } from '@litebus/core/internal'
 import { requirePermissions, type Permissions } from '../http/access.ts'
 import { reasonOf } from '../http/form.ts'
-import { actionForm, actionLink, card, notice, reasonField, relativeTime, urlOf } from '../ui/components.ts'
+import {
+  actionForm,
+  actionLink,
+  buttons,
+  card,
+  choices,
+  notice,
+  reasonField,
+  relativeTime,
+  urlOf,
+} from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
 import type { View, Visit } from '../visit.ts'
 
@@ -21,8 +31,24 @@ const texts = {
   },
 }
 
-const ofContract =
-  'Within a few seconds, its messages are neither handled nor published, also after a restart. They are still stored, and later messages of their ordering keys wait.'
+const ofContract = {
+  continue: {
+    label: 'Handling only',
+    effect:
+      'Within a few seconds, this service stops handling its messages, also after a restart. They are still stored and published. Later messages of their ordering keys wait.',
+  },
+  pause: {
+    label: 'Handling and publishing',
+    effect:
+      'Within a few seconds, its messages are neither handled nor published, also after a restart. Other services that wait for them may time out. They are still stored, and later messages of their ordering keys wait.',
+  },
+}
+
+/** The choice for the pause of a contract. */
+function publishingOf(change: Change, { query }: Visit): ControlChange['publishing'] {
+  if (change !== 'pause' || contractOfScope(query.get('group') ?? undefined) === undefined) return undefined
+  return query.get('publishing') === 'continue' ? 'continue' : 'pause'
+}
 
 /** What a pause applies to. */
 export function scopeOf(group: string | undefined): string {
@@ -44,16 +70,17 @@ function permittedScope({ query, access }: Visit): string | undefined {
 
 /** A link to the form, for users who may submit it. */
 export function changeLink(visit: Visit, change: Change, group: string | undefined, label: string): Content {
+  const publishing = change === 'pause' && contractOfScope(group) !== undefined ? 'continue' : undefined
   return (
     grantsFor(group).every((one) => visit.access.permissions.includes(one)) &&
-    actionLink(visit, urlOf(change, { group }), label)
+    actionLink(visit, urlOf(change, { group, publishing }), label)
   )
 }
 
-export function pauseNotice({ group, actor, reason, at }: ControlChange, visit: Visit): Content {
+export function pauseNotice({ group, actor, reason, at, publishing }: ControlChange, visit: Visit): Content {
   return notice(
     'warning',
-    tag('strong', `${scopeOf(group)} is paused.`),
+    tag('strong', `${scopeOf(group)} is paused${describeReach(group, publishing)}.`),
     tag('p', tag('bdi', actor), ', ', relativeTime(at, visit), ': ', reason),
     changeLink(visit, 'resume', group, 'Resume…'),
   )
@@ -63,13 +90,20 @@ export function pauseNotice({ group, actor, reason, at }: ControlChange, visit: 
 export function pausePage(change: Change, visit: Visit): View {
   const group = permittedScope(visit)
   const { label, effect } = texts[change]
+  const publishing = publishingOf(change, visit)
   return {
     heading: `${label} handlers`,
     section: 'workers',
     content: card(
       scopeOf(group),
-      tag('p', change === 'pause' && contractOfScope(group) !== undefined ? ofContract : effect),
-      actionForm(urlOf(change, { group }), label, reasonField(visit)),
+      publishing &&
+        buttons(
+          choices(visit, 'publishing', publishing, ['continue', 'pause'], (one) => ofContract[one].label),
+        ),
+      publishing === undefined
+        ? tag('p', effect)
+        : notice(publishing === 'pause' ? 'warning' : 'info', ofContract[publishing].effect),
+      actionForm(urlOf(change, { group, publishing }), label, reasonField(visit)),
     ),
   }
 }
@@ -77,6 +111,7 @@ export function pausePage(change: Change, visit: Visit): View {
 export async function changePause(change: Change, visit: Visit, form: URLSearchParams): Promise<string> {
   await visit.operations[change]({
     group: permittedScope(visit),
+    publishing: publishingOf(change, visit),
     actor: visit.access.actor,
     reason: reasonOf(form),
   })

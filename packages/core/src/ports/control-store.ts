@@ -1,3 +1,4 @@
+import type { Axis } from '../api/messages/message-state.ts'
 import type { RateLimit } from './lease.ts'
 import type { Listed, ListRange } from './list-range.ts'
 
@@ -10,8 +11,8 @@ export interface ControlStore {
   desiredState(processor: string): Promise<DesiredProcessorState>
   /** Sets the desired state of a processor for all instances. */
   setDesiredState(processor: string, state: DesiredProcessorState): Promise<void>
-  /** The contracts that an operator has paused for all processors. @defaultValue none */
-  pausedContracts?(): Promise<readonly string[]>
+  /** The contracts that an operator has paused for all processors of a store, by default the inbox. @defaultValue none */
+  pausedContracts?(axis?: Axis): Promise<readonly string[]>
   /** The limits that an operator has set for a processor, if any. @defaultValue its options always apply */
   desiredLimits?(processor: string): Promise<LimitOverride | undefined>
 }
@@ -53,6 +54,8 @@ export interface ControlChange {
   readonly group?: string
   /** The requested state. */
   readonly state: DesiredProcessorState
+  /** For a contract: whether its messages still leave the outbox. @defaultValue 'pause' */
+  readonly publishing?: 'continue' | 'pause'
   /** Who requested it. */
   readonly actor: string
   /** Why it was requested. */

@@ -13,6 +13,8 @@ export interface RerunCandidate {
   readonly lastOfKey?: string | undefined
   /** The `messageId` that its handler has seen. @defaultValue `id` */
   readonly messageId?: string | undefined
+  /** Whether its handler has stored steps. */
+  readonly hasSteps?: boolean | undefined
   /** For `rerun`, its latest copy. */
   readonly copyId?: string | undefined
 }

@@ -25,6 +25,8 @@ interface Log<T> {
   readonly table: string
   /** The column with what was set. */
   readonly value: string
+  /** Whether it has the column `publishing`. */
+  readonly hasPublishing?: true
   readonly decode: (row: Row) => T
 }
 
@@ -35,25 +37,37 @@ export function createControlLog(
   migrated: () => Promise<void>,
   watch: PartitionWatch,
 ): ControlLog {
-  const states: Log<ControlChange> = { table: names.control, value: 'state', decode: stateChangeOf }
+  const states: Log<ControlChange> = {
+    table: names.control,
+    value: 'state',
+    hasPublishing: true,
+    decode: stateChangeOf,
+  }
   const limits: Log<LimitChange> = { table: names.limitChange, value: 'override', decode: limitChangeOf }
 
   /** `expression` computes the value from the group `$1` and the `argument` `$2`. */
   const append = async (
     { table, value }: Log<unknown>,
-    { group = '', actor, reason }: Pick<ControlChange, 'group' | 'actor' | 'reason'>,
+    {
+      group = '',
+      actor,
+      reason,
+      publishing,
+    }: Pick<ControlChange, 'group' | 'actor' | 'reason' | 'publishing'>,
     expression: string,
     argument: string,
   ): Promise<void> => {
     await migrated()
+    const [column, parameter, more] =
+      publishing === undefined ? ['', '', []] : [', publishing', ', $6::text', [publishing]]
     // The last id decides, so ids must follow commit order, also after a move to another server.
     await database.transaction('record a pause, resume or limit', async (run) => {
       await watch.along(run)('select pg_advisory_xact_lock(hashtextextended($1::text, 0))::text', [table])
       await run(
         `with replaced as (delete from ${table} c where c.group_name = $1::text and ${olderThan('c.at', '$5')})
-        insert into ${table} (id, group_name, ${value}, actor, reason)
-        select coalesce(max(id), 0) + 1, $1::text, ${expression}, $3::text, $4::text from ${table}`,
-        [group, argument, actor, reason, controlRetentionMs],
+        insert into ${table} (id, group_name, ${value}, actor, reason${column})
+        select coalesce(max(id), 0) + 1, $1::text, ${expression}, $3::text, $4::text${parameter} from ${table}`,
+        [group, argument, actor, reason, controlRetentionMs, ...more],
       )
     })
   }
@@ -91,7 +105,7 @@ export function createControlLog(
       history: (range) => history(states, range),
     }),
     desiredState: async (group) => pauseOf((await poll()).pauses, group)?.state ?? 'running',
-    pausedContracts: async () => pausedContractsOf((await poll()).pauses),
+    pausedContracts: async (axis) => pausedContractsOf((await poll()).pauses, axis),
     desiredLimits: async (group) => (await poll()).limits.find((change) => change.group === group)?.override,
     limits: {
       record: (change, patch) => append(limits, change, patched, JSON.stringify(patch)),
@@ -101,8 +115,9 @@ export function createControlLog(
   }
 }
 
-function columnsOf({ value }: Log<unknown>): string {
-  return `c.id::text, ${milliseconds('c.at')}, c.group_name, c.${value}::text, c.actor, c.reason`
+function columnsOf({ value, hasPublishing }: Log<unknown>): string {
+  return `c.id::text, ${milliseconds('c.at')}, c.group_name, c.${value}::text, c.actor, c.reason,
+    ${hasPublishing ? 'c.publishing' : 'null::text'}`
 }
 
 /** Every processor polls this, so it steps through the index from group to group instead of reading the history. */
@@ -123,10 +138,11 @@ function limitChangeOf([, at, group, override, actor, reason]: Row): LimitChange
   }
 }
 
-function stateChangeOf([, at, group, state, actor, reason]: Row): ControlChange {
+function stateChangeOf([, at, group, state, actor, reason, publishing]: Row): ControlChange {
   return {
     ...(group === '' ? {} : { group: String(group) }),
     state: state as DesiredProcessorState,
+    ...((publishing === 'continue' || publishing === 'pause') && { publishing }),
     actor: String(actor),
     reason: String(reason),
     at: new Date(Number(at)),

@@ -27,21 +27,22 @@ export function createReruns(read: Run, write: Write, names: Names): RerunStore 
     async examine(ids) {
       const found = await read(
         `with c as materialized (select m.seq, m.id, m.tenant, m.ordering_key, ${groupOf('m')} as group_name, ${kind} as kind,
-          ${uuidIn(fieldsOf('m'), 'originalId')} as message_id, d.moved_to ${rows}),
+          ${uuidIn(fieldsOf('m'), 'originalId')} as message_id, d.moved_to, m.has_steps ${rows}),
         k as materialized (
           select k.*, (select n.id from ${message} n where n.ordering_key = k.ordering_key and n.tenant = k.tenant
             and ${groupOf('n')} = k.group_name and not ${isRerunCopy('n')} order by n.seq desc limit 1) as id
           from (select distinct tenant, ordering_key, group_name from c where ordering_key is not null) k)
-        select c.id::text, c.kind, nullif(k.id, c.id)::text, c.message_id, c.moved_to::text
+        select c.id::text, c.kind, nullif(k.id, c.id)::text, c.message_id, c.moved_to::text, c.has_steps::text
         from c left join k using (tenant, ordering_key, group_name) order by c.seq`,
         [ids, timerLimits.firedMs],
       )
-      return found.map(([id, name, last, messageId, copyId]) => ({
+      return found.map(([id, name, last, messageId, copyId, hasSteps]) => ({
         id: String(id),
         kind: name as RerunCandidate['kind'],
         lastOfKey: last ?? undefined,
         messageId: messageId ?? undefined,
         copyId: copyId ?? undefined,
+        hasSteps: hasSteps === 'true',
       }))
     },
     async countExpired(filter) {

@@ -2,7 +2,7 @@ import type { Finding } from '../../ports/instance-registry.ts'
 import type { LiveInstance } from '../../ports/operations-store.ts'
 import type { Stall } from '../stalls/find-stalls.ts'
 import type { Situation } from '../stalls/situation.ts'
-import { describeScope, pausedContractsOf } from '../stores/control-log.ts'
+import { describeReach, describeScope, pausedContractsOf } from '../stores/control-log.ts'
 import type { ProblemSource } from './problem-source.ts'
 
 /** The facts from which a bus derives alarms. */
@@ -16,13 +16,14 @@ export async function liveProblems(
 ): Promise<readonly Finding[]> {
   return [
     ...(await withoutAcknowledged(source, reportedBy(instances))),
-    ...pauses.map(({ group, actor, at, reason }): Finding => ({
+    ...pauses.map(({ group, actor, at, reason, publishing }): Finding => ({
       check: 'workers',
       severity: 'warning',
-      problem: `${actor} paused ${describeScope(group)} at ${at.toISOString()}: ${reason}`,
+      problem: `${actor} paused ${describeScope(group)} at ${at.toISOString()}: ${reason}${describeReach(group, publishing)}`,
       remedy: `To continue, run litebus resume${group === undefined ? '' : ` ${group}`}.`,
     })),
     ...pausedContractsOf(pauses).flatMap((contract) => checkContractPause(contract, instances)),
+    ...checkPublishing(pauses, instances),
     // Pauses and missing workers have checks of their own.
     ...stalls
       .filter(({ cause }) => cause !== 'paused' && cause !== 'noWorker')
@@ -47,6 +48,30 @@ function checkContractPause(contract: string, instances: readonly LiveInstance[]
         'Update @litebus/bus and the storage package there, and let their role read the table control. Until then, pause the handler group or stop those instances.',
     },
   ]
+}
+
+/** The relays of version 1.1 follow every pause of a contract. */
+function checkPublishing(
+  pauses: Situation['pauses'],
+  instances: readonly LiveInstance[],
+): readonly Finding[] {
+  return pausedContractsOf(pauses.filter(({ publishing }) => publishing === 'continue')).flatMap(
+    (contract): Finding[] => {
+      const holder = instances.find(({ processors = [] }) =>
+        processors.some((one) => one.axis === 'outbox' && one.pausedContracts?.includes(contract)),
+      )
+      if (holder === undefined) return []
+      return [
+        {
+          check: 'workers',
+          severity: 'error',
+          problem: `Only the handling of ${contract} is paused, but ${holder.host ?? holder.id} has also stopped publishing it.`,
+          remedy:
+            'Update LiteBus there. Until then, resume the contract, and pause its handler group instead.',
+        },
+      ]
+    },
+  )
 }
 
 /** Only an instance knows its own connections and queues. Replicas report the same findings, which are merged. */

@@ -2,7 +2,7 @@ import { sqlRequests } from '../../api/messages/sql-request.ts'
 import type { MessageSummary } from '../../ports/message-summary.ts'
 import type { LiveInstance } from '../../ports/operations-store.ts'
 import type { WorkItem } from '../../ports/work-store.ts'
-import { pauseOf, contractOfScope } from '../stores/control-log.ts'
+import { pausedContractsOf, pauseOf } from '../stores/control-log.ts'
 import { describeTenantLimits, limitOfTenant } from '../stores/tenant-limits.ts'
 import {
   canComplete,
@@ -95,7 +95,7 @@ export async function reasonOf(item: WorkItem, situation: Situation): Promise<Wa
     )
   const pause =
     (axis === 'inbox' ? pauseOf(situation.pauses, group) : undefined) ??
-    situation.pauses.find((one) => contractOfScope(one.group) === message.contractName)
+    situation.pauses.find((one) => pausedContractsOf([one], axis).includes(contractName))
   if (pause !== undefined)
     return stalled({ code: 'paused', text: describePause(pause) }, 'Resume the handlers.')
   const serving = situation.instances.filter(

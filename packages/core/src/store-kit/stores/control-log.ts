@@ -1,3 +1,4 @@
+import type { Axis } from '../../api/messages/message-state.ts'
 import type { ControlChange, ControlLog, ControlStore } from '../../ports/control-store.ts'
 import { coalesce } from '../../util/time/shared-polling.ts'
 
@@ -17,9 +18,17 @@ export function contractOfScope(scope: string | undefined): string | undefined {
   return scope?.startsWith(contractScope) === true ? scope.slice(contractScope.length) : undefined
 }
 
-/** The contracts among some pauses. */
-export function pausedContractsOf(pauses: readonly ControlChange[]): string[] {
-  return pauses.flatMap(({ group }) => contractOfScope(group) ?? [])
+/** The contracts that some pauses hold in a store. */
+export function pausedContractsOf(pauses: readonly ControlChange[], axis: Axis = 'inbox'): string[] {
+  return pauses
+    .filter(({ publishing }) => axis === 'inbox' || publishing !== 'continue')
+    .flatMap(({ group }) => contractOfScope(group) ?? [])
+}
+
+/** What the pause of a contract stops, in parentheses after a space. Empty for other pauses. */
+export function describeReach(scope: string | undefined, publishing: ControlChange['publishing']): string {
+  if (contractOfScope(scope) === undefined) return ''
+  return publishing === 'continue' ? ' (handling only)' : ' (handling and publishing)'
 }
 
 /** What a pause applies to, in words. */
@@ -35,7 +44,7 @@ export function completeControlLog(log: Omit<ControlLog, keyof ControlStore>): C
   return {
     ...log,
     desiredState: async (group) => pauseOf(await pauses(), group)?.state ?? 'running',
-    pausedContracts: async () => pausedContractsOf(await pauses()),
+    pausedContracts: async (axis) => pausedContractsOf(await pauses(), axis),
     setDesiredState: (group, state) =>
       log.record({ group, state, actor: 'application', reason: 'setDesiredState' }),
   }
@@ -43,7 +52,7 @@ export function completeControlLog(log: Omit<ControlLog, keyof ControlStore>): C
 
 /** The pauses and limits in effect, as a text that is equal for stores that agree. */
 export async function controlsOf(control: ControlLog): Promise<string> {
-  const pauses = (await control.pauses()).map(({ group }) => [group])
+  const pauses = (await control.pauses()).map(({ group, publishing = 'pause' }) => [group, publishing])
   const limits = ((await control.limits?.current()) ?? []).map(({ group, override }) => [group, override])
   return [...pauses, ...limits]
     .map((one) => JSON.stringify(one))

@@ -1,0 +1,89 @@
+/* What the messages of a rerun have sent, and what their copies will send. */
+import type { RerunCandidate, RerunTerms, WorkCount } from '@litebus/core/adapter'
+import type { Context } from './options.ts'
+import { inEachStore } from './partitions/each-store.ts'
+
+/** A plan examines an even sample of larger selections. */
+const maxExamined = 10_000
+
+/** The follow-ups of a selection, by contract. */
+export interface FollowUps {
+  /** What the selected messages have sent, as far as it is retained. */
+  readonly sent: readonly WorkCount[]
+  /** What the copies of earlier reruns have withheld. */
+  readonly withheld: readonly WorkCount[]
+  readonly isSample: boolean
+}
+
+/** A handler can send to any partition. */
+export async function readFollowUps(
+  context: Context,
+  selected: readonly RerunCandidate[],
+  copyIds: readonly string[],
+): Promise<FollowUps> {
+  const causes = sampleOf(selected).map(({ id, messageId = id }) => messageId)
+  const sent = await inEachStore(
+    context,
+    async ({ store }) => (await store.reruns?.countSent?.(causes)) ?? [],
+  )
+  const terms = await readRerunTerms(context, sampleOf(copyIds))
+  return {
+    sent: sumByName(sent.flat()),
+    withheld: withheldBy(terms),
+    isSample: Math.max(selected.length, copyIds.length) > maxExamined,
+  }
+}
+
+/** The terms of those rows that are copies of a rerun with `sends`. */
+export async function readRerunTerms(context: Context, ids: readonly string[]): Promise<RerunTerms[]> {
+  const found = await inEachStore(context, async ({ storage }) => storage.inbox.rerunCopies?.read(ids))
+  return found.flatMap((terms) => [...(terms?.values() ?? [])])
+}
+
+/** The withheld sends of some copies, by contract. */
+export function withheldBy(terms: readonly RerunTerms[]): WorkCount[] {
+  return sumByName(terms.flatMap(({ withheld }) => Object.values(withheld).flat()))
+}
+
+/** Why the choice of `sends` might be ignored. */
+export async function refusalOfSends(context: Context): Promise<string | undefined> {
+  const stores = await inEachStore(context, ({ storage }) => Promise.resolve(storage.inbox.rerunCopies))
+  if (stores.includes(undefined))
+    return 'expected a storage that supports sends, found an older one: update its package'
+  const older = (await context.store.instances()).find(
+    ({ groups, withholdsSends }) => groups?.length !== 0 && withholdsSends !== true,
+  )
+  return (
+    older &&
+    `expected all instances to withhold the sends of a rerun, found an earlier release of LiteBus on ${older.host ?? older.id}: update or stop it`
+  )
+}
+
+/** The notes of a plan that has messages. */
+export function describeSends(sends: readonly string[] | undefined, { sent }: FollowUps): string[] {
+  const fateOf = (name: string): string =>
+    sends === undefined ? '' : sends.includes(name) ? ' Will be sent again.' : ' Will be withheld.'
+  const unseen = sends?.filter((name) => !sent.some((one) => one.name === name)) ?? []
+  return [
+    ...sent.map(({ name, count }) => `Sent before: ${String(count)} of ${name}.${fateOf(name)}`),
+    ...unseen.map(
+      (name) => `No earlier ${name} of these messages is retained. Check that name, unless the fix adds it.`,
+    ),
+    sends === undefined
+      ? 'Warning: no follow-ups were chosen, so a changed charge can be sent twice, and a correction with a sendKey can be dropped. Choose them with sends (--send CONTRACT or --send-nothing).'
+      : sends.length === 0
+        ? 'Nothing is sent: all messages, timer calls, signals and child jobs are withheld.'
+        : `Only ${sends.join(', ')} will be sent, as new messages. All other messages, timer calls, signals and child jobs are withheld.`,
+  ]
+}
+
+function sampleOf<T>(all: readonly T[]): T[] {
+  const every = Math.ceil(all.length / maxExamined)
+  return all.filter((_, index) => index % every === 0)
+}
+
+function sumByName(counts: readonly WorkCount[]): WorkCount[] {
+  return [...Map.groupBy(counts, ({ name }) => name)]
+    .map(([name, parts]) => ({ name, count: parts.reduce((sum, { count }) => sum + count, 0) }))
+    .sort((a, b) => (a.name < b.name ? -1 : 1))
+}
