@@ -1,6 +1,7 @@
 import { actionNames, permissionsFor } from './actions/catalog.ts'
 import { confirmAction, previewPage } from './actions/confirm.ts'
 import { confirmCorrection, correctionPage, maxCorrectionBytes } from './actions/correct.ts'
+import { confirmSignal, signalPage, signalPermissions } from './actions/signal.ts'
 import { acknowledge, acknowledgePage } from './pages/acknowledge.ts'
 import { auditPage } from './pages/audit.ts'
 import { blockedKeysPage } from './pages/blocked-keys.ts'
@@ -18,6 +19,7 @@ import { schedulesPage } from './pages/schedules.ts'
 import { searchPage } from './pages/search.ts'
 import { servicesPage } from './pages/services.ts'
 import { stallsPage } from './pages/stalls.ts'
+import { stepValuePage } from './pages/step-value.ts'
 import { workersPage } from './pages/workers.ts'
 import { approveRedrive, planPage } from './redrive/plan.ts'
 import { progressPage, stopRedrive } from './redrive/progress.ts'
@@ -53,6 +55,8 @@ export const pages: ReadonlyMap<string, PageRoute> = new Map<string, PageRoute>(
   ['cause', { needs: ['view'], render: causePage }],
   ['message', { needs: ['view'], render: messagePage }],
   ['payload', { needs: ['payloads'], render: payloadPage }],
+  ['step-value', { needs: ['payloads'], render: stepValuePage }],
+  ['signal', { needs: signalPermissions, render: signalPage }],
   ['blocked-keys', { needs: ['view'], render: blockedKeysPage }],
   ['workers', { needs: ['view'], render: workersPage }],
   ['schedules', { needs: ['view'], render: schedulesPage }],
@@ -79,6 +83,7 @@ export const pages: ReadonlyMap<string, PageRoute> = new Map<string, PageRoute>(
 /** POST routes by the `page` parameter. */
 export const actions: ReadonlyMap<string, ActionRoute> = new Map<string, ActionRoute>([
   ['redrive', { needs: ['act'], perform: approveRedrive }],
+  ['signal', { needs: signalPermissions, maxBodyBytes: maxCorrectionBytes, perform: confirmSignal }],
   ['stop', { needs: ['act'], perform: stopRedrive }],
   ['pause', { needs: ['act'], perform: (visit, form) => changePause('pause', visit, form) }],
   ['resume', { needs: ['act'], perform: (visit, form) => changePause('resume', visit, form) }],

@@ -36,6 +36,7 @@ export async function serveConsole({
   dataPermissions,
   permissionsByService,
   mayRerun,
+  maySignal,
   mayPauseContracts,
   ...options
 }: ServeOptions): Promise<ConsoleServer> {
@@ -45,6 +46,7 @@ export async function serveConsole({
     dataPermissions,
     permissionsByService,
     mayRerun,
+    maySignal,
     mayPauseContracts,
   })
   // Not a cookie, which the browser would also send to every other port of this host.

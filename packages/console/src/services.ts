@@ -3,6 +3,10 @@ import {
   createOperations,
   createReruns,
   type Reruns,
+  createSignals,
+  type Signals,
+  createStepQueries,
+  type StepQueries,
   createServiceOperations,
   type Finding,
   type Operations,
@@ -25,6 +29,8 @@ export interface Service {
   /** The same operations, if the storage supports browsing, actions and history. */
   readonly work: (ServiceOperations & LimitOperations & RecoveryOperations) | undefined
   readonly reruns: Reruns
+  readonly signals: Signals
+  readonly steps: StepQueries
   readonly partitions: WatchedPartitions | undefined
   /** The latest run of `doctor`, with and without error texts. */
   readonly checked: Map<Operations, { readonly at: number; readonly findings: Promise<readonly Finding[]> }>
@@ -34,7 +40,7 @@ export interface Service {
 
 /** A service, with its operations for users who may not read payloads. */
 interface OpenService extends Service {
-  readonly withoutErrorTexts: Pick<Service, 'operations' | 'work' | 'reruns'>
+  readonly withoutErrorTexts: Pick<Service, 'operations' | 'work' | 'signals' | 'steps' | 'reruns'>
 }
 
 /** @throws OptionsError naming every fault. */
@@ -45,12 +51,20 @@ export function openService(
 ): OpenService {
   const view = isPartitioned(given) ? watched(given.storage) : undefined
   const { contracts = [], ...options } = { ...given, ...shared, ...(view && { storage: view.storage }) }
-  const open = (hideErrorTexts: boolean): Pick<Service, 'operations' | 'work' | 'reruns'> => {
+  const open = (
+    hideErrorTexts: boolean,
+  ): Pick<Service, 'operations' | 'work' | 'signals' | 'steps' | 'reruns'> => {
     // Validates the storage before it is read.
     const basic = createOperations({ ...options, hideErrorTexts })
     const work =
       options.storage.operations?.work && createServiceOperations({ ...options, hideErrorTexts, contracts })
-    return { operations: work ?? basic, work, reruns: createReruns({ ...options, hideErrorTexts }) }
+    return {
+      operations: work ?? basic,
+      work,
+      signals: createSignals({ ...options, contracts }),
+      steps: createStepQueries({ ...options, hideErrorTexts }),
+      reruns: createReruns({ ...options, hideErrorTexts }),
+    }
   }
   const withoutErrorTexts = open(true)
   // All users can follow a redrive.

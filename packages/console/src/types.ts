@@ -20,6 +20,8 @@ export interface Access {
   readonly dataPermissions?: readonly DataPermission[] | undefined
   /** Whether the user may run succeeded messages again, in the services where the user has `act`. @defaultValue false */
   readonly mayRerun?: boolean | undefined
+  /** Whether the user may send signals to workflows, where the user has `act`. @defaultValue false */
+  readonly maySignal?: boolean | undefined
   /** Whether the user may pause and resume a contract, and so its publishing, where the user has `act`. @defaultValue false */
   readonly mayPauseContracts?: boolean | undefined
   /** Replaces both lists for the named services. An empty list hides a service. @defaultValue none */

@@ -233,3 +233,4 @@ export {
 } from './store-kit/stores/row-selection.ts'
 export { markRun, runTimeOf } from './store-kit/stores/run-time.ts'
 export { callingGroup } from './store-kit/stores/calling-group.ts'
+export { stepWaitOf } from './store-kit/stalls/step-waits.ts'

@@ -103,6 +103,8 @@ const shapes: Readonly<
     | 'activity'
     | 'pause'
     | 'rerun'
+    | 'selection'
+    | 'signal'
     | 'messages'
     | 'counts'
     | 'heldKeys'
@@ -162,6 +164,14 @@ const shapes: Readonly<
     asNew: 'boolean?',
     again: 'boolean?',
     skipOvertaken: 'boolean?',
+  },
+  selection,
+  signal: {
+    id: needed(isId, 'to be a UUID'),
+    signal: text,
+    step: someText,
+    version: optional.integer(undefined, { min: 1 }),
+    body: 'any?',
   },
   messages: { ...selection, ...page },
   heldKeys: { ...criteria, why, ...page },

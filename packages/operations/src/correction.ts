@@ -67,7 +67,7 @@ function payloadOfRequest(body: Uint8Array): Uint8Array {
 }
 
 /** The message of the parser is not passed on, since it quotes the payload. */
-function jsonFault(body: Uint8Array): string | undefined {
+export function jsonFault(body: Uint8Array): string | undefined {
   if (!isUtf8(body)) return 'bytes that are not UTF-8'
   const text = new TextDecoder().decode(body)
   if (parseError(text) === undefined) return undefined

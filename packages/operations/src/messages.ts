@@ -10,6 +10,7 @@ import { readSituation, reasonOf, streamTopic } from '@litebus/core/internal'
 import { axes, readRequest } from './arguments.ts'
 import type { Context } from './options.ts'
 import { readPage, type List } from './pages.ts'
+import { readRerunTerms, withheldBy } from './rerun-sends.ts'
 import { stepsOf } from './steps.ts'
 import type { FindRequest, MessageDetails, Page } from './types.ts'
 
@@ -66,6 +67,7 @@ export async function explainMessage(
     if (redrives.push(record) > shown.limit) redrives.shift()
   const { work } = context.store
   const current = await itemOf(context, message)
+  const [terms] = message.rerunId === undefined ? [] : await readRerunTerms(context, [id])
   return definedOptions<MessageDetails>({
     message: current.message,
     timing: current.timing,
@@ -77,7 +79,8 @@ export async function explainMessage(
     caused: await findMessages(context, id, { by: ['causationId'] }),
     redrives,
     job: await courseOf(context, message),
-    steps: await stepsOf(context, message),
+    steps: await stepsOf(context, current.message),
+    rerun: terms && { sends: terms.sends, withheld: withheldBy([terms]) },
   })
 }
 

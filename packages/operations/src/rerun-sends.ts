@@ -2,6 +2,7 @@
 import type { RerunCandidate, RerunTerms, WorkCount } from '@litebus/core/adapter'
 import type { Context } from './options.ts'
 import { inEachStore } from './partitions/each-store.ts'
+import { largestCounts } from './partitions/merge.ts'
 
 /** A plan examines an even sample of larger selections. */
 const maxExamined = 10_000
@@ -83,7 +84,5 @@ function sampleOf<T>(all: readonly T[]): T[] {
 }
 
 function sumByName(counts: readonly WorkCount[]): WorkCount[] {
-  return [...Map.groupBy(counts, ({ name }) => name)]
-    .map(([name, parts]) => ({ name, count: parts.reduce((sum, { count }) => sum + count, 0) }))
-    .sort((a, b) => (a.name < b.name ? -1 : 1))
+  return largestCounts([counts]).sort((a, b) => (a.name < b.name ? -1 : 1))
 }

@@ -1,6 +1,8 @@
 import { definedOptions, type MessageSummary, type StepRecord } from '@litebus/core/adapter'
-import { keepsWorkflowWaiting, readJobs } from '@litebus/core/internal'
+import { keyIdOf } from '@litebus/core/internal'
 import type { Context } from './options.ts'
+import { inEachStore } from './partitions/each-store.ts'
+import { readChildren, type Children } from './workflows/children.ts'
 import type { StepSummary } from './types.ts'
 
 const maxSignals = 20
@@ -9,56 +11,125 @@ const maxSignals = 20
  * The steps of a message, and its oldest signals that no step has received, in the order of their start and without their values.
  * Undefined if it has none.
  */
-export async function stepsOf(
-  { storage }: Context,
-  { axis, id, state }: MessageSummary,
-): Promise<StepSummary[] | undefined> {
-  const { steps, jobs } = storage[axis]
-  const summaries: StepSummary[] = []
-  for (const step of (await steps?.read(id)) ?? []) {
-    const { name, kind, startedAt, endedAt, children } = step
-    if (kind === 'correction') continue
-    const records = endedAt === undefined && children && jobs ? await readJobs(jobs, children) : undefined
-    const unfinished = [...(records?.values() ?? [])].filter((job) => job && keepsWorkflowWaiting(job))
-    summaries.push(
-      definedOptions<StepSummary>({
-        name,
-        kind,
-        startedAt: new Date(startedAt),
-        endedAt: endedAt === undefined ? endedAt : new Date(endedAt),
-        text: endOf(step) ?? (state === 'succeeded' ? 'abandoned' : waitOf(step, unfinished.length)),
-        waitsFor: unfinished[0]?.id,
-      }),
-    )
-  }
-  for (const { name, sentAt } of (await steps?.workflows?.readSignals(id, { limit: maxSignals })) ?? [])
+export async function stepsOf(context: Context, message: MessageSummary): Promise<StepSummary[] | undefined> {
+  const { axis, id } = message
+  const steps = ((await context.storage[axis].steps?.read(id)) ?? []).filter(
+    ({ kind }) => kind !== 'correction',
+  )
+  const children = await readChildren(context, steps)
+  const summaries = await Promise.all(
+    steps.map(async (step) => summaryOf(step, message, children.get(step), await errorOf(context, step))),
+  )
+  const signals = await inEachStore(
+    context,
+    async ({ storage }) =>
+      (await storage[axis].steps?.workflows?.readSignals(id, { limit: maxSignals })) ?? [],
+  )
+  for (const { name, sentAt } of signals.flat())
     summaries.push({
       name,
       kind: 'sleep',
       startedAt: new Date(sentAt),
+      state: 'unreceived',
       text: 'a signal that no step has received',
     })
+  summaries.push(...unstoredStep(context, message, steps))
   return summaries.length === 0
     ? undefined
     : summaries.sort((a, b) => a.startedAt.getTime() - b.startedAt.getTime())
 }
 
-function endOf(step: StepRecord): string | undefined {
-  const { kind, endedAt, dueAt, signals, received } = step
-  if (endedAt === undefined)
-    return kind === 'step' && dueAt === undefined ? (failureOf(step) ?? 'failed') : undefined
-  if (signals === undefined) return 'finished'
-  return received === undefined ? 'timed out' : 'received its signal'
+function summaryOf(
+  step: StepRecord,
+  message: MessageSummary,
+  children: Children | undefined,
+  error: string | undefined,
+): StepSummary {
+  const { name, kind, startedAt, endedAt } = step
+  const [state, text] = endOf(step, children) ?? openStateOf(step, message, children)
+  return definedOptions<StepSummary>({
+    name,
+    kind: kind as StepSummary['kind'],
+    startedAt: new Date(startedAt),
+    endedAt: endedAt === undefined ? endedAt : new Date(endedAt),
+    state,
+    text,
+    error,
+    waitsFor: children?.unfinished[0],
+    children: children?.listed,
+    signals: state === 'waiting' ? step.signals : undefined,
+    attempts: step.attemptLog?.map(({ failureCode, ...times }) => ({
+      startedAt: new Date(times.startedAt),
+      endedAt: new Date(times.endedAt ?? endedAt ?? times.startedAt),
+      failureCode,
+    })),
+    hasValue: Boolean(step.value),
+  })
 }
 
-function waitOf(step: StepRecord, unfinished: number): string {
-  const { kind, dueAt, children, signals } = step
+type Status = readonly [state: NonNullable<StepSummary['state']>, text: string]
+
+function endOf(step: StepRecord, children: Children | undefined): Status | undefined {
+  const { kind, endedAt, dueAt, signals, received, attempts = 1 } = step
+  if (endedAt === undefined)
+    return kind === 'step' && dueAt === undefined ? ['failed', failureOf(step) ?? 'failed'] : undefined
+  if (children?.losses) return ['failed', `finished; ${children.losses}`]
+  if (signals !== undefined) return ['finished', received === undefined ? 'timed out' : 'received its signal']
+  return ['finished', attempts > 1 ? `finished at attempt ${String(attempts)}` : 'finished']
+}
+
+function openStateOf(
+  step: StepRecord,
+  { state, step: current }: MessageSummary,
+  children: Children | undefined,
+): Status {
+  if (state === 'succeeded') return ['abandoned', 'abandoned']
+  if (state === 'parked') return ['abandoned', 'stopped with its message']
+  if (state === 'leased' && current?.name === step.name && current.activity === 'running')
+    return ['running', 'running']
+  return ['waiting', waitOf(step, children)]
+}
+
+function waitOf(step: StepRecord, children: Children | undefined): string {
+  const { kind, dueAt, signals } = step
   const until = dueAt === undefined ? '' : ` until ${new Date(dueAt).toISOString()}`
-  if (children) return `waits for ${String(unfinished)} of ${String(children.length)} child jobs${until}`
+  if (children)
+    return `waits for ${String(children.unfinished.length)} of ${String(step.children?.length)} child jobs${until}${children.losses && `; ${children.losses}`}`
   if (signals) return `waits for the signal ${signals.join(' or ')}${until}`
   return kind === 'step' ? `${failureOf(step) ?? 'postponed'}; waits${until}` : `sleeps${until}`
 }
 
 function failureOf({ attempts, failureCode }: StepRecord): string | undefined {
   return failureCode && `failed with ${failureCode} at attempt ${String(attempts)}`
+}
+
+/** The value of a step without an end has its final failures, or the error before its next attempt. */
+async function errorOf(
+  { cipher, hideErrorTexts }: Context,
+  { kind, endedAt, value }: StepRecord,
+): Promise<string | undefined> {
+  if (hideErrorTexts === true || kind !== 'step' || endedAt !== undefined || !value) return undefined
+  const text = await cipher.decryptText('step', value, 'brief').catch(() => undefined)
+  if (text === undefined) return `[encrypted with key ${String(keyIdOf(value))}]`
+  const stored = JSON.parse(text) as { fields: Partial<Error> }[] | { lastError: Partial<Error> }
+  const { name, message } = (Array.isArray(stored) ? stored.at(-1)?.fields : stored.lastError) ?? {}
+  return [name, message].filter(Boolean).join(': ')
+}
+
+/** A step has no record during its first attempt, or if its error has ended the run at once. It follows the last that has ended. */
+function unstoredStep(
+  { hideErrorTexts }: Context,
+  message: MessageSummary,
+  steps: readonly StepRecord[],
+): StepSummary[] {
+  const { step, state, failures, createdAt } = message
+  if (step === undefined || steps.some(({ name }) => name === step.name)) return []
+  const since = Math.max(createdAt.getTime(), ...steps.map(({ startedAt, endedAt = startedAt }) => endedAt))
+  const summary = { name: step.name, kind: 'step', startedAt: new Date(since) } as const
+  if (step.activity === 'running' && state === 'leased')
+    return [{ ...summary, state: 'running', text: 'running' }]
+  const failure = failures.at(-1)
+  if (step.activity !== 'failed' || failure === undefined) return []
+  const error = hideErrorTexts === true ? undefined : failure.text
+  return [{ ...summary, state: 'failed', text: `failed with ${failure.code}`, ...(error && { error }) }]
 }

@@ -110,7 +110,12 @@ export interface MessageDetails {
   readonly pastFailures?: readonly PastFailure[]
   /** Present if it has moved, the application has cancelled it, or its payload has a progress or result. */
   readonly job?: { readonly isCancelled: boolean; readonly movedTo?: string | undefined }
-  /** The finished and waiting steps of a resumable handler, in the order of their start. */
+  /** For the copy of a rerun with `sends`: those contracts, and how many of the others it has withheld. */
+  readonly rerun?: {
+    readonly sends: readonly string[]
+    readonly withheld: readonly { readonly name: string; readonly count: number }[]
+  }
+  /** The steps of a workflow or resumable handler, in the order of their start. */
   readonly steps?: readonly StepSummary[]
 }
 
@@ -128,6 +133,22 @@ export interface StepSummary {
   readonly text: string
   /** The id of one unfinished child job. */
   readonly waitsFor?: string
+  /** Its state. A step with a failed child is `failed`. `unreceived` is a signal that no step has taken. */
+  readonly state?: 'finished' | 'running' | 'waiting' | 'failed' | 'abandoned' | 'unreceived'
+  /** The signals for which it still waits. */
+  readonly signals?: readonly string[]
+  /** Its last ten attempts, unless the first has succeeded. */
+  readonly attempts?: readonly {
+    readonly startedAt: Date
+    readonly endedAt: Date
+    readonly failureCode?: string | undefined
+  }[]
+  /** The text of its last error, unless it has finished. Absent with `hideErrorTexts`. */
+  readonly error?: string
+  /** Up to ten of its retained child jobs, those without a result first. */
+  readonly children?: readonly MessageSummary[]
+  /** Whether it has stored a value. */
+  readonly hasValue?: boolean
 }
 
 /** The parts of a message that may contain personal data. */

@@ -17,7 +17,7 @@ import {
 import { recordOf } from './administration.ts'
 import type { AxisState } from './axis-state.ts'
 import { earliest } from './lane.ts'
-import { isDue, isHeld, stateOf, tenantOf, type Row } from './row.ts'
+import { currentStepOf, isDue, isHeld, stateOf, tenantOf, type Row } from './row.ts'
 import { selectRows } from './select-rows.ts'
 import { setAsideChildOf } from './wake-ups.ts'
 
@@ -37,8 +37,13 @@ const readyAt = (row: Row): number => row.lease?.expiresAt ?? Math.max(row.queue
 
 /** A row with the facts that decide whether it can run. */
 export function itemOf(state: AxisState, row: Row, now: number): WorkItem {
-  const summarize = (one: Row): MessageSummary =>
-    summaryOf(state.axis, recordOf(one, now), one.message.body.byteLength)
+  const summarize = (one: Row): MessageSummary => {
+    const step = currentStepOf(one)
+    return {
+      ...summaryOf(state.axis, recordOf(one, now), one.message.body.byteLength),
+      ...(step && { step }),
+    }
+  }
   const lane = row.place === 'queue' ? state.laneOf(row) : undefined
   const letter = lane && earliest(lane.letters)
   const first = lane?.rows[0] ?? row

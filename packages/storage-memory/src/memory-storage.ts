@@ -155,7 +155,7 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
         ...timers.inbox,
         jobs,
         rerunCopies: createMemoryRerunCopies(axes.inbox.state),
-        steps: createMemorySteps({ ...axes.inbox, options: resolved, transactions }),
+        steps,
         sagas: sagas.store,
         partition: partition.record,
       },

@@ -80,6 +80,11 @@ export function tenantOf(row: Row): string {
   return row.message.tenantId ?? ''
 }
 
+/** The current step of a row that has not succeeded. */
+export function currentStepOf({ place, currentStep }: Row): CurrentStep | undefined {
+  return place === 'done' ? undefined : currentStep
+}
+
 /** Priority of a row. */
 export function priorityOf(row: Row): Priority {
   return row.message.priority ?? 'normal'

@@ -1,7 +1,7 @@
 import type { DeadLetterCause } from '@litebus/core/adapter'
 import { defaultGroup, errorContains, keyIdsOf, type RowSelection } from '@litebus/core/internal'
 import type { AxisState } from './axis-state.ts'
-import { stateOf, tenantOf, type Row } from './row.ts'
+import { currentStepOf, stateOf, tenantOf, type Row } from './row.ts'
 
 /** The selected rows, by sequence. */
 export function selectRows(state: AxisState, selection: RowSelection, now: number): Row[] {
@@ -39,6 +39,7 @@ function matches(row: Row, selection: RowSelection, now: number): boolean {
     among(selection.tenants, tenantOf(row)) &&
     among(selection.groups, message.group ?? defaultGroup) &&
     among(selection.orderingKeys, message.orderingKey) &&
+    (selection.step === undefined || currentStepOf(row)?.name === selection.step) &&
     (failureCode === undefined || failure?.code === failureCode) &&
     (selection.causes?.some((cause) => keyOf(cause) === keyOf(causeOf(row))) ?? true) &&
     (selection.errors?.some((part) => errorContains(failure?.text ?? '', part)) ?? true) &&

@@ -5,6 +5,7 @@ import type {
   Listed,
   ListRange,
   RerunStore,
+  WorkflowStore,
   ServiceChange,
   SubscriptionStore,
   WorkFilter,
@@ -34,6 +35,7 @@ interface Parts {
   readonly sagas: MemorySagas
   readonly transactions: Transactions
   readonly clock: Clock
+  readonly workflows: Pick<WorkflowStore, 'signal'> | undefined
   /** The recorded tenants of a partition. */
   readonly tenants: Map<string, number>
 }
@@ -47,6 +49,7 @@ export function createMemoryWork({
   clock,
   tenants,
   transactions,
+  workflows,
 }: Parts): WorkStore & { readonly reruns: RerunStore; readonly families: FamilyStore } {
   const { audit, erasedBy, ...actionLists } = createActionLog(clock)
   /** Returns the ids of the messages of a change, or undefined if its object does not exist. */
@@ -79,6 +82,12 @@ export function createMemoryWork({
     )
   }
   return {
+    async signal(signal, note) {
+      const outcome = (await workflows?.signal(Promise.resolve(signal))) ?? 'notFound'
+      if (outcome === 'sent')
+        audit({ ...note, action: 'runNow', signal: signal.name, axis: 'inbox', messageIds: [signal.jobId] })
+      return outcome
+    },
     reruns: createMemoryReruns({
       ...axes.inbox,
       outbox: axes.outbox.state,

@@ -19,6 +19,7 @@ interface ConsoleFlags {
   readonly allowEdit?: boolean
   readonly allowPurge?: boolean
   readonly allowRerun?: boolean
+  readonly allowSignal?: boolean
   readonly allowContractPause?: boolean
   readonly withService?: readonly string[]
   readonly withConfig?: readonly string[]
@@ -44,6 +45,7 @@ export function addConsoleCommand(
         'allowEdit',
         'allowPurge',
         'allowRerun',
+        'allowSignal',
         'allowContractPause',
       ]),
     )
@@ -52,6 +54,7 @@ export function addConsoleCommand(
     )
     .option('--allow-purge', 'allow deleting messages, timers and subscriptions')
     .option('--allow-rerun', 'allow running succeeded messages again')
+    .option('--allow-signal', 'allow sending signals to workflows')
     .option('--allow-contract-pause', 'allow pausing and resuming a contract, and so its publishing')
     .addOption(
       several('--with-service <name>', 'also serve this service of the same database; may be repeated'),
@@ -99,6 +102,7 @@ async function serve(
     permissions,
     dataPermissions,
     mayRerun: flags.allowRerun,
+    maySignal: flags.allowSignal,
     mayPauseContracts: flags.allowContractPause,
     ...credentialsOf(settings),
     ...(await loadEncryption(settings)),

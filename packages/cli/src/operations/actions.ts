@@ -1,13 +1,11 @@
-import { silentLogger } from '@litebus/core'
 import { defaultGroup } from '@litebus/core/internal'
 import { createReruns, type RerunRequest } from '@litebus/operations'
-import { loadEncryption } from '../load-encryption.ts'
-import { credentialsOf } from '../settings.ts'
 import { plain } from '../terminal.ts'
 import { dateOf, durationOf } from '../times.ts'
 import { UsageError } from '../usage-error.ts'
 import { timeOf, type Invocation } from './invocation.ts'
 import { selectionOf, tellNearby } from './near-match.ts'
+import { operationsOptionsOf } from './options.ts'
 import { perform, performWith, type ActionOptions } from './perform.ts'
 import { groupOf, type SelectionOptions } from './selection.ts'
 
@@ -50,13 +48,8 @@ export async function rerun(
     }
   >,
 ): Promise<boolean> {
-  const { storage, settings, terminal, options } = invocation
-  const reruns = createReruns({
-    storage,
-    logger: silentLogger,
-    ...credentialsOf(settings),
-    ...(await loadEncryption(settings)),
-  })
+  const { terminal, options } = invocation
+  const reruns = createReruns(await operationsOptionsOf(invocation))
   const { asNew, again, skipOvertaken } = options
   const sends = options.sendNothing === true ? [] : options.send
   const request = { ...(await selectionOf(invocation)), asNew, again, skipOvertaken, sends }
@@ -65,7 +58,7 @@ export async function rerun(
   )
   if (count === 0)
     terminal.err(
-      'Warning: this command applies to succeeded messages. For dead letters, use litebus redrive; for waiting messages, litebus run-now.',
+      'Warning: this command applies to succeeded messages. For dead letters, use litebus redrive; for workflows that have not finished, litebus rewind.',
     )
   return isComplete
 }

@@ -1,5 +1,6 @@
 import { pausedContractsOf } from '@litebus/core/internal'
 import {
+  createStepQueries,
   describeGaps,
   type MessageSelection,
   type PageRequest,
@@ -12,9 +13,10 @@ import { limitColumns } from './limits.ts'
 import { explainedColumns, stateNames } from './message-columns.ts'
 import { selectionOf, tellNearby } from './near-match.ts'
 import { adviceOn } from './remedies.ts'
+import { operationsOptionsOf } from './options.ts'
 import { axisOf, criteriaOf, type SelectionOptions } from './selection.ts'
 
-type Field = Parameters<ServiceOperations['counts']>[0]
+type Field = Parameters<ServiceOperations['counts']>[0] | 'step'
 
 const noMatch =
   'No message matches. Dead letters and succeeded messages need --state, and the outbox needs --outbox.'
@@ -55,7 +57,9 @@ async function counts(
   by: Field,
   selection: MessageSelection,
 ): Promise<void> {
-  const items = await invocation.operations.counts(by, selection)
+  const items = await (by === 'step'
+    ? createStepQueries(await operationsOptionsOf(invocation)).counts(selection)
+    : invocation.operations.counts(by, selection))
   const labels = new Map(by === 'state' ? Object.entries(stateNames) : [['', "''"]])
   printPage(
     invocation,

@@ -22,6 +22,7 @@ import { correct, payload } from './payloads.ts'
 import { confirmed, guarded } from './perform.ts'
 import { endSaga, sagas, showSaga } from './sagas.ts'
 import { selecting } from './selection.ts'
+import { sendSignal } from './signal.ts'
 import { trace } from './trace.ts'
 import { versions } from './versions.ts'
 import { pause, resume, workers } from './workers.ts'
@@ -88,6 +89,7 @@ function addInspection(add: Add): void {
   )
   add('show <message-id>', 'show why a message waits, its failures, and the messages that it caused', show)
     .option('--headers', 'include its headers, which may contain personal data')
+    .option('--values', 'include the values of its steps, which may contain personal data')
     .option('--result', 'include the progress or result of a job, which may contain personal data')
   inStore(add('payload <message-id>', 'print the payload of a message', payload)).option(
     '--original',
@@ -103,7 +105,7 @@ function addInspection(add: Add): void {
     ),
   ).addOption(
     new Option('--count-by <field>', 'count them instead')
-      .choices(['state', 'group', 'contract', 'tenant'])
+      .choices(['state', 'group', 'contract', 'tenant', 'step'])
       .conflicts(['limit', 'after']),
   )
   const ofHolder = ['message', 'key', 'tenant', 'contract', 'group', 'time', 'error'] as const
@@ -218,6 +220,11 @@ function addActions(add: Add): void {
     .requiredOption('--file <path>', 'the new payload')
     .option('--contracts <module>', 'validate it with the contract that this module exports')
     .option('--redrive', 'then redrive the message, if it is a dead letter')
+  guarded(action('signal <message-id>', 'send a signal to a workflow that waits for it', sendSignal))
+    .requiredOption('--signal <contract>', 'the name of the signal')
+    .requiredOption('--file <path>', 'its payload')
+    .option('--contracts <module>', 'validate it with the contract that this module exports')
+    .addOption(atLeast(1, '--signal-version <n>', 'its version, unless --contracts has it'))
   onTimer('move-timer <key>', 'change the due time of a pending timer', moveTimer).requiredOption(
     '--to <time>',
     'a time, a delay such as 2h, or "now"',

@@ -1,3 +1,4 @@
+import { stepWaitOf } from '@litebus/core/internal'
 import { whyOf, type ExplainedMessage, type MessageSummary, type WaitReason } from '@litebus/operations'
 import { partitionColumn } from '../partitions/column.ts'
 import type { Column } from '../terminal.ts'
@@ -37,10 +38,17 @@ export function kindOf({ code, detail }: WaitReason): WaitReason['code'] | NonNu
   return detail ?? code
 }
 
-/** The reason of a message in a few words. */
-export function statusOf({ message, reason }: ExplainedMessage): string {
+/** The reason of a message in a few words, with its current step. */
+export function statusOf(item: ExplainedMessage): string {
+  const { step } = item.message
+  return step === undefined ? waitOf(item) : `step ${step.name}: ${waitOf(item)}`
+}
+
+function waitOf({ message, reason }: ExplainedMessage): string {
   if (reason === undefined || whyOf(message) === 'cancelled') return stateOf(message)
   const { host = 'a worker', since } = reason.runsOn ?? {}
+  const inStep = stepWaitOf(message)
+  const until = inStep === undefined ? message.dueAt : message.step?.until
   return {
     deadLettered: 'dead letter',
     setAside: 'set aside',
@@ -53,7 +61,7 @@ export function statusOf({ message, reason }: ExplainedMessage): string {
     saga: 'postponed by its saga',
     noKey: 'no encryption key',
     retry: `retry at ${timeOf(message.dueAt)}`,
-    delayed: `delayed until ${timeOf(message.dueAt)}`,
+    delayed: `${inStep ?? 'delayed'}${until ? ` until ${timeOf(until)}` : ''}`,
     running: `running on ${host}${since === undefined ? '' : ` since ${timeOf(since)}`}`,
     queued: 'queued',
     limited: 'limited',

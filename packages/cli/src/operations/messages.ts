@@ -1,3 +1,4 @@
+import { createStepQueries } from '@litebus/operations'
 import { definedOptions } from '@litebus/core/adapter'
 import type { MessageDetails, MessagePayload, MessageSummary, PageRequest } from '@litebus/operations'
 import { commandLine, dashed } from '../command-line.ts'
@@ -9,9 +10,11 @@ import { fullPage, printPage, timeOf, type Invocation } from './invocation.ts'
 import { lastErrorOf, placeOf, stateOf } from './message-columns.ts'
 import { commandsFor } from './remedies.ts'
 import { criteriaOf, type SelectionOptions } from './selection.ts'
-import { stepLines } from './steps.ts'
+import { operationsOptionsOf } from './options.ts'
+import { signalCommands, stepLines } from './steps.ts'
 
 interface Shown extends MessageDetails, Pick<MessagePayload, 'progress' | 'result'> {
+  readonly values?: Parameters<typeof stepLines>[1]
   readonly commands: readonly string[]
   readonly headers: Readonly<Record<string, string>> | undefined
 }
@@ -68,7 +71,11 @@ export async function blockedKeys(invocation: Invocation<SelectionOptions & Page
 
 /** Prints a message. A sender's id selects its row in each handler group; the row with that id comes first. */
 export async function show(
-  invocation: Invocation<{ readonly headers?: boolean; readonly result?: boolean }>,
+  invocation: Invocation<{
+    readonly headers?: boolean
+    readonly result?: boolean
+    readonly values?: boolean
+  }>,
 ): Promise<void> {
   const { operations, terminal, json, options, argument = '' } = invocation
   const wanted = argument.trim().toLowerCase()
@@ -80,7 +87,10 @@ export async function show(
     if (details === undefined) continue
     const { headers, progress, result } =
       ((options.headers ?? options.result) ? await operations.payload(axis, id) : undefined) ?? {}
-    const commands = [...(await commandsFor(invocation, details))]
+    const commands = [
+      ...(await commandsFor(invocation, details)),
+      ...signalCommands(details, invocation.scope),
+    ]
     if (options.result !== true && details.job?.isCancelled === false && details.job.movedTo === undefined)
       commands.push(commandLine('show', id, { result: true, ...invocation.scope }))
     found.push({
@@ -88,6 +98,10 @@ export async function show(
       ...(details.warning !== undefined && { warning: invocation.inScope(details.warning) }),
       ...(options.result === true &&
         definedOptions<Pick<Shown, 'progress' | 'result'>>({ progress, result })),
+      ...(options.values === true &&
+        axis === 'inbox' && {
+          values: await createStepQueries(await operationsOptionsOf(invocation)).values(id),
+        }),
       commands,
       headers: options.headers === true ? headers : undefined,
     })
@@ -113,6 +127,8 @@ function describe(
     message,
     job,
     steps,
+    values,
+    rerun,
     timing,
     reason,
     warning,
@@ -137,6 +153,7 @@ function describe(
     waited: timing && ageOf(timing.waitMs),
     'run time': timing && ageOf(timing.runMs),
     attempts: timing && String(timing.attempts),
+    step: message.step?.name,
     why: reason?.text,
     'waits for': reason?.waitsFor?.id,
     'ordering key': message.orderingKey,
@@ -150,6 +167,10 @@ function describe(
     payload: message.bytes === undefined ? lossOf({ actions }) : `${String(message.bytes)} bytes`,
     progress,
     result,
+    'may send': rerun && (rerun.sends.join(', ') || 'nothing'),
+    withheld:
+      rerun &&
+      (rerun.withheld.map(({ name, count }) => `${String(count)} of ${name}`).join(', ') || 'nothing'),
     remedy: reason?.remedy,
     warning,
   }
@@ -185,7 +206,7 @@ function describe(
     ...Object.entries(headers).map(([name, value]) => plain(`${'header'.padEnd(17)}${name}: ${value}`)),
     '',
     ...events.map(({ at, text }) => `${timeOf(at)}  ${plain(text)}`),
-    ...stepLines(steps, terminal),
+    ...stepLines(steps, values, terminal),
     ...(caused.items.length === 0 ? [] : ['', heading, table(caused.items, messageColumns, terminal)]),
     ...(commands.length === 0 ? [] : ['', ['Commands that apply:', ...commands].join('\n  ')]),
   ].join('\n')

@@ -21,7 +21,8 @@ interface CorrectOptions extends ActionOptions, Pick<SelectionOptions, 'outbox'>
   readonly redrive?: boolean
 }
 
-async function messageOf(invocation: Invocation<SelectionOptions>): Promise<MessageDetails> {
+/** The one message that the argument names. */
+export async function messageOf(invocation: Invocation<SelectionOptions>): Promise<MessageDetails> {
   const { operations, options, argument = '' } = invocation
   const { ids = [] } = await selectionOf(invocation)
   if (ids.length > 1)
@@ -82,11 +83,7 @@ function jsonTextOf(bytes: Uint8Array): string | undefined {
 export async function correct(invocation: Invocation<CorrectOptions>): Promise<boolean> {
   const { storage, settings, options, terminal, json } = invocation
   const { axis, id, contractName, state } = (await messageOf(invocation)).message
-  const body = await readFile(options.file).catch(() => {
-    throw new UsageError(`expected a file at ${options.file}, found none that can be read`)
-  })
-  const contracts =
-    options.contracts === undefined ? [] : await importContracts(options.contracts, contractName)
+  const { body, contracts } = await readPayloadFiles(options, contractName)
   const operations = createServiceOperations({
     storage,
     contracts,
@@ -101,6 +98,17 @@ export async function correct(invocation: Invocation<CorrectOptions>): Promise<b
   const output = json ? { ...terminal, out: terminal.err } : terminal
   const request = { ...options, json, place: [axis], message: [id], confirm: 1 }
   return redrive(withoutBrokers(settings), output, request, `run dead-letters redrive --message ${id}`)
+}
+
+/** Reads `--file`, and the versions of its contract from `--contracts`. */
+export async function readPayloadFiles(
+  { file, contracts }: Pick<CorrectOptions, 'file' | 'contracts'>,
+  contractName: string,
+): Promise<{ readonly body: Uint8Array; readonly contracts: readonly MessageContract<unknown>[] }> {
+  const body = await readFile(file).catch(() => {
+    throw new UsageError(`expected a file at ${file}, found none that can be read`)
+  })
+  return { body, contracts: contracts === undefined ? [] : await importContracts(contracts, contractName) }
 }
 
 /** The versions of a contract that a module exports, directly or in a list. */

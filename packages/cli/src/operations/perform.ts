@@ -34,9 +34,12 @@ export function guarded(command: Command): Command {
   )
 }
 
-const effects: Readonly<Record<Action['action'] | 'rerun', readonly [noun: string, participle: string]>> = {
+const effects: Readonly<
+  Record<Action['action'] | 'rerun' | 'signal', readonly [noun: string, participle: string]>
+> = {
   runNow: ['message', 'made due'],
   rerun: ['message', 'queued again'],
+  signal: ['signal', 'sent'],
   cancel: ['message', 'cancelled'],
   skip: ['dead letter', 'skipped'],
   purge: ['message', 'deleted'],

@@ -1,6 +1,6 @@
 import { sqlRequests } from '@litebus/core/adapter'
 import type { ExplainedMessage } from '@litebus/operations'
-import { contractOfScope } from '@litebus/core/internal'
+import { contractOfScope, stepWaitOf } from '@litebus/core/internal'
 import { commandLine, type Flags } from '../command-line.ts'
 import { plain } from '../terminal.ts'
 import type { Service } from './invocation.ts'
@@ -47,7 +47,7 @@ export async function commandsFor(
       return [change('unsubscribe', contractName, { group }), change('cancel', id)]
     case 'retry':
     case 'delayed':
-      return [change('run-now', id), change('cancel', id)]
+      return [...(stepWaitOf(message) === undefined ? [change('run-now', id)] : []), change('cancel', id)]
     case 'running':
       return [change('cancel', id)]
     case 'limited':

@@ -12,7 +12,7 @@ import { UsageError } from '../usage-error.ts'
 /** Their values. */
 export interface SelectionOptions extends Pick<
   MessageSelection,
-  'payload' | 'group' | 'contract' | 'tenant' | 'error' | 'why' | 'encryptionKey'
+  'payload' | 'group' | 'contract' | 'tenant' | 'error' | 'why' | 'step' | 'encryptionKey'
 > {
   readonly outbox?: boolean
   readonly state?: MessageSummary['state'] | 'cancelled'
@@ -79,6 +79,7 @@ const definitions: Readonly<Record<Name, () => Option | Option[]>> = {
     ),
   error: () => new Option('--error <text>', 'only if the last failure has this code, or contains this text'),
   why: () => new Option('--why <reason>', `only this reason for waiting: ${reasons}`).argParser(parseWhy),
+  step: () => new Option('--step <name>', 'only workflows with this current step'),
   encryptionKey: () => new Option('--encryption-key <id>', 'only what needs this encryption key'),
 }
 
@@ -128,6 +129,7 @@ export function criteriaOf(
     ...{ group: groupOf(options), contract, tenant, orderingKey, error, encryptionKey },
     ...periodOf(options, terminal),
     ...{ handledFrom: handled.from, handledBefore: handled.before, payload: options.payload },
+    step: options.step,
     ids: ids.length === 0 ? undefined : ids,
   })
 }
@@ -145,6 +147,7 @@ export function flagsOf(selection: MessageSelection): Flags {
     'handled-from': selection.handledFrom?.toISOString(),
     'handled-before': selection.handledBefore?.toISOString(),
     payload: selection.payload && `${selection.payload.field}=${selection.payload.equals}`,
+    step: selection.step,
     why: why && dashed(why),
     'encryption-key': encryptionKey,
   }

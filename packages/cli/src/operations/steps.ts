@@ -1,6 +1,8 @@
-import type { StepSummary } from '@litebus/operations'
-import { table, type Column, type Terminal } from '../terminal.ts'
+import type { MessageDetails, StepQueries, StepSummary } from '@litebus/operations'
+import { commandLine, type Flags } from '../command-line.ts'
+import { plain, table, type Column, type Terminal } from '../terminal.ts'
 import { timeOf } from './invocation.ts'
+import { stateOf } from './message-columns.ts'
 
 const columns: readonly Column<StepSummary>[] = [
   { title: 'step', value: ({ name }) => name },
@@ -10,7 +12,36 @@ const columns: readonly Column<StepSummary>[] = [
   { title: 'waits for', value: ({ waitsFor = '-' }) => waitsFor },
 ]
 
-/** The lines of `show` for the steps of a resumable handler. */
-export function stepLines(steps: readonly StepSummary[] | undefined, terminal: Terminal): string[] {
-  return steps === undefined ? [] : ['', table(steps, columns, terminal)]
+/** The lines of `show` for the steps of a workflow. A table would cut errors and values off. */
+export function stepLines(
+  steps: readonly StepSummary[] | undefined,
+  values: Awaited<ReturnType<StepQueries['values']>> | undefined,
+  terminal: Terminal,
+): string[] {
+  if (steps === undefined) return []
+  const details = [
+    ...steps.flatMap(({ name, error, children = [] }) => [
+      ...(error ? [`error of ${name}: ${error}`] : []),
+      ...children
+        .filter(({ state }) => state === 'parked')
+        .map((child) => `child of ${name}: ${child.id} (${stateOf(child)})`),
+    ]),
+    ...(values ?? []).map(({ step, text }) => `value of ${step}: ${text}`),
+  ]
+  return ['', table(steps, columns, terminal), ...details.map((line) => plain(line))]
+}
+
+/** The commands that send the signals for which a workflow waits. */
+export function signalCommands({ message, steps = [] }: MessageDetails, scope: Flags): string[] {
+  return steps
+    .flatMap(({ signals = [] }) => signals)
+    .map((signal) =>
+      commandLine('signal', message.id, {
+        signal,
+        file: 'FILE',
+        contracts: 'MODULE',
+        reason: 'TEXT',
+        ...scope,
+      }),
+    )
 }

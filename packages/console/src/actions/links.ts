@@ -1,3 +1,4 @@
+import { stepWaitOf } from '@litebus/core/internal'
 import type { ExplainedMessage, MessageSelection } from '@litebus/operations'
 import { button, notice, urlOf, type Query } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
@@ -21,7 +22,7 @@ export function offer(visit: Visit, name: ActionName, query: Query): Content {
 
 /** The actions that get a message out of its present state. */
 export function messageActions(visit: Visit, { message, reason }: ExplainedMessage): Content[] {
-  const { axis, id, state, orderingKey, dueAt } = message
+  const { axis, id, state, orderingKey } = message
   const on = (name: ActionName): Content => offer(visit, name, { axis, id })
   if (state === 'succeeded')
     return axis === 'inbox' && message.bytes !== undefined && message.rerunId === undefined
@@ -33,7 +34,11 @@ export function messageActions(visit: Visit, { message, reason }: ExplainedMessa
       orderingKey !== undefined && reason?.detail !== 'setAside' && on('skip'),
       on('correct'),
     ]
-  return [state !== 'leased' && Number(dueAt) > visit.now && on('runNow'), on('cancel')]
+  return [canRunEarlier(visit, message) && on('runNow'), on('cancel')]
+}
+
+function canRunEarlier({ now }: Visit, message: ExplainedMessage['message']): boolean {
+  return message.state !== 'leased' && Number(message.dueAt) > now && stepWaitOf(message) === undefined
 }
 
 const actionsByState: Record<NonNullable<MessageSelection['state']>, readonly ActionName[]> = {
@@ -44,12 +49,14 @@ const actionsByState: Record<NonNullable<MessageSelection['state']>, readonly Ac
   succeeded: ['rerun', 'purge'],
 }
 
-/** The actions on all messages of a selection, given its first. A whole store is not a selection. */
+/** The actions on all messages of a selection, given its first page. A whole store is not a selection. */
 export function selectionActions(
   visit: Visit,
   selection: MessageSelection,
-  { message }: ExplainedMessage,
+  items: readonly ExplainedMessage[],
 ): Content[] {
+  const message = items[0]?.message
+  if (message === undefined) return []
   if (Object.values({ ...selection, axis: undefined }).every((value) => value === undefined)) return []
   const canRerun =
     message.axis === 'inbox' && (selection.ids ?? selection.group ?? selection.contract) !== undefined
@@ -57,6 +64,7 @@ export function selectionActions(
     selection.state ?? (['parked', 'succeeded'].includes(message.state) ? message.state : 'awaiting')
   ]
     .filter((name) => isOffered(visit, name) && (name !== 'rerun' || canRerun))
+    .filter((name) => name !== 'runNow' || items.some((one) => stepWaitOf(one.message) === undefined))
     .map((name) =>
       button(
         selectionUrl(name, selection, name === 'rerun' ? sendNothing : {}),

@@ -19,6 +19,7 @@ export function readSelection(query: URLSearchParams): MessageSelection {
     tenant: field('tenant') ?? (query.has('no-tenant') ? '' : undefined),
     orderingKey: field('key'),
     ids: query.has('id') ? query.getAll('id') : field('message')?.trim().split(/\s+/u),
+    step: field('step'),
     error: field('error'),
     why: field('why') as MessageSelection['why'],
     encryptionKey: field('encryption-key'),

@@ -3,7 +3,7 @@ import type { Access, DataPermission, Permission } from '../types.ts'
 import { HttpError } from './errors.ts'
 
 /** Permissions of all kinds. */
-export type Permissions = readonly (Permission | DataPermission | 'rerun' | 'pauseContracts')[]
+export type Permissions = readonly (Permission | DataPermission | 'rerun' | 'signal' | 'pauseContracts')[]
 
 /** What a user may do in one service. */
 export interface ServiceAccess {
@@ -40,6 +40,7 @@ export function accessTo(user: Access, service: string | undefined): ServiceAcce
   const own = Object.entries(permissionsByService).find(([name]) => name === service)?.[1]
   const granted: Permissions[number][] = [...(own ?? [...permissions, ...dataPermissions])]
   if (user.mayRerun === true) granted.push('rerun')
+  if (user.maySignal === true) granted.push('signal')
   if (user.mayPauseContracts === true) granted.push('pauseContracts')
   return { actor, permissions: granted }
 }

@@ -70,7 +70,7 @@ export async function messagePage(visit: Visit): Promise<View> {
           reason.waitsFor && blocker(reason.waitsFor, visit),
         ),
       await jobSection(details, visit),
-      stepsSection(details),
+      stepsSection(details, visit),
       tag(
         'div.columns',
         card(message.contractName, properties(details)),
@@ -94,7 +94,15 @@ function blocker(message: MessageSummary, visit: Visit): Content {
   ]
 }
 
-function properties({ message, reason, causedBy, job, timing, actions = [] }: MessageDetails): Content {
+function properties({
+  message,
+  reason,
+  causedBy,
+  job,
+  timing,
+  rerun,
+  actions = [],
+}: MessageDetails): Content {
   return facts({
     State: job?.isCancelled === true ? badge('info', 'Cancelled') : stateBadge(message, reason),
     Waited: timing && formatElapsed(timing.waitMs),
@@ -110,6 +118,10 @@ function properties({ message, reason, causedBy, job, timing, actions = [] }: Me
     'Ordering key': searchLink(message.orderingKey),
     'Correlation id': searchLink(message.correlationId),
     [message.rerunId === undefined ? 'Sender’s id' : 'Rerun of']: searchLink(message.sourceId),
+    'May send': rerun && (rerun.sends.join(', ') || 'nothing'),
+    Withheld:
+      rerun &&
+      (rerun.withheld.map(({ name, count }) => `${String(count)} of ${name}`).join(', ') || 'nothing'),
     'Idempotency key': message.idempotencyKey && tag('code', message.idempotencyKey),
     'Caused by': causedBy === undefined ? searchLink(message.causationId) : messageLink(causedBy),
     Payload:

@@ -31,6 +31,7 @@ const filters = [
   'key',
   'message',
   'why',
+  'step',
   'error',
   'encryption-key',
   'from',
@@ -38,7 +39,7 @@ const filters = [
   'handled-from',
   'handled-before',
 ] as const
-const dimensions = ['state', 'group', 'contract', 'tenant'] as const
+const dimensions = ['state', 'group', 'contract', 'tenant', 'step'] as const
 
 /** Lists a selection. It is counted only on request, since that reads all its messages. */
 export async function messagesPage(visit: Visit): Promise<View> {
@@ -48,20 +49,22 @@ export async function messagesPage(visit: Visit): Promise<View> {
   const [{ items, next, coverage }, counts] = await Promise.all([
     visit.read(work.messages({ ...selection, ...requestedPage(visit) })),
     by &&
-      partOf('The counts', visit.read(work.counts(by, selection)), (found) =>
-        countLinks(found, by, selection),
+      partOf(
+        'The counts',
+        visit.read(by === 'step' ? visit.steps.counts(selection) : work.counts(by, selection)),
+        (found) => countLinks(found, by, selection),
       ),
   ])
   const nearby =
     items.length === 0 && next === undefined
       ? await visit.read(findNearby(work, selection)).catch(() => [])
       : []
-  const narrow = (field: 'group' | 'tenant', value: string | undefined): Content =>
+  const narrow = (field: 'group' | 'tenant' | 'step', value: string | undefined): Content =>
     value && link(selectionUrl('messages', { ...selection, [field]: value }), value)
   return {
     heading: 'Messages',
     tools: [
-      items[0] && selectionActions(visit, selection, items[0]),
+      selectionActions(visit, selection, items),
       selection.contract && changeLink(visit, 'pause', contractScope + selection.contract, 'Pause contract…'),
     ],
     content: [
@@ -81,6 +84,7 @@ export async function messagesPage(visit: Visit): Promise<View> {
           {
             Message: ({ message }) => messageLink(message),
             State: ({ message, reason }) => [stateBadge(message, reason), reasonText(reason)],
+            Step: ({ message }) => narrow('step', message.step?.name),
             Group: ({ message }) => narrow('group', message.group),
             Tenant: ({ message }) => narrow('tenant', message.tenantId),
             Partition: ({ message }) => message.partition,
@@ -97,6 +101,7 @@ export async function messagesPage(visit: Visit): Promise<View> {
           describeGaps(coverage).map((gap) => notice('warning', gap)),
         ],
         nearby.map(nearbyLink),
+        items.length + nearby.length === 0 && otherStates(selection),
         pager(visit, next),
       ),
     ],
@@ -119,6 +124,22 @@ function countLinks(
     ),
     counts.length >= 100 && detail('Only the 100 largest counts are shown.'),
   ]
+}
+
+/** The search for nearby matches gives up in a large store. */
+function otherStates(selection: MessageSelection): Content {
+  const { state, ids, why, handledFrom, handledBefore } = selection
+  if ((state ?? ids ?? why ?? handledFrom ?? handledBefore) !== undefined) return undefined
+  const among = (other: MessageSelection['state'], label: string): Content =>
+    link(selectionUrl('messages', { ...selection, state: other }), label)
+  return tag(
+    'p',
+    'This covers only unfinished messages. Also search the ',
+    among('succeeded', 'succeeded messages'),
+    ' and the ',
+    among('parked', 'dead letters'),
+    '.',
+  )
 }
 
 function nearbyLink(selection: MessageSelection): Content {

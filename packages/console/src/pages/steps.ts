@@ -1,19 +1,141 @@
-import type { MessageDetails } from '@litebus/operations'
-import { card, link, table, urlOf } from '../ui/components.ts'
-import type { Content } from '../ui/elements.ts'
-import { formatTime } from '../ui/format.ts'
+import type { MessageDetails, MessageSummary, StepSummary } from '@litebus/operations'
+import { signalPermissions } from '../actions/signal.ts'
+import { buttons, card, detail, link, urlOf, type Tone } from '../ui/components.ts'
+import { tag, type Content } from '../ui/elements.ts'
+import { counted, formatElapsed, formatTime } from '../ui/format.ts'
+import { stateBadge } from '../ui/messages.ts'
+import { scaleOf, trackOf, type Bar, type Period } from '../ui/time-axis.ts'
+import type { Visit } from '../visit.ts'
 
-/** The part of the message page that lists the steps of a resumable handler. */
-export function stepsSection({ message: { axis }, steps }: MessageDetails): Content {
+/** A long workflow shows this many steps at each end, and of those between that have not finished. */
+const excerpt = { atEachEnd: 8, unfinished: 20, from: 40 }
+
+const tones: Record<NonNullable<StepSummary['state']>, Tone> = {
+  finished: 'good',
+  running: 'info',
+  waiting: 'info',
+  failed: 'bad',
+  abandoned: 'warning',
+  unreceived: 'warning',
+}
+
+/** The part of the message page that draws the steps of a workflow on a time axis. */
+export function stepsSection({ message, steps }: MessageDetails, visit: Visit): Content {
   if (steps === undefined) return undefined
+  const end = message.endedAt?.getTime() ?? visit.now
+  const bars = steps.flatMap((step) => [
+    ...barsOf(step, end),
+    ...(step.children ?? []).map((child) => barOfChild(child, end)),
+  ])
+  const axis = { from: Math.min(...bars.map(({ from }) => from)), to: Math.max(...bars.map(({ to }) => to)) }
+  const shown = new Set(visit.query.has('all-steps') ? steps : excerptOf(steps, message))
+  const rows = steps.map((step, index) => {
+    if (shown.has(step))
+      return [
+        stepRow(step, axis, end, linksOf(step, message, visit)),
+        step.children?.map((child) => childRow(child, axis, end)),
+      ]
+    if (!shown.has(steps[index - 1] ?? step)) return undefined
+    const omitted = steps.slice(index).findIndex((one) => shown.has(one))
+    return tag(
+      'li',
+      link(
+        urlOf('message', { axis: message.axis, id: message.id, 'all-steps': '' }),
+        `Show ${counted(omitted, 'more step')}`,
+      ),
+    )
+  })
   return card(
     'Steps',
-    table(steps, '', {
-      Step: ({ name }) => name,
-      Started: ({ startedAt }) => formatTime(startedAt),
-      Ended: ({ endedAt }) => endedAt && formatTime(endedAt),
-      State: ({ text, waitsFor: id }) =>
-        id === undefined ? text : link(urlOf('message', { axis, id }), text),
-    }),
+    tag('ol.steps', tag('li', detail(`From ${formatTime(new Date(axis.from))}`), scaleOf(axis)), rows),
   )
+}
+
+function excerptOf(steps: readonly StepSummary[], { step }: MessageSummary): readonly StepSummary[] {
+  if (steps.length < excerpt.from) return steps
+  return [
+    ...steps.slice(0, excerpt.atEachEnd),
+    ...steps.filter(({ state }) => state !== 'finished').slice(-excerpt.unfinished),
+    ...steps.filter(({ name }) => name === step?.name),
+    ...steps.slice(-excerpt.atEachEnd),
+  ]
+}
+
+/** The whole step, and then its attempts. */
+function barsOf(
+  { kind, state = 'finished', startedAt, endedAt, attempts = [] }: StepSummary,
+  end: number,
+): [Bar, ...Bar[]] {
+  const isOver = state === 'failed' || state === 'unreceived'
+  const last = endedAt ?? (isOver ? (attempts.at(-1)?.endedAt ?? startedAt) : end)
+  const from = startedAt.getTime()
+  return [
+    {
+      from,
+      to: Math.max(from, Number(last)),
+      tone: tones[state],
+      label: state,
+      isWait: kind !== 'step' || attempts.length > 0,
+    },
+    ...attempts.map(({ failureCode, ...times }): Bar => ({
+      from: times.startedAt.getTime(),
+      to: times.endedAt.getTime(),
+      tone: failureCode === undefined ? 'good' : 'bad',
+      label: failureCode ?? 'attempt',
+      isWait: false,
+    })),
+  ]
+}
+
+function barOfChild({ state, createdAt, endedAt, contractName: label }: MessageSummary, end: number): Bar {
+  const tone = state === 'succeeded' ? 'good' : state === 'parked' ? 'bad' : 'info'
+  return {
+    from: createdAt.getTime(),
+    to: endedAt?.getTime() ?? end,
+    tone,
+    label,
+    isWait: endedAt === undefined && state !== 'leased',
+  }
+}
+
+function stepRow(step: StepSummary, axis: Period, end: number, links: readonly Content[]): Content {
+  const { name, text, state, error } = step
+  const bars = barsOf(step, end)
+  return tag(
+    'li',
+    tag(
+      'div',
+      buttons(tag('strong', name), links),
+      tag(state === 'failed' ? 'small.bad' : 'small', text, ` · ${formatElapsed(bars[0].to - bars[0].from)}`),
+    ),
+    trackOf(axis, bars),
+    error && tag('div.notice.bad', error),
+  )
+}
+
+function childRow(child: MessageSummary, axis: Period, end: number): Content {
+  const { id, contractName, failures, step } = child
+  const note = failures.at(-1)?.code ?? step?.name
+  return tag(
+    'li.child',
+    buttons(
+      link(urlOf('message', { axis: child.axis, id }), contractName),
+      stateBadge(child),
+      note && detail(note),
+    ),
+    trackOf(axis, [barOfChild(child, end)]),
+  )
+}
+
+function linksOf(
+  { name: step, hasValue, signals = [] }: StepSummary,
+  { id }: MessageSummary,
+  visit: Visit,
+): Content[] {
+  const { permissions } = visit.access
+  return [
+    hasValue === true && permissions.includes('payloads') && link(urlOf('step-value', { id, step }), 'Value'),
+    signalPermissions.every((one) => permissions.includes(one)) &&
+      signals.map((signal) => link(urlOf('signal', { id, step, signal }), `Send ${signal}…`)),
+  ]
 }

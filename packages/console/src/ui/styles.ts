@@ -129,7 +129,19 @@ svg .area { fill: var(--tone); opacity: .12 }
 svg rect { fill: var(--muted); opacity: 0 }
 svg rect:hover { opacity: .25 }
 
+.steps { padding: 0; list-style: none }
+.steps li { display: grid; grid-template-columns: minmax(0, 2fr) minmax(0, 3fr); align-items: center; gap: 4px 20px; padding: 6px 0 }
+.steps li + li:not(.child) { border-top: 1px solid var(--line) }
+.steps .child { padding: 2px 0 }
+.steps .child .buttons { padding-left: 18px }
+.steps .notice { grid-column: 1 / -1; padding: 6px 12px }
+.steps .buttons a { font-size: 12.5px }
+.scale { display: flex; justify-content: space-between }
+.track { background: var(--page) }
+svg.track rect { fill: var(--tone); opacity: 1; rx: 2px }
+
 @media (max-width: 860px) {
+  .steps li { grid-template-columns: minmax(0, 1fr) }
   header .search { order: 1; width: 100% }
   header .bar + .bar { flex-wrap: nowrap; gap: 12px; padding-top: 6px }
   nav, header .buttons { flex-wrap: nowrap; column-gap: 16px; overflow-x: auto }

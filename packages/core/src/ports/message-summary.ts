@@ -1,6 +1,7 @@
 import type { Priority } from '../api/messages/priority.ts'
 import type { Axis, MessageState } from '../api/messages/message-state.ts'
 import type { FailureRecord } from './lease.ts'
+import type { CurrentStep } from './step-store.ts'
 
 /** A stored message without its payload and headers. After retention, only its id, contract, tenant and times remain. */
 export interface MessageSummary {
@@ -34,6 +35,8 @@ export interface MessageSummary {
   readonly idempotencyKey?: string
   /** Its processing state. */
   readonly state: MessageState
+  /** Where its workflow stands, unless it has succeeded. A search by text leaves it out. */
+  readonly step?: CurrentStep
   /** Attempts since the last redrive; 0 once it has succeeded. */
   readonly attempts: number
   /** When it was stored. */

@@ -6,8 +6,9 @@ import type { Listed, ListPosition, ListRange } from './list-range.ts'
 import type { MessageSummary } from './message-summary.ts'
 import type { SagaKey, SagaRecord } from './saga-store.ts'
 import type { TimerKey } from './timer-store.ts'
+import type { NewSignal, SignalOutcome } from './workflow-store.ts'
 
-/** Selects messages. All given fields must match. A store may ignore the times and `encryptionKey`: its caller checks them. */
+/** Selects messages. All given fields must match. A store may ignore the times, `step` and `encryptionKey`: its caller checks them. */
 export interface WorkFilter {
   /** Their state. @defaultValue with `ids`, any; otherwise all except `succeeded` and `parked` */
   readonly state?: MessageState | undefined
@@ -29,6 +30,8 @@ export interface WorkFilter {
   readonly handledFrom?: Date | undefined
   /** Succeeded before this time. */
   readonly handledBefore?: Date | undefined
+  /** The name of their current step. */
+  readonly step?: string | undefined
   /** An encryption key that they need. */
   readonly encryptionKey?: string | undefined
 }
@@ -179,6 +182,8 @@ export interface ActionRecord extends ActionNote {
   readonly action: (MessageChange | ServiceChange)['action'] | 'erase'
   /** Present for a rerun, whose `action` is `runNow`. */
   readonly rerunId?: string
+  /** The contract of a signal that an operator has sent. Its `action` is `runNow`. */
+  readonly signal?: string
   /** When it was done. */
   readonly at: Date
   /** The store of the messages. */
@@ -232,6 +237,10 @@ export interface WorkStore {
     filter: WorkFilter,
     by: 'state' | 'group' | 'contract' | 'tenant',
   ): Promise<readonly WorkCount[]>
+  /** The same by current step, without the messages that have none. @defaultValue the caller counts the items of `browse` */
+  countBySteps?(filter: WorkFilter): Promise<readonly WorkCount[]>
+  /** Atomically stores and audits the signal of an operator. @defaultValue unsupported */
+  signal?(signal: NewSignal, note: ActionNote): Promise<SignalOutcome | 'full'>
   /** The groups that have waiting or leased messages. */
   loads(axis: Axis): Promise<readonly GroupLoad[]>
   /** The first unfinished message of each key that has several, or has a blocking dead letter, with their number. */

@@ -73,9 +73,14 @@ export function matches(criteria: Criteria, facts: Facts): boolean {
   const handledAt = facts.state === 'succeeded' ? Number(facts.endedAt) : NaN
   const { id = '', at, keyIds = [], failures = [] } = facts
   const { code, text = '' } = failures.at(-1) ?? {}
-  const values = { ...facts, contract: facts.contractName, tenant: facts.tenantId ?? '' }
+  const values = {
+    ...facts,
+    contract: facts.contractName,
+    tenant: facts.tenantId ?? '',
+    step: facts.step?.name,
+  }
   return (
-    (['state', 'group', 'contract', 'tenant', 'orderingKey', 'why'] as const).every(
+    (['state', 'group', 'contract', 'tenant', 'orderingKey', 'why', 'step'] as const).every(
       (name) => (criteria[name] ?? values[name]) === values[name],
     ) &&
     (ids === undefined || ids.includes(id)) &&

@@ -13,6 +13,8 @@ import { filterOfChange, isNewestFirst, readSituation, reasonOf } from '@litebus
 import type { ServiceContext } from '../options.ts'
 import { explain } from '../overviews.ts'
 import { readPage } from '../pages.ts'
+import { inEachStore } from '../partitions/each-store.ts'
+import { largestCounts } from '../partitions/merge.ts'
 import type { ExplainedMessage, MessageSelection } from '../service-types.ts'
 import type { Page, PageRequest } from '../types.ts'
 import { factsOf, matches } from './criteria.ts'
@@ -29,10 +31,12 @@ function needsScan({
   encryptionKey,
   error,
   why,
+  step,
   payload,
 }: MessageSelection): boolean {
   return (
-    (from ?? before ?? handledFrom ?? handledBefore ?? encryptionKey ?? error ?? why ?? payload) !== undefined
+    (from ?? before ?? handledFrom ?? handledBefore ?? encryptionKey ?? error ?? why ?? step ?? payload) !==
+    undefined
   )
 }
 
@@ -92,14 +96,21 @@ export async function countMessages(
   context: ServiceContext,
   axis: Axis,
   criteria: MessageSelection,
-  by: Parameters<WorkStore['count']>[2],
+  by: Parameters<WorkStore['count']>[2] | 'step',
 ): Promise<readonly WorkCount[]> {
-  if (!needsScan(criteria)) return context.work.count(axis, criteria, by)
+  if (!needsScan(criteria)) {
+    if (by !== 'step') return context.work.count(axis, criteria, by)
+    const counts =
+      axis === 'inbox'
+        ? await inEachStore(context, async ({ store }) => store.work?.countBySteps?.(criteria))
+        : []
+    if (counts.every((one) => one !== undefined)) return largestCounts(counts, 100)
+  }
   const counts = new Map<string, number>()
   for await (const { items: messages } of scan(context, axis, criteria))
-    for (const { state, group, contractName: contract, tenantId: tenant = '' } of messages) {
-      const name = { state, group, contract, tenant }[by]
-      counts.set(name, (counts.get(name) ?? 0) + 1)
+    for (const { state, group, contractName: contract, tenantId: tenant = '', step } of messages) {
+      const name = { state, group, contract, tenant, step: step?.name }[by]
+      if (name !== undefined) counts.set(name, (counts.get(name) ?? 0) + 1)
     }
   return [...counts]
     .map(([name, count]) => ({ name, count }))

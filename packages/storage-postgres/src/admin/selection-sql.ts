@@ -26,6 +26,13 @@ export function waitMsOf(done: string, createdAt: string): string {
   return `greatest(0, date_part('epoch', ${done}.ended_at - greatest(${done}.due_at, ${createdAt})) * 1000 - ${done}.run_ms)::bigint`
 }
 
+/** The name of the current step of a message, or another value about it. Null if it has none. */
+export function currentStepOf({ axis }: AxisNames, value = 'm.step_name'): string {
+  return axis === 'inbox'
+    ? `case when m.step_name is not null and d.seq is null then ${value} end`
+    : 'null::text'
+}
+
 type Alias = 'm' | 'q' | 'd' | 'x'
 
 const states: Readonly<Record<MessageState, readonly [table: Alias, condition: string]>> = {
@@ -106,6 +113,7 @@ export function selectionSql(axis: AxisNames, selection: RowSelection): Selectio
     tenants && among(columns.tenant, tenants),
     groups && hasGroup(groups),
     orderingKeys && among('m.ordering_key', orderingKeys),
+    selection.step !== undefined && among(currentStepOf(axis), [selection.step]),
     failureCode !== undefined && among('x.code', [failureCode]),
     causes &&
       anyOf(

@@ -74,17 +74,34 @@ export function createWorkflowStore(parts: JobParts): WorkflowStore<PostgresTran
   }
 }
 
+/** The expression that stores a signal. */
+export function signalCall(axis: JobParts['axis']): string {
+  return `${axis.fn('signal')}($1::text::uuid, $2::text, $3::text, $4::text, $5::text, $6::text, $7::text::integer, $8::text::bigint)`
+}
+
+/** Its parameters. */
+export function signalValues({
+  jobId,
+  jobName,
+  tenantId = '',
+  id,
+  name,
+  value,
+  limits,
+}: NewSignal): string[] {
+  return [jobId, jobName, tenantId, id, name, value, String(limits.count), String(limits.bytes)]
+}
+
 async function sendSignal(
   { database, axis, binding, ready, wake }: JobParts,
   signal: Promise<NewSignal>,
   transaction: PostgresTransaction | undefined,
 ): Promise<string> {
   const doing = 'send a signal'
-  const call = `${axis.fn('signal')}($1::text::uuid, $2::text, $3::text, $4::text, $5::text, $6::text, $7::text::integer, $8::text::bigint)`
+  const call = signalCall(axis)
   const held = transaction && holdTransaction(transaction, { doing, atOnce: false })
   try {
-    const { jobId, jobName, tenantId = '', id, name, value, limits } = await signal
-    const values = [jobId, jobName, tenantId, id, name, value, String(limits.count), String(limits.bytes)]
+    const values = signalValues(await signal)
     await ready(held?.run)
     if (held !== undefined) return await held.write(...binding.guard([evaluate(call), values], [], 'callers'))
     const [[answer] = []] = await database.transaction(doing, (run) => run(`select ${call}`, values))

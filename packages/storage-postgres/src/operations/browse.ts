@@ -1,4 +1,11 @@
-import { keyParked, type WorkCount, type WorkItem, type WorkStore, type Timing } from '@litebus/core/adapter'
+import {
+  keyParked,
+  type CurrentStep,
+  type WorkCount,
+  type WorkItem,
+  type WorkStore,
+  type Timing,
+} from '@litebus/core/adapter'
 import { defaultGroup, selectionOfWork } from '@litebus/core/internal'
 import { milliseconds } from '../admin/query.ts'
 import type { Row, Run } from '../database/database.ts'
@@ -7,7 +14,7 @@ import { blockingLetters } from '../schema/current/function-parts.ts'
 import { lineOrder, place, tenantOfRow } from '../schema/current/line.ts'
 import { literal, type AxisNames, type Names } from '../schema/names.ts'
 import { listedOf, summaryColumns } from './messages.ts'
-import { isBacklog, isHeld, joinsOf, selectionSql, waitMsOf } from '../admin/selection-sql.ts'
+import { currentStepOf, isBacklog, isHeld, joinsOf, selectionSql, waitMsOf } from '../admin/selection-sql.ts'
 import { keyOfMessage, keyOfOutcome } from '../admin/encrypted-sql.ts'
 
 /** Rows that `front` examines in each line, among the oldest, and behind dead letters. */
@@ -28,7 +35,18 @@ export function createBrowsing(
   read: Run,
   aggregate: Run,
   names: Names,
-): Pick<WorkStore, 'browse' | 'count' | 'loads' | 'heldKeys' | 'front'> {
+): Pick<WorkStore, 'browse' | 'count' | 'countBySteps' | 'loads' | 'heldKeys' | 'front'> {
+  const countBy = async (
+    column: string,
+    { rows, values }: ReturnType<typeof selectionSql>,
+  ): Promise<WorkCount[]> => {
+    const counts = await aggregate(
+      `with c as materialized (select ${column} as name, count(*) as n ${rows} group by 1)
+      select c.name, c.n::text from c where c.name is not null order by c.n desc, c.name limit 100`,
+      values,
+    )
+    return counts.map(([name, count]) => ({ name: String(name), count: Number(count) }))
+  }
   return {
     async browse(axis, filter, { limit, after }) {
       const { rows, seq, values, bind } = selectionSql(names[axis], selectionOfWork(filter))
@@ -39,17 +57,12 @@ export function createBrowsing(
       return found.map((one) => ({ item: one.item, position: [one.seq] }))
     },
     async count(axis, filter, by) {
-      const { rows, columns, values } = selectionSql(names[axis], selectionOfWork(filter))
-      const counts = await aggregate(
-        `with c as materialized (select ${columns[by]} as name, count(*) as n ${rows} group by 1)
-        select c.name, c.n::text from c order by c.n desc, c.name limit 100`,
-        values,
-      )
-      return counts.map(([name, count]) => ({
-        name: by === 'group' && name === '' ? defaultGroup : String(name),
-        count: Number(count),
-      }))
+      const sql = selectionSql(names[axis], selectionOfWork(filter))
+      const counts = await countBy(sql.columns[by], sql)
+      return counts.map((one) => (by === 'group' && one.name === '' ? { ...one, name: defaultGroup } : one))
     },
+    countBySteps: (filter) =>
+      countBy(currentStepOf(names.inbox), selectionSql(names.inbox, selectionOfWork(filter))),
     async loads(axis) {
       const { queue, message } = names[axis]
       const rows = await aggregate(
@@ -133,8 +146,11 @@ async function readItems(
     order,
   }: { readonly chosen: string; readonly values: readonly unknown[]; readonly order: string },
 ): Promise<readonly { item: WorkItem; seq: string; count: number; lane: string }[]> {
+  const stepColumns = ['m.step_name', 'm.step_activity', milliseconds('m.step_until')].map((value) =>
+    currentStepOf(names, value),
+  )
   const summary = (seq: string): string =>
-    `(select to_json(array[${summaryColumns}])::text from ${joinsOf(names)} where m.seq = ${seq})`
+    `(select to_json(array[${stepColumns.join(', ')}, ${summaryColumns}])::text from ${joinsOf(names)} where m.seq = ${seq})`
   const rows = await read(
     `with c as materialized (${chosen})
     select c.seq::text, c.n::text, q.lane, q.owner, q.ready_ms, q.is_set_aside::text,
@@ -150,7 +166,19 @@ async function readItems(
     order by ${order}`,
     values,
   )
-  const parse = (text: string): WorkItem['message'] => listedOf(names, JSON.parse(text) as Row).item
+  const parse = (text: string): WorkItem['message'] => {
+    const [name, activity, until, ...row] = JSON.parse(text) as Row
+    const { item } = listedOf(names, row)
+    if (name == null) return item
+    return {
+      ...item,
+      step: {
+        name,
+        activity: activity as CurrentStep['activity'],
+        ...(until != null && { until: new Date(Number(until)) }),
+      },
+    }
+  }
   return rows.map(
     ([
       seq,

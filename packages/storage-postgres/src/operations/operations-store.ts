@@ -26,6 +26,7 @@ import { createHistory } from './history.ts'
 import { readKeyUses } from './key-uses.ts'
 import { createReruns } from './reruns.ts'
 import { createPayloadScan } from './scan-payloads.ts'
+import { createAuditedSignals } from './signals.ts'
 import { readVersionUses, versionOfTimer } from './version-uses.ts'
 
 /** Creates the queries of operators. `migrated` rejects while the schema is not up to date. */
@@ -54,6 +55,7 @@ export function createOperationsStore(
     work: {
       ...createBrowsing(read, readWith({ enable_sort: 'off' }), names),
       ...createActions(read, write, names),
+      ...createAuditedSignals(write, names),
       ...createActionLists(read, names),
       ...createErasure({ names, watch, read: readWith({ enable_seqscan: 'off' }), write }),
       ...createHistory(read, write, names),

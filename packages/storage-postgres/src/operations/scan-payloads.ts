@@ -3,7 +3,7 @@ import { selectionOfWork } from '@litebus/core/internal'
 import { milliseconds } from '../admin/query.ts'
 import { selectionSql } from '../admin/selection-sql.ts'
 import type { Run } from '../database/database.ts'
-import type { Names } from '../schema/names.ts'
+import type { AxisNames, Names } from '../schema/names.ts'
 
 /** What one statement reads at most, however few rows it selects. */
 const stretch = { rows: '20000', bytes: String(16 * 2 ** 20) }
@@ -11,6 +11,13 @@ const stretch = { rows: '20000', bytes: String(16 * 2 ** 20) }
 /** Creates the scan behind a payload search. The server passes over the JSON bodies that cannot contain the text. */
 export function createPayloadScan(read: Run, names: Names): NonNullable<WorkStore['scanPayloads']> {
   return async (axis, filter, text, { limit, after }) => {
+    if (
+      filter.state === 'succeeded' &&
+      filter.handledFrom &&
+      after &&
+      !(await hasEarlier(read, names[axis], filter.handledFrom, after[0]))
+    )
+      return []
     const { joins, condition, seq, values, bind } = selectionSql(names[axis], selectionOfWork(filter))
     const [beyond, direction] = filter.state === 'succeeded' ? ['<', 'desc'] : ['>', 'asc']
     const isIndexed = (filter.ids ?? filter.orderingKey) !== undefined
@@ -52,4 +59,21 @@ export function createPayloadScan(read: Run, names: Names): NonNullable<WorkStor
       },
     }))
   }
+}
+
+/** Whether a row before a position has succeeded since a time. Of those that have, the first to end is usually such a row. */
+async function hasEarlier(
+  read: Run,
+  { done }: AxisNames,
+  since: Date,
+  seq: string | undefined,
+): Promise<boolean> {
+  // Selections round the times of rows to milliseconds.
+  const inIndex = (condition: string): string => `(select null from ${done} d
+    where ${condition} and d.ended_at >= $1::timestamptz - interval '1 ms' and d.seq + 0 < $2::bigint order by d.ended_at limit 1)`
+  const rows = await read(`${inIndex('not d.payload_deleted')} union all ${inIndex('d.payload_deleted')}`, [
+    since.toISOString(),
+    seq,
+  ])
+  return rows.length > 0
 }

@@ -15,6 +15,7 @@ import {
   standstillMs,
   type Situation,
 } from './situation.ts'
+import { stepWaitOf } from './step-waits.ts'
 
 /** Why a message has not succeeded yet. */
 export interface WaitReason {
@@ -153,6 +154,14 @@ export async function reasonOf(item: WorkItem, situation: Situation): Promise<Wa
       ...(situation.now - message.createdAt.getTime() > overdueMs && { remedy: hold.remedy }),
     }
   if (isDue) return readyReason(item, able, situation.now)
+  const wait = stepWaitOf(message)
+  if (message.step !== undefined && wait !== undefined) {
+    const { name, until } = message.step
+    return {
+      code: 'delayed',
+      text: `Its step "${name}" ${wait}${until ? ` until ${until.toISOString()}` : ''}.`,
+    }
+  }
   return state === 'retryScheduled'
     ? { code: 'retry', text: `Its last attempt failed. The next one is due at ${dueAt.toISOString()}.` }
     : {

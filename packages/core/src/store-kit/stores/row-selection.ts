@@ -8,7 +8,7 @@ export interface RowSelection
   extends
     DeadLetterSearch,
     Pick<MessageFilter, 'states' | 'failureCode' | 'createdFrom' | 'createdBefore'>,
-    Pick<WorkFilter, 'encryptionKey' | 'handledFrom' | 'handledBefore'> {}
+    Pick<WorkFilter, 'step' | 'encryptionKey' | 'handledFrom' | 'handledBefore'> {}
 
 const listOf = (value: string | undefined): string[] | undefined =>
   value === undefined ? undefined : [value]

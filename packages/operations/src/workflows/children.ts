@@ -1,0 +1,82 @@
+/* The child jobs of steps, for display. */
+import type { JobRecord, MessageSummary, StepRecord } from '@litebus/core/adapter'
+import { keepsWorkflowWaiting, readJobs, type ChildEnds } from '@litebus/core/internal'
+import type { Context } from '../options.ts'
+
+const maxListed = { perStep: 10, inAll: 200 }
+
+/** The children of one step. */
+export interface Children {
+  readonly unfinished: readonly string[]
+  /** How many have ended without a result, in words. Empty if none has. */
+  readonly losses: string
+  readonly listed: readonly MessageSummary[]
+}
+
+interface Child {
+  readonly id: string
+  readonly state: string
+}
+
+/** The latest steps are the first to have their children listed. */
+export async function readChildren(
+  context: Context,
+  steps: readonly StepRecord[],
+): Promise<ReadonlyMap<StepRecord, Children>> {
+  const parents = steps.filter(({ children }) => children !== undefined)
+  const { jobs } = context.storage.inbox
+  const open = parents.flatMap(({ endedAt, children = [] }) => (endedAt === undefined ? children : []))
+  const rows = jobs && (await readJobs(jobs, open))
+  const families = await Promise.all(
+    parents.map(async (step) => {
+      const all = await childrenOf(context, step, rows)
+      const rank = ({ state }: Child): number => ['unfinished', 'succeeded'].indexOf(state)
+      return { step, all, first: all.toSorted((a, b) => rank(a) - rank(b)).slice(0, maxListed.perStep) }
+    }),
+  )
+  const ids = families.flatMap(({ first }) => first.map(({ id }) => id)).slice(-maxListed.inAll)
+  const items =
+    ids.length === 0 ? [] : await context.store.work?.browse('inbox', { ids }, { limit: ids.length })
+  const messages = new Map(items?.map(({ item: { message } }) => [message.id, message]))
+  return new Map(
+    families.map(({ step, all, first }) => [
+      step,
+      {
+        unfinished: all.filter(({ state }) => state === 'unfinished').map(({ id }) => id),
+        losses:
+          lossesOf(all) ||
+          (step.hasFailures === true && step.endedAt !== undefined ? 'not all child jobs have a result' : ''),
+        listed: first.flatMap(({ id }) => messages.get(id) ?? []),
+      },
+    ]),
+  )
+}
+
+/** A step that has ended shows what its workflow was told. That is unknown without the encryption key. */
+async function childrenOf(
+  { cipher }: Context,
+  { children = [], value = '{}' }: StepRecord,
+  rows: ReadonlyMap<string, JobRecord | undefined> | undefined,
+): Promise<Child[]> {
+  const { ends } = JSON.parse(
+    await cipher.decryptText('step', value, 'brief').catch(() => '{}'),
+  ) as Partial<ChildEnds>
+  return children.map((id, index) => {
+    const [row, end] = [rows?.get(id), ends?.[index]]
+    if (row === undefined) return { id, state: end && 'state' in end ? end.state : 'succeeded' }
+    return {
+      id: row.id,
+      state: keepsWorkflowWaiting(row) ? 'unfinished' : row.state === 'parked' ? 'failed' : row.state,
+    }
+  })
+}
+
+function lossesOf(all: readonly Child[]): string {
+  const words = { failed: 'failed', cancelled: 'cancelled', noResult: 'without a result', unknown: 'purged' }
+  return Object.entries(words)
+    .flatMap(([wanted, word]) => {
+      const { length } = all.filter(({ state }) => state === wanted)
+      return length === 0 ? [] : `${String(length)} of ${String(all.length)} child jobs ${word}`
+    })
+    .join(', ')
+}

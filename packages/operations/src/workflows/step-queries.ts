@@ -1,0 +1,80 @@
+import { InvalidOperationError } from '@litebus/core'
+import { isUuid, type StepRecord, type WorkCount } from '@litebus/core/adapter'
+import { keyIdOf, type ChildEnds } from '@litebus/core/internal'
+import { readRequest } from '../arguments.ts'
+import { operationsOf } from '../operations.ts'
+import { readOptions, type Context, type OperationsOptions } from '../options.ts'
+import { covering } from '../partitions/coverage.ts'
+import { countMessages } from '../selection/select-messages.ts'
+import type { MessageSelection } from '../service-types.ts'
+
+/** Queries about the steps of workflows. */
+export interface StepQueries {
+  /** The 100 largest counts of the selected messages by their current step. Those without one are left out. */
+  counts(selection?: MessageSelection): Promise<readonly WorkCount[]>
+  /**
+   * What the steps of a message have stored: a value, an error, a signal or the outcomes of children. This is payload.
+   *
+   * @throws InvalidOperationError with `hideErrorTexts`.
+   */
+  values(id: string): Promise<readonly { readonly step: string; readonly text: string }[]>
+}
+
+/**
+ * Creates them for one service.
+ *
+ * @throws OptionsError naming every fault.
+ */
+export function createStepQueries(options: OperationsOptions): StepQueries {
+  const queries = covering(readOptions(options), (context) => ({
+    ...operationsOf(context),
+    ...queriesOf(context),
+  }))
+  return { counts: (selection) => queries.counts(selection), values: (id) => queries.values(id) }
+}
+
+function queriesOf(context: Context): StepQueries {
+  const {
+    storage,
+    store: { work },
+    cipher,
+    hideErrorTexts,
+  } = context
+  return {
+    async counts(selection = {}) {
+      const { axis, ...filter } = readRequest('selection', selection)
+      return work ? countMessages({ ...context, work, contracts: [] }, axis, filter, 'step') : []
+    },
+    async values(given) {
+      if (hideErrorTexts === true)
+        throw new InvalidOperationError(
+          'expected the permission for payloads to read the values of steps, found hideErrorTexts',
+        )
+      const id = readRequest('message', { axis: 'inbox', id: given }).id.toLowerCase()
+      const steps = (isUuid(id) ? await storage.inbox.steps?.read(id) : undefined) ?? []
+      const textOf = (step: StepRecord, value: string): Promise<string> =>
+        cipher.decryptText('step', value, 'brief').then(
+          (text) => unwrap(step, text),
+          () => `[encrypted with key ${String(keyIdOf(value))}]`,
+        )
+      return Promise.all(
+        steps
+          .filter(({ value }) => value)
+          .map(async (step) => ({ step: step.name, text: await textOf(step, String(step.value)) })),
+      )
+    },
+  }
+}
+
+/** Results are not parsed, which would round large numbers. */
+function unwrap({ signals, children }: StepRecord, text: string): string {
+  if (signals) return Buffer.from((JSON.parse(text) as { body: string }).body, 'base64').toString()
+  if (children === undefined) return text
+  const outcomes = (JSON.parse(text) as ChildEnds).ends.map((end, index) => {
+    const id = String(children[index])
+    return end && 'text' in end
+      ? `{"id":"${id}","result":${end.text || 'null'}}`
+      : JSON.stringify({ id, ...end })
+  })
+  return `[${outcomes.join()}]`
+}
