@@ -237,6 +237,7 @@ function paced(command: Command): Command {
         `maximum messages per second, ${String(paceDefaults.ratePerSecond)} by default`,
       ),
     )
+    .option('--alone', 'take no parents or child jobs along, and include children whose parent has gone on')
     .addOption(
       atLeast(
         1,

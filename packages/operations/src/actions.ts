@@ -2,6 +2,8 @@ import { ArgumentError, InvalidOperationError, uuidV7 } from '@litebus/core'
 import type { ListPosition, MessageChange, ServiceChange } from '@litebus/core/adapter'
 import { canHandle, readSituation, scheduleDigest } from '@litebus/core/internal'
 import { checkCorrection } from './correction.ts'
+import { falloutOf, relativesOf } from './families/fallout.ts'
+import { noteOnSteps } from './families/notes.ts'
 import type { ServiceContext } from './options.ts'
 import { filtersOf } from './selection/select-messages.ts'
 import { readRequest } from './arguments.ts'
@@ -69,10 +71,12 @@ export function createActions(
     if (count === 0 && plan.service !== undefined && (await work.preview(plan.service)) === 0)
       throw notFound(subject)
     const hasEffect = count > 0 || plan.service !== undefined
+    const { descendants, notes: ofFamilies } = await falloutOf(context, plan.messages)
     const notes = [
       hasEffect ? consequences[request.action] : undefined,
       plan.note,
       ...(plan.warnings ?? []),
+      ...ofFamilies,
     ].filter((note) => note !== undefined)
     // These two could otherwise do what the guard forbids a redrive.
     const refusal =
@@ -82,6 +86,7 @@ export function createActions(
     return {
       ...plan,
       subject,
+      descendants,
       notes,
       refusal,
       countedAt,
@@ -90,16 +95,26 @@ export function createActions(
   }
   return {
     async preview(action) {
-      const { count, countedAt, notes, refusal } = await prepare(action)
+      const { count, countedAt, descendants, notes, refusal } = await prepare(action)
       return {
         count,
+        ...relativesOf([...descendants.values()]),
         countedAt,
         notes: refusal === undefined ? notes : [...notes, `It would be refused: ${refusal}.`],
       }
     },
     async act(action, approval) {
       const { actor, reason, limit, storedBy } = readRequest('approval', approval)
-      const { service, messages, subject, notes, refusal, count: matching, countedAt } = await prepare(action)
+      const {
+        service,
+        messages,
+        subject,
+        descendants,
+        notes,
+        refusal,
+        count: matching,
+        countedAt,
+      } = await prepare(action)
       if (refusal !== undefined) throw new InvalidOperationError(`${refusal}. Nothing was changed`)
       const note = { actor, reason, subject, actionId: uuidV7() }
       const hasChanged = service !== undefined && (await work.changeService(service, note))
@@ -110,10 +125,11 @@ export function createActions(
       // Without a bound, an action could follow a flood of new messages for ever.
       const most = limit ?? matching
       let count = 0
+      const ended: (readonly string[])[] = []
       for (const change of messages)
         for (let after: ListPosition | undefined; count < most;) {
           const { ids, next } = await work.changeMessages(
-            { ...change, storedBy: storedBy ?? countedAt },
+            { ...change, descendants, storedBy: storedBy ?? countedAt },
             note,
             {
               limit: Math.min(portion, most - count),
@@ -121,10 +137,11 @@ export function createActions(
             },
           )
           count += ids.length
+          ended.push(ids.flatMap((id) => descendants.get(id) ?? []))
           if (next === undefined) break
           after = next
         }
-      return { count, notes }
+      return { count, ...relativesOf(ended), notes }
     },
   }
 }
@@ -136,15 +153,16 @@ async function planOf(context: ServiceContext, request: Action): Promise<Plan> {
       const id = request.id.toLowerCase()
       const { body, note } = await checkCorrection(context, { axis, id }, request.body)
       const steps = (await context.storage[axis].steps?.read(id)) ?? []
-      const { length } = steps.filter(({ endedAt }) => endedAt !== undefined)
+      const finished = steps.filter(({ endedAt }) => endedAt !== undefined)
+      const { length } = finished
       const repeats =
         steps.findLast(({ kind }) => kind !== 'correction')?.writer === 'workflow'
-          ? `Finished steps that stay as they are: ${String(length)}. Their effects, values and signals belong to the former payload.`
+          ? `Finished steps that stay as they are: ${String(length)}. Their effects, values and signals belong to the former payload. To repeat some, then rerun it from a step (--from-step).`
           : `Finished steps that run again: ${String(length)}. Each gets a new stepId, so undo their effects first.`
       return {
         messages: [{ action, axis, filter: { ids: [id] }, body }],
         note,
-        warnings: length > 0 ? [repeats] : [],
+        warnings: length > 0 ? [repeats, ...noteOnSteps('Those steps', finished)] : [],
       }
     }
     case 'moveTimer':

@@ -2,6 +2,7 @@ import { InvalidOperationError } from '@litebus/core'
 import { defaultGroup, describePause, pauseOf } from '@litebus/core/internal'
 import { createRedrive, storePlace, type Redrive, type RedrivePlan } from '@litebus/redrive'
 import { axes } from './arguments.ts'
+import { withFamilies } from './families/redrive.ts'
 import type { Context } from './options.ts'
 import type { Operations } from './types.ts'
 import { instanceUsers } from './workers.ts'
@@ -20,7 +21,10 @@ export function createDeadLetters(context: Context): Pick<Operations, 'deadLette
       storePlace({ store: storage[axis], ...(principal === undefined ? {} : { principal }) }),
     )
     return createRedrive({
-      places: [...stores, ...places],
+      places: [
+        ...stores.map((place) => (place.name === 'inbox' ? withFamilies(context, place) : place)),
+        ...places,
+      ],
       credentials: { application },
       audit,
       logger,

@@ -1,7 +1,16 @@
 import { ArgumentError, InvalidOperationError, uuidV7 } from '@litebus/core'
-import type { ActionNote, Erasure, ErasureCounts, ErasureTrail, WorkStore } from '@litebus/core/adapter'
+import type {
+  ActionNote,
+  Erasure,
+  ErasureCounts,
+  ErasureTrail,
+  TracedErasure,
+  WorkStore,
+} from '@litebus/core/adapter'
 import { erasedSaga, erases, type ErasureKind } from '@litebus/core/internal'
 import { readRequest } from './arguments.ts'
+import { erasedFamilies, type ErasedFamilies } from './families/erasure.ts'
+import type { Context } from './options.ts'
 import { subjectOf } from './subject.ts'
 import type { Operations } from './types.ts'
 
@@ -17,7 +26,7 @@ export interface ErasureResult {
   readonly followUps?: ErasureCounts
   /** Outbox messages on the trail that the same selection may not find at their receivers. Erase them there by `ids`. */
   readonly published?: readonly string[]
-  /** Where content may remain without being counted. */
+  /** Where content may remain without being counted, and what follows for parents and child jobs. */
   readonly warnings?: readonly string[]
 }
 
@@ -40,16 +49,26 @@ const maxNamedSagas = 20
 
 /** Creates the erasure. */
 export function createErasure(
-  work: WorkStore,
+  context: Context & { readonly work: WorkStore },
   operations: Pick<Operations, 'redriveRefusal'>,
 ): ErasureOperations {
+  const { work } = context
   return {
     async previewErasure(given) {
       const erasure = readErasure(given)
       const trail = await traceFor(work, erasure)
-      const { selected, followUps } = await survey(work, erasure, trail)
-      const erased = only(selected, (kind) => erases(erasure, kind))
-      return resultOf(work, erasure, trail, { erased, left: sum(selected, erased, -1), followUps })
+      const { children, copies, warnings } = await erasedFamilies(context, erasure, trail?.ids)
+      const { selected, followUps } = await survey(work, { ...erasure, children }, trail)
+      const erased = withCopies(
+        only(selected, (kind) => erases(erasure, kind)),
+        copies.filter(({ erase }) => erase),
+      )
+      return resultOf(work, erasure, trail, {
+        erased,
+        left: sum(withCopies(selected, copies), erased, -1),
+        followUps,
+        warnings,
+      })
     },
     async erase(given, approval) {
       const erasure = readErasure(given)
@@ -58,10 +77,12 @@ export function createErasure(
       if (refusal !== undefined) throw new InvalidOperationError(`${refusal}. Nothing was changed`)
       const before = await traceFor(work, erasure)
       const note = { actor, reason, subject: subjectOf(erasure), actionId: uuidV7() }
-      const erased = await work.erase({ ...erasure, trail: before?.ids }, note)
+      const { children, copies, warnings } = await erasedFamilies(context, erasure, before?.ids)
+      let erased = await work.erase({ ...erasure, children, trail: before?.ids }, note)
+      for (const one of copies) if ((await one.erase?.()) === true) erased = withCopies(erased, [one])
       // Handlers may have sent follow-ups meanwhile.
       const after = await trace(work, erasure)
-      const { selected, followUps } = await survey(work, erasure, after)
+      const { selected, followUps } = await survey(work, { ...erasure, children }, after)
       // An erased message no longer shows whether it had the key.
       const published = [
         ...(before?.published ?? []),
@@ -69,7 +90,11 @@ export function createErasure(
       ]
       return resultOf(work, erasure, before && after && { ...after, published }, {
         erased,
-        left: withoutRemnants(selected),
+        left: withCopies(
+          withoutRemnants(selected),
+          (await erasedFamilies(context, erasure, after?.ids)).copies,
+        ),
+        warnings,
         followUps,
       })
     },
@@ -102,7 +127,7 @@ async function traceFor(work: WorkStore, erasure: Erasure): Promise<ErasureTrail
 /** Counts what an erasure selects, and what only its trail leads to. */
 async function survey(
   work: WorkStore,
-  erasure: Erasure,
+  erasure: TracedErasure,
   trail: ErasureTrail | undefined,
 ): Promise<Record<'selected' | 'followUps', ErasureCounts>> {
   if (trail === undefined || !hasTrail(erasure))
@@ -142,6 +167,10 @@ function withoutRemnants(counts: ErasureCounts): ErasureCounts {
   return only(counts, (kind) => kind !== 'remnants')
 }
 
+function withCopies(counts: ErasureCounts, copies: ErasedFamilies['copies']): ErasureCounts {
+  return sum(counts, { copiedResults: copies.reduce((all, { count }) => all + count, 0) })
+}
+
 function isEmpty(counts: ErasureCounts): boolean {
   return Object.keys(counts).length === 0
 }
@@ -174,12 +203,18 @@ async function resultOf(
   work: WorkStore,
   erasure: Erasure,
   trail: ErasureTrail | undefined,
-  { erased, left, followUps }: Record<'erased' | 'left' | 'followUps', ErasureCounts>,
+  {
+    erased,
+    left,
+    followUps,
+    warnings: ofFamilies,
+  }: Record<'erased' | 'left' | 'followUps', ErasureCounts> & Pick<ErasedFamilies, 'warnings'>,
 ): Promise<ErasureResult> {
   const remaining = sum(left, followUps)
   const sampled = (await work.sampledColumns?.()) ?? []
   const shared = await sharedSagas(work, erasure, trail?.ids)
   const warnings = [
+    ...ofFamilies,
     shared.length > 0 &&
       `The selection has changed sagas that it did not start. Check their states, and erase them by key if necessary: ${shared.join(', ')}.`,
     trail === undefined &&

@@ -67,7 +67,7 @@ function serviceOperationsOf(
     ...operations,
     ...createActions(context, operations),
     ...createErasure(
-      work,
+      { ...(context.partitioned?.with({ only: undefined }) ?? context), work },
       context.partitioned ? createDeadLetters(context.partitioned.with({ only: undefined })) : operations,
     ),
     ...createReplayOperations(context),

@@ -113,6 +113,8 @@ export interface ActionApproval {
 export interface ActionResult {
   /** The number of messages. A timer, a saga or a run of a schedule counts as one. */
   readonly count: number
+  /** The child jobs that change with them; absent if there are none. */
+  readonly relatives?: number
   /** Consequences that the operator should know. */
   readonly notes: readonly string[]
 }

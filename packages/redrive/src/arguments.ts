@@ -26,6 +26,8 @@ export interface RedriveRequest extends DeadLetterFilter {
   readonly forPurge?: boolean
   /** A message that was already redriven this many times is left in place. @defaultValue 3 */
   readonly maxRedrives?: number
+  /** Takes no parents or child jobs along, and includes children whose failure a workflow has acted on. @defaultValue false */
+  readonly alone?: boolean
 }
 
 /** Stages, rate and stop conditions of a redrive. */
@@ -84,6 +86,7 @@ const requestShape: OptionShape<RedriveRequest> = {
   limit: optional.integer(10_000, limitRange),
   maxCount: optional.integer(undefined, { min: 1, max: Number.MAX_SAFE_INTEGER }),
   forPurge: optional.kind('boolean?', false),
+  alone: optional.kind('boolean?', false),
   maxRedrives: optional.integer(3, { min: 1, max: 1_000_000 }),
 }
 

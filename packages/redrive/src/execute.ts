@@ -1,12 +1,13 @@
 import type { Clock } from '@litebus/core'
 import { sleep } from '@litebus/core/adapter'
 import type { ApprovedGroup } from './approved.ts'
-import type { RedrivePace } from './arguments.ts'
-import { auditOutcomes, moveBatch, type BatchParts, type MovedLetter } from './batch.ts'
+import type { RedrivePace, RedriveRequest } from './arguments.ts'
+import { auditOutcomes, type BatchParts, type MovedLetter } from './batch.ts'
 import type { DeadLetter } from './dead-letter.ts'
 import { maxBatch } from './guard.ts'
 import { KeyOrder } from './key-order.ts'
 import { presentLetters } from './plan.ts'
+import { familyMover } from './relatives.ts'
 
 /** The result of redriving one group. */
 export interface GroupReport {
@@ -20,6 +21,8 @@ export interface GroupReport {
   readonly absorbed: number
   /** Moved messages that were handled successfully, as far as a store shows it. */
   readonly completed: number
+  /** Moved jobs that have got further in their steps, but are unfinished; absent if there are none. */
+  readonly advanced?: number
   /** Moved messages that failed again. */
   readonly failedAgain: number
   /** Dead letters that could not be moved, counted by failure code. */
@@ -30,6 +33,7 @@ export interface GroupReport {
 
 /** Dependencies for redriving the groups of one place. */
 export interface StageParts extends BatchParts {
+  readonly request: RedriveRequest
   readonly pace: Required<RedrivePace>
   /** Shared by all groups: the limit is that of the whole redrive. */
   readonly limiter: RateLimiter
@@ -79,7 +83,14 @@ export async function redriveGroups(
   const order = new KeyOrder(
     presentLetters(parts.open, parts.history).filter((letter) => approved.has(letter)),
   )
-  const runs = new Map(groups.map((group) => [group, redriveGroup(group, { ...parts, order, all })]))
+  const moveBatch = familyMover(parts, async (batch) => {
+    await parts.limiter.take(batch.length, parts.signal)
+    parts.signal?.throwIfAborted()
+    parts.guard(batch)
+  })
+  const runs = new Map(
+    groups.map((group) => [group, redriveGroup(group, { ...parts, order, all, moveBatch })]),
+  )
   const reports: GroupReport[] = []
   while (runs.size > 0) {
     for (const [group, run] of runs) {
@@ -96,14 +107,23 @@ export async function redriveGroups(
 /** Redrives one group in stages; stops if more than `maxFailures` messages fail again. Yields to let other groups run. */
 async function* redriveGroup(
   { groupId, letters, missing }: ApprovedGroup,
-  { order, all, ...parts }: StageParts & { readonly order: KeyOrder; readonly all: readonly DeadLetter[] },
+  {
+    order,
+    all,
+    moveBatch,
+    ...parts
+  }: StageParts & {
+    readonly order: KeyOrder
+    readonly all: readonly DeadLetter[]
+    readonly moveBatch: ReturnType<typeof familyMover>
+  },
 ): AsyncGenerator<void, GroupReport, undefined> {
-  const { pace, open, clock, redriveId, target, limiter, guard, onProgress } = parts
+  const { pace, open, clock, redriveId, target, onProgress } = parts
   const move = { redriveId, ...(target === undefined ? {} : { target }) }
   const since = new Date(clock.now())
   const moved: MovedLetter[] = []
   const kept: Record<string, number> = missing === 0 ? {} : { GONE_MEANWHILE: missing }
-  const watched = { completed: 0, failedAgain: 0 }
+  const watched = { completed: 0, advanced: 0, failedAgain: 0 }
   /** Moved messages without an outcome yet; only these are polled again. */
   let pending: readonly DeadLetter[] = []
   /** How many of `pending` are known to be waiting for a handler. */
@@ -114,19 +134,23 @@ async function* redriveGroup(
     moved: moved.length,
     absorbed: moved.filter(({ result }) => result.kind === 'absorbed').length,
     completed: watched.completed,
+    ...(watched.advanced > 0 && { advanced: watched.advanced }),
     failedAgain: watched.failedAgain,
     kept: { ...kept },
     ...(stoppedBecause === undefined ? {} : { stoppedBecause }),
   })
-  const watch = async (): Promise<void> => {
+  const watch = async (isLastLook = false): Promise<void> => {
     const left: DeadLetter[] = []
     waiting = 0
     for (let start = 0; start < pending.length; start += lookAt) {
       const asked = pending.slice(start, start + lookAt)
+      // Read first, so that a failure in between is not taken for a wait.
+      const advanced = await open.relatives?.advanced(asked, isLastLook)
       const states = await open.aftermath(asked, since, move)
       await auditOutcomes(asked, states, parts).catch(parts.onUnaudited)
       asked.forEach((letter, slot) => {
-        const state = states[slot] ?? 'untold'
+        const told = states[slot] ?? 'untold'
+        const state = told === 'pending' && advanced?.has(letter.messageId) === true ? 'advanced' : told
         if (state === 'pending') waiting += 1
         if (state === 'pending' || state === 'untold') left.push(letter)
         else watched[state] += 1
@@ -155,11 +179,8 @@ async function* redriveGroup(
       ...all.filter((letter) => order.isWaiting(letter) && !ready.has(letter)),
     ])
     const batch = [...ready].slice(0, Math.min(most, loaded ?? most))
-    await limiter.take(batch.length, parts.signal)
-    parts.signal?.throwIfAborted()
-    guard(batch)
     const fresh: DeadLetter[] = []
-    for (const one of await moveBatch(batch, parts)) {
+    for (const one of await moveBatch(batch)) {
       order.release(one.letter)
       if (one.result.kind === 'kept') {
         const { code } = one.result.failure
@@ -201,7 +222,7 @@ async function* redriveGroup(
     while (pending.length > 0 && failed() === undefined && clock.monotonic() < deadlineMs) {
       parts.signal?.throwIfAborted()
       await sleep(clock, pollMs)
-      await watch()
+      await watch(clock.monotonic() >= deadlineMs)
     }
     const reason = failed()
     if (reason !== undefined) return report(reason)

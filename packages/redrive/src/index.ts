@@ -13,7 +13,14 @@ export { type GroupReport } from './execute.ts'
 export { type DeadLetterGroup } from './groups.ts'
 export { type Approval, type Credentials } from './guard.ts'
 export { memoryAudit } from './memory-audit.ts'
-export { type Aftermath, type DeadLetterPlace, type Move, type MoveResult, type OpenPlace } from './place.ts'
+export {
+  type Aftermath,
+  type DeadLetterPlace,
+  type Move,
+  type MoveResult,
+  type OpenPlace,
+  type Relatives,
+} from './place.ts'
 export { type PlannedGroup, type RedrivePlan, type RefusedLetter } from './plan.ts'
 export { createRedrive } from './redrive.ts'
 export {

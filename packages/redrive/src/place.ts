@@ -1,4 +1,5 @@
 import type { Failure } from '@litebus/core'
+import type { RedriveRequest } from './arguments.ts'
 import type { DeadLetter, DeadLetterFilter } from './dead-letter.ts'
 import type { DeadLetterGroup } from './groups.ts'
 
@@ -19,6 +20,25 @@ export interface Move {
   readonly redriveId: string
   /** Where they go. @defaultValue where they came from */
   readonly target?: string
+}
+
+/** What a place knows about the parents, child jobs and steps of its dead letters. */
+export interface Relatives {
+  /** The reasons why some may be redriven only with `alone`, by message id. */
+  refusals(letters: readonly DeadLetter[]): Promise<ReadonlyMap<string, string>>
+  /** Counts the other messages that a request changes, and explains its consequences. */
+  describe(
+    letters: readonly DeadLetter[],
+    request: RedriveRequest,
+  ): Promise<{ readonly count: number; readonly notes: readonly string[] }>
+  /** Calls `move` with these dead letters and those that return with them, in the order in which they have to move. */
+  along(
+    letters: readonly DeadLetter[],
+    request: RedriveRequest,
+    move: (all: readonly DeadLetter[]) => Promise<void>,
+  ): Promise<void>
+  /** The ids of the redriven jobs that have got further, though they are unfinished. `isLastLook` is true when a stage times out. */
+  advanced(letters: readonly DeadLetter[], isLastLook: boolean): Promise<ReadonlySet<string>>
 }
 
 /** A place opened for reading. The dead letters that it returned are held until it is closed. */
@@ -62,6 +82,8 @@ export interface OpenPlace {
   lacksConsumer?(target: string): Promise<boolean>
   /** Those of the given letter ids that are known to have left the place. */
   removedOf?(letterIds: readonly string[]): Promise<readonly string[]>
+  /** Present for the inbox in `@litebus/operations`. */
+  readonly relatives?: Relatives
   /** Releases the held dead letters. */
   close(): Promise<void>
 }

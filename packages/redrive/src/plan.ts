@@ -30,6 +30,8 @@ export interface RedrivePlan {
   readonly groups: readonly PlannedGroup[]
   /** How many letters would move. */
   readonly count: number
+  /** Parents and child jobs that change with them; absent if there are none. */
+  readonly relatives?: number
   /** Dead letters that match the filter but would not move; at most the first 100. */
   readonly refused: readonly RefusedLetter[]
   /** Total number of refused dead letters. */
@@ -66,12 +68,14 @@ export function presentLetters(
 }
 
 /** Splits the matching dead letters of a place into chosen and refused ones. */
-export function selectLetters(
-  open: Pick<OpenPlace, 'letters' | 'targetOf' | 'isItself'>,
+export async function selectLetters(
+  open: Pick<OpenPlace, 'letters' | 'targetOf' | 'isItself' | 'relatives'>,
   history: History,
   { request, redriveId }: { readonly request: RedriveRequest; readonly redriveId: string },
-): Selection {
+): Promise<Selection> {
   const { target, forPurge = requestDefaults.forPurge, maxRedrives = requestDefaults.maxRedrives } = request
+  const refusals =
+    forPurge || request.alone === true ? undefined : await open.relatives?.refusals(open.letters)
   const reasonOf = (letter: DeadLetter): string | undefined => {
     if (forPurge) return undefined
     if (letter.reference !== undefined)
@@ -88,7 +92,7 @@ export function selectLetters(
     const redrives = history.redrivesOfMessage(letter.messageId, redriveId)
     return redrives >= maxRedrives
       ? `it was redriven ${String(redrives)} times before: fix the cause, then raise maxRedrives`
-      : undefined
+      : refusals?.get(letter.messageId)
   }
   const chosen: DeadLetter[] = []
   const refused: RefusedLetter[] = []

@@ -174,7 +174,7 @@ export function createRedrive(options: RedriveOptions): Redrive {
     async plan(given = {}) {
       const request = readRequest(given, logger)
       const { redriveId = crypto.randomUUID(), target, maxCount = Infinity } = request
-      let [count, omittedCount, cancelledCount] = [0, 0, 0]
+      let [count, omittedCount, cancelledCount, relatives] = [0, 0, 0, 0]
       const groups: RedrivePlan['groups'][number][] = []
       const refused: RefusedLetter[] = []
       const cutOff: string[] = []
@@ -184,12 +184,15 @@ export function createRedrive(options: RedriveOptions): Redrive {
           if (change !== undefined) notes.push(`${place.name}: ${change}`)
         const opening = { filter: request, onlyLooks: true, passesCancelled: leavesCancelled(request) }
         await within(place, opening, async (open, history, passed) => {
-          const selection = selectLetters(open, history, { request, redriveId })
+          const selection = await selectLetters(open, history, { request, redriveId })
           const chosen = selection.chosen.slice(0, maxCount - count)
           count += chosen.length
           omittedCount += selection.chosen.length - chosen.length
           groups.push(...plannedGroups(chosen, open, { history, target }))
           refused.push(...selection.refused)
+          const family = await open.relatives?.describe(chosen, request)
+          relatives += family?.count ?? 0
+          notes.push(...(family?.notes ?? []))
           const cancelled = passed + selection.cancelled
           cancelledCount += cancelled
           if (cancelled > 0) notes.push(`${place.name}: ${String(cancelled)} ${stayCancelled}`)
@@ -220,6 +223,7 @@ export function createRedrive(options: RedriveOptions): Redrive {
         request,
         groups: groups.sort((one, other) => other.count - one.count),
         count,
+        ...(relatives === 0 ? {} : { relatives }),
         ...(omittedCount === 0 ? {} : { omittedCount }),
         ...(cancelledCount === 0 ? {} : { cancelledCount }),
         refused: refused.slice(0, shownRefusals),
@@ -249,13 +253,15 @@ export function createRedrive(options: RedriveOptions): Redrive {
       }
       for (const place of meant({ places: [...new Set(groups.map((group) => group.place))] })) {
         await changing(place, { request, approval }, async (open, history) => {
-          const { chosen } = selectLetters(open, history, { request, redriveId })
+          const { chosen } = await selectLetters(open, history, { request, redriveId })
           const approved = groupsToRedrive(plan, place, chosen)
           const guard = (batch: readonly DeadLetter[]): void => {
             assertBatch(place, open, { letters: batch, approval, target })
           }
           const parts = { open, audit, history, approval, redriveId, target, clock, signal, onUnaudited }
-          reports.push(...(await redriveGroups(approved, { ...parts, pace, limiter, guard, onProgress })))
+          reports.push(
+            ...(await redriveGroups(approved, { ...parts, request, pace, limiter, guard, onProgress })),
+          )
         })
       }
       return { redriveId, groups: reports }
@@ -267,7 +273,7 @@ export function createRedrive(options: RedriveOptions): Redrive {
       let purged = 0
       for (const place of meant({ places: [...new Set(groups.map((group) => group.place))] })) {
         await changing(place, { request, approval }, async (open, history) => {
-          const { chosen } = selectLetters(open, history, { request, redriveId })
+          const { chosen } = await selectLetters(open, history, { request, redriveId })
           const letters = approvedGroups(plan, place, chosen).flatMap((group) => group.letters)
           for (let start = 0; start < letters.length; start += maxBatch) {
             const batch = letters.slice(start, start + maxBatch)

@@ -32,6 +32,15 @@ export function createMemoryFamilies({ state, clock }: Parts): FamilyStore {
       )
       return Promise.resolve(rows.slice(0, limit).map(idOf))
     },
+    reopenChildren(id) {
+      const row = state.byId.get(id)
+      if (row?.place === 'queue' && (row.lease ?? row.lostLease) === undefined) {
+        for (const [name, step] of row.steps ?? [])
+          if (step.hasFailures) row.steps?.set(name, { ...step, endedAt: undefined })
+        state.wake(row, true)
+      }
+      return Promise.resolve()
+    },
     replaceValue(id, name, former, value) {
       const { steps, lease, lostLease } = state.byId.get(id) ?? {}
       const step = steps?.get(name)

@@ -36,6 +36,7 @@ export async function redrive(
   const plan = await tool.redrive.plan({
     ...(await resolveFilter({ ...options, isRedrive: true }, tool, terminal)),
     ...(target === undefined ? {} : { target }),
+    ...(options.alone === true && { alone: true }),
     ...(resume === undefined ? {} : { redriveId: resume }),
     ...(maxRedrives === undefined ? {} : { maxRedrives }),
     ...(movedBefore > 0 && upTo !== undefined && upTo > 0 ? { maxCount: upTo } : {}),
@@ -126,6 +127,9 @@ function tellResult(
   for (const { groupId, stoppedBecause } of report.groups) {
     if (stoppedBecause !== undefined) terminal.err(`${groupId} stopped: ${plain(stoppedBecause)}`)
   }
+  const advanced = report.groups.reduce((sum, one) => sum + (one.advanced ?? 0), 0)
+  if (advanced > 0)
+    terminal.err(`Jobs that have got further in their steps, and continue: ${String(advanced)}`)
   const unknown = report.groups.reduce((sum, one) => sum + unknownOutcomes(one), 0)
   if (unknown > 0)
     terminal.err(

@@ -29,6 +29,7 @@ export interface ActOptions extends LetterOptions {
   readonly rate?: number
   readonly maxFailures?: number
   readonly maxRedrives?: number
+  readonly alone?: boolean
   readonly watch?: number
   readonly stages?: boolean
   readonly dryRun?: boolean

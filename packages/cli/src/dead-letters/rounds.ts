@@ -81,9 +81,9 @@ export function unhandledGroup(
   )
 }
 
-/** How many moved messages are not known to have completed or failed again. */
-export function unknownOutcomes({ moved, completed, failedAgain }: GroupReport): number {
-  return moved - completed - failedAgain
+/** How many moved messages are not known to have completed, got further or failed again. */
+export function unknownOutcomes({ moved, completed, advanced = 0, failedAgain }: GroupReport): number {
+  return moved - completed - advanced - failedAgain
 }
 
 /** Adds the report of a round to that of the earlier ones, which moved all their dead letters. */
@@ -91,5 +91,6 @@ export function addReport(earlier: GroupReport | undefined, last: GroupReport): 
   const sum = { ...last }
   for (const name of ['chosen', 'moved', 'absorbed', 'completed', 'failedAgain'] as const)
     sum[name] += earlier?.[name] ?? 0
+  if (earlier?.advanced !== undefined) sum.advanced = earlier.advanced + (last.advanced ?? 0)
   return sum
 }

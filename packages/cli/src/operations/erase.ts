@@ -63,10 +63,12 @@ export async function erase(invocation: Invocation<Options>): Promise<boolean> {
   if (count === 0 && result.isComplete) await tellNoMatch(invocation, erasure)
   if (approval !== undefined) {
     if (confirm === undefined) terminal.err(tableOf(result, 'to erase'))
+    if (confirm === undefined) tellWarnings(invocation, result)
     await confirmCount(terminal, { count, confirm, purpose: 'confirm' })
     result = await operations.erase(erasure, approval)
   }
   terminal.out(json ? toJson(result) : tableOf(result, dryRun ? 'to erase' : 'erased'))
+  tellWarnings(invocation, result)
   tellRest(invocation, erasure, result)
   await tellReceivers(invocation, erasure, result)
   return dryRun || result.isComplete
@@ -82,13 +84,16 @@ function commandFor(erasure: Erasure, { reason = 'TEXT', approver }: Options, sc
   return commandLine('erase', undefined, { ...flagsOf(erasure), ...flags, approver, reason, ...scope })
 }
 
+function tellWarnings({ terminal }: Invocation<Options>, { warnings = [] }: ErasureResult): void {
+  for (const warning of warnings) terminal.err(`Warning: ${plain(warning)}`)
+}
+
 function tellRest(
   { terminal, options, scope }: Invocation<Options>,
   erasure: Erasure,
   result: ErasureResult,
 ): void {
-  const { remaining, followUps, warnings = [] } = result
-  for (const warning of warnings) terminal.err(`Warning: ${plain(warning)}`)
+  const { remaining, followUps } = result
   if (followUps !== undefined)
     terminal.err('Copies, follow-ups or timers of the selection have content, which needs --follow-ups.')
   if (Object.keys(remaining).length > 0) {

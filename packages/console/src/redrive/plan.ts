@@ -6,7 +6,9 @@ import { reasonOf } from '../http/form.ts'
 import { causeTable } from '../pages/dead-letters.ts'
 import {
   actionForm,
+  buttons,
   card,
+  choices,
   countField,
   facts,
   notice,
@@ -33,7 +35,7 @@ export async function planPage(visit: Visit): Promise<View> {
     }
   }
   const selection = selectionOf(visit)
-  const plan = await read(operations.deadLetters.plan(filterOf(selection)))
+  const plan = await read(operations.deadLetters.plan({ ...filterOf(selection), alone: isAlone(visit) }))
   const { key, message, tenant } = selection
   return {
     ...frame,
@@ -47,6 +49,7 @@ export async function planPage(visit: Visit): Promise<View> {
             Message: searchLink(message),
             Tenant: tenant || undefined,
           }),
+        familyChoice(plan, visit),
         (plan.count > 0 || plan.refusedCount === 0) && causeTable(visit, plan.groups, { withActions: false }),
       ),
       plan.refusedCount > 0 &&
@@ -62,6 +65,24 @@ export async function planPage(visit: Visit): Promise<View> {
       plan.count > 0 && (await approvalCard(plan, visit)),
     ],
   }
+}
+
+function isAlone({ query }: Visit): boolean {
+  return query.get('alone') === 'on'
+}
+
+function familyChoice({ relatives, refused }: RedrivePlan, visit: Visit): Content {
+  const matters =
+    isAlone(visit) || relatives !== undefined || refused.some(({ reason }) => reason.includes('--alone'))
+  const labelOf = (one: string): string => (one === 'on' ? 'Redrive alone' : 'Keep together')
+  return (
+    matters &&
+    facts({
+      'Parents and children': buttons(
+        choices(visit, 'alone', isAlone(visit) ? 'on' : 'off', ['off', 'on'], labelOf),
+      ),
+    })
+  )
 }
 
 async function approvalCard(plan: RedrivePlan, visit: Visit): Promise<Content> {
@@ -81,7 +102,12 @@ async function approvalCard(plan: RedrivePlan, visit: Visit): Promise<Content> {
       `Each cause is retried in stages: ${stages.join(' message, then ')}, then the rest at up to ${String(ratePerSecond)} per second. If a message fails again, the rest of its cause stays.`,
     ),
     actionForm(
-      urlOf('redrive', { ...selection, id: plan.redriveId, digest }),
+      urlOf('redrive', {
+        ...selection,
+        alone: isAlone(visit) ? 'on' : undefined,
+        id: plan.redriveId,
+        digest,
+      }),
       `Redrive ${counted(plan.count, 'dead letter')}`,
       reasonField(visit),
       countField(plan.count),
@@ -95,6 +121,7 @@ async function digestOf(plan: RedrivePlan, selection: Query, visit: Visit): Prom
   const counts = [...plan.groups, ...matches.groups].map(
     ({ groupId, count }) => `${groupId}:${String(count)}`,
   )
+  if (plan.relatives !== undefined) counts.push(String(plan.relatives))
   return createHash('sha256').update(counts.sort().join()).digest('hex').slice(0, 16)
 }
 
@@ -107,7 +134,9 @@ export async function approveRedrive(visit: Visit, form: URLSearchParams): Promi
   const refusal = await read(operations.redriveRefusal())
   if (refusal !== undefined) throw new HttpError(403, refusal)
   const selection = { ...selectionOf(visit), before }
-  const plan = await read(operations.deadLetters.plan({ ...filterOf(selection), redriveId: id }))
+  const plan = await read(
+    operations.deadLetters.plan({ ...filterOf(selection), alone: isAlone(visit), redriveId: id }),
+  )
   const isUnchanged = (await digestOf(plan, selection, visit)) === digest
   const url = urlOf('progress', { ...selectionOf(visit), id })
   // A repeated submit, perhaps to another replica, leads to the redrive that the first one started.

@@ -66,17 +66,19 @@ async function ownProgress(run: Run, visit: Visit): Promise<View> {
   }
 }
 
-function total({ reports }: Run, field: 'moved' | 'completed' | 'failedAgain'): number {
-  return [...reports.values()].reduce((sum, report) => sum + report[field], 0)
+function total({ reports }: Run, field: 'moved' | 'completed' | 'advanced' | 'failedAgain'): number {
+  return [...reports.values()].reduce((sum, report) => sum + (report[field] ?? 0), 0)
 }
 
 async function outcome(run: Run, visit: Visit): Promise<Content> {
   const succeeded = total(run, 'completed')
-  const pending = total(run, 'moved') - succeeded - total(run, 'failedAgain')
+  const advanced = total(run, 'advanced')
+  const pending = total(run, 'moved') - succeeded - advanced - total(run, 'failedAgain')
   const { count } = run.plan
-  const result = `${formatCount(succeeded)} of ${counted(count, 'message')} succeeded.`
+  const further = advanced > 0 ? ` ${counted(advanced, 'job')} got further, and will continue.` : ''
+  const result = `${formatCount(succeeded)} of ${counted(count, 'message')} succeeded.${further}`
   const problems = [...problemsOf(run), ...(await leftovers(visit))]
-  if (problems.length === 0 && succeeded === count)
+  if (problems.length === 0 && succeeded + advanced === count)
     return notice('good', tag('strong', `Finished: ${result}`))
   return notice(
     'warning',

@@ -23,7 +23,7 @@ export interface FamilyMember {
   readonly correlationId?: string | undefined
   /** `setAside` is a dead letter that an operator has cancelled, and `failed` any other. `cancelled` is final. */
   readonly state: 'due' | 'delayed' | 'leased' | 'setAside' | 'failed' | 'succeeded' | 'cancelled'
-  /** The row that has replaced it in another group. */
+  /** The row that has replaced it in another group, or in a rerun. */
   readonly movedTo?: string | undefined
   /** Whether an erasure has removed its payload. */
   readonly isErased: boolean
@@ -39,6 +39,8 @@ export interface FamilyStore {
   parentsOf(ids: readonly string[]): Promise<readonly string[]>
   /** Up to `limit` rows to which a change applies, and that have steps or a parent. */
   select(change: MessageChange, limit: number): Promise<readonly string[]>
+  /** Reopens the steps with failed children as a redrive does, and makes the row due, if it is waiting. */
+  reopenChildren(id: string): Promise<void>
   /** Replaces or removes the value of a step. Returns false if it is no longer `former`, or the row is leased. */
   replaceValue(id: string, step: string, former: string, value: string | undefined): Promise<boolean>
 }

@@ -31,6 +31,16 @@ export function createFamilies(read: Run, write: Write, names: Names): FamilySto
       )
       return found.map(String)
     },
+    reopenChildren: (id) =>
+      write(async (run) => {
+        const woken = await run(
+          `update ${inbox.queue} q set due_at = clock_timestamp(), queued_at = clock_timestamp()
+          where q.seq = (select m.seq from ${inbox.message} m where m.id = $1::uuid) and q.generation is null returning null`,
+          [id],
+        )
+        if (woken.length > 0)
+          await run(`update ${step} set ended_at = null where id = $1::uuid and has_failures`, [id])
+      }),
     replaceValue: (id, name, former, value) =>
       write(async (run) => {
         const [[isLeased] = []] = await run(

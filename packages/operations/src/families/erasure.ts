@@ -1,0 +1,151 @@
+/* An erasure takes the children of a workflow along, and the copies of their results in parents. */
+import type { Erasure, FamilyMember, StepRecord } from '@litebus/core/adapter'
+import { isSelected, type ChildEnd, type ChildEnds } from '@litebus/core/internal'
+import type { Context } from '../options.ts'
+import { endNotes } from './fallout.ts'
+import { endsWithParent, idsOf, inEachStore, isDead, isQueued, isWorkflow, type Family } from './family.ts'
+import { noteOn } from './notes.ts'
+
+/** The results of erased children in one step. */
+interface Copies {
+  readonly parent: FamilyMember
+  readonly count: number
+  /** Absent if they have to stay. */
+  readonly erase: (() => Promise<boolean>) | undefined
+}
+
+/** What an erasure means for the relatives of its selection. */
+export interface ErasedFamilies {
+  readonly children: ReadonlySet<string>
+  readonly copies: readonly Copies[]
+  readonly warnings: readonly string[]
+}
+
+const canRun = (member: FamilyMember): boolean => isQueued(member) || isDead(member)
+
+/** Searches the trail of an erasure. A tenant has no trail, but always has whole families. */
+export async function erasedFamilies(
+  context: Context,
+  erasure: Erasure,
+  trail: Iterable<string> = [],
+): Promise<ErasedFamilies> {
+  const {
+    tenant,
+    orderingKey,
+    correlationId,
+    ids = [],
+    followUps = false,
+    cancelUnfinished = false,
+  } = erasure
+  const isOfTenant = (member: FamilyMember): boolean => isSelected({ tenant }, member)
+  const isErasable = (member: FamilyMember): boolean => cancelUnfinished || !isQueued(member)
+  // A parent can outlast the row of its child.
+  const named = (orderingKey ?? correlationId) === undefined ? ids : []
+  const found = await inEachStore(context, async (family, own) => {
+    const selected = (await family.read([...new Set([...trail, ...named])])).filter(
+      (one) => isOfTenant(one) && (followUps || one.isErased || isSelected(erasure, one)),
+    )
+    const below = await family.descendants(selected, ({ parent }) => isWorkflow(parent) && isErasable(parent))
+    const children = below.flatMap(idsOf)
+    const all = new Set([...selected, ...(await family.read(children))])
+    const erased = [...all].filter(isErasable)
+    const isOther = (member: FamilyMember): boolean => !all.has(member)
+    const ended = await family.descendants(erased.filter(canRun), endsWithParent)
+    const waiting = (await family.above(erased.filter(canRun))).filter(
+      ({ parent, step }) => step.endedAt === undefined && isQueued(parent),
+    )
+    const isOtherParent = (parent: FamilyMember): boolean => isOther(parent) && isOfTenant(parent)
+    return {
+      children,
+      ended: ended.filter(isOther),
+      parents: waiting.map(({ parent }) => parent).filter(isOther),
+      copies: await copiesOf(own, family, new Set([...named, ...erased.flatMap(idsOf)]), {
+        isOtherParent,
+        cancelUnfinished,
+      }),
+    }
+  })
+  const copies = found.flatMap((one) => one.copies)
+  const holders = (areErased: boolean): FamilyMember[] =>
+    copies.flatMap(({ parent, erase }) =>
+      canRun(parent) && (erase !== undefined) === areErased ? parent : [],
+    )
+  return {
+    children: new Set(found.flatMap(({ children }) => children)),
+    copies,
+    warnings: [
+      ...endNotes(
+        found.flatMap(({ ended }) => ended),
+        [...found.flatMap(({ parents }) => parents), ...holders(true)],
+      ),
+      ...noteOn(
+        'Unfinished parents that keep the result of an erased child',
+        holders(false),
+        'Erase again when they have finished. With cancelUnfinished and their encryption keys, they continue without it.',
+      ),
+    ],
+  }
+}
+
+async function copiesOf(
+  context: Context,
+  family: Family,
+  erased: ReadonlySet<string>,
+  {
+    isOtherParent,
+    cancelUnfinished,
+  }: { readonly isOtherParent: (parent: FamilyMember) => boolean; readonly cancelUnfinished: boolean },
+): Promise<Copies[]> {
+  const copies: Copies[] = []
+  for (const parent of (await family.parentsOf([...erased])).filter(isOtherParent)) {
+    // Values are large, so they are read again for the change.
+    const read = async (): Promise<readonly StepRecord[]> =>
+      (await context.storage.inbox.steps?.read(parent.id)) ?? []
+    const erase = async (name: string): Promise<boolean> => {
+      const step = (await read()).find((one) => one.name === name)
+      if (step?.value === undefined) return true
+      const { value } = await without(context, step, erased)
+      return (
+        (value !== undefined || !canRun(parent)) &&
+        family.store.replaceValue(parent.id, name, step.value, value)
+      )
+    }
+    for (const step of await read()) {
+      const { count, value } = await without(context, step, erased)
+      const isAllowed = !canRun(parent) || (cancelUnfinished && value !== undefined)
+      if (count > 0)
+        copies.push({ parent, count, erase: isAllowed ? erase.bind(undefined, step.name) : undefined })
+    }
+  }
+  return copies
+}
+
+/** The value of a step without the content of some children. If it cannot be decrypted, all of it has to go. */
+async function without(
+  { cipher }: Context,
+  { value, children = [] }: StepRecord,
+  erased: ReadonlySet<string>,
+): Promise<{ readonly count: number; readonly value?: string }> {
+  const slots = children.flatMap((id, slot) => (erased.has(id) ? slot : []))
+  if (value === undefined || slots.length === 0) return { count: 0 }
+  const text = await cipher.decryptText('step', value).catch(() => undefined)
+  if (text === undefined) return { count: slots.length }
+  const stored = JSON.parse(text) as ChildEnds
+  let count = 0
+  for (const slot of slots) {
+    const end = emptied(stored.ends[slot])
+    if (end === undefined) continue
+    stored.ends[slot] = end
+    count += 1
+  }
+  return { count, value: await cipher.encryptTextLike('step', value, JSON.stringify(stored)) }
+}
+
+/** Undefined for an end without content. */
+function emptied(end: ChildEnd | null | undefined): ChildEnd | undefined {
+  if (end == null) return undefined
+  if ('text' in end) return { state: 'noResult' }
+  return end.failure?.text === undefined
+    ? undefined
+    : { ...end, failure: { ...end.failure, text: undefined } }
+}

@@ -1,0 +1,99 @@
+/* What a cancellation, purge or correction does to the parents and children of its messages. The stores carry it out. */
+import type { FamilyMember, MessageChange } from '@litebus/core/adapter'
+import type { Context } from '../options.ts'
+import { endsWithParent, inEachStore, isDead, isQueued, isWorkflow, type Family } from './family.ts'
+import { noteOn, noteOnDenial } from './notes.ts'
+
+/** They are held in memory with their steps. */
+const maxMembers = 100_000
+
+interface Fallout {
+  /** The descendants that end with each message, unless they are selected themselves. */
+  readonly descendants: ReadonlyMap<string, readonly string[]>
+  readonly notes: readonly string[]
+}
+
+/** Examines the changes of one action. */
+export async function falloutOf(context: Context, all: readonly MessageChange[]): Promise<Fallout> {
+  const changes = all.filter(
+    ({ axis, action }) => axis === 'inbox' && action !== 'runNow' && action !== 'skip',
+  )
+  const action = changes[0]?.action
+  const descendants = new Map<string, string[]>()
+  if (action === undefined) return { descendants, notes: [] }
+  const examine = async (family: Family) => {
+    const ids = new Set<string>()
+    for (const change of changes)
+      for (const id of await family.store.select(change, maxMembers - ids.size)) ids.add(id)
+    const selected = await family.read([...ids])
+    const isOther = ({ id }: FamilyMember): boolean => !ids.has(id)
+    const roots = selected.filter(
+      (one) => (isQueued(one) || isDead(one)) && !(action === 'correct' && isWorkflow(one)),
+    )
+    const children = (await family.below(roots)).map(({ child }) => child).filter(isOther)
+    const ended = new Set<FamilyMember>()
+    for (const root of roots) {
+      const own = await family.descendants(
+        [root],
+        (link) => isOther(link.child) && (action === 'cancel' ? isQueued(link.child) : endsWithParent(link)),
+      )
+      descendants.set(
+        root.id,
+        own.map(({ id }) => id),
+      )
+      for (const one of own) ended.add(one)
+    }
+    const parents = (action === 'correct' ? [] : await family.above(selected))
+      .filter(
+        ({ parent, step }) =>
+          step.endedAt === undefined && isQueued(parent) && isOther(parent) && !ended.has(parent),
+      )
+      .map(({ parent }) => parent)
+    const failed = children.filter(({ state }) => state === 'failed')
+    return { ended: [...ended], parents, failed, isCutOff: ids.size === maxMembers }
+  }
+  const notes = await inEachStore(context, examine).then((found) => {
+    const [ended, parents] = [found.flatMap((one) => one.ended), found.flatMap((one) => one.parents)]
+    return [
+      ...(action === 'cancel' ? cancellationNotes(ended, parents) : endNotes(ended, parents)),
+      ...noteOn(
+        'Child jobs that have failed, and stay dead letters',
+        found.flatMap(({ failed }) => failed),
+      ),
+      ...(found.some(({ isCutOff }) => isCutOff)
+        ? [`Only the first ${String(maxMembers)} parents and children were examined.`]
+        : []),
+    ]
+  }, noteOnDenial)
+  return { descendants, notes }
+}
+
+/** Counts lists of descendants for a result. */
+export function relativesOf(lists: readonly (readonly string[])[]): { readonly relatives?: number } {
+  const { size } = new Set(lists.flat())
+  return size === 0 ? {} : { relatives: size }
+}
+
+function cancellationNotes(children: readonly FamilyMember[], parents: readonly FamilyMember[]): string[] {
+  return [
+    ...noteOn('Child jobs that are cancelled too', children, 'A redrive of their parent revives them.'),
+    ...noteOn(
+      'Parents that keep waiting',
+      parents.filter(isWorkflow),
+      'Each waits until its child is redriven or purged, or reaches its timeoutMs.',
+    ),
+    ...noteOn(
+      'Parents with a resumable handler',
+      parents.filter((one) => !isWorkflow(one)),
+      'Each continues with the outcome "cancelled", and may compensate the child. To restart a child, cancel and redrive its parent instead.',
+    ),
+  ]
+}
+
+/** Explains what follows if messages end for good. */
+export function endNotes(children: readonly FamilyMember[], parents: readonly FamilyMember[]): string[] {
+  return [
+    ...noteOn('Child jobs that are cancelled for good', children),
+    ...noteOn('Parents that continue without the result of a child', parents, 'They may compensate it.'),
+  ]
+}

@@ -1,0 +1,40 @@
+import type { FamilyMember } from '@litebus/core/adapter'
+import { hasSqlState } from '@litebus/core/internal'
+
+const maxNames = 20
+
+/** Lists different names, each with its count. */
+export function tally(names: readonly string[]): string {
+  const all = [...Map.groupBy(names, (name) => name)].map(
+    ([name, { length }]) => `${name} (${String(length)})`,
+  )
+  const more = all.length > maxNames ? `, and ${String(all.length - maxNames)} more` : ''
+  return all.slice(0, maxNames).join(', ') + more
+}
+
+/** A note that counts messages by contract, unless there are none. */
+export function noteOn(subject: string, given: readonly FamilyMember[], advice = ''): string[] {
+  const members = [...new Set(given)]
+  if (members[0] === undefined) return []
+  const example = `${members.length > 1 ? 'such as' : 'id'} ${members[0].id}`
+  return [
+    `${subject}: ${tally(members.map(({ contractName }) => contractName))}, ${example}. ${advice}`.trimEnd(),
+  ]
+}
+
+/** The same for steps by name. */
+export function noteOnSteps(
+  subject: string,
+  steps: readonly { readonly name: string }[],
+  advice = '',
+): string[] {
+  return steps.length === 0
+    ? []
+    : [`${subject}: ${tally(steps.map(({ name }) => JSON.stringify(name)))}. ${advice}`.trimEnd()]
+}
+
+/** A role may be allowed to change messages, but not to read their steps. Any other error is thrown. */
+export function noteOnDenial(error: unknown): string[] {
+  if (!hasSqlState(error, ['42501'])) throw error
+  return ['Parents and child jobs are not listed, since this database role may not read steps.']
+}

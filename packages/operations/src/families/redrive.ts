@@ -1,0 +1,106 @@
+import type { FamilyMember } from '@litebus/core/adapter'
+import type { DeadLetter, DeadLetterPlace, Relatives } from '@litebus/redrive'
+import type { Context } from '../options.ts'
+import { falloutOf, relativesOf } from './fallout.ts'
+import { inEachStore, isDead, isQueued, portionsOf, type Family } from './family.ts'
+import { noteOnDenial } from './notes.ts'
+import { needsReopening, refusalsOf, revivalNotes, revivalOf } from './revival.ts'
+
+/** Adds parents, children and steps to the place of the inbox. */
+export function withFamilies(context: Context, place: DeadLetterPlace): DeadLetterPlace {
+  return {
+    ...place,
+    open: async (...given) => ({ ...(await place.open(...given)), relatives: relativesIn(context, place) }),
+  }
+}
+
+function relativesIn(context: Context, place: DeadLetterPlace): Relatives {
+  let denial: readonly string[] = []
+  const ask = <T>(question: (family: Family) => Promise<T>): Promise<T[]> =>
+    inEachStore(context, question).catch((error: unknown) => {
+      denial = noteOnDenial(error)
+      return []
+    })
+  const revive = async (letters: readonly DeadLetter[], isAlone: boolean) => {
+    const ids = new Set(idsOf(letters))
+    const found = await ask(async (family) => ({
+      ...(await revivalOf(family, [...ids], isAlone)),
+      store: family.store,
+    }))
+    const members = found.flatMap((one) => one.members)
+    return { found, members, relatives: members.filter(({ id }) => !ids.has(id)) }
+  }
+  /** The finished steps of each job before its redrive. */
+  const finished = new Map<string, number>()
+  return {
+    refusals: async (letters) => new Map((await ask((family) => refusalsOf(family, idsOf(letters)))).flat()),
+    async describe(letters, { forPurge = false, alone = false }) {
+      if (forPurge) return purgeOf(context, letters)
+      const { found, members, relatives } = await revive(letters, alone)
+      const notes = revivalNotes({ members, links: found.flatMap(({ links }) => links) }, relatives)
+      return { count: relatives.length, notes: [...notes, ...denial] }
+    },
+    async along(letters, { alone = false }, move) {
+      const { found, members, relatives } = await revive(letters, alone)
+      for (const member of members) finished.set(member.id, finishedSteps(member))
+      const all = [...letters]
+      for (const messageIds of portionsOf(relatives.map(({ id }) => id)))
+        all.push(...(await place.open(messageIds.length, { filter: { messageIds } })).letters)
+      const ranks = new Map(members.map(({ id }, index) => [id, index]))
+      const rankOf = ({ messageId }: DeadLetter): number => ranks.get(messageId) ?? 0
+      await move(all.sort((a, b) => rankOf(a) - rankOf(b)))
+      for (const { store, links } of alone ? [] : found)
+        for (const id of new Set(links.filter(needsReopening).map(({ parent }) => parent.id)))
+          await store.reopenChildren(id)
+    },
+    async advanced(letters, isLastLook) {
+      const ids = new Set<string>()
+      await ask(async (family) => {
+        for (const job of (await family.read(idsOf(letters))).filter(isQueued)) {
+          const below = await family.descendants([job], ({ step }) => step.endedAt === undefined)
+          const open = [job, ...below].filter((one) => isQueued(one) || (isDead(one) && finished.has(one.id)))
+          const hasNewStep = finishedSteps(job) > (finished.get(job.id) ?? Infinity)
+          const hasNewResult = below.some(({ id, state }) => state === 'succeeded' && finished.has(id))
+          // A job that is still busy may fail in its next step, so it gets the whole time of the stage.
+          if (
+            !open.some(isFailing) &&
+            (open.every(isSuspended) || (isLastLook && (hasNewStep || hasNewResult)))
+          )
+            ids.add(job.id)
+        }
+      })
+      return ids
+    },
+  }
+}
+
+async function purgeOf(context: Context, letters: readonly DeadLetter[]): ReturnType<Relatives['describe']> {
+  const changes = portionsOf(idsOf(letters)).map(
+    (ids) => ({ action: 'purge', axis: 'inbox', filter: { ids } }) as const,
+  )
+  const { descendants, notes } = await falloutOf(context, changes)
+  return { count: relativesOf([...descendants.values()]).relatives ?? 0, notes }
+}
+
+function idsOf(letters: readonly DeadLetter[]): string[] {
+  return letters.map(({ messageId }) => messageId)
+}
+
+function finishedSteps({ steps }: FamilyMember): number {
+  return steps.filter(({ endedAt, hasFailures }) => endedAt !== undefined && hasFailures !== true).length
+}
+
+function isFailing(member: FamilyMember): boolean {
+  return (
+    isDead(member) ||
+    member.steps.some(({ dueAt, failureCode }) => dueAt !== undefined && failureCode !== undefined)
+  )
+}
+
+/** Whether a job has run up to a sleep, a signal or its children. */
+function isSuspended({ state, steps }: FamilyMember): boolean {
+  return (
+    state === 'delayed' &&
+    steps.some(({ kind, endedAt }) => (kind === 'sleep' || kind === 'children') && endedAt === undefined)
+  )
+}

@@ -1,0 +1,139 @@
+/* Which relatives a redrive takes along, so that the order in which an operator selects them does not matter. */
+import type { FamilyMember } from '@litebus/core/adapter'
+import { isDead, isQueued, isWorkflow, type Family, type Link } from './family.ts'
+import { hasFailed, isFinalFailure, laterSteps } from './later-steps.ts'
+import { noteOn, noteOnSteps } from './notes.ts'
+
+/** The messages of a redrive in one store. */
+export interface Revival {
+  /** The selected dead letters and their relatives, children before their parents. */
+  readonly members: readonly FamilyMember[]
+  /** From those to their parents. */
+  readonly links: readonly Link[]
+}
+
+/** Whether a parent has not acted on the outcome of a step. A resumable handler does not record that. */
+function isUndecided({ parent, step }: Link): boolean {
+  return step.endedAt === undefined || (step.hasFailures === true && isWorkflow(parent))
+}
+
+/** Whether the redrive of a parent takes a child along. */
+export function returnsWithParent(link: Link): boolean {
+  const { parent, child } = link
+  return (
+    isUndecided(link) &&
+    (child.state === 'setAside' ||
+      (child.state === 'failed' && parent.state === 'failed' && isWorkflow(parent)))
+  )
+}
+
+/** Whether a parent has seen a failure, and is between two runs. It has to be told to read its children again. */
+export function needsReopening(link: Link): boolean {
+  return isQueued(link.parent) && link.step.endedAt !== undefined && isUndecided(link)
+}
+
+/** Adds the relatives to some dead letters. A failed workflow returns with the last of its dead children. */
+export async function revivalOf(family: Family, ids: readonly string[], isAlone: boolean): Promise<Revival> {
+  const selected = (await family.read(ids)).filter(isDead)
+  const members = new Set([
+    ...selected,
+    ...(isAlone ? [] : await family.descendants(selected, returnsWithParent)),
+  ])
+  let links: Link[] = []
+  for (let level = [...members]; level.length > 0;) {
+    const above = await family.above(level)
+    links = [...links, ...above]
+    level = []
+    const failed = above.filter(
+      (link) => link.parent.state === 'failed' && link.step.endedAt !== undefined && isUndecided(link),
+    )
+    for (const parent of new Set(isAlone ? [] : failed.map((link) => link.parent))) {
+      const isReady = (await family.below([parent]))
+        .filter(returnsWithParent)
+        .every(({ child }) => members.has(child))
+      if (isReady && members.size < members.add(parent).size) level.push(parent)
+    }
+  }
+  const below = Map.groupBy(links, ({ parent }) => parent)
+  const ordered: FamilyMember[] = []
+  const visit = (member: FamilyMember): void => {
+    if (!members.delete(member)) return
+    for (const { child } of below.get(member) ?? []) visit(child)
+    ordered.push(member)
+  }
+  for (const member of members) visit(member)
+  return { members: ordered, links }
+}
+
+/** Why dead letters may not run: an ancestor may have compensated their failure. */
+export async function refusalsOf(
+  family: Family,
+  ids: readonly string[],
+): Promise<[id: string, reason: string][]> {
+  const links = new Map<FamilyMember, Link>()
+  const selected = await family.read(ids)
+  for (let level = selected; level.length > 0;) {
+    const above = await family.above(level)
+    for (const link of above) links.set(link.child, link)
+    level = above.map(({ parent }) => parent).filter((parent) => isDead(parent) && !links.has(parent))
+  }
+  return selected.flatMap((member): [string, string][] => {
+    const chain = new Set([links.get(member)])
+    for (const link of chain) {
+      if (link && isFinalFailure(link.step)) return [[member.id, refusalFor(link)]]
+      chain.add(link && links.get(link.parent))
+    }
+    return []
+  })
+}
+
+function refusalFor({ parent, step }: Link): string {
+  const [later = ''] = noteOnSteps('Steps since then', laterSteps(parent.steps, step))
+  return `its parent ${parent.id} has gone on after the failure, and may have compensated it. ${later} Rerun the parent from the step ${JSON.stringify(step.name)}, or redrive the child alone (--alone)`
+}
+
+/** What the plan of a redrive says about families and steps. */
+export function revivalNotes({ members, links }: Revival, relatives: readonly FamilyMember[]): string[] {
+  const revived = new Set(members)
+  const others = links.filter(({ parent }) => !revived.has(parent))
+  const parents = (some: readonly Link[]): FamilyMember[] => some.map(({ parent }) => parent)
+  const isListening = (link: Link): boolean =>
+    isUndecided(link) && (isQueued(link.parent) || isDead(link.parent))
+  const failures = members.flatMap(({ steps }) =>
+    steps
+      .filter((step) => hasFailed(step) || isFinalFailure(step))
+      .map((step) => ({ ...step, later: laterSteps(steps, step) })),
+  )
+  const final = failures.filter(isFinalFailure)
+  return [
+    ...noteOn('Parents and child jobs that are redriven too', relatives),
+    ...noteOn(
+      'Parents that continue with the new outcome',
+      parents(others.filter(isListening)).filter(isQueued),
+    ),
+    ...noteOn('Parents that stay dead letters', parents(others).filter(isDead), 'Redrive them to continue.'),
+    ...noteOn(
+      'Parents that have gone on without their child',
+      parents(links.filter((link) => !isListening(link))),
+      'They may have compensated it.',
+    ),
+    ...noteOnSteps(
+      'Failed steps that get new attempts',
+      failures.filter(({ hasFailures }) => hasFailures === true),
+    ),
+    ...noteOnSteps(
+      'Failed steps that stay failed',
+      final,
+      'To try one again, rerun the workflow from that step (rerun --from-step).',
+    ),
+    ...noteOnSteps(
+      'Steps that began after those failures, and may have compensated them',
+      final.flatMap(({ later }) => later),
+    ),
+    ...noteOnSteps(
+      'Steps of resumable handlers that began after a failure',
+      failures.flatMap(({ writer, later }) => (writer === 'workflow' ? [] : later)),
+      'The failed step can run again even if they have compensated it.',
+    ),
+  ]
+}
