@@ -57,6 +57,7 @@ export function createUnhandledPass({
   let dueAt = clock.monotonic()
   let hadTurn = true
   let hasBacklog = false
+  let isGroupIdle = false
 
   /** A search reads every waiting row, and holds up the loop meanwhile. So it lets a backlog drain first. */
   const isDue = (): boolean => {
@@ -110,15 +111,18 @@ export function createUnhandledPass({
   return {
     next,
     async interleave(ordinary, lease, isDraining) {
-      hadTurn = !hadTurn && released === undefined && isDue()
+      // In an idle group the ordinary poll goes first, since it may show that there is nothing to search.
+      hadTurn = !hadTurn && !isGroupIdle && released === undefined && isDue()
       if (hadTurn) {
         const { pass, batch } = await next(lease)
         return { pass, batch: { ...batch, more: true } }
       }
       const { pass, batch } = await ordinary()
       hasBacklog = batch.more && batch.envelopes.length > 0
+      isGroupIdle = batch.isGroupIdle === true
       if (released !== undefined) return { pass, batch }
       if (isDraining && isEmpty(batch)) return next(lease)
+      if (isGroupIdle && isDue()) rest(0)
       const now = clock.monotonic()
       if (isDue()) return { pass, batch: { ...batch, more: true } }
       // Otherwise a regular poll is early enough.

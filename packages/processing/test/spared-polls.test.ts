@@ -70,3 +70,16 @@ it('searches a lasting backlog for unhandled messages only after a minute', asyn
   }
   expect(searches).toEqual([60])
 })
+
+it('does not search an idle group for unhandled messages, and searches within five polls once it has a row', async () => {
+  const clock = manualClock()
+  const pass = createUnhandledPass({ clock, pollMs: 1000, dispatcher: { dispatch: succeed } })
+  const searches: number[] = []
+  for (let second = 0; second < 38; second += 1) {
+    const poll = { ...emptyPass(), batch: { ...emptyPass().batch, isGroupIdle: second < 32 } }
+    const search = () => (searches.push(second), Promise.resolve(emptyPass()))
+    await pass.interleave(() => Promise.resolve(poll), search, false)
+    await clock.advance(1000)
+  }
+  expect(searches).toEqual([35])
+})

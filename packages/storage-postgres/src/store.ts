@@ -1,4 +1,4 @@
-import { StoreUnavailableError, type MessageStore, type RetentionRequest } from '@litebus/core'
+import type { MessageStore, RetentionRequest } from '@litebus/core'
 import {
   axisInstruments,
   gateSuspects,
@@ -46,6 +46,7 @@ import { createStaleTransactions } from './lease/stale-transactions.ts'
 import type { PartitionWatch } from './partition/watch.ts'
 import type { ResolvedOptions } from './options.ts'
 import type { AxisNames, Names } from './schema/names.ts'
+import { createProbe } from './schema/probe.ts'
 import type { SchemaManager } from './schema/schema-manager.ts'
 import { createChores } from './service/chores.ts'
 import { completeIn } from './settle/complete-in.ts'
@@ -90,15 +91,6 @@ export interface StoreParts {
   readonly distrust: () => void
   /** Like `ready`, but always queries the database. */
   readonly check: (run: Run) => Promise<void>
-}
-
-/** A role without table privileges passes the schema check but cannot work, so it is refused here. */
-async function refusePowerless(run: Run, { axis, queue }: AxisNames): Promise<void> {
-  const [row] = await run(`select has_table_privilege($1::text, 'insert, update')::text`, [queue])
-  if (row?.[0] === 'true') return
-  throw new StoreUnavailableError(
-    `expected a role that may write to the ${axis}, found one without insert and update on ${queue}: grant them`,
-  )
 }
 
 /** Builds the store of one axis. Both axes are this one store over different tables. */
@@ -372,10 +364,6 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     schemaInfo: () => parts.schema.version(),
     waitForWork: (abort, maxWaitMs, group = defaultGroup) => signals.of(group).wait(abort, maxWaitMs),
     isWorkSignalDegraded: () => signals.of(defaultGroup).isDegraded(),
-    async probe() {
-      const read = readSchema(parts.database)
-      await parts.check(read)
-      await refusePowerless(read, axis)
-    },
+    probe: createProbe(readSchema(parts.database), parts),
   }
 }

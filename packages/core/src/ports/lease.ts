@@ -218,6 +218,11 @@ export interface LeaseBatch {
    * @defaultValue false
    */
   readonly keysAreCaughtUp?: boolean
+  /**
+   * True if the group has no due message under any filter, so that a search for messages without a handler is unnecessary.
+   * @defaultValue false
+   */
+  readonly isGroupIdle?: boolean
   /** The limit that kept this call from leasing, if messages may be due. */
   readonly limitedBy?: 'globalConcurrency' | 'rateLimit'
   /** True if due messages wait for `tenantLimits`. It may be absent while `more` is true. */

@@ -85,6 +85,11 @@ export async function refuseSequenceBehind(run: Run, axes: readonly AxisNames[])
   return rows[0]?.[1] ?? ''
 }
 
+/** SQL that is true if {@link refuseSequenceBehind} would throw. */
+export function isSequenceBehind(axes: readonly AxisNames[]): string {
+  return `exists (${behindSql(axes.map(positions))})`
+}
+
 /** Advances sequences that are behind, blocking concurrent writers meanwhile. Must run in a transaction. */
 export async function repairSequences(run: Run, names: Names): Promise<void> {
   for (const counter of await allCounters(run, names)) {

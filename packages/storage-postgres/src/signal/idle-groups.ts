@@ -65,6 +65,7 @@ export function createIdleGroups({
         envelopes: [],
         parked: 0,
         more: false,
+        isGroupIdle: true,
         ...(dueInMs != null && { nextDueInMs: Number(dueInMs) }),
       }
     },

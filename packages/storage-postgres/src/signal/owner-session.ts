@@ -1,11 +1,13 @@
 import { setMaxListeners } from 'node:events'
 import type { Clock, Logger } from '@litebus/core'
 import { untilAborted, type LeaseGuard, type Timer } from '@litebus/core/adapter'
+import { pollingClock } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
 import { sqlStateOf } from '../database/translate-error.ts'
 import type { Names } from '../schema/names.ts'
 import type { DirectConnection } from './listener.ts'
 import { OwnerTable, type OwnerStatement } from './owner-table.ts'
+import { backendOf, backendQuery } from './shared-client.ts'
 
 /** Options of an {@link OwnerSession}. */
 interface OwnerSessionOptions {
@@ -43,7 +45,6 @@ const maxConfirmations = 3
 const rememberedOwners = 100
 /** `listen` may name a role without privileges on the tables, and its default isolation level may cause a conflict. */
 const statesForPool = new Set<string | undefined>(['42501', '40001'])
-const backendColumn = 'pg_backend_pid()::text as backend'
 
 /**
  * Lets other processes detect a crash of this one, and stops this one before they can mistake it for dead.
@@ -111,7 +112,7 @@ export class OwnerSession {
   async begin(direct: DirectConnection): Promise<void> {
     const session = this.#table.nextSession()
     this.#locked = session
-    const result = await direct.query(`select pg_advisory_lock($1::bigint), ${backendColumn}`, [session])
+    const result = await direct.query(`${backendQuery}, pg_advisory_lock($1::bigint)`, [session])
     if (direct.ended.aborted || this.#isClosed) return
     const backend = backendOf(result)
     this.#connection = {
@@ -147,8 +148,9 @@ export class OwnerSession {
     }
   }
 
+  /** Sessions tick together, so that those on one connection share their signs of life. */
   #scheduleTick(): void {
-    this.#timer = this.#options.clock.schedule(this.#tickMs, () => {
+    this.#timer = pollingClock(this.#options.clock).schedule(this.#tickMs, () => {
       this.#scheduleTick()
       if (this.#owners.size > 0) this.#tick()
     })
@@ -191,7 +193,7 @@ export class OwnerSession {
       return
     }
     const sentAt = this.#options.clock.monotonic()
-    if (backendOf(await connection.query(`select ${backendColumn}`)) !== connection.backend) {
+    if (backendOf(await connection.query(backendQuery)) !== connection.backend) {
       throw new Error('expected the session that holds the lock, found another one, as through a pooler')
     }
     if (!connection.ended.aborted) this.#extendTrust(sentAt)
@@ -254,8 +256,4 @@ export class OwnerSession {
     setMaxListeners(0, revoked)
     return { revocation, guard: { revoked, isValid: () => !revoked.aborted && this.#isTrusted() } }
   }
-}
-
-function backendOf(result: unknown): string {
-  return String((result as { readonly rows: readonly { readonly backend?: string }[] }).rows[0]?.backend)
 }

@@ -1,5 +1,6 @@
 import { EventEmitter } from 'node:events'
 import { isDeepStrictEqual } from 'node:util'
+import { coalesce } from '@litebus/core/internal'
 import type pg from 'pg'
 import { clientConfig, type PostgresConnection } from '../connection.ts'
 import { quote } from '../schema/names.ts'
@@ -15,6 +16,15 @@ interface Session {
   last: Promise<unknown>
   /** Statements that are queued or running. */
   pending: number
+  readonly readBackend: () => Promise<unknown>
+}
+
+/** Checks a connection. Members that send it together share one statement, which starts after all their calls. */
+export const backendQuery = 'select pg_backend_pid()::text as backend'
+
+/** The process id in a result of {@link backendQuery}. */
+export function backendOf(result: unknown): string {
+  return String((result as { readonly rows: readonly { readonly backend?: string }[] }).rows[0]?.backend)
 }
 
 const sessions = new Set<Session>()
@@ -45,12 +55,8 @@ export function sharedClient(
   const { client, members } = session
   const events = new EventEmitter()
   members.set(tablePrefix, events)
-  const query: ListenerClient['query'] = (text, values) => {
-    session.pending += 1
-    const result = session.last.then(() => client.query(text, values)).finally(() => (session.pending -= 1))
-    session.last = result.catch(() => undefined)
-    return result
-  }
+  const query: ListenerClient['query'] = (text, values) =>
+    text === backendQuery ? session.readBackend() : enqueue(session, text, values)
   const end = (): Promise<unknown> => {
     loseSession(session)
     return client.end()
@@ -59,13 +65,9 @@ export function sharedClient(
     connect: () => (session.connected ??= client.connect()),
     query,
     isBusy: () => session.pending > 0,
-    async isPooled() {
-      const { rows } = (await query('select pg_backend_pid()::text as pid')) as pg.QueryResult<{
-        pid: string
-      }>
-      // A pooler greets its clients with a process id of its own making.
-      return Number(rows[0]?.pid) !== (client as { readonly processID?: unknown }).processID
-    },
+    // A pooler greets its clients with a process id of its own making.
+    isPooled: async () =>
+      Number(backendOf(await query(backendQuery))) !== (client as { readonly processID?: unknown }).processID,
     on: (event: string, listener: Parameters<EventEmitter['on']>[1]) =>
       events.on(event === 'notification' ? `notification ${channel}` : event, listener),
     end,
@@ -77,7 +79,14 @@ export function sharedClient(
 }
 
 function openSession(settings: object, client: pg.Client): Session {
-  const session: Session = { settings, client, members: new Map(), last: Promise.resolve(), pending: 0 }
+  const session: Session = {
+    settings,
+    client,
+    members: new Map(),
+    last: Promise.resolve(),
+    pending: 0,
+    readBackend: coalesce(() => enqueue(session, backendQuery)),
+  }
   const onLost = loseSession.bind(undefined, session)
   client.on('error', onLost).on('end', onLost)
   client.on('notification', (message) => {
@@ -85,6 +94,15 @@ function openSession(settings: object, client: pg.Client): Session {
   })
   sessions.add(session)
   return session
+}
+
+function enqueue(session: Session, text: string, values?: unknown[]): Promise<unknown> {
+  session.pending += 1
+  const result = session.last
+    .then(() => session.client.query(text, values))
+    .finally(() => (session.pending -= 1))
+  session.last = result.catch(() => undefined)
+  return result
 }
 
 /** Members learn of it at once, since their advisory locks end with it. */

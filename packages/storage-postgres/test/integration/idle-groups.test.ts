@@ -50,3 +50,17 @@ it('without notifications, the next poll of an idle group finds every kind of wo
   expect(batches.map(({ envelopes }) => envelopes.length)).toEqual([1, 1, 1, 0, 0])
   expect(batches[3]?.nextDueInMs).toBeGreaterThan(3_000_000)
 })
+
+it('a group is not idle while it has a row, even one that the filter excludes', async () => {
+  const group = 'unhandled'
+  const isIdle = async () => {
+    await storage.inbox.waitForWork(new AbortController().signal, 1, group)
+    return (await storage.inbox.lease({ ...request, owner: group, group, contracts: ['known'] })).isGroupIdle
+  }
+  await isIdle()
+  expect(await isIdle()).toBe(true)
+  await other.inbox.append([
+    { id: uuidV7(), group, contractName: 'unknown', contractVersion: 1, body: Buffer.from('{}') },
+  ])
+  expect(await isIdle()).toBeUndefined()
+})
