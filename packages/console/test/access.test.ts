@@ -41,12 +41,12 @@ describe('permissions', () => {
   it.each([
     ['an unknown user', () => undefined, [...pages.keys()], [...actions.keys()]],
     ['a user without view', without('view'), [...pages.keys()], [...actions.keys()]],
-    ['a user without payloads', without('payloads'), ['payload', 'correct'], ['correct']],
+    ['a user without payloads', without('payloads'), ['payload', 'step-value', 'correct'], ['correct']],
     [
       'a user without act',
       without('act'),
-      ['redrive', 'pause', 'resume', 'limits', 'reset-limits', ...acting],
-      ['redrive', 'stop', 'pause', 'resume', 'limits', 'reset-limits', 'stop-replay', ...acting],
+      ['signal', 'redrive', 'pause', 'resume', 'limits', 'reset-limits', ...acting],
+      ['redrive', 'signal', 'stop', 'pause', 'resume', 'limits', 'reset-limits', 'stop-replay', ...acting],
     ],
     [
       'a user without dataPermissions',
@@ -55,6 +55,7 @@ describe('permissions', () => {
       ['correct', ...purging],
     ],
     ['a user without mayRerun', () => ({ ...operator, mayRerun: undefined }), ['rerun'], ['rerun']],
+    ['a user without maySignal', () => ({ ...operator, maySignal: undefined }), ['signal'], ['signal']],
     ['a user without edit', without('edit'), ['correct'], ['correct']],
     ['a user without purge', without('purge'), purging, purging],
   ])('refuse %s exactly the routes that need more', async (_, authorize, gets, posts) => {

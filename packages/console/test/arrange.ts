@@ -10,6 +10,7 @@ export const operator: Access = {
   permissions: ['view', 'payloads', 'act'],
   dataPermissions: ['edit', 'purge'],
   mayRerun: true,
+  maySignal: true,
 }
 export const sameOrigin = { 'sec-fetch-site': 'same-origin' }
 export const address = 'http://app.test/ops'

@@ -12,6 +12,8 @@ it('reruns the result of a payload search once, also if the form is submitted tw
   const { html, text, action, post } = openConsole({ storage })
   expect(await text(search)).toContain('Searched 2 messages, to the end.')
   const target = await action(`${urlIn(await html(search), /href="([^"]*)"[^>]*>Rerun all/u)}&again=on`)
+  expect(await text(target)).toContain('Nothing is sent')
+  expect(await text(`${target}&send=mail`)).toContain('Only mail will be sent')
   for (const status of [303, 409]) expect((await post(target, { reason: 'wrong tax' })).status).toBe(status)
   await bus.drain()
   expect(handled.slice(2)).toEqual([id])

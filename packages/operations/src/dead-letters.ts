@@ -1,5 +1,5 @@
 import { InvalidOperationError } from '@litebus/core'
-import { defaultGroup, describePause, pauseOf } from '@litebus/core/internal'
+import { contractOfScope, defaultGroup, describePause, pauseOf } from '@litebus/core/internal'
 import { createRedrive, storePlace, type Redrive, type RedrivePlan } from '@litebus/redrive'
 import { axes } from './arguments.ts'
 import { withFamilies } from './families/redrive.ts'
@@ -77,7 +77,10 @@ async function pauseNotes(
   // A role that was created for an earlier schema may redrive, but cannot read the pauses.
   const pauses = await control.pauses().catch(() => [])
   const applying = new Set(
-    inInbox.flatMap(({ handlerGroup = defaultGroup }) => pauseOf(pauses, handlerGroup) ?? []),
+    inInbox.flatMap(
+      ({ handlerGroup = defaultGroup, contract }) =>
+        pauseOf(pauses, handlerGroup) ?? pauses.filter(({ group }) => contractOfScope(group) === contract),
+    ),
   )
   return [...applying].map((pause) => `inbox: redriven messages will wait, because ${describePause(pause)}`)
 }

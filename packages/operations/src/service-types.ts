@@ -141,7 +141,7 @@ export interface ServiceOperations extends Operations, ReplayOperations, SagaOpe
     selection?: MessageSelection,
   ): Promise<readonly WorkCount[]>
   /** Lists the ordering keys in which messages wait for another, whatever its state. The criteria apply to that message. */
-  heldKeys(page?: PageRequest & Omit<Criteria, 'encryptionKey'>): Promise<Page<HeldKey>>
+  heldKeys(page?: PageRequest & Omit<Criteria, 'encryptionKey' | 'step'>): Promise<Page<HeldKey>>
   /** Lists the groups of a store, by default the inbox. */
   groups(axis?: Axis): Promise<readonly GroupOverview[]>
   /** Lists the encryption keys that stored content needs. It reads all rows, and needs no key itself. */

@@ -140,7 +140,9 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
       createMemoryStore({ ...axes[axis], options: resolved, transactions, gate })
     timers ??= createMemoryTimers(store('inbox'), axes.inbox.state, transactions, resolved.clock)
     const jobs = createMemoryJobs({ ...axes.inbox, options: resolved }, timers.jobs)
+    const steps = createMemorySteps({ ...axes.inbox, options: resolved, transactions })
     workStore ??= createMemoryWork({
+      workflows: steps.workflows,
       transactions,
       axes,
       timers,

@@ -66,6 +66,15 @@ export function createMemoryReruns({
       Promise.resolve(
         selectWork(state, filter, clock.now()).filter(({ payload }) => payload === 'deleted').length,
       ),
+    countOvertakenCopies(ids) {
+      const lasts = new Map([...state.byId.values()].map((row) => [laneOf(row), row]))
+      const copies = selectWork(state, { ids, state: 'parked' }, clock.now()).filter(
+        ({ message }) => message.rerunId,
+      )
+      return Promise.resolve(
+        copies.filter((row) => row.isSetAside === true && lasts.get(laneOf(row)) !== row).length,
+      )
+    },
     countSent(messageIds) {
       const causes = new Set<string | undefined>(messageIds)
       const stored = [...state.byId.values(), ...outbox.byId.values()].map(({ message }) => message)

@@ -1,73 +1,187 @@
 import { expect, test } from '@jest/globals'
-import { defineContract, defineHandler } from '@litebus/core'
+import { defineContract, defineHandler, silentLogger } from '@litebus/core'
 import { createReruns, createServiceOperations } from '@litebus/operations'
+import { defineSaga } from '@litebus/saga'
+import { postgresTransport } from '@litebus/transport-postgres'
 import pg from 'pg'
 import { by } from '../../../support/operations/in-memory.ts'
 import { openShop, storeAt, task } from '../../../support/operations/partitioned-shop.ts'
 import { commandsOf, runLine } from '../../../support/operations/runbook.ts'
+import { eventually } from '../../../support/services/eventually.ts'
 
-const placed = defineContract<{ order: { id: number } }>({ name: 'placed', version: 1 })
-const charge = defineContract<number>({ name: 'charge', version: 1 })
+const placed = defineContract<number>({ name: 'placed', version: 1 })
+const paid = defineContract<{ order: { id: number } }>({ name: 'paid', version: 1, stream: 'billing' })
+const invoiced = defineContract<[id: number, tax: number]>({
+  name: 'invoiced',
+  version: 1,
+  stream: 'billing',
+})
+const charge = defineContract<[id: number, cents: number]>({ name: 'charge', version: 1 })
+
+async function write(
+  { transaction }: { readonly transaction?: unknown },
+  text: string,
+  values: unknown[],
+): Promise<void> {
+  await (transaction as pg.ClientBase).query(text, values)
+}
+const upsert = (table: string): string =>
+  `insert into ${table} values ($1, $2) on conflict (id) do update set tax = $2`
 
 const release = (tax: number) => [
   defineHandler({
-    contract: placed,
+    contract: paid,
     group: 'invoices',
     transactional: true,
-    async handle({ order: { id } }, { transaction, send }) {
-      await (transaction as pg.ClientBase).query(
-        'insert into invoice values ($1, $2) on conflict (id) do update set tax = $2',
-        [id, tax],
-      )
-      await send(charge, id)
+    async handle({ order: { id } }, context) {
+      await write(context, upsert('invoice'), [id, tax])
+      await context.publish(invoiced, [id, tax], { sendKey: 'invoice', orderingKey: String(id) })
+      await context.send(charge, [id, 100 + tax])
     },
   }),
   defineHandler({
     contract: charge,
     transactional: true,
-    async handle(id, { transaction }) {
-      await (transaction as pg.ClientBase).query('insert into charge values ($1)', [id])
-    },
+    handle: (row, context) => write(context, 'insert into charge values ($1, $2)', row),
   }),
 ]
+const bookkeeping = defineHandler({
+  contract: invoiced,
+  transactional: true,
+  handle: (row, context) => write(context, upsert('books'), row),
+})
+const checkout = defineSaga({
+  state: defineContract<number>({ name: 'checkout', version: 1 }),
+  steps: ({ start, on }) => [
+    start(placed, { key: String, handle: (id) => id }),
+    on(paid, {
+      key: ({ order }) => String(order.id),
+      async handle(_, id, saga) {
+        await write(saga, 'insert into shipment values ($1)', [id])
+        saga.complete()
+        return id
+      },
+    }),
+  ],
+})
 
-test('the runbook for a faulty release repairs its invoices, and charges nobody twice', async () => {
+test('the runbook for a faulty release repairs both services, holds up no order, and charges nobody twice', async () => {
   await using shop = await openShop()
+  const connection = shop.urls.eu
+  const client = shop.scope.adopt(new pg.Client(connection), (opened) => opened.end())
+  await client.connect()
+  await client.query(`create table invoice (id int primary key, tax int); create table books (like invoice including all);
+    create table charge (id int, cents int); create table shipment (id int)`)
+  const connect = () => ({
+    storage: storeAt(connection),
+    transport: postgresTransport({ connection, logger: silentLogger }),
+  })
+  const deploy = (tax: number) =>
+    shop.start({
+      ...connect(),
+      service: 'billing',
+      publishes: [paid, invoiced],
+      handlers: release(tax),
+      sagas: [],
+    })
+  const sales = await shop.start({ ...connect(), handlers: [bookkeeping], sagas: [checkout] })
+  let billing = await deploy(0)
+  const order = async (id: number) => {
+    await sales.send(placed, id)
+    await billing.publish(paid, { order: { id } }, { orderingKey: String(id) })
+  }
+  /** For each shipment: its tax in both services, and its charges. */
+  const expectOrders = (...expected: string[]) =>
+    eventually(async () => {
+      const { rows } = await client.query<{
+        line: string
+      }>(`select concat_ws(' ', i.tax, b.tax, c.cents) as line
+        from shipment left join invoice i using (id) left join books b using (id) left join charge c using (id) order by id`)
+      expect(rows.map(({ line }) => line)).toEqual(expected)
+    }, { expectation: 'the orders' })
+  const lines = commandsOf('docs/operations/faulty-release.md')
+  const env = {
+    LITEBUS_DATABASE_URL: connection,
+    LITEBUS_APPLICATION_USERS: 'app',
+    USER: 'on-call',
+    FIXED_AT: '',
+  }
+  const next = async (typed = '') => {
+    const { code, out, err } = await runLine(lines.shift() ?? '', { env, typed })
+    return `${String(code)}: ${err} ${out}`
+  }
+  const [wrong, repaired, right] = ['0 0 100', '19 19 100', '19 19 119']
+
+  await order(4710)
+  await expectOrders(wrong)
+  await client.query("update litebus_billing.inbox_done set ended_at = now() - interval '3 h'")
+  for (const id of [4711, 4712, 4713]) await order(id)
+  await expectOrders(wrong, wrong, wrong, wrong)
+
+  expect(await next()).toMatch(/^0: .*invoices/su)
+  const paused = await next()
+  expect(paused).toMatch(/^0: .*handling only/su)
+  await order(4714)
+  await expectOrders(wrong, wrong, wrong, wrong, '')
+  expect(
+    (await createReruns({ storage: billing.storage }).preview({ contract: 'paid' })).notes.join(),
+  ).toContain('has paused the contract paid')
+  await billing.stop()
+  env.FIXED_AT = new Date().toISOString()
+  billing = await deploy(19)
+  expect(await next()).toMatch(/^0: /u)
+  await expectOrders(wrong, wrong, wrong, wrong, right)
+
+  expect(await next()).toMatch(/^0: .*3 of charge\. Will be withheld.*3 of invoiced.*3 messages would be/su)
+  expect(await next('1')).toMatch(/^3: /u)
+  await expectOrders(wrong, repaired, wrong, wrong, right)
+  expect(await next('2')).toMatch(/^0: .*has withheld 1 of charge/su)
+  await billing.drain()
+  await expectOrders(wrong, repaired, repaired, repaired, right)
+  expect(lines).toEqual([])
+})
+
+test('the choice of a rerun follows its copies to another group, in all partitions', async () => {
+  await using shop = await openShop()
+  const runs: string[] = []
+  const deploy = (group: string, groups = {}) =>
+    shop.start({
+      groups,
+      sagas: [],
+      handlers: [
+        defineHandler({ contract: placed, handle: () => void runs.push('follow-up') }),
+        defineHandler({
+          contract: task,
+          group,
+          handle: async (_, { send }) => void (await send(placed, runs.push(group))),
+        }),
+      ],
+    })
+  const faulty = await deploy('old')
+  for (const tenantId of ['eu:1', 'us:1']) await faulty.send(task, '', { tenantId })
+  await faulty.drain()
+  await faulty.stop()
+  const fixed = await deploy('new', { new: { movedFrom: 'old' } })
+  const { err } = await shop.run('litebus rerun --contract task --send-nothing --reason fixed --confirm 2')
+  await fixed.drain()
+  expect([err, runs.slice(4)]).toEqual([expect.stringContaining('Sent before: 2 of placed'), ['new', 'new']])
+})
+
+test('a payload search ends at the start of its period', async () => {
+  await using shop = await openShop()
+  const bus = await shop.start({ storage: storeAt(shop.urls.eu) })
+  await bus.sendBatch(
+    task,
+    ['a', 'b', 'c'].map((message) => ({ message })),
+  )
+  await bus.drain()
   const client = shop.scope.adopt(new pg.Client(shop.urls.eu), (opened) => opened.end())
   await client.connect()
-  await client.query('create table invoice (id int primary key, tax int); create table charge (id int)')
-  const deploy = (tax: number) =>
-    shop.start({ storage: storeAt(shop.urls.eu), handlers: release(tax), sagas: [] })
-  const faulty = await deploy(0)
-  for (const id of [4710, 4711, 4712, 4713]) {
-    await faulty.send(placed, { order: { id } })
-    await faulty.drain()
-    if (id === 4710)
-      await client.query(
-        "update litebus_shop.inbox_done set ended_at = now() - interval '3 h'; update invoice set tax = 16",
-      )
-  }
-  await faulty.stop()
-  const fixed = await deploy(19)
-  const env = { LITEBUS_DATABASE_URL: shop.urls.eu, LITEBUS_APPLICATION_USERS: 'app', USER: 'on-call' }
-  const steps = []
-  for (const line of commandsOf('docs/operations/faulty-release.md')) {
-    const { out, err } = await runLine(line, { env, typed: line.includes('--up-to') ? '1' : '2' })
-    await fixed.drain()
-    const { rows } = await client.query<{ tax: number }>(
-      'select tax from invoice join charge using (id) order by id',
-    )
-    steps.push([out + err, rows.map(({ tax }) => tax)])
-  }
-  expect(steps).toEqual([
-    [expect.stringMatching(/invoices.*Searched 8 messages, to the end/su), [16, 0, 0, 0]],
-    [expect.stringContaining('3 messages would be queued again'), [16, 0, 0, 0]],
-    [expect.stringContaining('1 message queued again'), [16, 19, 0, 0]],
-    [expect.stringContaining('2 messages queued again'), [16, 19, 19, 19]],
-  ])
-  expect((await runLine('litebus run-now --service shop --contract placed', { env })).err).toContain(
-    'litebus rerun',
-  )
+  await client.query("update litebus_shop.inbox_done set ended_at = now() - interval '3 h' where seq = 1")
+  const filter = { state: 'succeeded', handledFrom: new Date(Date.now() - 3_600_000) } as const
+  const after = async (seq: string) =>
+    bus.storage.operations?.work?.scanPayloads?.('inbox', filter, 'x', { limit: 1, after: [seq] })
+  expect([await after('3'), await after('2')]).toMatchObject([[{}], []])
 })
 
 test('a payload search and a rerun cover all partitions, also if they share an id', async () => {

@@ -208,7 +208,7 @@ describe.each(storageKinds)('in %s', (kind) => {
       await using bus = await open()
       for (const text of ['a1', 'b1', 'b2']) await bus.deliver(task, text, { orderingKey: text.charAt(0) })
       await bus.deliver(mail, 'a2', { orderingKey: 'a' })
-      expect(await bus.notes(tasks)).toContain('the same stepId. Its child jobs run again')
+      expect(await bus.notes(tasks)).toContain('Warning: no follow-ups were chosen')
       expect(await bus.notes(tasks)).toContain('is a unique job')
       expect(await bus.notes(tasks)).toContain('newer one of their ordering key: 1.')
       expect(await bus.rerun({ ...tasks, skipOvertaken: true })).toEqual(['b1', 'b2'])

@@ -1,6 +1,7 @@
 import type { FamilyMember } from '@litebus/core/adapter'
 import type { DeadLetter, DeadLetterPlace, Relatives } from '@litebus/redrive'
 import type { Context } from '../options.ts'
+import { overtakenCopyNotes } from '../overtaken-copies.ts'
 import { falloutOf, relativesOf } from './fallout.ts'
 import { inEachStore, isDead, isQueued, portionsOf, type Family } from './family.ts'
 import { noteOnDenial } from './notes.ts'
@@ -38,7 +39,10 @@ function relativesIn(context: Context, place: DeadLetterPlace): Relatives {
       if (forPurge) return purgeOf(context, letters)
       const { found, members, relatives } = await revive(letters, alone)
       const notes = revivalNotes({ members, links: found.flatMap(({ links }) => links) }, relatives)
-      return { count: relatives.length, notes: [...notes, ...denial] }
+      return {
+        count: relatives.length,
+        notes: [...notes, ...denial, ...(await overtakenCopyNotes(context, letters))],
+      }
     },
     async along(letters, { alone = false }, move) {
       const { found, members, relatives } = await revive(letters, alone)

@@ -17,7 +17,7 @@ const uuidIn = (fields: string, name: string): string =>
 
 /** Creates the reruns of the inbox. Bodies stay on the server. */
 export function createReruns(read: Run, write: Write, names: Names): RerunStore {
-  const { message, done, queue, sequence } = names.inbox
+  const { message, dead, done, queue, sequence } = names.inbox
   const timerId = `${uuidIn(fieldsOf('m'), 'timerId')}::uuid`
   const kind = `case when d.payload_deleted or m.body is null then 'expired' when ${isRerunCopy('m')} then 'copy' when d.rerun_id is not null then 'rerun'
     when d.is_cancelled or d.moved_to is not null or ${timerId} is not null and (${olderThan('m.created_at', '$2')}
@@ -51,8 +51,17 @@ export function createReruns(read: Run, write: Write, names: Names): RerunStore 
         (await read(`select count(*)::text ${sql.rows} and d.payload_deleted`, sql.values))[0]?.[0],
       )
     },
+    async countOvertakenCopies(ids) {
+      const [[count] = []] = await read(
+        `select count(*)::text from ${message} m join ${dead} x on x.seq = m.seq
+        where m.id = any ($1::uuid[]) and not x.blocks and ${isRerunCopy('m')} and exists (select from ${message} n
+          where n.ordering_key = m.ordering_key and n.seq > m.seq and n.tenant = m.tenant and ${groupOf('n')} = ${groupOf('m')} offset 0)`,
+        [ids],
+      )
+      return Number(count)
+    },
     async countSent(messageIds) {
-      // The rows of several groups, and those of reruns, count as one message.
+      // The rows of several groups count as one message.
       const stored = [names.inbox, names.outbox].map(
         (axis) => `select m.contract_name, coalesce(m.source_id, m.id::text) from ${axis.message} m
           where ${hasIdPrefix('m', 'causationId', 'any ($1::text[])')}`,

@@ -1,0 +1,127 @@
+import { describe, expect, it } from '@jest/globals'
+import { defineResumableHandler, defineWorkflow } from '@litebus/bus'
+import { defineContract, defineHandler, defineJob, reject } from '@litebus/core'
+import { createServiceOperations, createSignals, createStepQueries } from '@litebus/operations'
+import { by } from '../../../support/operations/in-memory.ts'
+import { operatedBus } from '../../../support/operations/operated-bus.ts'
+import { encryption } from '../../../support/payloads/keys.ts'
+import { storageKinds } from '../../../support/storages/tested-storages.ts'
+
+const hour = 3_600_000
+const order = defineJob<string, unknown>({ name: 'order', version: 1 })
+const pack = defineJob<number, number>({ name: 'pack', version: 1 })
+const paid = defineContract<string>({ name: 'paid', version: 1 })
+const fail = (): never => {
+  throw new Error('secret refused')
+}
+const handlers = [
+  defineHandler({ contract: pack, handle: (n) => n || reject({ code: 'EMPTY' }) }),
+  defineWorkflow({
+    contract: order,
+    async handle(way, { step, sleep, receive, run, runAll }) {
+      await Promise.race([sleep('lost race', hour), step('load', () => 'secret')])
+      if (way === 'sleep') return sleep(way, 9 * hour)
+      if (way === 'signal') return receive(way, paid, { timeoutMs: 9 * hour })
+      if (way === 'children') return run(way, pack, 1, { afterMs: 9 * hour })
+      if (way === 'mixed') return runAll(way, pack, [1, 0])
+      return step(way, fail, { maxAttempts: way === 'retry' ? 3 : 1 })
+    },
+  }),
+]
+
+describe.each(storageKinds)('in %s', (kind) => {
+  const open = () => operatedBus(kind, { handlers, encryption })
+
+  it('lists, counts and cancels workflows by their current step', async () => {
+    await using bus = await open()
+    const ways = ['sleep', 'sleep', 'signal', 'children']
+    for (const way of [...ways, 'failed', 'mixed']) await bus.send(order, way)
+    await bus.runUntilIdle()
+    const { items } = await bus.operations.messages({ contract: 'order' })
+    expect(items.map(({ message }) => message.step)).toMatchObject(
+      ways.map((way) => ({ name: way, activity: way })),
+    )
+    expect(items.at(-1)?.reason).toEqual({
+      code: 'delayed',
+      text: 'Its step "children" waits for child jobs.',
+    })
+    const steps = createStepQueries(bus.options)
+    expect(await steps.counts()).toMatchObject([{ name: 'sleep', count: 2 }, { count: 1 }, { count: 1 }])
+    expect(await steps.counts({ state: 'parked' })).toEqual([{ name: 'failed', count: 1 }])
+    expect(await steps.counts({ state: 'succeeded' })).toEqual([])
+    expect((await bus.operations.messages({ axis: 'outbox', step: 'sleep' })).items).toEqual([])
+    expect((await bus.operations.preview({ action: 'runNow', step: 'sleep' })).notes.join()).toContain(
+      'does not end',
+    )
+    expect(await bus.operations.act({ action: 'cancel', step: 'sleep' }, by)).toMatchObject({ count: 2 })
+  })
+
+  it('shows the attempts and the error of a step, and keeps texts and values from a viewer', async () => {
+    await using bus = await open()
+    const { id } = await bus.send(order, 'retry')
+    const last = async () =>
+      (await bus.operations.message('inbox', id))?.steps?.find(({ name }) => name === 'retry')
+    await bus.runUntilIdle()
+    expect(await last()).toMatchObject({ state: 'waiting', error: 'Error: secret refused' })
+    await bus.advance(hour / 2)
+    expect(await last()).toMatchObject({
+      state: 'failed',
+      error: 'Error: secret refused',
+      attempts: [{}, {}, {}],
+    })
+    expect(await createStepQueries(bus.options).values(id)).toContainEqual({ step: 'load', text: '"secret"' })
+    const viewer = { ...bus.options, hideErrorTexts: true }
+    expect(JSON.stringify(await createServiceOperations(viewer).message('inbox', id))).not.toContain('secret')
+    await expect(createStepQueries(viewer).values(id)).rejects.toThrow('permission for payloads')
+  })
+
+  it('shows the failed children of a finished step first', async () => {
+    await using bus = await open()
+    const { id } = await bus.send(order, 'mixed')
+    await bus.runUntilIdle()
+    expect(
+      (await bus.operations.message('inbox', id))?.steps?.find(({ name }) => name === 'mixed'),
+    ).toMatchObject({
+      text: 'finished; 1 of 2 child jobs failed',
+      children: [{ state: 'parked' }, { state: 'succeeded' }],
+    })
+  })
+
+  it('shows the step whose error has left a resumable handler', async () => {
+    const handler = defineResumableHandler({
+      contract: order,
+      maxAttempts: 1,
+      handle: (_, { step }) => step('ship', fail),
+    })
+    await using bus = await operatedBus(kind, { handlers: [handler] })
+    const { id } = await bus.send(order, '')
+    await bus.runUntilIdle()
+    expect((await bus.operations.message('inbox', id))?.steps).toMatchObject([
+      { name: 'ship', state: 'failed' },
+    ])
+  })
+
+  it("delivers an operator's signal once, and audits it without its payload", async () => {
+    await using bus = await open()
+    const { id } = await bus.send(order, 'signal')
+    await bus.runUntilIdle()
+    const request = { id, signal: 'paid', body: '"secret"' }
+    const signals = createSignals({ ...bus.options, contracts: [paid] })
+    const { encryption: _, ...withoutKey } = bus.options
+    await expect(signals.act({ ...request, signal: 'payed' }, by)).rejects.toThrow('found none')
+    await expect(signals.act({ ...request, body: '{' }, by)).rejects.toThrow(/paid/u)
+    await expect(createSignals(bus.options).act(request, by)).rejects.toThrow('expected the version')
+    await expect(createSignals(withoutKey).act({ ...request, version: 1 }, by)).rejects.toThrow(
+      'encryption key',
+    )
+    expect([await signals.act(request, by), await signals.act(request, by)]).toMatchObject([
+      { count: 1 },
+      { count: 0 },
+    ])
+    await bus.runUntilIdle()
+    expect(await bus.jobOf(order, id).status()).toMatchObject({ result: { payload: 'secret' } })
+    expect((await bus.operations.auditTrail({ action: 'signal' })).items).toMatchObject([
+      { ...by, messageIds: [id], subject: 'signal "paid", step "signal"' },
+    ])
+  })
+})

@@ -1,0 +1,61 @@
+import { expect, it } from '@jest/globals'
+import { defineWorkflow } from '@litebus/bus'
+import { createTestBus } from '@litebus/bus/testing'
+import { defineContract, defineJob, reject, silentLogger } from '@litebus/core'
+import { openConsole, urlIn } from './arrange.ts'
+
+const job = defineJob<number, unknown>({ name: 'import', version: 1 })
+const approved = defineContract({ name: 'approved', version: 1 })
+const workflow = defineWorkflow({
+  contract: job,
+  async handle(pages, { step, receive }) {
+    for (let page = 0; page < pages; page++)
+      await step(`page ${String(page)}`, () =>
+        page === pages / 2 ? reject({ code: 'BAD', reason: 'secret row' }) : 'secret',
+      ).catch(() => undefined)
+    return receive('approval', approved, { timeoutMs: 3_600_000 })
+  },
+})
+
+async function start(pages: number) {
+  const bus = await createTestBus({ handlers: [workflow], logger: silentLogger })
+  const { id } = await bus.send(job, pages)
+  await bus.runUntilIdle()
+  return { ...bus, id, url: `?page=message&axis=inbox&id=${id}` }
+}
+
+it('shows the failed step amid many, and the others on request', async () => {
+  await using bus = await start(100)
+  const { text } = openConsole({ storage: bus.storage })
+  expect(await text(bus.url)).toMatch(/page 7 .*Show 42 more steps page 50 .*secret row.* approval/u)
+  expect(await text(`${bus.url}&all-steps`)).toContain('page 30 ')
+})
+
+it('shows a viewer neither values nor error texts', async () => {
+  await using bus = await start(2)
+  const { html } = openConsole({
+    storage: bus.storage,
+    authorize: () => ({ actor: 'viewer', permissions: ['view'] }),
+  })
+  expect(await html(bus.url)).not.toMatch(/secret|page=(?:signal|step-value)/u)
+  expect(
+    await openConsole({ storage: bus.storage }).text(`?page=step-value&id=${bus.id}&step=page+0`),
+  ).toContain('secret')
+})
+
+it('offers a waiting workflow its signal instead of a run, and sends it once', async () => {
+  await using bus = await start(1)
+  const { html, text, action, post } = openConsole({ storage: bus.storage })
+  for (const url of [bus.url, '?page=messages&step=approval&by=step'])
+    expect(await html(url)).not.toContain('runNow')
+  const target = await action(urlIn(await html(bus.url), /href="([^"]*)"[^>]*>Send approved/u))
+  for (const [body, status] of [
+    ['{', 400],
+    ['7', 303],
+    ['8', 409],
+  ] as const)
+    expect((await post(target, { body, version: '1', reason: 'by phone' })).status).toBe(status)
+  await bus.runUntilIdle()
+  expect(await bus.jobOf(job, bus.id).status()).toMatchObject({ result: { payload: 7 } })
+  expect(await text(bus.url)).toContain('Signal by on-call')
+})
