@@ -3,6 +3,8 @@ import {
   createOperations,
   createReruns,
   type Reruns,
+  createStepReruns,
+  type StepReruns,
   createSignals,
   type Signals,
   createStepQueries,
@@ -29,6 +31,7 @@ export interface Service {
   /** The same operations, if the storage supports browsing, actions and history. */
   readonly work: (ServiceOperations & LimitOperations & RecoveryOperations) | undefined
   readonly reruns: Reruns
+  readonly stepReruns: StepReruns
   readonly signals: Signals
   readonly steps: StepQueries
   readonly partitions: WatchedPartitions | undefined
@@ -40,7 +43,10 @@ export interface Service {
 
 /** A service, with its operations for users who may not read payloads. */
 interface OpenService extends Service {
-  readonly withoutErrorTexts: Pick<Service, 'operations' | 'work' | 'signals' | 'steps' | 'reruns'>
+  readonly withoutErrorTexts: Pick<
+    Service,
+    'operations' | 'work' | 'signals' | 'steps' | 'reruns' | 'stepReruns'
+  >
 }
 
 /** @throws OptionsError naming every fault. */
@@ -53,7 +59,7 @@ export function openService(
   const { contracts = [], ...options } = { ...given, ...shared, ...(view && { storage: view.storage }) }
   const open = (
     hideErrorTexts: boolean,
-  ): Pick<Service, 'operations' | 'work' | 'signals' | 'steps' | 'reruns'> => {
+  ): Pick<Service, 'operations' | 'work' | 'signals' | 'steps' | 'reruns' | 'stepReruns'> => {
     // Validates the storage before it is read.
     const basic = createOperations({ ...options, hideErrorTexts })
     const work =
@@ -63,6 +69,7 @@ export function openService(
       work,
       signals: createSignals({ ...options, contracts }),
       steps: createStepQueries({ ...options, hideErrorTexts }),
+      stepReruns: createStepReruns({ ...options, hideErrorTexts }),
       reruns: createReruns({ ...options, hideErrorTexts }),
     }
   }

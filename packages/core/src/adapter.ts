@@ -427,8 +427,14 @@ export type {
 } from './ports/saga-store.ts'
 export type { SagaHost } from './api/sagas/any-saga.ts'
 export { type JobRecord, type JobStore } from './ports/job-store.ts'
-export { type FamilyMember, type FamilyStore, type StepOutline } from './ports/family-store.ts'
-export { type CurrentStep, type StepAttempt, type StepRecord, type StepStore } from './ports/step-store.ts'
+export { type FamilyMember, type FamilyStore, type Rewind, type StepOutline } from './ports/family-store.ts'
+export {
+  type CurrentStep,
+  type RepeatedStep,
+  type StepAttempt,
+  type StepRecord,
+  type StepStore,
+} from './ports/step-store.ts'
 export type { NewSignal, SignalOutcome, SignalRecord, WorkflowStore } from './ports/workflow-store.ts'
 export { bodyDigest, isSameBody } from './engine-kit/encryption/body-digest.ts'
 export { readSagaInstance, type SagaInstance } from './api/sagas/saga-instance.ts'

@@ -157,7 +157,7 @@ async function planOf(context: ServiceContext, request: Action): Promise<Plan> {
       const { length } = finished
       const repeats =
         steps.findLast(({ kind }) => kind !== 'correction')?.writer === 'workflow'
-          ? `Finished steps that stay as they are: ${String(length)}. Their effects, values and signals belong to the former payload. To repeat some, then rerun it from a step (--from-step).`
+          ? `Finished steps that stay as they are: ${String(length)}. Their effects, values and signals belong to the former payload. Only a rerun from a step (--from-step) repeats them.`
           : `Finished steps that run again: ${String(length)}. Each gets a new stepId, so undo their effects first.`
       return {
         messages: [{ action, axis, filter: { ids: [id] }, body }],

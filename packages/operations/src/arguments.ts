@@ -90,6 +90,20 @@ const selection = {
   handledBefore: period.before,
   payload,
 }
+const rerun = {
+  ...selection,
+  axis: optional.oneOf(undefined, ['inbox']),
+  state: optional.oneOf(undefined, ['succeeded']),
+  sends: optional.where(
+    optional.kind('list?', undefined),
+    (names: readonly unknown[]) =>
+      names.length <= 100 && names.every((name) => isStorable(name) && name !== ''),
+    'to list at most 100 names of contracts',
+  ),
+  asNew: 'boolean?',
+  again: 'boolean?',
+  skipOvertaken: 'boolean?',
+}
 const onMessages = { action: text, ...selection }
 const instance = { saga: text, key: text, tenant: anyText }
 const onTimer = { action: text, contract: text, key: text, tenant: anyText }
@@ -103,6 +117,7 @@ const shapes: Readonly<
     | 'activity'
     | 'pause'
     | 'rerun'
+    | 'stepRerun'
     | 'selection'
     | 'signal'
     | 'messages'
@@ -151,19 +166,17 @@ const shapes: Readonly<
     actor: text,
     reason: text,
   },
-  rerun: {
-    ...selection,
-    axis: optional.oneOf(undefined, ['inbox']),
-    state: optional.oneOf(undefined, ['succeeded']),
-    sends: optional.where(
+  rerun,
+  stepRerun: {
+    ...rerun,
+    state: criteria.state,
+    fromStep: text,
+    keepSteps: optional.where(
       optional.kind('list?', undefined),
-      (names: readonly unknown[]) =>
-        names.length <= 100 && names.every((name) => isStorable(name) && name !== ''),
-      'to list at most 100 names of contracts',
+      (names: readonly unknown[]) => names.length <= 1000 && names.every(isStorable),
+      'to list at most 1000 names of steps',
     ),
-    asNew: 'boolean?',
-    again: 'boolean?',
-    skipOvertaken: 'boolean?',
+    newSignals: 'boolean?',
   },
   selection,
   signal: {

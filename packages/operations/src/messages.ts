@@ -8,6 +8,7 @@ import {
 } from '@litebus/core/adapter'
 import { readSituation, reasonOf, streamTopic } from '@litebus/core/internal'
 import { axes, readRequest } from './arguments.ts'
+import { explainFinalFailure } from './families/final-failure.ts'
 import type { Context } from './options.ts'
 import { readPage, type List } from './pages.ts'
 import { readRerunTerms, withheldBy } from './rerun-sends.ts'
@@ -68,10 +69,12 @@ export async function explainMessage(
   const { work } = context.store
   const current = await itemOf(context, message)
   const [terms] = message.rerunId === undefined ? [] : await readRerunTerms(context, [id])
+  const reason = await reasonOf(current, await readSituation(context))
   return definedOptions<MessageDetails>({
     message: current.message,
     timing: current.timing,
-    reason: await reasonOf(current, await readSituation(context)),
+    reason,
+    ...(await explainFinalFailure(context, current.message, reason)),
     actions: (await work?.actions(id, shown))?.map(({ item }) => item).filter((one) => one.axis === axis),
     pastFailures: (await work?.pastFailures(axis, id, shown))?.map(({ item }) => item),
     warning: await unroutedWarning(context, current.message),

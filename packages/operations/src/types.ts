@@ -117,6 +117,8 @@ export interface MessageDetails {
   }
   /** The steps of a workflow or resumable handler, in the order of their start. */
   readonly steps?: readonly StepSummary[]
+  /** For a dead letter: a failed step that only a rerun from it repeats. */
+  readonly rerunFrom?: string
 }
 
 /** One step of a message. */

@@ -1,20 +1,16 @@
-import type { Clock } from '@litebus/core'
+import { isDeepStrictEqual } from 'node:util'
 import type { FamilyMember, FamilyStore } from '@litebus/core/adapter'
-import type { AxisState } from './axis-state.ts'
 import { changedRows } from './change-messages.ts'
+import { rewind, type FamilyParts } from './rewind.ts'
 import { isCancelledByOperator, isHeld, type Row } from './row.ts'
-
-interface Parts {
-  readonly state: AxisState
-  readonly clock: Clock
-}
 
 const idOf = ({ message }: Row): string => message.id
 const childrenOf = ({ steps }: Row): string[] =>
   [...(steps?.values() ?? [])].flatMap(({ children = [] }) => children)
 
 /** Creates the families of an inbox. */
-export function createMemoryFamilies({ state, clock }: Parts): FamilyStore {
+export function createMemoryFamilies(parts: FamilyParts): FamilyStore {
+  const { state, clock } = parts
   return {
     read: (ids) =>
       Promise.resolve(ids.flatMap((id) => state.byId.get(id) ?? []).map((row) => memberOf(row, clock.now()))),
@@ -40,6 +36,11 @@ export function createMemoryFamilies({ state, clock }: Parts): FamilyStore {
         state.wake(row, true)
       }
       return Promise.resolve()
+    },
+    rewind(change, note) {
+      const row = state.byId.get(change.source.id)
+      const isUnchanged = row !== undefined && isDeepStrictEqual(memberOf(row, clock.now()), change.source)
+      return Promise.resolve(isUnchanged && row.lease === undefined && rewind(parts, row, change, note))
     },
     replaceValue(id, name, former, value) {
       const { steps, lease, lostLease } = state.byId.get(id) ?? {}

@@ -44,7 +44,7 @@ export interface Row {
   /** The `writer` of its last step. */
   stepWriter?: StepRecord['writer']
   /** By their id. One whose transaction is open has `isPending`. */
-  signals?: Map<string, SignalRecord & { isPending: boolean }> | undefined
+  signals?: Map<string, SignalRecord & { isPending: boolean; isDiscarded?: boolean }> | undefined
   /** The job that its end wakes, or its redrive or purge if it is set aside. */
   parent?: Row | undefined
   /** Resolves when the transaction of `completeIn` has ended. */

@@ -21,8 +21,10 @@ export function applyWakeUps(state: AxisState, request: { readonly group?: strin
 /** The committed signals that no step has received, the oldest first. */
 export function unreceivedSignals({ steps, signals }: Row, names?: readonly string[]): SignalRecord[] {
   const received = new Set([...(steps?.values() ?? [])].map((step) => step.received))
-  return [...(signals?.values() ?? [])].flatMap(({ isPending, ...signal }) =>
-    isPending || received.has(signal.position) || names?.includes(signal.name) === false ? [] : signal,
+  return [...(signals?.values() ?? [])].flatMap(({ isPending, isDiscarded = false, ...signal }) =>
+    isPending || isDiscarded || received.has(signal.position) || names?.includes(signal.name) === false
+      ? []
+      : signal,
   )
 }
 

@@ -81,6 +81,14 @@ export function createMemoryWork({
       range,
     )
   }
+  const reruns = createMemoryReruns({
+    ...axes.inbox,
+    outbox: axes.outbox.state,
+    transactions,
+    timers,
+    clock,
+    audit,
+  })
   return {
     async signal(signal, note) {
       const outcome = (await workflows?.signal(Promise.resolve(signal))) ?? 'notFound'
@@ -88,17 +96,10 @@ export function createMemoryWork({
         audit({ ...note, action: 'runNow', signal: signal.name, axis: 'inbox', messageIds: [signal.jobId] })
       return outcome
     },
-    reruns: createMemoryReruns({
-      ...axes.inbox,
-      outbox: axes.outbox.state,
-      transactions,
-      timers,
-      clock,
-      audit,
-    }),
+    reruns,
     ...createMemoryErasure({ axes, timers, sagas, clock, tenants, audit, erasedBy }),
     ...actionLists,
-    families: createMemoryFamilies({ ...axes.inbox, clock }),
+    families: createMemoryFamilies({ ...axes.inbox, reruns, clock, audit }),
     browse: async (axis, filter, range) =>
       (await rangeOf(axis, filter, range)).map((one) => ({
         ...one,

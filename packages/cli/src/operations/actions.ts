@@ -1,5 +1,5 @@
 import { defaultGroup } from '@litebus/core/internal'
-import { createReruns, type RerunRequest } from '@litebus/operations'
+import { createReruns } from '@litebus/operations'
 import { plain } from '../terminal.ts'
 import { dateOf, durationOf } from '../times.ts'
 import { UsageError } from '../usage-error.ts'
@@ -8,6 +8,7 @@ import { selectionOf, tellNearby } from './near-match.ts'
 import { operationsOptionsOf } from './options.ts'
 import { perform, performWith, type ActionOptions } from './perform.ts'
 import { groupOf, type SelectionOptions } from './selection.ts'
+import { rerunFromStep, stepRequestOf, type StepOptions } from './step-reruns.ts'
 
 type Acting<More = object> = Invocation<ActionOptions & SelectionOptions & More>
 
@@ -41,14 +42,11 @@ export function changeMessages(action: keyof typeof appliesTo): (invocation: Act
 
 /** Runs the selected succeeded messages again. */
 export async function rerun(
-  invocation: Acting<
-    Pick<RerunRequest, 'asNew' | 'again' | 'skipOvertaken'> & {
-      readonly send?: readonly string[]
-      readonly sendNothing?: boolean
-    }
-  >,
+  invocation: Acting<StepOptions & { readonly sendNothing?: boolean }>,
 ): Promise<boolean> {
   const { terminal, options } = invocation
+  const ofStep = stepRequestOf(options)
+  if (ofStep) return rerunFromStep(invocation, { ...(await selectionOf(invocation)), ...ofStep })
   const reruns = createReruns(await operationsOptionsOf(invocation))
   const { asNew, again, skipOvertaken } = options
   const sends = options.sendNothing === true ? [] : options.send
@@ -58,7 +56,7 @@ export async function rerun(
   )
   if (count === 0)
     terminal.err(
-      'Warning: this command applies to succeeded messages. For dead letters, use litebus redrive; for workflows that have not finished, litebus rewind.',
+      'Warning: this command applies to succeeded messages. For dead letters, use litebus redrive; for workflows that have not finished, add --from-step.',
     )
   return isComplete
 }

@@ -23,6 +23,7 @@ import { confirmed, guarded } from './perform.ts'
 import { endSaga, sagas, showSaga } from './sagas.ts'
 import { selecting } from './selection.ts'
 import { sendSignal } from './signal.ts'
+import { fromStep } from './step-reruns.ts'
 import { trace } from './trace.ts'
 import { versions } from './versions.ts'
 import { pause, resume, workers } from './workers.ts'
@@ -185,7 +186,9 @@ function addActions(add: Add): void {
     changeMessages('skip'),
   )
   selecting(
-    guarded(action('rerun [ids...]', 'run succeeded messages again, as after a faulty release', rerun)),
+    fromStep(
+      guarded(action('rerun [ids...]', 'run succeeded messages again, as after a faulty release', rerun)),
+    ),
     'message',
     'key',
     'tenant',
@@ -216,10 +219,19 @@ function addActions(add: Add): void {
     .option('--correlation-id <id>', 'only this correlation id')
     .option('--follow-ups', 'also erase their copies and follow-ups, and the timers with the key')
     .option('--cancel-unfinished', 'also cancel and erase unfinished messages, timers and sagas')
-  guarded(inStore(action('correct <message-id>', 'replace a payload, and keep the original', correct)))
+  fromStep(
+    guarded(inStore(action('correct <message-id>', 'replace a payload, and keep the original', correct))),
+  )
     .requiredOption('--file <path>', 'the new payload')
     .option('--contracts <module>', 'validate it with the contract that this module exports')
     .option('--redrive', 'then redrive the message, if it is a dead letter')
+    .addOption(
+      several(
+        '--send <contract>',
+        'with --from-step: repeated steps send this contract again; may be repeated',
+      ),
+    )
+    .option('--as-new', 'with --from-step: give repeated steps a new stepId')
   guarded(action('signal <message-id>', 'send a signal to a workflow that waits for it', sendSignal))
     .requiredOption('--signal <contract>', 'the name of the signal')
     .requiredOption('--file <path>', 'its payload')

@@ -13,9 +13,10 @@ import type { Invocation } from './invocation.ts'
 import { selectionOf } from './near-match.ts'
 import { perform, type ActionOptions } from './perform.ts'
 import { axisOf, type SelectionOptions } from './selection.ts'
+import { planAfterCorrection, stepRequestOf, type StepOptions } from './step-reruns.ts'
 import { loadEncryption } from '../load-encryption.ts'
 
-interface CorrectOptions extends ActionOptions, Pick<SelectionOptions, 'outbox'> {
+interface CorrectOptions extends ActionOptions, StepOptions, Pick<SelectionOptions, 'outbox'> {
   readonly file: string
   readonly contracts?: string
   readonly redrive?: boolean
@@ -91,7 +92,14 @@ export async function correct(invocation: Invocation<CorrectOptions>): Promise<b
     ...credentialsOf(settings),
     ...(await loadEncryption(settings)),
   })
+  const ofStep = stepRequestOf(options)
+  if (ofStep === undefined && (options.send ?? options.asNew) !== undefined)
+    throw new UsageError(
+      'expected --from-step with --send or --as-new, found none: name the first step to repeat',
+    )
+  const rerun = ofStep && (await planAfterCorrection(invocation, id, ofStep))
   const { count } = await perform({ ...invocation, operations }, { action: 'correct', axis, id, body })
+  if (count > 0 && rerun && options.dryRun !== true) return rerun()
   if (count === 0 || options.redrive !== true || options.dryRun === true || state !== 'parked')
     return count > 0
   // With `--json`, the output stays one document.

@@ -35,11 +35,12 @@ export function guarded(command: Command): Command {
 }
 
 const effects: Readonly<
-  Record<Action['action'] | 'rerun' | 'signal', readonly [noun: string, participle: string]>
+  Record<Action['action'] | 'rerun' | 'stepRerun' | 'signal', readonly [noun: string, participle: string]>
 > = {
   runNow: ['message', 'made due'],
   rerun: ['message', 'queued again'],
   signal: ['signal', 'sent'],
+  stepRerun: ['workflow', 'rerun from that step'],
   cancel: ['message', 'cancelled'],
   skip: ['dead letter', 'skipped'],
   purge: ['message', 'deleted'],

@@ -1,5 +1,5 @@
 import { sqlRequests } from '@litebus/core/adapter'
-import type { ExplainedMessage } from '@litebus/operations'
+import type { ExplainedMessage, MessageDetails } from '@litebus/operations'
 import { contractOfScope, stepWaitOf } from '@litebus/core/internal'
 import { commandLine, type Flags } from '../command-line.ts'
 import { plain } from '../terminal.ts'
@@ -9,7 +9,7 @@ import { kindOf } from './message-columns.ts'
 /** The commands that apply to a message, as alternatives. */
 export async function commandsFor(
   { storage, scope }: Service,
-  { message, reason }: ExplainedMessage,
+  { message, reason, rerunFrom }: ExplainedMessage & Pick<MessageDetails, 'rerunFrom'>,
 ): Promise<readonly string[]> {
   if (reason === undefined) return []
   const { id, axis, group, contractName, orderingKey } = reason.waitsFor ?? message
@@ -19,16 +19,20 @@ export async function commandsFor(
   const change = (name: string, argument?: string, flags?: Flags): string =>
     command(name, argument, { outbox, ...flags, reason: 'TEXT' })
   const redrive = command('dead-letters redrive', undefined, { message: id, reason: 'TEXT' })
+  const repairs = [
+    ...(rerunFrom === undefined ? [] : [command('rerun', id, { 'from-step': rerunFrom, reason: 'TEXT' })]),
+    ...(rerunFrom !== undefined && rerunFrom === message.step?.name ? [] : [redrive]),
+  ]
   switch (kindOf(reason)) {
     case 'deadLettered':
     case 'blocked':
       return [
-        redrive,
+        ...repairs,
         change(orderingKey === undefined ? 'purge' : 'skip', id),
         command('payload', id, { outbox }),
       ]
     case 'setAside':
-      return [redrive, change('purge', id)]
+      return [...repairs, change('purge', id)]
     case 'behind':
       return [command('show', id)]
     case 'paused':

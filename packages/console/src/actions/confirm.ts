@@ -1,4 +1,4 @@
-import { type Action, type MessageSelection, type Reruns } from '@litebus/operations'
+import { type Action, type MessageSelection, type Reruns, type StepRerunPlan } from '@litebus/operations'
 import { HttpError } from '../http/errors.ts'
 import { reasonOf, timeOf } from '../http/form.ts'
 import {
@@ -20,6 +20,7 @@ import { pageSize, workOf, type View, type Visit } from '../visit.ts'
 import { catalog, permissionsFor, type ActionName } from './catalog.ts'
 import { rerunChoices, rerunOf } from './rerun.ts'
 import { readSelection, selectionUrl } from './selection.ts'
+import { plannedSteps, stepRerunOf, stepSubject } from './step-rerun.ts'
 
 type Name = Exclude<ActionName, 'correct'>
 type Request = Exclude<Action, { action: 'correct' }> | ({ readonly action: 'rerun' } & MessageSelection)
@@ -30,9 +31,14 @@ export async function previewPage(name: Name, visit: Visit): Promise<View> {
   const work = workOf(visit)
   const { label, noun, effect, appliesTo } = catalog[name]
   const request = requestOf(name, query, () => new Date(now))
-  const preview: ReturnType<Reruns['preview']> =
-    request.action === 'rerun' ? visit.reruns.preview(rerunOf(query)) : work.preview(request)
-  const [{ count, countedAt, notes, sent = [], refusal }, audit] = await read(
+  const ofStep = name === 'rerun' ? stepRerunOf(query) : undefined
+  const preview: Promise<Awaited<ReturnType<Reruns['preview']>> & Partial<Pick<StepRerunPlan, 'steps'>>> =
+    request.action !== 'rerun'
+      ? work.preview(request)
+      : ofStep
+        ? visit.stepReruns.preview(ofStep)
+        : visit.reruns.preview(rerunOf(query))
+  const [{ count, countedAt, notes, sent = [], steps = [], refusal }, audit] = await read(
     Promise.all([preview, work.auditLog({ limit: 1 })]),
   )
   const isEmpty = count === 0 && appliesTo !== undefined
@@ -42,19 +48,20 @@ export async function previewPage(name: Name, visit: Visit): Promise<View> {
   target.set('counted', String(countedAt.getTime()))
   target.set('audited', String(audit.items[0]?.at.getTime() ?? 0))
   return {
-    heading: label,
+    heading: ofStep ? 'Rerun from a step' : label,
     content: [
       card(
         `${counted(count, noun)} would be ${effect}`,
-        subjectOf(request),
+        ofStep ? await stepSubject(visit, ofStep) : subjectOf(request),
         name === 'rerun' && rerunChoices(visit, sent),
-        isEmpty && notice('info', `This action applies only to ${appliesTo}.`),
+        isEmpty && !ofStep && notice('info', `This action applies only to ${appliesTo}.`),
         notes.length > 0 &&
           notice(
             'warning',
             notes.map((note) => tag('p', note)),
           ),
       ),
+      ofStep && plannedSteps(visit, ofStep, steps),
       !isEmpty &&
         !isRefused &&
         card(
@@ -110,9 +117,12 @@ export async function confirmAction(name: Name, visit: Visit, form: URLSearchPar
     limit: Number(limit),
     storedBy: countedAt === undefined ? undefined : new Date(Number(countedAt)),
   }
-  const { count } = await (request.action === 'rerun'
-    ? visit.reruns.act(rerunOf(query), approval)
-    : work.act(request, approval))
+  const ofStep = stepRerunOf(query)
+  const { count } = await (request.action !== 'rerun'
+    ? work.act(request, approval)
+    : ofStep
+      ? visit.stepReruns.act(ofStep, approval)
+      : visit.reruns.act(rerunOf(query), approval))
   if (count === 0 && catalog[name].appliesTo !== undefined)
     throw new HttpError(409, 'The action no longer applies to any of these messages. Nothing was changed.')
   const result = { done: name, changed: String(count) }

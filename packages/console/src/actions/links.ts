@@ -1,5 +1,5 @@
 import { stepWaitOf } from '@litebus/core/internal'
-import type { ExplainedMessage, MessageSelection } from '@litebus/operations'
+import type { ExplainedMessage, MessageDetails, MessageSelection } from '@litebus/operations'
 import { button, notice, urlOf, type Query } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
 import { counted } from '../ui/format.ts'
@@ -7,6 +7,7 @@ import { redriveLink } from '../ui/messages.ts'
 import type { Visit } from '../visit.ts'
 import { actionNames, catalog, permissionsFor, type ActionName } from './catalog.ts'
 import { selectionUrl } from './selection.ts'
+import { stepRerunUrl } from './step-rerun.ts'
 
 /** The plan of a rerun starts with all follow-ups withheld. */
 const sendNothing = { send: '' }
@@ -21,16 +22,21 @@ export function offer(visit: Visit, name: ActionName, query: Query): Content {
 }
 
 /** The actions that get a message out of its present state. */
-export function messageActions(visit: Visit, { message, reason }: ExplainedMessage): Content[] {
+export function messageActions(
+  visit: Visit,
+  { message, reason, rerunFrom }: ExplainedMessage & Pick<MessageDetails, 'rerunFrom'>,
+): Content[] {
   const { axis, id, state, orderingKey } = message
   const on = (name: ActionName): Content => offer(visit, name, { axis, id })
   if (state === 'succeeded')
     return axis === 'inbox' && message.bytes !== undefined && message.rerunId === undefined
       ? [offer(visit, 'rerun', { axis, id, ...sendNothing })]
       : []
+  const fromStep = rerunFrom && stepRerunUrl(visit, message, rerunFrom)
   if (state === 'parked')
     return [
-      redriveLink(visit, message),
+      fromStep && button(fromStep, 'Rerun from the failed step…'),
+      (rerunFrom === undefined || rerunFrom !== message.step?.name) && redriveLink(visit, message),
       orderingKey !== undefined && reason?.detail !== 'setAside' && on('skip'),
       on('correct'),
     ]

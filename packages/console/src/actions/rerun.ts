@@ -55,7 +55,11 @@ export function rerunChoices(visit: Visit, sent: readonly WorkCount[]): Content 
       ),
       sends && detail('They are withheld, unless you add them.'),
     ],
-    'Message id for the handler': choice('as-new', 'The same', 'A new one'),
+    [query.has('from-step') ? 'stepId of repeated steps' : 'Message id for the handler']: choice(
+      'as-new',
+      'The same',
+      'A new one',
+    ),
     'If its key has a newer message': choice('skip-overtaken', 'Run', 'Leave out'),
     'If it was rerun before': choice('again', 'Leave out', 'Run'),
   })

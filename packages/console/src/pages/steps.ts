@@ -1,5 +1,6 @@
 import type { MessageDetails, MessageSummary, StepSummary } from '@litebus/operations'
 import { signalPermissions } from '../actions/signal.ts'
+import { stepRerunUrl } from '../actions/step-rerun.ts'
 import { buttons, card, detail, link, urlOf, type Tone } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
 import { counted, formatElapsed, formatTime } from '../ui/format.ts'
@@ -128,13 +129,16 @@ function childRow(child: MessageSummary, axis: Period, end: number): Content {
 }
 
 function linksOf(
-  { name: step, hasValue, signals = [] }: StepSummary,
-  { id }: MessageSummary,
+  { name: step, state, hasValue, signals = [] }: StepSummary,
+  message: MessageSummary,
   visit: Visit,
 ): Content[] {
+  const { id } = message
   const { permissions } = visit.access
+  const rerun = state === 'finished' || state === 'failed' ? stepRerunUrl(visit, message, step) : undefined
   return [
     hasValue === true && permissions.includes('payloads') && link(urlOf('step-value', { id, step }), 'Value'),
+    rerun && link(rerun, 'Rerun from here…'),
     signalPermissions.every((one) => permissions.includes(one)) &&
       signals.map((signal) => link(urlOf('signal', { id, step, signal }), `Send ${signal}…`)),
   ]

@@ -1,5 +1,6 @@
-import type { StepRecord } from './step-store.ts'
-import type { MessageChange } from './work-store.ts'
+import type { Rerun } from './rerun-store.ts'
+import type { RepeatedStep, StepRecord } from './step-store.ts'
+import type { ActionNote, MessageChange } from './work-store.ts'
 
 /** A step without its value. */
 export interface StepOutline extends Omit<StepRecord, 'value'> {
@@ -31,6 +32,28 @@ export interface FamilyMember {
   readonly steps: readonly StepOutline[]
 }
 
+/** Makes one message run again from a step. */
+export interface Rewind {
+  /** The message. If it has succeeded, a copy runs, as in `RerunStore.queue`. */
+  readonly id: string
+  /** The row with its steps, as it was read: the message itself, or its latest copy. */
+  readonly source: FamilyMember
+  /** The rerun to which it belongs. */
+  readonly rerun: Rerun
+  /** The steps to delete. Their unfinished children are cancelled. */
+  readonly removed: readonly string[]
+  /** A finished step that reads its children again. */
+  readonly reopened: string | undefined
+  /** The positions of the signals that no step may receive again. */
+  readonly usedSignals: readonly number[]
+  /** Replaces `rewind` of its steps. */
+  readonly repeated: readonly RepeatedStep[]
+  /** The descendants to requeue. */
+  readonly revived: readonly string[]
+  /** The descendants that are cancelled, for the audit. */
+  readonly cancelled: readonly string[]
+}
+
 /** Lets operators see and change parents and their child jobs together. */
 export interface FamilyStore {
   /** Reads the rows that exist. */
@@ -41,6 +64,8 @@ export interface FamilyStore {
   select(change: MessageChange, limit: number): Promise<readonly string[]>
   /** Reopens the steps with failed children as a redrive does, and makes the row due, if it is waiting. */
   reopenChildren(id: string): Promise<void>
+  /** Atomically changes the steps, makes the message due, and audits that. Returns false if the source has changed or is leased. */
+  rewind(rewind: Rewind, note: ActionNote): Promise<boolean>
   /** Replaces or removes the value of a step. Returns false if it is no longer `former`, or the row is leased. */
   replaceValue(id: string, step: string, former: string, value: string | undefined): Promise<boolean>
 }

@@ -28,6 +28,8 @@ export interface StepRecord {
   readonly writer?: 'workflow' | 'resumable' | undefined
   /** The step whose outcome the handler had got last when it began. */
   readonly follows?: string | undefined
+  /** For a `correction`: the steps that an operator has made run again. */
+  readonly rewind?: readonly RepeatedStep[] | undefined
   /** The attempts that its work has used. */
   readonly attempts?: number | undefined
   /** The code of its last attempt, if that has failed. */
@@ -38,6 +40,18 @@ export interface StepRecord {
   readonly received?: number | undefined
   /** The last attempts of its work, unless the first has succeeded. */
   readonly attemptLog?: readonly StepAttempt[] | undefined
+}
+
+/** The choices of an operator for a step that runs again. */
+export interface RepeatedStep {
+  /** The name of the step. */
+  readonly name: string
+  /** Its latest rerun, from which the ids of new children and sends derive. */
+  readonly rerunId: string
+  /** The only contracts that it may send. Absent if it had never finished. */
+  readonly sends?: readonly string[] | undefined
+  /** The latest rerun that has given it a new `stepId`. */
+  readonly renewedBy?: string | undefined
 }
 
 /** One call of the work of a step. */

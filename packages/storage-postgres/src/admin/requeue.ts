@@ -1,7 +1,7 @@
 import type { MessageFilter, RequeueResult } from '@litebus/core'
 import { selectionOfFilter } from '@litebus/core/internal'
 import { textArray } from '../database/array-literal.ts'
-import type { Database } from '../database/database.ts'
+import type { Database, Row, Run } from '../database/database.ts'
 import type { AxisNames } from '../schema/names.ts'
 import { selectionSql } from './selection-sql.ts'
 import { lockLanes, rewindLanes } from './rewind-lanes.ts'
@@ -25,8 +25,14 @@ export async function requeue(
     )
     if (letters.length === 0) return { requested: 0, requeued: 0 }
     await lockLanes(run, axis, textArray(letters.map(([, lane]) => lane ?? null)))
-    const [moved] = await run(
-      `with x as (
+    return { requested: letters.length, requeued: await requeueLocked(run, axis, letters) }
+  })
+}
+
+/** Requeues the dead letters among some rows, which start with their sequence. They and their lanes must be locked. */
+export async function requeueLocked(run: Run, axis: AxisNames, letters: readonly Row[]): Promise<number> {
+  const [moved] = await run(
+    `with x as (
         delete from ${axis.dead} x where x.seq = any ($1::bigint[])
         returning x.seq, x.lane, x.code, x.first_failure_at, x.failures
       ), q as (
@@ -35,8 +41,7 @@ export async function requeue(
         from x order by x.seq
         returning seq, lane
       ), l as (${rewindLanes(axis)}) select count(*)::text from q`,
-      [letters.map(([sequence]) => sequence)],
-    )
-    return { requested: letters.length, requeued: Number(moved?.[0] ?? 0) }
-  })
+    [letters.map(([sequence]) => sequence)],
+  )
+  return Number(moved?.[0] ?? 0)
 }

@@ -80,7 +80,7 @@ async function sendChildren<TTransaction>(
   const { sender, sendKeys, timeoutMs, options } = rules.planChildren(
     step.name,
     call,
-    former ? undefined : context.rerunId,
+    former ? undefined : (log.repeated.get(step.name)?.rerunId ?? context.rerunId),
   )
   const faults = [...optionFaults('', options, { shape: childShape })]
   if ('orderingKey' in Object(options))
@@ -131,10 +131,12 @@ async function awaitChange<TTransaction>(
 async function readEnds<TTransaction>(
   { rules, jobs, cipher, log, workflows }: Parts<TTransaction>,
   contract: MessageContract<unknown>,
-  { name, children = [] }: StepRecord,
+  { name, hasFailures, children = [] }: StepRecord,
   ends: ChildEnds['ends'],
 ): Promise<{ readonly unfinished: readonly string[]; readonly happenedAt: number }> {
-  const open = [...children.entries()].filter(([index]) => !hasResult(ends[index]))
+  // A rerun from this step also takes the results of children that were rerun themselves.
+  const readsAll = hasFailures === true && log.repeated.has(name)
+  const open = [...children.entries()].filter(([index]) => readsAll || !hasResult(ends[index]))
   const unfinished: string[] = []
   let [length, happenedAt] = [0, 0]
   while (open.length > 0) {
@@ -147,6 +149,7 @@ async function readEnds<TTransaction>(
     const records = await jobs.read(ids)
     for (const [index, id] of some) {
       const record = records.get(id)
+      if (hasResult(ends[index]) && record?.result === undefined) continue
       if (record === undefined) ends[index] ??= { state: 'unknown' }
       else if (rules.waitsFor(record)) {
         ends[index] = null

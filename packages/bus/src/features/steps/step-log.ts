@@ -3,6 +3,7 @@ import {
   classifyFailure,
   sleep,
   type Lease,
+  type RepeatedStep,
   type SettleResult,
   type StepRecord,
   type StepStore,
@@ -58,6 +59,8 @@ export class StepLog<TTransaction> {
   #position: number
   /** How often an operator has corrected the message. */
   readonly corrections: number
+  /** The steps that an operator has made run again, by name. */
+  readonly repeated: ReadonlyMap<string, RepeatedStep>
 
   /** `records` are decrypted. */
   constructor(parts: LogParts<TTransaction>, records: readonly StepRecord[]) {
@@ -67,7 +70,9 @@ export class StepLog<TTransaction> {
     this.#latest = new Map(this.#steps)
     this.#sizes = new Map(steps.map((step) => [step.name, sizeOf(step)]))
     this.#position = steps.at(-1)?.position ?? 0
-    this.corrections = records.find(({ kind }) => kind === 'correction')?.position ?? 0
+    const { position = 0, rewind = [] } = records.find(({ kind }) => kind === 'correction') ?? {}
+    this.corrections = position
+    this.repeated = new Map(rewind.map((step) => [step.name, step]))
   }
 
   /** The step as earlier runs have left it. */

@@ -25,6 +25,7 @@ import { recordingCurrentStep } from './current-step.ts'
 import { namedCalls, stepMethods } from './methods.ts'
 import { createObstacles } from './obstacles.ts'
 import { receiveMethod } from './receive.ts'
+import { closeSends, limitSends } from './repeated-steps.ts'
 import { resumableRules } from './resumable-rules.ts'
 import { RunEnd } from './run-end.ts'
 import type { ChildJobs, RunParts } from './run-parts.ts'
@@ -106,8 +107,16 @@ export function createSteps<TTransaction>(
       workflows: store.workflows,
       stepsOf: (id) => readSteps(store, id),
       maxValueBytes: limits.each,
-      contextOf: (name, transaction) =>
-        stepContextOf(context, `(step ${String(log.corrections)}:${name})`, transaction),
+      contextOf: (name, transaction) => {
+        const repeated = log.repeated.get(name)
+        const step = stepContextOf(
+          context,
+          `(step ${String(repeated?.renewedBy ?? log.corrections)}:${name})`,
+          transaction,
+        )
+        limitSends(lease.id, step, repeated)
+        return step
+      },
       enter(kind, step, work) {
         Object.assign(step, methodsOf(step))
         const frame = {
@@ -122,7 +131,9 @@ export function createSteps<TTransaction>(
           frame,
           () =>
             transactions.runHandler(plan, lent, () => work(step) as HandlerReturn) as ReturnType<typeof work>,
-        )
+        ).finally(() => {
+          closeSends(parts, step)
+        })
       },
     }
     const runWith = (methods: object): Promise<unknown> =>

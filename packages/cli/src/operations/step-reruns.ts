@@ -1,0 +1,90 @@
+import { createStepReruns, type StepRerunRequest } from '@litebus/operations'
+import type { Command } from 'commander'
+import { several } from '../option-parsers.ts'
+import { plain } from '../terminal.ts'
+import { UsageError } from '../usage-error.ts'
+import type { Invocation } from './invocation.ts'
+import { operationsOptionsOf } from './options.ts'
+import { approvalOf, performWith, type ActionOptions } from './perform.ts'
+
+/** The options of a rerun from a step. */
+export interface StepOptions extends Pick<
+  StepRerunRequest,
+  'newSignals' | 'asNew' | 'again' | 'skipOvertaken'
+> {
+  readonly fromStep?: string
+  readonly keepStep?: readonly string[]
+  readonly send?: readonly string[]
+}
+
+/** Adds `--from-step`, and the choices that only it has. */
+export function fromStep(command: Command): Command {
+  return command
+    .option('--from-step <name>', 'run a workflow again from this step, and keep the earlier ones')
+    .addOption(
+      several('--keep-step <name>', 'with --from-step: a later step that stays as it is; may be repeated'),
+    )
+    .option('--new-signals', 'with --from-step: repeated steps wait for new signals')
+}
+
+/** Undefined without `--from-step`. */
+export function stepRequestOf(options: StepOptions): StepRerunRequest | undefined {
+  const {
+    fromStep: name,
+    keepStep: keepSteps,
+    send: sends,
+    newSignals,
+    asNew,
+    again,
+    skipOvertaken,
+  } = options
+  if (name !== undefined) return { fromStep: name, keepSteps, sends, newSignals, asNew, again, skipOvertaken }
+  if ((keepSteps ?? newSignals) === undefined) return undefined
+  throw new UsageError(
+    'expected --from-step with --keep-step or --new-signals, found none: name the first step to repeat',
+  )
+}
+
+/** Runs the selected workflows again from a step. Returns false if some of the plan are left. */
+export async function rerunFromStep(
+  invocation: Invocation<ActionOptions>,
+  request: StepRerunRequest,
+): Promise<boolean> {
+  const reruns = createStepReruns(await operationsOptionsOf(invocation))
+  const plan = await reruns.preview(request)
+  const { count } = await performWith(invocation, 'stepRerun', Promise.resolve(plan), (approval) =>
+    reruns.act(request, approval),
+  )
+  return invocation.options.dryRun === true || count >= plan.count
+}
+
+/** Prints the plan of the rerun that follows a correction, before either is made. Returns the function that makes it. */
+export async function planAfterCorrection(
+  invocation: Invocation<ActionOptions>,
+  id: string,
+  given: StepRerunRequest,
+): Promise<() => Promise<boolean>> {
+  const { storage, terminal } = invocation
+  const steps = (await storage.inbox.steps?.read(id)) ?? []
+  if (steps.findLast(({ kind }) => kind !== 'correction')?.writer !== 'workflow')
+    throw new UsageError(
+      'expected a workflow with steps for --from-step, found another message: leave it out, since a correction starts that afresh',
+    )
+  const reruns = createStepReruns(await operationsOptionsOf(invocation))
+  const request = { ...given, ids: [id], again: true }
+  const { count, notes, refusal } = await reruns.preview(request)
+  for (const note of notes) terminal.err(plain(note))
+  if (count === 0 || refusal !== undefined)
+    throw new UsageError(
+      'expected a workflow that can run from that step, found the obstacle above: nothing was changed',
+    )
+  return async () => {
+    const isDone = (await reruns.act(request, approvalOf(invocation))).count > 0
+    terminal.err(
+      isDone
+        ? 'The workflow runs again from that step.'
+        : 'A worker has taken the workflow since: use litebus rerun --from-step.',
+    )
+    return isDone
+  }
+}

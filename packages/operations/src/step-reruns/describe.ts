@@ -1,0 +1,81 @@
+import type { WorkCount } from '@litebus/core/adapter'
+import { isDead, isQueued } from '../families/family.ts'
+import { noteOn, noteOnSteps, tally } from '../families/notes.ts'
+import { mergeBy } from '../partitions/merge.ts'
+import { omissions, type StorePlan } from './select.ts'
+import type { PlannedStep, StepRerunPlan, StepRerunRequest } from './types.ts'
+
+/** Sums up the plans of all stores, and explains those consequences that apply. */
+export function describe(
+  plans: readonly StorePlan[],
+  request: StepRerunRequest,
+): Pick<StepRerunPlan, 'steps' | 'sent' | 'notes'> {
+  const { sends = [], newSignals = false, asNew = false } = request
+  const rewinds = plans.flatMap((plan) => plan.rewinds)
+  const sources = rewinds.map(({ rewind }) => rewind.source)
+  const steps = rewinds.flatMap((one) => one.steps)
+  const add = <T extends WorkCount>(a: T, b: T): T => ({ ...a, count: a.count + b.count })
+  const sent = mergeBy(
+    plans.map((plan) => plan.sent),
+    ({ name }) => name,
+    add,
+  )
+  const having = (fate: PlannedStep['fate'], kind?: PlannedStep['kind']) =>
+    steps.filter((one) => one.fate === fate && one.kind === (kind ?? one.kind))
+  const omitted = Map.groupBy(
+    plans.flatMap((plan) => plan.omitted),
+    (name) => name,
+  )
+  const ofSends = [
+    `Workflows: ${tally(sources.map((one) => (isQueued(one) ? 'waiting' : isDead(one) ? 'dead letters' : 'finished')))}. Earlier steps stay, and no effect is undone.`,
+    `Sent so far, by all steps: ${sent.map(({ name, count }) => `${name} (${String(count)})`).join(', ') || 'nothing that is retained'}.`,
+    `Repeated steps send ${sends.length === 0 ? 'nothing, unless you name contracts (--send)' : `only ${sends.join(', ')}, as new messages`}. In an unfinished workflow, a step that has never finished sends as usual.`,
+  ]
+  return {
+    steps: mergeBy(
+      [steps.map((one) => ({ ...one, count: 1 }))],
+      ({ name, kind, fate }) => [name, kind, fate],
+      add,
+    ),
+    sent,
+    notes: [
+      ...(rewinds.length > 0 ? ofSends : []),
+      ...noteOnSteps(
+        `Steps that run again, with ${asNew ? 'a new' : 'the same'} stepId`,
+        having('repeats', 'step'),
+      ),
+      ...noteOnSteps('Sleeps that start again', having('repeats', 'sleep')),
+      ...noteOnSteps(
+        `Waits that start again, and ${newSignals ? 'discard' : 'get'} the signal that they had received`,
+        having('repeats', 'signal'),
+      ),
+      ...noteOnSteps(
+        'Steps that send new child jobs',
+        having('repeats', 'children'),
+        'Those run in full, with all their sends.',
+      ),
+      ...noteOnSteps('Steps that read the outcomes of their former child jobs again', having('rereads')),
+      ...noteOnSteps('Later steps that stay as they are', having('stays')),
+      ...noteOn(
+        'Child jobs that are redriven',
+        rewinds.flatMap(({ revived }) => revived),
+      ),
+      ...noteOn(
+        'Child jobs that are cancelled for good',
+        rewinds.flatMap(({ cancelled }) => cancelled),
+      ),
+      ...noteOn(
+        'Parents that keep the former outcome',
+        plans.flatMap(({ parents }) => parents),
+        'Afterwards, rerun them from the step of that child.',
+      ),
+      ...noteOn(
+        'Workflows that run after a newer message of their ordering key',
+        rewinds.flatMap(({ isOvertaken, rewind }) => (isOvertaken ? rewind.source : [])),
+        'If they overwrite data, pass skipOvertaken (--skip-overtaken).',
+      ),
+      ...[...omitted].map(([name, { length }]) => `${String(length)} left out: ${omissions[name]}.`),
+      ...plans.flatMap(({ gaps }) => gaps),
+    ],
+  }
+}

@@ -1,0 +1,125 @@
+/* Decides what a rerun from a step changes in one workflow. */
+import type { FamilyMember, RepeatedStep, Rewind, StepOutline } from '@litebus/core/adapter'
+import { endsWithParent, isDead, type Family } from '../families/family.ts'
+import { hasFailed, laterSteps } from '../families/later-steps.ts'
+import { returnsWithParent } from '../families/revival.ts'
+import type { PlannedStep, StepRerunRequest } from './types.ts'
+
+/** A selected workflow. */
+export interface Target extends Pick<Rewind, 'id' | 'source'> {
+  readonly first: StepOutline
+}
+
+/** The plan for one workflow. */
+export interface PlannedRewind {
+  readonly rewind: Rewind
+  readonly steps: readonly Omit<PlannedStep, 'count'>[]
+  readonly revived: readonly FamilyMember[]
+  readonly cancelled: readonly FamilyMember[]
+  /** Whether a step that stays has lost the result of a child, so that the function could take another branch. */
+  readonly lacksResults: boolean
+}
+
+/** Plans the rerun of one workflow. */
+export async function planRewind(
+  family: Family,
+  target: Target,
+  request: StepRerunRequest,
+  rerunId: string,
+): Promise<PlannedRewind> {
+  const { id, source, first } = target
+  const { keepSteps = [], sends = [], newSignals = false, again = false } = request
+  const children = Map.groupBy(await family.below([source]), ({ step }) => step)
+  const fateOf = (step: StepOutline): PlannedStep['fate'] => {
+    if (keepSteps.includes(step.name)) return 'stays'
+    const contract = children.get(step)?.[0]?.child.contractName ?? ''
+    if (!step.children?.length || sends.includes(contract)) return 'repeats'
+    return step === first ? 'rereads' : 'undecided'
+  }
+  const fates = new Map(dependentSteps(target).map((step) => [step, fateOf(step)]))
+  const removed = new Set([...fates.keys()].filter((step) => fates.get(step) === 'repeats'))
+  // A dead letter is redriven, which reopens its other failures too.
+  for (const step of isDead(source) ? source.steps : [])
+    if (step.hasFailures === true && !removed.has(step))
+      fates.set(step, step.children ? 'rereads' : 'repeats')
+  const cancelled = await family.descendants(
+    [source],
+    (link) => endsWithParent(link) && (link.parent !== source || removed.has(link.step)),
+  )
+  const revived = await family.descendants([source], (link) => {
+    if (link.parent !== source) return returnsWithParent(link)
+    if (removed.has(link.step)) return false
+    return link.step === first ? isDead(link.child) : isDead(source) && returnsWithParent(link)
+  })
+  const lacksResults = (step: StepOutline): boolean =>
+    step.children !== undefined &&
+    (!step.hasValue || (children.get(step) ?? []).some(({ child }) => child.isErased))
+  return {
+    rewind: {
+      id,
+      source,
+      rerun: { rerunId, asNew: false, again, sends },
+      removed: [...removed].map(({ name }) => name),
+      reopened: removed.has(first) || first.endedAt === undefined ? undefined : first.name,
+      usedSignals: newSignals ? [...removed].flatMap(({ received }) => received ?? []) : [],
+      repeated: repeatedSteps(source, new Set([first, ...removed]), request, rerunId),
+      revived: revived.map((one) => one.id),
+      cancelled: cancelled.map((one) => one.id),
+    },
+    steps: [...fates].map(([{ name, kind, signals }, fate]) => ({
+      name,
+      kind: signals ? 'signal' : (kind as PlannedStep['kind']),
+      fate,
+    })),
+    revived,
+    cancelled,
+    lacksResults: source.steps.some((step) => !removed.has(step) && lacksResults(step)),
+  }
+}
+
+/** A sleep that has outlasted the step starts again too. Otherwise a deadline that has passed since would win their race. */
+function dependentSteps({ source: { steps }, first }: Target): StepOutline[] {
+  const later = new Set(laterSteps(steps, first))
+  const hasOutcome = first.endedAt !== undefined || hasFailed(first)
+  const isRival = ({ kind, endedAt, position, received }: StepOutline): boolean =>
+    kind === 'sleep' && received === undefined && (endedAt === undefined || position > first.position)
+  return [
+    first,
+    ...steps.filter((step) => step !== first && (later.has(step) || (hasOutcome && isRival(step)))),
+  ]
+}
+
+/** The steps that earlier reruns have repeated. */
+export function repeatedBefore({ steps }: FamilyMember): readonly RepeatedStep[] {
+  return steps.find(({ kind }) => kind === 'correction')?.rewind ?? []
+}
+
+function repeatedSteps(
+  source: FamilyMember,
+  steps: Iterable<StepOutline>,
+  { sends = [], asNew = false }: StepRerunRequest,
+  rerunId: string,
+): RepeatedStep[] {
+  const stored = new Set(source.steps.map(({ name }) => name))
+  // The latest choice also applies to the steps that an earlier rerun has deleted, and that have not run since.
+  const all = new Map(
+    repeatedBefore(source).map((step) => [
+      step.name,
+      stored.has(step.name) ? step : { ...step, rerunId, sends: step.sends && sends },
+    ]),
+  )
+  for (const { name, kind, endedAt } of steps) {
+    const former = all.get(name)
+    const hasFinished = kind === 'step' && (endedAt ?? former?.sends) !== undefined
+    all.set(name, {
+      name,
+      rerunId,
+      sends: hasFinished ? sends : undefined,
+      renewedBy: asNew ? rerunId : former?.renewedBy,
+    })
+  }
+  // A copy has one choice for all its sends.
+  return [...all.values()].map((step) =>
+    source.state === 'succeeded' ? { ...step, sends: undefined } : step,
+  )
+}

@@ -1,0 +1,136 @@
+import { InvalidOperationError } from '@litebus/core'
+import type { FamilyMember, RerunCandidate, RerunStore, WorkCount } from '@litebus/core/adapter'
+import { Family, idsOf, isQueued, portionsOf } from '../families/family.ts'
+import type { Context } from '../options.ts'
+import { describeGaps } from '../selection/search-payloads.ts'
+import { collect } from '../selection/select-messages.ts'
+import { planRewind, repeatedBefore, type PlannedRewind, type Target } from './rewind.ts'
+import type { StepRerunRequest } from './types.ts'
+
+/** A plan holds the steps of its workflows in memory. */
+const maxSteps = 500_000
+const workflowsPerRead = 100
+
+/** Why a selected message does not run again. */
+export const omissions = {
+  noStep: 'they have not reached the step, or retention or erasure has deleted their steps',
+  running: 'they are running. Pause their contract, or repeat this when they wait or have ended',
+  setAside: 'an operator has cancelled them. To revive them, select their ids',
+  repeated: 'an earlier rerun has repeated the step. To include them, pass again (--again)',
+  copying: 'the copy of an earlier rerun has not succeeded. Select that copy',
+  unhandled: 'they were cancelled or forwarded, or are finished copies of an earlier rerun',
+  overtaken: 'their ordering key has a newer message',
+  erased: 'an erasure has removed a result of their children',
+} as const
+
+type Omission = keyof typeof omissions
+
+/** The plan for one store. */
+export interface StorePlan {
+  readonly store: Family['store']
+  readonly rewinds: (PlannedRewind & { readonly isOvertaken: boolean })[]
+  readonly omitted: Omission[]
+  readonly sent: WorkCount[]
+  /** The parents that will not see the new outcomes by themselves. */
+  readonly parents: FamilyMember[]
+  readonly gaps: readonly string[]
+}
+
+/** Plans a rerun in one store. `countedAt` leaves out the messages that were stored later. */
+export async function planIn(
+  context: Context,
+  request: StepRerunRequest,
+  rerunId: string,
+  countedAt: Date,
+): Promise<StorePlan> {
+  const { work, reruns, families: store } = context.store
+  if (work === undefined || reruns === undefined || store === undefined)
+    throw new InvalidOperationError(
+      'expected a storage that reruns workflows from a step, found an older one: update its package',
+    )
+  const states =
+    (request.state ?? request.ids) === undefined
+      ? (['succeeded', 'parked', undefined] as const)
+      : [request.state]
+  const ids = new Set<string>()
+  let unreadable = 0
+  for (const state of states) {
+    const selection = { ...request, state, handledFrom: undefined, handledBefore: undefined }
+    const found = await collect(
+      { ...context, work, contracts: [] },
+      'inbox',
+      selection,
+      ({ createdAt }) => createdAt <= countedAt,
+    )
+    for (const id of state === 'succeeded' ? found.batches.flat().reverse() : found.batches.flat())
+      ids.add(id)
+    unreadable += found.unreadable
+  }
+  const plan: StorePlan = {
+    store,
+    rewinds: [],
+    omitted: [],
+    sent: [],
+    parents: [],
+    gaps: describeGaps({ expired: 0, unreadable }),
+  }
+  let steps = 0
+  for (const some of portionsOf(ids, workflowsPerRead))
+    if ((steps += await addWorkflows(plan, reruns, some, { request, rerunId })) > maxSteps)
+      throw new InvalidOperationError(
+        `expected at most ${String(maxSteps)} steps in the selected workflows, found more: select a shorter period`,
+      )
+  return plan
+}
+
+/** Returns the number of their steps. */
+async function addWorkflows(
+  plan: StorePlan,
+  reruns: RerunStore,
+  ids: readonly string[],
+  { request, rerunId }: { readonly request: StepRerunRequest; readonly rerunId: string },
+): Promise<number> {
+  const family = new Family(plan.store)
+  const members = await family.read(ids)
+  const finished = new Map((await reruns.examine(ids)).map((one) => [one.id, one]))
+  const added: FamilyMember[] = []
+  for (const member of members) {
+    const candidate = finished.get(member.id)
+    const target = targetOf(family, member, candidate, request)
+    if (typeof target === 'string') plan.omitted.push(target)
+    if (typeof target !== 'object') continue
+    const planned = await planRewind(family, target, request, rerunId)
+    if (planned.lacksResults) plan.omitted.push('erased')
+    else {
+      plan.rewinds.push({ ...planned, isOvertaken: candidate?.lastOfKey !== undefined })
+      added.push(member)
+    }
+  }
+  plan.sent.push(...((await reruns.countSent?.(added.flatMap(idsOf))) ?? []))
+  for (const { parent, step, child } of await family.above(added))
+    if (!isQueued(parent) || step.endedAt !== undefined || child.state === 'succeeded')
+      plan.parents.push(parent)
+  return added.reduce((sum, { steps }) => sum + steps.length, 0)
+}
+
+/** Undefined if the step has run outside the selected period. */
+function targetOf(
+  family: Family,
+  member: FamilyMember,
+  candidate: RerunCandidate | undefined,
+  { fromStep, ids, again = false, skipOvertaken = false, handledFrom, handledBefore }: StepRerunRequest,
+): Target | Omission | undefined {
+  const { id, state } = member
+  if (candidate?.kind === 'copy' || candidate?.kind === 'unhandled') return 'unhandled'
+  const source = family.rowsOf(id).at(-1) ?? member
+  const first = source.steps.find(({ name }) => name === fromStep)
+  const isRepeated = source !== member || repeatedBefore(source).some(({ name }) => name === fromStep)
+  if (isRepeated && !again) return 'repeated'
+  if (source.state !== state) return 'copying'
+  if (first === undefined) return state === 'leased' ? 'running' : 'noStep'
+  const at = first.endedAt ?? first.startedAt
+  if (at < Number(handledFrom) || at >= Number(handledBefore)) return undefined
+  if (state === 'leased') return 'running'
+  if (state === 'setAside' && ids === undefined) return 'setAside'
+  return skipOvertaken && candidate?.lastOfKey !== undefined ? 'overtaken' : { id, source, first }
+}

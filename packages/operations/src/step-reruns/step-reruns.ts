@@ -1,0 +1,115 @@
+import { ArgumentError, InvalidOperationError, uuidV7 } from '@litebus/core'
+import type { Rewind } from '@litebus/core/adapter'
+import { readRequest } from '../arguments.ts'
+import { relativesOf } from '../families/fallout.ts'
+import { operationsOf } from '../operations.ts'
+import { readOptions, type Context, type OperationsOptions } from '../options.ts'
+import { covering } from '../partitions/coverage.ts'
+import { refuseSharedIds } from '../partitions/shared-ids.ts'
+import { refusalOfSends } from '../rerun-sends.ts'
+import { subjectOf } from '../subject.ts'
+import { describe } from './describe.ts'
+import { planIn } from './select.ts'
+import type { PlannedStep, StepRerunRequest, StepReruns } from './types.ts'
+
+/**
+ * Creates the reruns from a step of one service.
+ *
+ * @throws OptionsError naming every fault.
+ */
+export function createStepReruns(options: OperationsOptions): StepReruns {
+  const reruns = covering(readOptions(options), (context) => {
+    const operations = operationsOf(context)
+    return { ...operations, ...stepRerunsOf(context, () => operations.redriveRefusal()) }
+  })
+  return { preview: (request) => reruns.preview(request), act: (...given) => reruns.act(...given) }
+}
+
+function stepRerunsOf(context: Context, guard: () => Promise<string | undefined>): StepReruns {
+  const prepare = async (given: StepRerunRequest, storedBy?: Date) => {
+    const request = readStepRerun(given)
+    const { ids } = request
+    const stores = context.partitioned?.each
+    if (stores && ids)
+      await refuseSharedIds(stores, async ({ store }) =>
+        ((await store.families?.read(ids)) ?? []).map(({ id }) => id),
+      )
+    const rerunId = uuidV7()
+    const countedAt = storedBy ?? new Date((await context.timers?.state())?.now ?? context.clock.now())
+    const planOf = (one: Context) => planIn(one, request, rerunId, countedAt)
+    const plans = (await stores?.all(planOf)) ?? [await planOf(context)]
+    const described = describe(plans, request)
+    const refusal = (await guard()) ?? (await refusalOfSends(context)) ?? missingChoice(described.steps)
+    const rewinds = plans.flatMap(({ store, rewinds: all }) => all.map(({ rewind }) => ({ store, rewind })))
+    const notes = [...described.notes, ...unmatched(request, described)]
+    return {
+      ...described,
+      notes,
+      rewinds,
+      refusal,
+      countedAt,
+      note: { subject: subjectOf(request), actionId: rerunId },
+    }
+  }
+  const countsOf = (all: readonly { readonly rewind: Rewind }[]) => ({
+    count: all.length,
+    ...relativesOf(all.flatMap(({ rewind }) => [rewind.revived, rewind.cancelled])),
+  })
+  return {
+    async preview(given) {
+      const { rewinds, steps, sent, notes, refusal, countedAt } = await prepare(given)
+      return {
+        ...countsOf(rewinds),
+        steps,
+        sent,
+        countedAt,
+        ...(refusal !== undefined && { refusal }),
+        notes: refusal === undefined ? notes : [...notes, `It would be refused: ${refusal}.`],
+      }
+    },
+    async act(given, approval) {
+      const { actor, reason, limit, storedBy } = readRequest('approval', approval)
+      const { rewinds, notes, refusal, note } = await prepare(given, storedBy)
+      if (refusal !== undefined) throw new InvalidOperationError(`${refusal}. Nothing was changed`)
+      const done: typeof rewinds = []
+      for (const one of rewinds.slice(0, limit))
+        if (await one.store.rewind(one.rewind, { ...note, actor, reason })) done.push(one)
+      return { ...countsOf(done), notes }
+    },
+  }
+}
+
+function readStepRerun(given: StepRerunRequest): StepRerunRequest {
+  const request = readRequest('stepRerun', given)
+  const { ids, group, contract, fromStep, keepSteps = [] } = request
+  if ((ids ?? group ?? contract) === undefined)
+    throw new ArgumentError(
+      'expected ids, a group or a contract for a rerun, found none: name the workflow that was faulty',
+    )
+  if (keepSteps.includes(fromStep))
+    throw new ArgumentError(
+      `expected only later steps to keep, found ${JSON.stringify(fromStep)}: start from the next step instead`,
+    )
+  return request
+}
+
+function missingChoice(steps: readonly PlannedStep[]): string | undefined {
+  const step = steps.find(({ fate }) => fate === 'undecided')
+  return (
+    step &&
+    `expected a choice for the child jobs of the step ${JSON.stringify(step.name)}, found none: keep the step (--keep-step), or name their contract (--send) to run new ones`
+  )
+}
+
+/** It may be a typing error, but the selected workflows may also not have got that far. */
+function unmatched(
+  { keepSteps = [] }: StepRerunRequest,
+  { steps }: { readonly steps: readonly PlannedStep[] },
+): string[] {
+  return keepSteps
+    .filter((name) => steps.length > 0 && !steps.some((step) => step.name === name))
+    .map(
+      (name) =>
+        `Warning: no selected workflow has a later step ${JSON.stringify(name)} to keep. Check the name.`,
+    )
+}

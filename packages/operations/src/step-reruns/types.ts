@@ -1,0 +1,52 @@
+import type { WorkCount } from '@litebus/core/adapter'
+import type { ActionApproval, ActionResult, MessageSelection } from '../service-types.ts'
+
+/** Selects workflows in any state, and says how they run again. `handledFrom` and `handledBefore` apply to the step. */
+export interface StepRerunRequest extends MessageSelection {
+  /** The first step that runs again. So do those that began after its end. */
+  readonly fromStep: string
+  /** The later steps that stay as they are, with their values, times, signals and children. @defaultValue none */
+  readonly keepSteps?: readonly string[] | undefined
+  /** The contracts that repeated steps send again, as messages, timers or child jobs. @defaultValue none */
+  readonly sends?: readonly string[] | undefined
+  /** Makes a repeated `receive` wait for a new signal. @defaultValue false: it gets the same one */
+  readonly newSignals?: boolean | undefined
+  /** Gives the repeated steps a new `stepId`. @defaultValue false */
+  readonly asNew?: boolean | undefined
+  /** Includes the workflows in which an earlier rerun has repeated the step. @defaultValue false */
+  readonly again?: boolean | undefined
+  /** Leaves out a finished workflow if its group and ordering key have a newer message. @defaultValue false */
+  readonly skipOvertaken?: boolean | undefined
+}
+
+/** A step in the plan of a rerun, with the number of workflows that have it. */
+export interface PlannedStep extends WorkCount {
+  /** What it does. */
+  readonly kind: 'step' | 'sleep' | 'signal' | 'children'
+  /** `rereads`: it waits for its former children. `undecided`: it has children, and needs `keepSteps` or `sends`. */
+  readonly fate: 'repeats' | 'stays' | 'rereads' | 'undecided'
+}
+
+/** What a rerun from a step would do. */
+export interface StepRerunPlan extends ActionResult {
+  /** When it was made. */
+  readonly countedAt: Date
+  /** Why `act` would refuse it. */
+  readonly refusal?: string
+  /** The named step and the later ones. */
+  readonly steps: readonly PlannedStep[]
+  /** What the workflows have sent in all their steps, as far as it is retained. */
+  readonly sent: readonly WorkCount[]
+}
+
+/** Runs workflows again from a step. A user interface must require the permission for reruns. */
+export interface StepReruns {
+  /** Counts the workflows, and lists the steps and relatives that would change. */
+  preview(request: StepRerunRequest): Promise<StepRerunPlan>
+  /**
+   * Changes each workflow in its own transaction. Without `again`, a repeated call continues with the remaining ones.
+   *
+   * @throws InvalidOperationError if a step is undecided, or the redrive guard refuses.
+   */
+  act(request: StepRerunRequest, approval: ActionApproval): Promise<ActionResult>
+}
