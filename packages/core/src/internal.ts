@@ -234,3 +234,4 @@ export {
 export { markRun, runTimeOf } from './store-kit/stores/run-time.ts'
 export { callingGroup } from './store-kit/stores/calling-group.ts'
 export { stepWaitOf } from './store-kit/stalls/step-waits.ts'
+export { nameOfAction } from './store-kit/stores/action-name.ts'

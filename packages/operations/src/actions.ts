@@ -28,7 +28,8 @@ export const actionPermissions: Readonly<Record<Action['action'], 'act' | 'edit'
 const portion = 500
 
 const consequences: Partial<Record<Action['action'], string>> = {
-  runNow: 'A message still waits for the earlier ones of its ordering key, and for the limits of its group.',
+  runNow:
+    'A message still waits for the earlier ones of its ordering key, and for the limits of its group. This does not end the sleep, backoff or wait of a step in a workflow.',
   cancel:
     'Cancelled messages are kept as dead letters that block nothing. A worker that holds one may run it until its next heartbeat, but cannot complete it.',
   skip: 'The later messages of the key run without it. If it is redriven, it runs out of order.',

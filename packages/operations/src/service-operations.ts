@@ -1,5 +1,6 @@
 import { OptionsError } from '@litebus/core'
 import { createContractRegistry, type ActionRecord, type Axis } from '@litebus/core/adapter'
+import { nameOfAction } from '@litebus/core/internal'
 import { createActions } from './actions.ts'
 import { intervals } from './activity.ts'
 import { alarmList, createAlarmOperations, type AlarmEntry } from './alarms.ts'
@@ -132,8 +133,8 @@ async function readAudit<T extends { readonly at: Date; readonly action: string;
     lists,
     request,
     ({ at }) => -at.getTime(),
-    ({ at, action, actor, ...entry }) =>
-      [undefined, 'rerunId' in entry ? 'rerun' : action].includes(request.action) &&
+    ({ at, actor, ...entry }) =>
+      [undefined, nameOfAction(entry)].includes(request.action) &&
       actor === (request.actor ?? actor) &&
       matches(request, { at }),
   )

@@ -58,7 +58,7 @@ export async function rerun(
   )
   if (count === 0)
     terminal.err(
-      'Warning: this command applies to succeeded messages. For dead letters, use litebus redrive; for workflows that have not finished, litebus rewind.',
+      'Warning: this command applies to succeeded messages. For dead letters, use litebus redrive; for workflows that have not finished, add --from-step.',
     )
   return isComplete
 }

@@ -6,6 +6,7 @@ import {
   type MessageDetails,
   type PageRequest,
 } from '@litebus/operations'
+import { nameOfAction } from '@litebus/core/internal'
 import { dashed } from '../command-line.ts'
 import { partitionColumn } from '../partitions/column.ts'
 import { plain } from '../terminal.ts'
@@ -39,7 +40,7 @@ export async function audit(
     if ('messageIds' in entry)
       items.push({
         ...entry,
-        ...(entry.rerunId !== undefined && { action: 'rerun' }),
+        action: nameOfAction(entry),
         count: entry.count ?? entry.messageIds.length,
       })
     else if ('override' in entry)

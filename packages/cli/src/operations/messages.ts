@@ -1,6 +1,7 @@
 import { createStepQueries } from '@litebus/operations'
 import { definedOptions } from '@litebus/core/adapter'
 import type { MessageDetails, MessagePayload, MessageSummary, PageRequest } from '@litebus/operations'
+import { nameOfAction } from '@litebus/core/internal'
 import { commandLine, dashed } from '../command-line.ts'
 import { partitionColumn } from '../partitions/column.ts'
 import { json as toJson, plain, table, type Column, type Terminal, ageOf } from '../terminal.ts'
@@ -182,9 +183,9 @@ function describe(
   )
   const events = [
     { at: message.createdAt, text: 'stored' },
-    ...actions.map(({ at, action, rerunId, actor, reason: why }) => ({
+    ...actions.map(({ at, actor, reason: why, ...entry }) => ({
       at,
-      text: `${rerunId === undefined ? dashed(action) : 'rerun'} by ${actor}: ${why}`,
+      text: `${dashed(nameOfAction(entry))} by ${actor}: ${why}`,
     })),
     ...[...failures.values()].map(({ at, attempt, code, text }) => ({
       at,

@@ -62,7 +62,7 @@ export function permissionsFor(name: ActionName): Permissions {
 }
 
 /** The name of an audited action. The console lists erasures, but does not offer them. */
-export function labelOf(action: keyof typeof catalog | 'erase', rerunId?: string): string {
-  if (rerunId !== undefined) return catalog.rerun.label
+export function labelOf(action: keyof typeof catalog | 'erase' | 'signal'): string {
+  if (action === 'signal') return 'Signal'
   return action === 'erase' ? 'Erase' : catalog[action].label
 }

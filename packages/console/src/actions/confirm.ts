@@ -1,4 +1,5 @@
 import { type Action, type MessageSelection, type Reruns } from '@litebus/operations'
+import { nameOfAction } from '@litebus/core/internal'
 import { HttpError } from '../http/errors.ts'
 import { reasonOf, timeOf } from '../http/form.ts'
 import {
@@ -95,7 +96,7 @@ export async function confirmAction(name: Name, visit: Visit, form: URLSearchPar
     items.some(
       (one) =>
         one.at.getTime() > Number(audited) &&
-        ('rerunId' in one ? 'rerun' : one.action) === name &&
+        nameOfAction(one) === name &&
         one.actor === actor &&
         one.reason === reason,
     )

@@ -7,6 +7,7 @@ import {
   type LimitEntry,
   type ReplayEntry,
 } from '@litebus/operations'
+import { nameOfAction } from '@litebus/core/internal'
 import { actionNames, labelOf } from '../actions/catalog.ts'
 import { resultNotice } from '../actions/links.ts'
 import { readSelection } from '../actions/selection.ts'
@@ -36,7 +37,9 @@ const maxListedIds = 50
 const filters = ['action', 'actor', 'from', 'before'] as const
 const actionChoices = [
   ['', 'any action'] as const,
-  ...[...actionNames, 'erase' as const].map((name) => [name, labelOf(name).toLowerCase()] as const),
+  ...[...actionNames, 'erase' as const, 'signal' as const].map(
+    (name) => [name, labelOf(name).toLowerCase()] as const,
+  ),
   ...Object.keys(tones)
     .filter((name) => !['act', 'edit', 'purge'].includes(name))
     .map((name) => [name, name.replace('Limits', ' limits')] as const),
@@ -68,7 +71,7 @@ export async function auditPage(visit: Visit): Promise<View> {
               'messageIds' in entry
                 ? badge(
                     tones[entry.action === 'erase' ? 'purge' : actionPermissions[entry.action]],
-                    labelOf(entry.action, entry.rerunId).toLowerCase(),
+                    labelOf(nameOfAction(entry)).toLowerCase(),
                   )
                 : badge(tones[entry.action], entry.action.replace('Limits', ' limits')),
             Scope: (entry) => ('messageIds' in entry ? actionScope(entry) : entryScope(entry, visit)),

@@ -1,4 +1,5 @@
 import type { MessageDetails, MessageSummary, WaitReason } from '@litebus/operations'
+import { nameOfAction } from '@litebus/core/internal'
 import { labelOf } from '../actions/catalog.ts'
 import { messageActions, offer, resultNotice } from '../actions/links.ts'
 import { HttpError } from '../http/errors.ts'
@@ -152,8 +153,8 @@ function timeline(
     events.push({ at, tone: 'warning', title: `Attempt ${String(attempt)} failed: ${code}`, text })
   }
   for (const { at } of pastFailures) events.push({ at, tone: 'bad', title: 'Dead-lettered' })
-  for (const { at, action, rerunId, actor, reason } of actions)
-    events.push({ at, tone: 'info', title: `${labelOf(action, rerunId)} by ${actor}`, text: reason })
+  for (const { at, actor, reason, ...entry } of actions)
+    events.push({ at, tone: 'info', title: `${labelOf(nameOfAction(entry))} by ${actor}`, text: reason })
   for (const { at, step, approver, reason, outcome, target } of redrives) {
     const action = target === undefined ? 'Purge' : 'Redrive'
     // The other steps are written after the requeue, when the message may have succeeded already.

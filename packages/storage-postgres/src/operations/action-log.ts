@@ -25,13 +25,27 @@ export async function audit(run: Run, names: Names, entry: Entry): Promise<void>
     erasure = null,
     trail = null,
     rerunId = null,
+    signal = null,
   } = entry
   await run(
     `with expired as (delete from ${names.action} where (at, id) in (
       select a.at, a.id from ${names.action} a where ${olderThan('a.at', '$7')} limit 100 for update skip locked))
-    insert into ${names.action} (action, axis, actor, reason, subject, message_ids, id, erasure, trail, rerun_id)
-    values ($1::text, $2::text, $3::text, $4::text, $5::text, $6::uuid[], coalesce($8::uuid, gen_random_uuid()), $9::text, $10::uuid[], $11::uuid)`,
-    [action, axis, actor, reason, subject, messageIds, controlRetentionMs, actionId, erasure, trail, rerunId],
+    insert into ${names.action} (action, axis, actor, reason, subject, message_ids, id, erasure, trail, rerun_id, signal)
+    values ($1::text, $2::text, $3::text, $4::text, $5::text, $6::uuid[], coalesce($8::uuid, gen_random_uuid()), $9::text, $10::uuid[], $11::uuid, $12::text)`,
+    [
+      action,
+      axis,
+      actor,
+      reason,
+      subject,
+      messageIds,
+      controlRetentionMs,
+      actionId,
+      erasure,
+      trail,
+      rerunId,
+      signal,
+    ],
   )
 }
 
@@ -42,13 +56,13 @@ export function createActionLists(read: Run, names: Names): Pick<WorkStore, 'act
     (idsAndCount: string, condition: string): WorkStore['actions'] =>
     async (messageId, { limit, after }) => {
       const rows = await read(
-        `select ${micros('a.at')}::text, a.id::text, a.action, a.axis, a.actor, a.reason, a.subject, a.rerun_id::text, ${idsAndCount}
+        `select ${micros('a.at')}::text, a.id::text, a.action, a.axis, a.actor, a.reason, a.subject, a.rerun_id::text, a.signal, ${idsAndCount}
         from ${names.action} a where ${condition} and ($1::uuid is null or a.message_ids @> array[$1::uuid])
           and ($2::bigint is null or (a.at, a.id) < (${fromMicros('$2::bigint')}, $3::uuid))
         order by a.at desc, a.id desc limit $4::integer`,
         [messageId ?? null, after?.[0] ?? null, after?.find(isUuid) ?? null, limit],
       )
-      return rows.map(([at, id, action, axis, actor, reason, subject, rerunId, ids, count]) => ({
+      return rows.map(([at, id, action, axis, actor, reason, subject, rerunId, signal, ids, count]) => ({
         item: {
           action: action as ActionRecord['action'],
           at: new Date(Number(at) / 1000),
@@ -58,6 +72,7 @@ export function createActionLists(read: Run, names: Names): Pick<WorkStore, 'act
           subject: String(subject),
           messageIds: JSON.parse(String(ids)) as string[],
           ...(rerunId != null && { rerunId }),
+          ...(signal != null && { signal }),
           ...(count != null && { count: Number(count) }),
         },
         position: [String(at), String(id)],
