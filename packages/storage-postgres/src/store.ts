@@ -57,7 +57,7 @@ import { checkLeases, renew } from './settle/renew.ts'
 import { settle } from './settle/settle.ts'
 import { createIdleGroups } from './signal/idle-groups.ts'
 import type { OwnerSession } from './signal/owner-session.ts'
-import type { AxisSignals } from './signal/axis-signals.ts'
+import type { AxisSignals } from './signal/storage-signals.ts'
 import { createTimerInbox, startLeasedTimers } from './timers/timer-inbox.ts'
 
 /** Dependencies of a store. */
@@ -105,7 +105,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     parked: new ParkedMessages(),
     staleTransactions: createStaleTransactions(parts.lifeline.within(Infinity), axis, options),
     distrust: parts.distrust,
-    standsBy: (group: string = defaultGroup) => signals.find(group)?.standsBy() === true,
+    standsBy: (group: string = defaultGroup) => signals.find(group)?.state.leader !== undefined,
     onRepaired(keys: number) {
       housekeeping.telemetry.count(keysRepairedInstrument(axis.axis), keys)
     },
@@ -129,12 +129,14 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     const { usesKeys, usesDelays = false } = groups.of(group)
     if (usesKeys || usesDelays) signals.find(group)?.succeeded(leases)
   }
-  const claims = new Map<string, GroupClaims>()
+  const { claims, budget } = signals
   /** The requests of `enqueue` have rules of their own, and only a lease notices that tables have moved. */
   const claimsOf = (group: string): GroupClaims | undefined => {
     if (!leaseOnWrite || axis.isMovable || group === sqlRequests.group) return undefined
     const guard = () => (gate.hasRunningSuspect ? undefined : parts.ownerSession.validGuard())
-    if (!claims.has(group)) claims.set(group, new GroupClaims({ context, signal: signals.of(group), guard }))
+    const notifyGroup = () => signals.notify(`${axis.axis}:${group}`)
+    if (!claims.has(group))
+      claims.set(group, new GroupClaims({ context, signal: signals.of(group), budget, notifyGroup, guard }))
     return claims.get(group)
   }
   const findClaimer = (group: string = defaultGroup): GroupClaims | undefined => claims.get(group)
@@ -143,7 +145,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
   )
   const backOff = (lease: Lease | undefined): void => {
     const group = groups.groupOf(lease)
-    signals.find(group)?.leaveLead()
+    signals.find(group)?.dispatch({ type: 'failed' })
     claims.get(group)?.rest()
   }
   const completeBatch: NonNullable<
@@ -224,13 +226,13 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       const signal = signals.find(group)
       if (signal === undefined) continue
       if (visibility === undefined) {
-        if (isCommitted && claims.get(group)?.covered.has(message) !== true) signal.appended()
+        if (isCommitted && claims.get(group)?.covered.has(message) !== true) signal.notified()
       }
       // A delayed message notifies nobody, so a leading process would not learn when it is due.
-      else if (isCommitted) signal.raise()
+      else if (isCommitted) signals.raise(group)
       else {
         groups.of(group).usesDelays = true
-        signal.doubt()
+        signal.dispatch({ type: 'rowLeftBehind' })
       }
     }
     return results
@@ -276,12 +278,13 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
   const poll = async (group: string, request: LeaseRequest): Promise<LeaseBatch> => {
     const signal = signals.of(group)
     signal.beforePoll(request)
-    const { epoch } = signal
-    let batch = signal.isQuiet() ? await idleGroups.poll(request) : undefined
+    const track = signal.trackLeases()
+    let batch = signal.state.activity === 'quiet' ? await idleGroups.poll(request) : undefined
     const startedAt = performance.now()
     if (batch === undefined) idleGroups.leased(group, (batch = await leaseDue(group, request)))
-    signal.afterPoll(request, batch, performance.now() - startedAt, hasWaitingRows(groups.of(group)))
-    signal.watch(batch.envelopes, epoch)
+    if (batch.envelopes.length > 0) budget.leased(performance.now() - startedAt)
+    signal.afterPoll(request, batch, hasWaitingRows(groups.of(group)))
+    track(batch.envelopes)
     if (request.except === undefined) claimsOf(group)?.polled(request, batch)
     return batch
   }
@@ -363,7 +366,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       retain(request, (wanted) => runGroupRetention(administration, wanted, scope)),
     schemaInfo: () => parts.schema.version(),
     waitForWork: (abort, maxWaitMs, group = defaultGroup) => signals.of(group).wait(abort, maxWaitMs),
-    isWorkSignalDegraded: () => signals.of(defaultGroup).isDegraded(),
+    isWorkSignalDegraded: () => signals.listener?.isDegraded ?? false,
     probe: createProbe(readSchema(parts.database), parts),
   }
 }

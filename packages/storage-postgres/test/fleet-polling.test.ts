@@ -2,7 +2,6 @@ import { expect, it } from '@jest/globals'
 import { manualClock } from '@litebus/conformance'
 import type { LeasedEnvelope, LeaseRequest } from '@litebus/core/adapter'
 import { NotificationBudget } from '../src/signal/notification-budget.ts'
-import { Wakers } from '../src/signal/wakers.ts'
 import { GroupSignal } from '../src/signal/work-signal.ts'
 
 const envelope = {} as LeasedEnvelope
@@ -20,8 +19,9 @@ async function fleetOf(contracts: readonly string[], commitMs = 2) {
       addFilter: () => undefined,
       close: () => Promise.resolve(),
       sleep() {
+        const isNew = !sleeper.isAsleep
         sleeper.isAsleep = true
-        return Promise.resolve()
+        return Promise.resolve(isNew)
       },
       wake() {
         sleeper.isAsleep = false
@@ -32,11 +32,11 @@ async function fleetOf(contracts: readonly string[], commitMs = 2) {
       clock,
       budget,
       sleeper,
-      wakers: new Wakers(clock),
-      listener: { start: () => undefined, isListening: true, isDegraded: false },
-      notifyGroup: () => Promise.resolve(),
+      realClock: clock,
+      listener: { start: () => undefined, isListening: true },
+      claim: () => false,
       broadcast(fields) {
-        for (const other of processes) other.signal.hear(fields)
+        for (const other of processes) other.signal.announced(fields)
         return Promise.resolve()
       },
     })
@@ -56,7 +56,8 @@ async function fleetOf(contracts: readonly string[], commitMs = 2) {
         waiting.delete(contract)
         counts.polls += 1
         state.handled += envelopes.length
-        signal.afterPoll(request, { envelopes, parked: 0, more: false }, commitMs, false)
+        if (envelopes.length > 0) budget.leased(commitMs)
+        signal.afterPoll(request, { envelopes, parked: 0, more: false }, false)
         await signal.wait(new AbortController().signal, 60_000)
       }
     })()
@@ -71,7 +72,7 @@ async function fleetOf(contracts: readonly string[], commitMs = 2) {
         counts.notifications += 1
         for (const { budget, signal } of processes) {
           budget.notified()
-          signal.appended()
+          signal.notified()
         }
       }
       await clock.advance(everyMs)
@@ -126,7 +127,7 @@ it.each<[string, (fleet: Fleet) => unknown]>([
   [
     'gives a message back',
     ({ leader }) => {
-      leader.signal.leaveLead()
+      leader.signal.dispatch({ type: 'failed' })
     },
   ],
   ['stops', ({ leader }) => leader.signal.close()],

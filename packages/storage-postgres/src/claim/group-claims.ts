@@ -3,6 +3,7 @@ import { inFreshContext, matchesFilter } from '@litebus/core/internal'
 import { textArray } from '../database/array-literal.ts'
 import type { Row } from '../database/statement.ts'
 import { filterArguments, readLeased, releaseRows, type LeaseContext } from '../lease/lease-context.ts'
+import type { NotificationBudget } from '../signal/notification-budget.ts'
 import type { GroupSignal } from '../signal/work-signal.ts'
 import { runWithClaims, type Claim } from './claim-statements.ts'
 
@@ -28,6 +29,9 @@ interface ClaimAnswer {
 interface ClaimParts {
   readonly context: LeaseContext
   readonly signal: GroupSignal
+  readonly budget: NotificationBudget
+  /** Sends the notification of a sender. */
+  readonly notifyGroup: () => Promise<unknown>
   /** The guard for leases that are taken now. Undefined if they would have to wait for something. */
   readonly guard: () => LeaseGuard | undefined
 }
@@ -41,6 +45,7 @@ export class GroupClaims {
   readonly covered: WeakSet<NewMessage> = new WeakSet()
   #request: LeaseRequest | undefined
   #reserved = 0
+  #notifying: 'no' | 'once' | 'again' = 'no'
   #startsAt: number
   #restsUntil = -Infinity
   /** The sequences that notifications have named, while a claim for earlier ones runs. */
@@ -50,7 +55,6 @@ export class GroupClaims {
   constructor(parts: ClaimParts) {
     this.#parts = parts
     this.#startsAt = parts.context.monotonic() + firstRestMs
-    parts.signal.claimNamed = (sequence) => this.#claimNamed(sequence)
   }
 
   /** Records an ordinary poll, whose filter and offer then apply. */
@@ -89,9 +93,17 @@ export class GroupClaims {
     })
   }
 
-  /** Makes up for the notification of messages that were not claimed. */
+  /** Makes up for the notification of messages that were not claimed, with one statement at a time. If that fails, a periodic poll finds them. */
   notify(): void {
-    this.#parts.signal.notifyAll()
+    this.#parts.signal.notified()
+    this.#notifying = this.#notifying === 'no' ? 'once' : 'again'
+    if (this.#notifying === 'again') return
+    const next = (): void => {
+      const isRepeated = this.#notifying === 'again'
+      this.#notifying = 'no'
+      if (isRepeated) this.notify()
+    }
+    this.#parts.notifyGroup().then(next, next)
   }
 
   /** The rows of a `LeaseRequest.claim`, once. Undefined for any other request. */
@@ -116,7 +128,8 @@ export class GroupClaims {
     )
   }
 
-  #claimNamed(sequence: string): boolean {
+  /** Starts the claim of the row that a notification names. Returns false if it needs a poll. */
+  claimNamed(sequence: string): boolean {
     if (!this.#hasRoom((this.#named?.length ?? 0) + 1)) return false
     if (this.#named === undefined) void this.#claimEach((this.#named = [sequence]))
     else this.#named.push(sequence)
@@ -124,21 +137,23 @@ export class GroupClaims {
   }
 
   async #claimEach(named: string[]): Promise<void> {
-    const { context, signal } = this.#parts
-    const { epoch } = signal
+    const { context, signal, budget } = this.#parts
     // If the same commit has also sent a notification without a name, one poll takes all its rows.
     await Promise.resolve()
     while (named.length > 0) {
       const sequences = named.splice(0)
       const startedAt = performance.now()
       const onEnd = ({ rows, hasDeclined }: ClaimAnswer): void => {
-        if (rows.length > 0) signal.claimed(performance.now() - startedAt)
-        if (hasDeclined) signal.raise()
-        else if (rows.length < sequences.length) signal.doubt()
+        if (rows.length > 0) {
+          budget.leased(performance.now() - startedAt)
+          signal.dispatch({ type: 'claimed' })
+        }
+        if (hasDeclined) signal.dispatch({ type: 'localWork' })
+        else if (rows.length < sequences.length) signal.dispatch({ type: 'rowLeftBehind' })
       }
-      const isUseful = epoch === signal.epoch && this.#hasRoom(sequences.length)
+      const isUseful = signal.state.activity !== 'signalled' && this.#hasRoom(sequences.length)
       const claim = isUseful ? this.#begin({ sequences }, onEnd) : undefined
-      if (claim === undefined) signal.raise()
+      if (claim === undefined) signal.dispatch({ type: 'localWork' })
       // The poll that follows a failure reports it.
       else
         await runWithClaims(
@@ -173,7 +188,7 @@ export class GroupClaims {
         if (outcome === 'refused') this.rest(refusedRestMs)
         call.end(outcome === 'unknown' ? 'lost' : (answer?.generation ?? 0))
         // This process has to release what the claim may have leased, even if another one leads.
-        if (outcome === 'unknown') this.#parts.signal.raise()
+        if (outcome === 'unknown') this.#parts.signal.dispatch({ type: 'localWork' })
         resolve(asLeaseRows(answer))
         onEnd(answer ?? { rows: [], hasDeclined: true })
       },
@@ -187,11 +202,11 @@ export class GroupClaims {
     rows: Promise<readonly Row[]>,
   ): Promise<void> {
     const { context, signal } = this.#parts
-    const { epoch } = signal
+    const track = signal.trackLeases()
     const claim = {}
     this.#open.set(claim, async () => {
       const { envelopes } = await readLeased(context, await rows, { owner, suspect: false })
-      signal.watch(envelopes, epoch)
+      track(envelopes)
       return { envelopes, parked: 0, more: false, guard }
     })
     this.#reserved += count

@@ -2,84 +2,87 @@ import type { Axis, LeaseRequest } from '@litebus/core/adapter'
 import type { Database } from '../database/database.ts'
 import { storedGroup } from '../database/group-name.ts'
 import type { Names } from '../schema/names.ts'
-import { Interest } from './interest.ts'
 
-/**
- * A row that is not renewed expires after this time, so that a process that died while idle does not slow every commit.
- */
+/** A row that is not renewed expires after this time, so that a process that died while idle does not slow every commit. */
 const sleepMs = 30_000
 
-/** The row that asks writers of one group for notifications. */
-export class Sleeper {
-  readonly #database: Database
-  readonly #names: Names
-  readonly #axis: Axis
-  readonly #id: string
-  readonly #group: string
-  readonly #monotonic: () => number
-  readonly #interest = new Interest()
-  #asleepUntilMs = Number.NEGATIVE_INFINITY
-  #last: Promise<unknown> = Promise.resolve()
+interface SleeperParts {
+  readonly database: Database
+  readonly names: Names
+  readonly axis: Axis
+  /** Tells processes apart. */
+  readonly id: string
+  readonly group: string
+  readonly monotonic: () => number
+}
 
-  /** `id` tells processes apart. */
-  constructor(parts: {
-    readonly database: Database
-    readonly names: Names
-    readonly axis: Axis
-    readonly id: string
-    readonly group?: string
-    readonly monotonic: () => number
-  }) {
-    this.#database = parts.database
-    this.#names = parts.names
-    this.#axis = parts.axis
-    this.#group = storedGroup(parts.group)
-    this.#id = `${parts.axis}:${parts.id}${this.#group}`
-    this.#monotonic = parts.monotonic
+/** The subscription of one group: a row that asks its writers for notifications. */
+export class Sleeper {
+  readonly #parts: SleeperParts
+  /** The union of the filters of this process. Null stands for all values. */
+  readonly #contracts = new Set<string | null>()
+  readonly #tenants = new Set<string | null>()
+  #asleepUntilMs = -Infinity
+  #lastWrite: Promise<unknown> | undefined
+
+  /** Writes nothing before {@link Sleeper.sleep}. */
+  constructor(parts: SleeperParts) {
+    this.#parts = parts
   }
 
   /** Whether notifications are requested. */
   get isAsleep(): boolean {
-    return this.#monotonic() < this.#asleepUntilMs
+    return this.#parts.monotonic() < this.#asleepUntilMs
   }
 
-  /** Requests notifications, or renews the request. */
-  async sleep(): Promise<void> {
-    const nowMs = this.#monotonic()
-    if (nowMs < this.#asleepUntilMs - sleepMs / 2) return
+  /** Subscribes, or renews the subscription. Resolves with true if a new one has begun. */
+  async sleep(): Promise<boolean> {
+    const nowMs = this.#parts.monotonic()
+    const leftMs = this.#asleepUntilMs - nowMs
+    if (leftMs > sleepMs / 2) return false
     this.#asleepUntilMs = nowMs + sleepMs
-    await this.#enqueue(sleepMs)
+    await this.#write(sleepMs)
+    return leftMs <= 0 && this.isAsleep
   }
 
-  /**
-   * Adds a processor's filter to the combined interest of this process. Only messages within it trigger a notification.
-   */
-  addFilter(filter: Pick<LeaseRequest, 'contracts' | 'handles' | 'tenants'>): void {
-    if (this.#interest.add(filter)) this.#asleepUntilMs = Number.NEGATIVE_INFINITY
+  /** Adds a processor's filter. Only messages within a filter trigger a notification. */
+  addFilter({ contracts, handles, tenants }: Pick<LeaseRequest, 'contracts' | 'handles' | 'tenants'>): void {
+    const before = this.#contracts.size + this.#tenants.size
+    addAll(this.#contracts, contracts ?? handles?.map(({ name }) => name))
+    addAll(this.#tenants, tenants)
+    if (this.#contracts.size + this.#tenants.size > before) this.#asleepUntilMs = -Infinity
   }
 
-  /** Withdraws the request; the row stays, so that the table does not grow. */
+  /** Unsubscribes; the row stays, so that the table does not grow. */
   wake(): void {
-    if (this.#asleepUntilMs === Number.NEGATIVE_INFINITY) return
-    this.#asleepUntilMs = Number.NEGATIVE_INFINITY
-    void this.#enqueue(0)
+    if (this.#asleepUntilMs === -Infinity) return
+    this.#asleepUntilMs = -Infinity
+    void this.#write(0)
   }
 
-  /** Removes the row. */
+  /** Removes the row, if there is one. */
   async close(): Promise<void> {
-    await this.#enqueue(null)
+    if (this.#lastWrite !== undefined) await this.#write(null)
   }
 
-  /** Serializes the writes. After a failure, the next wait asks again. */
-  #enqueue(ms: number | null): Promise<unknown> {
-    const { contracts, tenants } = this.#interest
-    const text = `select ${this.#names[this.#axis].fn('sleep')}($1, $2, $3, $4, $5)`
-    const values = [this.#id, ms, contracts, tenants, this.#group]
-    this.#last = this.#last.then(() =>
-      this.#database.run('ask for notifications', text, values).catch(() => {
-        this.#asleepUntilMs = Math.min(this.#asleepUntilMs, this.#monotonic())
-      }),
+  /** Serializes the writes. After a failure, the next wait subscribes again. */
+  #write(ms: number | null): Promise<unknown> {
+    const { database, names, axis, id, monotonic } = this.#parts
+    const group = storedGroup(this.#parts.group)
+    const text = `select ${names[axis].fn('sleep')}($1, $2, $3, $4, $5)`
+    const filter = [this.#contracts, this.#tenants].map((set) =>
+      set.has(null) || set.size === 0 ? null : [...set],
     )
-    return this.#last
+    return (this.#lastWrite = Promise.resolve(this.#lastWrite).then(() =>
+      database
+        .run('ask for notifications', text, [`${axis}:${id}${group}`, ms, ...filter, group])
+        .catch(() => {
+          this.#asleepUntilMs = Math.min(this.#asleepUntilMs, monotonic())
+        }),
+    ))
   }
+}
+
+function addAll(union: Set<string | null>, values: readonly string[] | undefined): void {
+  if (!union.has(null)) for (const value of values ?? [null]) union.add(value)
 }

@@ -1,15 +1,28 @@
 import { randomUUID } from 'node:crypto'
 import { systemClock, type Clock } from '@litebus/core'
 import type { Axis } from '@litebus/core/adapter'
-import { defaultGroup, pollingClock } from '@litebus/core/internal'
+import { defaultGroup } from '@litebus/core/internal'
+import type { GroupClaims } from '../claim/group-claims.ts'
 import type { Database } from '../database/database.ts'
 import type { Names } from '../schema/names.ts'
-import { AxisSignals } from './axis-signals.ts'
 import { announcementPrefix, type Listener } from './listener.ts'
 import { NotificationBudget } from './notification-budget.ts'
 import { Sleeper } from './sleepers.ts'
-import { Wakers } from './wakers.ts'
 import { GroupSignal } from './work-signal.ts'
+
+/** One work signal per group, so that a busy group neither wakes an idle one nor ends its subscription. */
+export interface AxisSignals extends Pick<SignalParts, 'listener' | 'notify'> {
+  readonly budget: NotificationBudget
+  /** The store adds the groups that make claims. */
+  readonly claims: Map<string, GroupClaims>
+  of(group: string): GroupSignal
+  /** The signal of a group, if this process polls it. */
+  find(group: string): GroupSignal | undefined
+  /** Wakes the processors of a group. */
+  raise(group: string): void
+  raiseAll(): void
+  close(): Promise<unknown>
+}
 
 /** The work signals of a storage. */
 export interface StorageSignals extends Readonly<Record<Axis, AxisSignals>> {
@@ -27,35 +40,12 @@ interface SignalParts {
   readonly notify: (payload: string) => Promise<unknown>
 }
 
-/**
- * A sender's payload is `axis`, `axis:group` or `axis:group:sequence`. An announcement is `axis:group:…` after its prefix.
- * Announcements and the budget concern other processes, so they use real time.
- */
-export function createStorageSignals({
-  database,
-  names,
-  clock,
-  listener,
-  notify,
-}: SignalParts): StorageSignals {
-  const id = randomUUID()
-  const idleClock = pollingClock(clock)
+/** A sender's payload is `axis`, `axis:group` or `axis:group:sequence`. An announcement is `axis:group:…` after its prefix. */
+export function createStorageSignals(parts: SignalParts): StorageSignals {
   const budget = new NotificationBudget(systemClock)
-  const shared = { id, listener, budget, clock: systemClock }
-  const signalsOf = (axis: Axis): AxisSignals =>
-    new AxisSignals(
-      (group) =>
-        new GroupSignal({
-          ...shared,
-          wakers: new Wakers(clock, idleClock),
-          sleeper: new Sleeper({ database, names, axis, id, group, monotonic: () => clock.monotonic() }),
-          notifyGroup: () => notify(`${axis}:${group}`),
-          broadcast: (fields) => notify(announcementPrefix + [axis, group, ...fields].join(':')),
-        }),
-    )
   const signals: StorageSignals = {
-    inbox: signalsOf('inbox'),
-    outbox: signalsOf('outbox'),
+    inbox: createAxisSignals('inbox', parts, budget),
+    outbox: createAxisSignals('outbox', parts, budget),
     raiseAll() {
       signals.inbox.raiseAll()
       signals.outbox.raiseAll()
@@ -66,12 +56,43 @@ export function createStorageSignals({
         .slice(isAnnouncement ? announcementPrefix.length : 0)
         .split(':')
       if (axis !== 'inbox' && axis !== 'outbox') signals.raiseAll()
-      else if (isAnnouncement) signals[axis].find(group)?.hear(fields)
+      else if (isAnnouncement) signals[axis].find(group)?.announced(fields)
       else {
         budget.notified()
-        signals[axis].find(group)?.appended(/^\d{1,18}$/.exec(fields[0] ?? '')?.[0])
+        signals[axis].find(group)?.notified(/^\d{1,18}$/.exec(fields[0] ?? '')?.[0])
       }
     },
   }
   return signals
+}
+
+function createAxisSignals(axis: Axis, parts: SignalParts, budget: NotificationBudget): AxisSignals {
+  const { database, names, clock, listener, notify } = parts
+  const id = randomUUID()
+  const signals = new Map<string, GroupSignal>()
+  const claims = new Map<string, GroupClaims>()
+  const shared = { id, clock, realClock: systemClock, listener, budget }
+  const add = (group: string): GroupSignal => {
+    const signal = new GroupSignal({
+      ...shared,
+      sleeper: new Sleeper({ database, names, axis, id, group, monotonic: () => clock.monotonic() }),
+      broadcast: (fields) => notify(announcementPrefix + [axis, group, ...fields].join(':')),
+      claim: (sequence) => claims.get(group)?.claimNamed(sequence) === true,
+    })
+    signals.set(group, signal)
+    return signal
+  }
+  return {
+    listener,
+    notify,
+    budget,
+    claims,
+    of: (group) => signals.get(group) ?? add(group),
+    find: (group) => signals.get(group),
+    raise: (group) => signals.get(group)?.dispatch({ type: 'localWork' }),
+    raiseAll() {
+      for (const signal of signals.values()) signal.dispatch({ type: 'localWork' })
+    },
+    close: () => Promise.all([...signals.values()].map((signal) => signal.close())),
+  }
 }

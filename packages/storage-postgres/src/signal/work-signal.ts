@@ -1,225 +1,197 @@
 import { hash } from 'node:crypto'
-import type { Lease, LeaseBatch, LeasedEnvelope, LeaseRequest } from '@litebus/core/adapter'
-import { hasGroupLimit } from '@litebus/core/internal'
+import type { Clock } from '@litebus/core'
+import type { Lease, LeaseBatch, LeasedEnvelope, LeaseRequest, Timer } from '@litebus/core/adapter'
+import { hasGroupLimit, pollingClock } from '@litebus/core/internal'
 import { filterArguments } from '../lease/lease-context.ts'
-import { IdlePlan } from './idle-plan.ts'
 import type { Listener } from './listener.ts'
 import type { NotificationBudget } from './notification-budget.ts'
 import type { Sleeper } from './sleepers.ts'
-import { Standby, type StandbyParts } from './standby.ts'
-import type { Wakers } from './wakers.ts'
+import { initialState, leadMs, longestWaitMs, transition } from './wake-state.ts'
+import type { Announcement, WakeAction, WakeEvent, WakeState } from './wake-state.ts'
 
 /** Dependencies of a {@link GroupSignal}. */
-export interface GroupSignalParts extends StandbyParts {
-  readonly wakers: Wakers
-  /** Without one, processors wake only on signals from this process and by polling. */
-  readonly listener: Pick<Listener, 'start' | 'isListening' | 'isDegraded'> | undefined
+interface GroupSignalParts {
+  /** Tells processes apart. */
+  readonly id: string
+  /** Times the waits of processors. */
+  readonly clock: Clock
+  /** Times the state machine, whose deadlines concern other processes. */
+  readonly realClock: Clock
+  readonly listener: Pick<Listener, 'start' | 'isListening'> | undefined
   readonly sleeper: Pick<Sleeper, keyof Sleeper>
   readonly budget: NotificationBudget
-  /** Sends the notification of a sender. */
-  readonly notifyGroup: () => Promise<unknown>
+  /** Sends fields to {@link GroupSignal.announced} in all processes, including this one. */
+  readonly broadcast: (fields: readonly string[]) => Promise<unknown>
+  /** Starts the claim of the row that a notification names, or returns false. */
+  readonly claim: (sequence: string) => boolean
 }
 
 /** How long after a change of owner the group is taken to have several processors in this process. */
 const sharedMs = 60_000
-/** Notifications after which a process leads without having found work, as when they are all for other handlers. */
-const notificationsToLead = 3
 
-/** The work signal of one group: decides when its processors poll. docs/contributing/leasing.md has the rules. */
+/** Connects the state machine of one group to its processors, timers and the database. */
 export class GroupSignal {
-  /** Claims the row that a notification names. Returns false if it needs a poll. */
-  claimNamed: ((sequence: string) => boolean) | undefined
-  /** Increases with each sign of a row that this process has not leased, and that may wait for the end of one of its runs. */
-  epoch = 0
-  /** The epoch in which nothing waited behind a lease. */
-  readonly #epochs = new WeakMap<Lease, number>()
-  #notifying: 'no' | 'once' | 'again' = 'no'
   readonly #parts: GroupSignalParts
-  readonly #plan = new IdlePlan()
-  readonly #standby: Standby
-  #hasAsked = false
-  #isQuiet = false
-  #isCaughtUp = false
-  #isAlone = false
+  readonly #waiters = new Set<() => void>()
+  readonly #leaseEpochs = new WeakMap<Lease, number>()
+  #state: WakeState
+  /** The digest of the rows that this process leases. Set only while it listens and has one processor for the group. */
+  #filter: string | undefined
   #owner: string | undefined
   #sharedUntil = -Infinity
-  #notifications = 0
+  #leaderTimer: Timer | undefined
+  #announcing: Promise<unknown> = Promise.resolve()
 
   /** Does nothing before the first poll. */
   constructor(parts: GroupSignalParts) {
     this.#parts = parts
-    this.#standby = new Standby(parts, () => {
-      if (!parts.sleeper.isAsleep) this.#plan.reset()
-      this.raise()
-    })
+    this.#state = initialState(parts.listener !== undefined)
   }
 
-  /** Whether the last wait ended without any sign of work, so that the next poll will probably find none. */
-  isQuiet(): boolean {
-    return this.#isQuiet
+  /** The current state. */
+  get state(): WakeState {
+    return this.#state
   }
 
   /** Whether the last poll has emptied the line, and this process or its leader learns of every new row. */
   isWatched(): boolean {
     const { listener, sleeper } = this.#parts
-    return this.#isCaughtUp && listener?.isListening === true && (sleeper.isAsleep || this.#standby.isActive)
+    const { isCaughtUp, leader } = this.#state
+    return isCaughtUp && listener?.isListening === true && (sleeper.isAsleep || leader !== undefined)
   }
 
-  /** Records the rows of a call that began in `epoch`. */
-  watch(envelopes: readonly LeasedEnvelope[], epoch: number): void {
-    if (!this.isWatched()) return
-    for (const { lease } of envelopes) this.#epochs.set(lease, epoch)
-    // Claims do not end the wait, whose start would renew the request for notifications.
-    if (envelopes.length > 0 && !this.#standby.isActive) void this.#parts.sleeper.sleep()
+  /** Applies an event, and performs its actions. */
+  dispatch(event: WakeEvent): void {
+    const [next, ...actions] = transition(this.#state, event, this.#parts.realClock.monotonic())
+    this.#state = next
+    for (const action of actions) this.#perform(action)
   }
 
-  /** Starts a new {@link GroupSignal.epoch}. */
-  doubt(): void {
-    this.epoch += 1
+  /** Reports new messages, which a leading process finds too. */
+  notified(sequence?: string): void {
+    if (this.#parts.budget.isSpent) this.dispatch({ type: 'overBudget' })
+    this.dispatch({ type: 'notified', sequence })
   }
 
-  /** Asks for a poll after these successes, unless it is known that nothing has waited for them. */
+  /** Reports a broadcast. If it is this process's own lead, that supersedes an earlier one of a peer. */
+  announced([announcement, peer = '', filter = '']: readonly string[]): void {
+    if (filter !== this.#filter) return
+    if (peer !== this.#parts.id)
+      this.dispatch({ type: 'peerAnnounced', peer, announcement: announcement as Announcement })
+    else if (announcement !== 'left') this.dispatch({ type: 'standbyEnded' })
+  }
+
+  /** Call it before a poll or claim, and its result with the rows. Their success needs no poll unless a row arrives meanwhile. */
+  trackLeases(): (envelopes: readonly LeasedEnvelope[]) => void {
+    const { epoch } = this.#state
+    return (envelopes) => {
+      if (envelopes.length === 0 || !this.isWatched()) return
+      for (const { lease } of envelopes) this.#leaseEpochs.set(lease, epoch)
+      // Claims do not end the wait, whose start would renew the subscription.
+      if (this.#state.leader === undefined) void this.#parts.sleeper.sleep()
+    }
+  }
+
+  /** Reports successes for which other rows may have waited. */
   succeeded(leases: readonly Lease[]): void {
-    if (!this.isWatched() || leases.some((lease) => this.#epochs.get(lease) !== this.epoch)) this.#poll()
+    const oldest = leases.reduce((min, lease) => Math.min(min, this.#leaseEpochs.get(lease) ?? -1), Infinity)
+    this.dispatch({ type: 'succeeded', leasedInEpoch: this.isWatched() ? oldest : -1 })
   }
 
-  /** Whether another process leads. */
-  standsBy(): boolean {
-    return this.#standby.isActive
-  }
-
-  /** True while the configured listener does not work. */
-  isDegraded(): boolean {
-    return this.#parts.listener?.isDegraded ?? false
-  }
-
-  /** Signals work that only this process may know of. */
-  raise(): void {
-    this.doubt()
-    this.#poll()
-  }
-
-  /** Tells all processes of committed rows, with one statement at a time. If that fails, a periodic poll finds them. */
-  notifyAll(): void {
-    this.appended()
-    this.#notifying = this.#notifying === 'no' ? 'once' : 'again'
-    if (this.#notifying === 'again') return
-    const next = (): void => {
-      const isRepeated = this.#notifying === 'again'
-      this.#notifying = 'no'
-      if (isRepeated) this.notifyAll()
-    }
-    this.#parts.notifyGroup().then(next, next)
-  }
-
-  /** Signals new messages, which a leading process finds too. */
-  appended(sequence?: string): void {
-    if (this.#standby.isActive) {
-      this.doubt()
-      return
-    }
-    const { budget, sleeper } = this.#parts
-    if (sleeper.isAsleep && budget.isSpent) {
-      sleeper.wake()
-      this.#plan.postponeRequest()
-    }
-    this.#notifications += 1
-    if (sequence === undefined || this.claimNamed?.(sequence) !== true) this.raise()
-  }
-
-  /** Records a claim that has taken named rows. */
-  claimed(tookMs: number): void {
-    this.#parts.budget.leased(tookMs)
-    this.#lead()
-  }
-
-  /** Follows the announcement of a process. */
-  hear(fields: readonly string[]): void {
-    if (!this.#standby.hear(fields)) return
-    this.#notifications = 0
-    if (fields[0] === 'polls') this.#parts.sleeper.wake()
-  }
-
-  /** A message has failed or was released. The cause may lie in this process, so it must not attract all work. */
-  leaveLead(): void {
-    this.#standby.fallsBehind()
-  }
-
-  /** A processor is polling now. */
+  /** Reports the start of a poll. */
   beforePoll(request: LeaseRequest): void {
-    const { clock, listener, sleeper, wakers } = this.#parts
-    if (request.owner !== (this.#owner ?? request.owner)) this.#sharedUntil = clock.monotonic() + sharedMs
+    const { realClock, listener, sleeper } = this.#parts
+    const now = realClock.monotonic()
+    if (request.owner !== (this.#owner ?? request.owner)) this.#sharedUntil = now + sharedMs
     this.#owner = request.owner
-    const isAlone =
-      request.freeSlots !== undefined &&
-      listener?.isListening === true &&
-      clock.monotonic() >= this.#sharedUntil
-    this.#isAlone = isAlone
-    wakers.seen(isAlone)
+    const isAlone = now >= this.#sharedUntil && listener?.isListening === true
+    this.dispatch({ type: 'pollStarted', isAlone })
     // The pass over unhandled rows is periodic.
     if (request.except !== undefined) return
     sleeper.addFilter(request)
-    this.#standby.setFilter(
-      isAlone ? hash('sha256', JSON.stringify(filterArguments(request)), 'base64url') : undefined,
+    const mayLead = isAlone && request.freeSlots !== undefined
+    this.#setFilter(
+      mayLead ? hash('sha256', JSON.stringify(filterArguments(request)), 'base64url') : undefined,
     )
   }
 
-  /** Records the result of a poll. */
-  afterPoll(request: LeaseRequest, batch: LeaseBatch, tookMs: number, hasWaitingRows: boolean): void {
-    const { listener, sleeper, budget } = this.#parts
-    const found = batch.envelopes.length
-    const keepsUp =
-      found < (request.freeSlots ?? 0) &&
-      !batch.more &&
-      batch.withheld !== true &&
-      batch.limitedBy === undefined
-    if (found > 0) {
-      // The listener's connection also shows other processes that this one is alive.
-      listener?.start()
-      this.#isQuiet = false
-      budget.leased(tookMs)
-      if (!keepsUp) sleeper.wake()
-      if (!sleeper.isAsleep) this.#plan.reset()
-    }
+  /** Reports the result of a poll. */
+  afterPoll(request: LeaseRequest, batch: LeaseBatch, hasWaitingRows: boolean): void {
+    const { listener, sleeper } = this.#parts
+    const { envelopes, more, withheld = false, limitedBy } = batch
+    const hasRows = envelopes.length > 0
+    // The listener's connection also shows other processes that this one is alive.
+    if (hasRows) listener?.start()
     if (request.except !== undefined) return
+    const keepsUp =
+      envelopes.length < (request.freeSlots ?? 0) && !more && !withheld && limitedBy === undefined
     const isLimited = hasGroupLimit(request) || request.tenantLimits !== undefined
-    this.#isCaughtUp = keepsUp && this.#isAlone && !isLimited && !hasWaitingRows
-    if (!this.#isCaughtUp) this.doubt()
-    if (listener?.isListening !== true) return
-    if (!keepsUp) this.#standby.fallsBehind()
-    else if (found > 0 || this.#notifications >= notificationsToLead) this.#lead()
+    const isCaughtUp = keepsUp && this.#filter !== undefined && !isLimited && !hasWaitingRows
+    this.dispatch({ type: 'polled', hasRows, keepsUp, isCaughtUp, isNotified: sleeper.isAsleep })
   }
 
   /** See `WorkSignal.waitForWork`. */
   async wait(signal: AbortSignal, maxWaitMs: number): Promise<void> {
-    const { listener, sleeper, wakers } = this.#parts
+    const { clock, listener, sleeper } = this.#parts
     listener?.start()
-    if (listener === undefined || this.#standby.isActive) {
-      this.#isQuiet = await wakers.wait(signal, maxWaitMs)
-      return
-    }
-    const { waitMs, asksBefore } = this.#plan.current(maxWaitMs)
-    if (asksBefore && listener.isListening) {
-      this.#hasAsked = true
-      await sleeper.sleep()
-    }
-    this.#isQuiet = await wakers.wait(signal, waitMs, maxWaitMs)
-    if (this.#isQuiet) this.#plan.advance()
+    const { mode, leader } = this.#state
+    const subscribes = mode === 'listening' && leader === undefined && listener?.isListening === true
+    if (subscribes && (await sleeper.sleep())) this.dispatch({ type: 'subscribed' })
+    if (signal.aborted || this.#state.activity === 'signalled') return
+    const waitMs = Math.min(maxWaitMs, longestWaitMs(this.#state))
+    await new Promise<void>((resolve) => {
+      const wake = (): void => {
+        this.#waiters.delete(wake)
+        timer.cancel()
+        signal.removeEventListener('abort', wake)
+        resolve()
+      }
+      const timer = (waitMs === maxWaitMs ? pollingClock(clock) : clock).schedule(waitMs, () => {
+        this.dispatch({ type: 'timedOut', waitedMs: waitMs, isAlone: this.#filter !== undefined })
+        wake()
+      })
+      this.#waiters.add(wake)
+      signal.addEventListener('abort', wake, { once: true })
+    })
   }
 
-  /** Gives up the lead, and withdraws the request for notifications. */
+  /** Gives up the lead and the subscription. */
   async close(): Promise<void> {
-    await this.#standby.close()
-    if (this.#hasAsked) await this.#parts.sleeper.close()
+    this.#setFilter(undefined)
+    this.#leaderTimer?.cancel()
+    await this.#announcing
+    await this.#parts.sleeper.close()
   }
 
-  #poll(): void {
-    this.#isQuiet = false
-    this.#parts.wakers.raise()
+  #setFilter(filter: string | undefined): void {
+    if (filter !== this.#filter) this.dispatch({ type: 'filterChanged' })
+    this.#filter = filter
   }
 
-  #lead(): void {
-    this.#notifications = 0
-    this.#standby.keepsUp(this.#parts.sleeper.isAsleep ? 'notified' : 'polls')
+  #perform(action: WakeAction): void {
+    const { id, realClock, sleeper, broadcast, claim } = this.#parts
+    switch (action.type) {
+      case 'poll':
+        for (const wake of this.#waiters) wake()
+        return
+      case 'claim':
+        if (!claim(action.sequence)) this.dispatch({ type: 'localWork' })
+        return
+      case 'unsubscribe':
+        sleeper.wake()
+        return
+      case 'restartLeaderTimer':
+        this.#leaderTimer?.cancel()
+        this.#leaderTimer = realClock.schedule(leadMs, () => {
+          this.dispatch({ type: 'standbyEnded' })
+        })
+        return
+      case 'announce': {
+        if (this.#filter === undefined) return
+        const fields = [action.announcement, id, this.#filter]
+        // They keep their order. If one is lost, the last one expires.
+        this.#announcing = this.#announcing.then(() => broadcast(fields)).catch(() => undefined)
+      }
+    }
   }
 }
