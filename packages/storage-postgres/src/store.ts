@@ -35,6 +35,7 @@ import type { LateCalls } from './database/late-calls.ts'
 import type { Lifeline } from './database/lifeline.ts'
 import type { PostgresTransaction } from './database/postgres-client.ts'
 import { createJobStore } from './jobs/job-store.ts'
+import { createRerunCopies, forwardRerunTerms } from './jobs/rerun-copies.ts'
 import { createStepStore } from './jobs/step-store.ts'
 import { GroupLeasings } from './lease/group-leasings.ts'
 import { inContractTurns, withoutEarlyRepeats } from './lease/sql-requests.ts'
@@ -313,16 +314,22 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     ...leaser,
     checkLeases: (leases) => checkLeases(context, leases),
     countRefundedRuns: (leases, kind) => countRefundedRuns(context, leases, kind),
-    ...(axis.axis === 'inbox' && { jobs: createJobStore(jobParts), steps: createStepStore(jobParts) }),
+    ...(axis.axis === 'inbox' && {
+      jobs: createJobStore(jobParts),
+      steps: createStepStore(jobParts),
+      rerunCopies: createRerunCopies(jobParts),
+    }),
     async forward(lease, messages) {
       const moved = { ...lease, movedTo: messages[0]?.id }
       const result = await leaser.completeInTransaction(moved, async (transaction) => {
         await append(messages, { transaction })
+        const ids = [lease.id, messages.map(({ id }) => id)]
+        if (messages[0]?.rerunId !== undefined) await transaction.query(forwardRerunTerms(axis), ids)
         // The copies of a corrected message have to absorb a repeat of its original.
         await transaction.query(
           `update ${axis.message} m set body_digest = o.body_digest from ${axis.message} o
           where o.id = $1::uuid and o.body_digest is not null and m.id = any ($2::uuid[]) and m.body_digest is null and m.body = o.body`,
-          [lease.id, messages.map(({ id }) => id)],
+          ids,
         )
       })
       for (const { group = defaultGroup } of messages) signals.raise(group)
