@@ -154,7 +154,7 @@ async function readItems(
   const rows = await read(
     `with c as materialized (${chosen})
     select c.seq::text, c.n::text, q.lane, q.owner, q.ready_ms, q.is_set_aside::text,
-      ${summary('c.seq')}, ${summary('k.letter')}, ${summary('k.predecessor')}, q.key_id, q.outcome_key_id, q.timing, ${summary('q.child')}
+      ${summary('c.seq')}, ${summary('k.letter')}, ${summary('k.predecessor')}, q.key_id, q.outcome_key_id, q.timing, ${summary('k.child')}
     from c, lateral (
       select q.lane, case when ${isHeld} then q.owner end as owner, not x.blocks and x.code <> ${literal(keyParked.code)} as is_set_aside,
         case when q.seq is not null then ${milliseconds(`clock_timestamp() - ${readyAt}`)} end as ready_ms, ${keyOfMessage} as key_id,
@@ -162,7 +162,7 @@ async function readItems(
           then json_build_object('waitMs', ${waitMsOf('d', 'm.created_at')}, 'runMs', d.run_ms, 'attempts', d.attempts)::text end as timing
       from ${joinsOf(names)} where m.seq = c.seq offset 0) q,
     lateral (select (select min(b.seq + 0) from ${names.dead} b where b.lane = q.lane and b.blocks) as letter,
-      nullif(${firstOfLane(names, 'q.lane')}, c.seq) as predecessor offset 0) k
+      nullif(${firstOfLane(names, 'q.lane')}, c.seq) as predecessor, q.child offset 0) k
     order by ${order}`,
     values,
   )
