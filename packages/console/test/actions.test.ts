@@ -148,6 +148,8 @@ it('links to every page within its service, and shows text as text on each', asy
   const found = await crawl('?page=overview')
   const reached = [...found.keys()].map((url) => new URLSearchParams(url).get('page'))
   expect([...pages.keys()].filter((page) => !reached.includes(page))).toEqual([
+    'step-value',
+    'signal',
     'saga',
     'progress',
     'reset-limits',

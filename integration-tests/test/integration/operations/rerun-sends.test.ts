@@ -22,9 +22,9 @@ const { charge, mail } = followUps
 const names = ['charge', 'mail'] as const
 const hour = 3_600_000
 const nothing = { contract: 'task', sends: [] }
-const recording = (seen: string[]) =>
+const recording = (seen: string[], group = 'default') =>
   [charge, mail].map((contract) =>
-    defineHandler({ contract, group: contract.name, handle: (text) => (seen.push(text), text) }),
+    defineHandler({ contract, group, handle: (text) => (seen.push(text), text) }),
   )
 
 const call = fc.record({
@@ -116,7 +116,7 @@ describe.each(storageKinds)('a rerun with sends in %s', (kind) => {
         await context.cancel(mail, { key: context.rerunId ? 'k' : 'wrong' })
       },
     })
-    await using bus = await operatedBus(kind, { encryption, handlers: [handler, ...recording(seen)] })
+    await using bus = await operatedBus(kind, { encryption, handlers: [handler, ...recording(seen, 'other')] })
     const { id } = await bus.deliver(task, 1)
     await bus.schedule(mail, 'reminder', { key: 'k', afterMs: hour })
     await bus.rerun(nothing)
@@ -205,17 +205,7 @@ describe.each(storageKinds)('a rerun with sends in %s', (kind) => {
 
   it('is refused while an instance would ignore the choice', async () => {
     await using bus = await operatedBus(kind, { handlers: recording([]) })
-    await bus.storage.instances?.announce(
-      {
-        id: crypto.randomUUID(),
-        host: 'old',
-        groups: ['default'],
-        sources: [],
-        handles: ['task'],
-        sends: [],
-      },
-      hour,
-    )
+    await bus.announce()
     await expect(bus.rerun(nothing)).rejects.toThrow('an earlier release of LiteBus on old')
   })
 })

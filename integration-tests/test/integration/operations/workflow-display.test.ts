@@ -37,6 +37,7 @@ describe.each(storageKinds)('in %s', (kind) => {
     const ways = ['sleep', 'sleep', 'signal', 'children']
     for (const way of [...ways, 'failed', 'mixed']) await bus.send(order, way)
     await bus.runUntilIdle()
+    await bus.announce()
     const { items } = await bus.operations.messages({ contract: 'order' })
     expect(items.map(({ message }) => message.step)).toMatchObject(
       ways.map((way) => ({ name: way, activity: way })),
