@@ -50,7 +50,7 @@ CREATE TABLE litebus.inbox_message (
   has_steps boolean,                         -- Whether it may have rows in inbox_step
   step_writer text,                          -- The writer of its last step
   step_name text,                            -- Its current step, as its last run has recorded it
-  step_activity text,                        -- What that step does: running, retry, sleep, signal, children or failed
+  step_activity text,                        -- What that step does: running, retry, sleep, signal, children, failed or failedFinally
   step_until timestamp with time zone,       -- When that wait ends at the latest
   rerun_of uuid,                             -- With rerun_sends, the message of which it is a copy
   rerun_sends text[],                        -- For the copy of a rerun, the only contracts that its handler may send
@@ -492,7 +492,7 @@ CREATE TABLE litebus.inbox_step (
   attempts integer,                          -- The attempts that its work has used
   failure_code text,                         -- The code of its last failed attempt
   signals text[],                            -- The names of the signals that end this sleep, or the name of this signal
-  received integer,                          -- The position of the signal that it has received
+  received integer,                          -- The position of the signal that it has received. A signal that an operator has discarded has its own
   attempt_log jsonb,                         -- The times and failure codes of its last attempts, unless the first has succeeded
   follows text,                              -- The step whose outcome the handler had got last when it began
   rewind text,                               -- For a correction: the steps that an operator has made run again, with the choices for each, as JSON

@@ -27,7 +27,7 @@ async function start(pages: number) {
 it('shows the failed step amid many, and the others on request', async () => {
   await using bus = await start(100)
   const { text } = openConsole({ storage: bus.storage })
-  expect(await text(bus.url)).toMatch(/page 7 .*Show 42 more steps page 50 .*secret row.* approval/u)
+  expect(await text(bus.url)).toMatch(/page 3 .*Show 46 more steps page 50 .*secret row.* approval/u)
   expect(await text(`${bus.url}&all-steps`)).toContain('page 30 ')
 })
 

@@ -24,6 +24,8 @@ const handlers = [
       if (way === 'signal') return receive(way, paid, { timeoutMs: 9 * hour })
       if (way === 'children') return run(way, pack, 1, { afterMs: 9 * hour })
       if (way === 'mixed') return runAll(way, pack, [1, 0])
+      if (way === 'refunded')
+        return step(way, fail, { maxAttempts: 1 }).finally(() => step('refund', () => 1))
       return step(way, fail, { maxAttempts: way === 'retry' ? 3 : 1 })
     },
   }),
@@ -74,6 +76,17 @@ describe.each(storageKinds)('in %s', (kind) => {
     const viewer = { ...bus.options, hideErrorTexts: true }
     expect(JSON.stringify(await createServiceOperations(viewer).message('inbox', id))).not.toContain('secret')
     await expect(createStepQueries(viewer).values(id)).rejects.toThrow('permission for payloads')
+  })
+
+  it('advises a redrive only if that would repeat the failed step', async () => {
+    await using bus = await open()
+    for (const way of ['failed', 'refunded']) await bus.send(order, way)
+    await bus.runUntilIdle()
+    const { items } = await bus.operations.messages({ state: 'parked' })
+    expect(items.map(({ reason }) => reason?.text)).toEqual([
+      expect.stringMatching(/step "failed" .*then redrive it/u),
+      expect.stringMatching(/step "refunded" .*rerun it from a step/u),
+    ])
   })
 
   it('shows the failed children of a finished step first', async () => {

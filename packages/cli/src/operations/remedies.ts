@@ -12,13 +12,16 @@ export async function commandsFor(
   { message, reason, rerunFrom }: ExplainedMessage & Pick<MessageDetails, 'rerunFrom'>,
 ): Promise<readonly string[]> {
   if (reason === undefined) return []
-  const { id, axis, group, contractName, orderingKey } = reason.waitsFor ?? message
+  const { id, axis, group, contractName, orderingKey, step } = reason.waitsFor ?? message
   const outbox = axis === 'outbox'
   const command = (name: string, argument?: string, flags?: Flags): string =>
     commandLine(name, argument, { ...flags, ...scope })
   const change = (name: string, argument?: string, flags?: Flags): string =>
     command(name, argument, { outbox, ...flags, reason: 'TEXT' })
-  const redrive = command('dead-letters redrive', undefined, { message: id, reason: 'TEXT' })
+  const redrive =
+    step?.activity === 'failedFinally'
+      ? command('rerun', id, { 'from-step': step.name, 'dry-run': true })
+      : command('dead-letters redrive', undefined, { message: id, reason: 'TEXT' })
   const repairs = [
     ...(rerunFrom === undefined ? [] : [command('rerun', id, { 'from-step': rerunFrom, reason: 'TEXT' })]),
     ...(rerunFrom !== undefined && rerunFrom === message.step?.name ? [] : [redrive]),

@@ -9,7 +9,7 @@ import { scaleOf, trackOf, type Bar, type Period } from '../ui/time-axis.ts'
 import type { Visit } from '../visit.ts'
 
 /** A long workflow shows this many steps at each end, and of those between that have not finished. */
-const excerpt = { atEachEnd: 8, unfinished: 20, from: 40 }
+const excerpt = { atEachEnd: 4, unfinished: 20, from: 40 }
 
 const tones: Record<NonNullable<StepSummary['state']>, Tone> = {
   finished: 'good',

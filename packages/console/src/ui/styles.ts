@@ -86,6 +86,7 @@ progress { width: 100%; accent-color: var(--info) }
 .stat span { color: var(--muted); font-size: 12.5px }
 .stat strong { color: var(--tone, inherit); font-size: 22px; font-variant-numeric: tabular-nums }
 dl { display: grid; align-items: baseline; grid-template-columns: fit-content(40%) 1fr; gap: 8px 20px }
+dd .search { width: auto; max-width: 320px }
 dt { color: var(--muted) }
 .timeline { padding: 0 0 0 5px; list-style: none }
 .timeline li { position: relative; padding: 0 0 16px 20px; border-left: 2px solid var(--line) }

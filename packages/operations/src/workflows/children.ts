@@ -46,7 +46,8 @@ export async function readChildren(
         losses:
           lossesOf(all) ||
           (step.hasFailures === true && step.endedAt !== undefined ? 'not all child jobs have a result' : ''),
-        listed: first.flatMap(({ id }) => messages.get(id) ?? []),
+        // The row of a cancelled child reads as succeeded.
+        listed: first.flatMap(({ id, state }) => (state === 'cancelled' ? [] : (messages.get(id) ?? []))),
       },
     ]),
   )

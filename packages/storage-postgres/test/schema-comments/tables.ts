@@ -45,7 +45,7 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
       original_body: 'The payload before an operator corrected it',
       has_steps: 'Whether it may have rows in inbox_step',
       step_name: 'Its current step, as its last run has recorded it',
-      step_activity: 'What that step does: running, retry, sleep, signal, children or failed',
+      step_activity: 'What that step does: running, retry, sleep, signal, children, failed or failedFinally',
       step_until: 'When that wait ends at the latest',
       rerun_of: 'With rerun_sends, the message of which it is a copy',
       rerun_sends: 'For the copy of a rerun, the only contracts that its handler may send',

@@ -7,7 +7,7 @@ import {
   type Timer,
 } from '@litebus/core/adapter'
 import { isRetryOrReject } from '@litebus/core/internal'
-import type { RunParts } from './run-parts.ts'
+import type { RunParts, StepRules } from './run-parts.ts'
 
 /** Shorter steps cost no write. */
 const checkMs = 1000
@@ -16,6 +16,7 @@ const maxNameLength = 1000
 /** Records the running step at intervals, and the wait or failure with which the run ends. It passes the outcome on. */
 export async function recordingCurrentStep<TTransaction>(
   { run, log, clock, warn }: RunParts<TTransaction>,
+  rules: StepRules<TTransaction>,
   store: (step: CurrentStep | undefined) => Promise<void> | undefined,
   outcome: Promise<unknown>,
 ): Promise<unknown> {
@@ -39,16 +40,16 @@ export async function recordingCurrentStep<TTransaction>(
     () => 'failed',
   )
   timer.cancel()
-  if (end === 'failed' && !run.isInterrupted) await write(failureAt(run.failedStep))
+  if (end === 'failed' && !run.isInterrupted) await write(failureAt(run.failedStep, rules))
   else if (end === 'postponed')
     await write(lastWait(run.waitingSteps.flatMap((name) => log.latest(name) ?? [])))
   return outcome
 }
 
 /** The name itself may be why the step has failed. */
-function failureAt(name: unknown): CurrentStep | undefined {
+function failureAt(name: unknown, rules: Pick<StepRules<unknown>, 'staysFailed'>): CurrentStep | undefined {
   return typeof name === 'string' && name.length <= maxNameLength && isStorableText(name)
-    ? { name, activity: 'failed' }
+    ? { name, activity: rules.staysFailed?.(name) === true ? 'failedFinally' : 'failed' }
     : undefined
 }
 

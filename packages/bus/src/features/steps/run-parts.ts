@@ -89,6 +89,8 @@ export interface StepRules<TTransaction> {
   waitsFor(child: JobRecord): boolean
   /** Whether a parent reads the result of a version that it does not know. */
   readonly readsNewerResults: boolean
+  /** Whether a step has a stored failure, and a redrive would repeat neither that step nor another. @defaultValue false */
+  staysFailed?(name: string): boolean
   /** Turns the outcome of the run into that of the message. */
   conclude(running: Promise<unknown>): Promise<unknown>
 }

@@ -28,7 +28,7 @@ import { receiveMethod } from './receive.ts'
 import { closeSends, limitSends } from './repeated-steps.ts'
 import { resumableRules } from './resumable-rules.ts'
 import { RunEnd } from './run-end.ts'
-import type { ChildJobs, RunParts } from './run-parts.ts'
+import type { ChildJobs, RunParts, StepRules } from './run-parts.ts'
 import { Run } from './run.ts'
 import { StepLog } from './step-log.ts'
 import { inStep, stepContextOf, stepSends } from './step-scope.ts'
@@ -136,15 +136,16 @@ export function createSteps<TTransaction>(
         })
       },
     }
-    const runWith = (methods: object): Promise<unknown> =>
+    const runWith = (rules: StepRules<TTransaction>, methods: object): Promise<unknown> =>
       recordingCurrentStep(
         parts,
+        rules,
         (step) => store.setCurrent?.(lease, step),
         run.handle(() => handle({ ...context, ...methods })),
       )
     if (ofWorkflow === undefined) {
       const rules = resumableRules(parts)
-      return rules.conclude(runWith(stepMethods(parts, rules)))
+      return rules.conclude(runWith(rules, stepMethods(parts, rules)))
     }
     const all = {
       ...parts,
@@ -157,7 +158,7 @@ export function createSteps<TTransaction>(
       receive: receiveMethod(all, namedCalls(all, rules)),
       ...latestProgress(all),
     }
-    return rules.conclude(runWith(methods))
+    return rules.conclude(runWith(rules, methods))
   }
   return {
     ...stepSends(transactions),

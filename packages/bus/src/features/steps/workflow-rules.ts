@@ -114,6 +114,9 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
     },
     planChildren,
     waitsFor: keepsWorkflowWaiting,
+    staysFailed: (step) =>
+      failuresOf(log.latest(step)).length > 0 &&
+      log.namesOf(({ name, hasFailures }) => hasFailures === true && !kept.has(name)).length === 0,
     readsNewerResults: false,
     async conclude(running) {
       try {

@@ -15,7 +15,7 @@ import {
   standstillMs,
   type Situation,
 } from './situation.ts'
-import { stepWaitOf } from './step-waits.ts'
+import { describeDeadLetter, stepWaitOf } from './step-waits.ts'
 
 /** Why a message has not succeeded yet. */
 export interface WaitReason {
@@ -56,7 +56,7 @@ export async function reasonOf(item: WorkItem, situation: Situation): Promise<Wa
           detail: 'setAside',
           text: 'An operator has set it aside, it was reported to a saga, or its key only keeps runs from overlapping. It blocks nothing, and can be redriven or purged.',
         }
-      : { code: 'deadLettered', text: 'It is a dead letter. Fix the cause, then redrive it.' }
+      : { code: 'deadLettered', text: describeDeadLetter(message) }
   const behind: WaitReason | undefined = predecessor && {
     code: 'behind',
     text: 'It waits for an earlier message of its ordering key.',
