@@ -6,7 +6,7 @@
 --
 -- Generated: run test/integration/schema-file.test.ts with LITEBUS_UPDATE_SCHEMA=1. The comments are in test/schema-comments.
 
--- Version 7, checksum 19aeb25e4c74cdefab0d41735767c1a027819b3956cee1411a23bb43b63753d7
+-- Version 7, checksum 088f90251bdd8dbc07b4abe7d0d026bfd77578a9a1ab799caa4501f62735040c
 
 -- ======== 1. Sequences ========
 
@@ -3503,6 +3503,9 @@ begin
     perform "litebus"."inbox_wake_job"(old.id, true) from "litebus"."inbox_step" s where s.id = old.id and s.children is not null and s.ended_at is null;
     insert into "litebus"."inbox_step" as s (id, started_at, position, kind, name) values (old.id, now(), 1, 'correction', '')
     on conflict (id, name) do update set position = s.position + 1, rewind = null;
+  elsif new.step_name is not null or new.rerun_withheld is not null then
+    -- The names of steps end with the payload.
+    update "litebus"."inbox_message" m set step_name = null, rerun_withheld = null where m.seq = old.seq;
   end if;
   delete from "litebus"."inbox_step" s where s.id = old.id and (s.kind not in ('correction', 'signal') or new.body is null);
   return null;

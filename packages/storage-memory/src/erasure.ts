@@ -28,6 +28,7 @@ import type { ActionLog } from './action-log.ts'
 import { stripPayload } from './administration.ts'
 import type { AxisState } from './axis-state.ts'
 import type { Row } from './row.ts'
+import { keysNeededBy } from './select-rows.ts'
 import type { MemorySagas } from './sagas.ts'
 import type { MemoryTimers } from './timers.ts'
 import type { MemoryWorkSignal } from './work-signal.ts'
@@ -149,14 +150,15 @@ function kindOf({ place, payload }: Row): ErasureKind {
 
 function selectedRows(state: AxisState, selection: TracedErasure): Row[] {
   const added = addedIdsOf(selection)
-  return [...state.byId.values()].filter(({ message, payload, bodyDigest = '' }) => {
+  return [...state.byId.values()].filter((row) => {
+    const { message, payload, bodyDigest = '' } = row
     const isOfTenant = isSelected({ tenant: selection.tenant }, message)
     if (payload === 'stored' && isOfTenant && added.has(message.id)) return true
     if (payload === 'stored' && message.contractName === unreadableContract.name)
       return isSelectedDelivery(selection, withKeys(message))
     if (payload === 'stored')
       return (
-        isSelected(selection, withKeys(message)) ||
+        isSelected(selection, { ...message, keyIds: keysNeededBy(row) }) ||
         isSelected(selection, { ...message, orderingKey: reportedKey(message) })
       )
     const hasPlainDigest = bodyDigest !== '' && !isEncrypted(Buffer.from(bodyDigest, 'hex'))

@@ -1,5 +1,5 @@
 import type { DeadLetterCause } from '@litebus/core/adapter'
-import { defaultGroup, errorContains, keyIdsOf, type RowSelection } from '@litebus/core/internal'
+import { defaultGroup, errorContains, keyIdOf, keyIdsOf, type RowSelection } from '@litebus/core/internal'
 import type { AxisState } from './axis-state.ts'
 import { currentStepOf, stateOf, tenantOf, type Row } from './row.ts'
 
@@ -20,6 +20,12 @@ export function causeOf({ message: { contractName, group = defaultGroup }, failu
 /** Equal for equal causes. */
 export function keyOf({ contractName, group, category, code }: DeadLetterCause): string {
   return JSON.stringify([contractName, group, category, code])
+}
+
+/** The encryption keys of a row. Until it has succeeded, that includes those of its steps and signals. */
+export function keysNeededBy({ message, place, steps, signals }: Row): (string | undefined)[] {
+  const stored = place === 'done' ? [] : [...(steps?.values() ?? []), ...(signals?.values() ?? [])]
+  return [...keyIdsOf(message), ...stored.map(({ value = '' }) => keyIdOf(value))]
 }
 
 const among = (wanted: readonly string[] | undefined, value: string | undefined): boolean =>
@@ -46,6 +52,6 @@ function matches(row: Row, selection: RowSelection, now: number): boolean {
     within(place === 'dead' ? endedAt : createdAt, selection.from, selection.before) &&
     within(place === 'done' ? endedAt : NaN, selection.handledFrom, selection.handledBefore) &&
     within(createdAt, selection.createdFrom, selection.createdBefore) &&
-    (encryptionKey === undefined || keyIdsOf(message).includes(encryptionKey))
+    (encryptionKey === undefined || keysNeededBy(row).includes(encryptionKey))
   )
 }

@@ -103,7 +103,10 @@ export function createMemoryWork({
     browse: async (axis, filter, range) =>
       (await rangeOf(axis, filter, range)).map((one) => ({
         ...one,
-        item: itemOf(axes[axis].state, one.item, clock.now()),
+        item: {
+          ...itemOf(axes[axis].state, one.item, clock.now()),
+          ...(filter.encryptionKey !== undefined && { selectedKeyId: filter.encryptionKey }),
+        },
       })),
     scanPayloads: async (axis, filter, _, range) =>
       (await rangeOf(axis, filter, range)).map(({ position, item: { message, payload } }) => ({

@@ -89,6 +89,19 @@ describe.each(storageKinds)('in %s', (kind) => {
     ])
   })
 
+  it('lists and erases a waiting workflow by a key that only its steps need', async () => {
+    await using bus = await open()
+    const id = crypto.randomUUID()
+    await bus.storage.inbox.append([
+      { id, contractName: 'order', contractVersion: 1, body: Buffer.from('"sleep"') },
+    ])
+    await bus.runUntilIdle()
+    const needing = async (encryptionKey: string) => (await bus.operations.messages({ encryptionKey })).items
+    expect([await needing('k1'), await needing('k2')]).toMatchObject([[{ message: { id } }], []])
+    await bus.operations.erase({ encryptionKey: 'k1', cancelUnfinished: true }, by)
+    expect(await bus.storage.inbox.steps?.read(id)).toEqual([])
+  })
+
   it('shows the failed children of a finished step first', async () => {
     await using bus = await open()
     const { id } = await bus.send(order, 'mixed')

@@ -26,17 +26,19 @@ export function messageActions(
   visit: Visit,
   { message, reason, rerunFrom }: ExplainedMessage & Pick<MessageDetails, 'rerunFrom'>,
 ): Content[] {
-  const { axis, id, state, orderingKey } = message
+  const { axis, id, state, orderingKey, step } = message
   const on = (name: ActionName): Content => offer(visit, name, { axis, id })
   if (state === 'succeeded')
     return axis === 'inbox' && message.bytes !== undefined && message.rerunId === undefined
       ? [offer(visit, 'rerun', { axis, id, ...sendNothing })]
       : []
-  const fromStep = rerunFrom && stepRerunUrl(visit, message, rerunFrom)
+  const isFinal = step?.activity === 'failedFinally'
+  const failed = isFinal ? step.name : rerunFrom
+  const fromStep = failed && stepRerunUrl(visit, message, failed)
   if (state === 'parked')
     return [
       fromStep && button(fromStep, 'Rerun from the failed step…'),
-      (rerunFrom === undefined || rerunFrom !== message.step?.name) && redriveLink(visit, message),
+      !isFinal && redriveLink(visit, message),
       orderingKey !== undefined && reason?.detail !== 'setAside' && on('skip'),
       on('correct'),
     ]

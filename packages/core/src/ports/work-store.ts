@@ -74,6 +74,8 @@ export interface WorkItem {
   readonly keyId?: string | undefined
   /** For the report of a job or a failure, the encryption key of its result or error text. */
   readonly outcomeKeyId?: string | undefined
+  /** The `encryptionKey` of the filter, if the store has applied it. Only the steps of the message may need that key. */
+  readonly selectedKeyId?: string | undefined
 }
 
 /** A row at which a scan of payloads has stopped. */

@@ -61,7 +61,7 @@ export async function listMessages(
     !needsScan(criteria) ||
     matches(criteria, {
       ...factsOf(item.message, await reasonOf(item, situation)),
-      keyIds: [item.keyId, item.outcomeKeyId],
+      keyIds: [item.keyId, item.outcomeKeyId, item.selectedKeyId],
     })
   const { payload, ...filter } = withState(criteria)
   let page: Page<WorkItem>

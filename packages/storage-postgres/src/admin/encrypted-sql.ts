@@ -45,9 +45,13 @@ export function keyOfOutcome(axis: AxisNames): string {
     where m.contract_name ~ ${literal(reportPattern)})`
 }
 
-/** True for a message `m` that needs a key. */
+/** True for a message `m` that needs a key. Until it has succeeded, that includes the keys of its steps and signals. */
 export function needsKey(axis: AxisNames, key: string): string {
-  return `coalesce(${keyOfMessage} = ${key} or ${keyOfOutcome(axis)} = ${key}, false)`
+  const inSteps =
+    axis.step &&
+    `case when m.has_steps then not exists (select from ${axis.done} e where e.seq = m.seq offset 0) and exists (
+      select from ${axis.step} s where s.id = m.id and ${keyOfText(`substr(s.value, 1, ${String(maxHeaderBytes)})`)} = ${key} offset 0) end`
+  return `coalesce(${keyOfMessage} = ${key} or ${keyOfOutcome(axis)} = ${key} or ${inSteps ?? 'false'}, false)`
 }
 
 /** The same for an instance of a saga. */

@@ -54,7 +54,8 @@ export function createBrowsing(
       const chosen = `select ${seq}, 1 as n ${rows} ${after === undefined ? '' : `and ${seq} ${beyond} ${bind(after[0], 'bigint')}`}
         order by ${seq} ${direction} limit ${bind(limit, 'integer')}`
       const found = await readItems(read, names[axis], { chosen, values, order: `c.seq ${direction}` })
-      return found.map((one) => ({ item: one.item, position: [one.seq] }))
+      const selected = filter.encryptionKey !== undefined && { selectedKeyId: filter.encryptionKey }
+      return found.map((one) => ({ item: { ...one.item, ...selected }, position: [one.seq] }))
     },
     async count(axis, filter, by) {
       const sql = selectionSql(names[axis], selectionOfWork(filter))

@@ -16,6 +16,8 @@ export interface AxisNames {
   readonly dead: string
   /** Dead letters that were redriven or purged. */
   readonly failure: string
+  /** For the inbox, the steps of its messages. */
+  readonly step: string | undefined
   /** Scan positions and current runs of busy ordering keys. */
   readonly lane: string
   /** Token buckets and concurrency slots of tenants. */
@@ -171,6 +173,7 @@ export function namesOf(schemaName: string, prefix: string, relocations?: Reloca
     queue: qualify(`${which}_queue`),
     done: qualify(`${which}_done`),
     dead: qualify(`${which}_dead`),
+    step: which === 'inbox' ? qualify('inbox_step') : undefined,
     failure: qualify(`${which}_failure`),
     lane: qualify(`${which}_lane`),
     tenant: qualify(`${which}_tenant`),

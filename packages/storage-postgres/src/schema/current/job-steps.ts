@@ -23,6 +23,9 @@ export function stepFunctions(names: Names): readonly string[] {
     perform ${inbox.fn('wake_job')}(old.id, true) from ${step} s where s.id = old.id and s.children is not null and s.ended_at is null;
     insert into ${step} as s (id, started_at, position, kind, name) values (old.id, now(), 1, 'correction', '')
     on conflict (id, name) do update set position = s.position + 1, rewind = null;
+  elsif new.step_name is not null or new.rerun_withheld is not null then
+    -- The names of steps end with the payload.
+    update ${message} m set step_name = null, rerun_withheld = null where m.seq = old.seq;
   end if;
   delete from ${step} s where s.id = old.id and (s.kind not in ('correction', 'signal') or new.body is null);
   return null;`,
