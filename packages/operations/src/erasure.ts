@@ -26,6 +26,8 @@ export interface ErasureResult {
   readonly followUps?: ErasureCounts
   /** Outbox messages on the trail that the same selection may not find at their receivers. Erase them there by `ids`. */
   readonly published?: readonly string[]
+  /** The child jobs that are cancelled with their parents, but not erased; absent if there are none. */
+  readonly relatives?: number
   /** Where content may remain without being counted, and what follows for parents and child jobs. */
   readonly warnings?: readonly string[]
 }
@@ -57,7 +59,7 @@ export function createErasure(
     async previewErasure(given) {
       const erasure = readErasure(given)
       const trail = await traceFor(work, erasure)
-      const { children, copies, warnings } = await erasedFamilies(context, erasure, trail?.ids)
+      const { children, copies, ...families } = await erasedFamilies(context, erasure, trail?.ids)
       const { selected, followUps } = await survey(work, { ...erasure, children }, trail)
       const erased = withCopies(
         only(selected, (kind) => erases(erasure, kind)),
@@ -67,7 +69,7 @@ export function createErasure(
         erased,
         left: sum(withCopies(selected, copies), erased, -1),
         followUps,
-        warnings,
+        ...families,
       })
     },
     async erase(given, approval) {
@@ -77,7 +79,7 @@ export function createErasure(
       if (refusal !== undefined) throw new InvalidOperationError(`${refusal}. Nothing was changed`)
       const before = await traceFor(work, erasure)
       const note = { actor, reason, subject: subjectOf(erasure), actionId: uuidV7() }
-      const { children, copies, warnings } = await erasedFamilies(context, erasure, before?.ids)
+      const { children, copies, ...families } = await erasedFamilies(context, erasure, before?.ids)
       let erased = await work.erase({ ...erasure, children, trail: before?.ids }, note)
       for (const one of copies) if ((await one.erase?.()) === true) erased = withCopies(erased, [one])
       // Handlers may have sent follow-ups meanwhile.
@@ -94,7 +96,7 @@ export function createErasure(
           withoutRemnants(selected),
           (await erasedFamilies(context, erasure, after?.ids)).copies,
         ),
-        warnings,
+        ...families,
         followUps,
       })
     },
@@ -207,8 +209,9 @@ async function resultOf(
     erased,
     left,
     followUps,
+    relatives,
     warnings: ofFamilies,
-  }: Record<'erased' | 'left' | 'followUps', ErasureCounts> & Pick<ErasedFamilies, 'warnings'>,
+  }: Record<'erased' | 'left' | 'followUps', ErasureCounts> & Pick<ErasedFamilies, 'relatives' | 'warnings'>,
 ): Promise<ErasureResult> {
   const remaining = sum(left, followUps)
   const sampled = (await work.sampledColumns?.()) ?? []
@@ -228,6 +231,7 @@ async function resultOf(
     isComplete: isEmpty(remaining) && (trail !== undefined || work.trailOf === undefined),
     ...(!isEmpty(followUps) && { followUps }),
     ...(trail !== undefined && trail.published.length > 0 && { published: trail.published }),
+    ...(relatives > 0 && { relatives }),
     ...(warnings.length > 0 && { warnings }),
   }
 }

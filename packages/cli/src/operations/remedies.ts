@@ -85,7 +85,10 @@ export async function adviceOn(service: Service, items: readonly ExplainedMessag
   const listed = new Set(items.map(({ message }) => message.id))
   const heads = items.filter(({ reason }) => !listed.has(reason?.waitsFor?.id ?? ''))
   for (const alike of Map.groupBy(heads, ({ reason }) => reason && kindOf(reason)).values()) {
-    const item = alike.find(({ reason }) => reason?.remedy !== undefined) ?? alike[0]
+    let item = alike.find(({ reason }) => reason?.remedy !== undefined) ?? alike[0]
+    // Only its steps tell whether a redrive would help.
+    if (item?.message.step?.activity === 'failed')
+      item = await service.operations.message('inbox', item.message.id)
     if (item?.reason === undefined) continue
     const { text, remedy = '' } = item.reason
     const commands = await commandsFor(service, item)

@@ -3,7 +3,7 @@ import type { Erasure, FamilyMember, StepRecord } from '@litebus/core/adapter'
 import { isSelected, type ChildEnd, type ChildEnds } from '@litebus/core/internal'
 import type { Context } from '../options.ts'
 import { endNotes } from './fallout.ts'
-import { endsWithParent, idsOf, inEachStore, isDead, isQueued, isWorkflow, type Family } from './family.ts'
+import { endsWithParent, idsOf, askFamilies, isDead, isQueued, isWorkflow, type Family } from './family.ts'
 import { noteOn } from './notes.ts'
 
 /** The results of erased children in one step. */
@@ -18,6 +18,7 @@ interface Copies {
 export interface ErasedFamilies {
   readonly children: ReadonlySet<string>
   readonly copies: readonly Copies[]
+  readonly relatives: number
   readonly warnings: readonly string[]
 }
 
@@ -41,7 +42,7 @@ export async function erasedFamilies(
   const isErasable = (member: FamilyMember): boolean => cancelUnfinished || !isQueued(member)
   // A parent can outlast the row of its child.
   const named = (orderingKey ?? correlationId) === undefined ? ids : []
-  const found = await inEachStore(context, async (family, own) => {
+  const found = await askFamilies(context, async (family, own) => {
     const selected = (await family.read([...new Set([...trail, ...named])])).filter(
       (one) => isOfTenant(one) && (followUps || one.isErased || isSelected(erasure, one)),
     )
@@ -57,7 +58,7 @@ export async function erasedFamilies(
     const isOtherParent = (parent: FamilyMember): boolean => isOther(parent) && isOfTenant(parent)
     return {
       children,
-      ended: ended.filter(isOther),
+      ended: ended.filter((one) => isOther(one) || !isErasable(one)),
       parents: waiting.map(({ parent }) => parent).filter(isOther),
       copies: await copiesOf(own, family, new Set([...named, ...erased.flatMap(idsOf)]), {
         isOtherParent,
@@ -73,6 +74,7 @@ export async function erasedFamilies(
   return {
     children: new Set(found.flatMap(({ children }) => children)),
     copies,
+    relatives: found.flatMap(({ ended }) => ended).length,
     warnings: [
       ...endNotes(
         found.flatMap(({ ended }) => ended),

@@ -1,7 +1,7 @@
 /* What a cancellation, purge or correction does to the parents and children of its messages. The stores carry it out. */
 import type { FamilyMember, MessageChange } from '@litebus/core/adapter'
 import type { Context } from '../options.ts'
-import { endsWithParent, inEachStore, isDead, isQueued, isWorkflow, type Family } from './family.ts'
+import { endsWithParent, askFamilies, isDead, isQueued, isWorkflow, type Family } from './family.ts'
 import { noteOn, noteOnDenial } from './notes.ts'
 
 /** They are held in memory with their steps. */
@@ -52,7 +52,7 @@ export async function falloutOf(context: Context, all: readonly MessageChange[])
     const failed = children.filter(({ state }) => state === 'failed')
     return { ended: [...ended], parents, failed, isCutOff: ids.size === maxMembers }
   }
-  const notes = await inEachStore(context, examine).then((found) => {
+  const notes = await askFamilies(context, examine).then((found) => {
     const [ended, parents] = [found.flatMap((one) => one.ended), found.flatMap((one) => one.parents)]
     return [
       ...(action === 'cancel' ? cancellationNotes(ended, parents) : endNotes(ended, parents)),

@@ -87,7 +87,7 @@ export class Family {
 }
 
 /** A family is within one store. This asks each store of a service that knows of families, and fails unless all answer. */
-export async function inEachStore<T>(
+export async function askFamilies<T>(
   context: Context,
   ask: (family: Family, context: Context) => Promise<T>,
 ): Promise<T[]> {

@@ -3,9 +3,9 @@ import type { DeadLetter, DeadLetterPlace, Relatives } from '@litebus/redrive'
 import type { Context } from '../options.ts'
 import { overtakenCopyNotes } from '../overtaken-copies.ts'
 import { falloutOf, relativesOf } from './fallout.ts'
-import { inEachStore, isDead, isQueued, portionsOf, type Family } from './family.ts'
+import { askFamilies, isDead, isQueued, portionsOf, type Family } from './family.ts'
 import { noteOnDenial } from './notes.ts'
-import { needsReopening, refusalsOf, revivalNotes, revivalOf } from './revival.ts'
+import { refusalsOf, reopenedParents, revivalNotes, revivalOf } from './revival.ts'
 
 /** Adds parents, children and steps to the place of the inbox. */
 export function withFamilies(context: Context, place: DeadLetterPlace): DeadLetterPlace {
@@ -18,7 +18,7 @@ export function withFamilies(context: Context, place: DeadLetterPlace): DeadLett
 function relativesIn(context: Context, place: DeadLetterPlace): Relatives {
   let denial: readonly string[] = []
   const ask = <T>(question: (family: Family) => Promise<T>): Promise<T[]> =>
-    inEachStore(context, question).catch((error: unknown) => {
+    askFamilies(context, question).catch((error: unknown) => {
       denial = noteOnDenial(error)
       return []
     })
@@ -40,7 +40,7 @@ function relativesIn(context: Context, place: DeadLetterPlace): Relatives {
       const { found, members, relatives } = await revive(letters, alone)
       const notes = revivalNotes({ members, links: found.flatMap(({ links }) => links) }, relatives)
       return {
-        count: relatives.length,
+        count: relatives.length + found.flatMap(({ links }) => reopenedParents(links)).length,
         notes: [...notes, ...denial, ...(await overtakenCopyNotes(context, letters))],
       }
     },
@@ -53,9 +53,8 @@ function relativesIn(context: Context, place: DeadLetterPlace): Relatives {
       const ranks = new Map(members.map(({ id }, index) => [id, index]))
       const rankOf = ({ messageId }: DeadLetter): number => ranks.get(messageId) ?? 0
       await move(all.sort((a, b) => rankOf(a) - rankOf(b)))
-      for (const { store, links } of alone ? [] : found)
-        for (const id of new Set(links.filter(needsReopening).map(({ parent }) => parent.id)))
-          await store.reopenChildren(id)
+      for (const { store, links } of found)
+        for (const id of reopenedParents(links)) await store.reopenChildren(id)
     },
     async advanced(letters, isLastLook) {
       const ids = new Set<string>()

@@ -27,9 +27,12 @@ export function returnsWithParent(link: Link): boolean {
   )
 }
 
-/** Whether a parent has seen a failure, and is between two runs. It has to be told to read its children again. */
-export function needsReopening(link: Link): boolean {
-  return isQueued(link.parent) && link.step.endedAt !== undefined && isUndecided(link)
+/** The parents that have seen a failure, and are between two runs. They have to be told to read their children again. */
+export function reopenedParents(links: readonly Link[]): string[] {
+  const stale = links.filter(
+    (link) => isQueued(link.parent) && link.step.endedAt !== undefined && isUndecided(link),
+  )
+  return [...new Set(stale.map(({ parent }) => parent.id))]
 }
 
 /** Adds the relatives to some dead letters. A failed workflow returns with the last of its dead children. */

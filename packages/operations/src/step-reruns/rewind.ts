@@ -16,6 +16,8 @@ export interface PlannedRewind {
   readonly steps: readonly Omit<PlannedStep, 'count'>[]
   readonly revived: readonly FamilyMember[]
   readonly cancelled: readonly FamilyMember[]
+  /** The descendants that a plain redrive would revive. */
+  readonly returning: readonly FamilyMember[]
   /** Whether a step that stays has lost the result of a child, so that the function could take another branch. */
   readonly lacksResults: boolean
 }
@@ -73,8 +75,33 @@ export async function planRewind(
     })),
     revived,
     cancelled,
+    returning: await family.descendants([source], returnsWithParent),
     lacksResults: source.steps.some((step) => !removed.has(step) && lacksResults(step)),
   }
+}
+
+/**
+ * A selection can have a workflow and its descendants. One that an ancestor replaces is dropped. One that an ancestor would revive
+ * goes first, with its own plan.
+ */
+export function reconciled<T extends PlannedRewind>(all: readonly T[]): T[] {
+  const cancelled = new Set(all.flatMap(({ rewind }) => rewind.cancelled))
+  const plans = new Map(all.flatMap((one) => (cancelled.has(one.rewind.id) ? [] : [[one.rewind.id, one]])))
+  const revivals = Map.groupBy(
+    all.flatMap(({ rewind }) => rewind.revived),
+    (id) => id,
+  )
+  const depthOf = ({ rewind }: T): number => revivals.get(rewind.id)?.length ?? 0
+  return [...plans.values()]
+    .sort((a, b) => depthOf(b) - depthOf(a))
+    .map((one) => {
+      const below = one.revived.flatMap(({ id }) => plans.get(id) ?? [])
+      const theirs = new Set(
+        below.flatMap(({ rewind, returning }) => [rewind, ...returning]).map(({ id }) => id),
+      )
+      const revived = one.revived.filter(({ id }) => !theirs.has(id))
+      return { ...one, revived, rewind: { ...one.rewind, revived: revived.map(({ id }) => id) } }
+    })
 }
 
 /** A sleep that has outlasted the step starts again too. Otherwise a deadline that has passed since would win their race. */

@@ -4,7 +4,7 @@ import { Family, idsOf, isQueued, portionsOf } from '../families/family.ts'
 import type { Context } from '../options.ts'
 import { describeGaps } from '../selection/search-payloads.ts'
 import { collect } from '../selection/select-messages.ts'
-import { planRewind, repeatedBefore, type PlannedRewind, type Target } from './rewind.ts'
+import { planRewind, reconciled, repeatedBefore, type PlannedRewind, type Target } from './rewind.ts'
 import type { StepRerunRequest } from './types.ts'
 
 /** A plan holds the steps of its workflows in memory. */
@@ -80,7 +80,7 @@ export async function planIn(
       throw new InvalidOperationError(
         `expected at most ${String(maxSteps)} steps in the selected workflows, found more: select a shorter period`,
       )
-  return plan
+  return { ...plan, rewinds: reconciled(plan.rewinds) }
 }
 
 /** Returns the number of their steps. */
