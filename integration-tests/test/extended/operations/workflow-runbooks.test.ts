@@ -1,0 +1,226 @@
+import { once } from 'node:events'
+import { expect, test } from '@jest/globals'
+import { createBus, defineWorkflow, type BusOptions } from '@litebus/bus'
+import { defineContract, defineHandler, defineJob, reject, silentLogger as logger } from '@litebus/core'
+import { defineSaga } from '@litebus/saga'
+import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
+import pg from 'pg'
+import { openShop, storeAt } from '../../../support/operations/partitioned-shop.ts'
+import { commandsOf, runLine } from '../../../support/operations/runbook.ts'
+import { eventually, postgres } from '../../../support/services/index.ts'
+import { child, parent, workflow } from '../../../support/storages/resumable-service.ts'
+
+const placed = defineContract<string>({ name: 'placed', version: 1 })
+const bill = defineContract<string>({ name: 'bill', version: 1, receiver: 'billing' })
+const ship = defineJob<string, string>({ name: 'ship', version: 1 })
+const invoiced = defineContract<{ order: string; tax: number }>({
+  name: 'invoiced',
+  version: 1,
+  stream: 'billing',
+})
+const mail = defineContract<string>({ name: 'mail', version: 1 })
+
+const commands = commandsOf('docs/operations/workflows.md')
+const [faultyStep, hungChild] = [commands.slice(0, 4), commands.slice(4)]
+
+/** The saga of a shop has each order billed by another service, and books its invoice. */
+async function openServices() {
+  const scope = new AsyncDisposableStack()
+  const { url } = scope.use(await (await postgres()).migratedDatabase('litebus_billing'))
+  const pool = scope.adopt(new pg.Pool({ connectionString: url }), (opened) => opened.end())
+  await pool.query(
+    'create table ledger (name text, effect text); create table books (name text primary key, tax int)',
+  )
+  const write = async (to: unknown, order: string, effect: string) =>
+    void (await (to as pg.ClientBase).query('insert into ledger values ($1, $2)', [order, effect]))
+  const broker = memoryBroker()
+  const start = async (options: Omit<BusOptions<unknown>, 'storage'>) => {
+    const bus = scope.use(
+      createBus({ storage: storeAt(url), transport: memoryTransport({ broker }), logger, ...options }),
+    )
+    await bus.start()
+    return bus
+  }
+  const carrier = { hangs: false }
+  const release = (rate: number) => [
+    defineWorkflow({
+      contract: bill,
+      async handle(order, { step, transactionalStep, sleep, run }) {
+        await transactionalStep('debit', ({ transaction }) => write(transaction, order, 'debited'))
+        const tax = await step('tax', () => rate)
+        await sleep('cooling off', order === 'asleep' ? 86_400_000 : 0)
+        if ((await run('ship', ship, order)).state !== 'succeeded')
+          return transactionalStep('refund', ({ transaction }) => write(transaction, order, 'refunded'))
+        await transactionalStep('invoice', async ({ publish, send }) => {
+          if (order === 'failed' && tax === 0) return reject({ code: 'NO_TAX' })
+          await publish(invoiced, { order, tax }, { sendKey: order })
+          return send(mail, order)
+        })
+      },
+    }),
+    defineHandler({
+      contract: ship,
+      async handle(order, { signal }) {
+        if (carrier.hangs) await write(pool, order, 'called').then(() => once(signal, 'abort'))
+        signal.throwIfAborted()
+        await write(pool, order, 'shipped')
+        return 'parcel'
+      },
+    }),
+    defineHandler({ contract: mail, handle: (order) => write(pool, order, 'mailed') }),
+  ]
+  const saga = defineSaga({
+    state: defineContract<string>({ name: 'order', version: 1 }),
+    steps: (steps) => [
+      steps.start(placed, {
+        key: (order) => order,
+        handle: (order, instance) => instance.send(bill, order).then(() => 'placed'),
+      }),
+      steps.on(invoiced, {
+        key: ({ order }) => order,
+        async handle({ order, tax }) {
+          await pool.query('insert into books values ($1, $2) on conflict (name) do update set tax = $2', [
+            order,
+            tax,
+          ])
+          return 'invoiced'
+        },
+      }),
+    ],
+  })
+  const env = { LITEBUS_DATABASE_URL: url, LITEBUS_APPLICATION_USERS: 'app', USER: 'on-call' }
+  const run = async (line = '', typed = '1', more = {}) => {
+    const { code, out, err } = await runLine(line, { env: { ...env, ...more }, typed })
+    return `exit ${String(code)}\n${out}\n${err}`
+  }
+  return Object.assign(scope, {
+    ...{ pool, carrier, run },
+    shop: await start({ service: 'shop', sagas: [saga], sends: [bill] }),
+    deploy: (rate: number) => start({ service: 'billing', handlers: release(rate), publishes: [invoiced] }),
+    prints: (line: string, text: string) =>
+      eventually(
+        async () => {
+          expect(await run(line)).toContain(text)
+        },
+        { expectation: text },
+      ),
+    hasOrders: (...orders: string[]) =>
+      eventually(
+        async () => {
+          const { rows } = await pool.query<{ line: string }>(
+            `select concat_ws(' ', name || ':', string_agg(effect, ' ' order by effect), min(tax)) as line
+            from ledger left join books using (name) group by name order by name`,
+          )
+          expect(rows.map(({ line }) => line)).toEqual(orders)
+        },
+        { expectation: 'the business tables' },
+      ),
+  })
+}
+
+test('the runbook for a faulty step corrects each invoice, and repeats no debit, parcel or mail', async () => {
+  await using services = await openServices()
+  const { shop, pool, deploy, run, prints, hasOrders } = services
+  const faulty = await deploy(0)
+  for (const order of ['asleep', 'failed', 'finished']) await shop.send(placed, order)
+  await hasOrders('asleep: debited', 'failed: debited shipped', 'finished: debited mailed shipped 0')
+  await prints('litebus messages --service billing --state dead-letter', 'step invoice: dead letter')
+  const [pause, plan, rerun, resume] = faultyStep
+  expect(await run(pause)).toContain('exit 0')
+  await faulty.stop()
+  const fixed = await deploy(19)
+  expect(await run(plan)).toMatch(
+    /3 workflows would.*invoiced \(1\).*"tax" \(3\), "invoice" \(2\).*choice for the child jobs of the step "ship"/su,
+  )
+  expect(await run(rerun, '3')).toContain('exit 0\n3 workflows')
+  expect(await run(rerun)).toContain('0 workflows')
+  await pool.query("update litebus_billing.inbox_step set due_at = due_at - interval '1 day'")
+  expect(await run(resume)).toContain('exit 0')
+  const repaired = ['asleep', 'failed', 'finished'].map((order) => `${order}: debited mailed shipped 19`)
+  await hasOrders(...repaired)
+  await fixed.drain()
+  await hasOrders(...repaired)
+})
+
+test('the runbook for a hung child ships its order, and refunds nothing', async () => {
+  await using services = await openServices()
+  const { shop, carrier, deploy, run, prints, hasOrders } = services
+  await deploy(19)
+  carrier.hangs = true
+  await shop.send(placed, 'lamp')
+  await hasOrders('lamp: called debited')
+  const [list, cancel, redrive] = hungChild
+  const [CHILD = ''] = /[0-9a-f-]{36}/u.exec(await run(list)) ?? []
+  expect(await run(cancel, '1', { CHILD })).toContain('Parents that keep waiting: bill (1)')
+  await prints('litebus doctor --service billing', CHILD)
+  carrier.hangs = false
+  expect(await run(redrive, '1', { CHILD })).toContain('exit 0')
+  await hasOrders('lamp: called debited mailed shipped 19')
+})
+
+test('a redrive, a rerun from a step and an erasure find the families of each partition', async () => {
+  await using shop = await openShop()
+  let factor = 0
+  const bus = await shop.start({
+    handlers: [
+      workflow(async ({ run, step }) => {
+        const outcome = await run('row', child, 1)
+        return outcome.state === 'succeeded'
+          ? step('sum', () => factor * outcome.result)
+          : reject({ code: 'ROW' })
+      }),
+      defineHandler({ contract: child, handle: () => factor || reject({ code: 'BAD' }) }),
+    ],
+  })
+  const sent = await Promise.all(['eu:1', 'us:1'].map((tenantId) => bus.send(parent, 1, { tenantId })))
+  const allEnd = (status: Record<string, unknown>) =>
+    eventually(
+      async () => {
+        for (const { id } of sent) expect(await bus.jobOf(parent, id).status()).toMatchObject(status)
+      },
+      { expectation: 'both workflows' },
+    )
+  await allEnd({ state: 'failed' })
+  factor = 2
+  expect((await shop.run('litebus redrive --contract parent --reason fixed --confirm 2')).err).toContain(
+    'redriven too: child (2)',
+  )
+  await allEnd({ result: 4 })
+  factor = 3
+  await shop.run('litebus rerun --contract parent --from-step sum --reason fixed --confirm 2')
+  await allEnd({ result: 6 })
+  const [id = ''] =
+    /[0-9a-f-]{36}/u.exec(
+      (await shop.run('litebus messages --contract child --state succeeded --tenant us:1')).out,
+    ) ?? []
+  const { out } = await shop.run(`litebus erase --message ${id} --reason request --confirm 1 --json`)
+  expect(JSON.parse(out)).toMatchObject({
+    erased: { finishedMessages: 1, copiedResults: 2 },
+    isComplete: true,
+  })
+})
+
+test('show names the rerun for a final failure, and a correction starts from the chosen step', async () => {
+  await using shop = await openShop()
+  const done: string[] = []
+  const bus = await shop.start({
+    handlers: [
+      workflow(async ({ step }, zip) => {
+        for (const name of ['charge', 'label']) await step(name, () => done.push(`${name} ${String(zip)}`))
+        await step('ship', () => zip > 9999 || reject({ code: 'ZIP' })).finally(() => step('tidy', () => 1))
+      }),
+    ],
+  })
+  const { id } = await bus.send(parent, 1011, { tenantId: 'us:1' })
+  await bus.drain()
+  const { out } = await shop.run(`litebus show ${id}`)
+  expect(out).toContain(`litebus rerun ${id} --from-step ship`)
+  expect(out).not.toContain('redrive --message')
+  await shop.run('echo 10115 > zip.json')
+  const correct = (step: string) =>
+    shop.run(`litebus correct ${id} --file "$PWD/zip.json" --from-step ${step} --reason typo --confirm 1`)
+  expect((await correct('lable')).err).toContain('nothing was changed')
+  expect((await correct('label')).code).toBe(0)
+  await bus.jobOf(parent, id).wait({ timeoutMs: 60_000 })
+  expect(done).toEqual(['charge 1011', 'label 1011', 'label 10115'])
+})

@@ -1,0 +1,150 @@
+import { describe, expect, it } from '@jest/globals'
+import { sendSignal } from '@litebus/bus'
+import { defineContract, defineHandler, reject } from '@litebus/core'
+import type { StepRerunRequest } from '@litebus/operations'
+import {
+  by,
+  child,
+  hour,
+  note,
+  open,
+  parent,
+  succeeded,
+  workflow,
+  type Flow,
+  type Options,
+} from '../../../support/storages/resumable-service.ts'
+import { storageKinds } from '../../../support/storages/tested-storages.ts'
+import { operatorOf } from '../../../support/workflows/operator.ts'
+
+const approved = defineContract<string>({ name: 'approved', version: 1 })
+
+describe.each(storageKinds)('a rerun from a step in %s', (kind) => {
+  async function start(flow: Flow, options: Options = {}) {
+    const service = await open(kind, workflow(flow), options)
+    const job = await service.start()
+    const operator = operatorOf(service.bus.storage)
+    return Object.assign(service, {
+      job,
+      operator,
+      rerun: async (fromStep: string, more: Partial<StepRerunRequest> = {}) => {
+        const result = await operator.stepReruns.act({ ids: [job.id], fromStep, ...more }, by)
+        await service.bus.runUntilIdle()
+        return result
+      },
+    })
+  }
+
+  it.each([0, hour])(
+    'repeats only later steps, and sends only what is named, with a sleep of %i ms',
+    async (ms) => {
+      const [ran, stepIds] = [[] as string[], new Set<string>()]
+      await using service = await start(async ({ step, sleep }) => {
+        await step('debit', () => ran.push('debit'))
+        await Promise.all(['tax', 'stock'].map((name) => step(name, () => ran.push(name))))
+        await step(
+          'offer',
+          ({ send, stepId }) => (stepIds.add(stepId), send(note, 'offer', { sendKey: 'one' })),
+        )
+        await sleep('rest', ms)
+      })
+      const { rerun, notes } = service
+      await rerun('tax')
+      expect([ran, notes, stepIds.size]).toEqual([['debit', 'tax', 'stock', 'tax'], ['offer'], 1])
+      expect((await rerun('tax')).count).toBe(0)
+      await rerun('offer', { again: true, sends: ['note'], asNew: true })
+      expect([ran.length, notes, stepIds.size]).toEqual([4, ['offer', 'offer'], 2])
+    },
+  )
+
+  it('tries a step again that a redrive leaves failed because of finally', async () => {
+    let isDown = true
+    await using service = await start(({ step }) =>
+      step('ship', async ({ send }) => (isDown ? reject({ code: 'DOWN' }) : send(note, 'shipped'))).finally(
+        () => step('tidy', () => 1),
+      ),
+    )
+    isDown = false
+    expect((await service.operator.redrive({})).notes.join()).toMatch(
+      /stay failed: "ship".*--from-step.*"tidy"/u,
+    )
+    await service.bus.runUntilIdle()
+    expect(service.notes).toEqual([])
+    await service.rerun('ship')
+    expect([service.notes, (await service.job.status()).state]).toEqual([['shipped'], 'succeeded'])
+  })
+
+  it.each([
+    [false, 0, 'first'],
+    [true, 0, 'second'],
+    [true, hour, 'second'],
+  ])('with newSignals %s and a sleep of %i ms, receives the %s signal', async (newSignals, ms, payload) => {
+    let price = 0
+    await using service = await start(async ({ step, receive, sleep }) => [
+      await step('price', () => ++price),
+      await receive('approval', approved, { timeoutMs: hour }).finally(() => sleep('rest', ms)),
+    ])
+    const { bus, job, rerun } = service
+    await sendSignal(bus, approved, 'first', { job: parent, id: job.id })
+    await bus.runUntilIdle()
+    await rerun('price', { newSignals })
+    await sendSignal(bus, approved, 'second', { job: parent, id: job.id })
+    await bus.advance(2 * hour)
+    expect(await job.status()).toEqual(succeeded([2, { state: 'received', payload }]))
+  })
+
+  it('needs a choice for children, and replaces them on request', async () => {
+    let n = 0
+    await using service = await start(async ({ step, run }) =>
+      run('ship', child, await step('pick', () => n++), { key: 'one' }),
+    )
+    await expect(service.rerun('pick')).rejects.toThrow(
+      'expected a choice for the child jobs of the step "ship"',
+    )
+    expect(await service.rerun('pick', { sends: ['child'] })).toMatchObject({ count: 1, relatives: 1 })
+    expect([await service.job.status(), await service.unfinished()]).toMatchObject([
+      succeeded({ result: 2 }),
+      0,
+    ])
+  })
+
+  it('takes the new outcomes of children that have failed or were rerun', async () => {
+    let isFixed = false
+    const flow: Flow = ({ runAll, step }) =>
+      runAll('rows', child, [1, 2]).finally(() => step('report', () => 1))
+    const row = defineHandler({
+      contract: child,
+      handle: (n) => (isFixed ? n : n === 1 ? 0 : reject({ code: 'BAD' })),
+    })
+    await using service = await start(flow, { handlers: [workflow(flow), row] })
+    isFixed = true
+    await service.operator.reruns.act({ contract: 'child', sends: [] }, by)
+    await service.bus.runUntilIdle()
+    await service.rerun('rows')
+    expect(await service.job.status()).toMatchObject(succeeded([{ result: 1 }, { result: 2 }]))
+  })
+
+  it('does not lose a race against the deadline of the first run', async () => {
+    let n = 0
+    await using service = await start(({ step, sleep }) =>
+      Promise.race([sleep('deadline', hour), step('tax', () => ++n)]),
+    )
+    await service.bus.advance(2 * hour)
+    await service.rerun('tax')
+    expect(await service.job.status()).toEqual(succeeded(2))
+  })
+
+  it('leaves out a workflow that is cancelled, lacks a result, or ran the step at another time', async () => {
+    await using service = await start(({ run, sleep }) =>
+      run('row', child, 1).then(() => sleep('rest', hour)),
+    )
+    const { job, rerun, act, operations } = service
+    expect((await rerun('rest', { handledBefore: new Date(0) })).count).toBe(0)
+    await act({ action: 'cancel', ids: [job.id] })
+    expect((await rerun('rest', { ids: undefined, contract: 'parent' })).notes).toEqual([
+      expect.stringContaining('has cancelled'),
+    ])
+    await operations.erase({ ids: (await job.steps())[0]?.children, cancelUnfinished: true }, by)
+    expect((await rerun('rest')).notes).toEqual([expect.stringContaining('an erasure')])
+  })
+})

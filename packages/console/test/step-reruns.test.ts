@@ -1,0 +1,58 @@
+import { expect, it } from '@jest/globals'
+import { reject } from '@litebus/core'
+import {
+  child,
+  open,
+  succeeded,
+  workflow,
+} from '../../../integration-tests/support/storages/resumable-service.ts'
+import { openConsole, operator, urlIn } from './arrange.ts'
+
+it('leads from a final failure to its rerun, which needs its permission and happens once', async () => {
+  const calls = { ship: 0, tidy: 0 }
+  await using service = await open(
+    'memory',
+    workflow(({ step }) =>
+      step('ship', () => calls.ship++ || reject({ code: 'DOWN' })).finally(() =>
+        step('tidy', () => ++calls.tidy),
+      ),
+    ),
+  )
+  const { storage } = service.bus
+  const job = await service.start()
+  const { html, action, post } = openConsole({ storage })
+  const page = `?page=message&axis=inbox&id=${job.id}`
+  expect(await html(page)).not.toContain('page=redrive')
+  const plan = urlIn(await html(page), /href="([^"]*)"[^>]*>Rerun from the failed step/u)
+  const target = await action(urlIn(await html(plan), /href="([^"]*)"[^>]*>Keep</u))
+  for (const lack of [{ mayRerun: false }, { permissions: ['view', 'payloads'] as const }]) {
+    const other = openConsole({ storage, authorize: () => ({ ...operator, ...lack }) })
+    expect(await other.html(page)).not.toContain('page=rerun')
+    expect([(await other.get(plan)).status, (await other.post(target, { reason: 'x' })).status]).toEqual([
+      403, 403,
+    ])
+  }
+  for (const status of [303, 409]) expect((await post(target, { reason: 'fixed' })).status).toBe(status)
+  await service.bus.runUntilIdle()
+  expect([await job.status(), calls]).toEqual([succeeded(1), { ship: 2, tidy: 1 }])
+})
+
+it('redrives a compensated child only after that choice', async () => {
+  await using service = await open(
+    'memory',
+    workflow(({ run, step }) => run('ship', child, -1).then(() => step('refund', () => 1))),
+  )
+  await service.start()
+  const { html, action, post, shows } = openConsole({ storage: service.bus.storage })
+  const plan = await html('?page=redrive')
+  expect(plan).toMatch(/1 dead letter would stay.*refund/su)
+  const response = await post(await action(urlIn(plan, /href="([^"]*)"[^>]*>Redrive alone/u)), {
+    reason: 'wanted',
+    count: '1',
+  })
+  const progress = String(response.headers.get('location'))
+  await shows(progress, 'Requeued 1')
+  service.fails.clear()
+  await service.bus.runUntilIdle()
+  await shows(progress, '1 of 1 message succeeded')
+})
