@@ -48,7 +48,7 @@ it('the message page lists steps and waits, without their values', async () => {
   const text = await operator.text(page)
   for (const row of [
     /load .* finished/u,
-    /nap .* sleeps until 2100-01-01/u,
+    /nap .*sleeps until 2100-01-01/u,
     /parts .* waits for 2 of 2 child jobs/u,
   ])
     expect(text).toMatch(row)

@@ -1,6 +1,7 @@
 /* Tells a send that it belongs to a rerun which sends only some contracts. */
 import { AsyncLocalStorage } from 'node:async_hooks'
 import type { RerunTerms } from '@litebus/core/adapter'
+import { processWide } from '@litebus/core/internal'
 
 /** A handler or one of its steps. */
 interface Sender {
@@ -20,7 +21,7 @@ export interface RerunScope extends Omit<RerunTerms, 'withheld'> {
 }
 
 const scopeKey = Symbol.for('litebus.rerunScope')
-const current = new AsyncLocalStorage<Sender | undefined>()
+const current = processWide('rerunSender', () => new AsyncLocalStorage<Sender | undefined>())
 
 /** The scope is kept on `sent`, whose properties all copies of a context and all its steps share. */
 export function setRerunScope({ sent }: Sender, scope: RerunScope): void {

@@ -18,13 +18,11 @@ export async function commandsFor(
     commandLine(name, argument, { ...flags, ...scope })
   const change = (name: string, argument?: string, flags?: Flags): string =>
     command(name, argument, { outbox, ...flags, reason: 'TEXT' })
-  const redrive =
-    step?.activity === 'failedFinally'
-      ? command('rerun', id, { 'from-step': step.name, 'dry-run': true })
-      : command('dead-letters redrive', undefined, { message: id, reason: 'TEXT' })
+  const isFinal = step?.activity === 'failedFinally'
+  const fromStep = isFinal ? step.name : rerunFrom
   const repairs = [
-    ...(rerunFrom === undefined ? [] : [command('rerun', id, { 'from-step': rerunFrom, reason: 'TEXT' })]),
-    ...(rerunFrom !== undefined && rerunFrom === message.step?.name ? [] : [redrive]),
+    ...(fromStep === undefined ? [] : [command('rerun', id, { 'from-step': fromStep, reason: 'TEXT' })]),
+    ...(isFinal ? [] : [command('dead-letters redrive', undefined, { message: id, reason: 'TEXT' })]),
   ]
   switch (kindOf(reason)) {
     case 'deadLettered':
