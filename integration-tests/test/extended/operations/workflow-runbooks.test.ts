@@ -61,6 +61,7 @@ async function openServices() {
     defineHandler({
       contract: ship,
       async handle(order, { signal }) {
+        if (order === 'refused') return reject({ code: 'REFUSED' })
         if (carrier.hangs) await write(pool, order, 'called').then(() => once(signal, 'abort'))
         signal.throwIfAborted()
         await write(pool, order, 'shipped')
@@ -118,25 +119,31 @@ async function openServices() {
   })
 }
 
-test('the runbook for a faulty step corrects each invoice, and repeats no debit, parcel or mail', async () => {
+test('the runbook for a faulty step corrects each invoice, and repeats no debit, refund, parcel or mail', async () => {
   await using services = await openServices()
   const { shop, pool, deploy, run, prints, hasOrders } = services
   const faulty = await deploy(0)
-  for (const order of ['asleep', 'failed', 'finished']) await shop.send(placed, order)
-  await hasOrders('asleep: debited', 'failed: debited shipped', 'finished: debited mailed shipped 0')
+  for (const order of ['asleep', 'failed', 'finished', 'refused']) await shop.send(placed, order)
+  await hasOrders(
+    'asleep: debited',
+    'failed: debited shipped',
+    'finished: debited mailed shipped 0',
+    'refused: debited refunded',
+  )
   await prints('litebus messages --service billing --state dead-letter', 'step invoice: dead letter')
   const [pause, plan, rerun, resume] = faultyStep
   expect(await run(pause)).toContain('exit 0')
   await faulty.stop()
   const fixed = await deploy(19)
   expect(await run(plan)).toMatch(
-    /3 workflows would.*invoiced \(1\).*"tax" \(3\), "invoice" \(2\).*choice for the child jobs of the step "ship"/su,
+    /4 workflows would.*invoiced \(1\).*"tax" \(4\).*compensated it: "refund".*choice for the child jobs of the step "ship"/su,
   )
-  expect(await run(rerun, '3')).toContain('exit 0\n3 workflows')
+  expect(await run(rerun, '4')).toContain('exit 0\n4 workflows')
   expect(await run(rerun)).toContain('0 workflows')
   await pool.query("update litebus_billing.inbox_step set due_at = due_at - interval '1 day'")
   expect(await run(resume)).toContain('exit 0')
   const repaired = ['asleep', 'failed', 'finished'].map((order) => `${order}: debited mailed shipped 19`)
+  repaired.push('refused: debited refunded')
   await hasOrders(...repaired)
   await fixed.drain()
   await hasOrders(...repaired)

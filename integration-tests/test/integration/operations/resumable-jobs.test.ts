@@ -32,6 +32,16 @@ describe.each(storageKinds)('a resumable job in %s', (kind) => {
     expect(notes.join()).toContain('Finished steps that run again: 1.')
   })
 
+  it('has its compensation named in the plan of a redrive', async () => {
+    await using service = await open(kind, ({ step }) =>
+      step('ship', () => Promise.reject(new Error('503'))).finally(() => step('refund', () => 1)),
+    )
+    await service.start()
+    expect((await service.operations.deadLetters.plan()).notes.join()).toMatch(
+      /"refund".*can run again even if/u,
+    )
+  })
+
   it.each([1, 4])('takes its descendants along in a purge of %i messages', async (count) => {
     await using service = await open(kind, ({ run, runAll }, n) =>
       n > 0 ? run('inner', parent, 0) : runAll('rows', child, [0, 0]),

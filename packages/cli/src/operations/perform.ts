@@ -73,13 +73,15 @@ export async function performWith(
   const { settings, terminal, json, options } = invocation
   const [noun, participle] = effects[name]
   const counted = (count: number): string => `${String(count)} ${noun}${count === 1 ? '' : 's'}`
+  const also = ({ relatives }: ActionResult): string =>
+    relatives === undefined ? '' : ` Child jobs that change too: ${String(relatives)}.`
   const print = (result: ActionResult, text: string): void => {
     terminal.out(json ? toJson(result) : text)
   }
   const { countedAt, ...plan } = await preview
   const { confirm, upTo: limit = plan.count } = options
   const count = Math.min(limit, plan.count)
-  const intent = `${counted(count)} would be ${participle}.`
+  const intent = `${counted(count)} would be ${participle}.${also(plan)}`
   if (!json)
     tellDatabase({ address: (await sessionOf(settings.database ?? ''))?.address }, settings, terminal)
   const isEmpty = count === 0 && name !== 'unsubscribe'
@@ -97,7 +99,7 @@ export async function performWith(
     purpose: options.upTo === undefined ? 'confirm' : 'confirm up to that many',
   })
   const result = await act({ actor, reason, limit, storedBy: countedAt })
-  print(result, `${counted(result.count)} ${participle}.`)
+  print(result, `${counted(result.count)} ${participle}.${also(result)}`)
   if (result.count < count) terminal.err(`${counted(count - result.count)} no longer matched`)
   return { count: result.count, isComplete: count === plan.count }
 }

@@ -1,6 +1,6 @@
 /* With `from-step`, the page of a rerun applies to workflows in any state. */
 import type { MessageSummary, PlannedStep, StepRerunRequest } from '@litebus/operations'
-import { buttons, card, choices, detail, facts, link, table, urlOf } from '../ui/components.ts'
+import { button, buttons, card, choices, detail, facts, link, table, urlOf } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
 import { selectionFacts } from '../ui/filters.ts'
 import { counted, formatTime } from '../ui/format.ts'
@@ -57,12 +57,7 @@ export function plannedSteps(
     const target = new URLSearchParams(query)
     target.delete('keep-step', name)
     if (isKept) target.append('keep-step', name)
-    const current = keepSteps.includes(name) === isKept ? 'true' : undefined
-    return element(
-      'a.button',
-      { href: `?${target.toString()}`, 'aria-current': current },
-      isKept ? 'Keep' : 'Repeat',
-    )
+    return button(`?${target.toString()}`, isKept ? 'Keep' : 'Repeat')
   }
   const shown = steps.filter(
     ({ fate }, index) => index < shownSteps || fate !== 'repeats' || query.has('all-steps'),
@@ -74,10 +69,7 @@ export function plannedSteps(
       Workflows: ({ count }) => count,
       Effect: ({ kind, fate }) =>
         tag(fate === 'undecided' ? 'strong' : 'span', effects[fate === 'repeats' ? kind : fate]),
-      Choice: (step) =>
-        step.name === fromStep
-          ? detail('The first step')
-          : buttons(keepLink(step, false), keepLink(step, true)),
+      Instead: (step) => step.name !== fromStep && keepLink(step, !keepSteps.includes(step.name)),
     }),
     shown.length < steps.length &&
       link(
@@ -110,9 +102,11 @@ export async function stepSubject(
       // With ids, it shows no default state.
       ...selectionFacts({ ...request, ids }),
       'From the step': fromStep,
-      'Step ran from (UTC)': ids.length > 0 ? handledFrom && formatTime(handledFrom) : periodForm(visit),
+      'Step ran from': handledFrom && formatTime(handledFrom),
       'Step ran before': handledBefore && formatTime(handledBefore),
     }),
+    ids.length === 0 &&
+      tag('div', detail('Only if the step ran from this time on, in UTC'), periodForm(visit)),
     await widenLink(visit),
   ]
 }

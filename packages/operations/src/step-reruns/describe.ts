@@ -44,9 +44,14 @@ export function describe(
         `Steps that run again, with ${asNew ? 'a new' : 'the same'} stepId`,
         having('repeats', 'step'),
       ),
+      ...noteOnSteps(
+        'Warning: steps that began after a failure, and may have compensated it',
+        rewinds.flatMap(({ compensations }) => compensations),
+        'Their effects stay, and they run again if they are reached, unless you keep them.',
+      ),
       ...noteOnSteps('Sleeps that start again', having('repeats', 'sleep')),
       ...noteOnSteps(
-        `Waits that start again, and ${newSignals ? 'discard' : 'get'} the signal that they had received`,
+        `Waits that start again, and ${newSignals ? 'discard' : 'get'} any signal that they had received`,
         having('repeats', 'signal'),
       ),
       ...noteOnSteps(

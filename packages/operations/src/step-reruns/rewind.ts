@@ -1,7 +1,7 @@
 /* Decides what a rerun from a step changes in one workflow. */
 import type { FamilyMember, RepeatedStep, Rewind, StepOutline } from '@litebus/core/adapter'
 import { endsWithParent, isDead, type Family } from '../families/family.ts'
-import { hasFailed, laterSteps } from '../families/later-steps.ts'
+import { hasFailed, isFinalFailure, laterSteps } from '../families/later-steps.ts'
 import { returnsWithParent } from '../families/revival.ts'
 import type { PlannedStep, StepRerunRequest } from './types.ts'
 
@@ -16,6 +16,8 @@ export interface PlannedRewind {
   readonly steps: readonly Omit<PlannedStep, 'count'>[]
   readonly revived: readonly FamilyMember[]
   readonly cancelled: readonly FamilyMember[]
+  /** The repeated steps that had finished after a failure. */
+  readonly compensations: readonly StepOutline[]
   /** The descendants that a plain redrive would revive. */
   readonly returning: readonly FamilyMember[]
   /** Whether a step that stays has lost the result of a child, so that the function could take another branch. */
@@ -53,6 +55,7 @@ export async function planRewind(
     if (removed.has(link.step)) return false
     return link.step === first ? isDead(link.child) : isDead(source) && returnsWithParent(link)
   })
+  const failure = source.steps.find((step) => hasFailed(step) || isFinalFailure(step))
   const lacksResults = (step: StepOutline): boolean =>
     step.children !== undefined &&
     (!step.hasValue || (children.get(step) ?? []).some(({ child }) => child.isErased))
@@ -75,6 +78,9 @@ export async function planRewind(
     })),
     revived,
     cancelled,
+    compensations: (failure ? laterSteps(source.steps, failure) : []).filter(
+      (step) => removed.has(step) && step.endedAt !== undefined,
+    ),
     returning: await family.descendants([source], returnsWithParent),
     lacksResults: source.steps.some((step) => !removed.has(step) && lacksResults(step)),
   }
