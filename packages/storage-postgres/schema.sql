@@ -6,7 +6,7 @@
 --
 -- Generated: run test/integration/schema-file.test.ts with LITEBUS_UPDATE_SCHEMA=1. The comments are in test/schema-comments.
 
--- Version 7, checksum a1c5a5a2d37b49435f7a374ac100f65ae649f7e445617a057663ff5d709c1e1d
+-- Version 7, checksum 088f90251bdd8dbc07b4abe7d0d026bfd77578a9a1ab799caa4501f62735040c
 
 -- ======== 1. Sequences ========
 
@@ -49,6 +49,12 @@ CREATE TABLE litebus.inbox_message (
   original_body bytea,                       -- The payload before an operator corrected it
   has_steps boolean,                         -- Whether it may have rows in inbox_step
   step_writer text,                          -- The writer of its last step
+  step_name text,                            -- Its current step, as its last run has recorded it
+  step_activity text,                        -- What that step does: running, retry, sleep, signal, children, failed or failedFinally
+  step_until timestamp with time zone,       -- When that wait ends at the latest
+  rerun_of uuid,                             -- With rerun_sends, the message of which it is a copy
+  rerun_sends text[],                        -- For the copy of a rerun, the only contracts that its handler may send
+  rerun_withheld jsonb,                      -- The numbers of its other sends, by handler or step and by contract
   PRIMARY KEY (seq)
 ) WITH (autovacuum_vacuum_insert_scale_factor=0.05);
 
@@ -193,6 +199,7 @@ CREATE TABLE litebus.inbox_dead (
   code text COLLATE "C" NOT NULL,            -- Code of the last failure
   first_failure_at timestamp with time zone, -- When an attempt first failed
   failures jsonb NOT NULL,                   -- The last 20 failures: attempt (n), category (c), code (k), time (t), error text (m)
+  parent_id uuid,                            -- The workflow that waits until it is redriven or purged
   PRIMARY KEY (seq)
 );
 
@@ -201,6 +208,9 @@ CREATE INDEX inbox_by_failure ON litebus.inbox_dead USING btree (seq) WHERE (cod
 
 -- Tells whether a key is blocked.
 CREATE INDEX inbox_dead_lane ON litebus.inbox_dead USING btree (lane) WHERE ((lane IS NOT NULL) AND blocks);
+
+-- Finds the cancelled children for which a workflow waits.
+CREATE INDEX inbox_dead_parent ON litebus.inbox_dead USING btree (parent_id, seq) WHERE (parent_id IS NOT NULL);
 
 -- Appends a message for each handler of failureOf.
 CREATE TRIGGER announce_failure AFTER INSERT ON litebus.inbox_dead FOR EACH ROW WHEN ((new.code <> 'CANCELLED_BY_OPERATOR'::text)) EXECUTE FUNCTION litebus.inbox_announce_failure();
@@ -219,6 +229,9 @@ CREATE TRIGGER restore_group AFTER DELETE ON litebus.inbox_dead FOR EACH ROW EXE
 
 -- Returns the first remaining row of a key to the line.
 CREATE TRIGGER wake_key AFTER DELETE ON litebus.inbox_dead FOR EACH ROW WHEN ((old.blocks AND (old.lane IS NOT NULL))) EXECUTE FUNCTION litebus.inbox_wake_key();
+
+-- Stores a wake-up for the parent of a job that has ended.
+CREATE TRIGGER wake_parent AFTER DELETE ON litebus.inbox_dead FOR EACH ROW WHEN ((old.parent_id IS NOT NULL)) EXECUTE FUNCTION litebus.inbox_wake_parent();
 
 -- Appends the report of a job for its saga.
 CREATE TRIGGER saga_report AFTER INSERT ON litebus.inbox_dead FOR EACH ROW EXECUTE FUNCTION litebus.saga_report();
@@ -479,9 +492,15 @@ CREATE TABLE litebus.inbox_step (
   attempts integer,                          -- The attempts that its work has used
   failure_code text,                         -- The code of its last failed attempt
   signals text[],                            -- The names of the signals that end this sleep, or the name of this signal
-  received integer,                          -- The position of the signal that it has received
+  received integer,                          -- The position of the signal that it has received. A signal that an operator has discarded has its own
+  attempt_log jsonb,                         -- The times and failure codes of its last attempts, unless the first has succeeded
+  follows text,                              -- The step whose outcome the handler had got last when it began
+  rewind text,                               -- For a correction: the steps that an operator has made run again, with the choices for each, as JSON
   PRIMARY KEY (id, name)
 );
+
+-- Finds the parent of a child job.
+CREATE INDEX inbox_step_children ON litebus.inbox_step USING gin (children) WITH (fastupdate=off) WHERE (children IS NOT NULL);
 
 -- Makes Citus use two-phase commit. Its triggers are disabled on other servers.
 CREATE TRIGGER citus_mark BEFORE INSERT ON litebus.inbox_step FOR EACH STATEMENT EXECUTE FUNCTION litebus.citus_mark();
@@ -592,6 +611,7 @@ CREATE TABLE litebus.control (
   state text NOT NULL,                       -- paused or running
   actor text NOT NULL,                       -- Who asked for it
   reason text NOT NULL,                      -- The reason that was given
+  publishing text,                           -- For a contract, whether relays pause or continue; null means pause
   PRIMARY KEY (id)
 );
 
@@ -625,6 +645,7 @@ CREATE TABLE litebus.action (
   erasure text,                              -- For an erasure, a hash of its selection
   trail uuid[],                              -- The ids to which that selection led before its links were erased
   rerun_id uuid,                             -- Set for a rerun, which earlier packages list as runNow
+  signal text,                               -- The contract of a signal that an operator has sent, which earlier packages list as runNow
   PRIMARY KEY (at, id)
 );
 
@@ -2582,6 +2603,7 @@ declare
   v_saga_key text;
 begin
   -- A repeated start or a rerun says nothing about the work that was done before.
+  if exists (select from "litebus"."inbox_message" m where m.seq = new.seq and m.rerun_sends is not null) then return null; end if;
   if new.category = 'VALIDATION' and new.code in ('SAGA_ENDED', 'SAGA_ALREADY_STARTED')
     or exists (select from "litebus"."inbox_message" m where m.seq = new.seq and (case when strpos(m.metadata, '"rerunId":') > 0 then strpos(regexp_replace(m.metadata, replace('"headers":[{]("([^"~~]|~~.)*"|[^"}])*[}]', '~', chr(92)), ''), '"rerunId":') > 0 else false end)) then
     update "litebus"."inbox_dead" x set blocks = false where x.seq = new.seq and new.lane is not null;
@@ -3361,7 +3383,7 @@ begin
 end $function$;
 
 -- Writes a step, unless the lease is lost.
-CREATE OR REPLACE FUNCTION litebus.inbox_save_step(p_seq bigint, p_generation bigint, p_owner text, p_id uuid, p_name text, p_kind text, p_position integer, p_started_at timestamp with time zone, p_ended_at timestamp with time zone, p_due_at timestamp with time zone, p_children uuid[], p_has_failures boolean, p_value text, p_writer text DEFAULT NULL::text, p_attempts integer DEFAULT NULL::integer, p_failure_code text DEFAULT NULL::text, p_signals text[] DEFAULT NULL::text[], p_received integer DEFAULT NULL::integer)
+CREATE OR REPLACE FUNCTION litebus.inbox_save_step(p_seq bigint, p_generation bigint, p_owner text, p_id uuid, p_name text, p_kind text, p_position integer, p_started_at timestamp with time zone, p_ended_at timestamp with time zone, p_due_at timestamp with time zone, p_children uuid[], p_has_failures boolean, p_value text, p_writer text DEFAULT NULL::text, p_attempts integer DEFAULT NULL::integer, p_failure_code text DEFAULT NULL::text, p_signals text[] DEFAULT NULL::text[], p_received integer DEFAULT NULL::integer, p_attempt_log jsonb DEFAULT NULL::jsonb, p_follows text DEFAULT NULL::text)
  RETURNS text
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
@@ -3378,18 +3400,24 @@ begin
   update "litebus"."inbox_message" m set has_steps = true, step_writer = p_writer
   where m.seq = p_seq and (m.has_steps is null or m.step_writer is distinct from p_writer);
   insert into "litebus"."inbox_step" (id, started_at, ended_at, due_at, position, has_failures, kind, name, children, value,
-    writer, attempts, failure_code, signals, received)
+    writer, attempts, failure_code, signals, received, attempt_log, follows)
   values (p_id, p_started_at, p_ended_at, p_due_at, p_position, p_has_failures, p_kind, p_name, p_children, p_value,
-    p_writer, p_attempts, p_failure_code, p_signals, p_received)
+    p_writer, p_attempts, p_failure_code, p_signals, p_received, p_attempt_log, p_follows)
   on conflict do nothing;
   v_is_new := found;
   if not v_is_new then
     update "litebus"."inbox_step" s set ended_at = p_ended_at, due_at = p_due_at, position = p_position, has_failures = p_has_failures, value = p_value,
-      writer = p_writer, attempts = p_attempts, failure_code = p_failure_code, signals = p_signals, received = p_received
+      writer = p_writer, attempts = p_attempts, failure_code = p_failure_code, signals = p_signals, received = p_received,
+      attempt_log = p_attempt_log
     where s.id = p_id and s.name = p_name and s.ended_at is null;
     if not found then return 'lost'; end if;
   elsif p_children is not null then
     perform "litebus"."inbox_watch_children"(p_id, p_children);
+  end if;
+  if p_ended_at is not null then
+    -- The sender of a signal may hold the message for long.
+    update "litebus"."inbox_message" set step_name = null, step_activity = null, step_until = null
+    where seq = (select m.seq from "litebus"."inbox_message" m where m.seq = p_seq and m.step_name = p_name for no key update skip locked);
   end if;
   if v_attempts > 1 and (p_ended_at is null and v_is_new and p_kind <> 'step' or p_ended_at is not null and p_writer = 'workflow') then
     update "litebus"."inbox_queue" q set attempts = 1, losses = 0 where q.seq = p_seq;
@@ -3415,6 +3443,7 @@ begin
   for v_round in 1..100 loop
     exit when v_ids = '{}';
     v_seqs := array(select m.seq from "litebus"."inbox_message" m where m.id = any (v_ids));
+    perform from "litebus"."inbox_dead" x where x.seq = any (v_seqs) order by x.seq for update;
     perform from "litebus"."inbox_queue" q where q.seq = any (v_seqs) order by q.seq for update;
     if p_by_operator then
       with q as (delete from "litebus"."inbox_queue" where seq = any (v_seqs) returning *)
@@ -3423,8 +3452,9 @@ begin
       then q.failures - 0 else coalesce(q.failures, '[]') end || jsonb_build_object('n', q.attempts, 'c', 'CANCELLED', 'k', 'CANCELLED_BY_OPERATOR',
       't', (date_part('epoch', now()) * 1000)::bigint) from q;
     else
-      with q as (delete from "litebus"."inbox_queue" where seq = any (v_seqs) returning seq)
-      insert into "litebus"."inbox_done" (seq, ended_at, is_cancelled) select q.seq, clock_timestamp(), true from q;
+      with q as (delete from "litebus"."inbox_queue" where seq = any (v_seqs) returning seq),
+        x as (delete from "litebus"."inbox_dead" where seq = any (v_seqs) and code = 'CANCELLED_BY_OPERATOR' returning seq)
+      insert into "litebus"."inbox_done" (seq, ended_at, is_cancelled) select g.seq, clock_timestamp(), true from (table q union all table x) g;
     end if;
     v_ids := array(select d.moved_to from "litebus"."inbox_done" d where d.seq = any (v_seqs) and d.moved_to is not null);
   end loop;
@@ -3472,7 +3502,10 @@ begin
     perform "litebus"."inbox_cancel_children"(old.id, false);
     perform "litebus"."inbox_wake_job"(old.id, true) from "litebus"."inbox_step" s where s.id = old.id and s.children is not null and s.ended_at is null;
     insert into "litebus"."inbox_step" as s (id, started_at, position, kind, name) values (old.id, now(), 1, 'correction', '')
-    on conflict (id, name) do update set position = s.position + 1;
+    on conflict (id, name) do update set position = s.position + 1, rewind = null;
+  elsif new.step_name is not null or new.rerun_withheld is not null then
+    -- The names of steps end with the payload.
+    update "litebus"."inbox_message" m set step_name = null, rerun_withheld = null where m.seq = old.seq;
   end if;
   delete from "litebus"."inbox_step" s where s.id = old.id and (s.kind not in ('correction', 'signal') or new.body is null);
   return null;
@@ -3605,7 +3638,12 @@ declare
 begin
   update "litebus"."inbox_queue" set parent_id = p_id where seq = any (array(
     select q.seq from "litebus"."inbox_queue" q where q.seq = any (v_seqs) and q.parent_id is distinct from p_id for update skip locked));
-  return (select count(*) from "litebus"."inbox_queue" q where q.seq = any (v_seqs) and q.parent_id = p_id) = cardinality(p_children);
+  if (select count(*) from "litebus"."inbox_queue" q where q.seq = any (v_seqs) and q.parent_id = p_id) = cardinality(p_children) then return true; end if;
+  if not exists (select from "litebus"."inbox_message" m where m.id = p_id and m.step_writer = 'workflow') then return false; end if;
+  update "litebus"."inbox_dead" set parent_id = p_id where seq = any (array(select x.seq from "litebus"."inbox_dead" x
+    where x.seq = any (v_seqs) and x.code = 'CANCELLED_BY_OPERATOR' and x.parent_id is distinct from p_id for update skip locked));
+  return (select count(*) from "litebus"."inbox_queue" q where q.seq = any (v_seqs) and q.parent_id = p_id)
+    + (select count(*) from "litebus"."inbox_dead" x where x.seq = any (v_seqs) and x.parent_id = p_id) = cardinality(p_children);
 end $function$;
 
 -- Stores a wake-up, and notifies its group.

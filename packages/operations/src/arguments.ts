@@ -84,10 +84,25 @@ const selection = {
   axis,
   ...criteria,
   why,
+  step: someText,
   encryptionKey: someText,
   handledFrom: period.from,
   handledBefore: period.before,
   payload,
+}
+const rerun = {
+  ...selection,
+  axis: optional.oneOf(undefined, ['inbox']),
+  state: optional.oneOf(undefined, ['succeeded']),
+  sends: optional.where(
+    optional.kind('list?', undefined),
+    (names: readonly unknown[]) =>
+      names.length <= 100 && names.every((name) => isStorable(name) && name !== ''),
+    'to list at most 100 names of contracts',
+  ),
+  asNew: 'boolean?',
+  again: 'boolean?',
+  skipOvertaken: 'boolean?',
 }
 const onMessages = { action: text, ...selection }
 const instance = { saga: text, key: text, tenant: anyText }
@@ -102,6 +117,9 @@ const shapes: Readonly<
     | 'activity'
     | 'pause'
     | 'rerun'
+    | 'stepRerun'
+    | 'selection'
+    | 'signal'
     | 'messages'
     | 'counts'
     | 'heldKeys'
@@ -141,14 +159,32 @@ const shapes: Readonly<
   },
   message: { axis: namedAxis, id: 'text' },
   activity: { axis: namedAxis, windowMs: optional.integer(3_600_000, { min: 60_000, max: 86_400_000 }) },
-  pause: { group: someText, contract: someText, actor: text, reason: text },
-  rerun: {
-    ...selection,
-    axis: optional.oneOf(undefined, ['inbox']),
-    state: optional.oneOf(undefined, ['succeeded']),
-    asNew: 'boolean?',
-    again: 'boolean?',
-    skipOvertaken: 'boolean?',
+  pause: {
+    group: someText,
+    contract: someText,
+    publishing: optional.oneOf(undefined, ['continue', 'pause']),
+    actor: text,
+    reason: text,
+  },
+  rerun,
+  stepRerun: {
+    ...rerun,
+    state: criteria.state,
+    fromStep: text,
+    keepSteps: optional.where(
+      optional.kind('list?', undefined),
+      (names: readonly unknown[]) => names.length <= 1000 && names.every(isStorable),
+      'to list at most 1000 names of steps',
+    ),
+    newSignals: 'boolean?',
+  },
+  selection,
+  signal: {
+    id: needed(isId, 'to be a UUID'),
+    signal: text,
+    step: someText,
+    version: optional.integer(undefined, { min: 1 }),
+    body: 'any?',
   },
   messages: { ...selection, ...page },
   heldKeys: { ...criteria, why, ...page },

@@ -1,7 +1,8 @@
 import { InvalidOperationError } from '@litebus/core'
-import { defaultGroup, describePause, pauseOf } from '@litebus/core/internal'
+import { contractOfScope, defaultGroup, describePause, pauseOf } from '@litebus/core/internal'
 import { createRedrive, storePlace, type Redrive, type RedrivePlan } from '@litebus/redrive'
 import { axes } from './arguments.ts'
+import { withFamilies } from './families/redrive.ts'
 import type { Context } from './options.ts'
 import type { Operations } from './types.ts'
 import { instanceUsers } from './workers.ts'
@@ -20,7 +21,10 @@ export function createDeadLetters(context: Context): Pick<Operations, 'deadLette
       storePlace({ store: storage[axis], ...(principal === undefined ? {} : { principal }) }),
     )
     return createRedrive({
-      places: [...stores, ...places],
+      places: [
+        ...stores.map((place) => (place.name === 'inbox' ? withFamilies(context, place) : place)),
+        ...places,
+      ],
       credentials: { application },
       audit,
       logger,
@@ -73,7 +77,10 @@ async function pauseNotes(
   // A role that was created for an earlier schema may redrive, but cannot read the pauses.
   const pauses = await control.pauses().catch(() => [])
   const applying = new Set(
-    inInbox.flatMap(({ handlerGroup = defaultGroup }) => pauseOf(pauses, handlerGroup) ?? []),
+    inInbox.flatMap(
+      ({ handlerGroup = defaultGroup, contract }) =>
+        pauseOf(pauses, handlerGroup) ?? pauses.filter(({ group }) => contractOfScope(group) === contract),
+    ),
   )
   return [...applying].map((pause) => `inbox: redriven messages will wait, because ${describePause(pause)}`)
 }

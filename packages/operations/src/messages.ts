@@ -8,8 +8,10 @@ import {
 } from '@litebus/core/adapter'
 import { readSituation, reasonOf, streamTopic } from '@litebus/core/internal'
 import { axes, readRequest } from './arguments.ts'
+import { explainFinalFailure } from './families/final-failure.ts'
 import type { Context } from './options.ts'
 import { readPage, type List } from './pages.ts'
+import { readRerunTerms, withheldBy } from './rerun-sends.ts'
 import { stepsOf } from './steps.ts'
 import type { FindRequest, MessageDetails, Page } from './types.ts'
 
@@ -66,10 +68,13 @@ export async function explainMessage(
     if (redrives.push(record) > shown.limit) redrives.shift()
   const { work } = context.store
   const current = await itemOf(context, message)
+  const [terms] = message.rerunId === undefined ? [] : await readRerunTerms(context, [id])
+  const reason = await reasonOf(current, await readSituation(context))
   return definedOptions<MessageDetails>({
     message: current.message,
     timing: current.timing,
-    reason: await reasonOf(current, await readSituation(context)),
+    reason,
+    ...(await explainFinalFailure(context, current.message, reason)),
     actions: (await work?.actions(id, shown))?.map(({ item }) => item).filter((one) => one.axis === axis),
     pastFailures: (await work?.pastFailures(axis, id, shown))?.map(({ item }) => item),
     warning: await unroutedWarning(context, current.message),
@@ -77,7 +82,8 @@ export async function explainMessage(
     caused: await findMessages(context, id, { by: ['causationId'] }),
     redrives,
     job: await courseOf(context, message),
-    steps: await stepsOf(context, message),
+    steps: await stepsOf(context, current.message),
+    rerun: terms && { sends: terms.sends, withheld: withheldBy([terms]) },
   })
 }
 

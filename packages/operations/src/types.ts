@@ -110,8 +110,15 @@ export interface MessageDetails {
   readonly pastFailures?: readonly PastFailure[]
   /** Present if it has moved, the application has cancelled it, or its payload has a progress or result. */
   readonly job?: { readonly isCancelled: boolean; readonly movedTo?: string | undefined }
-  /** The finished and waiting steps of a resumable handler, in the order of their start. */
+  /** For the copy of a rerun with `sends`: those contracts, and how many of the others it has withheld. */
+  readonly rerun?: {
+    readonly sends: readonly string[]
+    readonly withheld: readonly { readonly name: string; readonly count: number }[]
+  }
+  /** The steps of a workflow or resumable handler, in the order of their start. */
   readonly steps?: readonly StepSummary[]
+  /** For a dead letter: a failed step that only a rerun from it repeats. */
+  readonly rerunFrom?: string
 }
 
 /** One step of a message. */
@@ -128,6 +135,22 @@ export interface StepSummary {
   readonly text: string
   /** The id of one unfinished child job. */
   readonly waitsFor?: string
+  /** Its state. A step with a failed child is `failed`. `unreceived` is a signal that no step has taken. */
+  readonly state?: 'finished' | 'running' | 'waiting' | 'failed' | 'abandoned' | 'unreceived'
+  /** The signals for which it still waits. */
+  readonly signals?: readonly string[]
+  /** Its last ten attempts, unless the first has succeeded. */
+  readonly attempts?: readonly {
+    readonly startedAt: Date
+    readonly endedAt: Date
+    readonly failureCode?: string | undefined
+  }[]
+  /** The text of its last error, unless it has finished. Absent with `hideErrorTexts`. */
+  readonly error?: string
+  /** Up to ten of its retained child jobs, those without a result first. */
+  readonly children?: readonly MessageSummary[]
+  /** Whether it has stored a value. */
+  readonly hasValue?: boolean
 }
 
 /** The parts of a message that may contain personal data. */
@@ -200,8 +223,10 @@ export interface AuditEntry {
 export interface PauseRequest {
   /** The handler group, or `default` for the handlers without one. @defaultValue the whole service */
   readonly group?: string | undefined
-  /** Instead of a group: a contract, in all groups and in the outbox. It is listed as the group `contract:NAME`. */
+  /** Instead of a group: a contract, in all groups. It is listed as the group `contract:NAME`. */
   readonly contract?: string | undefined
+  /** For the pause of a contract: whether its messages still leave the outbox. @defaultValue 'pause', with a warning */
+  readonly publishing?: 'continue' | 'pause' | undefined
   /** Who requests it, for the audit. */
   readonly actor: string
   /** Why, for the audit. */

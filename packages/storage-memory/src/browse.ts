@@ -17,8 +17,9 @@ import {
 import { recordOf } from './administration.ts'
 import type { AxisState } from './axis-state.ts'
 import { earliest } from './lane.ts'
-import { isDue, isHeld, stateOf, tenantOf, type Row } from './row.ts'
+import { currentStepOf, isDue, isHeld, stateOf, tenantOf, type Row } from './row.ts'
 import { selectRows } from './select-rows.ts'
+import { setAsideChildOf } from './wake-ups.ts'
 
 /** The fields by which rows are counted. */
 export function fieldsOf(row: Row, now: number): Record<'state' | 'group' | 'contract' | 'tenant', string> {
@@ -36,15 +37,22 @@ const readyAt = (row: Row): number => row.lease?.expiresAt ?? Math.max(row.queue
 
 /** A row with the facts that decide whether it can run. */
 export function itemOf(state: AxisState, row: Row, now: number): WorkItem {
-  const summarize = (one: Row): MessageSummary =>
-    summaryOf(state.axis, recordOf(one, now), one.message.body.byteLength)
+  const summarize = (one: Row): MessageSummary => {
+    const step = currentStepOf(one)
+    return {
+      ...summaryOf(state.axis, recordOf(one, now), one.message.body.byteLength),
+      ...(step && { step }),
+    }
+  }
   const lane = row.place === 'queue' ? state.laneOf(row) : undefined
   const letter = lane && earliest(lane.letters)
   const first = lane?.rows[0] ?? row
   const keyId = keyIdOf(payloadOf(row.message))
   const outcomeKeyId = keyIdsOf(row.message).find((one) => one !== keyId)
+  const child = setAsideChildOf(state, row)
   return {
     message: summarize(row),
+    ...(child && { setAsideChild: summarize(child) }),
     letter: letter && summarize(letter),
     predecessor: first === row ? undefined : summarize(first),
     owner: isHeld(row, now) ? row.lease?.owner : undefined,
@@ -84,12 +92,19 @@ export function loadsOf(state: AxisState, now: number): { load: GroupLoad; backl
 
 /** See `WorkStore.front`. */
 export function frontOf(state: AxisState, now: number): (WorkItem & { count: number })[] {
+  const hasSetAsideChild = (row: Row): boolean => setAsideChildOf(state, row) !== undefined
   const heads = selectWork(state, {}, now).filter(
-    (row) => isDue(row, now) && (state.laneOf(row)?.rows[0] ?? row) === row,
+    (row) => (isDue(row, now) || hasSetAsideChild(row)) && (state.laneOf(row)?.rows[0] ?? row) === row,
   )
   const kinds = Map.groupBy(heads, (row) => {
     const { group = defaultGroup, contractName, contractVersion } = row.message
-    return JSON.stringify([group, contractName, contractVersion, (state.laneOf(row)?.letters.size ?? 0) > 0])
+    return JSON.stringify([
+      group,
+      contractName,
+      contractVersion,
+      hasSetAsideChild(row),
+      (state.laneOf(row)?.letters.size ?? 0) > 0,
+    ])
   })
   return [...kinds.values()].map((rows) => ({
     ...itemOf(

@@ -8,6 +8,7 @@ import {
   type WorkStore,
 } from '@litebus/core/adapter'
 import {
+  addedIdsOf,
   countKinds,
   erasedSaga,
   erases,
@@ -27,6 +28,7 @@ import type { ActionLog } from './action-log.ts'
 import { stripPayload } from './administration.ts'
 import type { AxisState } from './axis-state.ts'
 import type { Row } from './row.ts'
+import { keysNeededBy } from './select-rows.ts'
 import type { MemorySagas } from './sagas.ts'
 import type { MemoryTimers } from './timers.ts'
 import type { MemoryWorkSignal } from './work-signal.ts'
@@ -147,20 +149,16 @@ function kindOf({ place, payload }: Row): ErasureKind {
 }
 
 function selectedRows(state: AxisState, selection: TracedErasure): Row[] {
-  return [...state.byId.values()].filter(({ message, payload, bodyDigest = '' }) => {
+  const added = addedIdsOf(selection)
+  return [...state.byId.values()].filter((row) => {
+    const { message, payload, bodyDigest = '' } = row
     const isOfTenant = isSelected({ tenant: selection.tenant }, message)
-    if (
-      payload === 'stored' &&
-      isOfTenant &&
-      selection.followUps === true &&
-      selection.trail?.has(message.id)
-    )
-      return true
+    if (payload === 'stored' && isOfTenant && added.has(message.id)) return true
     if (payload === 'stored' && message.contractName === unreadableContract.name)
       return isSelectedDelivery(selection, withKeys(message))
     if (payload === 'stored')
       return (
-        isSelected(selection, withKeys(message)) ||
+        isSelected(selection, { ...message, keyIds: keysNeededBy(row) }) ||
         isSelected(selection, { ...message, orderingKey: reportedKey(message) })
       )
     const hasPlainDigest = bodyDigest !== '' && !isEncrypted(Buffer.from(bodyDigest, 'hex'))
@@ -183,14 +181,7 @@ function reportedKey({ contractName, body }: StoredMessage): string | undefined 
 function eraseRows(state: AxisState, rows: readonly Row[], now: number): void {
   for (const [{ due }, ofGroup] of Map.groupBy(rows, (row) => state.queueOf(row.message))) due.remove(ofGroup)
   for (const row of rows) {
-    if (row.place !== 'done') {
-      if (row.place === 'dead') state.unpark(row)
-      else state.dequeue(row, 'done')
-      row.place = 'done'
-      row.isCancelled = true
-      row.endedAt = now
-      state.onSuccess?.(row, now)
-    }
+    if (row.place !== 'done') state.cancel(row, now)
     const { group } = row.message
     row.bodyDigest = ''
     row.failures = []

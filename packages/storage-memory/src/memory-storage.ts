@@ -26,6 +26,7 @@ import { createMemoryPartition, type PartitionState } from './partition.ts'
 import { createMemoryReplays } from './replays.ts'
 import { createMemorySagas } from './sagas.ts'
 import { cascadeEnd } from './step-cascades.ts'
+import { createMemoryRerunCopies } from './reruns.ts'
 import { createMemorySteps } from './steps.ts'
 import { createMemorySubscriptions } from './subscriptions.ts'
 import { createMemoryTimers, type MemoryTimers } from './timers.ts'
@@ -139,7 +140,9 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
       createMemoryStore({ ...axes[axis], options: resolved, transactions, gate })
     timers ??= createMemoryTimers(store('inbox'), axes.inbox.state, transactions, resolved.clock)
     const jobs = createMemoryJobs({ ...axes.inbox, options: resolved }, timers.jobs)
+    const steps = createMemorySteps({ ...axes.inbox, options: resolved, transactions })
     workStore ??= createMemoryWork({
+      workflows: steps.workflows,
       transactions,
       axes,
       timers,
@@ -153,7 +156,8 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
         ...storeInTurn(partition.guardStore(store('inbox'))),
         ...timers.inbox,
         jobs,
-        steps: createMemorySteps({ ...axes.inbox, options: resolved, transactions }),
+        rerunCopies: createMemoryRerunCopies(axes.inbox.state),
+        steps,
         sagas: sagas.store,
         partition: partition.record,
       },
@@ -167,6 +171,7 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
         ...createMemoryOperations({ axes, instances, timers, clock: resolved.clock }),
         work: workStore,
         reruns: workStore.reruns,
+        families: workStore.families,
         replays,
       },
       forService({ service }) {

@@ -1,5 +1,7 @@
 import type { Priority, StoredMessage } from '@litebus/core'
 import type {
+  CurrentStep,
+  RerunTerms,
   Timing,
   FailureRecord,
   MessageState,
@@ -7,6 +9,7 @@ import type {
   SignalRecord,
   StepRecord,
 } from '@litebus/core/adapter'
+import { cancelledByOperator } from '@litebus/core/internal'
 
 /** Where a row is; a message is in exactly one place. */
 type Place = 'queue' | 'dead' | 'done' | 'gone'
@@ -33,14 +36,16 @@ export interface Row {
   resultVersion?: number | undefined
   /** Whether `movedTo` is the copy of a rerun. */
   wasRerun?: boolean
+  rerunTerms?: RerunTerms | undefined
+  currentStep?: CurrentStep | undefined
   timing?: Timing
   movedTo?: string | undefined
   steps?: Map<string, StepRecord> | undefined
   /** The `writer` of its last step. */
   stepWriter?: StepRecord['writer']
   /** By their id. One whose transaction is open has `isPending`. */
-  signals?: Map<string, SignalRecord & { isPending: boolean }> | undefined
-  /** The job that its end wakes. */
+  signals?: Map<string, SignalRecord & { isPending: boolean; isDiscarded?: boolean }> | undefined
+  /** The job that its end wakes, or its redrive or purge if it is set aside. */
   parent?: Row | undefined
   /** Resolves when the transaction of `completeIn` has ended. */
   completing?: Promise<void> | undefined
@@ -73,6 +78,11 @@ interface RowLease {
 /** Tenant of a row, the unscoped partition being the empty string. */
 export function tenantOf(row: Row): string {
   return row.message.tenantId ?? ''
+}
+
+/** The current step of a row that has not succeeded. */
+export function currentStepOf({ place, currentStep }: Row): CurrentStep | undefined {
+  return place === 'done' ? undefined : currentStep
 }
 
 /** Priority of a row. */
@@ -115,4 +125,9 @@ export function dueAtOf(row: Row): number {
 /** Whether a row waits for a lease. */
 export function isDue(row: Row, now: number): boolean {
   return dueAtOf(row) <= now
+}
+
+/** Whether a row is a dead letter because an operator has cancelled it. */
+export function isCancelledByOperator({ place, failures }: Row): boolean {
+  return place === 'dead' && failures.at(-1)?.code === cancelledByOperator.code
 }

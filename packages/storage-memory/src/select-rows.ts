@@ -1,7 +1,7 @@
 import type { DeadLetterCause } from '@litebus/core/adapter'
-import { defaultGroup, errorContains, keyIdsOf, type RowSelection } from '@litebus/core/internal'
+import { defaultGroup, errorContains, keyIdOf, keyIdsOf, type RowSelection } from '@litebus/core/internal'
 import type { AxisState } from './axis-state.ts'
-import { stateOf, tenantOf, type Row } from './row.ts'
+import { currentStepOf, stateOf, tenantOf, type Row } from './row.ts'
 
 /** The selected rows, by sequence. */
 export function selectRows(state: AxisState, selection: RowSelection, now: number): Row[] {
@@ -22,6 +22,12 @@ export function keyOf({ contractName, group, category, code }: DeadLetterCause):
   return JSON.stringify([contractName, group, category, code])
 }
 
+/** The encryption keys of a row. Until it has succeeded, that includes those of its steps and signals. */
+export function keysNeededBy({ message, place, steps, signals }: Row): (string | undefined)[] {
+  const stored = place === 'done' ? [] : [...(steps?.values() ?? []), ...(signals?.values() ?? [])]
+  return [...keyIdsOf(message), ...stored.map(({ value = '' }) => keyIdOf(value))]
+}
+
 const among = (wanted: readonly string[] | undefined, value: string | undefined): boolean =>
   wanted?.some((one) => one === value) ?? true
 
@@ -39,12 +45,13 @@ function matches(row: Row, selection: RowSelection, now: number): boolean {
     among(selection.tenants, tenantOf(row)) &&
     among(selection.groups, message.group ?? defaultGroup) &&
     among(selection.orderingKeys, message.orderingKey) &&
+    (selection.step === undefined || currentStepOf(row)?.name === selection.step) &&
     (failureCode === undefined || failure?.code === failureCode) &&
     (selection.causes?.some((cause) => keyOf(cause) === keyOf(causeOf(row))) ?? true) &&
     (selection.errors?.some((part) => errorContains(failure?.text ?? '', part)) ?? true) &&
     within(place === 'dead' ? endedAt : createdAt, selection.from, selection.before) &&
     within(place === 'done' ? endedAt : NaN, selection.handledFrom, selection.handledBefore) &&
     within(createdAt, selection.createdFrom, selection.createdBefore) &&
-    (encryptionKey === undefined || keyIdsOf(message).includes(encryptionKey))
+    (encryptionKey === undefined || keysNeededBy(row).includes(encryptionKey))
   )
 }

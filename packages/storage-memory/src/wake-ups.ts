@@ -21,9 +21,27 @@ export function applyWakeUps(state: AxisState, request: { readonly group?: strin
 /** The committed signals that no step has received, the oldest first. */
 export function unreceivedSignals({ steps, signals }: Row, names?: readonly string[]): SignalRecord[] {
   const received = new Set([...(steps?.values() ?? [])].map((step) => step.received))
-  return [...(signals?.values() ?? [])].flatMap(({ isPending, ...signal }) =>
-    isPending || received.has(signal.position) || names?.includes(signal.name) === false ? [] : signal,
+  return [...(signals?.values() ?? [])].flatMap(({ isPending, isDiscarded = false, ...signal }) =>
+    isPending || isDiscarded || received.has(signal.position) || names?.includes(signal.name) === false
+      ? []
+      : signal,
   )
+}
+
+/** A child for which a row waits, and that an operator has set aside. */
+export function setAsideChildOf(state: AxisState, row: Row): Row | undefined {
+  if (row.place !== 'queue' || row.steps === undefined) return undefined
+  const ids = new Set([...row.steps.values()].flatMap(({ children = [] }) => children))
+  for (const id of ids) {
+    const child = state.byId.get(id)
+    if (isWatched(child, row, 'dead')) return child
+    if (child?.movedTo !== undefined) ids.add(child.movedTo)
+  }
+  return undefined
+}
+
+function isWatched(child: Row | undefined, parent: Row, place: Row['place']): boolean {
+  return child?.parent === parent && child.place === place
 }
 
 function delayOf(state: AxisState, row: Row): number {
@@ -32,7 +50,7 @@ function delayOf(state: AxisState, row: Row): number {
     if (endedAt !== undefined) continue
     if (signals !== undefined && unreceivedSignals(row, signals).length > 0) return 0
     if (children === undefined) continue
-    if (children.findLast((id) => state.byId.get(id)?.parent === row) === undefined) return 0
+    if (children.findLast((id) => isWatched(state.byId.get(id), row, 'queue')) === undefined) return 0
     delayMs = copyResultsMs
   }
   return delayMs

@@ -1,20 +1,23 @@
 import type { Clock } from '@litebus/core'
 import type {
   Axis,
+  FamilyStore,
   Listed,
   ListRange,
   RerunStore,
+  WorkflowStore,
   ServiceChange,
   SubscriptionStore,
   WorkFilter,
   WorkStore,
 } from '@litebus/core/adapter'
-import { cancelledByOperator, isNewestFirst, timerOfSaga } from '@litebus/core/internal'
+import { auditedIds, cancelledByOperator, isNewestFirst, timerOfSaga } from '@litebus/core/internal'
 import { createActionLog } from './action-log.ts'
 import type { AxisState } from './axis-state.ts'
 import { fieldsOf, frontOf, itemOf, loadsOf, selectWork, tally, timingsOf } from './browse.ts'
 import { changedRows, changeRows } from './change-messages.ts'
 import { createMemoryErasure } from './erasure.ts'
+import { createMemoryFamilies } from './families.ts'
 import { inRange } from './list-range.ts'
 import { createMemoryReruns } from './reruns.ts'
 import type { Row } from './row.ts'
@@ -32,6 +35,7 @@ interface Parts {
   readonly sagas: MemorySagas
   readonly transactions: Transactions
   readonly clock: Clock
+  readonly workflows: Pick<WorkflowStore, 'signal'> | undefined
   /** The recorded tenants of a partition. */
   readonly tenants: Map<string, number>
 }
@@ -45,7 +49,8 @@ export function createMemoryWork({
   clock,
   tenants,
   transactions,
-}: Parts): WorkStore & { readonly reruns: RerunStore } {
+  workflows,
+}: Parts): WorkStore & { readonly reruns: RerunStore; readonly families: FamilyStore } {
   const { audit, erasedBy, ...actionLists } = createActionLog(clock)
   /** Returns the ids of the messages of a change, or undefined if its object does not exist. */
   const changeService = async (
@@ -76,14 +81,32 @@ export function createMemoryWork({
       range,
     )
   }
+  const reruns = createMemoryReruns({
+    ...axes.inbox,
+    outbox: axes.outbox.state,
+    transactions,
+    timers,
+    clock,
+    audit,
+  })
   return {
-    reruns: createMemoryReruns({ ...axes.inbox, transactions, timers, clock, audit }),
+    async signal(signal, note) {
+      const outcome = (await workflows?.signal(Promise.resolve(signal))) ?? 'notFound'
+      if (outcome === 'sent')
+        audit({ ...note, action: 'runNow', signal: signal.name, axis: 'inbox', messageIds: [signal.jobId] })
+      return outcome
+    },
+    reruns,
     ...createMemoryErasure({ axes, timers, sagas, clock, tenants, audit, erasedBy }),
     ...actionLists,
+    families: createMemoryFamilies({ ...axes.inbox, reruns, clock, audit }),
     browse: async (axis, filter, range) =>
       (await rangeOf(axis, filter, range)).map((one) => ({
         ...one,
-        item: itemOf(axes[axis].state, one.item, clock.now()),
+        item: {
+          ...itemOf(axes[axis].state, one.item, clock.now()),
+          ...(filter.encryptionKey !== undefined && { selectedKeyId: filter.encryptionKey }),
+        },
       })),
     scanPayloads: async (axis, filter, _, range) =>
       (await rangeOf(axis, filter, range)).map(({ position, item: { message, payload } }) => ({
@@ -128,7 +151,7 @@ export function createMemoryWork({
         .slice(0, limit)
       changeRows(state, change, rows, clock.now())
       const ids = rows.toSorted((a, b) => a.sequence - b.sequence).map(({ message }) => message.id)
-      if (ids.length > 0) audit({ ...note, action, axis, messageIds: ids })
+      if (ids.length > 0) audit({ ...note, action, axis, messageIds: auditedIds(change, ids) })
       signal.raise()
       return Promise.resolve({ ids, next: rows.length < limit ? undefined : [String(rows.at(-1)?.sequence)] })
     },

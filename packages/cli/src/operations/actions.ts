@@ -1,15 +1,14 @@
-import { silentLogger } from '@litebus/core'
 import { defaultGroup } from '@litebus/core/internal'
-import { createReruns, type RerunRequest } from '@litebus/operations'
-import { loadEncryption } from '../load-encryption.ts'
-import { credentialsOf } from '../settings.ts'
+import { createReruns } from '@litebus/operations'
 import { plain } from '../terminal.ts'
 import { dateOf, durationOf } from '../times.ts'
 import { UsageError } from '../usage-error.ts'
 import { timeOf, type Invocation } from './invocation.ts'
 import { selectionOf, tellNearby } from './near-match.ts'
+import { operationsOptionsOf } from './options.ts'
 import { perform, performWith, type ActionOptions } from './perform.ts'
 import { groupOf, type SelectionOptions } from './selection.ts'
+import { rerunFromStep, stepRequestOf, type StepOptions } from './step-reruns.ts'
 
 type Acting<More = object> = Invocation<ActionOptions & SelectionOptions & More>
 
@@ -43,23 +42,21 @@ export function changeMessages(action: keyof typeof appliesTo): (invocation: Act
 
 /** Runs the selected succeeded messages again. */
 export async function rerun(
-  invocation: Acting<Pick<RerunRequest, 'asNew' | 'again' | 'skipOvertaken'>>,
+  invocation: Acting<StepOptions & { readonly sendNothing?: boolean }>,
 ): Promise<boolean> {
-  const { storage, settings, terminal, options } = invocation
-  const reruns = createReruns({
-    storage,
-    logger: silentLogger,
-    ...credentialsOf(settings),
-    ...(await loadEncryption(settings)),
-  })
+  const { terminal, options } = invocation
+  const ofStep = stepRequestOf(options)
+  if (ofStep) return rerunFromStep(invocation, { ...(await selectionOf(invocation)), ...ofStep })
+  const reruns = createReruns(await operationsOptionsOf(invocation))
   const { asNew, again, skipOvertaken } = options
-  const request = { ...(await selectionOf(invocation)), asNew, again, skipOvertaken }
+  const sends = options.sendNothing === true ? [] : options.send
+  const request = { ...(await selectionOf(invocation)), asNew, again, skipOvertaken, sends }
   const { count, isComplete } = await performWith(invocation, 'rerun', reruns.preview(request), (approval) =>
     reruns.act(request, approval),
   )
   if (count === 0)
     terminal.err(
-      'Warning: this command applies to succeeded messages. For dead letters, use litebus redrive; for waiting messages, litebus run-now.',
+      'Warning: this command applies to succeeded messages. For dead letters, use litebus redrive; for workflows that have not finished, add --from-step.',
     )
   return isComplete
 }

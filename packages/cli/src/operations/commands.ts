@@ -22,6 +22,8 @@ import { correct, payload } from './payloads.ts'
 import { confirmed, guarded } from './perform.ts'
 import { endSaga, sagas, showSaga } from './sagas.ts'
 import { selecting } from './selection.ts'
+import { sendSignal } from './signal.ts'
+import { fromStep } from './step-reruns.ts'
 import { trace } from './trace.ts'
 import { versions } from './versions.ts'
 import { pause, resume, workers } from './workers.ts'
@@ -88,6 +90,7 @@ function addInspection(add: Add): void {
   )
   add('show <message-id>', 'show why a message waits, its failures, and the messages that it caused', show)
     .option('--headers', 'include its headers, which may contain personal data')
+    .option('--values', 'include the values of its steps, which may contain personal data')
     .option('--result', 'include the progress or result of a job, which may contain personal data')
   inStore(add('payload <message-id>', 'print the payload of a message', payload)).option(
     '--original',
@@ -103,7 +106,7 @@ function addInspection(add: Add): void {
     ),
   ).addOption(
     new Option('--count-by <field>', 'count them instead')
-      .choices(['state', 'group', 'contract', 'tenant'])
+      .choices(['state', 'group', 'contract', 'tenant', 'step'])
       .conflicts(['limit', 'after']),
   )
   const ofHolder = ['message', 'key', 'tenant', 'contract', 'group', 'time', 'error'] as const
@@ -183,7 +186,9 @@ function addActions(add: Add): void {
     changeMessages('skip'),
   )
   selecting(
-    guarded(action('rerun [ids...]', 'run succeeded messages again, as after a faulty release', rerun)),
+    fromStep(
+      guarded(action('rerun [ids...]', 'run succeeded messages again, as after a faulty release', rerun)),
+    ),
     'message',
     'key',
     'tenant',
@@ -194,7 +199,13 @@ function addActions(add: Add): void {
     'payload',
   )
     .addOption(atLeast(1, '--up-to <count>', 'queue at most this many, and confirm this number instead'))
-    .option('--as-new', 'give them new ids, so that all follow-ups are sent again')
+    .addOption(
+      several('--send <contract>', 'send this contract again, and withhold all others; may be repeated'),
+    )
+    .addOption(
+      new Option('--send-nothing', 'withhold all messages, timer calls and child jobs').conflicts('send'),
+    )
+    .option('--as-new', 'give them new ids; without --send, all follow-ups are then sent again')
     .option('--again', 'include those that an earlier rerun has copied')
     .option('--skip-overtaken', 'leave out those whose ordering key has a newer message')
   guarded(onMessages('purge [ids...]', 'delete messages that are not running', changeMessages('purge')))
@@ -208,10 +219,24 @@ function addActions(add: Add): void {
     .option('--correlation-id <id>', 'only this correlation id')
     .option('--follow-ups', 'also erase their copies and follow-ups, and the timers with the key')
     .option('--cancel-unfinished', 'also cancel and erase unfinished messages, timers and sagas')
-  guarded(inStore(action('correct <message-id>', 'replace a payload, and keep the original', correct)))
+  fromStep(
+    guarded(inStore(action('correct <message-id>', 'replace a payload, and keep the original', correct))),
+  )
     .requiredOption('--file <path>', 'the new payload')
     .option('--contracts <module>', 'validate it with the contract that this module exports')
     .option('--redrive', 'then redrive the message, if it is a dead letter')
+    .addOption(
+      several(
+        '--send <contract>',
+        'with --from-step: repeated steps send this contract again; may be repeated',
+      ),
+    )
+    .option('--as-new', 'with --from-step: give repeated steps a new stepId')
+  guarded(action('signal <message-id>', 'send a signal to a workflow that waits for it', sendSignal))
+    .requiredOption('--signal <contract>', 'the name of the signal')
+    .requiredOption('--file <path>', 'its payload')
+    .option('--contracts <module>', 'validate it with the contract that this module exports')
+    .addOption(atLeast(1, '--signal-version <n>', 'its version, unless --contracts has it'))
   onTimer('move-timer <key>', 'change the due time of a pending timer', moveTimer).requiredOption(
     '--to <time>',
     'a time, a delay such as 2h, or "now"',
@@ -234,11 +259,14 @@ function addActions(add: Add): void {
     .requiredOption('--reason <text>', 'the reason, for the audit log')
     .option('--approver <name>', 'who requests it, $USER by default')
   audited(
-    add(
-      'pause [group]',
-      'pause the handlers of the service, or of one group, on all instances',
-      pause,
-    ).option('--contract <name>', 'hold this contract instead, in all groups and in the outbox'),
+    add('pause [group]', 'pause the handlers of the service, or of one group, on all instances', pause)
+      .option('--contract <name>', 'hold this contract instead, in all groups')
+      .addOption(
+        new Option(
+          '--publishing <choice>',
+          'with --contract: whether its messages still leave the outbox; pause by default',
+        ).choices(['continue', 'pause']),
+      ),
   )
   audited(
     add('resume [group]', 'end the pause of the service, or of one group', resume).option(

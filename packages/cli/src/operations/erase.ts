@@ -24,6 +24,7 @@ const labels: Readonly<Record<keyof ErasureCounts, string>> = {
   unfinishedMessages: 'unfinished messages',
   timers: 'timers',
   unfinishedSagas: 'unfinished sagas',
+  copiedResults: 'results in parents',
   remnants: 'remnants of retention',
 }
 const kinds = Object.keys(labels) as (keyof ErasureCounts)[]
@@ -52,18 +53,22 @@ export async function erase(invocation: Invocation<Options>): Promise<boolean> {
   let result = await operations.previewErasure(erasure)
   if (!json)
     tellDatabase({ address: (await sessionOf(settings.database ?? ''))?.address }, settings, terminal)
-  // The number of remnants changes all the time, so a script could not confirm it.
-  const count = Object.values({ ...result.erased, remnants: 0 }).reduce((sum, one) => sum + one)
+  // The number of remnants changes all the time, so a script could not confirm it. A result belongs to the row of its child.
+  const count = Object.values({ ...result.erased, remnants: 0, copiedResults: 0 }).reduce(
+    (sum, one) => sum + one,
+  )
   terminal.err(
     `Rows to erase, without remnants: ${String(count)}. They cannot be restored, redriven or replayed.`,
   )
   if (count === 0 && result.isComplete) await tellNoMatch(invocation, erasure)
   if (approval !== undefined) {
     if (confirm === undefined) terminal.err(tableOf(result, 'to erase'))
+    if (confirm === undefined) tellWarnings(invocation, result)
     await confirmCount(terminal, { count, confirm, purpose: 'confirm' })
     result = await operations.erase(erasure, approval)
   }
   terminal.out(json ? toJson(result) : tableOf(result, dryRun ? 'to erase' : 'erased'))
+  tellWarnings(invocation, result)
   tellRest(invocation, erasure, result)
   await tellReceivers(invocation, erasure, result)
   return dryRun || result.isComplete
@@ -79,18 +84,24 @@ function commandFor(erasure: Erasure, { reason = 'TEXT', approver }: Options, sc
   return commandLine('erase', undefined, { ...flagsOf(erasure), ...flags, approver, reason, ...scope })
 }
 
+function tellWarnings({ terminal }: Invocation<Options>, { warnings = [] }: ErasureResult): void {
+  for (const warning of warnings) terminal.err(`Warning: ${plain(warning)}`)
+}
+
 function tellRest(
   { terminal, options, scope }: Invocation<Options>,
   erasure: Erasure,
   result: ErasureResult,
 ): void {
-  const { remaining, followUps, warnings = [] } = result
-  for (const warning of warnings) terminal.err(`Warning: ${plain(warning)}`)
+  const { remaining, followUps } = result
   if (followUps !== undefined)
     terminal.err('Copies, follow-ups or timers of the selection have content, which needs --follow-ups.')
   if (Object.keys(remaining).length > 0) {
     const isUnfinished =
-      (remaining.unfinishedMessages ?? remaining.timers ?? remaining.unfinishedSagas) !== undefined
+      (remaining.unfinishedMessages ??
+        remaining.timers ??
+        remaining.unfinishedSagas ??
+        remaining.copiedResults) !== undefined
     const rest = {
       ...erasure,
       ...(followUps && { followUps: true }),

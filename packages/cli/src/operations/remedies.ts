@@ -1,6 +1,6 @@
 import { sqlRequests } from '@litebus/core/adapter'
-import type { ExplainedMessage } from '@litebus/operations'
-import { contractOfScope } from '@litebus/core/internal'
+import type { ExplainedMessage, MessageDetails } from '@litebus/operations'
+import { contractOfScope, stepWaitOf } from '@litebus/core/internal'
 import { commandLine, type Flags } from '../command-line.ts'
 import { plain } from '../terminal.ts'
 import type { Service } from './invocation.ts'
@@ -9,26 +9,31 @@ import { kindOf } from './message-columns.ts'
 /** The commands that apply to a message, as alternatives. */
 export async function commandsFor(
   { storage, scope }: Service,
-  { message, reason }: ExplainedMessage,
+  { message, reason, rerunFrom }: ExplainedMessage & Pick<MessageDetails, 'rerunFrom'>,
 ): Promise<readonly string[]> {
   if (reason === undefined) return []
-  const { id, axis, group, contractName, orderingKey } = reason.waitsFor ?? message
+  const { id, axis, group, contractName, orderingKey, step } = reason.waitsFor ?? message
   const outbox = axis === 'outbox'
   const command = (name: string, argument?: string, flags?: Flags): string =>
     commandLine(name, argument, { ...flags, ...scope })
   const change = (name: string, argument?: string, flags?: Flags): string =>
     command(name, argument, { outbox, ...flags, reason: 'TEXT' })
-  const redrive = command('dead-letters redrive', undefined, { message: id, reason: 'TEXT' })
+  const isFinal = step?.activity === 'failedFinally'
+  const fromStep = isFinal ? step.name : rerunFrom
+  const repairs = [
+    ...(fromStep === undefined ? [] : [command('rerun', id, { 'from-step': fromStep, reason: 'TEXT' })]),
+    ...(isFinal ? [] : [command('dead-letters redrive', undefined, { message: id, reason: 'TEXT' })]),
+  ]
   switch (kindOf(reason)) {
     case 'deadLettered':
     case 'blocked':
       return [
-        redrive,
+        ...repairs,
         change(orderingKey === undefined ? 'purge' : 'skip', id),
         command('payload', id, { outbox }),
       ]
     case 'setAside':
-      return [redrive, change('purge', id)]
+      return [...repairs, change('purge', id)]
     case 'behind':
       return [command('show', id)]
     case 'paused':
@@ -47,7 +52,7 @@ export async function commandsFor(
       return [change('unsubscribe', contractName, { group }), change('cancel', id)]
     case 'retry':
     case 'delayed':
-      return [change('run-now', id), change('cancel', id)]
+      return [...(stepWaitOf(message) === undefined ? [change('run-now', id)] : []), change('cancel', id)]
     case 'running':
       return [change('cancel', id)]
     case 'limited':
@@ -81,7 +86,10 @@ export async function adviceOn(service: Service, items: readonly ExplainedMessag
   const listed = new Set(items.map(({ message }) => message.id))
   const heads = items.filter(({ reason }) => !listed.has(reason?.waitsFor?.id ?? ''))
   for (const alike of Map.groupBy(heads, ({ reason }) => reason && kindOf(reason)).values()) {
-    const item = alike.find(({ reason }) => reason?.remedy !== undefined) ?? alike[0]
+    let item = alike.find(({ reason }) => reason?.remedy !== undefined) ?? alike[0]
+    // Only its steps tell whether a redrive would help.
+    if (item?.message.step?.activity === 'failed')
+      item = await service.operations.message('inbox', item.message.id)
     if (item?.reason === undefined) continue
     const { text, remedy = '' } = item.reason
     const commands = await commandsFor(service, item)

@@ -1,4 +1,5 @@
-import { type Action, type MessageSelection, type RerunRequest } from '@litebus/operations'
+import { type Action, type MessageSelection, type Reruns, type StepRerunPlan } from '@litebus/operations'
+import { nameOfAction } from '@litebus/core/internal'
 import { HttpError } from '../http/errors.ts'
 import { reasonOf, timeOf } from '../http/form.ts'
 import {
@@ -11,8 +12,6 @@ import {
   notice,
   reasonField,
   urlOf,
-  buttons,
-  choices,
 } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
 import { selectionFacts } from '../ui/filters.ts'
@@ -20,7 +19,9 @@ import { counted } from '../ui/format.ts'
 import { searchLink } from '../ui/messages.ts'
 import { pageSize, workOf, type View, type Visit } from '../visit.ts'
 import { catalog, permissionsFor, type ActionName } from './catalog.ts'
+import { rerunChoices, rerunOf } from './rerun.ts'
 import { readSelection, selectionUrl } from './selection.ts'
+import { plannedSteps, stepRerunOf, stepSubject } from './step-rerun.ts'
 
 type Name = Exclude<ActionName, 'correct'>
 type Request = Exclude<Action, { action: 'correct' }> | ({ readonly action: 'rerun' } & MessageSelection)
@@ -31,33 +32,37 @@ export async function previewPage(name: Name, visit: Visit): Promise<View> {
   const work = workOf(visit)
   const { label, noun, effect, appliesTo } = catalog[name]
   const request = requestOf(name, query, () => new Date(now))
-  const [{ count, countedAt, notes }, audit] = await read(
-    Promise.all([
-      request.action === 'rerun' ? visit.reruns.preview(rerunOf(query)) : work.preview(request),
-      work.auditLog({ limit: 1 }),
-    ]),
+  const ofStep = name === 'rerun' ? stepRerunOf(query) : undefined
+  const preview: Promise<Awaited<ReturnType<Reruns['preview']>> & Partial<Pick<StepRerunPlan, 'steps'>>> =
+    request.action !== 'rerun'
+      ? work.preview(request)
+      : ofStep
+        ? visit.stepReruns.preview(ofStep)
+        : visit.reruns.preview(rerunOf(query))
+  const [{ count, countedAt, notes, sent = [], steps = [], refusal }, audit] = await read(
+    Promise.all([preview, work.auditLog({ limit: 1 })]),
   )
   const isEmpty = count === 0 && appliesTo !== undefined
-  const isRefused =
-    (name === 'purge' || name === 'rerun') && (await read(work.redriveRefusal())) !== undefined
+  const isRefused = (name === 'purge' ? await read(work.redriveRefusal()) : refusal) !== undefined
   const target = new URLSearchParams(query)
   target.set('limit', String(count))
   target.set('counted', String(countedAt.getTime()))
   target.set('audited', String(audit.items[0]?.at.getTime() ?? 0))
   return {
-    heading: label,
+    heading: ofStep ? 'Rerun from a step' : label,
     content: [
       card(
         `${counted(count, noun)} would be ${effect}`,
-        subjectOf(request),
-        name === 'rerun' && rerunChoices(visit),
-        isEmpty && notice('info', `This action applies only to ${appliesTo}.`),
+        ofStep ? await stepSubject(visit, ofStep) : subjectOf(request),
+        name === 'rerun' && rerunChoices(visit, sent),
+        isEmpty && !ofStep && notice('info', `This action applies only to ${appliesTo}.`),
         notes.length > 0 &&
           notice(
             'warning',
             notes.map((note) => tag('p', note)),
           ),
       ),
+      ofStep && plannedSteps(visit, ofStep, steps),
       !isEmpty &&
         !isRefused &&
         card(
@@ -98,7 +103,7 @@ export async function confirmAction(name: Name, visit: Visit, form: URLSearchPar
     items.some(
       (one) =>
         one.at.getTime() > Number(audited) &&
-        ('rerunId' in one ? 'rerun' : one.action) === name &&
+        nameOfAction(one) === name &&
         one.actor === actor &&
         one.reason === reason,
     )
@@ -113,9 +118,12 @@ export async function confirmAction(name: Name, visit: Visit, form: URLSearchPar
     limit: Number(limit),
     storedBy: countedAt === undefined ? undefined : new Date(Number(countedAt)),
   }
-  const { count } = await (request.action === 'rerun'
-    ? visit.reruns.act(rerunOf(query), approval)
-    : work.act(request, approval))
+  const ofStep = stepRerunOf(query)
+  const { count } = await (request.action !== 'rerun'
+    ? work.act(request, approval)
+    : ofStep
+      ? visit.stepReruns.act(ofStep, approval)
+      : visit.reruns.act(rerunOf(query), approval))
   if (count === 0 && catalog[name].appliesTo !== undefined)
     throw new HttpError(409, 'The action no longer applies to any of these messages. Nothing was changed.')
   const result = { done: name, changed: String(count) }
@@ -136,28 +144,6 @@ function requestOf(action: Name, query: URLSearchParams, time: () => Date): Requ
   if (action === 'runSchedule') return { action, name }
   if (action === 'unsubscribe') return { action, contract, group }
   return { action, ...readSelection(query) }
-}
-
-/** Links, so that the plan and its confirmation always follow the visible choice. */
-function rerunChoices(visit: Visit): Content {
-  const choice = (name: string, off: string, on: string): Content =>
-    buttons(
-      choices(visit, name, visit.query.get(name) === 'on' ? 'on' : 'off', ['off', 'on'], (one) =>
-        one === 'on' ? on : off,
-      ),
-    )
-  return facts({
-    'Follow-ups': choice('as-new', 'As in a retry', 'Send all again'),
-    'If its key has a newer message': choice('skip-overtaken', 'Run', 'Leave out'),
-    'If it was rerun before': choice('again', 'Leave out', 'Run'),
-  })
-}
-
-function rerunOf(query: URLSearchParams): RerunRequest {
-  const [asNew, again, skipOvertaken] = ['as-new', 'again', 'skip-overtaken'].map(
-    (name) => query.get(name) === 'on' || undefined,
-  )
-  return { ...readSelection(query), asNew, again, skipOvertaken }
 }
 
 function subjectOf(request: Request): Content {

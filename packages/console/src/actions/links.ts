@@ -1,4 +1,5 @@
-import type { ExplainedMessage, MessageSelection } from '@litebus/operations'
+import { stepWaitOf } from '@litebus/core/internal'
+import type { ExplainedMessage, MessageDetails, MessageSelection } from '@litebus/operations'
 import { button, notice, urlOf, type Query } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
 import { counted } from '../ui/format.ts'
@@ -6,6 +7,10 @@ import { redriveLink } from '../ui/messages.ts'
 import type { Visit } from '../visit.ts'
 import { actionNames, catalog, permissionsFor, type ActionName } from './catalog.ts'
 import { selectionUrl } from './selection.ts'
+import { stepRerunUrl } from './step-rerun.ts'
+
+/** The plan of a rerun starts with all follow-ups withheld. */
+const sendNothing = { send: '' }
 
 function isOffered({ work, access }: Visit, name: ActionName): boolean {
   return work !== undefined && permissionsFor(name).every((one) => access.permissions.includes(one))
@@ -17,17 +22,31 @@ export function offer(visit: Visit, name: ActionName, query: Query): Content {
 }
 
 /** The actions that get a message out of its present state. */
-export function messageActions(visit: Visit, { message, reason }: ExplainedMessage): Content[] {
-  const { axis, id, state, orderingKey, dueAt } = message
+export function messageActions(
+  visit: Visit,
+  { message, reason, rerunFrom }: ExplainedMessage & Pick<MessageDetails, 'rerunFrom'>,
+): Content[] {
+  const { axis, id, state, orderingKey, step } = message
   const on = (name: ActionName): Content => offer(visit, name, { axis, id })
-  if (state === 'succeeded') return axis === 'inbox' && message.bytes !== undefined ? [on('rerun')] : []
+  if (state === 'succeeded')
+    return axis === 'inbox' && message.bytes !== undefined && message.rerunId === undefined
+      ? [offer(visit, 'rerun', { axis, id, ...sendNothing })]
+      : []
+  const isFinal = step?.activity === 'failedFinally'
+  const failed = isFinal ? step.name : rerunFrom
+  const fromStep = failed && stepRerunUrl(visit, message, failed)
   if (state === 'parked')
     return [
-      redriveLink(visit, message),
+      fromStep && button(fromStep, 'Rerun from the failed step…'),
+      !isFinal && redriveLink(visit, message),
       orderingKey !== undefined && reason?.detail !== 'setAside' && on('skip'),
       on('correct'),
     ]
-  return [state !== 'leased' && Number(dueAt) > visit.now && on('runNow'), on('cancel')]
+  return [canRunEarlier(visit, message) && on('runNow'), on('cancel')]
+}
+
+function canRunEarlier({ now }: Visit, message: ExplainedMessage['message']): boolean {
+  return message.state !== 'leased' && Number(message.dueAt) > now && stepWaitOf(message) === undefined
 }
 
 const actionsByState: Record<NonNullable<MessageSelection['state']>, readonly ActionName[]> = {
@@ -38,12 +57,14 @@ const actionsByState: Record<NonNullable<MessageSelection['state']>, readonly Ac
   succeeded: ['rerun', 'purge'],
 }
 
-/** The actions on all messages of a selection, given its first. A whole store is not a selection. */
+/** The actions on all messages of a selection, given its first page. A whole store is not a selection. */
 export function selectionActions(
   visit: Visit,
   selection: MessageSelection,
-  { message }: ExplainedMessage,
+  items: readonly ExplainedMessage[],
 ): Content[] {
+  const message = items[0]?.message
+  if (message === undefined) return []
   if (Object.values({ ...selection, axis: undefined }).every((value) => value === undefined)) return []
   const canRerun =
     message.axis === 'inbox' && (selection.ids ?? selection.group ?? selection.contract) !== undefined
@@ -51,9 +72,10 @@ export function selectionActions(
     selection.state ?? (['parked', 'succeeded'].includes(message.state) ? message.state : 'awaiting')
   ]
     .filter((name) => isOffered(visit, name) && (name !== 'rerun' || canRerun))
+    .filter((name) => name !== 'runNow' || items.some((one) => stepWaitOf(one.message) === undefined))
     .map((name) =>
       button(
-        selectionUrl(name, selection),
+        selectionUrl(name, selection, name === 'rerun' ? sendNothing : {}),
         name === 'runNow' ? 'Run all now…' : `${catalog[name].label} all…`,
       ),
     )

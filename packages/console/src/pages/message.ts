@@ -1,4 +1,5 @@
 import type { MessageDetails, MessageSummary, WaitReason } from '@litebus/operations'
+import { nameOfAction } from '@litebus/core/internal'
 import { labelOf } from '../actions/catalog.ts'
 import { messageActions, offer, resultNotice } from '../actions/links.ts'
 import { HttpError } from '../http/errors.ts'
@@ -70,7 +71,7 @@ export async function messagePage(visit: Visit): Promise<View> {
           reason.waitsFor && blocker(reason.waitsFor, visit),
         ),
       await jobSection(details, visit),
-      stepsSection(details),
+      stepsSection(details, visit),
       tag(
         'div.columns',
         card(message.contractName, properties(details)),
@@ -94,7 +95,15 @@ function blocker(message: MessageSummary, visit: Visit): Content {
   ]
 }
 
-function properties({ message, reason, causedBy, job, timing, actions = [] }: MessageDetails): Content {
+function properties({
+  message,
+  reason,
+  causedBy,
+  job,
+  timing,
+  rerun,
+  actions = [],
+}: MessageDetails): Content {
   return facts({
     State: job?.isCancelled === true ? badge('info', 'Cancelled') : stateBadge(message, reason),
     Waited: timing && formatElapsed(timing.waitMs),
@@ -110,6 +119,10 @@ function properties({ message, reason, causedBy, job, timing, actions = [] }: Me
     'Ordering key': searchLink(message.orderingKey),
     'Correlation id': searchLink(message.correlationId),
     [message.rerunId === undefined ? 'Sender’s id' : 'Rerun of']: searchLink(message.sourceId),
+    'May send': rerun && (rerun.sends.join(', ') || 'nothing'),
+    Withheld:
+      rerun &&
+      (rerun.withheld.map(({ name, count }) => `${String(count)} of ${name}`).join(', ') || 'nothing'),
     'Idempotency key': message.idempotencyKey && tag('code', message.idempotencyKey),
     'Caused by': causedBy === undefined ? searchLink(message.causationId) : messageLink(causedBy),
     Payload:
@@ -140,8 +153,8 @@ function timeline(
     events.push({ at, tone: 'warning', title: `Attempt ${String(attempt)} failed: ${code}`, text })
   }
   for (const { at } of pastFailures) events.push({ at, tone: 'bad', title: 'Dead-lettered' })
-  for (const { at, action, rerunId, actor, reason } of actions)
-    events.push({ at, tone: 'info', title: `${labelOf(action, rerunId)} by ${actor}`, text: reason })
+  for (const { at, actor, reason, ...entry } of actions)
+    events.push({ at, tone: 'info', title: `${labelOf(nameOfAction(entry))} by ${actor}`, text: reason })
   for (const { at, step, approver, reason, outcome, target } of redrives) {
     const action = target === undefined ? 'Purge' : 'Redrive'
     // The other steps are written after the requeue, when the message may have succeeded already.

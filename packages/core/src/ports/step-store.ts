@@ -26,6 +26,10 @@ export interface StepRecord {
   readonly value?: string | undefined
   /** The kind of handler that wrote it. With one, the later leases of its message have `hasSteps`. */
   readonly writer?: 'workflow' | 'resumable' | undefined
+  /** The step whose outcome the handler had got last when it began. */
+  readonly follows?: string | undefined
+  /** For a `correction`: the steps that an operator has made run again. */
+  readonly rewind?: readonly RepeatedStep[] | undefined
   /** The attempts that its work has used. */
   readonly attempts?: number | undefined
   /** The code of its last attempt, if that has failed. */
@@ -34,6 +38,40 @@ export interface StepRecord {
   readonly signals?: readonly string[] | undefined
   /** The position of the signal that it has received. */
   readonly received?: number | undefined
+  /** The last attempts of its work, unless the first has succeeded. */
+  readonly attemptLog?: readonly StepAttempt[] | undefined
+}
+
+/** The choices of an operator for a step that runs again. */
+export interface RepeatedStep {
+  /** The name of the step. */
+  readonly name: string
+  /** Its latest rerun, from which the ids of new children and sends derive. */
+  readonly rerunId: string
+  /** The only contracts that it may send. Absent if it had never finished. */
+  readonly sends?: readonly string[] | undefined
+  /** The latest rerun that has given it a new `stepId`. */
+  readonly renewedBy?: string | undefined
+}
+
+/** One call of the work of a step. */
+export interface StepAttempt {
+  /** When it began. */
+  readonly startedAt: number
+  /** Absent for the attempt with which the step has finished. */
+  readonly endedAt?: number | undefined
+  /** Absent if it has finished or postponed the step. */
+  readonly failureCode?: string | undefined
+}
+
+/** Where a message with steps stands. Of parallel steps, this is the one that began last. */
+export interface CurrentStep {
+  /** The name of the step. */
+  readonly name: string
+  /** `running` is recorded after a second. `retry`, `sleep`, `signal` and `children` are what it waits for. A redrive repeats no step after `failedFinally`. */
+  readonly activity: 'running' | 'retry' | 'sleep' | 'signal' | 'children' | 'failed' | 'failedFinally'
+  /** When the wait ends at the latest. */
+  readonly until?: Date | undefined
 }
 
 /**
@@ -53,6 +91,8 @@ export interface StepStore<TTransaction = unknown> {
   ): Promise<SettleResult>
   /** Whether the transaction of a failed step is gone, as with its connection. A refused statement does not count. Never rejects. */
   isLost?(transaction: TTransaction): Promise<boolean>
+  /** Records the current step for operators, unless the lease is lost or the message is locked. The end of that step clears it. */
+  setCurrent?(lease: Lease, step: CurrentStep | undefined): Promise<void>
   /** What workflows need besides. A store without it may ignore the members of a step from `writer` on. */
   readonly workflows?: WorkflowStore<TTransaction>
   /** Makes the messages of released leases due now. Returns the ids of those that are not released yet, or locked. */

@@ -6,8 +6,9 @@ import type { Listed, ListPosition, ListRange } from './list-range.ts'
 import type { MessageSummary } from './message-summary.ts'
 import type { SagaKey, SagaRecord } from './saga-store.ts'
 import type { TimerKey } from './timer-store.ts'
+import type { NewSignal, SignalOutcome } from './workflow-store.ts'
 
-/** Selects messages. All given fields must match. A store may ignore the times and `encryptionKey`: its caller checks them. */
+/** Selects messages. All given fields must match. A store may ignore the times, `step` and `encryptionKey`: its caller checks them. */
 export interface WorkFilter {
   /** Their state. @defaultValue with `ids`, any; otherwise all except `succeeded` and `parked` */
   readonly state?: MessageState | undefined
@@ -29,6 +30,8 @@ export interface WorkFilter {
   readonly handledFrom?: Date | undefined
   /** Succeeded before this time. */
   readonly handledBefore?: Date | undefined
+  /** The name of their current step. */
+  readonly step?: string | undefined
   /** An encryption key that they need. */
   readonly encryptionKey?: string | undefined
 }
@@ -55,6 +58,8 @@ export interface WorkItem {
   readonly message: MessageSummary
   /** The earliest dead letter that blocks its ordering key. */
   readonly letter?: MessageSummary | undefined
+  /** A child job for which it waits, and that an operator has set aside. */
+  readonly setAsideChild?: MessageSummary | undefined
   /** The first waiting or leased message of its ordering key, if that is another one. */
   readonly predecessor?: MessageSummary | undefined
   /** Present if it has succeeded under a release that records it. */
@@ -69,6 +74,8 @@ export interface WorkItem {
   readonly keyId?: string | undefined
   /** For the report of a job or a failure, the encryption key of its result or error text. */
   readonly outcomeKeyId?: string | undefined
+  /** The `encryptionKey` of the filter, if the store has applied it. Only the steps of the message may need that key. */
+  readonly selectedKeyId?: string | undefined
 }
 
 /** A row at which a scan of payloads has stopped. */
@@ -140,7 +147,13 @@ export interface PastFailure {
 }
 
 /** A change to messages. It leaves those that were stored after `storedBy`. */
-export type MessageChange = { readonly axis: Axis; readonly filter: WorkFilter; readonly storedBy?: Date } & (
+export type MessageChange = {
+  readonly axis: Axis
+  readonly filter: WorkFilter
+  readonly storedBy?: Date
+  /** The descendants that end with each message. They are audited with it. */
+  readonly descendants?: ReadonlyMap<string, readonly string[]>
+} & (
   | { readonly action: 'runNow' | 'cancel' | 'skip' | 'purge' }
   | { readonly action: 'correct'; readonly body: Uint8Array }
 )
@@ -171,6 +184,8 @@ export interface ActionRecord extends ActionNote {
   readonly action: (MessageChange | ServiceChange)['action'] | 'erase'
   /** Present for a rerun, whose `action` is `runNow`. */
   readonly rerunId?: string
+  /** The contract of a signal that an operator has sent. Its `action` is `runNow`. */
+  readonly signal?: string
   /** When it was done. */
   readonly at: Date
   /** The store of the messages. */
@@ -224,6 +239,10 @@ export interface WorkStore {
     filter: WorkFilter,
     by: 'state' | 'group' | 'contract' | 'tenant',
   ): Promise<readonly WorkCount[]>
+  /** The same by current step, without the messages that have none. @defaultValue the caller counts the items of `browse` */
+  countBySteps?(filter: WorkFilter): Promise<readonly WorkCount[]>
+  /** Atomically stores and audits the signal of an operator. @defaultValue unsupported */
+  signal?(signal: NewSignal, note: ActionNote): Promise<SignalOutcome | 'full'>
   /** The groups that have waiting or leased messages. */
   loads(axis: Axis): Promise<readonly GroupLoad[]>
   /** The first unfinished message of each key that has several, or has a blocking dead letter, with their number. */
@@ -231,6 +250,7 @@ export interface WorkStore {
   /**
    * The due messages without a lease and a predecessor. Those of one group and contract version, with or without a
    * `letter`, are represented by the one that has been ready longest. A store may examine only the front of each group.
+   * A message with a `setAsideChild` counts as due.
    */
   front(axis: Axis): Promise<readonly (WorkItem & { readonly count: number })[]>
   /** The message ids of up to 100 fired timers of a business key, latest first. */

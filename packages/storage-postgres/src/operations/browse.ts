@@ -1,4 +1,11 @@
-import { keyParked, type WorkCount, type WorkItem, type WorkStore, type Timing } from '@litebus/core/adapter'
+import {
+  keyParked,
+  type CurrentStep,
+  type WorkCount,
+  type WorkItem,
+  type WorkStore,
+  type Timing,
+} from '@litebus/core/adapter'
 import { defaultGroup, selectionOfWork } from '@litebus/core/internal'
 import { milliseconds } from '../admin/query.ts'
 import type { Row, Run } from '../database/database.ts'
@@ -7,7 +14,7 @@ import { blockingLetters } from '../schema/current/function-parts.ts'
 import { lineOrder, place, tenantOfRow } from '../schema/current/line.ts'
 import { literal, type AxisNames, type Names } from '../schema/names.ts'
 import { listedOf, summaryColumns } from './messages.ts'
-import { isBacklog, isHeld, joinsOf, selectionSql, waitMsOf } from '../admin/selection-sql.ts'
+import { currentStepOf, isBacklog, isHeld, joinsOf, selectionSql, waitMsOf } from '../admin/selection-sql.ts'
 import { keyOfMessage, keyOfOutcome } from '../admin/encrypted-sql.ts'
 
 /** Rows that `front` examines in each line, among the oldest, and behind dead letters. */
@@ -17,12 +24,29 @@ const readyAt = `coalesce(q.lease_expires_at, greatest(q.queued_at, q.due_at), m
 const firstOfLane = ({ queue }: AxisNames, lane: string): string =>
   `(select e.seq from ${queue} e where (e.lane, e.seq) >= (${lane}, 0) and e.lane <= ${lane} order by e.lane, e.seq limit 1)`
 
+/** The sequence of a set-aside child for which the queue row `q` of the message `m` waits. */
+const setAsideChild = ({ axis, dead }: AxisNames): string =>
+  axis === 'inbox'
+    ? `(select min(b.seq + 0) from ${dead} b where b.parent_id = m.id and q.seq is not null)`
+    : 'null::bigint'
+
 /** Creates the lists and counts of messages. `aggregate` groups by hashing, where the planner would sort the whole queue. */
 export function createBrowsing(
   read: Run,
   aggregate: Run,
   names: Names,
-): Pick<WorkStore, 'browse' | 'count' | 'loads' | 'heldKeys' | 'front'> {
+): Pick<WorkStore, 'browse' | 'count' | 'countBySteps' | 'loads' | 'heldKeys' | 'front'> {
+  const countBy = async (
+    column: string,
+    { rows, values }: ReturnType<typeof selectionSql>,
+  ): Promise<WorkCount[]> => {
+    const counts = await aggregate(
+      `with c as materialized (select ${column} as name, count(*) as n ${rows} group by 1)
+      select c.name, c.n::text from c where c.name is not null order by c.n desc, c.name limit 100`,
+      values,
+    )
+    return counts.map(([name, count]) => ({ name: String(name), count: Number(count) }))
+  }
   return {
     async browse(axis, filter, { limit, after }) {
       const { rows, seq, values, bind } = selectionSql(names[axis], selectionOfWork(filter))
@@ -30,20 +54,16 @@ export function createBrowsing(
       const chosen = `select ${seq}, 1 as n ${rows} ${after === undefined ? '' : `and ${seq} ${beyond} ${bind(after[0], 'bigint')}`}
         order by ${seq} ${direction} limit ${bind(limit, 'integer')}`
       const found = await readItems(read, names[axis], { chosen, values, order: `c.seq ${direction}` })
-      return found.map((one) => ({ item: one.item, position: [one.seq] }))
+      const selected = filter.encryptionKey !== undefined && { selectedKeyId: filter.encryptionKey }
+      return found.map((one) => ({ item: { ...one.item, ...selected }, position: [one.seq] }))
     },
     async count(axis, filter, by) {
-      const { rows, columns, values } = selectionSql(names[axis], selectionOfWork(filter))
-      const counts = await aggregate(
-        `with c as materialized (select ${columns[by]} as name, count(*) as n ${rows} group by 1)
-        select c.name, c.n::text from c order by c.n desc, c.name limit 100`,
-        values,
-      )
-      return counts.map(([name, count]) => ({
-        name: by === 'group' && name === '' ? defaultGroup : String(name),
-        count: Number(count),
-      }))
+      const sql = selectionSql(names[axis], selectionOfWork(filter))
+      const counts = await countBy(sql.columns[by], sql)
+      return counts.map((one) => (by === 'group' && one.name === '' ? { ...one, name: defaultGroup } : one))
     },
+    countBySteps: (filter) =>
+      countBy(currentStepOf(names.inbox), selectionSql(names.inbox, selectionOfWork(filter))),
     async loads(axis) {
       const { queue, message } = names[axis]
       const rows = await aggregate(
@@ -99,18 +119,21 @@ function frontSql(names: AxisNames): string {
   const { queue, dead, message } = names
   const nextGroup = (condition: string): string =>
     `(select q.group_name from ${queue} q where not q.is_asleep and ${condition} order by q.group_name limit 1)`
+  const parents = `union (select m.seq from (select distinct b.parent_id from ${dead} b where b.parent_id is not null) b
+    join ${message} m on m.id = b.parent_id join ${queue} q on q.seq = m.seq limit ${examined})`
+  const hasSetAsideChild = `${setAsideChild(names)} is not null`
   return `with recursive g as (${nextGroup('true')} union all select n.* from g, lateral ${nextGroup('q.group_name > g.group_name')} n),
     s as (
       select l.seq from g, ${eachPriority}, lateral (select q.seq from ${queue} q
         where q.group_name = g.group_name and q.priority = p_priority and not q.is_asleep and ${place} <= now() and not ${isHeld} order by ${lineOrder} limit ${examined}) l
-      union (select q.seq from ${queue} q order by q.seq limit ${examined})
+      union (select q.seq from ${queue} q order by q.seq limit ${examined}) ${names.axis === 'inbox' ? parents : ''}
       union (select ${firstOfLane(names, 'b.lane')} from ${dead} b
         where b.lane is not null and b.blocks and exists (select from ${queue} w where w.lane = b.lane) limit ${examined}))
     select (array_agg(q.seq order by ${readyAt}, q.seq))[1] as seq, count(*) as n
     from s, lateral (select * from ${queue} q where q.seq = s.seq offset 0) q,
-      lateral (select m.created_at, m.contract_name, m.contract_version from ${message} m where m.seq = s.seq offset 0) m
-    where ${readyAt} <= now() and (q.lane is null or q.seq = ${firstOfLane(names, 'q.lane')})
-    group by q.group_name, m.contract_name, m.contract_version, exists (${blockingLetters(names, 'q.lane')} offset 0)
+      lateral (select m.id, m.created_at, m.contract_name, m.contract_version from ${message} m where m.seq = s.seq offset 0) m
+    where (${readyAt} <= now() or ${hasSetAsideChild}) and (q.lane is null or q.seq = ${firstOfLane(names, 'q.lane')})
+    group by q.group_name, m.contract_name, m.contract_version, ${hasSetAsideChild}, exists (${blockingLetters(names, 'q.lane')} offset 0)
     order by 1 limit 1000`
 }
 
@@ -124,24 +147,39 @@ async function readItems(
     order,
   }: { readonly chosen: string; readonly values: readonly unknown[]; readonly order: string },
 ): Promise<readonly { item: WorkItem; seq: string; count: number; lane: string }[]> {
+  const stepColumns = ['m.step_name', 'm.step_activity', milliseconds('m.step_until')].map((value) =>
+    currentStepOf(names, value),
+  )
   const summary = (seq: string): string =>
-    `(select to_json(array[${summaryColumns}])::text from ${joinsOf(names)} where m.seq = ${seq})`
+    `(select to_json(array[${stepColumns.join(', ')}, ${summaryColumns}])::text from ${joinsOf(names)} where m.seq = ${seq})`
   const rows = await read(
     `with c as materialized (${chosen})
     select c.seq::text, c.n::text, q.lane, q.owner, q.ready_ms, q.is_set_aside::text,
-      ${summary('c.seq')}, ${summary('k.letter')}, ${summary('k.predecessor')}, q.key_id, q.outcome_key_id, q.timing
+      ${summary('c.seq')}, ${summary('k.letter')}, ${summary('k.predecessor')}, q.key_id, q.outcome_key_id, q.timing, ${summary('k.child')}
     from c, lateral (
       select q.lane, case when ${isHeld} then q.owner end as owner, not x.blocks and x.code <> ${literal(keyParked.code)} as is_set_aside,
         case when q.seq is not null then ${milliseconds(`clock_timestamp() - ${readyAt}`)} end as ready_ms, ${keyOfMessage} as key_id,
-        ${keyOfOutcome(names)} as outcome_key_id, case when d.run_ms is not null
+        ${keyOfOutcome(names)} as outcome_key_id, ${setAsideChild(names)} as child, case when d.run_ms is not null
           then json_build_object('waitMs', ${waitMsOf('d', 'm.created_at')}, 'runMs', d.run_ms, 'attempts', d.attempts)::text end as timing
       from ${joinsOf(names)} where m.seq = c.seq offset 0) q,
     lateral (select (select min(b.seq + 0) from ${names.dead} b where b.lane = q.lane and b.blocks) as letter,
-      nullif(${firstOfLane(names, 'q.lane')}, c.seq) as predecessor offset 0) k
+      nullif(${firstOfLane(names, 'q.lane')}, c.seq) as predecessor, q.child offset 0) k
     order by ${order}`,
     values,
   )
-  const parse = (text: string): WorkItem['message'] => listedOf(names, JSON.parse(text) as Row).item
+  const parse = (text: string): WorkItem['message'] => {
+    const [name, activity, until, ...row] = JSON.parse(text) as Row
+    const { item } = listedOf(names, row)
+    if (name == null) return item
+    return {
+      ...item,
+      step: {
+        name,
+        activity: activity as CurrentStep['activity'],
+        ...(until != null && { until: new Date(Number(until)) }),
+      },
+    }
+  }
   return rows.map(
     ([
       seq,
@@ -156,6 +194,7 @@ async function readItems(
       keyId,
       outcomeKeyId,
       timing,
+      child,
     ]) => ({
       seq: String(seq),
       count: Number(count),
@@ -164,6 +203,7 @@ async function readItems(
         message: parse(String(message)),
         letter: letter == null ? undefined : parse(letter),
         predecessor: predecessor == null ? undefined : parse(predecessor),
+        ...(child != null && { setAsideChild: parse(child) }),
         owner: owner ?? undefined,
         readyMs: readyMs == null ? undefined : Number(readyMs),
         isSetAside: isSetAside === 'true',

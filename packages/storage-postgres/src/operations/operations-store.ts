@@ -16,6 +16,7 @@ import type { Names } from '../schema/names.ts'
 import { isPending, isTrigger, standsForTimer } from '../schema/current/timer-tables.ts'
 import { readActivity } from './activity.ts'
 import { diagnose } from './diagnose.ts'
+import { createFamilies } from './families.ts'
 import { enqueueCallers } from './function-access.ts'
 import { blockedKeys, findMessages, waitsFor } from './messages.ts'
 import { createActions, type Write } from './actions.ts'
@@ -25,6 +26,7 @@ import { createHistory } from './history.ts'
 import { readKeyUses } from './key-uses.ts'
 import { createReruns } from './reruns.ts'
 import { createPayloadScan } from './scan-payloads.ts'
+import { createAuditedSignals } from './signals.ts'
 import { readVersionUses, versionOfTimer } from './version-uses.ts'
 
 /** Creates the queries of operators. `migrated` rejects while the schema is not up to date. */
@@ -53,6 +55,7 @@ export function createOperationsStore(
     work: {
       ...createBrowsing(read, readWith({ enable_sort: 'off' }), names),
       ...createActions(read, write, names),
+      ...createAuditedSignals(write, names),
       ...createActionLists(read, names),
       ...createErasure({ names, watch, read: readWith({ enable_seqscan: 'off' }), write }),
       ...createHistory(read, write, names),
@@ -69,6 +72,7 @@ export function createOperationsStore(
       },
     },
     reruns: createReruns(read, write, names),
+    families: createFamilies(readWith({ enable_seqscan: 'off' }), write, names),
     listsByEncryptionKey: true,
     schemaName: () => names.schemaName,
     find: (axis, search, range) => findMessages(read, names[axis], { ...search, ...range }),

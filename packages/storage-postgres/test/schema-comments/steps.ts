@@ -18,7 +18,12 @@ export const stepTables: Record<string, [table: string, columns: Record<string, 
       attempts: 'The attempts that its work has used',
       failure_code: 'The code of its last failed attempt',
       signals: 'The names of the signals that end this sleep, or the name of this signal',
-      received: 'The position of the signal that it has received',
+      attempt_log: 'The times and failure codes of its last attempts, unless the first has succeeded',
+      received:
+        'The position of the signal that it has received. A signal that an operator has discarded has its own',
+      follows: 'The step whose outcome the handler had got last when it began',
+      rewind:
+        'For a correction: the steps that an operator has made run again, with the choices for each, as JSON',
     },
   ],
   inbox_wake_up: [

@@ -1,6 +1,7 @@
 import type { MessageContract } from '@litebus/core'
 import { optionFaults, type StepRecord } from '@litebus/core/adapter'
-import { decodeResult, isUnfinished } from '@litebus/core/internal'
+import { decodeResult, type ChildEnd, type ChildEnds } from '@litebus/core/internal'
+import { formerChildren } from './former-children.ts'
 import { invalidStep } from './run-end.ts'
 import type { ChildrenCall, RunParts, StepRules } from './run-parts.ts'
 import type { WaitFor } from './run.ts'
@@ -19,15 +20,6 @@ const childShape = {
   correlationId: 'any?',
 } as const
 
-/** The end of a child, copied because its row can expire first. A result keeps its text and version, for `upcastResult`. */
-type End = { readonly text: string; readonly version: number | undefined } | { readonly state: string }
-
-/** The value of a step with children. `null` stands for an unfinished one. */
-interface Family {
-  readonly contract: string
-  readonly ends: (End | null)[]
-}
-
 interface Parts<TTransaction> extends RunParts<TTransaction> {
   readonly rules: StepRules<TTransaction>
 }
@@ -39,23 +31,26 @@ export async function runChildren<TTransaction>(
   call: ChildrenCall,
   waitFor: WaitFor,
 ): Promise<{ readonly position: number; readonly value: ChildOutcome<unknown>[] }> {
-  const { log, clock, reach } = parts
+  const { log, clock, rules, reach } = parts
   const { job } = call
   const stored = log.find(step.name)
   let record = stored ?? (await sendChildren(parts, step, call))
   const { children: ids = [] } = record
-  const family = JSON.parse(String(record.value)) as Family
+  const family = JSON.parse(String(record.value)) as ChildEnds
   const { contract, ends } = family
   if (contract !== job.name)
     throw invalidStep(
       `expected the job ${contract} in the step "${step.name}", as stored, found ${job.name}; give the step a new name`,
     )
-  if (stored === undefined && ids.length > 0) await awaitChange(parts, record, ids, waitFor)
+  if (stored === undefined && record.endedAt === undefined) await awaitChange(parts, record, ids, waitFor)
   while (record.endedAt === undefined) {
     const { unfinished, happenedAt } = await reach(readEnds(parts, job, record, ends))
     const value = JSON.stringify(family)
     if (unfinished.length > 0) {
-      if (value !== record.value) record = await log.save({ ...record, value, hasFailures: false })
+      // The former deadline would cancel redriven children at once.
+      const { timeoutMs } = record.hasFailures === true ? rules.planChildren(step.name, call, undefined) : {}
+      const dueAt = timeoutMs === undefined ? record.dueAt : clock.now() + timeoutMs
+      if (value !== record.value) record = await log.save({ ...record, value, dueAt, hasFailures: false })
       await awaitChange(parts, record, unfinished, waitFor)
     } else {
       // Children that a redrive reads again already have their place.
@@ -67,11 +62,12 @@ export async function runChildren<TTransaction>(
 }
 
 /** The children commit with the step that lists them, so a cancellation of the parent finds them all. */
-function sendChildren<TTransaction>(
-  { log, jobs, rules, contextOf, enter }: Parts<TTransaction>,
+async function sendChildren<TTransaction>(
+  parts: Parts<TTransaction>,
   step: NewStep,
   call: ChildrenCall,
 ): Promise<StepRecord> {
+  const { log, jobs, rules, context, contextOf, enter } = parts
   const { job, messages } = call
   jobs.expectJob(job)
   const count = Array.isArray(messages) ? messages.length : undefined
@@ -79,7 +75,13 @@ function sendChildren<TTransaction>(
     throw invalidStep(
       `step "${step.name}": expected a list of at most ${String(maxChildren)} messages, found ${String(count ?? typeof messages)}; use one step for each part`,
     )
-  const { sender, sendKeys, timeoutMs, options } = rules.planChildren(step.name, call)
+  const reading = formerChildren(parts, step, job.name)
+  const former = reading && (await reading)
+  const { sender, sendKeys, timeoutMs, options } = rules.planChildren(
+    step.name,
+    call,
+    former ? undefined : (log.repeated.get(step.name)?.rerunId ?? context.rerunId),
+  )
   const faults = [...optionFaults('', options, { shape: childShape })]
   if ('orderingKey' in Object(options))
     faults.push(
@@ -94,7 +96,8 @@ function sendChildren<TTransaction>(
     const receipts = await enter('children', contextOf(sender, transaction), ({ sendBatch }) =>
       sendBatch<unknown>(job, entries, options),
     )
-    const family: Family = { contract: job.name, ends: receipts.map(() => null) }
+    if (former) return former(receipts.map(({ id }) => id))
+    const family: ChildEnds = { contract: job.name, ends: receipts.map(() => null) }
     return {
       ...step,
       dueAt: timeoutMs === undefined ? timeoutMs : step.startedAt + timeoutMs,
@@ -107,7 +110,7 @@ function sendChildren<TTransaction>(
 
 /** Waits until these rows may have ended. At the deadline, it cancels them. */
 async function awaitChange<TTransaction>(
-  { id, workflows, jobs, clock, reach }: Parts<TTransaction>,
+  { id, rules, workflows, jobs, clock, reach }: Parts<TTransaction>,
   { name, dueAt: deadline = Infinity }: StepRecord,
   unfinished: readonly string[],
   waitFor: WaitFor,
@@ -119,19 +122,21 @@ async function awaitChange<TTransaction>(
   while (!(await waitFor({ dueAt, polls: true }))) {
     // Children start in their order, so the last one tends to end last.
     const [last] = (await reach(jobs.read(unfinished.slice(-1)))).values()
-    if (last === undefined || !isUnfinished(last)) return
+    if (last === undefined || !rules.waitsFor(last)) return
   }
   if (dueAt === deadline) await reach(workflows?.cancelChildren(id, name))
 }
 
 /** Updates the ends of the children without a result, since a failed one may have been redriven. Returns the unfinished rows. */
 async function readEnds<TTransaction>(
-  { jobs, cipher, log, workflows }: Parts<TTransaction>,
+  { rules, jobs, cipher, log, workflows }: Parts<TTransaction>,
   contract: MessageContract<unknown>,
-  { name, children = [] }: StepRecord,
-  ends: Family['ends'],
+  { name, hasFailures, children = [] }: StepRecord,
+  ends: ChildEnds['ends'],
 ): Promise<{ readonly unfinished: readonly string[]; readonly happenedAt: number }> {
-  const open = [...children.entries()].filter(([index]) => !hasResult(ends[index]))
+  // A rerun from this step also takes the results of children that were rerun themselves.
+  const readsAll = hasFailures === true && log.repeated.has(name)
+  const open = [...children.entries()].filter(([index]) => readsAll || !hasResult(ends[index]))
   const unfinished: string[] = []
   let [length, happenedAt] = [0, 0]
   while (open.length > 0) {
@@ -144,8 +149,9 @@ async function readEnds<TTransaction>(
     const records = await jobs.read(ids)
     for (const [index, id] of some) {
       const record = records.get(id)
+      if (hasResult(ends[index]) && record?.result === undefined) continue
       if (record === undefined) ends[index] ??= { state: 'unknown' }
-      else if (isUnfinished(record)) {
+      else if (rules.waitsFor(record)) {
         ends[index] = null
         unfinished.push(record.id)
       } else if (record.result === undefined) ends[index] = await jobs.statusOf(contract, record)
@@ -166,7 +172,7 @@ async function outcomesOf<TTransaction>(
   { rules, needsVersion }: Parts<TTransaction>,
   contract: MessageContract<unknown>,
   ids: readonly string[],
-  ends: Family['ends'],
+  ends: ChildEnds['ends'],
 ): Promise<ChildOutcome<unknown>[]> {
   const outcomes: ChildOutcome<unknown>[] = []
   for (const [index, id] of ids.entries()) {
@@ -180,6 +186,6 @@ async function outcomesOf<TTransaction>(
   return outcomes
 }
 
-function hasResult(end: End | null | undefined): end is Extract<End, { text: string }> {
+function hasResult(end: ChildEnd | null | undefined): end is Extract<ChildEnd, { text: string }> {
   return end != null && 'text' in end
 }

@@ -4,7 +4,13 @@
  */
 import { isLiteBusError, reject, type HandlerContext } from '@litebus/core'
 import { classifyFailure } from '@litebus/core/adapter'
-import { announceFailedSteps, hasSqlState, isRetryOrReject, missingKeyOf } from '@litebus/core/internal'
+import {
+  announceFailedSteps,
+  hasSqlState,
+  isRetryOrReject,
+  isUnfinished,
+  missingKeyOf,
+} from '@litebus/core/internal'
 import { RunEnd, StepResult } from './run-end.ts'
 import type { RunParts, StepRules } from './run-parts.ts'
 import { causesOf, failuresOf, plainFieldsOf, type StoredFailure } from './step-error.ts'
@@ -37,11 +43,12 @@ export function resumableRules<TTransaction>(parts: RunParts<TTransaction>): Ste
         return failures.note(step, error)
       }),
     // A rerun can keep the id of its message, but must not take the former children for its own.
-    planChildren: (sender, { messages, options }) => ({
+    planChildren: (sender, { messages, options }, rerunId = '') => ({
       sender,
-      sendKeys: messages.map((_, index) => (context.rerunId ?? '') + String(index)),
+      sendKeys: messages.map((_, index) => rerunId + String(index)),
       options,
     }),
+    waitsFor: isUnfinished,
     readsNewerResults: true,
     async conclude(running) {
       const result = await running.catch(async (error: unknown) => {

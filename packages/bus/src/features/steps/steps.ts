@@ -21,12 +21,14 @@ import { progressKey } from '../../compat/symbols.ts'
 import type { Feature } from '../../feature.ts'
 import type { BusPlan } from '../../plan.ts'
 import { encodeProgress, valueLimits } from '../../job-values.ts'
+import { recordingCurrentStep } from './current-step.ts'
 import { namedCalls, stepMethods } from './methods.ts'
 import { createObstacles } from './obstacles.ts'
 import { receiveMethod } from './receive.ts'
+import { closeSends, limitSends } from './repeated-steps.ts'
 import { resumableRules } from './resumable-rules.ts'
 import { RunEnd } from './run-end.ts'
-import type { ChildJobs, RunParts } from './run-parts.ts'
+import type { ChildJobs, RunParts, StepRules } from './run-parts.ts'
 import { Run } from './run.ts'
 import { StepLog } from './step-log.ts'
 import { inStep, stepContextOf, stepSends } from './step-scope.ts'
@@ -56,15 +58,17 @@ export function createSteps<TTransaction>(
   const cipher = cipherOf(options.encryption)
   const limits = valueLimits(options)
   const obstaclesOf = createObstacles(plan)
-  /** The key is taken first: a missing one must not fail a step that has had its effects. */
-  const load = async (store: StepStore<TTransaction>, { id }: Lease, context: HandlerContext) => ({
-    key: handlerKeyOf(context) ?? (await cipher.keyFor(context.tenantId, 'brief')),
-    records: await Promise.all(
+  const readSteps = async (store: StepStore<TTransaction>, id: string) =>
+    Promise.all(
       (await store.read(id)).map(async (step) => ({
         ...step,
         value: step.value && (await cipher.decryptText('step', step.value, 'brief')),
       })),
-    ),
+    )
+  /** The key is taken first: a missing one must not fail a step that has had its effects. */
+  const load = async (store: StepStore<TTransaction>, { id }: Lease, context: HandlerContext) => ({
+    key: handlerKeyOf(context) ?? (await cipher.keyFor(context.tenantId, 'brief')),
+    records: await readSteps(store, id),
   })
   const resume = async (
     writer: StepWriter,
@@ -101,9 +105,18 @@ export function createSteps<TTransaction>(
     const parts: RunParts<TTransaction> = {
       ...{ id: lease.id, context, run, log, clock, jobs, cipher, host, ...obstacles },
       workflows: store.workflows,
+      stepsOf: (id) => readSteps(store, id),
       maxValueBytes: limits.each,
-      contextOf: (name, transaction) =>
-        stepContextOf(context, `(step ${String(log.corrections)}:${name})`, transaction),
+      contextOf: (name, transaction) => {
+        const repeated = log.repeated.get(name)
+        const step = stepContextOf(
+          context,
+          `(step ${String(repeated?.renewedBy ?? log.corrections)}:${name})`,
+          transaction,
+        )
+        limitSends(lease.id, step, repeated)
+        return step
+      },
       enter(kind, step, work) {
         Object.assign(step, methodsOf(step))
         const frame = {
@@ -118,12 +131,21 @@ export function createSteps<TTransaction>(
           frame,
           () =>
             transactions.runHandler(plan, lent, () => work(step) as HandlerReturn) as ReturnType<typeof work>,
-        )
+        ).finally(() => {
+          closeSends(parts, step)
+        })
       },
     }
+    const runWith = (rules: StepRules<TTransaction>, methods: object): Promise<unknown> =>
+      recordingCurrentStep(
+        parts,
+        rules,
+        (step) => store.setCurrent?.(lease, step),
+        run.handle(() => handle({ ...context, ...methods })),
+      )
     if (ofWorkflow === undefined) {
       const rules = resumableRules(parts)
-      return rules.conclude(run.handle(() => handle({ ...context, ...stepMethods(parts, rules) })))
+      return rules.conclude(runWith(rules, stepMethods(parts, rules)))
     }
     const all = {
       ...parts,
@@ -136,7 +158,7 @@ export function createSteps<TTransaction>(
       receive: receiveMethod(all, namedCalls(all, rules)),
       ...latestProgress(all),
     }
-    return rules.conclude(run.handle(() => handle({ ...context, ...methods })))
+    return rules.conclude(runWith(rules, methods))
   }
   return {
     ...stepSends(transactions),

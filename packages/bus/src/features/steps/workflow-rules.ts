@@ -9,7 +9,13 @@ import {
   type OptionShape,
   type WorkflowStore,
 } from '@litebus/core/adapter'
-import { reasonOfResult, timerCallsOf, type FailedAttempt, type StepAttempts } from '@litebus/core/internal'
+import {
+  keepsWorkflowWaiting,
+  reasonOfResult,
+  timerCallsOf,
+  type FailedAttempt,
+  type StepAttempts,
+} from '@litebus/core/internal'
 import { checkOptions, checkTimeout } from './arguments.ts'
 import { invalidStep, RunEnd, StepResult } from './run-end.ts'
 import type { ChildrenCall, ChildrenPlan, RunParts, StepCall, StepRules } from './run-parts.ts'
@@ -19,6 +25,7 @@ import type { NewStep } from './step-log.ts'
 import { tryWork } from './step-work.ts'
 import type { StepOptions, WorkflowChildOptions } from './workflow-types.ts'
 
+const loggedAttempts = 10
 const stepShape: OptionShape<StepOptions> = {
   maxAttempts: optional.integer(undefined, { min: 1, max: 1_000_000 }),
   backoff: backoffRule(),
@@ -77,19 +84,39 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
             isRetry: step.failureCode !== undefined,
           })
         const attempt = (step.attempts ?? 0) + 1
-        const outcome = await tryAttempt(parts, { ...step, attempts: attempt }, call, timeoutMs)
+        const [startedAt, earlier] = [clock.now(), step.attemptLog?.slice(1 - loggedAttempts)]
+        const outcome = await tryAttempt(
+          parts,
+          { ...step, attempts: attempt, attemptLog: earlier && [...earlier, { startedAt }] },
+          call,
+          timeoutMs,
+        )
         if ('position' in outcome) return outcome
         const { failure, delayMs } = attempts.decide({ ...policy, ...outcome, step: step.name, attempt })
-        const used = { ...step, failureCode: failure?.code, ...(failure && { attempts: attempt }) }
+        const attemptLog = [
+          ...(earlier ?? []),
+          { startedAt, endedAt: clock.now(), failureCode: failure?.code },
+        ]
+        const used = {
+          ...step,
+          attemptLog,
+          failureCode: failure?.code,
+          ...(failure && { attempts: attempt }),
+        }
         if (delayMs === undefined) {
           const stored = { position: log.expectOutcome(step.name), fields: fieldsOf(step.name, outcome) }
           const value = JSON.stringify([stored])
           return fail(await log.save({ ...used, dueAt: undefined, hasFailures: true, value }), stored)
         }
-        step = await log.save({ ...used, dueAt: clock.now() + Math.ceil(boundedDelayMs(delayMs)) })
+        const value = failure && JSON.stringify({ lastError: fieldsOf(step.name, outcome) })
+        step = await log.save({ ...used, value, dueAt: clock.now() + Math.ceil(boundedDelayMs(delayMs)) })
       }
     },
-    planChildren: (name, call) => planChildren(name, call, parts.context.rerunId),
+    planChildren,
+    waitsFor: keepsWorkflowWaiting,
+    staysFailed: (step) =>
+      failuresOf(log.latest(step)).length > 0 &&
+      log.namesOf(({ name, hasFailures }) => hasFailures === true && !kept.has(name)).length === 0,
     readsNewerResults: false,
     async conclude(running) {
       try {
@@ -107,7 +134,7 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
         const redrive =
           step.hasFailures === true && !kept.has(step.name)
             ? 'a redrive tries it again'
-            : 'a redrive does not repeat it, since a later step may have compensated it'
+            : 'a later step may have compensated it, so only a rerun from that step repeats it'
         const reason = `the step "${step.name}" has failed at attempt ${String(step.attempts ?? 1)}; ${redrive}: ${String(error)}`
         return reject({ code: step.failureCode ?? 'STEP_FAILED', reason })
       }

@@ -2,7 +2,7 @@ import { sqlRequests } from '../../api/messages/sql-request.ts'
 import type { MessageSummary } from '../../ports/message-summary.ts'
 import type { LiveInstance } from '../../ports/operations-store.ts'
 import type { WorkItem } from '../../ports/work-store.ts'
-import { pauseOf, contractOfScope } from '../stores/control-log.ts'
+import { pausedContractsOf, pauseOf } from '../stores/control-log.ts'
 import { describeTenantLimits, limitOfTenant } from '../stores/tenant-limits.ts'
 import {
   canComplete,
@@ -15,6 +15,7 @@ import {
   standstillMs,
   type Situation,
 } from './situation.ts'
+import { describeDeadLetter, stepWaitOf } from './step-waits.ts'
 
 /** Why a message has not succeeded yet. */
 export interface WaitReason {
@@ -28,7 +29,7 @@ export interface WaitReason {
   readonly text: string
   /** What to do. Present exactly if the message is stalled: it is due, and not expected to finish without help. */
   readonly remedy?: string
-  /** For `blocked` and `behind`, the earlier message of its ordering key. */
+  /** For `blocked` and `behind`, the earlier message of its ordering key, or the child job that is set aside. */
   readonly waitsFor?: MessageSummary
   /** For `noHandler`: whether the group handles another version of the contract, and so cannot be unsubscribed. */
   readonly handlesOtherVersion?: boolean
@@ -55,7 +56,7 @@ export async function reasonOf(item: WorkItem, situation: Situation): Promise<Wa
           detail: 'setAside',
           text: 'An operator has set it aside, it was reported to a saga, or its key only keeps runs from overlapping. It blocks nothing, and can be redriven or purged.',
         }
-      : { code: 'deadLettered', text: 'It is a dead letter. Fix the cause, then redrive it.' }
+      : { code: 'deadLettered', text: describeDeadLetter(message) }
   const behind: WaitReason | undefined = predecessor && {
     code: 'behind',
     text: 'It waits for an earlier message of its ordering key.',
@@ -70,6 +71,13 @@ export async function reasonOf(item: WorkItem, situation: Situation): Promise<Wa
     // A run of a key is leased together, but only a batch handler starts it together.
     return predecessor?.state === 'leased' ? behind : running
   }
+  if (item.setAsideChild !== undefined)
+    return {
+      code: 'blocked',
+      text: 'It waits for a child job that an operator has cancelled.',
+      remedy: `Redrive the child ${item.setAsideChild.id}, or purge it to let the workflow continue without its result.`,
+      waitsFor: item.setAsideChild,
+    }
   // Such a message is hardly ever due, since each turn ends with another delay.
   const isDeferred = processorsOf(situation.instances, message).some(({ deferred }) =>
     deferred?.includes(message.id),
@@ -88,7 +96,7 @@ export async function reasonOf(item: WorkItem, situation: Situation): Promise<Wa
     )
   const pause =
     (axis === 'inbox' ? pauseOf(situation.pauses, group) : undefined) ??
-    situation.pauses.find((one) => contractOfScope(one.group) === message.contractName)
+    situation.pauses.find((one) => pausedContractsOf([one], axis).includes(contractName))
   if (pause !== undefined)
     return stalled({ code: 'paused', text: describePause(pause) }, 'Resume the handlers.')
   const serving = situation.instances.filter(
@@ -146,6 +154,14 @@ export async function reasonOf(item: WorkItem, situation: Situation): Promise<Wa
       ...(situation.now - message.createdAt.getTime() > overdueMs && { remedy: hold.remedy }),
     }
   if (isDue) return readyReason(item, able, situation.now)
+  const wait = stepWaitOf(message)
+  if (message.step !== undefined && wait !== undefined) {
+    const { name, until } = message.step
+    return {
+      code: 'delayed',
+      text: `Its step "${name}" ${wait}${until ? ` until ${until.toISOString()}` : ''}.`,
+    }
+  }
   return state === 'retryScheduled'
     ? { code: 'retry', text: `Its last attempt failed. The next one is due at ${dueAt.toISOString()}.` }
     : {

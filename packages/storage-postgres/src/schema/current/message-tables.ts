@@ -3,6 +3,15 @@ import { hasLane } from './function-parts.ts'
 import { place, tenantOfRow } from './line.ts'
 import { searchIndexes } from './search-indexes.ts'
 
+const displayAndRerunColumns = [
+  'step_name text',
+  'step_activity text',
+  'step_until timestamptz',
+  'rerun_of uuid',
+  'rerun_sends text[]',
+  'rerun_withheld jsonb',
+]
+
 /**
  * Tables of one axis. A message is written once; what changes lives in a narrow queue row that is deleted at the
  * end. Where the row is, is its state: queue, done or dead.
@@ -31,7 +40,7 @@ export function messageTables(names: AxisNames): readonly string[] {
   causation_id text,
   source_id text,
   priority smallint,
-  original_body bytea${ofInbox('has_steps boolean')}${ofInbox('step_writer text')}
+  original_body bytea${ofInbox('has_steps boolean')}${ofInbox('step_writer text')}${displayAndRerunColumns.map(ofInbox).join('')}
 ) with (autovacuum_vacuum_insert_scale_factor = 0.05)`,
     // Cheaper to write and to read than the default; servers can be built without it.
     `do $litebus$ begin
@@ -100,7 +109,7 @@ end $litebus$`,
   category text not null,
   code text collate "C" not null,
   first_failure_at timestamptz,
-  failures jsonb not null
+  failures jsonb not null${ofInbox('parent_id uuid')}
 )`,
     `create index ${names.index('dead_lane')} on ${names.dead} (lane) where lane is not null and blocks`,
     // No row of the lane lives below safe_from. pending_from is the end of a run: a lease that begins when everybody

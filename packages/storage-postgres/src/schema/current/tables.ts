@@ -1,5 +1,6 @@
 import type { Names } from '../names.ts'
 import { contentColumns } from './content-statistics.ts'
+import { familyIndexes } from './job-steps.ts'
 import { messageTables } from './message-tables.ts'
 import { isFirable, isMergeable, isPending, isTrigger, share } from './timer-tables.ts'
 
@@ -17,6 +18,7 @@ export function currentTables(names: Names): readonly string[] {
     ...sagaTables(names),
     stepTable(names),
     wakeUpTable(names),
+    ...familyIndexes(names),
     ...operationTables(names),
     ...contentColumns(names).map(
       ([table, column]) => `alter table ${table} alter column ${column} set statistics 0`,
@@ -250,6 +252,9 @@ function stepTable({ step }: Names): string {
   failure_code text,
   signals text[],
   received integer,
+  attempt_log jsonb,
+  follows text,
+  rewind text,
   primary key (id, name)
 )`
 }
@@ -289,7 +294,8 @@ function operationTables(names: Names): readonly string[] {
   group_name text collate "C" not null,
   state text not null,
   actor text not null,
-  reason text not null
+  reason text not null,
+  publishing text
 )`,
     `create index ${names.index('control_group')} on ${names.control} (group_name, id)`,
     `create table ${names.limitChange} (
@@ -313,6 +319,7 @@ function operationTables(names: Names): readonly string[] {
   erasure text,
   trail uuid[],
   rerun_id uuid,
+  signal text,
   primary key (at, id)
 )`,
     `create index ${names.index('action_message')} on ${names.action} using gin (message_ids)`,
