@@ -127,7 +127,9 @@ export function createRuntime<TTransaction>(
   const subscriptions = createSubscriptions(plan)
 
   const jobs = createJobs(plan, subscriptions, runHandlers)
-  const steps = createSteps(plan, jobs, (from) => methodsOf(from))
+  const holdsTimeout = async (id: string, dueAt: number): Promise<boolean> =>
+    (await scheduler?.timeouts?.holds(id, dueAt)) === true
+  const steps = createSteps(plan, { jobs, holdsTimeout }, (from) => methodsOf(from))
   const { inbox, readSaga, ...sagas } = createSagas(plan)
   const { watch, ...streams } = siblings?.streams ?? createStreams(plan, findPeers, logger)
   const timerWriter = createTimerWriter(plan)

@@ -33,6 +33,16 @@ export function createMemoryWorkflows(parts: WorkflowParts): WorkflowStore<Memor
     readSignals: async (id, { names, limit }) =>
       (await withRow(id, (row) => unreceivedSignals(row, names).slice(0, limit))) ?? [],
     hasSender: (id) => Promise.resolve(transactions.isLocked(lockOf(id))),
+    hasBacklog(ageMs, exceptIds) {
+      const now = options.clock.now()
+      const isOfBacklog = (row: Row): boolean =>
+        row.place === 'queue' &&
+        row.message.createdAt.getTime() <= now - ageMs &&
+        row.dueAt <= (row.steps === undefined ? now : now - ageMs) &&
+        (state.laneOf(row)?.rows[0] ?? row) === row &&
+        !exceptIds.includes(row.message.id)
+      return Promise.resolve([...state.byId.values()].some(isOfBacklog))
+    },
     watchChildren: async (id, children) =>
       (await withRow(id, (row) => watchChildren(state, row, children))) === true,
     measureChildren(children) {

@@ -47,6 +47,11 @@ export interface WorkflowStore<TTransaction = unknown> {
   /** Whether an open transaction may be sending a signal to a row. */
   hasSender(id: string): Promise<boolean>
   /**
+   * Whether a row other than these is due or running, and was stored at least `ageMs` ago. One with steps must also have been
+   * due for that long. A store may examine only the front of each group.
+   */
+  hasBacklog(ageMs: number, exceptIds: readonly string[]): Promise<boolean>
+  /**
    * Makes the ends of these rows wake a parent. Saving a new step does that for its children, but a move or redrive undoes it.
    * Returns false if one of them is not waiting or running. For a workflow, one that an operator has set aside counts as waiting.
    */

@@ -2,14 +2,21 @@ import { TransactionEndedError } from '@litebus/core'
 import type { NewSignal, SignalOutcome, WorkflowStore } from '@litebus/core/adapter'
 import { textArray } from '../database/array-literal.ts'
 import { evaluate, HeldTransactionEnded, holdTransaction } from '../database/callers-transaction.ts'
+import { withPlannerSettings } from '../database/planner-settings.ts'
+import { eachPriority } from '../database/priority.ts'
 import type { PostgresTransaction } from '../database/postgres-client.ts'
 import { micros } from '../schema/current/function-parts.ts'
+import { groupsInLine, lineOrder, place } from '../schema/current/line.ts'
 import { unreceivedSignals } from '../schema/current/wake-ups.ts'
 import type { JobParts } from './job-store.ts'
 
 /** Builds the signals and wake-ups of an inbox. */
 export function createWorkflowStore(parts: JobParts): WorkflowStore<PostgresTransaction> {
   const { database, axis, installation, ready, wake } = parts
+  const readInOrder = withPlannerSettings(database, 'read the backlog', {
+    enable_seqscan: 'off',
+    enable_sort: 'off',
+  })
   return {
     signal: async (signal, transaction) => (await sendSignal(parts, signal, transaction)) as SignalOutcome,
     async readSignals(id, { names, limit }) {
@@ -36,6 +43,8 @@ export function createWorkflowStore(parts: JobParts): WorkflowStore<PostgresTran
       )
       return unlocked.length === 0
     },
+    hasBacklog: async (ageMs, exceptIds) =>
+      (await readInOrder(backlogSql(axis), [ageMs, exceptIds])).length > 0,
     async watchChildren(id, children) {
       const [[areWatched] = []] = await database.run(
         'watch child jobs',
@@ -72,6 +81,16 @@ export function createWorkflowStore(parts: JobParts): WorkflowStore<PostgresTran
       wake()
     },
   }
+}
+
+function backlogSql(axis: JobParts['axis']): string {
+  const before = `now() - $1::double precision * interval '1 millisecond'`
+  return `with recursive ${groupsInLine(axis)} select null from g, ${eachPriority},
+      lateral (select q.seq, ${place} as place from ${axis.queue} q
+        where q.group_name = g.group_name and q.priority = p_priority and not q.is_asleep and ${place} <= now()
+        order by ${lineOrder} limit 1000) l,
+      lateral (select m.id, m.created_at, m.has_steps from ${axis.message} m where m.seq = l.seq offset 0) m
+    where case when m.has_steps then l.place else m.created_at end <= ${before} and m.id <> all ($2::uuid[]) limit 1`
 }
 
 /** The expression that stores a signal. */

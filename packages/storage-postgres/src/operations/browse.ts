@@ -11,7 +11,7 @@ import { milliseconds } from '../admin/query.ts'
 import type { Row, Run } from '../database/database.ts'
 import { eachPriority } from '../database/priority.ts'
 import { blockingLetters } from '../schema/current/function-parts.ts'
-import { lineOrder, place, tenantOfRow } from '../schema/current/line.ts'
+import { groupsInLine, lineOrder, place, tenantOfRow } from '../schema/current/line.ts'
 import { literal, type AxisNames, type Names } from '../schema/names.ts'
 import { listedOf, summaryColumns } from './messages.ts'
 import { currentStepOf, isBacklog, isHeld, joinsOf, selectionSql, waitMsOf } from '../admin/selection-sql.ts'
@@ -117,12 +117,10 @@ export function createBrowsing(
 /** The oldest rows are examined besides the lines, because a row that has missed its wake-up is in no line. */
 function frontSql(names: AxisNames): string {
   const { queue, dead, message } = names
-  const nextGroup = (condition: string): string =>
-    `(select q.group_name from ${queue} q where not q.is_asleep and ${condition} order by q.group_name limit 1)`
   const parents = `union (select m.seq from (select distinct b.parent_id from ${dead} b where b.parent_id is not null) b
     join ${message} m on m.id = b.parent_id join ${queue} q on q.seq = m.seq limit ${examined})`
   const hasSetAsideChild = `${setAsideChild(names)} is not null`
-  return `with recursive g as (${nextGroup('true')} union all select n.* from g, lateral ${nextGroup('q.group_name > g.group_name')} n),
+  return `with recursive ${groupsInLine(names)},
     s as (
       select l.seq from g, ${eachPriority}, lateral (select q.seq from ${queue} q
         where q.group_name = g.group_name and q.priority = p_priority and not q.is_asleep and ${place} <= now() and not ${isHeld} order by ${lineOrder} limit ${examined}) l

@@ -110,7 +110,7 @@ async function sendChildren<TTransaction>(
 
 /** Waits until these rows may have ended. At the deadline, it cancels them. */
 async function awaitChange<TTransaction>(
-  { id, rules, workflows, jobs, clock, reach }: Parts<TTransaction>,
+  { id, rules, workflows, jobs, clock, holdsTimeout, reach }: Parts<TTransaction>,
   { name, dueAt: deadline = Infinity }: StepRecord,
   unfinished: readonly string[],
   waitFor: WaitFor,
@@ -124,7 +124,9 @@ async function awaitChange<TTransaction>(
     const [last] = (await reach(jobs.read(unfinished.slice(-1)))).values()
     if (last === undefined || !rules.waitsFor(last)) return
   }
-  if (dueAt === deadline) await reach(workflows?.cancelChildren(id, name))
+  if (dueAt !== deadline) return
+  if (await reach(holdsTimeout(id, deadline))) await waitFor({ dueAt: clock.now() + checkMs.missed })
+  else await reach(workflows?.cancelChildren(id, name))
 }
 
 /** Updates the ends of the children without a result, since a failed one may have been redriven. Returns the unfinished rows. */

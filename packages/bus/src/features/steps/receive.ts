@@ -9,7 +9,7 @@ import type { NewStep } from './step-log.ts'
 import type { WorkflowParts } from './workflow-rules.ts'
 import type { Received } from './workflow-types.ts'
 
-/** A timeout is put off by this time while a sender has not committed. */
+/** A timeout is put off by this time while a sender has not committed, or may be in the backlog of an outage. */
 const senderWaitMs = 1000
 
 /** The contracts of a wait, each with the key under which it was given. */
@@ -59,7 +59,7 @@ function choicesOf(step: string, given: unknown): Choices {
 
 /** Ends the step with the oldest signal that no other has received, or else at its timeout. */
 async function awaitSignal<TTransaction>(
-  { id, log, clock, cipher, workflows, reach }: WorkflowParts<TTransaction>,
+  { id, log, clock, cipher, workflows, holdsTimeout, reach }: WorkflowParts<TTransaction>,
   step: NewStep & { readonly signals: readonly string[]; readonly dueAt: number },
   waitFor: WaitFor,
 ): Promise<StepRecord> {
@@ -71,7 +71,8 @@ async function awaitSignal<TTransaction>(
     await log.save(step)
   for (let { dueAt } = step; signal === undefined;) {
     const isDue = await waitFor({ dueAt, polls: true })
-    const isOver = isDue && !(await reach(workflows.hasSender(id)))
+    const isOver =
+      isDue && !(await reach(holdsTimeout(id, step.dueAt))) && !(await reach(workflows.hasSender(id)))
     signal = await read()
     if (isOver && signal === undefined) return log.save({ ...step, endedAt: clock.now() })
     if (isDue) dueAt = clock.now() + senderWaitMs

@@ -36,6 +36,8 @@ export interface RunParts<TTransaction> {
   readonly host: StepHost | undefined
   /** Awaits a call of the store. If that fails, the message waits without using an attempt. */
   readonly reach: <T>(call: T) => Promise<Awaited<T>>
+  /** Whether a timeout that is due has to wait for the work that an outage has delayed. */
+  readonly holdsTimeout: (id: string, dueAt: number) => Promise<boolean>
   /** The decrypted steps of another row. */
   readonly stepsOf: (id: string) => Promise<readonly StepRecord[]>
   /** Postpones the message for an instance that knows a later version of a contract. */

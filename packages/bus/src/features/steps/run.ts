@@ -8,6 +8,9 @@ import { causesOf } from './step-error.ts'
 /** A wake-up does not reach a message that has a lease, so a run that continues looks for signals and children itself. */
 const pollMs = { min: 250, perWait: 25 }
 
+/** The longest head start that a branch keeps over another, if both have become due during an outage. */
+const maxHeadStartMs = 60_000
+
 /** A step has finished or failed, with its place among the others. */
 export type StepOutcome<T> = { readonly position: number } & (
   { readonly value: T } | { readonly error: Error }
@@ -43,6 +46,8 @@ interface Waiting extends Wait {
   readonly call: Call
   readonly promise: StepPromise<unknown>
   readonly since: number
+  /** Replaces `dueAt` while a step runs. */
+  laterDueAt?: number
   readonly resolve: (isDue: boolean) => void
 }
 
@@ -109,6 +114,8 @@ export class Run {
   lastDelivered: string | undefined
   /** The steps for which it was suspended. */
   waitingSteps: readonly string[] = []
+  /** A call that another branch has made or postponed, and that will not run because the handler has ended. */
+  droppedStep: string | undefined
   /** The step whose error has ended it. */
   failedStep: string | undefined
 
@@ -226,7 +233,10 @@ export class Run {
     if (this.#end === undefined || (this.#lingers && (call.isWork || call.isReplay))) {
       this.#enter(call)
       work(waitFor).then(finish, interrupt)
-    } else this.#plan()
+    } else {
+      if (this.#lingers) this.droppedStep ??= call.name
+      this.#plan()
+    }
     return promise
   }
 
@@ -300,13 +310,17 @@ export class Run {
       patience !== undefined && this.#calls <= patience.calls && !this.#end && !this.isInterrupted
     const patientMs = isPatient ? this.#calledAt + patience.forMs - now : 0
     const staysAlive = this.#running.size > 0 || patientMs > 0
-    const isDue = first !== undefined && first.dueAt <= (isConcurrent ? now : first.since)
-    if (isDue && !this.isInterrupted && (staysAlive || first.yields !== true)) this.#resume(first, true)
-    else if (staysAlive) this.#watch(isConcurrent && !this.isInterrupted ? waits : [], patientMs)
+    const isDue = first !== undefined && this.#dueAtOf(first) <= (isConcurrent ? now : first.since)
+    if (isDue && !this.isInterrupted && (staysAlive || first.yields !== true)) {
+      if (isConcurrent) keepHeadStart(first, waits, now)
+      this.#resume(first, true)
+    } else if (staysAlive) this.#watch(isConcurrent && !this.isInterrupted ? waits : [], patientMs)
     else if (this.#end !== undefined || waits.some(({ promise }) => promise.isAwaited)) {
       this.#isSuspended ||= this.#end === undefined
       if (first !== undefined) this.#end = RunEnd.postponed(first.dueAt - now)
       if (first !== undefined) this.waitingSteps = waits.map(({ call }) => call.name)
+      if (this.#lingers && first === undefined)
+        this.droppedStep ??= [...this.#waiting].find(({ call }) => call.isWork)?.call.name
       this.#waiting.clear()
       this.#lingers = false
       if (this.#end !== undefined) this.#idle.resolve(this.#end)
@@ -322,12 +336,16 @@ export class Run {
       Math.min(...polling.map(({ since }) => since)) + pollMs.min + polling.length * pollMs.perWait
     const delayMs = Math.min(
       pollAt - now,
-      (waits[0]?.dueAt ?? Infinity) - now,
+      (waits[0] ? this.#dueAtOf(waits[0]) : Infinity) - now,
       patientMs > 0 ? patientMs : Infinity,
     )
     if (pollAt <= now) for (const wait of polling) this.#resume(wait, false)
     // It is short, so that a step which hangs through a stop leaves no timer behind.
     else if (delayMs < Infinity) this.#timer = clock.schedule(Math.min(delayMs, 1000), this.#plan.bind(this))
+  }
+
+  #dueAtOf({ dueAt, laterDueAt = dueAt }: Waiting): number {
+    return this.#running.size > 0 ? laterDueAt : dueAt
   }
 
   #resume(wait: Waiting, isDue: boolean): void {
@@ -336,4 +354,10 @@ export class Run {
     wait.resolve(isDue)
     this.#plan()
   }
+}
+
+/** Overdue waits continue at their original intervals. Otherwise a deadline would win its race against any step that the first one starts. */
+function keepHeadStart({ dueAt, happenedAt = dueAt }: Wait, waits: readonly Waiting[], now: number): void {
+  for (const wait of waits)
+    if (wait.dueAt <= now) wait.laterDueAt ??= now + Math.min(wait.dueAt - happenedAt, maxHeadStartMs)
 }

@@ -28,7 +28,7 @@ import { receiveMethod } from './receive.ts'
 import { closeSends, limitSends } from './repeated-steps.ts'
 import { resumableRules } from './resumable-rules.ts'
 import { RunEnd } from './run-end.ts'
-import type { ChildJobs, RunParts, StepRules } from './run-parts.ts'
+import type { RunParts, StepRules } from './run-parts.ts'
 import { Run } from './run.ts'
 import { StepLog } from './step-log.ts'
 import { inStep, stepContextOf, stepSends } from './step-scope.ts'
@@ -50,7 +50,7 @@ export interface Steps<TTransaction> extends Feature<TTransaction> {
 /** `methodsOf` creates the send methods of a context. */
 export function createSteps<TTransaction>(
   plan: BusPlan<TTransaction>,
-  jobs: ChildJobs,
+  { jobs, holdsTimeout }: Pick<RunParts<TTransaction>, 'jobs' | 'holdsTimeout'>,
   methodsOf: (from: HandlerContext<TTransaction>) => MessageSender<TTransaction>,
 ): Steps<TTransaction> {
   const { storage, options, transactions } = plan
@@ -103,7 +103,7 @@ export function createSteps<TTransaction>(
       loaded.records,
     )
     const parts: RunParts<TTransaction> = {
-      ...{ id: lease.id, context, run, log, clock, jobs, cipher, host, ...obstacles },
+      ...{ id: lease.id, context, run, log, clock, jobs, holdsTimeout, cipher, host, ...obstacles },
       workflows: store.workflows,
       stepsOf: (id) => readSteps(store, id),
       maxValueBytes: limits.each,

@@ -137,6 +137,12 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
             : 'a later step may have compensated it, so only a rerun from that step repeats it'
         const reason = `the step "${step.name}" has failed at attempt ${String(step.attempts ?? 1)}; ${redrive}: ${String(error)}`
         return reject({ code: step.failureCode ?? 'STEP_FAILED', reason })
+      } finally {
+        if (run.droppedStep !== undefined)
+          parts.warn(
+            'a workflow has ended while another branch had a step left, which will not run: if it must, await that branch, as with Promise.allSettled',
+            { messageId: id, step: run.droppedStep },
+          )
       }
     },
   }

@@ -29,11 +29,21 @@ export interface Receiving {
   readonly withholds?: (() => Promise<boolean>) | undefined
 }
 
-interface CatchUpParts extends Receiving {
-  readonly transport: Transport
+/** Dependencies of a {@link CatchUp}. */
+export interface CatchUpParts extends Receiving {
+  readonly transport: Transport | undefined
+  /** With it, the wait also lasts while the inbox has work that is older than `ageMs`. */
+  readonly hasBacklog?: (ageMs: number) => Promise<boolean>
   readonly pollMs: number
   readonly clock: Clock
   readonly logger: Logger
+}
+
+interface Outage {
+  readonly storeTime: number
+  readonly at: number
+  /** By when the messages that it has delayed were in the inbox. */
+  storedAt?: number
 }
 
 interface SourceCheck {
@@ -60,12 +70,13 @@ export function createCatchUp({
   ingresses,
   withholds,
   transport,
+  hasBacklog,
   pollMs,
   clock,
   logger,
 }: CatchUpParts): CatchUp {
   /** The last sign of an outage, by the store's clock and by the monotonic one. All other times are monotonic. */
-  let outage: { readonly storeTime: number; readonly at: number } | undefined
+  let outage: Outage | undefined
   let last: { readonly at: number; readonly checks: readonly SourceCheck[] } | undefined
   let observedAt = Number.NEGATIVE_INFINITY
   let failedAt = Number.NEGATIVE_INFINITY
@@ -90,8 +101,8 @@ export function createCatchUp({
     isOverdue: boolean,
   ): Promise<SourceCheck> => {
     const ask = async (): Promise<Pick<SourceCheck, 'ready' | 'backlog'>> => {
-      const ready = (await transport.depthOf?.(source))?.ready
-      const depth = ready ?? (isOverdue ? await transport.estimateDepth?.(source) : 0)
+      const ready = (await transport?.depthOf?.(source))?.ready
+      const depth = ready ?? (isOverdue ? await transport?.estimateDepth?.(source) : 0)
       return { ready, backlog: depth ?? 0 }
     }
     const answer = await withTimeoutOr(
@@ -113,6 +124,14 @@ export function createCatchUp({
     // A timer that became due after the outage waits only for a backlog that is certain.
     if (!isOverdue && before === undefined) return checks.every(({ ready = 0 }) => ready === 0)
     return checks.every((current, index) => isDrained(before?.checks[index], current))
+  }
+  const isOver = async (known: Outage, isOverdue: boolean): Promise<boolean> => {
+    if (known.storedAt === undefined) {
+      const hasWaited = isOverdue || last !== undefined
+      if (ingresses.size > 0 && !(await isCaughtUp(isOverdue))) return false
+      known.storedAt = hasWaited ? clock.monotonic() : known.at
+    }
+    return (await hasBacklog?.(clock.monotonic() - known.storedAt)) !== true
   }
   return {
     storeFailed() {
@@ -143,7 +162,7 @@ export function createCatchUp({
         return isOverLimit(outage.at) && end()
       }
       heldSince ??= at
-      if (!isOverLimit(heldSince)) return (await isCaughtUp(dueAt <= outage.storeTime)) ? end() : true
+      if (!isOverLimit(heldSince)) return (await isOver(outage, dueAt <= outage.storeTime)) ? end() : true
       if (!hasWarned)
         logger.warn(
           'timers no longer wait for the messages on the broker: a timeout may overtake its reply',

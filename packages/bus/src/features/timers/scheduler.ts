@@ -20,6 +20,7 @@ import type { Task } from '../../lifecycle/tasks.ts'
 import type { BusPlan } from '../../plan.ts'
 import type { Subscriptions } from '../../subscriptions/subscriptions.ts'
 import { catchUpCheckMs, catchUpLimitMs, createCatchUp, type Receiving } from './catch-up.ts'
+import { createHeldTimeouts, type HeldTimeouts } from './held-timeouts.ts'
 import { readSchedules } from './schedules.ts'
 import { createTickOf } from './series.ts'
 import { createTicker } from './ticker.ts'
@@ -36,6 +37,7 @@ export interface Scheduler {
   pass(offsetMs?: number): Promise<number>
   /** Runs passes until nothing is due, or until a monotonic time. With `isRepeated`, held timers can wait for the next drain. */
   drain(deadline: number, isRepeated: boolean): Promise<void>
+  readonly timeouts: Pick<HeldTimeouts, 'holds'> | undefined
   /** They wait for `start`. */
   readonly tasks: readonly Task[]
   start(): Promise<void>
@@ -74,10 +76,9 @@ export function createScheduler<TTransaction>(
   const tickers = schedules.map((schedule) =>
     createTicker(schedule, plan, { timers, subscriptions, rowsOf, logger }),
   )
-  const catchUp =
-    transport === undefined || ingresses.size === 0
-      ? undefined
-      : createCatchUp({ ingresses, withholds, transport, pollMs, clock, logger })
+  const receiving = { ingresses, withholds, transport, pollMs, clock, logger }
+  const timeouts = inbox.steps?.workflows && createHeldTimeouts(inbox.steps.workflows, receiving)
+  const catchUp = transport === undefined || ingresses.size === 0 ? undefined : createCatchUp(receiving)
   const onDeadLetter = ({ id: messageId, contractName }: NewMessage, error: unknown): void => {
     const count = throttle(`timer ${contractName}`)
     if (count > 0)
@@ -127,7 +128,7 @@ export function createScheduler<TTransaction>(
     return pollMs
   }
   const timersFailed = (error: unknown): Promise<number> => {
-    if (isLiteBusError(error, 'STORE_UNAVAILABLE')) catchUp?.storeFailed()
+    if (isLiteBusError(error, 'STORE_UNAVAILABLE')) for (const one of [catchUp, timeouts]) one?.storeFailed()
     return report(error)
   }
   const mergedState = async (): Promise<TimerState & { readonly hasMore?: boolean }> => {
@@ -149,6 +150,8 @@ export function createScheduler<TTransaction>(
       if (isHeld ? storage.supports.timerJobs : waitMs <= 0)
         waitMs = await fire(now, offsetMs, isHeld).catch(timersFailed)
       if (hasMore === true) waitMs = 0
+      const holdsTimeouts = (await timeouts?.pass(maxLateMs)) === true
+      if (holdsTimeouts) waitMs = Math.min(waitMs, catchUpCheckMs)
       const time = now + offsetMs
       for (const ticker of tickers) {
         const tickInMs = await ticker.tick(rows, time).then(
@@ -157,7 +160,7 @@ export function createScheduler<TTransaction>(
         )
         waitMs = Math.max(0, Math.min(waitMs, tickInMs))
       }
-      return { waitMs, isHeld }
+      return { waitMs, isHeld: isHeld || holdsTimeouts }
     })
   const inOrder = createKeyedQueue()
   /** Beside a background pass, that of a drain would find the timers locked. */
@@ -182,6 +185,7 @@ export function createScheduler<TTransaction>(
   const digests = schedules.map(scheduleDigest)
   return {
     pass,
+    timeouts,
     tasks: [
       { ...atStart, name: 'firing timers', everyMs: pollMs, skipsDrain: true, run },
       { ...atStart, name: 'pruning timers', everyMs: pruneEveryMs, run: prune },

@@ -18,6 +18,13 @@ export const isInLine = 'q.group_name = p_group and q.priority = p_priority and 
 /** The same for the index by tenant. The expression keeps the planner from using one index in place of the other. */
 const isInTenantLine = `q.group_name || '' = p_group and q.priority = p_priority and not q.is_asleep`
 
+/** A recursive query `g` for each `group_name` in the line, with one index probe per group. */
+export function groupsInLine({ queue }: AxisNames): string {
+  const next = (condition: string): string =>
+    `(select q.group_name from ${queue} q where not q.is_asleep and ${condition} order by q.group_name limit 1)`
+  return `g as (${next('true')} union all select n.* from g, lateral ${next('q.group_name > g.group_name')} n)`
+}
+
 /** The tenant of a row `q`. Version 3 takes every row with a `tenant` for one without an ordering key. */
 export const tenantOfRow = 'coalesce(q.tenant, q.line_tenant)'
 
