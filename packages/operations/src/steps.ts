@@ -3,6 +3,7 @@ import { keyIdOf } from '@litebus/core/internal'
 import type { Context } from './options.ts'
 import { inEachStore } from './partitions/each-store.ts'
 import { readChildren, type Children } from './workflows/children.ts'
+import { parseStored } from './workflows/stored-value.ts'
 import type { StepSummary } from './types.ts'
 
 const maxSignals = 20
@@ -111,7 +112,7 @@ async function errorOf(
   if (hideErrorTexts === true || kind !== 'step' || endedAt !== undefined || !value) return undefined
   const text = await cipher.decryptText('step', value, 'brief').catch(() => undefined)
   if (text === undefined) return `[encrypted with key ${String(keyIdOf(value))}]`
-  const stored = JSON.parse(text) as { fields: Partial<Error> }[] | { lastError: Partial<Error> }
+  const stored = parseStored(text) as { fields: Partial<Error> }[] | { lastError?: Partial<Error> }
   const { name, message } = (Array.isArray(stored) ? stored.at(-1)?.fields : stored.lastError) ?? {}
   return [name, message].filter(Boolean).join(': ')
 }

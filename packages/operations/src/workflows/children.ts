@@ -2,6 +2,7 @@
 import type { JobRecord, MessageSummary, StepRecord } from '@litebus/core/adapter'
 import { keepsWorkflowWaiting, readJobs, type ChildEnds } from '@litebus/core/internal'
 import type { Context } from '../options.ts'
+import { parseStored } from './stored-value.ts'
 
 const maxListed = { perStep: 10, inAll: 200 }
 
@@ -59,7 +60,7 @@ async function childrenOf(
   { children = [], value = '{}' }: StepRecord,
   rows: ReadonlyMap<string, JobRecord | undefined> | undefined,
 ): Promise<Child[]> {
-  const { ends } = JSON.parse(
+  const { ends } = parseStored(
     await cipher.decryptText('step', value, 'brief').catch(() => '{}'),
   ) as Partial<ChildEnds>
   return children.map((id, index) => {

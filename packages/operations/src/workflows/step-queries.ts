@@ -7,6 +7,7 @@ import { readOptions, type Context, type OperationsOptions } from '../options.ts
 import { covering } from '../partitions/coverage.ts'
 import { countMessages } from '../selection/select-messages.ts'
 import type { MessageSelection } from '../service-types.ts'
+import { parseStored } from './stored-value.ts'
 
 /** Queries about the steps of workflows. */
 export interface StepQueries {
@@ -68,9 +69,11 @@ function queriesOf(context: Context): StepQueries {
 
 /** Results are not parsed, which would round large numbers. */
 function unwrap({ signals, children }: StepRecord, text: string): string {
-  if (signals) return Buffer.from((JSON.parse(text) as { body: string }).body, 'base64').toString()
-  if (children === undefined) return text
-  const outcomes = (JSON.parse(text) as ChildEnds).ends.map((end, index) => {
+  if ((signals ?? children) === undefined) return text
+  const { body, ends } = parseStored(text) as Partial<ChildEnds & { body: string }>
+  if (body !== undefined) return Buffer.from(body, 'base64').toString()
+  if (children === undefined || ends === undefined) return text
+  const outcomes = ends.map((end, index) => {
     const id = String(children[index])
     return end && 'text' in end
       ? `{"id":"${id}","result":${end.text || 'null'}}`
