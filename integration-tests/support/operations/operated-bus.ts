@@ -31,7 +31,14 @@ export async function operatedBus(
     /** A test bus is not listed. This lists an instance with its handlers, as an earlier release would describe itself. */
     async announce() {
       const handles = given.handlers?.map(({ contract }) => contract.name) ?? []
-      const instance = { id: crypto.randomUUID(), host: 'old', groups: ['default'], sources: [], handles, sends: [] }
+      const instance = {
+        id: crypto.randomUUID(),
+        host: 'old',
+        groups: ['default'],
+        sources: [],
+        handles,
+        sends: [],
+      }
       await bus.storage.instances?.announce(instance, 3_600_000)
     },
     async rerun(request: RerunRequest) {

@@ -92,13 +92,16 @@ test('the runbook for a faulty release repairs both services, holds up no order,
   }
   /** For each shipment: its tax in both services, and its charges. */
   const expectOrders = (...expected: string[]) =>
-    eventually(async () => {
-      const { rows } = await client.query<{
-        line: string
-      }>(`select concat_ws(' ', i.tax, b.tax, c.cents) as line
+    eventually(
+      async () => {
+        const { rows } = await client.query<{
+          line: string
+        }>(`select concat_ws(' ', i.tax, b.tax, c.cents) as line
         from shipment left join invoice i using (id) left join books b using (id) left join charge c using (id) order by id`)
-      expect(rows.map(({ line }) => line)).toEqual(expected)
-    }, { expectation: 'the orders' })
+        expect(rows.map(({ line }) => line)).toEqual(expected)
+      },
+      { expectation: 'the orders' },
+    )
   const lines = commandsOf('docs/operations/faulty-release.md')
   const env = {
     LITEBUS_DATABASE_URL: connection,
@@ -153,7 +156,9 @@ test('the choice of a rerun follows its copies to another group, in all partitio
         defineHandler({
           contract: task,
           group,
-          handle: async (_, { send }) => void (await send(placed, runs.push(group))),
+          handle: async (_, { send }) => {
+            await send(placed, runs.push(group))
+          },
         }),
       ],
     })

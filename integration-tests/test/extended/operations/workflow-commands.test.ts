@@ -26,9 +26,12 @@ test('the CLI shows, counts, signals and pauses workflows in all partitions', as
     return out + err
   }
   const counts = (expected: RegExp) =>
-    eventually(async () => {
-      expect(await print('messages --count-by step')).toMatch(expected)
-    }, { expectation: 'the counts' })
+    eventually(
+      async () => {
+        expect(await print('messages --count-by step')).toMatch(expected)
+      },
+      { expectation: 'the counts' },
+    )
   await bus.send(checkout, null, { tenantId: 'eu:1' })
   const { id } = await bus.send(checkout, null, { tenantId: 'us:1' })
   await counts(/reserve +2/u)

@@ -116,7 +116,10 @@ describe.each(storageKinds)('a rerun with sends in %s', (kind) => {
         await context.cancel(mail, { key: context.rerunId ? 'k' : 'wrong' })
       },
     })
-    await using bus = await operatedBus(kind, { encryption, handlers: [handler, ...recording(seen, 'other')] })
+    await using bus = await operatedBus(kind, {
+      encryption,
+      handlers: [handler, ...recording(seen, 'other')],
+    })
     const { id } = await bus.deliver(task, 1)
     await bus.schedule(mail, 'reminder', { key: 'k', afterMs: hour })
     await bus.rerun(nothing)

@@ -115,6 +115,7 @@ describe.each(storageKinds)('in %s', (kind) => {
   })
 
   it('shows the step whose error has left a resumable handler', async () => {
+    // eslint-disable-next-line @typescript-eslint/no-deprecated -- only such a handler ends with an unstored error
     const handler = defineResumableHandler({
       contract: order,
       maxAttempts: 1,
@@ -134,7 +135,8 @@ describe.each(storageKinds)('in %s', (kind) => {
     await bus.runUntilIdle()
     const request = { id, signal: 'paid', body: '"secret"' }
     const signals = createSignals({ ...bus.options, contracts: [paid] })
-    const { encryption: _, ...withoutKey } = bus.options
+    const withoutKey = { ...bus.options }
+    delete withoutKey.encryption
     await expect(signals.act({ ...request, signal: 'payed' }, by)).rejects.toThrow('found none')
     await expect(signals.act({ ...request, body: '{' }, by)).rejects.toThrow(/paid/u)
     await expect(createSignals(bus.options).act(request, by)).rejects.toThrow('expected the version')
