@@ -48,6 +48,8 @@ export type ChildEnd =
 
 /** The value of a step with children. `null` stands for an unfinished one. */
 export interface ChildEnds {
+  /** The name of their job. */
   readonly contract: string
+  /** In the order of the children. */
   readonly ends: (ChildEnd | null)[]
 }
