@@ -7,7 +7,7 @@ import { sql } from 'drizzle-orm'
 import { drizzle } from 'drizzle-orm/node-postgres'
 import pg from 'pg'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
-import { until } from '../../../support/services/index.ts'
+import { eventually, until } from '../../../support/services/index.ts'
 
 const order = defineContract<number>({ name: 'order', version: 1 })
 const handlers = [defineHandler({ contract: order, handle: () => undefined })]
@@ -44,6 +44,25 @@ await describeWithServices(
       )
       expect(levels).toEqual(range(15).map(() => ({ transaction_isolation: 'serializable' })))
     })
+
+    it('stop listening after the test for notifications', async () => {
+      await using database = await postgres.migratedDatabase('litebus')
+      await using scope = new AsyncDisposableStack()
+      const { url } = scope.use(await startPgbouncer(database.url, { default_pool_size: '1' }))
+      const other = scope.adopt(new pg.Pool({ connectionString: url }), (one) => one.end())
+      const channels = async () => (await other.query('select pg_listening_channels()')).rowCount
+      const bus = scope.use(
+        createBus({ storage: postgresStorage({ connection: url, logger }), handlers, logger }),
+      )
+      await bus.start()
+      await until(async () => (await channels()) === 1)
+      await eventually(
+        async () => {
+          expect(await channels()).toBe(0)
+        },
+        { timeoutMs: 60_000 },
+      )
+    }, 120_000)
 
     it('are waited for at max_client_conn', async () => {
       await using database = await postgres.migratedDatabase('litebus')

@@ -265,6 +265,12 @@ export class Listener {
     const connection = this.#connection
     this.#connection = undefined
     connection?.ended.abort()
+    if (connection?.isPooled === true && !this.#isDirect) {
+      // A pooler in transaction mode keeps the session that was tested, and usually offers it again first.
+      const { channel, clock } = this.#options
+      const unlistened = connection.client.query(`unlisten ${quote(channel)}`)
+      await withTimeoutOr(unlistened, { clock, limitMs: firstRetryMs / 2 }, undefined)
+    }
     const left = this.#state === 'closed' ? connection?.client.leave?.() : undefined
     await (left ?? connection?.client.end())?.catch(() => undefined)
   }
