@@ -36,3 +36,11 @@ export const stepTables: Record<string, [table: string, columns: Record<string, 
     },
   ],
 }
+
+/** The comments on the columns of a message that are about its steps. */
+export const stepColumns: Record<string, string> = {
+  step_name: 'Its current step, as its last run has recorded it',
+  step_activity: 'What that step does: running, retry, sleep, signal, children, failed or failedFinally',
+  step_until: 'When that wait ends at the latest',
+  step_writer: 'The writer of its last step',
+}

@@ -1,7 +1,7 @@
 /* The comments of `schema.sql`. Its test fails if an object has none, or a comment has no object. */
 import { historyTables } from './history.ts'
 import { partitionTables } from './partitions.ts'
-import { stepTables } from './steps.ts'
+import { stepColumns, stepTables } from './steps.ts'
 
 const axis = 'inbox or outbox'
 const group = 'Handler group; empty for the default group'
@@ -44,13 +44,10 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
       priority: 'As in inbox_queue; null means normal',
       original_body: 'The payload before an operator corrected it',
       has_steps: 'Whether it may have rows in inbox_step',
-      step_name: 'Its current step, as its last run has recorded it',
-      step_activity: 'What that step does: running, retry, sleep, signal, children, failed or failedFinally',
-      step_until: 'When that wait ends at the latest',
+      ...stepColumns,
       rerun_of: 'With rerun_sends, the message of which it is a copy',
       rerun_sends: 'For the copy of a rerun, the only contracts that its handler may send',
       rerun_withheld: 'The numbers of its other sends, by handler or step and by contract',
-      step_writer: 'The writer of its last step',
     },
   ],
   inbox_queue: [
