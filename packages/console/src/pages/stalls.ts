@@ -60,7 +60,7 @@ function nextSteps({ cause, message, encryptionKey, handlesOtherVersion }: Stall
     encryptionKey !== undefined &&
       button(selectionUrl('messages', { axis, encryptionKey }), 'Show all that need the key'),
     cause === 'blocked' &&
-      message?.orderingKey !== undefined &&
+      message.orderingKey !== undefined &&
       button(urlOf('blocked-keys'), 'Show blocked keys'),
     cause === 'limited' &&
       button(selectionUrl('messages', { axis, group, state: 'leased' }), 'Show running messages'),
