@@ -476,6 +476,26 @@ CREATE INDEX saga_status ON litebus.saga USING btree (status, id);
 CREATE TRIGGER citus_mark BEFORE INSERT OR DELETE OR UPDATE ON litebus.saga FOR EACH STATEMENT EXECUTE FUNCTION litebus.citus_mark();
 ALTER TABLE litebus.saga DISABLE TRIGGER citus_mark;
 
+-- Jobs that will report to a saga instance.
+CREATE TABLE litebus.saga_job (
+  id uuid NOT NULL,                          -- Current message id of the job
+  sent_id uuid NOT NULL,                     -- Its id when the saga sent it
+  instance_id uuid NOT NULL,                 -- The row in saga
+  ordering_key text NOT NULL,                -- Business key of the instance
+  saga text NOT NULL,                        -- Name of the saga
+  tenant text NOT NULL,                      -- Tenant id; empty without a tenant
+  PRIMARY KEY (id)
+) WITH (autovacuum_vacuum_scale_factor=0.02);
+
+-- The jobs of an instance.
+CREATE INDEX saga_job_instance ON litebus.saga_job USING btree (instance_id);
+
+-- Sets is_awaited on the queue row of a job.
+CREATE TRIGGER saga_await_job AFTER INSERT ON litebus.saga_job FOR EACH ROW EXECUTE FUNCTION litebus.saga_await_job();
+
+-- Appends the report of a job for its saga.
+CREATE CONSTRAINT TRIGGER saga_report_plain AFTER UPDATE ON litebus.saga_job DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION litebus.saga_report();
+
 -- The steps and signals of workflows. The times of steps are by the clock of the bus.
 CREATE TABLE litebus.inbox_step (
   id uuid NOT NULL,                          -- Id of the message
@@ -514,26 +534,6 @@ CREATE TABLE litebus.inbox_wake_up (
   is_forced boolean NOT NULL,                -- Whether the job becomes due whatever its steps are
   PRIMARY KEY (group_name, id, nonce)
 ) WITH (autovacuum_vacuum_scale_factor=0, autovacuum_vacuum_threshold=1000, autovacuum_vacuum_cost_delay=0);
-
--- Jobs that will report to a saga instance.
-CREATE TABLE litebus.saga_job (
-  id uuid NOT NULL,                          -- Current message id of the job
-  sent_id uuid NOT NULL,                     -- Its id when the saga sent it
-  instance_id uuid NOT NULL,                 -- The row in saga
-  ordering_key text NOT NULL,                -- Business key of the instance
-  saga text NOT NULL,                        -- Name of the saga
-  tenant text NOT NULL,                      -- Tenant id; empty without a tenant
-  PRIMARY KEY (id)
-) WITH (autovacuum_vacuum_scale_factor=0.02);
-
--- The jobs of an instance.
-CREATE INDEX saga_job_instance ON litebus.saga_job USING btree (instance_id);
-
--- Sets is_awaited on the queue row of a job.
-CREATE TRIGGER saga_await_job AFTER INSERT ON litebus.saga_job FOR EACH ROW EXECUTE FUNCTION litebus.saga_await_job();
-
--- Appends the report of a job for its saga.
-CREATE CONSTRAINT TRIGGER saga_report_plain AFTER UPDATE ON litebus.saga_job DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION litebus.saga_report();
 
 -- The service that owns this schema.
 CREATE TABLE litebus.service (

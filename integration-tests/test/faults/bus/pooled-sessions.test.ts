@@ -60,7 +60,7 @@ await describeWithServices(
         async () => {
           expect(await channels()).toBe(0)
         },
-        { timeoutMs: 60_000 },
+        { expectation: 'the session to stop listening', timeoutMs: 60_000 },
       )
     }, 120_000)
 

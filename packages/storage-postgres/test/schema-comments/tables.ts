@@ -1,6 +1,7 @@
 /* The comments of `schema.sql`. Its test fails if an object has none, or a comment has no object. */
 import { historyTables } from './history.ts'
 import { partitionTables } from './partitions.ts'
+import { sagaTables } from './sagas.ts'
 import { stepColumns, stepTables } from './steps.ts'
 
 const axis = 'inbox or outbox'
@@ -244,33 +245,8 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
       outcome: 'What the last ticks did',
     },
   ],
-  saga: [
-    'Saga instances. A step changes no indexed column, so it updates its row in place',
-    {
-      id: 'Instance id',
-      ended_at: 'When it was completed or aborted',
-      version: 'Version of the state',
-      key: 'Business key',
-      saga: 'Name of the saga',
-      tenant,
-      status: 'waiting, running, completed or aborted',
-      correlation_id: 'Correlation id of the starting message',
-      progress: 'Timeouts, pending jobs and steps',
-      body: 'The state or, while waiting, the early messages',
-    },
-  ],
+  ...sagaTables(tenant),
   ...stepTables,
-  saga_job: [
-    'Jobs that will report to a saga instance',
-    {
-      id: 'Current message id of the job',
-      sent_id: 'Its id when the saga sent it',
-      instance_id: 'The row in saga',
-      ordering_key: 'Business key of the instance',
-      saga: 'Name of the saga',
-      tenant,
-    },
-  ],
   service: [
     'The service that owns this schema',
     { is_owner: 'Always true, so that there is one row at most', name: 'Service name' },
