@@ -149,7 +149,7 @@ describe.each(storageKinds)('a parent and its children in %s', (kind) => {
       1,
     )
     const { bus, job, children: ids, operations } = service
-    expect(await operations.erase({ ids }, by)).toMatchObject({
+    expect(await operations.erase({ ids, cancelUnfinished: true }, by)).toMatchObject({
       remaining: { copiedResults: 1 },
       warnings: [expect.stringContaining(job.id)],
     })

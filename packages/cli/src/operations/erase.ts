@@ -98,17 +98,14 @@ function tellRest(
     terminal.err('Copies, follow-ups or timers of the selection have content, which needs --follow-ups.')
   if (Object.keys(remaining).length > 0) {
     const isUnfinished =
-      (remaining.unfinishedMessages ??
-        remaining.timers ??
-        remaining.unfinishedSagas ??
-        remaining.copiedResults) !== undefined
+      (remaining.unfinishedMessages ?? remaining.timers ?? remaining.unfinishedSagas) !== undefined
     const rest = {
       ...erasure,
       ...(followUps && { followUps: true }),
       ...(isUnfinished && { cancelUnfinished: true }),
     }
     terminal.err(
-      `Content remains. ${isUnfinished ? 'Erase again when its work has finished, or cancel it' : 'To erase it'}:\n  ${commandFor(rest, options, scope)}`,
+      `Content remains. ${isUnfinished ? 'Erase again when its work has finished, or cancel it' : remaining.copiedResults === undefined ? 'To erase it' : 'Erase again when the parents have finished'}:\n  ${commandFor(rest, options, scope)}`,
     )
   }
 }

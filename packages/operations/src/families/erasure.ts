@@ -60,17 +60,10 @@ export async function erasedFamilies(
       children,
       ended: ended.filter((one) => isOther(one) || !isErasable(one)),
       parents: waiting.map(({ parent }) => parent).filter(isOther),
-      copies: await copiesOf(own, family, new Set([...named, ...erased.flatMap(idsOf)]), {
-        isOtherParent,
-        cancelUnfinished,
-      }),
+      copies: await copiesOf(own, family, new Set([...named, ...erased.flatMap(idsOf)]), isOtherParent),
     }
   })
   const copies = found.flatMap((one) => one.copies)
-  const holders = (areErased: boolean): FamilyMember[] =>
-    copies.flatMap(({ parent, erase }) =>
-      canRun(parent) && (erase !== undefined) === areErased ? parent : [],
-    )
   return {
     children: new Set(found.flatMap(({ children }) => children)),
     copies,
@@ -78,12 +71,12 @@ export async function erasedFamilies(
     warnings: [
       ...endNotes(
         found.flatMap(({ ended }) => ended),
-        [...found.flatMap(({ parents }) => parents), ...holders(true)],
+        found.flatMap(({ parents }) => parents),
       ),
       ...noteOn(
         'Unfinished parents that keep the result of an erased child',
-        holders(false),
-        'Erase again when they have finished. With cancelUnfinished and their encryption keys, they continue without it.',
+        copies.map(({ parent }) => parent).filter(canRun),
+        'Erase again when they have finished, or erase them too with cancelUnfinished.',
       ),
     ],
   }
@@ -93,10 +86,7 @@ async function copiesOf(
   context: Context,
   family: Family,
   erased: ReadonlySet<string>,
-  {
-    isOtherParent,
-    cancelUnfinished,
-  }: { readonly isOtherParent: (parent: FamilyMember) => boolean; readonly cancelUnfinished: boolean },
+  isOtherParent: (parent: FamilyMember) => boolean,
 ): Promise<Copies[]> {
   const copies: Copies[] = []
   for (const parent of (await family.parentsOf([...erased])).filter(isOtherParent)) {
@@ -107,16 +97,13 @@ async function copiesOf(
       const step = (await read()).find((one) => one.name === name)
       if (step?.value === undefined) return true
       const { value } = await without(context, step, erased)
-      return (
-        (value !== undefined || !canRun(parent)) &&
-        family.store.replaceValue(parent.id, name, step.value, value)
-      )
+      return family.store.replaceValue(parent.id, name, step.value, value)
     }
     for (const step of await read()) {
-      const { count, value } = await without(context, step, erased)
-      const isAllowed = !canRun(parent) || (cancelUnfinished && value !== undefined)
+      const { count } = await without(context, step, erased)
+      // Without the result, the next run of the parent could compensate a child that has succeeded.
       if (count > 0)
-        copies.push({ parent, count, erase: isAllowed ? erase.bind(undefined, step.name) : undefined })
+        copies.push({ parent, count, erase: canRun(parent) ? undefined : erase.bind(undefined, step.name) })
     }
   }
   return copies
