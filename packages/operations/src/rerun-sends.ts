@@ -64,18 +64,24 @@ export async function refusalOfSends(context: Context): Promise<string | undefin
 export function describeSends(sends: readonly string[] | undefined, { sent }: FollowUps): string[] {
   const fateOf = (name: string): string =>
     sends === undefined ? '' : sends.includes(name) ? ' Will be sent again.' : ' Will be withheld.'
-  const unseen = sends?.filter((name) => !sent.some((one) => one.name === name)) ?? []
   return [
     ...sent.map(({ name, count }) => `Sent before: ${String(count)} of ${name}.${fateOf(name)}`),
-    ...unseen.map(
-      (name) => `No earlier ${name} of these messages is retained. Check that name, unless the fix adds it.`,
-    ),
+    ...describeUnseen(sends ?? [], sent),
     sends === undefined
       ? 'Warning: no follow-ups were chosen, so a changed charge can be sent twice, and a correction with a sendKey can be dropped. Choose them with sends (--send CONTRACT or --send-nothing).'
       : sends.length === 0
         ? 'Nothing is sent: all messages, timer calls, signals and child jobs are withheld.'
         : `Only ${sends.join(', ')} will be sent, as new messages. All other messages, timer calls, signals and child jobs are withheld.`,
   ]
+}
+
+/** Warns of chosen contracts that may be misspelled. */
+export function describeUnseen(sends: readonly string[], sent: readonly WorkCount[]): string[] {
+  return sends
+    .filter((name) => !sent.some((one) => one.name === name))
+    .map(
+      (name) => `No earlier ${name} of these messages is retained. Check that name, unless the fix adds it.`,
+    )
 }
 
 function sampleOf<T>(all: readonly T[]): T[] {

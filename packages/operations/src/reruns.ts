@@ -51,6 +51,7 @@ const omissions = {
   copy: 'they are the copies of an earlier rerun. Select their originals',
   unhandled: 'they were cancelled or forwarded, or are timers that fired over 7 days ago',
   internal: 'they are steps of sagas, or internal messages',
+  signals: 'they have waited for a signal, which would now time out. Rerun them from a step (--from-step)',
   overtaken: 'their ordering key has a newer message',
 }
 
@@ -161,7 +162,16 @@ async function planOf(context: Context, request: RerunRequest, countedAt: Date):
   const sagas = new Set(
     subscriptions.flatMap((one) => (one.contract.startsWith(sagaPrefix) ? one.group : [])),
   )
-  const counts = { rerun: 0, copy: 0, unhandled: 0, internal: 0, overtaken: 0, expired: 0, unreadable: 0 }
+  const counts = {
+    rerun: 0,
+    copy: 0,
+    unhandled: 0,
+    internal: 0,
+    signals: 0,
+    overtaken: 0,
+    expired: 0,
+    unreadable: 0,
+  }
   const pauses = await context.control.pauses()
   const holding = new Set<(typeof pauses)[number] | undefined>()
   const isRepeatable = ({ group: name, contractName }: MessageSummary): boolean => {
@@ -177,15 +187,19 @@ async function planOf(context: Context, request: RerunRequest, countedAt: Date):
   const found = await collect({ ...context, work, contracts: [] }, 'inbox', selection, isRepeatable)
   const runnable: RerunCandidate[][] = []
   const copyIds: string[] = []
-  for (const batch of found.batches.toReversed())
+  for (const batch of found.batches.toReversed()) {
+    const candidates = await store.examine(batch)
+    const receivers = await withSignals(context, candidates)
     runnable.push(
-      (await store.examine(batch)).filter(({ kind, copyId }) => {
+      candidates.filter(({ id, kind, copyId }) => {
         if (kind === 'rerun' && copyId !== undefined) copyIds.push(copyId)
-        if (kind === 'handled' || (kind === 'rerun' && again)) return true
-        counts[kind] += 1
+        const isWanted = kind === 'handled' || (kind === 'rerun' && again)
+        if (isWanted && !receivers.has(id)) return true
+        counts[isWanted ? 'signals' : kind] += 1
         return false
       }),
     )
+  }
   const selected = new Set(runnable.flat().map(({ id }) => id))
   const isOvertaken: Plan['isOvertaken'] = ({ id, lastOfKey = id }) => !selected.has(lastOfKey)
   counts.overtaken = runnable.flat().filter(isOvertaken).length
@@ -207,6 +221,13 @@ async function planOf(context: Context, request: RerunRequest, countedAt: Date):
     copyIds,
     pauses: pauses.filter((one) => holding.has(one)).map(describePause),
   }
+}
+
+/** The workflows that have a `receive` among their steps. */
+async function withSignals({ store }: Context, candidates: readonly RerunCandidate[]): Promise<Set<string>> {
+  const ids = candidates.filter(({ hasSteps }) => hasSteps).map(({ id }) => id)
+  const workflows = ids.length === 0 ? [] : await store.families?.read(ids)
+  return new Set(workflows?.filter(({ steps }) => steps.some(({ signals }) => signals)).map(({ id }) => id))
 }
 
 function sumOf(plans: readonly Plan[], name: keyof Plan['counts']): number {

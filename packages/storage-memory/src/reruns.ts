@@ -86,6 +86,7 @@ export function createMemoryReruns({
       const rows = rowsOf(ids).filter(
         (row) => kindOf(row) === 'handled' || (rerun.again && kindOf(row) === 'rerun'),
       )
+      const successes = new Map(rows.map((row) => [row, lastSuccessOf(state.byId.get(row.movedTo ?? ''))]))
       const copies = rows.map((row) => {
         const copy = rerunCopy({ ...row.message, rerunPosition: row.sequence }, rerun)
         Object.assign(row, { wasRerun: true, movedTo: copy.id, result: rerun.sends && row.result })
@@ -98,7 +99,11 @@ export function createMemoryReruns({
         copyCorrections(state, row)
         const copy = state.byId.get(row.movedTo ?? '')
         if (copy && rerun.sends)
-          copy.rerunTerms = { originalId: row.message.id, sends: [...rerun.sends], withheld: {} }
+          copy.rerunTerms = {
+            originalId: successes.get(row) ?? row.message.id,
+            sends: [...rerun.sends],
+            withheld: {},
+          }
       }
       signal.raise()
       const messageIds = rows.map(({ message }) => message.id)
@@ -107,6 +112,10 @@ export function createMemoryReruns({
       return Promise.resolve(rows.length)
     },
   }
+}
+
+function lastSuccessOf(copy: Row | undefined): string | undefined {
+  return copy?.place === 'done' && copy.isCancelled !== true ? copy.message.id : copy?.rerunTerms?.originalId
 }
 
 /** Creates the terms of the copies in an inbox. */

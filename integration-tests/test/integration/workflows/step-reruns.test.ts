@@ -27,6 +27,11 @@ describe.each(storageKinds)('a rerun from a step in %s', (kind) => {
     return Object.assign(service, {
       job,
       operator,
+      rerunWhole: async () => {
+        const result = await operator.reruns.act({ ids: [job.id], sends: [], again: true }, by)
+        await service.bus.runUntilIdle()
+        return result
+      },
       rerun: async (fromStep: string, more: Partial<StepRerunRequest> = {}) => {
         const result = await operator.stepReruns.act({ ids: [job.id], fromStep, ...more }, by)
         await service.bus.runUntilIdle()
@@ -54,6 +59,60 @@ describe.each(storageKinds)('a rerun from a step in %s', (kind) => {
       expect((await rerun('tax')).count).toBe(0)
       await rerun('offer', { again: true, sends: ['note'], asNew: true })
       expect([ran.length, notes, stepIds.size]).toEqual([4, ['offer', 'offer'], 2])
+    },
+  )
+
+  it('is not undone by a later rerun that withholds the child', async () => {
+    const invoices: unknown[] = []
+    let amount = 999
+    await using service = await start(async ({ run, step }) => {
+      const quote = await run('quote', child, amount)
+      await step('invoice', () => invoices.push('result' in quote && quote.result))
+    })
+    amount = 50
+    const { notes } = await service.rerun('quote', { sends: [child.name, 'misspelled'] })
+    expect(notes.filter((one) => one.includes('Check that name'))).toEqual([
+      expect.stringContaining('misspelled'),
+    ])
+    await service.rerunWhole()
+    expect(invoices).toEqual([1998, 100, 100])
+  })
+
+  it('cancels no paid order, with a kept deadline or in a whole rerun', async () => {
+    const ends: string[] = []
+    await using service = await start(async ({ step, sleep, receive }) => {
+      await step('tax', () => 1)
+      const paid = receive('pay', approved, { timeoutMs: 9 * hour }).then(() => 'paid')
+      const end = await Promise.race([paid, sleep('deadline', hour).then(() => 'cancelled')])
+      await step('end', () => ends.push(end))
+      await sleep('returns', 3 * hour)
+    })
+    await sendSignal(service.bus, approved, '', { job: parent, id: service.job.id })
+    await service.bus.advance(2 * hour)
+    expect((await service.rerun('tax', { keepSteps: ['deadline'] })).notes.join()).toContain('Keep both')
+    await service.rerun('tax', { keepSteps: ['deadline', 'pay', 'returns'] })
+    await service.bus.advance(2 * hour)
+    expect((await service.rerunWhole()).notes.join()).toContain('--from-step')
+    await service.bus.advance(2 * hour)
+    expect(new Set(ends)).toEqual(new Set(['paid']))
+  })
+
+  it.each([{ keepSteps: ['window'] }, { newSignals: true }])(
+    'needs %j for a signal that came too late',
+    async (choice) => {
+      const ends: string[] = []
+      await using service = await start(async ({ step, sleep, receive }) => {
+        await step('tax', () => 1)
+        const { state } = await receive('window', approved, { timeoutMs: hour })
+        await step('end', () => ends.push(state))
+        await sleep('review', 9 * hour)
+      })
+      await service.bus.advance(2 * hour)
+      await sendSignal(service.bus, approved, '', { job: parent, id: service.job.id })
+      expect((await service.rerun('tax')).count).toBe(0)
+      await service.rerun('tax', choice)
+      await service.bus.advance(2 * hour)
+      expect(ends).toEqual(['timedOut', 'timedOut'])
     },
   )
 

@@ -33,7 +33,7 @@ export interface Rerun {
 
 /** What applies to the copy of a rerun with `sends`. It follows a copy that is forwarded. */
 export interface RerunTerms {
-  /** The row that was copied. */
+  /** The row that was copied, or its latest copy that has succeeded. */
   readonly originalId: string
   /** The only contracts that its handler may send. */
   readonly sends: readonly string[]

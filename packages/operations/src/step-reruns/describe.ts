@@ -2,6 +2,7 @@ import type { WorkCount } from '@litebus/core/adapter'
 import { isDead, isQueued } from '../families/family.ts'
 import { noteOn, noteOnSteps, tally } from '../families/notes.ts'
 import { mergeBy } from '../partitions/merge.ts'
+import { describeUnseen } from '../rerun-sends.ts'
 import { omissions, type StorePlan } from './select.ts'
 import type { PlannedStep, StepRerunPlan, StepRerunRequest } from './types.ts'
 
@@ -30,6 +31,7 @@ export function describe(
     `Workflows: ${tally(sources.map((one) => (isQueued(one) ? 'waiting' : isDead(one) ? 'dead letters' : 'finished')))}. Earlier steps stay, and no effect is undone.`,
     `Sent so far, by all steps: ${sent.map(({ name, count }) => `${name} (${String(count)})`).join(', ') || 'nothing that is retained'}.`,
     `Repeated steps send ${sends.length === 0 ? 'nothing, unless you name contracts (--send)' : `only ${sends.join(', ')}, as new messages`}. In an unfinished workflow, a step that has never finished sends as usual.`,
+    ...describeUnseen(sends, sent),
   ]
   return {
     steps: mergeBy(

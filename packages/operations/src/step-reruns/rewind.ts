@@ -22,6 +22,10 @@ export interface PlannedRewind {
   readonly returning: readonly FamilyMember[]
   /** Whether a step that stays has lost the result of a child, so that the function could take another branch. */
   readonly lacksResults: boolean
+  /** Whether a wait that stays could now end before a repeated step that it has outlasted. */
+  readonly keepsDeadline: boolean
+  /** The signals of the later waits that have timed out, and start again. */
+  readonly missedSignals: readonly string[]
 }
 
 /** Plans the rerun of one workflow. */
@@ -83,6 +87,19 @@ export async function planRewind(
     ),
     returning: await family.descendants([source], returnsWithParent),
     lacksResults: source.steps.some((step) => !removed.has(step) && lacksResults(step)),
+    keepsDeadline: [...fates].some(
+      ([wait, fate]) =>
+        fate === 'stays' &&
+        [...removed].some(
+          (step) =>
+            (step.endedAt ?? Infinity) >= wait.startedAt &&
+            hasOutlasted(wait, step) &&
+            !laterSteps(source.steps, step).includes(wait),
+        ),
+    ),
+    missedSignals: [...removed]
+      .filter((step) => step !== first && step.endedAt !== undefined && step.received === undefined)
+      .flatMap(({ signals = [] }) => signals),
   }
 }
 
@@ -113,13 +130,15 @@ export function reconciled<T extends PlannedRewind>(all: readonly T[]): T[] {
 /** A sleep that has outlasted the step starts again too. Otherwise a deadline that has passed since would win their race. */
 function dependentSteps({ source: { steps }, first }: Target): StepOutline[] {
   const later = new Set(laterSteps(steps, first))
-  const hasOutcome = first.endedAt !== undefined || hasFailed(first)
-  const isRival = ({ kind, endedAt, position, received }: StepOutline): boolean =>
-    kind === 'sleep' && received === undefined && (endedAt === undefined || position > first.position)
-  return [
-    first,
-    ...steps.filter((step) => step !== first && (later.has(step) || (hasOutcome && isRival(step)))),
-  ]
+  return [first, ...steps.filter((step) => step !== first && (later.has(step) || hasOutlasted(step, first)))]
+}
+
+/** Whether a sleep or timeout was still to come when another step got its outcome. */
+function hasOutlasted({ kind, endedAt, position, received }: StepOutline, other: StepOutline): boolean {
+  if (kind !== 'sleep' || received !== undefined) return false
+  return (
+    (other.endedAt !== undefined || hasFailed(other)) && (endedAt === undefined || position > other.position)
+  )
 }
 
 /** The steps that earlier reruns have repeated. */

@@ -21,6 +21,9 @@ export const omissions = {
   unhandled: 'they were cancelled or forwarded, or are finished copies of an earlier rerun',
   overtaken: 'their ordering key has a newer message',
   erased: 'an erasure has removed a result of their children',
+  deadline: 'a kept sleep ran beside a repeated step, and could now win their race. Keep both, or neither',
+  lateSignal:
+    'a signal came after its wait had timed out. Keep that step (--keep-step), or discard the signal (--new-signals)',
 } as const
 
 type Omission = keyof typeof omissions
@@ -76,7 +79,7 @@ export async function planIn(
   }
   let steps = 0
   for (const some of portionsOf(ids, workflowsPerRead))
-    if ((steps += await addWorkflows(plan, reruns, some, { request, rerunId })) > maxSteps)
+    if ((steps += await addWorkflows(plan, reruns, some, { context, request, rerunId })) > maxSteps)
       throw new InvalidOperationError(
         `expected at most ${String(maxSteps)} steps in the selected workflows, found more: select a shorter period`,
       )
@@ -88,7 +91,11 @@ async function addWorkflows(
   plan: StorePlan,
   reruns: RerunStore,
   ids: readonly string[],
-  { request, rerunId }: { readonly request: StepRerunRequest; readonly rerunId: string },
+  {
+    context,
+    request,
+    rerunId,
+  }: { readonly context: Context; readonly request: StepRerunRequest; readonly rerunId: string },
 ): Promise<number> {
   const family = new Family(plan.store)
   const members = await family.read(ids)
@@ -100,9 +107,13 @@ async function addWorkflows(
     if (typeof target === 'string') plan.omitted.push(target)
     if (typeof target !== 'object') continue
     const planned = await planRewind(family, target, request, rerunId)
+    const late = await lateSignalsOf(context, planned)
     if (planned.lacksResults) plan.omitted.push('erased')
+    else if (planned.keepsDeadline) plan.omitted.push('deadline')
+    else if (late.length > 0 && request.newSignals !== true) plan.omitted.push('lateSignal')
     else {
-      plan.rewinds.push({ ...planned, isOvertaken: candidate?.lastOfKey !== undefined })
+      const rewind = { ...planned.rewind, usedSignals: [...planned.rewind.usedSignals, ...late] }
+      plan.rewinds.push({ ...planned, rewind, isOvertaken: candidate?.lastOfKey !== undefined })
       added.push(member)
     }
   }
@@ -111,6 +122,16 @@ async function addWorkflows(
     if (!isQueued(parent) || step.endedAt !== undefined || child.state === 'succeeded')
       plan.parents.push(parent)
   return added.reduce((sum, { steps }) => sum + steps.length, 0)
+}
+
+/** The positions of the signals that a repeated wait would get, although they came too late for it. */
+async function lateSignalsOf(
+  { storage }: Context,
+  { rewind, missedSignals: names }: PlannedRewind,
+): Promise<number[]> {
+  if (names.length === 0) return []
+  const signals = await storage.inbox.steps?.workflows?.readSignals(rewind.source.id, { names, limit: 1000 })
+  return signals?.map(({ position }) => position) ?? []
 }
 
 /** Undefined if the step has run outside the selected period. */

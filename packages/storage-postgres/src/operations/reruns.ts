@@ -19,6 +19,9 @@ const uuidIn = (fields: string, name: string): string =>
 export function createReruns(read: Run, write: Write, names: Names): RerunStore {
   const { message, dead, done, queue, sequence } = names.inbox
   const timerId = `${uuidIn(fieldsOf('m'), 'timerId')}::uuid`
+  /** The latest copy of `m` that has succeeded. */
+  const lastSuccess = `select case when e.seq is not null and e.is_cancelled is not true then p.id else p.rerun_of end
+    from ${done} o join ${message} p on p.id = o.moved_to left join ${done} e on e.seq = p.seq where o.seq = m.seq`
   const kind = `case when d.payload_deleted or m.body is null then 'expired' when ${isRerunCopy('m')} then 'copy' when d.rerun_id is not null then 'rerun'
     when d.is_cancelled or d.moved_to is not null or ${timerId} is not null and (${olderThan('m.created_at', '$2')}
       or exists (select from ${names.timerFiring} f where f.id = ${timerId} and f.is_cancelled)) then 'unhandled' else 'handled' end`
@@ -100,7 +103,7 @@ export function createReruns(read: Run, write: Write, names: Names): RerunStore 
             insert into ${message} as m (seq, created_at, id, source_id, metadata, group_name, contract_version, tenant, contract_name,
               ordering_key, trace, body, correlation_id, causation_id, priority, rerun_of, rerun_sends)
             select c.seq, clock_timestamp(), c.id, c.source, c.metadata, ${groupOf('m')}, m.contract_version, m.tenant, m.contract_name,
-              m.ordering_key, m.trace, m.body, m.correlation_id, m.causation_id, m.priority, m.id, $4::text::text[]
+              m.ordering_key, m.trace, m.body, m.correlation_id, m.causation_id, m.priority, coalesce((${lastSuccess}), m.id), $4::text::text[]
             from c join ${message} m on m.seq = c.original order by c.seq
             returning m.seq, ${laneIdSql('m.group_name')} as lane, m.group_name, m.tenant, m.priority, m.contract_name as contract)
           insert into ${queue} (seq, lane, ${copiedColumns}) select q.seq, q.lane, ${copiedValues('q.', 'q.lane')} from q order by q.seq`,

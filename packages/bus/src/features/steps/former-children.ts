@@ -1,4 +1,4 @@
-/* A rerun that withholds a child job gives the workflow the outcome of the first run. An invented one could cause a compensation. */
+/* A rerun that withholds a child job gives the workflow the outcome of its last successful run. An invented one could cause a compensation. */
 import { rerunScopeOf } from '../../send/rerun-scope.ts'
 import { RunEnd } from './run-end.ts'
 import type { RunParts } from './run-parts.ts'
@@ -25,7 +25,7 @@ export function formerChildren<TTransaction>(
     if (ends.some((end) => end == null))
       throw RunEnd.rejected(
         'RERUN_CHILD_WITHHELD',
-        `expected an outcome of the first run for each child of the step "${step.name}", found a child that is new, changed, unfinished or expired; skip this copy, and to run those children, rerun the original with ${contract} in sends`,
+        `expected a former outcome for each child of the step "${step.name}", found a child that is new, changed, unfinished or expired; skip this copy, and to run those children, rerun the original with ${contract} in sends`,
       )
     return { ...step, children, endedAt: clock.now(), value: JSON.stringify({ contract, ends }) }
   })

@@ -165,7 +165,7 @@ export function createCatchUp({
       if (!isOverLimit(heldSince)) return (await isOver(outage, dueAt <= outage.storeTime)) ? end() : true
       if (!hasWarned)
         logger.warn(
-          'timers no longer wait for the messages on the broker: a timeout may overtake its reply',
+          `${hasBacklog ? 'workflows no longer wait for the messages on the broker and in the inbox' : 'timers no longer wait for the messages on the broker'}: a timeout may overtake its reply`,
           { limitMs: catchUpLimitMs },
         )
       hasWarned = true
