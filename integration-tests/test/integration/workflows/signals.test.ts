@@ -163,7 +163,7 @@ describe.each(storageKinds)('a signal in %s', (kind) => {
     expect(await sendSignal(bus, note, 'x', { job, id: timer.id })).toBe('sent')
   })
 
-  it('is encrypted, is not passed to a rerun, and is deleted with the payload', async () => {
+  it('is encrypted, keeps its job out of a whole rerun, and is deleted with the payload', async () => {
     const encryption = {
       currentKey: 'k1',
       identityKey: 'k1',
@@ -180,7 +180,7 @@ describe.each(storageKinds)('a signal in %s', (kind) => {
       got('secret'),
       [{ value: expect.not.stringContaining('"body"') }],
     ])
-    await createReruns({
+    const { count } = await createReruns({
       principal: 'on-call',
       credentials: { application: ['app'] },
       storage: bus.storage,
@@ -188,7 +188,7 @@ describe.each(storageKinds)('a signal in %s', (kind) => {
       encryption,
     }).act({ ids: [id] }, by)
     await bus.advance(2 * hour)
-    expect(await sent.status()).toEqual(succeeded({ state: 'timedOut' }))
+    expect([count, await sent.status()]).toEqual([0, got('secret')])
     await bus.storage.inbox.runRetention({ retentionMs: 0 })
     expect(await stored()).toEqual([])
   })
