@@ -104,7 +104,7 @@ export function erasedSaga(
   selection: TracedErasure,
   record: Omit<SagaRecord, 'body'>,
   keyId?: string | null,
-): { readonly kind: ErasureKind; readonly record: SagaRecord } | undefined {
+): { readonly kind: Exclude<ErasureKind, 'copiedResults'>; readonly record: SagaRecord } | undefined {
   const { tenantId = '', status, progress } = record
   const orderingKey = selection.orderingKey === record.key ? record.key : businessKeyOf(record)
   const { steps, keptKeys = [], keptCorrelationIds = [] } = progress
