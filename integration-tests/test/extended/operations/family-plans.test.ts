@@ -142,16 +142,16 @@ test.each(storageKinds)(
           if (first === undefined) continue
           const { count, relatives = 0, copiedResults } = await perform(operator, one, [first, ...others])
           const after = new Map((await snapshot(bus.storage.inbox)).map((row) => [row.id, row]))
-          let changed = before.filter((row) => !isDeepStrictEqual(row, after.get(row.id)))
-          if (copiedResults !== undefined) {
-            const parents = changed.filter((row) =>
+          const touched = before.filter((row) => !isDeepStrictEqual(row, after.get(row.id)))
+          const parents = touched.filter(
+            (row) =>
+              copiedResults !== undefined &&
               isDeepStrictEqual(row, { ...after.get(row.id), steps: row.steps }),
-            )
-            expect(resultsIn(parents) - resultsIn(parents.flatMap(({ id }) => after.get(id) ?? []))).toBe(
-              copiedResults,
-            )
-            changed = changed.filter((row) => !parents.includes(row))
-          }
+          )
+          expect(resultsIn(parents) - resultsIn(parents.flatMap(({ id }) => after.get(id) ?? []))).toBe(
+            copiedResults ?? 0,
+          )
+          const changed = touched.filter((row) => !parents.includes(row))
           expect([one, changed.length]).toEqual([one, count + relatives])
           if (count > 0) effective.add(one.action)
         }

@@ -31,8 +31,9 @@ async function openServices() {
   await pool.query(
     'create table ledger (name text, effect text); create table books (name text primary key, tax int)',
   )
-  const write = async (to: unknown, order: string, effect: string) =>
-    void (await (to as pg.ClientBase).query('insert into ledger values ($1, $2)', [order, effect]))
+  const write = async (to: unknown, order: string, effect: string) => {
+    await (to as pg.ClientBase).query('insert into ledger values ($1, $2)', [order, effect])
+  }
   const broker = memoryBroker()
   const start = async (options: Omit<BusOptions<unknown>, 'storage'>) => {
     const bus = scope.use(

@@ -51,7 +51,11 @@ it('two storages on one listening connection share their signs of life', async (
       { tablePrefix, channel: 'work' },
       () => new pg.Client(databaseUrl()),
     )
-    await scope.adopt(client, async (one) => void (await one.leave?.())).connect()
+    await scope
+      .adopt(client, async (one) => {
+        await one.leave?.()
+      })
+      .connect()
     const database = { run: () => Promise.resolve([]) }
     const session = new OwnerSession({
       database,

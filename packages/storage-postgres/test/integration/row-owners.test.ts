@@ -9,7 +9,7 @@ const pool = new pg.Pool({ connectionString: databaseUrl() })
 afterAll(() => pool.end())
 
 async function column(text: string): Promise<unknown[]> {
-  return (await pool.query({ text, rowMode: 'array' })).rows.flat()
+  return (await pool.query<unknown[]>({ text, rowMode: 'array' })).rows.flat()
 }
 
 it('declares an owner for exactly the tables of the schema', async () => {
