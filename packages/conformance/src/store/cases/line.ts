@@ -81,16 +81,15 @@ export const lineCases: readonly StoreCase[] = [
       const { inbox } = fixture
       const written = messages(30, keyOf)
       await inbox.append(written)
-      const next = async (): Promise<LeasedEnvelope> =>
-        only((await inbox.lease(aRequest({ limit: 1, leaseMs: 60_000 }))).envelopes)
-      const [released, postponed, lost] = [await next(), await next(), await next()]
+      const next = async (leaseMs = 60_000): Promise<LeasedEnvelope> =>
+        only((await inbox.lease(aRequest({ limit: 1, leaseMs }))).envelopes)
+      const [released, postponed, lost] = [await next(), await next(), await next(3000)]
       for (let call = 0; call < 7; call += 1) await inbox.settle(succeeded([await next()]))
       await inbox.release([postponed.lease], { delayMs: 0 })
       await inbox.release([released.lease])
       deepStrictEqual(idsOf([await next(), await next()]), [released.message.id, at(written, 10).id])
-      await inbox.renew([lost.lease], 100)
       // Long enough for a store that recovers leases periodically.
-      await fixture.pass(2200)
+      await fixture.pass(5200)
       ok(idsOf([await next(), await next()]).includes(lost.message.id))
     },
   })),
