@@ -94,7 +94,7 @@ await describeWithServices(
         expect(await project.run('old')).toContain('6 true')
 
         await using reader = await admin.connect(await admin.nodeOf(`${options.schema}_p1`))
-        await reader.query(`begin; select from ${options.schema}_p1.inbox_done`)
+        await reader.query(`begin; select from ${options.schema}_p1.inbox_message`)
         await expect(migrate(options)).rejects.toThrow('a lock was not available')
         await reader.query('commit')
         await Promise.all([options, options].map(migrate))
