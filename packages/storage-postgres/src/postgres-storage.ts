@@ -147,14 +147,14 @@ export function movableStorage(
 
 /** `isPlaced`: the application has chosen the schema or the table prefix. */
 function openStorage(
-  resolved: ResolvedOptions,
+  resolved: ResolvedOptions & { readonly ownsPool?: boolean },
   isPlaced: boolean,
   placement?: Placement,
 ): Required<PostgresStorage> {
   const { clock, logger } = resolved
   const names = namesOf(resolved.schema, resolved.tablePrefix, placement?.relocations)
   const { pool, ownPool } = openPools(resolved)
-  const source = { ...resolved, pool, ownsPool: ownPool !== undefined }
+  const source = { ownsPool: ownPool !== undefined, ...resolved, pool }
   hearIdleLosses(pool)
   const database = createDatabase(source)
   const patient = { ...source, statementTimeoutMs: resolved.maintenanceTimeoutMs }
@@ -372,7 +372,7 @@ function openStorage(
   }
   const forService: Required<PostgresStorage>['forService'] = (profile) => {
     const ownNames = isPlaced ? names : namesOf(schemaOfService(profile.service), '')
-    const own = isPlaced ? storage : openStorage({ ...resolved, pool, schema: ownNames.schemaName }, true)
+    const own = isPlaced ? storage : openStorage({ ...source, schema: ownNames.schemaName }, true)
     // Until `locate` has run, calls go to the service's own schema. If that is the wrong one, it does not exist.
     let current = own
     const forwarded = forwardTo(() => current)
