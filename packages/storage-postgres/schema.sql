@@ -6,7 +6,7 @@
 --
 -- Generated: run test/integration/schema-file.test.ts with LITEBUS_UPDATE_SCHEMA=1. The comments are in test/schema-comments.
 
--- Version 7, checksum 088f90251bdd8dbc07b4abe7d0d026bfd77578a9a1ab799caa4501f62735040c
+-- Version 7, checksum a682450d2f70d094a95c0f54a449782e905ca101f16a259cdd019651cc27dcc4
 
 -- ======== 1. Sequences ========
 
@@ -3584,6 +3584,11 @@ begin
   update "litebus"."inbox_step" s set has_failures = null, value = null, attempts = null, failure_code = null
   where s.id = v_id and s.has_failures and s.kind = 'step';
   update "litebus"."inbox_step" s set ended_at = null where s.id = v_id and s.has_failures;
+  if old.code = 'CANCELLED_BY_OPERATOR' then
+    -- Its children were cancelled with it, so that time does not count towards their timeout.
+    update "litebus"."inbox_step" s set due_at = s.due_at + (clock_timestamp() - old.ended_at)
+    where s.id = v_id and s.kind = 'children' and s.ended_at is null and s.due_at is not null;
+  end if;
   return null;
 end $function$;
 

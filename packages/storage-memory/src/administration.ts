@@ -17,6 +17,7 @@ import { cancelledByOperator, selectionOfFilter } from '@litebus/core/internal'
 import type { AxisState } from './axis-state.ts'
 import { dueAtOf, isDue, isHeld, stateOf, type Row } from './row.ts'
 import { selectRows } from './select-rows.ts'
+import { extendChildTimeouts } from './step-cascades.ts'
 
 /** A row as operators see it. */
 export function recordOf(row: Row, now: number): MessageRecord {
@@ -57,6 +58,7 @@ export function requeue(
     .filter((row) => row.place === 'dead')
     .slice(0, limit)
   for (const row of rows) {
+    extendChildTimeouts(row, now)
     state.unpark(row)
     row.attempts = 0
     row.refundedRuns = undefined

@@ -59,3 +59,12 @@ export function cancelChildren(
     else succeed(state, row, now, {})
   }
 }
+
+/** Before a redrive. The children of a cancelled row were cancelled with it, so that time does not count towards their timeout. */
+export function extendChildTimeouts(row: Row, now: number): void {
+  if (!isCancelledByOperator(row)) return
+  const { steps, endedAt = now } = row
+  for (const [name, step] of steps ?? [])
+    if (step.kind === 'children' && step.endedAt === undefined && step.dueAt !== undefined)
+      steps?.set(name, { ...step, dueAt: step.dueAt + now - endedAt })
+}

@@ -80,6 +80,24 @@ describe.each(storageKinds)('a parent and its children in %s', (kind) => {
     expect([actions, redrives.at(-1)]).toMatchObject([[{ action: 'cancel' }], { step: 'settled' }])
   })
 
+  it.each([
+    [4, 'shipped'],
+    [6, 'refunded: cancelled'],
+  ])(
+    'stops the timeout of a child while its parent is cancelled: after %i more hours, %s',
+    async (hours, result) => {
+      await using service = await start(order, 0)
+      const { bus, job, act, hangs } = service
+      await act({ action: 'cancel', ids: [job.id] })
+      await bus.advance(9 * hour)
+      await operatorOf(bus.storage).redrive({ messageIds: [job.id] })
+      await bus.advance(hours * hour)
+      hangs.clear()
+      await bus.advance(hour / 2)
+      expect(await job.status()).toEqual(succeeded(result))
+    },
+  )
+
   it('leaves no child to revive after the purge of a cancelled parent', async () => {
     await using service = await start(batch, 0)
     for (const action of ['cancel', 'purge'] as const) await service.act({ action, ids: [service.job.id] })

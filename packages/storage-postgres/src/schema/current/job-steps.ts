@@ -50,6 +50,11 @@ export function stepFunctions(names: Names): readonly string[] {
   update ${step} s set has_failures = null, value = null, attempts = null, failure_code = null
   where s.id = v_id and s.has_failures and s.kind = 'step';
   update ${step} s set ended_at = null where s.id = v_id and s.has_failures;
+  if old.code = ${literal(cancelledByOperator.code)} then
+    -- Its children were cancelled with it, so that time does not count towards their timeout.
+    update ${step} s set due_at = s.due_at + (clock_timestamp() - old.ended_at)
+    where s.id = v_id and s.kind = 'children' and s.ended_at is null and s.due_at is not null;
+  end if;
   return null;`,
   }
   return [
