@@ -1,3 +1,4 @@
+import { cancelledByOperator } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
 import { isPending } from '../schema/current/timer-tables.ts'
 import type { Names } from '../schema/names.ts'
@@ -28,6 +29,11 @@ export async function advanceTime(database: Database, names: Names, ms: number):
     await run(
       `update ${names.saga} set ended_at = ended_at - $1::float8 * interval '1 millisecond' where ended_at is not null`,
       [ms],
+    )
+    // A redrive adds the time since the cancellation to the timeout of children.
+    await run(
+      `update ${names.inbox.dead} set ended_at = ended_at - $1::float8 * interval '1 millisecond' where code = $2::text`,
+      [ms, cancelledByOperator.code],
     )
   })
 }
