@@ -19,6 +19,20 @@ export async function turnOfAsker(turn: Turn, answer: Route | Report): Promise<T
   return former !== undefined && (await belongsTo(former.record, turn, answer)) ? former : undefined
 }
 
+/** Like {@link turnOfAsker}. A reply that the asker could only refuse stays in `turn`, unless its step has made that choice. */
+export async function turnOfRecipient(turn: Turn, route: Route): Promise<Turn | undefined> {
+  const { on, contract } = route
+  if (on === undefined) return turn
+  const asker = await turnOfAsker(turn, route)
+  if (asker === turn || on.instance !== undefined || isFailure(turn)) return asker
+  const hasLate = on.late !== undefined
+  turn.runtime.warn(
+    `a message that follows from an earlier instance was ${hasLate ? 'kept from' : 'given to'} the current one: set instance to 'asking' or 'current' in the on step for ${contract.name}`,
+    turn.message.id,
+  )
+  return hasLate ? asker : turn
+}
+
 async function belongsTo(
   { id, saga, progress }: SagaRecord,
   turn: Turn,

@@ -1,7 +1,7 @@
 /* What a message, a signal and a report mean for an instance in each status. */
 import type { HandlerResult } from '@litebus/core'
 import { isJob } from '@litebus/core/internal'
-import { isFailure, turnOfAsker } from './answers.ts'
+import { isFailure, turnOfAsker, turnOfRecipient } from './answers.ts'
 import { endOf, startTimeout, type Report, type Signal } from './contracts.ts'
 import { copyOf, decodeKept, encodeKept, wasKept } from './kept.ts'
 import type { Continuation, Definition, Route } from './options.ts'
@@ -67,12 +67,7 @@ async function afterStart(turn: Turn, route: Route, message: unknown): Promise<H
   }
   if (hasEnded && start?.ignoreEnded === true && on?.late === undefined)
     return turn.save(`${contract.name} (skipped)`)
-  const asker = on === undefined ? turn : await turnOfAsker(turn, route)
-  if (asker !== turn && on?.instance === undefined && !isFailure(turn))
-    runtime.warn(
-      `a message was kept from the current instance, because it follows from an earlier one: set instance to 'asking' or 'current' in the on step for ${contract.name}`,
-      turn.message.id,
-    )
+  const asker = await turnOfRecipient(turn, route)
   if ((hasEnded || asker !== turn) && on?.ignoreMissing === true && on.late === undefined) return undefined
   if (asker === undefined) throw senderIsGone(turn)
   if (on !== undefined && asker !== turn) return proceed(asker, contract.name, on, message)

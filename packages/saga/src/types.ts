@@ -104,7 +104,7 @@ export interface SagaSteps<TState, TTimeout extends string, TTransaction, TMetho
       readonly ignoreMissing?: boolean
       /**
        * Which instance gets a message that follows from a request of an earlier instance of its key.
-       * @defaultValue 'asking', with a warning; 'current' if the contract also has a `start` step
+       * @defaultValue 'asking' for a failure, or if the step has `late` and its contract has no `start` step; otherwise 'current'
        */
       readonly instance?: 'asking' | 'current'
       /** For a job: derives its result from the state that the step has returned. @defaultValue no result */

@@ -101,10 +101,14 @@ describe.each(storageKinds)('answers for a recurring key, in %s', (kind) => {
     expect(f.warnings.join().includes('set instance to')).toBe(warns)
   })
 
-  it('become dead letters without a late step', async () => {
-    await using f = await arrange('remote', { hasLate: false })
-    const found = await f.run('May', 'expired', 'June')
-    expect(found).toEqual(['June got June', 'SAGA_ENDED'])
+  it.each([
+    [{ instance: 'asking' }, 'SAGA_ENDED', false],
+    [{}, 'June got May', true],
+    [{ ignoreMissing: true }, 'June got May', true],
+  ])('are refused without a late step only by choice: %j', async (choice, expected, warns) => {
+    await using f = await arrange('remote', { hasLate: false, choice })
+    expect(await f.run('May', 'expired', 'June')).toEqual(['June got June', expected])
+    expect(f.warnings.join().includes('set instance to')).toBe(warns)
   })
 
   it('find an instance that has asked more often than it records', async () => {
