@@ -85,7 +85,7 @@ export function generate(seed: number): { program: Program; leaves: Leaf[]; faul
   })
   const node = (depth: number, mayFail: boolean, mayWait = true): Program => {
     if (depth === 0 || below(8) === 0) {
-      if (!mayWait) return step(mayFail)
+      if (!mayWait) return below(5) === 0 ? leaf({ kind: 'postponed', ms: hour }) : step(mayFail)
       const kind = pick('step', 'step', 'step', 'step', 'step', 'timed', 'race', 'earlySignals', 'children')
       if (kind === 'race') return race(timed(hour), timed(3 * hour))
       return kind === 'step' ? step(mayFail) : kind === 'timed' ? timed(4 * hour) : leaf({ kind })

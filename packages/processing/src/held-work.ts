@@ -205,9 +205,10 @@ export class HeldWork {
 
   /** What a workflow needs to give each step its own attempts and timeout. */
   stepAttempts(): StepAttempts {
-    const { executionBudgetMs: timeoutMs } = this.policy
+    const { executionBudgetMs: timeoutMs, maxAttempts } = this.policy
     return {
       timeoutMs,
+      maxAttempts,
       decide: (attempt) => this.#terms.decideStep(this, attempt),
       setTimed: (isTimed) => {
         if (!this.cancelled)

@@ -55,6 +55,34 @@ describe.each(storageKinds)('a workflow in %s', (kind) => {
     expect([(await job.status()).state, service.notes]).toEqual([state, ledger])
   })
 
+  it.each([
+    ['postponed', 'failed'],
+    ['postponed', 'succeeded'],
+    ['child', 'failed'],
+    ['child', 'succeeded'],
+  ])('finishes the %s refund of one branch after another fails, and has then %s', async (way, state) => {
+    let polls = 0
+    await using service = await open(
+      kind,
+      workflow(({ step, run }) => {
+        const refund = () =>
+          way === 'child'
+            ? run('refund', child, 1).then((outcome) => outcome.state)
+            : step('refund', () => (++polls < 3 ? postpone({ afterMs: hour }) : 'succeeded'))
+        const all = Promise.all([
+          step('flight', () => reject({ code: 'SOLD_OUT' })),
+          step('hotel', fail)
+            .catch(refund)
+            .then((end) => step('tell', ({ send }) => send(note, `refund ${end}`))),
+        ])
+        return state === 'failed' ? all : all.catch(() => 'sold out')
+      }),
+    )
+    const job = await service.start()
+    await service.bus.advance(5 * hour)
+    expect([(await job.status()).state, service.notes]).toEqual([state, ['refund succeeded']])
+  })
+
   it('keeps its finished steps after a correction', async () => {
     await using service = await open(
       kind,
@@ -269,6 +297,20 @@ it('a step that polls without end does not hold up a workflow that has given up 
   const job = await service.start()
   await service.bus.advance(2 * hour)
   expect(await job.status()).toEqual(succeeded('late'))
+})
+
+it('a failed workflow gives up on a step that polls without end, and names it', async () => {
+  await using service = await open(
+    'memory',
+    workflow(({ step }) =>
+      Promise.all([step('poll', () => postpone({ afterMs: hour / 6 })), step('other', fail)]),
+    ),
+  )
+  await service.start()
+  await service.bus.advance(2 * hour)
+  expect(await service.bus.deadLetters()).toMatchObject([
+    { error: expect.stringContaining('"poll" of another branch is unfinished') },
+  ])
 })
 
 it('a retried step repeats a send of the bus, but not one of its own', async () => {

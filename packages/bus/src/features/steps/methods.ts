@@ -34,7 +34,7 @@ export function namedCalls<TTransaction>(
       failure !== undefined ||
       stored?.endedAt !== undefined ||
       (kind === 'children' && stored?.hasFailures === true)
-    return run.step({ name, isReplay, isWork: kind === 'step' }, async (waitFor) => {
+    return run.step({ name, isReplay, kind }, async (waitFor) => {
       checkName(given)
       log.claim(name, kind)
       const prepared = isReplay ? undefined : rules.beforeStep()

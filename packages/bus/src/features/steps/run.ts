@@ -1,6 +1,6 @@
 /* The event loop of one call of a handler with steps. */
 import type { Clock, HandlerContext } from '@litebus/core'
-import type { Timer } from '@litebus/core/adapter'
+import type { StepRecord, Timer } from '@litebus/core/adapter'
 import { isRetryOrReject, onNextTurn } from '@litebus/core/internal'
 import { RunEnd } from './run-end.ts'
 import { causesOf } from './step-error.ts'
@@ -26,8 +26,10 @@ interface Wait {
   readonly polls?: boolean
   /** Whether it leaves the slot even if it is due, so that limits apply to each attempt. */
   readonly yields?: boolean
-  /** Whether it is the backoff of a step. Unlike other waits, that goes on after the handler has ended. */
+  /** Whether it is the backoff of a step. */
   readonly isRetry?: boolean
+  /** Whether its step has postponed itself too often after the handler has ended. */
+  readonly isExhausted?: boolean
 }
 
 /** Resolves with true when the wait is due, and with false for a poll. It never settles if the run ends first. */
@@ -36,8 +38,8 @@ export type WaitFor = (wait: Wait) => Promise<boolean>
 /** A call of a step. */
 interface Call {
   readonly name: string
-  /** Whether it runs code of the application, which may take any time. */
-  readonly isWork: boolean
+  /** Only a `step` runs code of the application, which may take any time. */
+  readonly kind: StepRecord['kind']
   /** Whether an earlier run has stored its outcome. */
   isReplay: boolean
 }
@@ -46,6 +48,8 @@ interface Waiting extends Wait {
   readonly call: Call
   readonly promise: StepPromise<unknown>
   readonly since: number
+  /** Whether the handler had ended before the call. */
+  readonly isAfterEnd: boolean
   /** Replaces `dueAt` while a step runs. */
   laterDueAt?: number
   readonly resolve: (isDue: boolean) => void
@@ -114,7 +118,7 @@ export class Run {
   lastDelivered: string | undefined
   /** The steps for which it was suspended. */
   waitingSteps: readonly string[] = []
-  /** A call that another branch has made or postponed, and that will not run because the handler has ended. */
+  /** A call of another branch that stays unfinished because the handler has ended. */
   droppedStep: string | undefined
   /** The step whose error has ended it. */
   failedStep: string | undefined
@@ -132,7 +136,12 @@ export class Run {
 
   /** The step whose work has started last, among those that are running. */
   get runningStep(): string | undefined {
-    return [...this.#running].findLast(({ isWork, isReplay }) => isWork && !isReplay)?.name
+    return [...this.#running].findLast(({ kind, isReplay }) => kind === 'step' && !isReplay)?.name
+  }
+
+  /** Whether the handler has ended and something has failed, so that other branches may have work to undo. */
+  get isCompensating(): boolean {
+    return this.#lingers && (!this.hasSucceeded || this.#rejected.size > 0)
   }
 
   /** Calls the handler, and returns or throws what the processor gets. */
@@ -200,11 +209,12 @@ export class Run {
     // The handler may await it after another step, or not in this run.
     promise.catch(() => undefined)
     promise.isAwaited = false
+    const isAfterEnd = this.#lingers
     const waitFor: WaitFor = (wait) =>
       new Promise((resolve) => {
         call.isReplay = false
         promise.onAwait = this.#plan.bind(this)
-        this.#waiting.add({ ...wait, call, promise, resolve, since: this.#options.clock.now() })
+        this.#waiting.add({ ...wait, call, promise, resolve, isAfterEnd, since: this.#options.clock.now() })
         this.#leave(call)
       })
     const finish = (outcome: StepOutcome<T>): void => {
@@ -230,7 +240,9 @@ export class Run {
       this.#interrupt(end)
       this.#leave(call)
     }
-    if (this.#end === undefined || (this.#lingers && (call.isWork || call.isReplay))) {
+    const outlastsHandler =
+      call.isReplay || call.kind === 'step' || (call.kind === 'children' && this.isCompensating)
+    if (this.#end === undefined || (this.#lingers && outlastsHandler)) {
       this.#enter(call)
       work(waitFor).then(finish, interrupt)
     } else {
@@ -287,7 +299,7 @@ export class Run {
       this.#afterReplay?.()
       this.#afterReplay = undefined
       // The other calls only use the store, and may find an earlier event there.
-      if (running.every(({ isWork }) => isWork)) this.#serveWaits()
+      if (running.every(({ kind }) => kind === 'step')) this.#serveWaits()
     } else if (next.position < Math.min(...this.#storing.values())) {
       this.#finished.pop()?.deliver()
       this.#plan()
@@ -299,11 +311,7 @@ export class Run {
     const { clock, isConcurrent, patience } = this.#options
     const now = clock.now()
     const waits = [...this.#waiting]
-      .filter(
-        ({ call, promise, isRetry }) =>
-          this.#end === undefined ||
-          (this.#lingers && call.isWork && (isRetry === true || !promise.isAwaited)),
-      )
+      .filter((wait) => this.#end === undefined || (this.#lingers && this.#outlastsHandler(wait)))
       .sort((a, b) => (a.happenedAt ?? Infinity) - (b.happenedAt ?? Infinity) || a.dueAt - b.dueAt)
     const [first] = waits
     const isPatient =
@@ -317,14 +325,22 @@ export class Run {
     } else if (staysAlive) this.#watch(isConcurrent && !this.isInterrupted ? waits : [], patientMs)
     else if (this.#end !== undefined || waits.some(({ promise }) => promise.isAwaited)) {
       this.#isSuspended ||= this.#end === undefined
-      if (first !== undefined) this.#end = RunEnd.postponed(first.dueAt - now)
-      if (first !== undefined) this.waitingSteps = waits.map(({ call }) => call.name)
-      if (this.#lingers && first === undefined)
-        this.droppedStep ??= [...this.#waiting].find(({ call }) => call.isWork)?.call.name
+      if (first !== undefined) {
+        this.#end = RunEnd.postponed(first.dueAt - now)
+        this.hasSucceeded = false
+        this.waitingSteps = waits.map(({ call }) => call.name)
+      } else if (this.#lingers)
+        this.droppedStep ??= [...this.#waiting].find(({ call }) => call.kind !== 'sleep')?.call.name
       this.#waiting.clear()
       this.#lingers = false
       if (this.#end !== undefined) this.#idle.resolve(this.#end)
     }
+  }
+
+  /** Whether a wait goes on after the handler has ended. The others may have lost a race, and may never end. */
+  #outlastsHandler({ call, promise, isAfterEnd, isRetry, isExhausted }: Waiting): boolean {
+    if (call.kind !== 'step') return isAfterEnd
+    return isRetry === true || !promise.isAwaited || (this.isCompensating && isExhausted !== true)
   }
 
   /** Polls, or sets a timer for the next thing to do. */

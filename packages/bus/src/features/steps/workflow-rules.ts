@@ -82,6 +82,7 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
             dueAt: step.dueAt,
             yields: step !== first,
             isRetry: step.failureCode !== undefined,
+            isExhausted: (step.attempts ?? 0) > (policy.maxAttempts ?? attempts.maxAttempts),
           })
         const attempt = (step.attempts ?? 0) + 1
         const [startedAt, earlier] = [clock.now(), step.attemptLog?.slice(1 - loggedAttempts)]
@@ -101,7 +102,8 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
           ...step,
           attemptLog,
           failureCode: failure?.code,
-          ...(failure && { attempts: attempt }),
+          // Otherwise a step that polls without end would hold up the outcome of its workflow for good.
+          ...((failure !== undefined || run.isCompensating) && { attempts: attempt }),
         }
         if (delayMs === undefined) {
           const stored = { position: log.expectOutcome(step.name), fields: fieldsOf(step.name, outcome) }
@@ -135,7 +137,9 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
           step.hasFailures === true && !kept.has(step.name)
             ? 'a redrive tries it again'
             : 'a later step may have compensated it, so only a rerun from that step repeats it'
-        const reason = `the step "${step.name}" has failed at attempt ${String(step.attempts ?? 1)}; ${redrive}: ${String(error)}`
+        const dropped =
+          run.droppedStep === undefined ? '' : `, and "${run.droppedStep}" of another branch is unfinished`
+        const reason = `the step "${step.name}" has failed at attempt ${String(step.attempts ?? 1)}${dropped}; ${redrive}: ${String(error)}`
         return reject({ code: step.failureCode ?? 'STEP_FAILED', reason })
       } finally {
         if (run.droppedStep !== undefined)
