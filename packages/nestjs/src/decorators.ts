@@ -1,4 +1,4 @@
-import type { GroupOptions, Schedule } from '@litebus/bus'
+import type { GroupOptions, Schedule, WorkflowOptions } from '@litebus/bus'
 import type {
   BatchHandlerOptions,
   BatchItem,
@@ -13,10 +13,10 @@ import { declareGroup, declareHandler, type Declaration } from './metadata.ts'
 export type OnMessageOptions = Omit<MessageHandler<unknown>, 'contract' | 'handle' | 'batch'>
 
 /** The options of `defineWorkflow`. The module's `transactionHost` opens the transactions of steps. */
-export type OnWorkflowOptions = Omit<OnMessageOptions, 'transactional' | 'maxPerCommit' | 'acceptsSteps'>
+export type OnWorkflowOptions = OnResumableOptions & Pick<WorkflowOptions<unknown>, 'errors'>
 
 /** The options of `defineResumableHandler`. */
-export type OnResumableOptions = OnWorkflowOptions
+export type OnResumableOptions = Omit<OnMessageOptions, 'transactional' | 'maxPerCommit' | 'acceptsSteps'>
 
 /** The options of `defineBatchHandler`. */
 export type OnBatchOptions = Omit<BatchHandlerOptions<unknown>, 'contract' | 'handle'>

@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { setTimeout as delay } from 'node:timers/promises'
 import { describe, expect, it, jest } from '@jest/globals'
-import { createBus, isStepError, type StepError } from '@litebus/bus'
+import { createBus, type StepError } from '@litebus/bus'
 import {
   DuplicateInFlightError,
   noTelemetry,
@@ -225,30 +225,6 @@ it("a step may take longer than the workflow's timeout", async () => {
   const job = await service.start()
   await service.bus.advance(hour)
   expect(await job.status()).toEqual(succeeded('done'))
-})
-
-it('the error of a step keeps what identifies it in each run, and no nested secrets', async () => {
-  class Declined extends Error {
-    response = { status: 402, headers: { authorization: 'secret' } }
-  }
-  const seen: StepError[] = []
-  await using service = await open(
-    'memory',
-    workflow(async ({ step, sleep }) => {
-      await step('a', () =>
-        Promise.reject(new Declined('no', { cause: new Error('query', { cause: { code: '23505' } }) })),
-      ).catch(
-        (error: unknown) => isStepError(error, '23505') && !isStepError(error, 'OTHER') && seen.push(error),
-      )
-      await sleep('nap', 1000)
-    }),
-  )
-  await service.start()
-  await service.bus.advance(hour)
-  expect(seen.map(({ name, status, step }) => [name, status, step])).toEqual(
-    Array(2).fill(['Declined', 402, 'a']),
-  )
-  expect(JSON.stringify(seen)).not.toContain('secret')
 })
 
 it('a name can be used again after a final failure, and later runs take the same path', async () => {

@@ -17,6 +17,11 @@ export interface WorkflowOptions<T, TTransaction = unknown, TReturned = never> e
    * @defaultValue the storage opens them
    */
   readonly transaction?: OpenTransaction<TTransaction>
+  /**
+   * The classes for which `instanceof` works on the failure of a step, as in `[CardDeclined]`. They are stored by name.
+   * @defaultValue none besides built-in ones such as `TypeError`, with a warning if a step fails with another
+   */
+  readonly errors?: readonly { readonly name: string; readonly prototype: Error }[]
   /** Runs from its start after each wait or failure, so its effects belong in steps. */
   readonly handle: (
     message: T,

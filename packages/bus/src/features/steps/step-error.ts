@@ -1,4 +1,5 @@
 import type { StepRecord } from '@litebus/core/adapter'
+import { classNamesOf, findClass, type ErrorClass } from './error-classes.ts'
 
 const maxFields = 20
 const maxTextLength = 1000
@@ -7,7 +8,7 @@ const marker = Symbol.for('litebus.stepError')
 
 /**
  * The final failure of a workflow's step. Each run gets the same copy of the original error, with its text, number and boolean
- * fields. So test these fields, and not `instanceof`.
+ * fields. It has the class of the original if the workflow lists that in `errors`.
  */
 export interface StepError extends Error {
   /** The name of the original error, or of its class if that name is only `Error`. */
@@ -44,10 +45,20 @@ export function failuresOf(
 }
 
 /** The error that a workflow gets. */
-export function stepError(step: string, fields: object): StepError {
-  return Object.defineProperty(Object.assign(new Error(), fields, { step }), marker, {
-    value: true,
-  }) as StepError
+export function stepError(
+  step: string,
+  fields: object,
+  classes: readonly ErrorClass[] | undefined,
+): StepError {
+  return Object.defineProperty(copyOf({ ...fields, step }, classes), marker, { value: true }) as StepError
+}
+
+/** The fields are set first, since a class may have them as getters. */
+function copyOf(stored: object, classes: readonly ErrorClass[] | undefined): Error {
+  const { classNames = [], ...fields } = stored as { classNames?: readonly string[]; cause?: unknown }
+  if (typeof fields.cause === 'object' && fields.cause !== null) fields.cause = copyOf(fields.cause, classes)
+  const { prototype } = findClass(classNames, classes) ?? Error
+  return Object.setPrototypeOf(Object.assign(new Error(), fields), prototype) as Error
 }
 
 /** An error and those that it wraps. */
@@ -84,12 +95,13 @@ export function identifyingFieldsOf(thrown: unknown, causesLeft: number = maxCau
   const error = Object(thrown) as Error &
     WithStatus & { readonly response?: WithStatus | null; readonly original?: unknown }
   const { name, response, original, cause = original } = error
-  const { name: className = '' } = Object(error.constructor) as { readonly name?: string }
+  const classNames = classNamesOf(thrown)
   const { status } = plainFieldsOf({ status: response?.status ?? response?.statusCode })
   return {
     ...plainFieldsOf(thrown),
     ...plainFieldsOf({ status: error.status ?? error.statusCode ?? status }),
-    ...(name === 'Error' && className !== '' && className !== 'Object' && { name: className }),
+    ...(name === 'Error' && { name: classNames[0] ?? name }),
+    classNames,
     ...(status !== undefined && { response: { status } }),
     ...(cause != null && causesLeft > 0 && { cause: identifyingFieldsOf(cause, causesLeft - 1) }),
   }

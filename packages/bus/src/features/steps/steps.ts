@@ -73,7 +73,7 @@ export function createSteps<TTransaction>(
   const resume = async (
     writer: StepWriter,
     leased: LeasedContext,
-    ...[given, handle, open, hasBusSends = writer === 'resumable']: Parameters<Resume<TTransaction>>
+    ...[given, handle, open, hasBusSends = writer === 'resumable', errors]: Parameters<Resume<TTransaction>>
   ): Promise<unknown> => {
     const {
       [leaseKey]: lease,
@@ -150,6 +150,7 @@ export function createSteps<TTransaction>(
     const all = {
       ...parts,
       ...ofWorkflow,
+      errors,
       forgetTimerCalls: (ids: readonly string[]) => storage.inbox.forgetTimerCalls?.(ids),
     }
     const rules = workflowRules(all)

@@ -7,6 +7,7 @@ import {
 } from '@litebus/core'
 import { optionFaults } from '@litebus/core/adapter'
 import { wiringKey, wiringOf } from '@litebus/core/internal'
+import { errorClassFaults, type ErrorClass } from './error-classes.ts'
 import type { OpenTransaction } from './types.ts'
 
 /** The keys under which the context of each handler has {@link Resume}. Unlike a mark on the handler, they survive wrappers. */
@@ -24,10 +25,12 @@ export type Resume<TTransaction> = (
   handle: (context: object) => unknown,
   open: OpenTransaction<TTransaction> | undefined,
   busSendsAsStep?: boolean,
+  errors?: readonly ErrorClass[],
 ) => Promise<unknown>
 
 interface Options<T, TTransaction> extends Omit<MessageHandler<T, TTransaction>, 'handle'> {
   readonly storage?: object
+  readonly errors?: readonly ErrorClass[]
   readonly transaction?: OpenTransaction<TTransaction>
   readonly handle: (message: T, context: never) => unknown
 }
@@ -38,11 +41,16 @@ export function withSteps<T, TTransaction>(
   options: Options<T, TTransaction>,
 ): MessageHandler<T, TTransaction> {
   const label = writer === 'workflow' ? writer : 'resumable handler'
-  const { storage, transaction, handle, ...rest } = Object(options) as typeof options
+  const { storage, transaction, handle, errors, ...rest } = Object(options) as typeof options
   const { busSendsAsStep } = wiringOf(rest)
   Reflect.deleteProperty(rest, wiringKey)
   const shape = { storage: 'object?', transaction: 'function?', handle: 'function' } as const
-  const faults = [...optionFaults('handler.', { storage, transaction, handle }, { shape })]
+  const faults = [
+    ...optionFaults('handler.', { storage, transaction, handle }, { shape }),
+    ...errorClassFaults(errors),
+  ]
+  if (errors !== undefined && writer !== 'workflow')
+    faults.push(`expected no errors on a ${label}, found it; use defineWorkflow`)
   for (const name of ['transactional', 'maxPerCommit', 'batch'].filter((one) => one in rest))
     faults.push(`expected no ${name} on a ${label}, found it; use context.transactionalStep`)
   if (faults.length > 0) throw new ArgumentError(faults.join('; '))
@@ -56,7 +64,7 @@ export function withSteps<T, TTransaction>(
           `expected the ${label} of ${rest.contract.name} in a bus and outside a transaction, found it elsewhere; pass it to createBus as it is`,
         )
       const call = (own: object): unknown => handle.call(options, message, own as never)
-      return resume(context, call, transaction, busSendsAsStep) as Promise<HandlerResult>
+      return resume(context, call, transaction, busSendsAsStep, errors) as Promise<HandlerResult>
     },
   })
 }

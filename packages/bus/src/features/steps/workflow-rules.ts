@@ -17,6 +17,7 @@ import {
   type StepAttempts,
 } from '@litebus/core/internal'
 import { checkOptions, checkTimeout } from './arguments.ts'
+import { classNamesOf, findClass, type ErrorClass } from './error-classes.ts'
 import { invalidStep, RunEnd, StepResult } from './run-end.ts'
 import type { ChildrenCall, ChildrenPlan, RunParts, StepCall, StepRules } from './run-parts.ts'
 import type { StepOutcome } from './run.ts'
@@ -36,6 +37,7 @@ const stepShape: OptionShape<StepOptions> = {
 export interface WorkflowParts<TTransaction> extends RunParts<TTransaction> {
   readonly workflows: WorkflowStore<TTransaction>
   readonly attempts: StepAttempts
+  readonly errors: readonly ErrorClass[] | undefined
   readonly forgetTimerCalls: (ids: readonly string[]) => Promise<unknown> | undefined
 }
 
@@ -49,7 +51,7 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
   let keeping: Promise<void> | undefined
   const fail = (step: NewStep, { position, fields }: StoredFailure): StepOutcome<never> => {
     const given = givenNames.get(step.name) ?? step.name
-    const error = stepError(given, fields)
+    const error = stepError(given, fields, parts.errors)
     failedCalls.set(given, (failedCalls.get(given) ?? 0) + 1)
     failed.set(error, step)
     return { position, error }
@@ -106,6 +108,7 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
           ...((failure !== undefined || run.isCompensating) && { attempts: attempt }),
         }
         if (delayMs === undefined) {
+          warnOfLostClass(parts, step.name, outcome.error)
           const stored = { position: log.expectOutcome(step.name), fields: fieldsOf(step.name, outcome) }
           const value = JSON.stringify([stored])
           return fail(await log.save({ ...used, dueAt: undefined, hasFailures: true, value }), stored)
@@ -150,6 +153,19 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
       }
     },
   }
+}
+
+function warnOfLostClass<TTransaction>(
+  { errors, warn }: WorkflowParts<TTransaction>,
+  step: string,
+  error: unknown,
+): void {
+  const [className] = classNamesOf(error)
+  if (errors === undefined && className !== undefined && findClass([className]) === undefined)
+    warn(
+      'a workflow gets the error of a step without its class: if it uses instanceof, list the class in its option errors; otherwise set errors: []',
+      { step, className },
+    )
 }
 
 /** Their senders were told `sent`. */
