@@ -114,6 +114,7 @@ function handlersOf(worldOf: (id: string) => World) {
 async function runLeaf(leaf: Leaf, context: WorkflowContext, world: World): Promise<unknown> {
   const { step, sleep, run, runAll, messageId: id } = context
   const { name } = leaf
+  const mustFinish = 'mustFinish' in leaf
   const resultOf = (end: ChildOutcome<string>) => ('result' in end ? end.result : end.state)
   const receive = async (label: string, timeoutMs: number) => {
     const answer = await context.receive(name + label, signalOf(name), { timeoutMs })
@@ -136,7 +137,7 @@ async function runLeaf(leaf: Leaf, context: WorkflowContext, world: World): Prom
           world.begun.set(name, begun)
           return Number(now()) < begun + leaf.ms ? postpone({ afterMs: hour }) : name
         },
-        { maxAttempts: 1 },
+        { maxAttempts: 1, mustFinish },
       )
     case 'earlySignals':
       return [await receive('a', hour), await receive('b', 0), await receive('c', 0)]
@@ -148,7 +149,7 @@ async function runLeaf(leaf: Leaf, context: WorkflowContext, world: World): Prom
     case 'children':
       return (await runAll(name, child, [{ id, name }, { name: '' }, { id, name }])).map(resultOf)
     case 'quietChild':
-      return resultOf(await run(name, child, { name }, { afterMs: leaf.ms, timeoutMs: farMs }))
+      return resultOf(await run(name, child, { name }, { afterMs: leaf.ms, timeoutMs: farMs, mustFinish }))
     case 'lateChild':
       return [name, resultOf(await run(name, child, { name }, { afterMs: 2 * leaf.ms, timeoutMs: leaf.ms }))]
     case 'farChild':

@@ -20,6 +20,7 @@ interface Timed {
   readonly kind: 'sleep' | 'postponed' | 'quietChild' | 'answer' | 'noAnswer' | 'lateChild'
   readonly name: string
   readonly ms: number
+  readonly mustFinish?: boolean
 }
 
 export type Leaf =
@@ -50,7 +51,7 @@ export interface Ending {
   readonly effects: readonly string[]
 }
 
-/** If the first branch of `all` or `limit` can fail, the others have only steps, since a workflow that has ended drops its waits. */
+/** If the first branch of `all` or `limit` can fail, the others wait only with `mustFinish`, since a workflow that has ended drops its other waits. */
 export function generate(seed: number): { program: Program; leaves: Leaf[]; faults: Faults } {
   let state = Math.imul(seed, 2654435761) | 1
   const below = (limit: number) => {
@@ -85,7 +86,10 @@ export function generate(seed: number): { program: Program; leaves: Leaf[]; faul
   })
   const node = (depth: number, mayFail: boolean, mayWait = true): Program => {
     if (depth === 0 || below(8) === 0) {
-      if (!mayWait) return below(5) === 0 ? leaf({ kind: 'postponed', ms: hour }) : step(mayFail)
+      if (!mayWait)
+        return below(5) === 0
+          ? leaf({ kind: pick('postponed', 'quietChild'), ms: 2 * hour, mustFinish: true })
+          : step(mayFail)
       const kind = pick('step', 'step', 'step', 'step', 'step', 'timed', 'race', 'earlySignals', 'children')
       if (kind === 'race') return race(timed(hour), timed(3 * hour))
       return kind === 'step' ? step(mayFail) : kind === 'timed' ? timed(4 * hour) : leaf({ kind })

@@ -205,10 +205,9 @@ export class HeldWork {
 
   /** What a workflow needs to give each step its own attempts and timeout. */
   stepAttempts(): StepAttempts {
-    const { executionBudgetMs: timeoutMs, maxAttempts } = this.policy
+    const { executionBudgetMs: timeoutMs } = this.policy
     return {
       timeoutMs,
-      maxAttempts,
       decide: (attempt) => this.#terms.decideStep(this, attempt),
       setTimed: (isTimed) => {
         if (!this.cancelled)

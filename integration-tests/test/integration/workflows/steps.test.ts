@@ -67,8 +67,10 @@ describe.each(storageKinds)('a workflow in %s', (kind) => {
       workflow(({ step, run }) => {
         const refund = () =>
           way === 'child'
-            ? run('refund', child, 1).then((outcome) => outcome.state)
-            : step('refund', () => (++polls < 3 ? postpone({ afterMs: hour }) : 'succeeded'))
+            ? run('refund', child, 1, { afterMs: hour, mustFinish: true }).then((outcome) => outcome.state)
+            : step('refund', () => (++polls < 3 ? postpone({ afterMs: hour }) : 'succeeded'), {
+                mustFinish: true,
+              })
         const all = Promise.all([
           step('flight', () => reject({ code: 'SOLD_OUT' })),
           step('hotel', fail)
@@ -275,6 +277,25 @@ it('a step that polls without end does not hold up a workflow that has given up 
   expect(await job.status()).toEqual(succeeded('late'))
 })
 
+it.each([
+  [{}, 2],
+  [{ mustFinish: false }, 0],
+])(
+  'a race ends after an earlier failure, and the log names each job that drops a child (%j)',
+  async (options, count) => {
+    const warn = jest.fn()
+    const handler = workflow(async ({ step, run, sleep }) => {
+      await step('optional', () => reject({ code: 'NO' })).catch(String)
+      return Promise.race([run('hangs', child, 0, options), sleep('deadline', hour).then(() => 'late')])
+    })
+    await using service = await open('memory', handler, { logger: { ...logger, warn } })
+    const jobs = [await service.start(), await service.start()]
+    await service.bus.advance(hour + 1000)
+    for (const job of jobs) expect(await job.status()).toEqual(succeeded('late'))
+    expect(warn.mock.calls.filter(([text]) => String(text).includes('mustFinish'))).toHaveLength(count)
+  },
+)
+
 it('a failed workflow gives up on a step that polls without end, and names it', async () => {
   await using service = await open(
     'memory',
@@ -371,6 +392,7 @@ it.each<[string, (transaction: PostgresTransaction) => Promise<unknown>, string]
 
 it.each<[string, Flow]>([
   ['maxAttempts', ({ step }) => step('a', Date.now, { maxAttempts: 0 })],
+  ['mustFinish', ({ run }) => run('a', child, 1, { mustFinish: 'yes' as never })],
   ['retries', ({ step }) => step('a', Date.now, { retries: 3 } as never)],
   ['key of each child', ({ runAll }) => runAll('a', child, [1, 2], { key: 'same' })],
   ['timeoutMs', ({ run }) => run('a', child, 1, { timeoutMs: '1h' as never })],

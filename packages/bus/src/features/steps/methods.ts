@@ -8,12 +8,14 @@ import type { ChildrenCall, RunParts, StepRules, Work } from './run-parts.ts'
 import type { StepOutcome, WaitFor } from './run.ts'
 import type { NewStep } from './step-log.ts'
 import { isInStep } from './step-scope.ts'
+import type { StepOptions } from './workflow-types.ts'
 
 /** Runs a call under its name. `work` gets the step as it is stored, or a new one. */
 export type Named = <T>(
   name: string,
   kind: StepRecord['kind'],
   work: (step: NewStep, waitFor: WaitFor) => Promise<StepOutcome<T>>,
+  options?: unknown,
 ) => Promise<T>
 
 /** Creates the start of each method for one run. */
@@ -21,7 +23,7 @@ export function namedCalls<TTransaction>(
   { run, log, clock, context }: RunParts<TTransaction>,
   rules: StepRules<TTransaction>,
 ): Named {
-  return (given, kind, work) => {
+  return (given, kind, work, options) => {
     // Thrown through the outer step, which could never finish if this one waited.
     if (isInStep(context))
       throw invalidStep(
@@ -34,7 +36,9 @@ export function namedCalls<TTransaction>(
       failure !== undefined ||
       stored?.endedAt !== undefined ||
       (kind === 'children' && stored?.hasFailures === true)
-    return run.step({ name, isReplay, kind }, async (waitFor) => {
+    const { mustFinish } = Object(options) as StepOptions
+    const call = { name, isReplay, mustFinish, isWork: kind === 'step', hasChildren: kind === 'children' }
+    return run.step(call, async (waitFor) => {
       checkName(given)
       log.claim(name, kind)
       const prepared = isReplay ? undefined : rules.beforeStep()
@@ -55,21 +59,31 @@ export function stepMethods<TTransaction>(
   const named = namedCalls(parts, rules)
   const stepMethod =
     (isTransactional: boolean) => (name: string, work: Work<TTransaction>, options?: unknown) =>
-      named(name, 'step', async (step, waitFor) => {
-        if (typeof work !== 'function')
-          throw invalidStep(
-            `expected a function for the step "${name}", found ${typeof work}; pass () => work()`,
-          )
-        const stored = parts.log.find(step.name)
-        return stored?.endedAt === undefined
-          ? rules.runStep(step, { work, isTransactional, options }, waitFor)
-          : { position: stored.position, value: parseJobValue(stored.value ?? '') }
-      })
+      named(
+        name,
+        'step',
+        async (step, waitFor) => {
+          if (typeof work !== 'function')
+            throw invalidStep(
+              `expected a function for the step "${name}", found ${typeof work}; pass () => work()`,
+            )
+          const stored = parts.log.find(step.name)
+          return stored?.endedAt === undefined
+            ? rules.runStep(step, { work, isTransactional, options }, waitFor)
+            : { position: stored.position, value: parseJobValue(stored.value ?? '') }
+        },
+        options,
+      )
   const children = (name: string, call: ChildrenCall, pick: (all: unknown[]) => unknown) =>
-    named(name, 'children', async (step, waitFor) => {
-      const { position, value } = await runChildren({ ...parts, rules }, step, call, waitFor)
-      return { position, value: pick(value) }
-    })
+    named(
+      name,
+      'children',
+      async (step, waitFor) => {
+        const { position, value } = await runChildren({ ...parts, rules }, step, call, waitFor)
+        return { position, value: pick(value) }
+      },
+      call.options,
+    )
   return {
     step: stepMethod(false),
     transactionalStep: stepMethod(true),

@@ -10,7 +10,7 @@ import type { Patience } from './run.ts'
 const unavailableMs = 1000
 const maxLateMessages = 10_000
 
-interface Obstacles extends Pick<RunParts<unknown>, 'reach' | 'needsVersion' | 'warn'> {
+interface Obstacles extends Pick<RunParts<unknown>, 'reach' | 'needsVersion' | 'warn' | 'warnOfLoss'> {
   /** Logs an error that is not the fault of the message, and postpones that. */
   readonly unavailable: (error: unknown) => RunEnd
   /**
@@ -52,6 +52,9 @@ export function createObstacles<TTransaction>({
     }
     return {
       warn,
+      warnOfLoss(text, fields) {
+        isolateLogger(logger).warn(text, { contractName, messageId: id, ...fields })
+      },
       unavailable,
       reach: (call) => Promise.resolve(call).catch((error: unknown) => Promise.reject(unavailable(error))),
       needsVersion: (name, version) =>

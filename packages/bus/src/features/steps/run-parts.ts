@@ -43,6 +43,8 @@ export interface RunParts<TTransaction> {
   /** Postpones the message for an instance that knows a later version of a contract. */
   readonly needsVersion: (contractName: string, version: number) => RunEnd
   readonly warn: (text: string, fields?: LogFields) => void
+  /** Unlike `warn`, it is not throttled, so that the log names each message that may need a repair. */
+  readonly warnOfLoss: (text: string, fields: LogFields) => void
   /** A new context for a step, without its methods. */
   readonly contextOf: (name: string, transaction?: TTransaction) => StepContext<TTransaction>
   /** Adds the methods to such a context, and calls work with it. */

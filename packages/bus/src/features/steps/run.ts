@@ -1,6 +1,6 @@
 /* The event loop of one call of a handler with steps. */
 import type { Clock, HandlerContext } from '@litebus/core'
-import type { StepRecord, Timer } from '@litebus/core/adapter'
+import type { Timer } from '@litebus/core/adapter'
 import { isRetryOrReject, onNextTurn } from '@litebus/core/internal'
 import { RunEnd } from './run-end.ts'
 import { causesOf } from './step-error.ts'
@@ -26,10 +26,8 @@ interface Wait {
   readonly polls?: boolean
   /** Whether it leaves the slot even if it is due, so that limits apply to each attempt. */
   readonly yields?: boolean
-  /** Whether it is the backoff of a step. */
+  /** Whether it is the backoff of a step. Unlike other waits, that goes on after the handler has ended. */
   readonly isRetry?: boolean
-  /** Whether its step has postponed itself too often after the handler has ended. */
-  readonly isExhausted?: boolean
 }
 
 /** Resolves with true when the wait is due, and with false for a poll. It never settles if the run ends first. */
@@ -38,18 +36,20 @@ export type WaitFor = (wait: Wait) => Promise<boolean>
 /** A call of a step. */
 interface Call {
   readonly name: string
-  /** Only a `step` runs code of the application, which may take any time. */
-  readonly kind: StepRecord['kind']
+  /** Whether it runs code of the application, which may take any time. */
+  readonly isWork: boolean
   /** Whether an earlier run has stored its outcome. */
   isReplay: boolean
+  /** The user's choice of whether it goes on after the handler has ended. */
+  readonly mustFinish: boolean | undefined
+  /** Whether it waits for child jobs. */
+  readonly hasChildren: boolean
 }
 
 interface Waiting extends Wait {
   readonly call: Call
   readonly promise: StepPromise<unknown>
   readonly since: number
-  /** Whether the handler had ended before the call. */
-  readonly isAfterEnd: boolean
   /** Replaces `dueAt` while a step runs. */
   laterDueAt?: number
   readonly resolve: (isDue: boolean) => void
@@ -118,7 +118,7 @@ export class Run {
   lastDelivered: string | undefined
   /** The steps for which it was suspended. */
   waitingSteps: readonly string[] = []
-  /** A call of another branch that stays unfinished because the handler has ended. */
+  /** A call of another branch that stays unfinished because the handler has ended, unless the user has allowed that. */
   droppedStep: string | undefined
   /** The step whose error has ended it. */
   failedStep: string | undefined
@@ -136,12 +136,7 @@ export class Run {
 
   /** The step whose work has started last, among those that are running. */
   get runningStep(): string | undefined {
-    return [...this.#running].findLast(({ kind, isReplay }) => kind === 'step' && !isReplay)?.name
-  }
-
-  /** Whether the handler has ended and something has failed, so that other branches may have work to undo. */
-  get isCompensating(): boolean {
-    return this.#lingers && (!this.hasSucceeded || this.#rejected.size > 0)
+    return [...this.#running].findLast(({ isWork, isReplay }) => isWork && !isReplay)?.name
   }
 
   /** Calls the handler, and returns or throws what the processor gets. */
@@ -209,12 +204,11 @@ export class Run {
     // The handler may await it after another step, or not in this run.
     promise.catch(() => undefined)
     promise.isAwaited = false
-    const isAfterEnd = this.#lingers
     const waitFor: WaitFor = (wait) =>
       new Promise((resolve) => {
         call.isReplay = false
         promise.onAwait = this.#plan.bind(this)
-        this.#waiting.add({ ...wait, call, promise, resolve, isAfterEnd, since: this.#options.clock.now() })
+        this.#waiting.add({ ...wait, call, promise, resolve, since: this.#options.clock.now() })
         this.#leave(call)
       })
     const finish = (outcome: StepOutcome<T>): void => {
@@ -240,13 +234,14 @@ export class Run {
       this.#interrupt(end)
       this.#leave(call)
     }
-    const outlastsHandler =
-      call.isReplay || call.kind === 'step' || (call.kind === 'children' && this.isCompensating)
-    if (this.#end === undefined || (this.#lingers && outlastsHandler)) {
+    if (
+      this.#end === undefined ||
+      (this.#lingers && (call.isWork || call.isReplay || call.mustFinish === true))
+    ) {
       this.#enter(call)
       work(waitFor).then(finish, interrupt)
     } else {
-      if (this.#lingers) this.droppedStep ??= call.name
+      if (this.#lingers && call.mustFinish === undefined) this.droppedStep ??= call.name
       this.#plan()
     }
     return promise
@@ -299,7 +294,7 @@ export class Run {
       this.#afterReplay?.()
       this.#afterReplay = undefined
       // The other calls only use the store, and may find an earlier event there.
-      if (running.every(({ kind }) => kind === 'step')) this.#serveWaits()
+      if (running.every(({ isWork }) => isWork)) this.#serveWaits()
     } else if (next.position < Math.min(...this.#storing.values())) {
       this.#finished.pop()?.deliver()
       this.#plan()
@@ -311,7 +306,7 @@ export class Run {
     const { clock, isConcurrent, patience } = this.#options
     const now = clock.now()
     const waits = [...this.#waiting]
-      .filter((wait) => this.#end === undefined || (this.#lingers && this.#outlastsHandler(wait)))
+      .filter((wait) => this.#end === undefined || (this.#lingers && outlastsHandler(wait)))
       .sort((a, b) => (a.happenedAt ?? Infinity) - (b.happenedAt ?? Infinity) || a.dueAt - b.dueAt)
     const [first] = waits
     const isPatient =
@@ -330,17 +325,13 @@ export class Run {
         this.hasSucceeded = false
         this.waitingSteps = waits.map(({ call }) => call.name)
       } else if (this.#lingers)
-        this.droppedStep ??= [...this.#waiting].find(({ call }) => call.kind !== 'sleep')?.call.name
+        this.droppedStep ??= [...this.#waiting].find(
+          ({ call }) => (call.isWork || call.hasChildren) && call.mustFinish === undefined,
+        )?.call.name
       this.#waiting.clear()
       this.#lingers = false
       if (this.#end !== undefined) this.#idle.resolve(this.#end)
     }
-  }
-
-  /** Whether a wait goes on after the handler has ended. The others may have lost a race, and may never end. */
-  #outlastsHandler({ call, promise, isAfterEnd, isRetry, isExhausted }: Waiting): boolean {
-    if (call.kind !== 'step') return isAfterEnd
-    return isRetry === true || !promise.isAwaited || (this.isCompensating && isExhausted !== true)
   }
 
   /** Polls, or sets a timer for the next thing to do. */
@@ -370,6 +361,11 @@ export class Run {
     wait.resolve(isDue)
     this.#plan()
   }
+}
+
+/** Any other wait may have lost a race, and may never end. */
+function outlastsHandler({ call, promise, isRetry }: Waiting): boolean {
+  return call.mustFinish === true || (call.isWork && (isRetry === true || !promise.isAwaited))
 }
 
 /** Overdue waits continue at their original intervals. Otherwise a deadline would win its race against any step that the first one starts. */

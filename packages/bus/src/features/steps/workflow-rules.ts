@@ -27,7 +27,9 @@ import { tryWork } from './step-work.ts'
 import type { StepOptions, WorkflowChildOptions } from './workflow-types.ts'
 
 const loggedAttempts = 10
+const finishShape: OptionShape<Pick<StepOptions, 'mustFinish'>> = { mustFinish: 'boolean?' }
 const stepShape: OptionShape<StepOptions> = {
+  ...finishShape,
   maxAttempts: optional.integer(undefined, { min: 1, max: 1_000_000 }),
   backoff: backoffRule(),
   timeoutMs: optional.duration(undefined, { min: 1 }),
@@ -84,7 +86,6 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
             dueAt: step.dueAt,
             yields: step !== first,
             isRetry: step.failureCode !== undefined,
-            isExhausted: (step.attempts ?? 0) > (policy.maxAttempts ?? attempts.maxAttempts),
           })
         const attempt = (step.attempts ?? 0) + 1
         const [startedAt, earlier] = [clock.now(), step.attemptLog?.slice(1 - loggedAttempts)]
@@ -104,8 +105,7 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
           ...step,
           attemptLog,
           failureCode: failure?.code,
-          // Otherwise a step that polls without end would hold up the outcome of its workflow for good.
-          ...((failure !== undefined || run.isCompensating) && { attempts: attempt }),
+          ...(failure && { attempts: attempt }),
         }
         if (delayMs === undefined) {
           warnOfLostClass(parts, step.name, outcome.error)
@@ -146,9 +146,9 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
         return reject({ code: step.failureCode ?? 'STEP_FAILED', reason })
       } finally {
         if (run.droppedStep !== undefined)
-          parts.warn(
-            'a workflow has ended while another branch had a step left, which will not run: if it must, await that branch, as with Promise.allSettled',
-            { messageId: id, step: run.droppedStep },
+          parts.warnOfLoss(
+            'a workflow has ended while another branch had a step left, which will not run: set mustFinish to true or false on that step or child, or await its branch',
+            { step: run.droppedStep },
           )
       }
     },
@@ -173,13 +173,12 @@ async function warnOfUnreceived<TTransaction>({
   id,
   log,
   workflows,
-  warn,
+  warnOfLoss,
 }: WorkflowParts<TTransaction>): Promise<void> {
   if (log.namesOf(({ signals }) => signals !== undefined).length === 0) return
   const [signal] = await workflows.readSignals(id, { limit: 1 }).catch(() => [])
   if (signal !== undefined)
-    warn('a workflow has ended without receiving one of its signals: litebus show lists it', {
-      messageId: id,
+    warnOfLoss('a workflow has ended without receiving one of its signals: litebus show lists it', {
       signal: signal.name,
     })
 }
@@ -239,7 +238,8 @@ function planChildren(
   { messages, options: given }: ChildrenCall,
   rerunId: string | undefined,
 ): ChildrenPlan {
-  const { key, timeoutMs, ...options } = Object(given) as WorkflowChildOptions
+  const { key, timeoutMs, mustFinish, ...options } = Object(given) as WorkflowChildOptions
+  checkOptions(name, { mustFinish }, finishShape)
   const sendKeys = messages.map((message) => (typeof key === 'function' ? key(message) : key))
   if (key !== undefined && new Set(sendKeys.filter((one) => typeof one === 'string')).size < messages.length)
     throw invalidStep(

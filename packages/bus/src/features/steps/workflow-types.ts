@@ -10,6 +10,11 @@ export interface StepOptions {
   readonly backoff?: BackoffOptions
   /** Milliseconds until an attempt fails, and its `signal` aborts. @defaultValue the workflow's */
   readonly timeoutMs?: number
+  /**
+   * Whether it continues after a `postpone` if the workflow's function has ended without it, as when `Promise.all` has rejected.
+   * @defaultValue false, with a warning for each job that drops it
+   */
+  readonly mustFinish?: boolean
 }
 
 /** Options of the child jobs of a workflow. */
@@ -18,6 +23,11 @@ export interface WorkflowChildOptions<TInput = unknown> extends ChildOptions {
   readonly key?: string | ((message: TInput) => string)
   /** Milliseconds until the unfinished children are cancelled. @defaultValue none */
   readonly timeoutMs?: number
+  /**
+   * Whether the workflow starts and awaits these children even if its function has ended, as when `Promise.all` has rejected.
+   * @defaultValue false, with a warning for each job that drops them
+   */
+  readonly mustFinish?: boolean
 }
 
 /** The end of a wait for a signal. */

@@ -30,8 +30,6 @@ export type AttemptDecision =
 export interface StepAttempts {
   /** The timeout of the handler. */
   readonly timeoutMs: number
-  /** The attempts of the handler. */
-  readonly maxAttempts: number
   /** Decides as for a message, and reports the failure to the log, the metrics and `onError`. */
   decide(attempt: FailedAttempt): AttemptDecision
   /** Restarts or suspends the timeout of the dispatch. */
