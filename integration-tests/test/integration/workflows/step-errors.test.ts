@@ -49,15 +49,21 @@ describe('the class of the error of a step', () => {
     return { seen, warns: JSON.stringify(warn.mock.calls).includes('instanceof') }
   }
 
-  it.each([new PaymentError(), new Expired(), new TypeError('a', { cause: new Declined() }), new Error()])(
-    'is that of the original in each run (%#)',
-    async (thrown) => {
-      const seen = Array(2).fill(classesOf(thrown))
-      expect(await caught(thrown, { errors: [PaymentError, Declined] })).toEqual({ seen, warns: false })
-    },
-  )
+  it.each([
+    new PaymentError(),
+    new Expired(),
+    new TypeError('a', { cause: new Declined() }),
+    new Error(),
+    new (class Declined extends Error {})(),
+  ])('is that of the original in each run (%#)', async (thrown) => {
+    const seen = Array(2).fill(classesOf(thrown))
+    expect(await caught(thrown, { errors: [PaymentError, Declined] })).toEqual({
+      seen,
+      warns: thrown instanceof Expired,
+    })
+  })
 
-  it('causes a warning if it is lost, and the workflow lists none', async () => {
+  it('causes a warning if it is lost, unless the list is empty', async () => {
     expect((await caught(new Declined(), {})).warns).toBe(true)
     expect((await caught(new Declined(), { errors: [] })).warns).toBe(false)
     expect((await caught(new TypeError(), {})).warns).toBe(false)

@@ -19,13 +19,14 @@ const builtIn: readonly ErrorClass[] = [
   DOMException,
 ]
 
-/** The class of a value and its base classes, without `Object`. */
-export function classNamesOf(thrown: unknown): string[] {
+/** The class of a value and its base classes, without `Object` and those that only share the name of a listed class. */
+export function classNamesOf(thrown: unknown, listed: readonly ErrorClass[] = []): string[] {
   const names: string[] = []
   let prototype = typeof thrown === 'object' && thrown !== null ? Reflect.getPrototypeOf(thrown) : null
   for (let depth = 0; prototype !== null && depth < maxDepth; depth++) {
     const { name = '' } = Object(prototype.constructor) as { readonly name?: string }
-    if (name !== '' && name !== 'Object') names.push(name)
+    const isNamesake = listed.some((one) => one.name === name && one.prototype !== prototype)
+    if (name !== '' && name !== 'Object' && !isNamesake) names.push(name)
     prototype = Reflect.getPrototypeOf(prototype)
   }
   return names

@@ -91,18 +91,21 @@ interface WithStatus {
 }
 
 /** The fields of a {@link StepError}. Sequelize has its cause in `original`. */
-export function identifyingFieldsOf(thrown: unknown, causesLeft: number = maxCauses): object {
+export function identifyingFieldsOf(
+  thrown: unknown,
+  classes?: readonly ErrorClass[],
+  causesLeft: number = maxCauses,
+): object {
   const error = Object(thrown) as Error &
     WithStatus & { readonly response?: WithStatus | null; readonly original?: unknown }
   const { name, response, original, cause = original } = error
-  const classNames = classNamesOf(thrown)
   const { status } = plainFieldsOf({ status: response?.status ?? response?.statusCode })
   return {
     ...plainFieldsOf(thrown),
     ...plainFieldsOf({ status: error.status ?? error.statusCode ?? status }),
-    ...(name === 'Error' && { name: classNames[0] ?? name }),
-    classNames,
+    ...(name === 'Error' && { name: classNamesOf(thrown)[0] ?? name }),
+    classNames: classNamesOf(thrown, classes),
     ...(status !== undefined && { response: { status } }),
-    ...(cause != null && causesLeft > 0 && { cause: identifyingFieldsOf(cause, causesLeft - 1) }),
+    ...(cause != null && causesLeft > 0 && { cause: identifyingFieldsOf(cause, classes, causesLeft - 1) }),
   }
 }

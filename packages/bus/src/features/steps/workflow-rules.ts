@@ -109,7 +109,10 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
         }
         if (delayMs === undefined) {
           warnOfLostClass(parts, step.name, outcome.error)
-          const stored = { position: log.expectOutcome(step.name), fields: fieldsOf(step.name, outcome) }
+          const stored = {
+            position: log.expectOutcome(step.name),
+            fields: fieldsOf(step.name, outcome, parts.errors),
+          }
           const value = JSON.stringify([stored])
           return fail(await log.save({ ...used, dueAt: undefined, hasFailures: true, value }), stored)
         }
@@ -161,9 +164,9 @@ function warnOfLostClass<TTransaction>(
   error: unknown,
 ): void {
   const [className] = classNamesOf(error)
-  if (errors === undefined && className !== undefined && findClass([className]) === undefined)
+  if (errors?.length !== 0 && className !== undefined && findClass([className], errors) === undefined)
     warn(
-      'a workflow gets the error of a step without its class: if it uses instanceof, list the class in its option errors; otherwise set errors: []',
+      'a workflow gets the error of a step without its class: list the class in its option errors, or set errors: [] if it never uses instanceof',
       { step, className },
     )
 }
@@ -225,8 +228,8 @@ async function tryAttempt<TTransaction>(
   }
 }
 
-function fieldsOf(name: string, { result, error }: NoValue): object {
-  if (result === undefined) return identifyingFieldsOf(error)
+function fieldsOf(name: string, { result, error }: NoValue, classes?: readonly ErrorClass[]): object {
+  if (result === undefined) return identifyingFieldsOf(error, classes)
   const message =
     reasonOfResult(result) ?? `the step "${name}" has returned ${result.kind} with ${result.code}`
   return identifyingFieldsOf({ message, code: result.code })
