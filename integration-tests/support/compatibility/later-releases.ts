@@ -17,6 +17,7 @@ const entryPointCounts: Readonly<Record<LaterRelease, number>> = {
   fourth: 35,
   fifth: 38,
   sixth: 38,
+  seventh: 38,
 }
 
 /** Oldest first. */

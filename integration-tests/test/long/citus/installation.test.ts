@@ -67,7 +67,7 @@ await describeWithServices(
       await expectToWork(options)
     })
 
-    it.each(['fifth', 'sixth'] as const)(
+    it.each(['fifth', 'sixth', 'seventh'] as const)(
       'upgrades the partitions of the %s release, which keeps working',
       async (name) => {
         const options = admin.options(2)

@@ -12,10 +12,10 @@ const code = await readFile(
 )
 const timeoutMs = 400_000
 
-await describeWithServices('two services of the sixth release', ['postgres', 'rabbitmq'], (services) => {
-  it(
-    'handle each message and step once and in order through a rolling upgrade and its rollback',
-    async () => {
+await describeWithServices('two services', ['postgres', 'rabbitmq'], (services) => {
+  it.each(['sixth', 'seventh'] as const)(
+    'of the %s release handle each message and step once and in order through a rolling upgrade and its rollback',
+    async (release) => {
       await using scope = new AsyncDisposableStack()
       const { url } = scope.use(await services.postgres.createDatabase())
       const vhost = scope.use(await services.rabbitmq.createVhost())
@@ -23,9 +23,11 @@ await describeWithServices('two services of the sixth release', ['postgres', 'ra
       await pool.query(`create table effects (instance text, service text, n int, at serial);
       create table steps (instance text, name text, n int, at serial);
       create table running (instance text); create table counter as select 0 as n, true as is_open`)
-      const sixth = scope.use(await createExampleProject((await checkOutRelease(releases.sixth)).folder))
+      const released = scope.use(
+        await createExampleProject((await checkOutRelease(releases[release])).folder),
+      )
       const current = scope.use(await createExampleProject())
-      for (const project of [sixth, current]) await project.add({ name: 'service', code })
+      for (const project of [released, current]) await project.add({ name: 'service', code })
 
       const numbersOf = async (query: string, ...values: unknown[]) =>
         (await pool.query<{ n: number }>(query, values)).rows.map(({ n }) => n)
@@ -59,7 +61,7 @@ await describeWithServices('two services of the sixth release', ['postgres', 'ra
         return { work, stop }
       }
 
-      const old = await start(sixth, 'old')
+      const old = await start(released, 'old')
       const upgraded = await start(current, 'upgraded')
       await old.work()
       await old.stop()
@@ -68,7 +70,7 @@ await describeWithServices('two services of the sixth release', ['postgres', 'ra
         'the upgraded instance to begin a shipment, and to finish one',
         `select from steps where instance = 'upgraded' group by name`,
       )
-      const rolledBack = await start(sixth, 'rolled back')
+      const rolledBack = await start(released, 'rolled back')
       await upgraded.stop()
       await rolledBack.work()
 

@@ -67,6 +67,7 @@ it.each([
   // That release itself lets a message without its business key overtake.
   ['fifth', expect.any(String)],
   ['sixth', 'unkeyed paid'],
+  ['seventh', 'unkeyed paid'],
 ] as const)(
   'sagas in flight finish after an upgrade from the %s release, and after a rollback to it',
   async (name, unkeyed) => {

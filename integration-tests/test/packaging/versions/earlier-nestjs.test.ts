@@ -11,6 +11,7 @@ test.each([
   ['refuses transactional handlers of 1.0', releases.fifth, true, refusal],
   ['refuses transactional handlers of 1.1', releases.sixth, true, refusal],
   ['accepts other handlers of 1.1', releases.sixth, false, 'created'],
+  ['accepts transactional handlers of 1.2', releases.seventh, true, 'created'],
   ['accepts transactional handlers of the current version', undefined, true, 'created'],
 ])('beside the NestJS module and its core, the bus %s', async (_, commit, transactional, printed) => {
   const folder = commit === undefined ? root : (await checkOutRelease(commit)).folder

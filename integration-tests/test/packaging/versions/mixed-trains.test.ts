@@ -90,6 +90,7 @@ describe.each([
   // Version 1.0 cannot pause a contract.
   { name: '1.0', commit: releases.fifth, managers: ['npm'] as const, results: ['held', 'reported'] },
   { name: '1.1', commit: releases.sixth, managers: packageManagers, results: ['held'] },
+  { name: '1.2', commit: releases.seventh, managers: packageManagers, results: ['held'] },
   { name: 'the current code', commit: undefined, managers: packageManagers, results: ['held'] },
 ])('a project on $name, after a later train is published,', ({ commit, managers, results }) => {
   const resultsOfRollback = commit === undefined ? results : [...results, 'refused']
