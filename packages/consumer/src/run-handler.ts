@@ -20,7 +20,7 @@ import {
   type HandlerRegistry,
   type WireMetadata,
 } from '@litebus/core/adapter'
-import { isPostponed, withHandlerKey, withTimeoutOr, type DataKey } from '@litebus/core/internal'
+import { isPostponed, startExecution, withTimeoutOr, type DataKey } from '@litebus/core/internal'
 import type { ResolvedConsumerOptions } from './consumer-options.ts'
 
 /**
@@ -182,7 +182,7 @@ async function callHandler(
     ...(trace === undefined ? {} : { trace }),
     ...(message.timestamp === undefined ? {} : { createdAt: message.timestamp }),
   }
-  withHandlerKey(context, key)
+  startExecution(context, { key })
   if (handler.transactional !== true || inTransaction === undefined) {
     return outcomeOf(await handler.handle(decoded.message, context))
   }

@@ -82,7 +82,7 @@ export { describeTenantLimits, hasTenantRate, limitOfTenant } from './store-kit/
 export { priorities } from './api/messages/priority.ts'
 export { createKeyedQueue } from './store-kit/stores/keyed-queue.ts'
 export { appendTimers } from './store-kit/stores/append-timers.ts'
-export { announceFailedSteps, nextTimerCall, timerCallsOf } from './api/handlers/timer-calls.ts'
+export { nextTimerCall, timerCallsOf } from './api/handlers/timer-calls.ts'
 export { timerLimits } from './store-kit/stores/timer-limits.ts'
 export { refuseMisspelt } from './engine-kit/writers/option-names.ts'
 export {
@@ -175,7 +175,6 @@ export {
   replacedPrefix,
   sagaPrefix,
   sagaStatuses,
-  storedMessageKey,
   timerOfSaga,
   type JobReport,
 } from './api/sagas/saga-rules.ts'
@@ -202,7 +201,7 @@ export {
   type ChildEnds,
 } from './api/jobs/read-jobs.ts'
 export { decodeResult, encodeJobValue, parseJobValue } from './api/jobs/job-result.ts'
-export { isJob, isRetryOrReject, leaseKey } from './api/jobs/job-rules.ts'
+export { isJob, isRetryOrReject } from './api/jobs/job-rules.ts'
 export { idOfGroupCopy } from './util/ids/deterministic-ids.ts'
 export { keyedDigestBytes } from './engine-kit/encryption/body-digest.ts'
 export { andThen, cipherOf, type Cipher } from './engine-kit/encryption/cipher.ts'
@@ -221,9 +220,22 @@ export {
   payloadOf,
   reportPattern,
 } from './engine-kit/encryption/envelope.ts'
-export { handlerKeyOf, withHandlerKey } from './util/ids/handler-key.ts'
 export { propertiesHeader, receivedPrefix, unreadableContract } from './api/messages/unreadable-contract.ts'
-export { setSagaCause } from './api/sagas/saga-cause.ts'
+export {
+  announceFailedSteps,
+  handlerKeyOf,
+  setSagaCause,
+  withHandlerKey,
+} from './compat/execution-functions.ts'
+export { leaseKey, storedMessageKey } from './compat/execution-symbols.ts'
+export {
+  executionOf,
+  startExecution,
+  type Execution,
+  type RerunScope,
+  type SagaCause,
+  type StartedStep,
+} from './execution/execution.ts'
 export { encodeStep, findRequest, keyOwnerOf, type SagaRequest } from './api/messages/saga-requests.ts'
 export {
   selectionOfFilter,

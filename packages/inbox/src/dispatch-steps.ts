@@ -17,7 +17,6 @@ export interface DispatchSteps<TRow extends DecodedMessage> {
   /** Whether the time that an asynchronous `decode` took does not count towards the handler's timeout. */
   restartsTimeout(row: TRow): boolean
   admissionOf(contract: MessageContract<unknown>): Admit
-  beforeHandler(context: HandlerContext, row: TRow): void
   afterHandler(context: HandlerContext, outcome: DispatchOutcome): Outcome
   /**
    * The outcome of an error after which the message waits without using an attempt. Only for a handler that has not run or

@@ -17,6 +17,7 @@ import type { DispatchContext, Dispatcher, DispatchOutcome } from '@litebus/proc
 import { batchingOf, handleTogether, type HandlerBatches } from './batching.ts'
 import { dispatchInTransaction, noTransactionReporter } from './dispatch-in-transaction.ts'
 import type { DispatchSteps, Outcome } from './dispatch-steps.ts'
+import type { DecodedRow } from './features/encryption.ts'
 import { createDuplicateWaits } from './duplicate-waits.ts'
 import { createStepFence } from './step-host.ts'
 import { handlerOf } from './handler-overrides.ts'
@@ -56,7 +57,7 @@ export interface HandlerDispatcherOptions<TTransaction, TRow extends DecodedMess
 }
 
 /** Dispatches leased messages to handlers. Avoids async functions, so that only the handler and its schema are awaited. */
-export function createHandlerDispatcher<TTransaction, TRow extends DecodedMessage>({
+export function createHandlerDispatcher<TTransaction, TRow extends DecodedRow>({
   registry,
   store,
   largestBatch = 0,
@@ -80,13 +81,12 @@ export function createHandlerDispatcher<TTransaction, TRow extends DecodedMessag
     { handler, envelope, row, dispatch }: HandlerCall<TTransaction, TRow>,
     transaction?: TTransaction,
   ): MessageContext<TTransaction> => {
-    const parts = { dispatch, store, now, waitAfter }
+    const parts = { dispatch, store, key: row.key, now, waitAfter }
     const context = new MessageContext(
       handler,
       envelope,
       transaction === undefined ? parts : { ...parts, transaction },
     )
-    steps.beforeHandler(context, row)
     return context
   }
   const handle: typeof runHandler = (row, envelope, context) =>

@@ -49,7 +49,7 @@ import { recordedDispatcher } from './recorded-dispatcher.ts'
 import { createAdmission } from './short-run.ts'
 import { createUnknownContractPolicy } from './unknown-contracts.ts'
 import { createWaits } from './waits.ts'
-import { earlierBusFaults } from './earlier-bus.ts'
+import { earlierBusFaults } from './compat/index.ts'
 
 /** Options of {@link createInboxProcessor}. */
 export interface InboxProcessorOptions<TTransaction> extends ProcessorTuning {

@@ -1,7 +1,8 @@
-import type { ClockContext, HandlingContext, StoredMessage, TraceContext } from '@litebus/core'
+import type { ClockContext, HandlingContext, TraceContext } from '@litebus/core'
 import type { Lease, LeasedEnvelope, RegisteredHandler } from '@litebus/core/adapter'
-import { leaseKey, setSagaCause, stepHostKey, storedMessageKey } from '@litebus/core/internal'
+import { startExecution, type DataKey } from '@litebus/core/internal'
 import type { DispatchContext } from '@litebus/processing'
+import { addEarlierSymbols } from './compat/index.ts'
 import type { Outcome } from './dispatch-steps.ts'
 import { stepHostOf } from './step-host.ts'
 import { HandlerCompletion, type CompletionTerms } from './open-completion.ts'
@@ -11,6 +12,8 @@ export interface ContextParts<TTransaction>
   extends Omit<CompletionTerms<TTransaction>, 'lease'>, ClockContext {
   /** The transaction that completes the message, if any. */
   readonly transaction?: TTransaction
+  /** The key with which the message was encrypted, if any. */
+  readonly key: DataKey | undefined
   /** Decides on an error of rolled-back work, and rejects if that uses an attempt. */
   readonly waitAfter: (messageId: string, error: unknown) => Outcome
 }
@@ -42,10 +45,7 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
   declare readonly transaction?: TTransaction
   readonly #dispatch: DispatchContext
   readonly #store: CompletionTerms<TTransaction>['store']
-  readonly #handler: Pick<RegisteredHandler<TTransaction>, 'acceptsSteps'>
-  readonly #waitAfter: ContextParts<TTransaction>['waitAfter']
   readonly #lease: Lease
-  readonly #message: StoredMessage
   /** Created when the handler first calls `completeIn`. */
   completion: HandlerCompletion<TTransaction> | undefined
 
@@ -53,12 +53,10 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
   constructor(
     handler: Pick<RegisteredHandler<TTransaction>, 'name' | 'acceptsSteps'>,
     { message, attempt, lease }: LeasedEnvelope,
-    { dispatch, store, transaction, now, waitAfter }: ContextParts<TTransaction>,
+    { dispatch, store, transaction, key, now, waitAfter }: ContextParts<TTransaction>,
   ) {
     this.messageId = message.originalId ?? message.id
     this.handler = handler.name
-    this.#handler = handler
-    this.#waitAfter = waitAfter
     this.contract = { name: message.contractName, version: message.contractVersion }
     this.attempt = attempt
     this.headers = message.headers ?? {}
@@ -67,7 +65,6 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
     this.#dispatch = dispatch
     this.#store = store
     this.#lease = lease
-    this.#message = message
     this.now = now
     Object.defineProperty(this, 'signal', MessageContext.#signal)
     if (message.sourceId !== undefined) this.sourceId = message.sourceId
@@ -81,29 +78,19 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
     if (message.trace !== undefined) this.trace = message.trace
     if (transaction !== undefined) this.transaction = transaction
     const { sagaInstance, sagaRequests } = message
-    if ((sagaInstance ?? sagaRequests) !== undefined)
-      setSagaCause(this, {
-        sagaRequests,
-        sagaInstance: sagaInstance && { via: message.sourceId ?? this.messageId, ...sagaInstance },
-      })
+    const sagaCause =
+      (sagaInstance ?? sagaRequests) === undefined
+        ? undefined
+        : {
+            sagaRequests,
+            sagaInstance: sagaInstance && { via: message.sourceId ?? this.messageId, ...sagaInstance },
+          }
+    const stepHost = () => stepHostOf(handler, dispatch, (error) => waitAfter(message.id, error))
+    startExecution(this, { lease, message, key, sagaCause, stepHost })
   }
 
   static {
-    Object.defineProperty(this.prototype, storedMessageKey, {
-      get(this: MessageContext<unknown>) {
-        return this.#message
-      },
-    })
-    Object.defineProperty(this.prototype, stepHostKey, {
-      get(this: MessageContext<unknown>) {
-        return stepHostOf(this.#handler, this.#dispatch, (error) => this.#waitAfter(this.#message.id, error))
-      },
-    })
-    Object.defineProperty(this.prototype, leaseKey, {
-      get(this: MessageContext<unknown>) {
-        return this.#lease
-      },
-    })
+    addEarlierSymbols(this.prototype)
   }
 
   /** A function of its own, since handlers destructure and copy their context. */

@@ -6,20 +6,14 @@ import {
   type MessageContract,
 } from '@litebus/core'
 import type { SagaHost } from '@litebus/core/adapter'
-import {
-  createHandleInTransaction,
-  createLogThrottle,
-  isJob,
-  storedMessageKey,
-  withWiring,
-} from '@litebus/core/internal'
+import { createHandleInTransaction, createLogThrottle, isJob, withWiring } from '@litebus/core/internal'
 import { reportsOf, signalsOf, type Report, type Signal } from './contracts.ts'
 import { onMessage, onReport, onSignal } from './decide.ts'
 import { createKeyReader, keyOf } from './keys.ts'
 import { readDefinition } from './options.ts'
 import { holdBack, Refusal, RepeatedStart } from './refusal.ts'
 import { createStateCodec } from './state.ts'
-import { Turn, type Context, type Runtime } from './turn.ts'
+import { messageOf, Turn, type Context, type Runtime } from './turn.ts'
 import type { Saga, SagaOptions, StepMethods } from './types.ts'
 
 /**
@@ -81,8 +75,9 @@ function warningsOf(saga: string, { clock, logger }: SagaHost): Runtime['warn'] 
 function handlersOf(runtime: Runtime): AnyMessageHandler[] {
   const { name: saga, transaction, clock, logger } = runtime
   const inOwnTransaction = transaction && createHandleInTransaction(`saga ${saga}`, transaction, logger)
-  const refuse = (error: unknown, { [storedMessageKey]: { id, createdAt } }: Context): HandlerResult => {
+  const refuse = (error: unknown, context: Context): HandlerResult => {
     if (!(error instanceof Refusal)) throw error
+    const { id, createdAt } = messageOf(context)
     const { code, message: reason, releaseWaitMs } = error
     if (error instanceof RepeatedStart) return withWiring(reject({ code, reason }), { isRepeatedStart: true })
     if (releaseWaitMs === undefined || clock.now() - createdAt.getTime() >= releaseWaitMs)

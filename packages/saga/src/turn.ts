@@ -12,22 +12,14 @@ import {
   type TransactionalBusContext,
   type Visibility,
 } from '@litebus/core'
-import {
-  definedOptions,
-  type Lease,
-  type NewMessage,
-  type SagaHost,
-  type SagaRecord,
-} from '@litebus/core/adapter'
+import { definedOptions, type NewMessage, type SagaHost, type SagaRecord } from '@litebus/core/adapter'
 import {
   businessKeyOf,
   encodeStep,
   findRequest,
   isJob,
   isRetryOrReject,
-  leaseKey,
-  setSagaCause,
-  storedMessageKey,
+  executionOf,
   timerOfSaga,
   type SagaRequest,
 } from '@litebus/core/internal'
@@ -47,9 +39,16 @@ export const recordedSteps = 20
 const maxPassed = 20
 
 /** The context of a saga's handler. */
-export type Context = TransactionalBusContext<unknown> &
-  ClockContext &
-  Partial<StepMethods> & { readonly [storedMessageKey]: StoredMessage; readonly [leaseKey]?: Lease }
+export type Context = TransactionalBusContext<unknown> & ClockContext & Partial<StepMethods>
+
+/** The stored message that a saga's handler runs for. */
+export function messageOf(context: Context): StoredMessage {
+  const { message } = executionOf(context)
+  if (message !== undefined) return message
+  throw new InvalidOperationError(
+    'expected a saga in a bus, found its handler elsewhere; pass it to createBus in sagas',
+  )
+}
 
 /** A saga in one bus. */
 export interface Runtime extends Definition, SagaHost {
@@ -91,14 +90,14 @@ export class Turn {
     return outsideRole(runtime, context.transaction, async (inRole) => {
       const sagaKey = { saga: runtime.name, key, tenantId: context.tenantId }
       const found = await runtime.inbox().sagas.lock(sagaKey, context.transaction)
-      const record = found ?? blankOf(sagaKey, runtime, context[storedMessageKey])
+      const record = found ?? blankOf(sagaKey, runtime, messageOf(context))
       return decide(new Turn(runtime, context, record, inRole))
     })
   }
 
   private constructor(runtime: Runtime, context: Context, record: SagaRecord, inRole: InRole) {
     this.runtime = runtime
-    this.message = context[storedMessageKey]
+    this.message = messageOf(context)
     this.key = businessKeyOf(record)
     this.record = record
     this.timeouts = new Map(record.status === 'aborted' ? [] : Object.entries(record.progress.timeouts))
@@ -151,7 +150,7 @@ export class Turn {
       step: encodeStep({ scope: this.scope, stepId: messageId, at }),
     }
     const sagaInstance = { id: record.id, saga: record.saga, key: this.key, ...origin }
-    setSagaCause(this.#context, { ...this.message, sagaInstance })
+    executionOf(this.#context).sagaCause = { sagaRequests: this.message.sagaRequests, sagaInstance }
     const isStart = record.status === 'waiting'
     const next = { status: isStart ? 'running' : record.status, isOpen: true } as {
       status: SagaRecord['status']
@@ -317,7 +316,7 @@ export class Turn {
 
   /** Lets the caller of a job wait for the copy that the instance keeps. */
   referToKept(copy: NewMessage): void {
-    const { [leaseKey]: lease } = this.#context
+    const { lease } = executionOf(this.#context)
     if (lease === undefined) return
     lease.movedTo = copy.id
     lease.result = ''
@@ -328,7 +327,7 @@ export class Turn {
     if (copy.orderingKey === this.record.key) await this.requeue([copy])
     else await this.runtime.inbox().append([copy], { transaction: this.#context.transaction })
     await this.save()
-    const { [leaseKey]: lease } = this.#context
+    const { lease } = executionOf(this.#context)
     if (lease !== undefined) lease.movedTo = copy.id
     return undefined
   }

@@ -1,6 +1,6 @@
 import type { MessageStore } from '@litebus/core'
 import type { ContractRegistry, GivenUpLog } from '@litebus/core/adapter'
-import { isJob, missingKeyOf, withHandlerKey, type Cipher } from '@litebus/core/internal'
+import { isJob, missingKeyOf, type Cipher } from '@litebus/core/internal'
 import { noTransactionReporter } from '../dispatch-in-transaction.ts'
 import type { DispatchSteps } from '../dispatch-steps.ts'
 import { decodeStored, type DecodedRow } from './encryption.ts'
@@ -21,7 +21,6 @@ export function createDispatchSteps(
     decode: (message) => decodeStored(message, contracts, cipher),
     restartsTimeout: ({ key }) => key !== undefined,
     admissionOf: (contract) => (isJob(contract) ? startJobs : startTimers),
-    beforeHandler: (context, { key }) => withHandlerKey(context, key),
     afterHandler: (context, outcome) => forgetCallsIfPostponed(store, context, outcome),
     waitAfter: (keyError) =>
       missingKeyOf(keyError) === undefined ? undefined : { kind: 'unavailable', delayMs: 0, keyError },

@@ -6,15 +6,8 @@ import {
   type HandlerResult,
   type HandlingContext,
 } from '@litebus/core'
-import { errorFields, isolateLogger, type JobStore, type Lease } from '@litebus/core/adapter'
-import {
-  cipherOf,
-  createLogThrottle,
-  handlerKeyOf,
-  isJob,
-  isRetryOrReject,
-  leaseKey,
-} from '@litebus/core/internal'
+import { errorFields, isolateLogger, type JobStore } from '@litebus/core/adapter'
+import { cipherOf, createLogThrottle, executionOf, isJob, isRetryOrReject } from '@litebus/core/internal'
 import type { ResolvedBusOptions } from '../../bus-options.ts'
 import { progressKey } from '../../compat/symbols.ts'
 import type { HandlerGroup } from '../../groups.ts'
@@ -49,8 +42,9 @@ export function asJobHandler<TTransaction>(
         isolateLogger(logger).warn(text, { contractName: contract.name, count, ...errorFields(error) })
     }
   const handle: typeof handler.handle = async (message, given): Promise<HandlerResult> => {
-    const context = given as HandlingContext<TTransaction> & { readonly [leaseKey]?: Lease }
-    const { [leaseKey]: lease } = context
+    const context = given as HandlingContext<TTransaction>
+    const execution = executionOf(context)
+    const { lease } = execution
     if (lease === undefined)
       throw new InvalidOperationError(
         'expected an inbox that supports jobs, found an older one; update @litebus/inbox',
@@ -59,7 +53,7 @@ export function asJobHandler<TTransaction>(
     lease.movedTo = undefined
 
     // Taken first: a missing key must not fail a handler that has had its effects.
-    const key = encryption && (handlerKeyOf(context) ?? (await cipherOf(encryption).keyFor(context.tenantId)))
+    const key = encryption && (execution.key ?? (await cipherOf(encryption).keyFor(context.tenantId)))
     const stored = (purpose: string, text: string): string =>
       text === '' ? text : (key?.encrypt(purpose, text) ?? text)
     const run: { completed?: Promise<void>; result?: unknown; refusal?: unknown } = {}
@@ -80,6 +74,7 @@ export function asJobHandler<TTransaction>(
         .setProgress(lease, stored('progress', text))
         .catch(warnOf('the progress of a job could not be stored')),
     )
+    execution.writeProgress = writer.report
     const added = {
       completeIn(transaction: TTransaction, result?: unknown) {
         run.result = result

@@ -7,21 +7,14 @@ import {
   type Logger,
   type SendReceipt,
 } from '@litebus/core'
-import { errorFields, type Lease, type RerunCopies } from '@litebus/core/adapter'
-import { isRetryOrReject, leaseKey } from '@litebus/core/internal'
+import { errorFields, type RerunCopies } from '@litebus/core/adapter'
+import { executionOf, isRetryOrReject, type RerunScope } from '@litebus/core/internal'
 import type { Feature } from '../../feature.ts'
 import { around } from '../../handle/pipeline.ts'
-import {
-  asSender,
-  currentSender,
-  rerunScopeOf,
-  setRerunScope,
-  type RerunScope,
-} from '../../send/rerun-scope.ts'
+import { asSender, currentSender } from '../../send/rerun-scope.ts'
 import type { Outgoing, SendStep } from '../../send/steps.ts'
 import { uniqueKeyOf } from '../../send/unique-key.ts'
 
-type LeasedContext = HandlerContext & { readonly [leaseKey]?: Lease }
 type Handler<TTransaction> = Parameters<NonNullable<Feature<TTransaction>['onAdmit']>>[0]
 
 /** Creates the feature, and in `forSignals` its part of the pipeline of signals. */
@@ -45,19 +38,21 @@ export function createReruns<TTransaction>(
   }
   const runCopies = async (
     rerunId: string,
-    contexts: readonly LeasedContext[],
+    contexts: readonly HandlerContext[],
     next: () => HandlerReturn,
   ) => {
-    const byId = new Map(contexts.map((context) => [context[leaseKey]?.id ?? context.messageId, context]))
+    const byId = new Map(
+      contexts.map((context) => [executionOf(context).lease?.id ?? context.messageId, context]),
+    )
     const stored = await copies.read([...byId.keys()])
     for (const [id, context] of byId) {
       const terms = stored.get(id)
-      if (terms) setRerunScope(context, { ...terms, id, rerunId, withheld: new Map(), isRunning: true })
+      if (terms) executionOf(context).rerun = { ...terms, id, rerunId, withheld: new Map(), isRunning: true }
     }
     try {
       return await asSender(contexts[0], async () => (await next()) as HandlerResult)
     } finally {
-      for (const scope of contexts.flatMap((context) => rerunScopeOf(context) ?? [])) await close(scope)
+      for (const scope of contexts.flatMap((context) => executionOf(context).rerun ?? [])) await close(scope)
     }
   }
   const inScope = around<TTransaction>((contexts, next) => {
@@ -85,8 +80,8 @@ function drop(): Promise<SendReceipt> {
 function selectSends<TTransaction>(withhold: SendStep<TTransaction>): SendStep<TTransaction> {
   return (outgoing, next) => {
     const { from } = outgoing.options
-    const sender = rerunScopeOf(from) === undefined ? currentSender() : from
-    const scope = rerunScopeOf(sender)
+    const sender = (from && executionOf(from).rerun) === undefined ? currentSender() : from
+    const scope = sender && executionOf(sender).rerun
     if (sender === undefined || scope === undefined) return outgoing
     const { name } = outgoing.contract
     if (scope.sends.includes(name)) return asNewSend(outgoing, scope)

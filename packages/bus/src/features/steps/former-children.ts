@@ -1,5 +1,5 @@
 /* A rerun that withholds a child job gives the workflow the outcome of its last successful run. An invented one could cause a compensation. */
-import { rerunScopeOf } from '../../send/rerun-scope.ts'
+import { executionOf } from '@litebus/core/internal'
 import { RunEnd } from './run-end.ts'
 import type { RunParts } from './run-parts.ts'
 import type { NewStep } from './step-log.ts'
@@ -10,7 +10,7 @@ export function formerChildren<TTransaction>(
   step: NewStep,
   contract: string,
 ): Promise<(ids: readonly string[]) => NewStep> | undefined {
-  const scope = rerunScopeOf(context)
+  const scope = executionOf(context).rerun
   if (scope === undefined || scope.sends.includes(contract)) return undefined
   return reach(stepsOf(scope.originalId)).then((steps) => (ids) => {
     const { children: known = [], value = '{}' } =

@@ -4,13 +4,7 @@
  */
 import { isLiteBusError, reject, type HandlerContext } from '@litebus/core'
 import { classifyFailure } from '@litebus/core/adapter'
-import {
-  announceFailedSteps,
-  hasSqlState,
-  isRetryOrReject,
-  isUnfinished,
-  missingKeyOf,
-} from '@litebus/core/internal'
+import { executionOf, hasSqlState, isRetryOrReject, isUnfinished, missingKeyOf } from '@litebus/core/internal'
 import { RunEnd, StepResult } from './run-end.ts'
 import type { RunParts, StepRules } from './run-parts.ts'
 import { causesOf, failuresOf, plainFieldsOf, type StoredFailure } from './step-error.ts'
@@ -26,9 +20,8 @@ export function resumableRules<TTransaction>(parts: RunParts<TTransaction>): Ste
   const failures = new Failures(log)
   const entered = new Map<string, HandlerContext<TTransaction>>()
   const returned: string[] = []
-  announceFailedSteps(context, () =>
-    [...failures.names(), ...returned].map((name) => entered.get(name) ?? contextOf(name)),
-  )
+  executionOf(context).failedSteps = () =>
+    [...failures.names(), ...returned].map((name) => entered.get(name) ?? contextOf(name))
   return {
     resolve: (name) => ({ name, failure: failures.replay(log.find(name)) }),
     beforeStep: () => failures.store((error) => run.hasReceived(error)),

@@ -2,25 +2,12 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import type { HandlerContext, MessageBusContext } from '@litebus/core'
 import { idOfSend } from '@litebus/core/adapter'
+import { executionOf, startExecution, type StartedStep } from '@litebus/core/internal'
 import type { Feature } from '../../feature.ts'
 import { asSender } from '../../send/rerun-scope.ts'
 import type { StepContext } from './types.ts'
 
-/** A step whose work has started. */
-export interface Frame {
-  /** Tells buses apart. */
-  readonly bus: object
-  readonly handler: HandlerContext
-  readonly step: HandlerContext
-  readonly sendsChildren: boolean
-  /** Whether calls on the bus itself belong to it. */
-  readonly hasBusSends: boolean
-  isRunning: boolean
-}
-
-const current = new AsyncLocalStorage<Frame>()
-/** By `sent`, which all copies of a step's context share. */
-const frames = new WeakMap<object, Frame>()
+const current = new AsyncLocalStorage<StartedStep>()
 
 /** A context that numbers its sends apart from those of the handler and of other steps. */
 export function stepContextOf<TTransaction>(
@@ -28,12 +15,9 @@ export function stepContextOf<TTransaction>(
   label: string,
   transaction: TTransaction | undefined,
 ): StepContext<TTransaction> {
-  // The properties of `sent` hold the encryption key and the saga of the message.
-  const sent = Object.defineProperties(
-    new Map<string, number>(),
-    Object.getOwnPropertyDescriptors(context.sent),
-  )
-  const from = { ...context, sent, handler: `${context.handler} ${label}` }
+  const from = { ...context, sent: new Map<string, number>(), handler: `${context.handler} ${label}` }
+  const { key, sagaCause, rerun, failedSteps } = executionOf(context)
+  startExecution(from, { key, sagaCause, rerun, failedSteps })
   return {
     ...from,
     ...(transaction !== undefined && { transaction }),
@@ -42,12 +26,12 @@ export function stepContextOf<TTransaction>(
 }
 
 /** Runs the work of a step. */
-export async function inStep<T>(given: Omit<Frame, 'isRunning'>, work: () => T): Promise<Awaited<T>> {
+export async function inStep<T>(given: Omit<StartedStep, 'isRunning'>, work: () => T): Promise<Awaited<T>> {
   const frame = { ...given, isRunning: true }
-  frames.set(frame.step.sent, frame)
+  executionOf(frame.context).step = frame
   try {
     // The lazy query of an ORM starts when it is awaited.
-    return await asSender(frame.step, () => current.run(frame, async () => await work()))
+    return await asSender(frame.context, () => current.run(frame, async () => await work()))
   } finally {
     frame.isRunning = false
   }
@@ -68,15 +52,15 @@ export function stepSends<TTransaction>(bus: object): Pick<Feature<TTransaction>
       const { from } = outgoing.options
       const belongs =
         from === undefined ? frame.isRunning && frame.hasBusSends : from.sent === frame.handler.sent
-      return belongs ? { ...outgoing, options: { ...outgoing.options, from: frame.step } } : outgoing
+      return belongs ? { ...outgoing, options: { ...outgoing.options, from: frame.context } } : outgoing
     },
     onSend: [
       (outgoing) => {
         const { from } = outgoing.options
-        const frame = from && frames.get(from.sent)
-        if (frame?.bus !== bus || frame.step.transaction === undefined) return outgoing
+        const frame = from && executionOf(from).step
+        if (frame?.bus !== bus || frame.context.transaction === undefined) return outgoing
         // A writer inherits only the transactions that the storage has opened.
-        const { transaction = frame.step.transaction as TTransaction } = outgoing.options
+        const { transaction = frame.context.transaction as TTransaction } = outgoing.options
         const options = { ...outgoing.options, transaction }
         // A key from send middleware could be that of a waiting ancestor.
         if (frame.sendsChildren) delete options.orderingKey

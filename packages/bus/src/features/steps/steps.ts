@@ -5,18 +5,9 @@ import {
   type HandlerReturn,
   type MessageBusContext,
   type MessageSender,
-  type StoredMessage,
 } from '@litebus/core'
 import type { Lease, StepStore } from '@litebus/core/adapter'
-import {
-  cipherOf,
-  defaultGroup,
-  handlerKeyOf,
-  leaseKey,
-  stepHostKey,
-  storedMessageKey,
-  type StepHost,
-} from '@litebus/core/internal'
+import { cipherOf, defaultGroup, executionOf, type StepHost } from '@litebus/core/internal'
 import { progressKey } from '../../compat/symbols.ts'
 import type { Feature } from '../../feature.ts'
 import type { BusPlan } from '../../plan.ts'
@@ -34,12 +25,6 @@ import { StepLog } from './step-log.ts'
 import { inStep, stepContextOf, stepSends } from './step-scope.ts'
 import { resumeKeys, type Resume, type StepWriter } from './with-steps.ts'
 import { workflowRules } from './workflow-rules.ts'
-
-type LeasedContext = HandlerContext & {
-  readonly [leaseKey]?: Lease
-  readonly [storedMessageKey]?: StoredMessage
-  readonly [stepHostKey]?: StepHost
-}
 
 /** The handlers with steps of one bus. */
 export interface Steps<TTransaction> extends Feature<TTransaction> {
@@ -67,19 +52,16 @@ export function createSteps<TTransaction>(
     )
   /** The key is taken first: a missing one must not fail a step that has had its effects. */
   const load = async (store: StepStore<TTransaction>, { id }: Lease, context: HandlerContext) => ({
-    key: handlerKeyOf(context) ?? (await cipher.keyFor(context.tenantId, 'brief')),
+    key: executionOf(context).key ?? (await cipher.keyFor(context.tenantId, 'brief')),
     records: await readSteps(store, id),
   })
   const resume = async (
     writer: StepWriter,
-    leased: LeasedContext,
+    leased: HandlerContext,
     ...[given, handle, open, hasBusSends = writer === 'resumable', errors]: Parameters<Resume<TTransaction>>
   ): Promise<unknown> => {
-    const {
-      [leaseKey]: lease,
-      [stepHostKey]: host,
-      [storedMessageKey]: { group = defaultGroup } = {},
-    } = leased
+    const { lease, stepHost, message: { group = defaultGroup } = {} } = executionOf(leased)
+    const host = stepHost?.()
     const { steps: store } = storage.inbox
     if (store === undefined || lease === undefined) throw outdated()
     const ofWorkflow = writer === 'workflow' ? requireWorkflows(store, host) : undefined
@@ -122,7 +104,7 @@ export function createSteps<TTransaction>(
         const frame = {
           bus: transactions,
           handler: context,
-          step,
+          context: step,
           sendsChildren: kind === 'children',
           hasBusSends,
         }
@@ -187,7 +169,7 @@ function requireWorkflows<TTransaction>({ workflows }: StepStore<TTransaction>, 
 
 /** Each run repeats the calls of `reportProgress`. Only the last is written, so that progress does not move backwards. */
 function latestProgress<TTransaction>({ run, context }: RunParts<TTransaction>): object {
-  const { [progressKey]: write } = context as { readonly [progressKey]?: (text: string) => void }
+  const { writeProgress: write } = executionOf(context)
   if (write === undefined) return {}
   const report = (text: string): void => {
     run.afterReplay(write.bind(undefined, text))

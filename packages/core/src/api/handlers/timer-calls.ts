@@ -1,10 +1,10 @@
+import { executionOf } from '../../execution/execution.ts'
 import { idOfSend } from '../../util/ids/deterministic-ids.ts'
 import { nextNumberedId, recordRepeat } from '../../util/ids/occurrences.ts'
 import type { TimerCall, TimerKey } from '../../ports/timer-store.ts'
 import type { HandlerIdentity } from './handler-context.ts'
 
 const prefix = 'timer call '
-const failedSteps = Symbol.for('litebus.failedSteps')
 
 /** What a call says about itself. */
 interface TimerCallMarks {
@@ -67,13 +67,8 @@ export function timerCallsOf(from: HandlerIdentity): string[] {
   return withFailedSteps(from).flatMap((caller) => idsAfter(prefix, caller))
 }
 
-/** A failed step can run again, so a `cancel` or `postpone` anywhere in its handler also applies to its calls. */
-export function announceFailedSteps({ sent }: HandlerIdentity, list: () => HandlerIdentity[]): void {
-  Object.defineProperty(sent, failedSteps, { value: list, configurable: true })
-}
-
 function withFailedSteps(from: HandlerIdentity): HandlerIdentity[] {
-  return [from, ...((from.sent as { [failedSteps]?: () => HandlerIdentity[] })[failedSteps]?.() ?? [])]
+  return [from, ...(executionOf(from).failedSteps?.() ?? [])]
 }
 
 function idsAfter(start: string, { sent }: HandlerIdentity): string[] {

@@ -2,9 +2,6 @@ import { isStandardSchema } from '../contracts/contract-faults.ts'
 import type { MessageContract } from '../contracts/message-contract.ts'
 import type { RejectResult, RetryResult } from '../handlers/handler-result.ts'
 
-/** The key under which the context of an inbox handler has its lease. */
-export const leaseKey: unique symbol = Symbol.for('litebus.lease')
-
 /** Whether a contract comes from `defineJob`. */
 export function isJob({ result }: Pick<MessageContract<unknown>, 'result'>): boolean {
   return result === true || isStandardSchema(result)

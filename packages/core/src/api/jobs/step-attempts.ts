@@ -2,7 +2,7 @@ import type { BackoffOptions } from '../../engine-kit/policies/backoff.ts'
 import type { Failure } from '../../engine-kit/policies/failure.ts'
 import type { RejectResult, RetryResult } from '../handlers/handler-result.ts'
 
-/** The key under which the context of a dispatch has {@link StepAttempts}, and that of a handler {@link StepHost}. */
+/** The key under which the context of a dispatch has {@link StepAttempts}. */
 export const stepHostKey: unique symbol = Symbol.for('litebus.stepHost')
 
 /** An attempt of a step that has given no value. */

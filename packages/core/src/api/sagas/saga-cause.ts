@@ -1,24 +1,16 @@
 import type { HandlerIdentity } from '../handlers/handler-context.ts'
-import type { MessageMetadata, NewMessage } from '../messages/new-message.ts'
+import type { NewMessage } from '../messages/new-message.ts'
 import type { Mutable } from '../../util/options/mutable.ts'
+import { executionOf } from '../../execution/execution.ts'
 import { withRequest } from '../messages/saga-requests.ts'
 
-const slot = Symbol.for('litebus.sagaCause')
-
-type SagaCause = { readonly [Name in 'sagaInstance' | 'sagaRequests']?: MessageMetadata[Name] | undefined }
-
-/** Records what the sends of a handler inherit. It is kept on `sent`, which all copies of a context share. */
-export function setSagaCause({ sent }: HandlerIdentity, cause: SagaCause): void {
-  Object.defineProperty(sent, slot, { value: cause, configurable: true })
-}
-
-/** Passes that on to a message that the handler sends. */
+/** Passes the saga instance and the saga requests of a handled message on to a message that its handler sends. */
 export function inheritSagaCause(
   message: Mutable<NewMessage>,
   from: HandlerIdentity,
   isOutbound: boolean,
 ): void {
-  const cause = (from.sent as { readonly [slot]?: SagaCause })[slot]
+  const cause = executionOf(from).sagaCause
   if (cause === undefined) return
   const { sagaInstance, sagaRequests } = cause
   if (sagaRequests !== undefined) message.sagaRequests = sagaRequests

@@ -2,9 +2,6 @@ import type { FinalFailure } from '../jobs/failure-of.ts'
 import type { SagaKey, SagaStatus } from '../../ports/saga-store.ts'
 import type { TimerKey } from '../../ports/timer-store.ts'
 
-/** The key under which the context of an inbox handler has its stored message. */
-export const storedMessageKey: unique symbol = Symbol.for('litebus.message')
-
 /** Begins the contract names `<prefix><saga>` of timeouts, and `<prefix><saga>:<job>` of reports. */
 export const sagaPrefix = 'litebus.saga:'
 

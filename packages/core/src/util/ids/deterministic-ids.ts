@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import type { HandlerIdentity } from '../../api/handlers/handler-context.ts'
 import type { TimerKey } from '../../ports/timer-store.ts'
 import { nameUuids } from './uuid.ts'
-import { handlerKeyOf } from './handler-key.ts'
+import { executionOf } from '../../execution/execution.ts'
 import { nextNumberedId } from './occurrences.ts'
 
 /** The one namespace of all ids that LiteBus derives. It never changes: ids of stored messages depend on it. */
@@ -42,7 +42,8 @@ export function idOfSend({
   const parts = [from.messageId, from.handler, contractName]
   if (sendKey !== undefined) return derive([...parts, 'key', sendKey])
   // A plain hash would let a reader of the id confirm a guessed body.
-  const digest = handlerKeyOf(from)?.digest('send', body) ?? createHash('sha256').update(body).digest('hex')
+  const digest =
+    executionOf(from).key?.digest('send', body) ?? createHash('sha256').update(body).digest('hex')
   // Omit an empty address, so that ids still match those of stored messages.
   const place = address.some((part) => part !== undefined) ? [JSON.stringify(address)] : []
   const counted = [contractName, digest, ...place].join(':')
