@@ -36,7 +36,7 @@ export function planBus<TTransaction>(given: BusOptions<TTransaction>): Blueprin
     plans: [plan],
     assemble(environment) {
       const runtime = createRuntime(plan, environment)
-      return { options, runtimes: [runtime], api: runtime.api, placement: [] }
+      return { options, runtimes: [runtime], api: runtime.api, place: undefined }
     },
   }
 }

@@ -5,14 +5,9 @@ import type { HostedPart } from '@litebus/host'
 import type { InboxProcessorOptions } from '@litebus/inbox'
 import type { HandlerGroup } from './groups.ts'
 import type { Task } from './lifecycle/tasks.ts'
-import type { SendStep } from './send/steps.ts'
 
 /** The points at which a feature attaches to a bus. `runtime.ts` lists the features. This is not a public API. */
 export interface Feature<TTransaction> {
-  /** The first step of the send pipeline. */
-  readonly onSendStart?: SendStep<TTransaction>
-  /** Steps of the send pipeline. They follow the application's middleware, so they see the final transaction. */
-  readonly onSend?: readonly SendStep<TTransaction>[]
   /** The first step of the handle pipeline. It can keep a message from the middleware and the handler. */
   readonly onAdmit?: (handler: AnyMessageHandler<TTransaction>) => AnyMessageHandler<TTransaction>
   /** A step of the handle pipeline. It wraps each handler, inside the application's middleware. */

@@ -1,5 +1,5 @@
 /* The composition that the real bus and the test bus share. Features are attached here; `partition-runtimes.ts` joins those of several stores. */
-import type { HandlerContext, Logger, MessageSender } from '@litebus/core'
+import type { Logger } from '@litebus/core'
 import { isolateLogger, type ServiceInstance, type WriterOptions } from '@litebus/core/adapter'
 import { busEncryption } from '@litebus/core/internal'
 import type { Ingress } from '@litebus/ingress'
@@ -34,14 +34,13 @@ import type { TopologyWatch } from './features/streams/topology-watch.ts'
 import { createScheduler, type Scheduler } from './features/timers/scheduler.ts'
 import { createTimerWriter, type TimerWriter } from './features/timers/timer-writer.ts'
 import { createTimers } from './features/timers/timers.ts'
-import { withUniqueSends } from './features/timers/unique-sends.ts'
+import { createUniqueWrite } from './features/timers/unique-sends.ts'
 import { createVersions, warnOfVersions } from './features/versions/versions.ts'
 import { createHandlePipeline } from './handle/pipeline.ts'
 import { createPlan, type BusPlan, type PlanShare } from './plan.ts'
-import { createSendPipeline } from './send/pipeline.ts'
+import { createSenders, type Senders } from './send/methods.ts'
 import { createRoute } from './send/route.ts'
-import { createSenders, type Senders } from './send/senders.ts'
-import type { Route, SendStep } from './send/steps.ts'
+import { createSend, type Destination, type Intercept, type Place } from './send/send.ts'
 import { createSubscriptions, type Subscriptions } from './subscriptions/subscriptions.ts'
 
 /** The components of a bus on one storage. They are connected to each other, but not started. */
@@ -53,8 +52,8 @@ export interface Runtime<TTransaction> {
   /** The inbox for writers. */
   readonly inbox: WriterOptions<TTransaction>['store']
   readonly senders: Senders<TTransaction>
-  /** The ends of the send pipeline, which write to this store. */
-  readonly route: Route<TTransaction>
+  /** The writes of messages to this store. */
+  readonly destination: Destination<TTransaction>
   readonly timerWriter: TimerWriter<TTransaction>
   readonly relays: readonly ConfiguredProcessor[]
   readonly ingresses: ReadonlyMap<string, Ingress>
@@ -71,8 +70,8 @@ export interface Assembly<TTransaction> extends Pick<Runtime<TTransaction>, 'api
   readonly options: ResolvedBusOptions<TTransaction>
   /** One for each store, home first. All have the same ingresses and watch. */
   readonly runtimes: readonly [Runtime<TTransaction>, ...Runtime<TTransaction>[]]
-  /** The send steps that choose the store of a message. */
-  readonly placement: readonly SendStep<TTransaction>[]
+  /** With several stores, chooses that of a message. */
+  readonly place: Place<TTransaction> | undefined
 }
 
 /** What connects the runtime of a partition with the others. */
@@ -84,6 +83,7 @@ interface Siblings<TTransaction> {
   readonly withholds: () => Promise<boolean>
   readonly runtimeOf: (partition: string | undefined) => Runtime<TTransaction>
   readonly all: () => readonly Runtime<TTransaction>[]
+  readonly place: Place<TTransaction>
   /** Attached before the built-in features. */
   readonly feature: Feature<TTransaction>
 }
@@ -94,6 +94,8 @@ export interface Environment<TTransaction> {
   readonly findPeers: (partition?: string) => Promise<readonly ServiceInstance[]>
   /** Attached after the built-in features. */
   readonly extraFeatures?: (plan: BusPlan<TTransaction>) => readonly Feature<TTransaction>[]
+  /** Checks and records each message before its write. */
+  readonly intercept?: Intercept<TTransaction>
   /** Without background work: runs the handlers while a caller waits for a job. */
   readonly runHandlers?: () => Promise<void>
 }
@@ -121,20 +123,19 @@ export function createRuntime<TTransaction>(
 ): Runtime<TTransaction> {
   const { options } = plan
   const { extraFeatures, runHandlers } = environment
-  const { keyOf, runtimeOf } = siblings ?? {}
+  const keyOf = siblings?.keyOf
   const findPeers = () => environment.findPeers(plan.partition)
   const logger = isolateLogger(options.logger)
   const subscriptions = createSubscriptions(plan)
 
   const jobs = createJobs(plan, subscriptions, runHandlers)
-  const holdsTimeout = async (id: string, dueAt: number): Promise<boolean> =>
-    (await scheduler?.timeouts?.holds(id, dueAt)) === true
-  const steps = createSteps(plan, { jobs, holdsTimeout }, (from) => methodsOf(from))
   const { inbox, readSaga, ...sagas } = createSagas(plan)
   const { watch, ...streams } = siblings?.streams ?? createStreams(plan, findPeers, logger)
   const timerWriter = createTimerWriter(plan)
-  const plainRoute = routeWithSql(plan, (given) => createRoute(given, subscriptions, inbox))
-  const route = withUniqueSends(plainRoute, plan, timerWriter)
+  const destination = {
+    route: routeWithSql(plan, (given) => createRoute(given, subscriptions, inbox)),
+    writeUnique: createUniqueWrite(plan, timerWriter),
+  }
   const relays = createRelays(plan, watch?.publisher, keyOf)
   const ingresses =
     siblings?.ingresses ??
@@ -148,7 +149,6 @@ export function createRuntime<TTransaction>(
   const scheduler = createScheduler(plan, subscriptions, logger, siblings ?? { ingresses })
   const reruns = createReruns<TTransaction>(plan.storage.inbox.rerunCopies, logger)
   const features: readonly Feature<TTransaction>[] = [
-    steps,
     siblings?.feature ?? {},
     reruns,
     createEncryption(plan, logger),
@@ -162,26 +162,30 @@ export function createRuntime<TTransaction>(
     ...(extraFeatures?.(plan) ?? []),
   ]
 
-  const sendPipeline = createSendPipeline(plan, features)
-  const writers = { route, timerWriter }
-  const writersOf = (partition: string | undefined): typeof writers => runtimeOf?.(partition) ?? writers
-  const senders = createSenders(
-    sendPipeline,
-    (outgoing) => writersOf(outgoing.partition).route(outgoing),
-    options.clock,
-  )
-  const timersOf = createTimers(plan, sendPipeline, (partition) => writersOf(partition).timerWriter)
-  const signalPipeline = createSendPipeline(plan, [steps, siblings?.feature ?? {}, reruns.forSignals])
-  const signalsOf = createSignalSender(
-    { plan, jobs },
-    signalPipeline,
-    siblings?.all ?? (() => [{ plan, jobs }]),
-  )
-  const methodsOf = (from?: HandlerContext<TTransaction>): MessageSender<TTransaction> => ({
-    ...senders.methodsOf(from),
-    ...timersOf(from),
-    ...signalsOf(from),
+  const send = createSend(plan, {
+    destination,
+    partitions: siblings && {
+      place: siblings.place,
+      destinationOf: (partition) => siblings.runtimeOf(partition).destination,
+    },
+    noteJob: jobs.noteSend,
+    intercept: environment.intercept,
   })
+  const senders = createSenders({
+    send,
+    timers: createTimers(
+      plan,
+      send,
+      (partition) => siblings?.runtimeOf(partition).timerWriter ?? timerWriter,
+    ),
+    noteShared: timerWriter.noteShared,
+    sendSignal: createSignalSender({ plan, jobs }, send, siblings?.all ?? (() => [{ plan, jobs }])),
+    clock: options.clock,
+  })
+  const { methodsOf } = senders
+  const holdsTimeout = async (id: string, dueAt: number): Promise<boolean> =>
+    (await scheduler?.timeouts?.holds(id, dueAt)) === true
+  const steps = createSteps(plan, { jobs, holdsTimeout }, methodsOf)
   const pipeline = createHandlePipeline(plan, features, (context) => ({
     ...methodsOf(context),
     ...steps.entryOf(context),
@@ -201,5 +205,17 @@ export function createRuntime<TTransaction>(
     [busEncryption]: options.encryption,
   }
   const engines = { relays, ingresses, workers, scheduler, watch }
-  return { plan, logger, subscriptions, features, inbox, senders, jobs, api, ...writers, ...engines }
+  return {
+    plan,
+    logger,
+    subscriptions,
+    features,
+    inbox,
+    senders,
+    jobs,
+    api,
+    destination,
+    timerWriter,
+    ...engines,
+  }
 }

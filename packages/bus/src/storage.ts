@@ -48,6 +48,7 @@ type Capability =
   | 'timerStarts'
   | 'timerCalls'
   | 'timerJobs'
+  | 'reruns'
 
 /** The storage of one service, as the bus uses it. A part that is undefined has no fallback. */
 export interface CompleteStorage<TTransaction> {
@@ -103,6 +104,7 @@ export function capabilitiesOf<TTransaction>(storage: BusStorage<TTransaction>):
     timerStarts: inbox.startTimers !== undefined,
     timerCalls: inbox.forgetTimerCalls !== undefined,
     jobs: inbox.jobs !== undefined,
+    reruns: inbox.rerunCopies !== undefined,
     sagas: inbox.sagas !== undefined && timers !== undefined,
   }
 }

@@ -8,7 +8,8 @@ import type {
   SendOptions,
   SendReceipt,
 } from '@litebus/core'
-import { batchMethod } from '../send/send-batch.ts'
+import { toCaller } from '@litebus/core/adapter'
+import { sendAll } from '../send/batch.ts'
 
 /** Stores up to 10 000 messages through a bus, a handler's context or a `LiteBusService`. Returns receipts in their order. */
 export type SendBatch<TMethod extends 'send' | 'publish'> = <
@@ -25,8 +26,8 @@ export type SendBatch<TMethod extends 'send' | 'publish'> = <
 
 /** `bus.sendBatch` as a function, for any object with `send`. Each entry passes through that method. */
 export const sendBatch: SendBatch<'send'> = (sender, contract, entries, options) =>
-  batchMethod(sender, 'send')<unknown>(contract, entries, options)
+  toCaller(sendAll((...given) => sender.send<unknown>(...given), contract, entries, options))
 
 /** `bus.publishBatch` as a function, for any object with `publish`. Each entry passes through that method. */
 export const publishBatch: SendBatch<'publish'> = (sender, contract, entries, options) =>
-  batchMethod(sender, 'publish')<unknown>(contract, entries, options)
+  toCaller(sendAll((...given) => sender.publish<unknown>(...given), contract, entries, options))

@@ -61,7 +61,7 @@ export function assemblePartitions<TTransaction>(
 
   const keys = new Map<string, object>()
   const keyOf = (name: string): object => keys.get(name) ?? entryOf(keys.set(name, {}), name)
-  const placement = [placeSends(partitions)]
+  const place = placeSends(partitions)
   for (const [name, plan] of plans) {
     const runtime = createRuntime(plan, environment, {
       ingresses,
@@ -70,9 +70,9 @@ export function assemblePartitions<TTransaction>(
       withholds: () => reception.withholds(name),
       runtimeOf: (partition) => entryOf(runtimes, partition),
       all: () => all,
+      place,
       feature: {
         ...watchLayout(layout, name, plan.options),
-        onSend: placement,
         onAdmit: placeHandlers(partitions, name),
       },
     })
@@ -94,5 +94,5 @@ export function assemblePartitions<TTransaction>(
     return entryOf(runtimes, directory.resolve(given?.tenantId)).api.readSaga(saga, key, given)
   }
   const api = { ...home.api, storage, jobOf, readSaga, [jobKey]: jobOf }
-  return { options, runtimes: [home, ...all.slice(1)], api, placement }
+  return { options, runtimes: [home, ...all.slice(1)], api, place }
 }

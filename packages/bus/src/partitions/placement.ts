@@ -2,7 +2,8 @@
 import { InvalidOperationError, reject, type HandlerContext, type HandlerResult } from '@litebus/core'
 import { sqlRequests } from '@litebus/core/adapter'
 import { around, type HandleStep } from '../handle/pipeline.ts'
-import type { Outgoing, SendStep } from '../send/steps.ts'
+import type { Outgoing } from '../send/outgoing.ts'
+import type { Place } from '../send/send.ts'
 import { entryOf, tenantLabel } from './directory.ts'
 import type { PartitionPlan } from './partition-plan.ts'
 import { createMappingWait } from './unplaced.ts'
@@ -13,7 +14,7 @@ export function placeSends<TTransaction>({
   directory,
   layout,
   transactions,
-}: PartitionPlan<TTransaction>): SendStep<TTransaction> {
+}: PartitionPlan<TTransaction>): Place<TTransaction> {
   const place = (outgoing: Outgoing<TTransaction>, tenantId: string | undefined): Outgoing<TTransaction> => {
     const { options, contract } = outgoing
     const from = options.from as Partial<HandlerContext<TTransaction>> | undefined
@@ -28,11 +29,9 @@ export function placeSends<TTransaction>({
       `expected a transaction of partition ${partition} for ${contract.name} with ${tenantLabel(tenantId)}, found one of partition ${other}; pass the same tenantId to the transaction and the message, or send from a handler that is not transactional. Nothing was written`,
     )
   }
-  return (outgoing, next) => {
+  return (outgoing) => {
     const tenantId = outgoing.options.tenantId ?? outgoing.options.from?.tenantId
-    return (
-      layout.followMove(tenantId)?.then(() => next(place(outgoing, tenantId))) ?? place(outgoing, tenantId)
-    )
+    return layout.followMove(tenantId)?.then(() => place(outgoing, tenantId)) ?? place(outgoing, tenantId)
   }
 }
 

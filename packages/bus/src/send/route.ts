@@ -1,51 +1,40 @@
+/* Where a send is written: to the inbox for the service's own handlers, or to the outbox for the broker. */
 import {
   ArgumentError,
   MessageContractNotRegisteredError,
   uuidV7,
   type MessageContract,
+  type SendOptions,
   type StoredMessage,
 } from '@litebus/core'
 import {
+  createMessageWriter,
   encodeMessage,
   isolateLogger,
+  isolateTelemetry,
   publishedName,
   receiverTopic,
   type ServiceRoute,
   type ServiceTopology,
   type WriterOptions,
 } from '@litebus/core/adapter'
-import { createLogThrottle, defaultMaxMessageBytes, streamTopic } from '@litebus/core/internal'
-import type { OutgoingMessage } from '../bus-options.ts'
-import type { BusPlan } from '../plan.ts'
+import {
+  copyForGroup,
+  createLogThrottle,
+  defaultMaxMessageBytes,
+  refuseMisspelt,
+  streamTopic,
+} from '@litebus/core/internal'
+import { pick, type OutgoingMessage, type ResolvedBusOptions } from '../bus-options.ts'
+import { distinct, type BusPlan } from '../plan.ts'
 import type { Subscriptions } from '../subscriptions/subscriptions.ts'
-import { createAppend } from './append.ts'
-import type { Route, Write } from './steps.ts'
+import { batchSlot, type Outgoing, type RoundWriter, type Write, type Written } from './outgoing.ts'
+
+/** Chooses the write of a message by its contract. */
+export type Route<TTransaction> = (outgoing: Outgoing<TTransaction>) => Write<TTransaction>
 
 /** The outbox group of events and commands. Relays that know no streams do not lease it. */
 export const serviceGroup = 'service'
-
-/** The route of a stored event or command. Its topic names it, so that any release of the service can publish it. */
-export function serviceRouteOf(
-  message: Pick<StoredMessage, 'topic' | 'contractName' | 'replayTo'>,
-  topology: ServiceTopology,
-): ServiceRoute {
-  const { topic = '' } = message
-  return topic.startsWith(streamTopic)
-    ? topology.eventRoute(topic.slice(streamTopic.length), publishedName(message))
-    : topology.commandRoute(topic.slice(receiverTopic.length))
-}
-
-/** The largest body for a topic, or 0 for no limit. One that the broker refuses would block its key as a dead letter. */
-export function maxBytesOf<TTransaction>(
-  topic: string,
-  { options, topology }: BusPlan<TTransaction>,
-): number {
-  const { transport, maxMessageBytes = defaultMaxMessageBytes } = options
-  const route = topology && serviceRouteOf({ topic, contractName: '' }, topology)
-  const ofBroker = route && transport?.capabilitiesOf(route.destination).maxMessageBytes
-  if (ofBroker === undefined || !Number.isSafeInteger(ofBroker)) return maxMessageBytes
-  return maxMessageBytes === 0 ? ofBroker : Math.min(maxMessageBytes, ofBroker)
-}
 
 /** Creates the routing table of a bus: each contract goes to the inbox or the outbox, as the plan says. */
 export function createRoute<TTransaction>(
@@ -131,6 +120,29 @@ function topicWrites<TTransaction>(plan: BusPlan<TTransaction>): (topic: string)
   }
 }
 
+/** The route of a stored event or command. Its topic names it, so that any release of the service can publish it. */
+export function serviceRouteOf(
+  message: Pick<StoredMessage, 'topic' | 'contractName' | 'replayTo'>,
+  topology: ServiceTopology,
+): ServiceRoute {
+  const { topic = '' } = message
+  return topic.startsWith(streamTopic)
+    ? topology.eventRoute(topic.slice(streamTopic.length), publishedName(message))
+    : topology.commandRoute(topic.slice(receiverTopic.length))
+}
+
+/** The largest body for a topic, or 0 for no limit. One that the broker refuses would block its key as a dead letter. */
+export function maxBytesOf<TTransaction>(
+  topic: string,
+  { options, topology }: BusPlan<TTransaction>,
+): number {
+  const { transport, maxMessageBytes = defaultMaxMessageBytes } = options
+  const route = topology && serviceRouteOf({ topic, contractName: '' }, topology)
+  const ofBroker = route && transport?.capabilitiesOf(route.destination).maxMessageBytes
+  if (ofBroker === undefined || !Number.isSafeInteger(ofBroker)) return maxMessageBytes
+  return maxMessageBytes === 0 ? ofBroker : Math.min(maxMessageBytes, ofBroker)
+}
+
 /** For events and commands, whose topic is their route. */
 export function refuseTopic({ contract, options }: OutgoingMessage): void {
   if ('topic' in options)
@@ -151,4 +163,95 @@ export function notSendable(
   return new MessageContractNotRegisteredError(
     `expected a registered contract, found ${name}, which this bus does not ${kind}; ${remedy}`,
   )
+}
+
+const ingressNames = {
+  body: true,
+  bodyIsValidated: true,
+  keepsFirstBody: true,
+  sourceId: true,
+  replayId: true,
+} as const
+
+/** An error lists only the own properties, so the options for an ingress are accepted but not suggested. */
+const optionNames: Record<keyof SendOptions<unknown>, true> = Object.assign(
+  Object.create(ingressNames) as typeof ingressNames,
+  {
+    transaction: true,
+    afterMs: true,
+    at: true,
+    visibility: true,
+    orderingKey: true,
+    priority: true,
+    tenantId: true,
+    messageId: true,
+    idempotency: true,
+    sendKey: true,
+    uniqueKey: true,
+    from: true,
+    correlationId: true,
+    causationId: true,
+    headers: true,
+    trace: true,
+    topic: true,
+  } as const,
+)
+
+/** Creates the write to one store. The writer of core validates and encodes a message, and appends it to the store. */
+export function createAppend<TTransaction>(
+  axis: 'inbox' | 'outbox',
+  bus: ResolvedBusOptions<TTransaction>,
+  target: WriterOptions<TTransaction>,
+): Write<TTransaction> {
+  const writer = createMessageWriter(axis, {
+    ...pick(
+      bus,
+      'requireTransaction',
+      'strictPayloads',
+      'maxMessageBytes',
+      'encryption',
+      'logger',
+      'telemetry',
+    ),
+    ...target,
+    contracts: distinct(target.contracts),
+  })
+  const write = writeThrough(writer, bus)
+  /** A message that a rerun withholds gets the id that a retry would give it, but is not stored. */
+  const withhold: Write<TTransaction> = async (outgoing) => {
+    const message = await writer.prepare(outgoing)
+    const { contractName } = message
+    const [group] = target.groupsOf?.(contractName) ?? []
+    const { id } =
+      group === undefined ? message : copyForGroup(message, group, target.lineageOf?.(contractName, group))
+    return { id, outcome: 'alreadySent' }
+  }
+  return (outgoing) => (outgoing.isWithheld ? withhold : write)(outgoing)
+}
+
+/** Stores a message alone, or in a round of its batch. */
+export interface SendWriter<TTransaction> extends RoundWriter {
+  writeOne(
+    contract: MessageContract<unknown>,
+    message: unknown,
+    options: SendOptions<TTransaction>,
+  ): Promise<Written>
+}
+
+/** Calls a writer for one message, or joins the write of its batch. */
+export function writeThrough<TTransaction>(
+  writer: SendWriter<TTransaction>,
+  bus: ResolvedBusOptions<TTransaction>,
+): Write<TTransaction> {
+  const telemetry = bus.telemetry && isolateTelemetry(bus.telemetry)
+  return async function append(outgoing) {
+    const { contract, message, options, [batchSlot]: slot } = outgoing
+    refuseMisspelt(outgoing.kind, options, optionNames)
+    // A batch is written outside of the span that middleware has started for this message.
+    const trace = slot && (options.trace ?? telemetry?.currentTrace?.())
+    const { receipt, status } = await (slot === undefined
+      ? writer.writeOne(contract, message, options)
+      : slot(writer, { ...outgoing, options: { ...options, ...(trace && { trace }) } }, bus.clock))
+    return { id: receipt.id, outcome: status === 'inserted' ? 'sent' : 'alreadySent' }
+  }
 }

@@ -12,11 +12,11 @@ import { planBus } from '../assembly.ts'
 import { createBus } from '../bus.ts'
 import type { BusOptions, BusStorage } from '../bus-options.ts'
 import { refuseTopic } from '../send/route.ts'
-import type { SendStep } from '../send/steps.ts'
+import type { Outgoing } from '../send/outgoing.ts'
 
 /** Reports the calls that work only because a test bus has no broker. */
 export interface ProductionChecks<TTransaction> {
-  readonly step: SendStep<TTransaction>
+  checkSend(outgoing: Outgoing<TTransaction>): void
   /** For calls that need the message in the service's own inbox. */
   expectLocal(call: string, contract: MessageContract<unknown>): void
 }
@@ -60,7 +60,7 @@ export function checkAsInProduction<TTransaction>(
   }
   return {
     expectLocal,
-    step(outgoing) {
+    checkSend(outgoing) {
       const { kind, contract } = outgoing
       if (kind === 'schedule' || kind === 'cancel') expectLocal(kind, contract)
       else if ('uniqueKey' in outgoing.options) expectLocal('uniqueKey', contract)
@@ -68,7 +68,6 @@ export function checkAsInProduction<TTransaction>(
         check(() => {
           refuseTopic(outgoing)
         })
-      return outgoing
     },
   }
 }

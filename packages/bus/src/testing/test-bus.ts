@@ -11,7 +11,9 @@ import {
   type MessageRecord,
   type MessageStore,
   type SendMessage,
+  type SendReceipt,
   type StoredMessage,
+  type WriteOptions,
 } from '@litebus/core'
 import { createContractRegistry, definedOptions, isolateLogger, optionFaults } from '@litebus/core/adapter'
 import { cipherOf, coalesce, defaultGroup, isJob, type Cipher } from '@litebus/core/internal'
@@ -28,15 +30,13 @@ import { drainTasks } from '../lifecycle/tasks.ts'
 import { entryOf } from '../partitions/directory.ts'
 import type { BusPlan } from '../plan.ts'
 import type { Assembly } from '../runtime.ts'
-import { normalizeDelay } from '../send/delay.ts'
+import { normalizeDelay } from '../send/outgoing.ts'
 import { createRoute } from '../send/route.ts'
-import { createSenders } from '../send/senders.ts'
-import { pipelineOf, type SendStep } from '../send/steps.ts'
 import { decryptRecord } from './decrypt-record.ts'
 import { defaultStorage } from './default-storage.ts'
 import { recordErrors, type TestHandlerError } from './handler-errors.ts'
 import { checkAsInProduction } from './production-checks.ts'
-import { recordSends, relativeDelay } from './send-steps.ts'
+import { recordSends, withRelativeDelay } from './recorded-sends.ts'
 
 /** The options of your bus. A `transport` is never used, but the checks of a bus with one apply. */
 export interface TestBusOptions<TTransaction> extends Omit<BusOptions<TTransaction>, 'storage' | 'clock'> {
@@ -156,8 +156,6 @@ export async function createTestBus<TTransaction>(
     groupsOf: (name: string) => runtimes[0].subscriptions.groupsOf(name),
   }
   const recorders = new Map(plans.map((own) => [own.partition, recordSends(own, recording)]))
-  const record: SendStep<TTransaction> = (outgoing, next) =>
-    entryOf(recorders, outgoing.partition)(outgoing, next)
 
   let nextDueInMs = Number.POSITIVE_INFINITY
   const watchedInbox = ({ storage: { inbox } }: BusPlan<TTransaction>): MessageStore<TTransaction> => ({
@@ -169,15 +167,16 @@ export async function createTestBus<TTransaction>(
     },
   })
   const findPeers = () => Promise.resolve([])
-  const { runtimes, api, placement }: Assembly<TTransaction> = assemble({
+  const { runtimes, api, place }: Assembly<TTransaction> = assemble({
     findPeers,
     runHandlers: coalesce(() => runForWait()),
+    intercept(outgoing, write) {
+      production.checkSend(outgoing)
+      return entryOf(recorders, outgoing.partition)(withRelativeDelay(outgoing, clock), write)
+    },
     extraFeatures(own) {
       const store = watchedInbox(own)
-      return [
-        { onSend: [production.step, relativeDelay(clock), record], workerOptions: () => ({ store }) },
-        errorRecorder,
-      ]
+      return [{ workerOptions: () => ({ store }) }, errorRecorder]
     },
   })
   const workers = runtimes.flatMap((runtime) => runtime.workers)
@@ -188,11 +187,16 @@ export async function createTestBus<TTransaction>(
       createRoute({ ...own, options: { ...own.options, requireTransaction: false } }, subscriptions, inbox),
     ]),
   )
-  const receive = createSenders(
-    pipelineOf<TTransaction>([normalizeDelay, ...placement, relativeDelay(clock)]),
-    (outgoing) => entryOf(routes, outgoing.partition)(outgoing),
-    clock,
-  ).methodsOf().send
+  const receive = async (
+    contract: MessageContract<unknown>,
+    message: unknown,
+    given: WriteOptions | undefined,
+  ): Promise<SendReceipt> => {
+    const delivery = normalizeDelay<TTransaction>({ kind: 'send', contract, message, options: { ...given } })
+    const placed = place?.(delivery) ?? delivery
+    const outgoing = withRelativeDelay(placed instanceof Promise ? await placed : placed, clock)
+    return entryOf(routes, outgoing.partition)(outgoing)(outgoing)
+  }
 
   const busy = new Set<object>()
   /** With `skipsBusy`, the caller may be a handler, which must not wait for its own pass. */
@@ -289,7 +293,7 @@ export async function createTestBus<TTransaction>(
     async deliver(contract, message, more) {
       if (!plan.handled.some(({ name }) => name === contract.name))
         throw new ArgumentError(`expected a handler of ${contract.name} to deliver to, found none`)
-      const receipt = await receive<unknown>(contract, message, more)
+      const receipt = await receive(contract, message, more)
       await runUntilIdle()
       return receipt
     },

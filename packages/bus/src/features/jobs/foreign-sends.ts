@@ -1,13 +1,13 @@
-import type { Clock } from '@litebus/core'
+import type { Clock, SendReceipt } from '@litebus/core'
 import { isJob } from '@litebus/core/internal'
-import type { SendStep } from '../../send/steps.ts'
+import type { Outgoing } from '../../send/outgoing.ts'
 
 const maxSends = 10_000
 const maxAgeMs = 60_000
 
 /** The jobs that were just sent in transactions of the application, whose end the bus cannot observe. */
 export interface ForeignSends<TTransaction> {
-  readonly record: SendStep<TTransaction>
+  readonly record: (outgoing: Outgoing<TTransaction>, sending: Promise<SendReceipt>) => Promise<SendReceipt>
   has(id: string): boolean
 }
 
@@ -20,15 +20,15 @@ export function createForeignSends<TTransaction>(
   const has = (id: string): boolean => clock.monotonic() - (sentAt.get(id) ?? -Infinity) < maxAgeMs
   return {
     has,
-    record(outgoing, next) {
+    record(outgoing, sending) {
       const { transaction } = outgoing.options
       if (
         transaction === undefined ||
         transaction === current() ||
         !isJob(Object(outgoing.contract) as object)
       )
-        return outgoing
-      return next(outgoing).then((receipt) => {
+        return sending
+      return sending.then((receipt) => {
         sentAt.set(receipt.id, clock.monotonic())
         for (const id of sentAt.keys()) {
           if (sentAt.size <= maxSends && has(id)) break

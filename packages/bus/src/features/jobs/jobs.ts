@@ -5,7 +5,7 @@ import type { MessageBus } from '../../bus-types.ts'
 import type { Feature } from '../../feature.ts'
 import type { BusPlan } from '../../plan.ts'
 import type { Subscriptions } from '../../subscriptions/subscriptions.ts'
-import { createForeignSends } from './foreign-sends.ts'
+import { createForeignSends, type ForeignSends } from './foreign-sends.ts'
 import type { Job, JobOutcome, JobStatus } from './job.ts'
 import { asJobHandler, jobTuning } from './job-handler.ts'
 import { withKeptJobs } from './kept-jobs.ts'
@@ -20,6 +20,8 @@ const longestWaitMs = 2 ** 31 - 1
 /** The jobs of one bus. */
 export interface Jobs<TTransaction> extends Feature<TTransaction> {
   readonly jobOf: MessageBus['jobOf']
+  /** Lets a wait tell a job that is not committed yet from an unknown one. Undefined in a service without jobs. */
+  readonly noteSend: ForeignSends<TTransaction>['record'] | undefined
   /** @throws ArgumentError unless the contract is a job of this service. */
   expectJob(contract: MessageContract<unknown>): void
   /** The current row of each job that exists. */
@@ -97,7 +99,7 @@ export function createJobs<TTransaction>(
     }
   }
   return {
-    onSend: local.some(isJob) ? [foreignSends.record] : [],
+    noteSend: local.some(isJob) ? foreignSends.record : undefined,
     onHandle: (handler) => asJobHandler(handler, store, options),
     workerOptions: jobTuning,
     flush: async (budgetMs) => waiters?.stop(Math.min(1000, budgetMs / 6)),

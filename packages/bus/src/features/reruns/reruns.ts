@@ -1,19 +1,10 @@
 /* A rerun with `sends` sends those contracts as new messages, and withholds all others. */
-import {
-  uuidV7,
-  type HandlerContext,
-  type HandlerResult,
-  type HandlerReturn,
-  type Logger,
-  type SendReceipt,
-} from '@litebus/core'
+import { type HandlerContext, type HandlerResult, type HandlerReturn, type Logger } from '@litebus/core'
 import { errorFields, type RerunCopies } from '@litebus/core/adapter'
 import { executionOf, isRetryOrReject, type RerunScope } from '@litebus/core/internal'
 import type { Feature } from '../../feature.ts'
 import { around } from '../../handle/pipeline.ts'
-import { asSender, currentSender } from '../../send/rerun-scope.ts'
-import type { Outgoing, SendStep } from '../../send/steps.ts'
-import { uniqueKeyOf } from '../../send/unique-key.ts'
+import { asSender } from '../../send/rerun-sends.ts'
 
 type Handler<TTransaction> = Parameters<NonNullable<Feature<TTransaction>['onAdmit']>>[0]
 
@@ -21,8 +12,8 @@ type Handler<TTransaction> = Parameters<NonNullable<Feature<TTransaction>['onAdm
 export function createReruns<TTransaction>(
   copies: RerunCopies | undefined,
   logger: Logger,
-): Feature<TTransaction> & { readonly forSignals: Feature<TTransaction> } {
-  if (copies === undefined) return { forSignals: {} }
+): Feature<TTransaction> {
+  if (copies === undefined) return {}
   const close = async (scope: RerunScope): Promise<void> => {
     scope.isRunning = false
     if (scope.withheld.size === 0) return
@@ -61,49 +52,8 @@ export function createReruns<TTransaction>(
   })
   return {
     onAdmit: (handler) => withUnmixedBatches(inScope(handler)),
-    onSend: [
-      selectSends((outgoing) =>
-        ['send', 'publish'].includes(outgoing.kind) && uniqueKeyOf(outgoing) === undefined
-          ? { ...outgoing, isWithheld: true }
-          : drop(),
-      ),
-    ],
-    forSignals: { onSend: [selectSends(drop)] },
     describe: () => ({ withholdsSends: true }),
   }
-}
-
-function drop(): Promise<SendReceipt> {
-  return Promise.resolve({ id: uuidV7(), outcome: 'alreadySent' })
-}
-
-function selectSends<TTransaction>(withhold: SendStep<TTransaction>): SendStep<TTransaction> {
-  return (outgoing, next) => {
-    const { from } = outgoing.options
-    const sender = (from && executionOf(from).rerun) === undefined ? currentSender() : from
-    const scope = sender && executionOf(sender).rerun
-    if (sender === undefined || scope === undefined) return outgoing
-    const { name } = outgoing.contract
-    if (scope.sends.includes(name)) return asNewSend(outgoing, scope)
-    const known = scope.withheld.get(sender.handler)
-    const counts = known?.sent === sender.sent ? known.counts : new Map<string, number>()
-    scope.withheld.set(sender.handler, {
-      sent: sender.sent,
-      counts: counts.set(name, (counts.get(name) ?? 0) + 1),
-    })
-    return withhold(outgoing, next)
-  }
-}
-
-/** Ids derive from the name of the handler, so these repeat in a retry of the copy, but not those of any other run. */
-function asNewSend<TTransaction>(
-  outgoing: Outgoing<TTransaction>,
-  { rerunId }: RerunScope,
-): Outgoing<TTransaction> {
-  const { from: given } = outgoing.options
-  if (given === undefined) return outgoing
-  const from = { ...given, handler: `${given.handler} (rerun ${rerunId})`, rerunPosition: undefined }
-  return { ...outgoing, options: { ...outgoing.options, from } }
 }
 
 /** A call on the bus does not say for which message of a batch it is, so each call of the handler gets those of one rerun, or of none. */

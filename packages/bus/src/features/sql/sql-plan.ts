@@ -3,7 +3,7 @@ import { isolateLogger, sqlRequests } from '@litebus/core/adapter'
 import { cipherOf } from '@litebus/core/internal'
 import type { ResolvedBusOptions } from '../../bus-options.ts'
 import { distinct, type BusPlan, type PlanRule } from '../../plan.ts'
-import type { Route } from '../../send/steps.ts'
+import type { Route } from '../../send/route.ts'
 import { capabilitiesOf } from '../../storage.ts'
 import { requestHandler } from './request-handler.ts'
 

@@ -7,7 +7,7 @@ import { invalidStep } from './run-end.ts'
 import type { ChildrenCall, RunParts, StepRules, Work } from './run-parts.ts'
 import type { StepOutcome, WaitFor } from './run.ts'
 import type { NewStep } from './step-log.ts'
-import { isInStep } from './step-scope.ts'
+import { isInStep } from '../../send/step-sends.ts'
 import type { StepOptions } from './workflow-types.ts'
 
 /** Runs a call under its name. `work` gets the step as it is stored, or a new one. */

@@ -24,12 +24,13 @@ import {
 import { cipherOf, isUnfinished } from '@litebus/core/internal'
 import { pick } from '../../bus-options.ts'
 import type { BusPlan } from '../../plan.ts'
-import type { Outgoing, SendPipeline } from '../../send/steps.ts'
+import { signalKey } from '../../send/methods.ts'
+import type { Outgoing } from '../../send/outgoing.ts'
+import type { Send } from '../../send/send.ts'
 import { valueLimits } from '../../job-values.ts'
 import type { ChildJobs } from './run-parts.ts'
 
 const maxSignals = 1000
-const signalKey: unique symbol = Symbol.for('litebus.sendSignal')
 const shape = { job: 'object', id: 'text', key: 'text?', tenantId: 'text?', transaction: 'any?' } as const
 
 /** Options of {@link sendSignal}. */
@@ -53,7 +54,7 @@ export interface StoredSignal {
   readonly body: string
 }
 
-type Send<TTransaction> = (
+type SendSignal<TTransaction> = (
   signal: MessageContract<unknown>,
   payload: unknown,
   options: SignalOptions<TTransaction>,
@@ -72,7 +73,7 @@ export async function sendSignal<TTransaction, T, TInput = T>(
   options: SignalOptions<NoInfer<TTransaction>>,
 ): Promise<SignalOutcome> {
   const source = (Object(sender) as { unwrap?: () => object }).unwrap?.() ?? sender
-  const { [signalKey]: send } = Object(source) as { readonly [signalKey]?: Send<TTransaction> }
+  const { [signalKey]: send } = Object(source) as { readonly [signalKey]?: SendSignal<TTransaction> }
   if (send === undefined)
     throw new ArgumentError(
       'expected a bus, or the whole context of a handler or step, found another value; pass that first',
@@ -86,12 +87,15 @@ interface Site<TTransaction> {
   readonly jobs: ChildJobs
 }
 
-/** Returns what {@link sendSignal} needs on the bus or, with `from`, on a context. `sites` lists all stores of the bus. */
+/** Creates the method that {@link sendSignal} calls on the bus or, with `from`, on a context. `sites` lists all stores of the bus. */
 export function createSignalSender<TTransaction>(
   own: Site<TTransaction>,
-  pipeline: SendPipeline<TTransaction>,
+  send: Send<TTransaction>,
   sites: () => readonly Site<TTransaction>[],
-): (from?: HandlerContext<TTransaction>) => object {
+): (
+  from: HandlerContext<TTransaction> | undefined,
+  ...given: Parameters<SendSignal<TTransaction>>
+) => Promise<SignalOutcome> {
   const encode = signalEncoder(own.plan)
   const write = async (
     outgoing: Outgoing<TTransaction>,
@@ -131,10 +135,7 @@ export function createSignalSender<TTransaction>(
       `expected at most ${String(count)} signals with ${String(bytes)} bytes for the job ${address.id}, found more; send a new job for the rest, or use a saga. Nothing was written`,
     )
   }
-  const send = async (
-    from: HandlerContext<TTransaction> | undefined,
-    ...[contract, message, given]: Parameters<Send<TTransaction>>
-  ) => {
+  return async (from, contract, message, given) => {
     const address = definedOptions<typeof given>(Object(given) as typeof given)
     const faults = optionFaults('', address, { shape })
     if (faults.length > 0) throw new ArgumentError(faults.join('; '))
@@ -147,13 +148,12 @@ export function createSignalSender<TTransaction>(
       transaction: address.transaction,
     })
     let outcome: SignalOutcome | undefined
-    const receipt = await pipeline({ kind: 'send', contract, message, options }, () => async (outgoing) => {
+    const receipt = await send.signal({ kind: 'send', contract, message, options }, async (outgoing) => {
       outcome = await write(outgoing, { ...address, id })
       return { id, outcome: outcome === 'sent' ? outcome : 'alreadySent' }
     })
     return outcome ?? receipt.outcome
   }
-  return (from) => ({ [signalKey]: send.bind(undefined, from) })
 }
 
 async function findJob<TTransaction>(

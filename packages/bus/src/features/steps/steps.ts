@@ -6,10 +6,9 @@ import {
   type MessageBusContext,
   type MessageSender,
 } from '@litebus/core'
-import type { Lease, StepStore } from '@litebus/core/adapter'
-import { cipherOf, defaultGroup, executionOf, type StepHost } from '@litebus/core/internal'
+import { idOfSend, type Lease, type StepStore } from '@litebus/core/adapter'
+import { cipherOf, defaultGroup, executionOf, startExecution, type StepHost } from '@litebus/core/internal'
 import { progressKey } from '../../compat/symbols.ts'
-import type { Feature } from '../../feature.ts'
 import type { BusPlan } from '../../plan.ts'
 import { encodeProgress, valueLimits } from '../../job-values.ts'
 import { recordingCurrentStep } from './current-step.ts'
@@ -22,12 +21,13 @@ import { RunEnd } from './run-end.ts'
 import type { RunParts, StepRules } from './run-parts.ts'
 import { Run } from './run.ts'
 import { StepLog } from './step-log.ts'
-import { inStep, stepContextOf, stepSends } from './step-scope.ts'
+import { inStep } from '../../send/step-sends.ts'
+import type { StepContext } from './types.ts'
 import { resumeKeys, type Resume, type StepWriter } from './with-steps.ts'
 import { workflowRules } from './workflow-rules.ts'
 
 /** The handlers with steps of one bus. */
-export interface Steps<TTransaction> extends Feature<TTransaction> {
+export interface Steps<TTransaction> {
   /** What the context of each handler gets. */
   entryOf(context: HandlerContext<TTransaction>): object
 }
@@ -144,7 +144,6 @@ export function createSteps<TTransaction>(
     return rules.conclude(runWith(rules, methods))
   }
   return {
-    ...stepSends(transactions),
     entryOf: (context) => ({
       [resumeKeys.resumable]: resume.bind(undefined, 'resumable', context),
       [resumeKeys.workflow]: resume.bind(undefined, 'workflow', context),
@@ -178,4 +177,20 @@ function latestProgress<TTransaction>({ run, context }: RunParts<TTransaction>):
     report(encodeProgress(progress))
   }
   return { reportProgress, [progressKey]: report }
+}
+
+/** A context that numbers its sends apart from those of the handler and of other steps. */
+function stepContextOf<TTransaction>(
+  context: MessageBusContext<TTransaction>,
+  label: string,
+  transaction: TTransaction | undefined,
+): StepContext<TTransaction> {
+  const from = { ...context, sent: new Map<string, number>(), handler: `${context.handler} ${label}` }
+  const { key, sagaCause, rerun, failedSteps } = executionOf(context)
+  startExecution(from, { key, sagaCause, rerun, failedSteps })
+  return {
+    ...from,
+    ...(transaction !== undefined && { transaction }),
+    stepId: idOfSend({ from, contractName: '', body: new Uint8Array(), sendKey: '' }),
+  }
 }

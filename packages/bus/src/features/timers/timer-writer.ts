@@ -42,8 +42,8 @@ export interface TimerWriter<TTransaction> {
   /** Stores unique or debounced timers, in the transaction of the first. */
   trigger(timers: readonly TimerWrite<TTransaction>[]): Promise<TimerReceipt[]>
   cancel(contractName: string, options: CancelOptions<TTransaction>): Promise<CancelOutcome>
-  /** Records a message that a transaction handles. */
-  expect(from: HandlerContext<TTransaction>): void
+  /** Records a message that a transaction handles. Undefined if no handler shares a transaction among messages. */
+  readonly noteShared: ((from: HandlerContext<TTransaction>) => void) | undefined
 }
 
 interface Encoded {
@@ -68,6 +68,15 @@ export function createTimerWriter<TTransaction>({
   const hasBatches = sharingCommits.size > 0 || options.handlers.some(({ batch }) => batch !== undefined)
   /** The ordering key of each message that a transaction handles, until that transaction is serialized. */
   const orderingKeys = new WeakMap<object, (string | undefined)[]>()
+
+  const noteShared = (from: HandlerContext<TTransaction>): void => {
+    if (from.transaction == null) return
+    // The first message of a shared commit has to expect others, whose keys are not known yet.
+    const keys =
+      orderingKeys.get(from.transaction) ?? (sharingCommits.has(from.contract.name) ? [undefined] : [])
+    keys.push(from.orderingKey)
+    orderingKeys.set(from.transaction, keys)
+  }
 
   /** Batches lock timers in any order. Those named after their own ordering keys are safe: no other batch has these. */
   const mustSerialize = (transaction: object, key: string, isTrigger: boolean): boolean => {
@@ -194,14 +203,7 @@ export function createTimerWriter<TTransaction>({
         transaction,
       )
     },
-    expect(from) {
-      if (!hasBatches || from.transaction == null) return
-      // The first message of a shared commit has to expect others, whose keys are not known yet.
-      const keys =
-        orderingKeys.get(from.transaction) ?? (sharingCommits.has(from.contract.name) ? [undefined] : [])
-      keys.push(from.orderingKey)
-      orderingKeys.set(from.transaction, keys)
-    },
+    noteShared: hasBatches ? noteShared : undefined,
   }
 }
 

@@ -2,9 +2,7 @@ import {
   ArgumentError,
   InvalidOperationError,
   type CancelOutcome,
-  type HandlerContext,
   type MessageContract,
-  type MessageSender,
   type ScheduleOptions,
   type TimerReceipt,
   type Timers,
@@ -15,11 +13,12 @@ import {
   isolateLogger,
   storeLimits,
   timerOrderingKey,
-  toCaller,
 } from '@litebus/core/adapter'
 import { createLogThrottle, refuseMisspelt } from '@litebus/core/internal'
 import type { BusPlan } from '../../plan.ts'
-import type { SendPipeline, Write } from '../../send/steps.ts'
+import type { TimerCalls } from '../../send/methods.ts'
+import type { Write } from '../../send/outgoing.ts'
+import type { Send } from '../../send/send.ts'
 import { unsupported } from '../../storage.ts'
 import { ambiguitiesOf } from './cron-dialects.ts'
 import { recurs } from '../../compat/symbols.ts'
@@ -48,14 +47,12 @@ const recurringNames = { ...messageNames, cron: true, timeZone: true, everyMs: t
 
 type MessageOptions<TTransaction> = Omit<ScheduleOptions<TTransaction>, keyof TimingOptions>
 
-/** Returns the timer methods of a bus or, with `from`, of a handler's context. */
+/** Creates `schedule`, `scheduleRecurring` and `cancel`. */
 export function createTimers<TTransaction>(
-  { options, storage, local, partition: own }: BusPlan<TTransaction>,
-  pipeline: SendPipeline<TTransaction>,
+  { options, storage, local }: BusPlan<TTransaction>,
+  send: Send<TTransaction>,
   writerOf: (partition: string | undefined) => TimerWriter<TTransaction>,
-): (
-  from?: HandlerContext<TTransaction>,
-) => Pick<MessageSender<TTransaction>, keyof Timers | 'scheduleRecurring'> {
+): TimerCalls<TTransaction> {
   const contracts = createContractRegistry(local)
   const throttle = createLogThrottle(options.clock, 60_000)
   const once = createLogThrottle(options.clock, Number.POSITIVE_INFINITY)
@@ -90,9 +87,9 @@ export function createTimers<TTransaction>(
       const isKnown = receipt.isRepeat ?? (rules?.isUnique === true && receipt.outcome === 'rescheduled')
       return { id: receipt.id, outcome: isKnown ? 'alreadySent' : 'sent' }
     }
-    const { id } = await pipeline(
+    const { id } = await send.message(
       { kind: 'schedule', contract, message, options: { ...rest, ...order, visibility } },
-      () => write,
+      write,
     )
     if (stored.isRepeat === true && (rules?.series ?? rest.sendKey) === undefined && once(contract.name) > 0)
       isolateLogger(options.logger).warn(
@@ -134,18 +131,12 @@ export function createTimers<TTransaction>(
       outcome = await writerOf(partition).cancel(contract.name, { ...final, key })
       return { id: key, outcome: 'sent' }
     }
-    await pipeline({ kind: 'cancel', contract, message: undefined, options: rest }, () => write)
+    await send.message({ kind: 'cancel', contract, message: undefined, options: rest }, write)
     return outcome
   }
-  return (from) => {
-    if (from !== undefined) writerOf(own).expect(from)
-    return {
-      schedule: (contract, message, given) =>
-        toCaller(schedule(contract, message, from === undefined ? given : { from, ...given })),
-      scheduleRecurring: (contract, message, given) =>
-        toCaller(setSeries(contract, message, { ...(from && { from }), ...given }).then(seriesReceipt)),
-      cancel: (contract, given) =>
-        toCaller(cancel(contract, from === undefined ? given : { from, ...given })),
-    }
+  return {
+    schedule,
+    scheduleRecurring: (contract, message, given) => setSeries(contract, message, given).then(seriesReceipt),
+    cancel,
   }
 }

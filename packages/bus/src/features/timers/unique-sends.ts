@@ -7,19 +7,16 @@ import {
 } from '@litebus/core'
 import { uniqueSendPrefix } from '@litebus/core/adapter'
 import type { BusPlan } from '../../plan.ts'
-import { writeThrough, type SendWriter } from '../../send/append.ts'
-import type { Route } from '../../send/steps.ts'
-import { uniqueKeyOf } from '../../send/unique-key.ts'
-import type { Written } from '../../send/write-rounds.ts'
+import type { Write, Written } from '../../send/outgoing.ts'
+import { writeThrough, type SendWriter } from '../../send/route.ts'
 import { unsupported } from '../../storage.ts'
 import type { TimerWrite, TimerWriter } from './timer-writer.ts'
 
-/** Routes the messages with a `uniqueKey` to unique timers. */
-export function withUniqueSends<TTransaction>(
-  route: Route<TTransaction>,
+/** Creates the write that stores a message with a `uniqueKey` as a unique timer. */
+export function createUniqueWrite<TTransaction>(
   { options, storage, commands, routed }: BusPlan<TTransaction>,
   timers: TimerWriter<TTransaction>,
-): Route<TTransaction> {
+): Write<TTransaction> {
   const remote = new Set([...commands, ...routed].map(({ name }) => name))
   const writer: SendWriter<TTransaction> = {
     writeOne: async (contract, message, own) =>
@@ -33,15 +30,12 @@ export function withUniqueSends<TTransaction>(
   }
   const toTimer = writeThrough(writer, options)
   return (outgoing) => {
-    // This also refuses a contract that the bus does not send.
-    const write = route(outgoing)
-    if (uniqueKeyOf(outgoing) === undefined) return write
     if (remote.has(outgoing.contract.name))
       throw new MessageContractNotRegisteredError(
         `expected a contract of this service for uniqueKey, found ${outgoing.contract.name}, which goes to the broker; use a local job whose handler sends it`,
       )
     if (!storage.supports.timerTriggers) throw new InvalidOperationError(unsupported('timerTriggers'))
-    return toTimer
+    return toTimer(outgoing)
   }
 }
 

@@ -1,29 +1,29 @@
-/* The steps that a test bus adds to the send pipeline. */
+/* What a test bus does with a message before its write. */
 import { types } from 'node:util'
 import { noTelemetry, type Clock } from '@litebus/core'
 import type { GroupsOf } from '@litebus/core/adapter'
 import { isJob } from '@litebus/core/internal'
 import type { BusPlan } from '../plan.ts'
-import { createAppend } from '../send/append.ts'
-import { notSendable } from '../send/route.ts'
-import type { SendStep } from '../send/steps.ts'
-import { withoutUniqueKey } from '../send/unique-key.ts'
+import { withoutUniqueKey, type Outgoing } from '../send/outgoing.ts'
+import { createAppend, notSendable } from '../send/route.ts'
+import type { Intercept } from '../send/send.ts'
 
 /** A database does not share the clock, so points in time become delays. The writer reports an invalid one. */
-export function relativeDelay<TTransaction>(clock: Clock): SendStep<TTransaction> {
-  return (outgoing) => {
-    const { at } = Object(outgoing.options.visibility) as { readonly at?: unknown }
-    if (!types.isDate(at) || Number.isNaN(at.getTime())) return outgoing
-    const visibility = { afterMs: Math.max(0, at.getTime() - clock.now()) }
-    return { ...outgoing, options: { ...outgoing.options, visibility } }
-  }
+export function withRelativeDelay<TTransaction>(
+  outgoing: Outgoing<TTransaction>,
+  clock: Clock,
+): Outgoing<TTransaction> {
+  const { at } = Object(outgoing.options.visibility) as { readonly at?: unknown }
+  if (!types.isDate(at) || Number.isNaN(at.getTime())) return outgoing
+  const visibility = { afterMs: Math.max(0, at.getTime() - clock.now()) }
+  return { ...outgoing, options: { ...outgoing.options, visibility } }
 }
 
 /** Records each send and publish in the outbox, so that a rollback removes the entry. */
 export function recordSends<TTransaction>(
   plan: BusPlan<TTransaction>,
   { hasTransport, groupsOf }: { readonly hasTransport: boolean; readonly groupsOf: GroupsOf },
-): SendStep<TTransaction> {
+): Intercept<TTransaction> {
   const { options } = plan
   const record = createAppend('outbox', options, {
     store: plan.storage.outbox,

@@ -1,23 +1,74 @@
-import { ArgumentError, InvalidOperationError, type Clock, type SendOptions } from '@litebus/core'
-import type { AppendResult, MessageWriter, Timer } from '@litebus/core/adapter'
+/* A batch is a call of `send` for each entry. After their middleware, these calls meet again, and share one write. */
+import {
+  ArgumentError,
+  InvalidOperationError,
+  type BatchEntry,
+  type MessageContract,
+  type SendOptions,
+  type SendReceipt,
+  type WriteOptions,
+} from '@litebus/core'
+import { definedOptions, type Timer } from '@litebus/core/adapter'
 import type { OutgoingMessage } from '../bus-options.ts'
+import {
+  batchSlot,
+  inheritedBy,
+  type BatchSlot,
+  type RoundWriter,
+  type Slotted,
+  type Written,
+} from './outgoing.ts'
 
-/** The option under which a call of `send` carries its {@link BatchSlot}. A symbol passes through wrappers of `send`. */
-export const batchSlot: unique symbol = Symbol.for('litebus.batchSlot')
+const maxEntries = 10_000
 
-/** The part of an `AppendResult` that makes a receipt. */
-export type Written = Pick<AppendResult, 'status'> & { readonly receipt: { readonly id: string } }
-
-/** Stores the messages of a round, all or none. */
-export interface RoundWriter {
-  write(...given: Parameters<MessageWriter<unknown>['write']>): Promise<readonly Written[]>
+/** Calls `send` or `publish` for each entry, and stores all messages or none. */
+export async function sendAll(
+  send: (contract: MessageContract<unknown>, message: unknown, options: WriteOptions) => Promise<SendReceipt>,
+  contract: MessageContract<unknown>,
+  entries: readonly BatchEntry<unknown>[],
+  common: WriteOptions = {},
+): Promise<SendReceipt[]> {
+  const fault = faultOf(entries, common)
+  if (fault !== undefined) throw new ArgumentError(`${fault}. Nothing was written`)
+  return writeInRounds(
+    entries.map(({ message, options = {} }) => (slot) => {
+      const headers = common.headers && { headers: { ...common.headers, ...options.headers } }
+      // An undefined option is passed on, for the check of `send`, unless the batch has a value for it.
+      const own: Slotted<WriteOptions> = {
+        ...options,
+        ...inheritedBy(options, common),
+        ...definedOptions<WriteOptions>(options),
+        ...headers,
+        [batchSlot]: slot,
+      }
+      return send(contract, message, own)
+    }),
+  )
 }
 
-/** Writes one message together with the others of its batch. */
-export type BatchSlot = (writer: RoundWriter, outgoing: OutgoingMessage, clock: Clock) => Promise<Written>
+function faultOf(entries: unknown, common: unknown): string | undefined {
+  if (!Array.isArray(entries)) return `expected a list of entries, found ${typeof entries}`
+  if (entries.length > maxEntries)
+    return `expected at most ${String(maxEntries)} entries, found ${String(entries.length)}; send several batches in one transaction`
+  const index = entries.findIndex((entry) => !isEntry(entry))
+  if (index >= 0)
+    return `expected entries as { message, options }, found another value at index ${String(index)}`
+  if (!isObject(common)) return 'expected an object as the options of a batch, found another value'
+  const identity = ['messageId', 'idempotency', 'sendKey'].find((name) => name in common)
+  return identity && `expected ${identity} in the options of each entry, found it in those of the batch`
+}
 
-/** Options or a message that may belong to a batch. */
-export type Slotted<T> = T & { readonly [batchSlot]?: BatchSlot | undefined }
+function isEntry(entry: unknown): boolean {
+  if (!isObject(entry) || !('message' in entry)) return false
+  return Object.entries(entry).every(
+    ([name, value]) =>
+      name === 'message' || (name === 'options' && isObject(value === undefined ? {} : value)),
+  )
+}
+
+function isObject(value: unknown): value is object {
+  return typeof value === 'object' && value !== null
+}
 
 interface Waiting extends PromiseWithResolvers<Written> {
   readonly index: number
@@ -26,13 +77,13 @@ interface Waiting extends PromiseWithResolvers<Written> {
 }
 
 /** How long messages wait for the next one to pass the middleware, which may itself be waiting for them. */
-const patienceMs = 30_000
+const middlewareWaitMs = 30_000
 
 /**
  * Runs calls concurrently, and writes their messages together as soon as each call has either reached its slot or ended.
  * Middleware that retries thus causes another round. Once a call has failed, nothing more is written.
  */
-export async function writeInRounds<T>(calls: readonly ((slot: BatchSlot) => Promise<T>)[]): Promise<T[]> {
+async function writeInRounds<T>(calls: readonly ((slot: BatchSlot) => Promise<T>)[]): Promise<T[]> {
   const unfinished = new Set(calls.keys())
   const waiting: Waiting[] = []
   let awaited = new Set(unfinished)
@@ -63,10 +114,10 @@ export async function writeInRounds<T>(calls: readonly ((slot: BatchSlot) => Pro
       const own = { ...Promise.withResolvers<Written>(), index, writer, outgoing }
       waiting.push(own)
       timer?.cancel()
-      timer = clock.schedule(patienceMs, () => {
+      timer = clock.schedule(middlewareWaitMs, () => {
         fail(
           new InvalidOperationError(
-            `expected send middleware to pass all messages of a batch, found ${String(awaited.size)} held for ${String(patienceMs)} ms; it must not wait for the result of one before it passes the next. Nothing was written`,
+            `expected send middleware to pass all messages of a batch, found ${String(awaited.size)} held for ${String(middlewareWaitMs)} ms; it must not wait for the result of one before it passes the next. Nothing was written`,
           ),
         )
       })

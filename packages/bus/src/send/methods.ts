@@ -1,0 +1,102 @@
+/* The methods that a bus and the context of a handler have in common. */
+import {
+  isLiteBusError,
+  StoreUnavailableError,
+  type Clock,
+  type HandlerContext,
+  type MessageSender,
+  type SendMessage,
+  type SendOptions,
+  type SendReceipt,
+} from '@litebus/core'
+import { toCaller } from '@litebus/core/adapter'
+import { sendAll } from './batch.ts'
+import { batchSlot, type Slotted } from './outgoing.ts'
+import type { Send } from './send.ts'
+
+/** The key of the method behind `sendSignal`. It has no name, since the types of senders cannot gain members. */
+export const signalKey: unique symbol = Symbol.for('litebus.sendSignal')
+
+/** The calls for timers. A handler is given as `from` in their options. */
+export type TimerCalls<TTransaction> = Pick<
+  MessageSender<TTransaction>,
+  'schedule' | 'scheduleRecurring' | 'cancel'
+>
+
+interface SenderParts<TTransaction> {
+  readonly send: Send<TTransaction>
+  readonly timers: TimerCalls<TTransaction>
+  /** Tells the timers of a message that shares its transaction with others. */
+  readonly noteShared: ((from: HandlerContext<TTransaction>) => void) | undefined
+  readonly sendSignal: (from: HandlerContext<TTransaction> | undefined, ...given: never[]) => Promise<unknown>
+  readonly clock: Clock
+}
+
+/** The senders of one bus. */
+export interface Senders<TTransaction> {
+  /** Creates the methods of the bus or, with `from`, of a handler's or step's context. */
+  readonly methodsOf: (from?: HandlerContext<TTransaction>) => MessageSender<TTransaction>
+  /** The number of successful calls of `send` and `publish`, and the monotonic time of the last. */
+  readonly writes: { readonly count: number; readonly lastAt: number }
+  /** From now on, errors name the stop of the bus as the reason why the store is unavailable. */
+  markClosed(): void
+}
+
+/** Creates the senders of one bus. */
+export function createSenders<TTransaction>({
+  send,
+  timers,
+  noteShared,
+  sendSignal,
+  clock,
+}: SenderParts<TTransaction>): Senders<TTransaction> {
+  const writes = { count: 0, lastAt: Number.NEGATIVE_INFINITY }
+  let isClosed = false
+  const count = (receipt: SendReceipt): SendReceipt => {
+    writes.count += 1
+    writes.lastAt = clock.monotonic()
+    return receipt
+  }
+  const explain = (cause: unknown): never => {
+    if (!isClosed || !isLiteBusError(cause, 'STORE_UNAVAILABLE')) throw cause
+    throw new StoreUnavailableError(
+      'expected a running bus, found it stopped and its storage closed; close the HTTP server first, as in run({ beforeStop })',
+      { cause },
+    )
+  }
+  const method =
+    (kind: 'send' | 'publish', from?: HandlerContext<TTransaction>): SendMessage<TTransaction> =>
+    (contract, message, given) => {
+      // The slot leaves the options, which middleware may reuse for a message of its own.
+      const { [batchSlot]: slot, ...options }: Slotted<SendOptions<TTransaction>> = {
+        ...(from && { from }),
+        ...given,
+      }
+      const outgoing = { kind, contract, message, options, ...(slot && { [batchSlot]: slot }) }
+      return toCaller(send.message(outgoing).then(count, explain))
+    }
+  const methodsOf = (from?: HandlerContext<TTransaction>): MessageSender<TTransaction> => {
+    if (from !== undefined) noteShared?.(from)
+    const single = { send: method('send', from), publish: method('publish', from) }
+    const own = <T>(options: T): T => (from === undefined ? options : { from, ...options })
+    const methods: MessageSender<TTransaction> = {
+      ...single,
+      sendBatch: (contract, entries, options) => toCaller(sendAll(single.send, contract, entries, options)),
+      publishBatch: (contract, entries, options) =>
+        toCaller(sendAll(single.publish, contract, entries, options)),
+      schedule: (contract, message, options) =>
+        toCaller(timers.schedule<unknown>(contract, message, own(options))),
+      scheduleRecurring: (contract, message, options) =>
+        toCaller(timers.scheduleRecurring<unknown>(contract, message, own({ ...options }))),
+      cancel: (contract, options) => toCaller(timers.cancel(contract, own(options))),
+    }
+    return Object.assign(methods, { [signalKey]: sendSignal.bind(undefined, from) })
+  }
+  return {
+    methodsOf,
+    writes,
+    markClosed() {
+      isClosed = true
+    },
+  }
+}

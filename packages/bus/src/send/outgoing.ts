@@ -1,0 +1,102 @@
+/* A message on its way to a store, and the checks of its options that precede the middleware. */
+import { ArgumentError, type Clock, type SendOptions, type SendReceipt } from '@litebus/core'
+import { isStorableText, type AppendResult, type MessageWriter } from '@litebus/core/adapter'
+import type { OutgoingMessage } from '../bus-options.ts'
+
+/** A message between the call and its write. */
+export type Outgoing<TTransaction> = Slotted<OutgoingMessage<TTransaction>> & {
+  /** With a partitioned storage, set after the middleware. */
+  readonly partition?: string
+  /** Set if a rerun does not send its contract. */
+  readonly isWithheld?: true
+}
+
+/** Stores an outgoing message. */
+export type Write<TTransaction> = (outgoing: Outgoing<TTransaction>) => Promise<SendReceipt>
+
+/** The option under which a call of `send` carries its {@link BatchSlot}. A symbol passes through wrappers of `send`. */
+export const batchSlot: unique symbol = Symbol.for('litebus.batchSlot')
+
+/** The part of an `AppendResult` that makes a receipt. */
+export type Written = Pick<AppendResult, 'status'> & { readonly receipt: { readonly id: string } }
+
+/** Stores the messages of a round, all or none. */
+export interface RoundWriter {
+  write(...given: Parameters<MessageWriter<unknown>['write']>): Promise<readonly Written[]>
+}
+
+/** Writes one message together with the others of its batch. */
+export type BatchSlot = (writer: RoundWriter, outgoing: OutgoingMessage, clock: Clock) => Promise<Written>
+
+/** Options or a message that may belong to a batch. */
+export type Slotted<T> = T & { readonly [batchSlot]?: BatchSlot | undefined }
+
+const delayForms = ['afterMs', 'at', 'visibility'] as const
+
+/** Turns `afterMs` or `at` into `visibility`, so that middleware sees one form. The writer checks the range. */
+export function normalizeDelay<TTransaction>(outgoing: Outgoing<TTransaction>): Outgoing<TTransaction> {
+  const { options }: { options: SendOptions<TTransaction> } = outgoing
+  return 'afterMs' in options || 'at' in options
+    ? { ...outgoing, options: withVisibility(options) }
+    : outgoing
+}
+
+function withVisibility<TTransaction>(options: SendOptions<TTransaction>): SendOptions<TTransaction> {
+  const { afterMs, at, ...rest } = options
+  const given = delayForms.filter((name) => options[name] !== undefined)
+  if (given.length > 1)
+    throw new ArgumentError(
+      `expected one of afterMs, at and visibility, found ${given.join(' and ')}; keep one`,
+    )
+  if (rest.visibility !== undefined) return rest
+  if (at !== undefined) return { ...rest, visibility: { at } }
+  if (typeof afterMs === 'number') return { ...rest, visibility: { afterMs } }
+  throw new ArgumentError(
+    `expected a number as afterMs or a Date as at, found ${typeof afterMs}; omit both to send at once`,
+  )
+}
+
+/** The options of a batch that apply to an entry: its own delay replaces that of the batch, whatever their delayForms. */
+export function inheritedBy(entry: SendOptions<unknown>, batch: SendOptions<unknown>): SendOptions<unknown> {
+  if (delayForms.every((name) => entry[name] === undefined)) return batch
+  const rest = { ...batch }
+  for (const name of delayForms) Reflect.deleteProperty(rest, name)
+  return rest
+}
+
+const maxUniqueKeyLength = 500
+const excludedByUniqueKey = ['messageId', 'idempotency', 'topic', 'orderingKey'] as const
+
+/** Returns the valid `uniqueKey` of a message, if it has one. */
+export function uniqueKeyOf({
+  kind,
+  options,
+}: Pick<OutgoingMessage, 'kind' | 'options'>): string | undefined {
+  const { uniqueKey: key } = options as { readonly uniqueKey?: unknown }
+  if (key === undefined) return undefined
+  if (kind !== 'send')
+    throw new ArgumentError(
+      `expected uniqueKey only for send, found it for ${kind}; let a handler send the unique job`,
+    )
+  if (typeof key === 'string' && key !== '' && key.length <= maxUniqueKeyLength && isStorableText(key))
+    return key
+  throw new ArgumentError(
+    `expected uniqueKey to be 1 to ${String(maxUniqueKeyLength)} characters without NUL, found ${typeof key === 'string' ? `${String(key.length)} characters` : typeof key}`,
+  )
+}
+
+/** Refuses the caller's options that contradict `uniqueKey`. Those of middleware are treated as for a timer. */
+export function checkUniqueKey<TTransaction>(outgoing: Outgoing<TTransaction>): Outgoing<TTransaction> {
+  if (uniqueKeyOf(outgoing) === undefined) return outgoing
+  const other = excludedByUniqueKey.find((name) => outgoing.options[name] !== undefined)
+  if (other === undefined) return outgoing
+  throw new ArgumentError(`expected either uniqueKey or ${other}, found both; keep one`)
+}
+
+/** The options that remain for the stored message. */
+export function withoutUniqueKey<TTransaction>(
+  options: SendOptions<TTransaction>,
+): SendOptions<TTransaction> {
+  const { uniqueKey, ...rest } = options
+  return uniqueKey === undefined ? options : rest
+}

@@ -1,0 +1,143 @@
+/*
+ * The path of each `send`, `publish`, `schedule`, `cancel` and signal, from its call in `methods.ts` to its write in `route.ts`.
+ *
+ * Nothing is awaited before the write. A caller may not await its send, and the commit of its transaction must not overtake it.
+ */
+import { ArgumentError, uuidV7, type SendReceipt } from '@litebus/core'
+import type { SendMiddleware } from '../bus-options.ts'
+import type { BusPlan } from '../plan.ts'
+import { checkUniqueKey, normalizeDelay, uniqueKeyOf, type Outgoing, type Write } from './outgoing.ts'
+import { selectForRerun } from './rerun-sends.ts'
+import type { Route } from './route.ts'
+import { attributeToStep, inStepTransaction } from './step-sends.ts'
+
+/** The writes to one store. */
+export interface Destination<TTransaction> {
+  readonly route: Route<TTransaction>
+  /** Stores a message with a `uniqueKey`, as a timer. */
+  readonly writeUnique: Write<TTransaction>
+}
+
+/** Sets the partition of a message. It returns a promise only while the tenant moves. */
+export type Place<TTransaction> = (
+  outgoing: Outgoing<TTransaction>,
+) => Outgoing<TTransaction> | Promise<Outgoing<TTransaction>>
+
+/** Checks and records the messages of a test bus, and decides whether to call their write. */
+export type Intercept<TTransaction> = (
+  outgoing: Outgoing<TTransaction>,
+  write: Write<TTransaction>,
+) => Promise<SendReceipt>
+
+interface SendParts<TTransaction> {
+  readonly destination: Destination<TTransaction>
+  /** With a partitioned storage. */
+  readonly partitions:
+    | {
+        readonly place: Place<TTransaction>
+        readonly destinationOf: (partition: string | undefined) => Destination<TTransaction>
+      }
+    | undefined
+  /** In a service with jobs: notes those that are sent in a transaction of the application. */
+  readonly noteJob:
+    ((outgoing: Outgoing<TTransaction>, sending: Promise<SendReceipt>) => Promise<SendReceipt>) | undefined
+  readonly intercept: Intercept<TTransaction> | undefined
+}
+
+/** The sends of one bus. */
+export interface Send<TTransaction> {
+  /** Sends a message to the inbox or the outbox. A call for a timer passes its own `write`. */
+  message(outgoing: Outgoing<TTransaction>, write?: Write<TTransaction>): Promise<SendReceipt>
+  /** Sends a signal. */
+  signal(outgoing: Outgoing<TTransaction>, write: Write<TTransaction>): Promise<SendReceipt>
+}
+
+/** Creates the sends of one bus. Its functions stand in the order in which a message passes them. */
+export function createSend<TTransaction>(
+  { options: { sendMiddleware }, storage, transactions }: BusPlan<TTransaction>,
+  { destination, partitions, noteJob, intercept }: SendParts<TTransaction>,
+): Send<TTransaction> {
+  /** 1. Checks the options, adds the transaction of a surrounding `bus.transaction`, and runs the application's middleware. */
+  async function send(given: Outgoing<TTransaction>, write: Write<TTransaction>): Promise<SendReceipt> {
+    const checked = checkUniqueKey(normalizeDelay(attributeToStep(given, transactions)))
+    const joined = transactions.join(checked)
+    const added = joined === checked ? undefined : joined.options.transaction
+    return runMiddleware(sendMiddleware, joined, (outgoing) => guard(outgoing, added, write))
+  }
+
+  /** 2. Lets the guard decide on a message without a transaction. If the `added` one has ended meanwhile, the message has none. */
+  function guard(
+    given: Outgoing<TTransaction>,
+    added: TTransaction | undefined,
+    write: Write<TTransaction>,
+  ): Promise<SendReceipt> {
+    const { transaction, ...options } = given.options
+    const hasEnded =
+      added !== undefined &&
+      transaction === added &&
+      transactions.origin() === added &&
+      transactions.current() !== added
+    if (transaction !== undefined && !hasEnded) return address(given, write)
+    const outgoing = hasEnded ? { ...given, options } : given
+    return runMiddleware([transactions.guard], outgoing, (guarded) => address(guarded, write))
+  }
+
+  /** 3. Adds the transaction of a step and the partition, and applies an operator's choice of sends for a rerun. */
+  async function address(given: Outgoing<TTransaction>, write: Write<TTransaction>): Promise<SendReceipt> {
+    const inStep = inStepTransaction(given, transactions)
+    const placed = partitions?.place(inStep) ?? inStep
+    const outgoing = placed instanceof Promise ? await placed : placed
+    return write(storage.supports.reruns ? selectForRerun(outgoing) : outgoing)
+  }
+
+  /** 4. Drops a timer that a rerun withholds. The route gives any other withheld message its id. */
+  function store(outgoing: Outgoing<TTransaction>, write: Write<TTransaction>): Promise<SendReceipt> {
+    if (outgoing.isWithheld && isForTimer(outgoing)) return dropped()
+    const sending = intercept === undefined ? write(outgoing) : intercept(outgoing, write)
+    return noteJob?.(outgoing, sending) ?? sending
+  }
+
+  /** 5. Writes the message in its transaction, or else in a statement of its own. */
+  async function writeToRoute(outgoing: Outgoing<TTransaction>): Promise<SendReceipt> {
+    const { route, writeUnique } = partitions?.destinationOf(outgoing.partition) ?? destination
+    // This also refuses a contract that the bus does not send.
+    const write = route(outgoing)
+    return uniqueKeyOf(outgoing) === undefined ? write(outgoing) : writeUnique(outgoing)
+  }
+
+  return {
+    message: (given, write = writeToRoute) => send(given, (outgoing) => store(outgoing, write)),
+    signal: (given, write) => send(given, (outgoing) => (outgoing.isWithheld ? dropped() : write(outgoing))),
+  }
+}
+
+/** Runs send middleware, the first outermost, and then `last`. */
+async function runMiddleware<TTransaction>(
+  all: readonly SendMiddleware<TTransaction>[],
+  outgoing: Outgoing<TTransaction>,
+  last: Write<TTransaction>,
+): Promise<SendReceipt> {
+  const [middleware, ...rest] = all
+  if (middleware === undefined) return last(outgoing)
+  const { options } = outgoing
+  let inner: Promise<SendReceipt> | undefined
+  const receipt = (await middleware(outgoing, (more = {}) => {
+    const headers = more.headers === undefined ? {} : { headers: { ...options.headers, ...more.headers } }
+    inner = runMiddleware(rest, { ...outgoing, options: { ...options, ...more, ...headers } }, last)
+    inner.catch(() => undefined)
+    return inner
+  })) as SendReceipt | undefined
+  const result = receipt ?? inner
+  if (result !== undefined) return result
+  throw new ArgumentError(
+    'expected send middleware to return next(), found that it did not call it; nothing was written',
+  )
+}
+
+function isForTimer<TTransaction>(outgoing: Outgoing<TTransaction>): boolean {
+  return outgoing.kind === 'schedule' || outgoing.kind === 'cancel' || uniqueKeyOf(outgoing) !== undefined
+}
+
+function dropped(): Promise<SendReceipt> {
+  return Promise.resolve({ id: uuidV7(), outcome: 'alreadySent' })
+}

@@ -1,0 +1,53 @@
+/* Gives the sends of a step its identity and transaction. */
+import { AsyncLocalStorage } from 'node:async_hooks'
+import type { HandlerContext } from '@litebus/core'
+import { executionOf, type StartedStep } from '@litebus/core/internal'
+import type { Outgoing } from './outgoing.ts'
+import { asSender } from './rerun-sends.ts'
+
+const current = new AsyncLocalStorage<StartedStep>()
+
+/** Runs the work of a step. */
+export async function inStep<T>(given: Omit<StartedStep, 'isRunning'>, work: () => T): Promise<Awaited<T>> {
+  const step = { ...given, isRunning: true }
+  executionOf(step.context).step = step
+  try {
+    // The lazy query of an ORM starts when it is awaited.
+    return await asSender(step.context, () => current.run(step, async () => await work()))
+  } finally {
+    step.isRunning = false
+  }
+}
+
+/** Whether the calling code belongs to a running step of this handler. */
+export function isInStep({ sent }: HandlerContext): boolean {
+  const step = current.getStore()
+  return step?.isRunning === true && step.handler.sent === sent
+}
+
+/** Makes the running step the sender of a call on its handler's context or, with `hasBusSends`, on the bus itself. */
+export function attributeToStep<TTransaction>(
+  outgoing: Outgoing<TTransaction>,
+  bus: object,
+): Outgoing<TTransaction> {
+  const step = current.getStore()
+  if (step?.bus !== bus) return outgoing
+  const { from } = outgoing.options
+  const belongs = from === undefined ? step.isRunning && step.hasBusSends : from.sent === step.handler.sent
+  return belongs ? { ...outgoing, options: { ...outgoing.options, from: step.context } } : outgoing
+}
+
+/** Adds the transaction of the step that sends a message. A writer would inherit it only if the storage had opened it. */
+export function inStepTransaction<TTransaction>(
+  outgoing: Outgoing<TTransaction>,
+  bus: object,
+): Outgoing<TTransaction> {
+  const { from } = outgoing.options
+  const step = from && executionOf(from).step
+  if (step?.bus !== bus || step.context.transaction === undefined) return outgoing
+  const { transaction = step.context.transaction as TTransaction } = outgoing.options
+  const options = { ...outgoing.options, transaction }
+  // A key from send middleware could be that of a waiting ancestor.
+  if (step.sendsChildren) delete options.orderingKey
+  return { ...outgoing, options }
+}
