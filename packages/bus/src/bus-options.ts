@@ -37,7 +37,7 @@ import type { InboxProcessorOptions } from '@litebus/inbox'
 import type { IngressOptions } from '@litebus/ingress'
 import type { OutboxProcessorOptions } from '@litebus/outbox'
 import type { Schedule } from './features/timers/schedules.ts'
-import { earlierNestFaults } from './compat/earlier-nestjs.ts'
+import { earlierNestFaults } from './compat/index.ts'
 
 /** A storage, as created by the `@litebus/storage-…` packages. */
 export interface BusStorage<TTransaction> extends Partial<AsyncDisposable> {

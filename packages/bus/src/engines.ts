@@ -1,4 +1,4 @@
-import type { Inbox, StoredMessage, Transport } from '@litebus/core'
+import type { AnyMessageHandler, Inbox, StoredMessage, Transport } from '@litebus/core'
 import {
   isolateLogger,
   shareAbsence,
@@ -21,7 +21,6 @@ import { createOutboxProcessor } from '@litebus/outbox'
 import { partDefaults, pick } from './bus-options.ts'
 import { handledIn, replacementOf } from './subscriptions/forwarding.ts'
 import type { Feature } from './feature.ts'
-import type { HandleStep } from './handle/pipeline.ts'
 import type { BusPlan } from './plan.ts'
 import { serviceGroup, serviceRouteOf } from './send/route.ts'
 import type { Subscriptions } from './subscriptions/subscriptions.ts'
@@ -202,7 +201,8 @@ interface WorkerParts<TTransaction> {
   /** Reads the other live instances. */
   readonly findPeers: () => Promise<readonly ServiceInstance[]>
   readonly features: readonly Feature<TTransaction>[]
-  readonly pipeline: HandleStep<TTransaction>
+  /** Adds what the bus does around a handler. */
+  readonly wrapHandler: (handler: AnyMessageHandler<TTransaction>) => AnyMessageHandler<TTransaction>
   readonly keyOf: KeyOf | undefined
 }
 
@@ -212,7 +212,7 @@ interface WorkerParts<TTransaction> {
  */
 export function createWorkers<TTransaction>(
   { options, storage, groups }: BusPlan<TTransaction>,
-  { subscriptions, ingresses, findPeers, features, pipeline, keyOf }: WorkerParts<TTransaction>,
+  { subscriptions, ingresses, findPeers, features, wrapHandler, keyOf }: WorkerParts<TTransaction>,
 ): Worker[] {
   if (options.sendOnly || options.handlers.length === 0) return []
   const unreadable = combineUnreadableHandlers(
@@ -263,7 +263,7 @@ export function createWorkers<TTransaction>(
       ignoreVersions: group.ignoredVersions,
       handledElsewhere: async () => handledIn(name, await peers()),
       store: storage.inbox,
-      handlers: [...handlers.map(pipeline), ...builtIn],
+      handlers: [...handlers.map(wrapHandler), ...builtIn],
     }
     for (const { workerOptions } of features) Object.assign(settings, workerOptions?.(group))
     const engine = createInboxProcessor(withWiring(settings, wiring))

@@ -1,4 +1,3 @@
-import type { AnyMessageHandler } from '@litebus/core'
 import type { ServiceInstance } from '@litebus/core/adapter'
 import type { Wiring } from '@litebus/core/internal'
 import type { HostedPart } from '@litebus/host'
@@ -6,12 +5,8 @@ import type { InboxProcessorOptions } from '@litebus/inbox'
 import type { HandlerGroup } from './groups.ts'
 import type { Task } from './lifecycle/tasks.ts'
 
-/** The points at which a feature attaches to a bus. `runtime.ts` lists the features. This is not a public API. */
+/** The options, periodic work and health that a feature adds to a bus. `runtime.ts` lists the features. */
 export interface Feature<TTransaction> {
-  /** The first step of the handle pipeline. It can keep a message from the middleware and the handler. */
-  readonly onAdmit?: (handler: AnyMessageHandler<TTransaction>) => AnyMessageHandler<TTransaction>
-  /** A step of the handle pipeline. It wraps each handler, inside the application's middleware. */
-  readonly onHandle?: (handler: AnyMessageHandler<TTransaction>) => AnyMessageHandler<TTransaction>
   /** Overrides options of a group's processor. */
   readonly workerOptions?: (group: HandlerGroup<TTransaction>) => Partial<InboxProcessorOptions<TTransaction>>
   /** Adds to the wiring of that processor. */

@@ -34,7 +34,7 @@ export {
   // eslint-disable-next-line @typescript-eslint/no-deprecated
   defineResumableHandler,
   type ResumableHandlerOptions,
-} from './features/steps/define-resumable-handler.ts'
+} from './compat/define-resumable-handler.ts'
 export {
   type ChildOptions,
   type ChildOutcome,

@@ -6,7 +6,7 @@ import type { Ingress } from '@litebus/ingress'
 import { planKey } from './asyncapi/async-api-of.ts'
 import type { ResolvedBusOptions } from './bus-options.ts'
 import type { BusLifecycle, MessageBus } from './bus-types.ts'
-import { jobKey } from './compat/symbols.ts'
+import { jobKey } from './compat/index.ts'
 import {
   createDeliveryInbox,
   createIngresses,
@@ -20,7 +20,6 @@ import type { Feature } from './feature.ts'
 import { createEncryption } from './features/encryption/encryption.ts'
 import { jobRule } from './features/jobs/job-plan.ts'
 import { createJobs, type Jobs } from './features/jobs/jobs.ts'
-import { refuseProgress } from './features/jobs/progress.ts'
 import { createReruns } from './features/reruns/reruns.ts'
 import { createRetention } from './features/retention/retention.ts'
 import { sagaRule, withSagas } from './features/sagas/saga-plan.ts'
@@ -36,7 +35,7 @@ import { createTimerWriter, type TimerWriter } from './features/timers/timer-wri
 import { createTimers } from './features/timers/timers.ts'
 import { createUniqueWrite } from './features/timers/unique-sends.ts'
 import { createVersions, warnOfVersions } from './features/versions/versions.ts'
-import { createHandlePipeline } from './handle/pipeline.ts'
+import { createHandlerWrapper, type HandlerPartition } from './handle/run-handler.ts'
 import { createPlan, type BusPlan, type PlanShare } from './plan.ts'
 import { createSenders, type Senders } from './send/methods.ts'
 import { createRoute } from './send/route.ts'
@@ -84,6 +83,7 @@ interface Siblings<TTransaction> {
   readonly runtimeOf: (partition: string | undefined) => Runtime<TTransaction>
   readonly all: () => readonly Runtime<TTransaction>[]
   readonly place: Place<TTransaction>
+  readonly partition: HandlerPartition<TTransaction>
   /** Attached before the built-in features. */
   readonly feature: Feature<TTransaction>
 }
@@ -115,7 +115,7 @@ export function planStore<TTransaction>(
   return plan
 }
 
-/** Creates the features, the two pipelines and the engines. */
+/** Creates the features, the sends, the wrapper of handlers and the engines. */
 export function createRuntime<TTransaction>(
   plan: BusPlan<TTransaction>,
   environment: Environment<TTransaction>,
@@ -147,10 +147,12 @@ export function createRuntime<TTransaction>(
       probe: () => plan.storage.inbox.probe(),
     }))
   const scheduler = createScheduler(plan, subscriptions, logger, siblings ?? { ingresses })
-  const reruns = createReruns<TTransaction>(plan.storage.inbox.rerunCopies, logger)
+  const { rerunCopies } = plan.storage.inbox
+  const reruns = rerunCopies && createReruns<TTransaction>(rerunCopies, logger)
+  const omittedVersions = reportOmittedVersions(plan, logger)
   const features: readonly Feature<TTransaction>[] = [
     siblings?.feature ?? {},
-    reruns,
+    reruns ?? {},
     createEncryption(plan, logger),
     createRetention(plan, logger),
     jobs,
@@ -158,7 +160,7 @@ export function createRuntime<TTransaction>(
     sagas,
     streams,
     createVersions(plan),
-    reportOmittedVersions(plan, logger),
+    omittedVersions ?? {},
     ...(extraFeatures?.(plan) ?? []),
   ]
 
@@ -186,12 +188,15 @@ export function createRuntime<TTransaction>(
   const holdsTimeout = async (id: string, dueAt: number): Promise<boolean> =>
     (await scheduler?.timeouts?.holds(id, dueAt)) === true
   const steps = createSteps(plan, { jobs, holdsTimeout }, methodsOf)
-  const pipeline = createHandlePipeline(plan, features, (context) => ({
-    ...methodsOf(context),
-    ...steps.entryOf(context),
-    reportProgress: refuseProgress,
-  }))
-  const workers = createWorkers(plan, { subscriptions, ingresses, findPeers, features, pipeline, keyOf })
+  const wrapHandler = createHandlerWrapper(plan, {
+    methodsOf,
+    jobs,
+    steps,
+    reruns,
+    omittedVersions,
+    partition: siblings?.partition,
+  })
+  const workers = createWorkers(plan, { subscriptions, ingresses, findPeers, features, wrapHandler, keyOf })
 
   const api = {
     ...methodsOf(),

@@ -2,7 +2,7 @@ import type { Inbox } from '@litebus/core'
 import { isolateLogger } from '@litebus/core/adapter'
 import { pick, type ResolvedBusOptions } from '../bus-options.ts'
 import type { MessageBus } from '../bus-types.ts'
-import { jobKey } from '../compat/symbols.ts'
+import { jobKey } from '../compat/index.ts'
 import { createDeliveryInbox, createIngresses } from '../engines.ts'
 import { jobAmong } from '../features/jobs/job-lookup.ts'
 import { createStreams } from '../features/streams/streams.ts'
@@ -71,10 +71,8 @@ export function assemblePartitions<TTransaction>(
       runtimeOf: (partition) => entryOf(runtimes, partition),
       all: () => all,
       place,
-      feature: {
-        ...watchLayout(layout, name, plan.options),
-        onAdmit: placeHandlers(partitions, name),
-      },
+      partition: placeHandlers(partitions, name),
+      feature: watchLayout(layout, name, plan.options),
     })
     const { subscriptions, inbox, workers } = runtime
     const more =

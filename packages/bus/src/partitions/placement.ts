@@ -1,7 +1,7 @@
 /* Keeps each send and each run of a handler in the partition of its tenant. */
 import { InvalidOperationError, reject, type HandlerContext, type HandlerResult } from '@litebus/core'
 import { sqlRequests } from '@litebus/core/adapter'
-import { around, type HandleStep } from '../handle/pipeline.ts'
+import type { HandlerPartition } from '../handle/run-handler.ts'
 import type { Outgoing } from '../send/outgoing.ts'
 import type { Place } from '../send/send.ts'
 import { entryOf, tenantLabel } from './directory.ts'
@@ -39,7 +39,7 @@ export function placeSends<TTransaction>({
 export function placeHandlers<TTransaction>(
   { plans, directory, layout, handling }: PartitionPlan<TTransaction>,
   partition: string,
-): HandleStep<TTransaction> {
+): HandlerPartition<TTransaction> {
   const waitForMapping = createMappingWait(entryOf(plans, partition).options)
   const refusalOf = (context: HandlerContext<TTransaction>): HandlerResult => {
     const { tenantId, contract } = context
@@ -54,12 +54,15 @@ export function placeHandlers<TTransaction>(
     // A store may have had messages without a tenant before it became a partition.
     return tenantId === undefined ? undefined : waitForMapping(context)
   }
-  return around((contexts, next) => {
-    for (const context of contexts) {
-      const refusal = refusalOf(context)
-      if (refusal !== undefined) return refusal
-      Object.assign(context, { partition })
-    }
-    return handling.run(partition, next)
-  })
+  return {
+    admit(contexts) {
+      for (const context of contexts) {
+        const refusal = refusalOf(context)
+        if (refusal !== undefined) return refusal
+        Object.assign(context, { partition })
+      }
+      return undefined
+    },
+    run: (work) => handling.run(partition, work),
+  }
 }

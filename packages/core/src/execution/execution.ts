@@ -25,6 +25,8 @@ export interface Execution {
   failedSteps?: (() => HandlerIdentity[]) | undefined
   /** Stores the progress of a job, given as JSON text. */
   writeProgress?: ((text: string) => void) | undefined
+  /** Runs a workflow on the stored steps of the message. The bus sets it, and defines the type of `workflow`. */
+  runWorkflow?: ((context: never, workflow: never) => Promise<unknown>) | undefined
   /** Set once the work of a step has started. */
   step?: StartedStep | undefined
 }

@@ -9,7 +9,7 @@ import {
 import { errorFields, isolateLogger, type JobStore } from '@litebus/core/adapter'
 import { cipherOf, createLogThrottle, executionOf, isJob, isRetryOrReject } from '@litebus/core/internal'
 import type { ResolvedBusOptions } from '../../bus-options.ts'
-import { progressKey } from '../../compat/symbols.ts'
+import { progressKey } from '../../compat/index.ts'
 import type { HandlerGroup } from '../../groups.ts'
 import { progressWriter } from './progress.ts'
 import { encodeProgress, encodeResult, valueLimits } from '../../job-values.ts'

@@ -1,4 +1,9 @@
-import { ArgumentError, InvalidOperationError, type MessageContract } from '@litebus/core'
+import {
+  ArgumentError,
+  InvalidOperationError,
+  type AnyMessageHandler,
+  type MessageContract,
+} from '@litebus/core'
 import { optionFaults, type JobRecord, type JobStore } from '@litebus/core/adapter'
 import { cipherOf, coalesce, isJob, isUnfinished, parseJobValue, readJobs } from '@litebus/core/internal'
 import type { MessageBus } from '../../bus-types.ts'
@@ -20,6 +25,8 @@ const longestWaitMs = 2 ** 31 - 1
 /** The jobs of one bus. */
 export interface Jobs<TTransaction> extends Feature<TTransaction> {
   readonly jobOf: MessageBus['jobOf']
+  /** Makes the handler of a job store its result and progress. Other handlers are returned unchanged. */
+  withResult(handler: AnyMessageHandler<TTransaction>): AnyMessageHandler<TTransaction>
   /** Lets a wait tell a job that is not committed yet from an unknown one. Undefined in a service without jobs. */
   readonly noteSend: ForeignSends<TTransaction>['record'] | undefined
   /** @throws ArgumentError unless the contract is a job of this service. */
@@ -100,7 +107,7 @@ export function createJobs<TTransaction>(
   }
   return {
     noteSend: local.some(isJob) ? foreignSends.record : undefined,
-    onHandle: (handler) => asJobHandler(handler, store, options),
+    withResult: (handler) => asJobHandler(handler, store, options),
     workerOptions: jobTuning,
     flush: async (budgetMs) => waiters?.stop(Math.min(1000, budgetMs / 6)),
     jobOf,

@@ -1,19 +1,18 @@
-/* A rerun with `sends` sends those contracts as new messages, and withholds all others. */
+/* Reads which contracts the copy of a rerun may send, and records what it has withheld. */
 import { type HandlerContext, type HandlerResult, type HandlerReturn, type Logger } from '@litebus/core'
 import { errorFields, type RerunCopies } from '@litebus/core/adapter'
-import { executionOf, isRetryOrReject, type RerunScope } from '@litebus/core/internal'
+import { executionOf, type RerunScope } from '@litebus/core/internal'
 import type { Feature } from '../../feature.ts'
-import { around } from '../../handle/pipeline.ts'
 import { asSender } from '../../send/rerun-sends.ts'
 
-type Handler<TTransaction> = Parameters<NonNullable<Feature<TTransaction>['onAdmit']>>[0]
+/** The reruns of one store. */
+export interface Reruns<TTransaction> extends Feature<TTransaction> {
+  /** Runs a handler for copies of one rerun, with the operator's choice of sends. */
+  run(rerunId: string, contexts: readonly HandlerContext[], work: () => HandlerReturn): HandlerReturn
+}
 
-/** Creates the feature, and in `forSignals` its part of the pipeline of signals. */
-export function createReruns<TTransaction>(
-  copies: RerunCopies | undefined,
-  logger: Logger,
-): Feature<TTransaction> {
-  if (copies === undefined) return {}
+/** Creates the reruns of a store that has them. */
+export function createReruns<TTransaction>(copies: RerunCopies, logger: Logger): Reruns<TTransaction> {
   const close = async (scope: RerunScope): Promise<void> => {
     scope.isRunning = false
     if (scope.withheld.size === 0) return
@@ -27,11 +26,7 @@ export function createReruns<TTransaction>(
       })
     })
   }
-  const runCopies = async (
-    rerunId: string,
-    contexts: readonly HandlerContext[],
-    next: () => HandlerReturn,
-  ) => {
+  const run: Reruns<TTransaction>['run'] = async (rerunId, contexts, work) => {
     const byId = new Map(
       contexts.map((context) => [executionOf(context).lease?.id ?? context.messageId, context]),
     )
@@ -41,31 +36,10 @@ export function createReruns<TTransaction>(
       if (terms) executionOf(context).rerun = { ...terms, id, rerunId, withheld: new Map(), isRunning: true }
     }
     try {
-      return await asSender(contexts[0], async () => (await next()) as HandlerResult)
+      return await asSender(contexts[0], async () => (await work()) as HandlerResult)
     } finally {
       for (const scope of contexts.flatMap((context) => executionOf(context).rerun ?? [])) await close(scope)
     }
   }
-  const inScope = around<TTransaction>((contexts, next) => {
-    const rerunId = contexts[0]?.rerunId
-    return rerunId === undefined ? asSender(undefined, next) : runCopies(rerunId, contexts, next)
-  })
-  return {
-    onAdmit: (handler) => withUnmixedBatches(inScope(handler)),
-    describe: () => ({ withholdsSends: true }),
-  }
-}
-
-/** A call on the bus does not say for which message of a batch it is, so each call of the handler gets those of one rerun, or of none. */
-function withUnmixedBatches<TTransaction>(handler: Handler<TTransaction>): Handler<TTransaction> {
-  const { batch } = handler
-  if (batch === undefined) return handler
-  const handle: typeof batch.handle = (items) => {
-    const end = items.findIndex(({ context }) => context.rerunId !== items[0]?.context.rerunId)
-    if (end < 0) return batch.handle(items)
-    return Promise.resolve(batch.handle(items.slice(0, end))).then((result) =>
-      isRetryOrReject(result) ? result : handle(items.slice(end)),
-    ) as Promise<HandlerResult>
-  }
-  return { ...handler, batch: { ...batch, handle } }
+  return { run, describe: () => ({ withholdsSends: true }) }
 }

@@ -1,16 +1,22 @@
-import type { Logger } from '@litebus/core'
+import type { AnyMessageHandler, Logger } from '@litebus/core'
 import { errorFields, sqlRequestFacts, sqlRequests } from '@litebus/core/adapter'
 import { createLogThrottle, inFreshContext } from '@litebus/core/internal'
 import type { Feature } from '../../feature.ts'
 import type { BusPlan } from '../../plan.ts'
 import type { SqlRequest } from './request-handler.ts'
 
+/** The feature that finds calls of `enqueue` without a version. */
+export interface OmittedVersions<TTransaction> extends Feature<TTransaction> {
+  /** Makes the handler of SQL requests report those calls. Other handlers are returned unchanged. */
+  watch(handler: AnyMessageHandler<TTransaction>): AnyMessageHandler<TTransaction>
+}
+
 /** Notes the version of each contract in `fromSql` for `enqueue`, and the calls that omit it for `doctor`. */
 export function reportOmittedVersions<TTransaction>(
   { options: { fromSql = [], clock, sendOnly }, storage: { streams: notes } }: BusPlan<TTransaction>,
   logger: Logger,
-): Feature<TTransaction> {
-  if (fromSql.length === 0 || sendOnly) return {}
+): OmittedVersions<TTransaction> | undefined {
+  if (fromSql.length === 0 || sendOnly) return undefined
   const versions = new Map(
     fromSql
       .toSorted((a, b) => a.version - b.version)
@@ -44,7 +50,7 @@ export function reportOmittedVersions<TTransaction>(
         )
       }
     },
-    onHandle(handler) {
+    watch(handler) {
       const { name } = handler.contract
       const version = versions.get(name) ?? 1
       if (version === 1) return handler

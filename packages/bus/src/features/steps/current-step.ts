@@ -15,15 +15,14 @@ const maxNameLength = 1000
 
 /** Records the running step at intervals, and the wait or failure with which the run ends. It passes the outcome on. */
 export async function recordingCurrentStep<TTransaction>(
-  { run, log, clock, warn }: RunParts<TTransaction>,
+  { run, log, clock, warn, setCurrent }: RunParts<TTransaction>,
   rules: StepRules<TTransaction>,
-  store: (step: CurrentStep | undefined) => Promise<void> | undefined,
   outcome: Promise<unknown>,
 ): Promise<unknown> {
   let writing = Promise.resolve()
   const write = (step: CurrentStep | undefined): Promise<void> =>
     (writing = writing
-      .then(() => store(step))
+      .then(() => setCurrent(step))
       .catch((error: unknown) => {
         warn('the current step of a workflow could not be recorded', errorFields(error))
       }))

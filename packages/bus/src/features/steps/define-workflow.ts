@@ -1,6 +1,8 @@
 import type { ContractReturning, JobReturn, MessageHandler, MessageStore, Returning } from '@litebus/core'
+import { executionOf } from '@litebus/core/internal'
+import { earlierRunnerOf } from '../../compat/index.ts'
 import type { OpenTransaction } from './types.ts'
-import { withSteps } from './with-steps.ts'
+import { withSteps, type RunSteps } from './with-steps.ts'
 import type { WorkflowContext } from './workflow-types.ts'
 
 /** Options of {@link defineWorkflow}. `maxAttempts`, `backoff` and `timeoutMs` are the defaults of each step, and apply to the code between steps. */
@@ -54,5 +56,11 @@ export interface WorkflowOptions<T, TTransaction = unknown, TReturned = never> e
 export function defineWorkflow<T, TTransaction = unknown, TReturned = never>(
   options: WorkflowOptions<T, TTransaction, TReturned>,
 ): MessageHandler<T, TTransaction> {
-  return withSteps('workflow', options)
+  return withSteps(
+    'workflow',
+    options,
+    (context) =>
+      (executionOf(context).runWorkflow as RunSteps<TTransaction> | undefined) ??
+      earlierRunnerOf(context, 'workflow'),
+  )
 }

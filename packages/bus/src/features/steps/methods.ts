@@ -3,6 +3,7 @@ import { boundedDelayMs, type StepRecord } from '@litebus/core/adapter'
 import { parseJobValue } from '@litebus/core/internal'
 import { checkName } from './arguments.ts'
 import { runChildren } from './children.ts'
+import { recordingCurrentStep } from './current-step.ts'
 import { invalidStep } from './run-end.ts'
 import type { ChildrenCall, RunParts, StepRules, Work } from './run-parts.ts'
 import type { StepOutcome, WaitFor } from './run.ts'
@@ -51,11 +52,25 @@ export function namedCalls<TTransaction>(
   }
 }
 
-/** The methods that workflows and resumable handlers share. */
-export function stepMethods<TTransaction>(
+/** Calls the function of a handler with the methods of steps and `more`. Returns or throws the outcome of its message. */
+export function runFunction<TTransaction>(
   parts: RunParts<TTransaction>,
   rules: StepRules<TTransaction>,
-): object {
+  handle: (context: object) => unknown,
+  more: object = {},
+): Promise<unknown> {
+  const context = { ...parts.context, ...stepMethods(parts, rules), ...more }
+  return rules.conclude(
+    recordingCurrentStep(
+      parts,
+      rules,
+      parts.run.handle(() => handle(context)),
+    ),
+  )
+}
+
+/** The methods that workflows and resumable handlers share. */
+function stepMethods<TTransaction>(parts: RunParts<TTransaction>, rules: StepRules<TTransaction>): object {
   const named = namedCalls(parts, rules)
   const stepMethod =
     (isTransactional: boolean) => (name: string, work: Work<TTransaction>, options?: unknown) =>

@@ -1,10 +1,35 @@
-import type { Clock, LogFields, MessageBusContext, MessageContract } from '@litebus/core'
-import type { JobRecord, StepRecord, WorkflowStore } from '@litebus/core/adapter'
+import type { Clock, HandlerContext, LogFields, MessageBusContext, MessageContract } from '@litebus/core'
+import type { CurrentStep, JobRecord, StepRecord, WorkflowStore } from '@litebus/core/adapter'
 import type { Cipher, StepHost } from '@litebus/core/internal'
+import type { ErrorClass } from './error-classes.ts'
 import type { RunEnd } from './run-end.ts'
 import type { Run, StepOutcome, WaitFor } from './run.ts'
 import type { NewStep, StepLog } from './step-log.ts'
-import type { StepContext } from './types.ts'
+import type { OpenTransaction, StepContext } from './types.ts'
+
+/** A workflow, as its handler passes it to the bus for one message. */
+export interface WorkflowCall<TTransaction> {
+  /** Calls its function with the payload. */
+  readonly handle: (context: object) => unknown
+  readonly open: OpenTransaction<TTransaction> | undefined
+  /** Whether a send on the bus itself counts as one of the running step. */
+  readonly hasBusSends: boolean | undefined
+  readonly errors: readonly ErrorClass[] | undefined
+}
+
+/** The handlers with steps of one bus. `context` may be a copy that a wrapper of the handler has made. */
+export interface Steps<TTransaction> {
+  /** Runs a workflow on the stored steps of its message. */
+  readonly runWorkflow: (context: HandlerContext, workflow: WorkflowCall<TTransaction>) => Promise<unknown>
+  /** Loads those steps. Returns the end of the run if they cannot be read now. */
+  readonly startRun: (
+    context: HandlerContext,
+    terms: Pick<WorkflowCall<TTransaction>, 'open'> & {
+      readonly writer: 'workflow' | 'resumable'
+      readonly hasBusSends: boolean
+    },
+  ) => Promise<RunParts<TTransaction> | RunEnd>
+}
 
 /** What steps need of the jobs of their bus. */
 export interface ChildJobs {
@@ -38,6 +63,8 @@ export interface RunParts<TTransaction> {
   readonly reach: <T>(call: T) => Promise<Awaited<T>>
   /** Whether a timeout that is due has to wait for the work that an outage has delayed. */
   readonly holdsTimeout: (id: string, dueAt: number) => Promise<boolean>
+  /** Records for operators where the message stands. */
+  readonly setCurrent: (step: CurrentStep | undefined) => Promise<void> | undefined
   /** The decrypted steps of another row. */
   readonly stepsOf: (id: string) => Promise<readonly StepRecord[]>
   /** Postpones the message for an instance that knows a later version of a contract. */

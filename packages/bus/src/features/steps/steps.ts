@@ -1,4 +1,4 @@
-/* Attaches workflows and resumable handlers to a bus, and assembles each of their runs. */
+/* Loads the steps of a message, and assembles the run of its workflow. */
 import {
   InvalidOperationError,
   type HandlerContext,
@@ -6,31 +6,22 @@ import {
   type MessageBusContext,
   type MessageSender,
 } from '@litebus/core'
-import { idOfSend, type Lease, type StepStore } from '@litebus/core/adapter'
+import { idOfSend, type Lease, type StepStore, type WorkflowStore } from '@litebus/core/adapter'
 import { cipherOf, defaultGroup, executionOf, startExecution, type StepHost } from '@litebus/core/internal'
-import { progressKey } from '../../compat/symbols.ts'
+import { progressKey } from '../../compat/index.ts'
 import type { BusPlan } from '../../plan.ts'
 import { encodeProgress, valueLimits } from '../../job-values.ts'
-import { recordingCurrentStep } from './current-step.ts'
-import { namedCalls, stepMethods } from './methods.ts'
+import { namedCalls, runFunction } from './methods.ts'
 import { createObstacles } from './obstacles.ts'
 import { receiveMethod } from './receive.ts'
 import { closeSends, limitSends } from './repeated-steps.ts'
-import { resumableRules } from './resumable-rules.ts'
 import { RunEnd } from './run-end.ts'
-import type { RunParts, StepRules } from './run-parts.ts'
+import type { RunParts, Steps } from './run-parts.ts'
 import { Run } from './run.ts'
 import { StepLog } from './step-log.ts'
 import { inStep } from '../../send/step-sends.ts'
 import type { StepContext } from './types.ts'
-import { resumeKeys, type Resume, type StepWriter } from './with-steps.ts'
 import { workflowRules } from './workflow-rules.ts'
-
-/** The handlers with steps of one bus. */
-export interface Steps<TTransaction> {
-  /** What the context of each handler gets. */
-  entryOf(context: HandlerContext<TTransaction>): object
-}
 
 /** `methodsOf` creates the send methods of a context. */
 export function createSteps<TTransaction>(
@@ -55,12 +46,8 @@ export function createSteps<TTransaction>(
     key: executionOf(context).key ?? (await cipher.keyFor(context.tenantId, 'brief')),
     records: await readSteps(store, id),
   })
-  const resume = async (
-    writer: StepWriter,
-    leased: HandlerContext,
-    ...[given, handle, open, hasBusSends = writer === 'resumable', errors]: Parameters<Resume<TTransaction>>
-  ): Promise<unknown> => {
-    const { lease, stepHost, message: { group = defaultGroup } = {} } = executionOf(leased)
+  const startRun: Steps<TTransaction>['startRun'] = async (given, { writer, open, hasBusSends }) => {
+    const { lease, stepHost, message: { group = defaultGroup } = {} } = executionOf(given)
     const host = stepHost?.()
     const { steps: store } = storage.inbox
     if (store === undefined || lease === undefined) throw outdated()
@@ -70,7 +57,7 @@ export function createSteps<TTransaction>(
     const onBusy = (isBusy: boolean): void => ofWorkflow?.attempts.setTimed(!isBusy)
     onBusy(true)
     const loaded = await load(store, lease, context).catch(unavailable)
-    if (loaded instanceof RunEnd) return loaded.outcome()
+    if (loaded instanceof RunEnd) return loaded
     const run = new Run({ clock, context, isConcurrent: writer === 'workflow', patience, onLate, onBusy })
     const log = new StepLog(
       {
@@ -87,6 +74,7 @@ export function createSteps<TTransaction>(
     const parts: RunParts<TTransaction> = {
       ...{ id: lease.id, context, run, log, clock, jobs, holdsTimeout, cipher, host, ...obstacles },
       workflows: store.workflows,
+      setCurrent: (step) => store.setCurrent?.(lease, step),
       stepsOf: (id) => readSteps(store, id),
       maxValueBytes: limits.each,
       contextOf: (name, transaction) => {
@@ -118,37 +106,25 @@ export function createSteps<TTransaction>(
         })
       },
     }
-    const runWith = (rules: StepRules<TTransaction>, methods: object): Promise<unknown> =>
-      recordingCurrentStep(
-        parts,
-        rules,
-        (step) => store.setCurrent?.(lease, step),
-        run.handle(() => handle({ ...context, ...methods })),
-      )
-    if (ofWorkflow === undefined) {
-      const rules = resumableRules(parts)
-      return rules.conclude(runWith(rules, stepMethods(parts, rules)))
-    }
-    const all = {
-      ...parts,
-      ...ofWorkflow,
+    return parts
+  }
+  const runWorkflow: Steps<TTransaction>['runWorkflow'] = async (context, workflow) => {
+    const { handle, open, hasBusSends = false, errors } = workflow
+    const started = await startRun(context, { writer: 'workflow', open, hasBusSends })
+    if (started instanceof RunEnd) return started.outcome()
+    const parts = {
+      ...started,
+      ...requireWorkflows(started, started.host),
       errors,
       forgetTimerCalls: (ids: readonly string[]) => storage.inbox.forgetTimerCalls?.(ids),
     }
-    const rules = workflowRules(all)
-    const methods = {
-      ...stepMethods(all, rules),
-      receive: receiveMethod(all, namedCalls(all, rules)),
-      ...latestProgress(all),
-    }
-    return rules.conclude(runWith(rules, methods))
+    const rules = workflowRules(parts)
+    return runFunction(parts, rules, handle, {
+      receive: receiveMethod(parts, namedCalls(parts, rules)),
+      ...latestProgress(parts),
+    })
   }
-  return {
-    entryOf: (context) => ({
-      [resumeKeys.resumable]: resume.bind(undefined, 'resumable', context),
-      [resumeKeys.workflow]: resume.bind(undefined, 'workflow', context),
-    }),
-  }
+  return { startRun, runWorkflow }
 }
 
 function outdated(): Error {
@@ -157,7 +133,10 @@ function outdated(): Error {
   )
 }
 
-function requireWorkflows<TTransaction>({ workflows }: StepStore<TTransaction>, host: StepHost | undefined) {
+function requireWorkflows<TTransaction>(
+  { workflows }: { readonly workflows?: WorkflowStore<TTransaction> | undefined },
+  host: StepHost | undefined,
+) {
   if (workflows === undefined || host?.attempts === undefined) throw outdated()
   if (!host.acceptsSteps)
     throw new InvalidOperationError(

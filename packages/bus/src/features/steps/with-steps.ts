@@ -2,31 +2,15 @@ import {
   ArgumentError,
   defineHandler,
   InvalidOperationError,
+  type HandlerContext,
   type HandlerResult,
   type MessageHandler,
 } from '@litebus/core'
 import { optionFaults } from '@litebus/core/adapter'
 import { wiringKey, wiringOf } from '@litebus/core/internal'
 import { errorClassFaults, type ErrorClass } from './error-classes.ts'
+import type { WorkflowCall } from './run-parts.ts'
 import type { OpenTransaction } from './types.ts'
-
-/** The keys under which the context of each handler has {@link Resume}. Unlike a mark on the handler, they survive wrappers. */
-export const resumeKeys: Readonly<Record<StepWriter, symbol>> = {
-  resumable: Symbol.for('litebus.resume'),
-  workflow: Symbol.for('litebus.runWorkflow'),
-}
-
-/** The kinds of handlers with steps. */
-export type StepWriter = 'workflow' | 'resumable'
-
-/** Runs a handler on the stored steps of its message. `context` may be a copy that a wrapper has made. */
-export type Resume<TTransaction> = (
-  context: object,
-  handle: (context: object) => unknown,
-  open: OpenTransaction<TTransaction> | undefined,
-  busSendsAsStep?: boolean,
-  errors?: readonly ErrorClass[],
-) => Promise<unknown>
 
 interface Options<T, TTransaction> extends Omit<MessageHandler<T, TTransaction>, 'handle'> {
   readonly storage?: object
@@ -35,12 +19,18 @@ interface Options<T, TTransaction> extends Omit<MessageHandler<T, TTransaction>,
   readonly handle: (message: T, context: never) => unknown
 }
 
-/** Makes an ordinary handler of one with steps. */
+/** Runs the function of a handler with steps. */
+export type RunSteps<TTransaction> = (
+  context: HandlerContext,
+  call: WorkflowCall<TTransaction>,
+) => Promise<unknown>
+
+/** Makes an ordinary handler of one with steps. `runnerOf` finds the bus of a context. */
 export function withSteps<T, TTransaction>(
-  writer: StepWriter,
+  label: 'workflow' | 'resumable handler',
   options: Options<T, TTransaction>,
+  runnerOf: (context: HandlerContext) => RunSteps<TTransaction> | undefined,
 ): MessageHandler<T, TTransaction> {
-  const label = writer === 'workflow' ? writer : 'resumable handler'
   const { storage, transaction, handle, errors, ...rest } = Object(options) as typeof options
   const { busSendsAsStep } = wiringOf(rest)
   Reflect.deleteProperty(rest, wiringKey)
@@ -49,7 +39,7 @@ export function withSteps<T, TTransaction>(
     ...optionFaults('handler.', { storage, transaction, handle }, { shape }),
     ...errorClassFaults(errors),
   ]
-  if (errors !== undefined && writer !== 'workflow')
+  if (errors !== undefined && label !== 'workflow')
     faults.push(`expected no errors on a ${label}, found it; use defineWorkflow`)
   for (const name of ['transactional', 'maxPerCommit', 'batch'].filter((one) => one in rest))
     faults.push(`expected no ${name} on a ${label}, found it; use context.transactionalStep`)
@@ -58,13 +48,18 @@ export function withSteps<T, TTransaction>(
     ...rest,
     acceptsSteps: true,
     handle(message, context) {
-      const resume = Reflect.get(context, resumeKeys[writer]) as Resume<TTransaction> | undefined
-      if (resume === undefined || context.transaction !== undefined)
+      const run = runnerOf(context)
+      if (run === undefined || context.transaction !== undefined)
         throw new InvalidOperationError(
           `expected the ${label} of ${rest.contract.name} in a bus and outside a transaction, found it elsewhere; pass it to createBus as it is`,
         )
       const call = (own: object): unknown => handle.call(options, message, own as never)
-      return resume(context, call, transaction, busSendsAsStep, errors) as Promise<HandlerResult>
+      return run(context, {
+        handle: call,
+        open: transaction,
+        hasBusSends: busSendsAsStep,
+        errors,
+      }) as Promise<HandlerResult>
     },
   })
 }

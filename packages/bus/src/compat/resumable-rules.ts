@@ -5,11 +5,11 @@
 import { isLiteBusError, reject, type HandlerContext } from '@litebus/core'
 import { classifyFailure } from '@litebus/core/adapter'
 import { executionOf, hasSqlState, isRetryOrReject, isUnfinished, missingKeyOf } from '@litebus/core/internal'
-import { RunEnd, StepResult } from './run-end.ts'
-import type { RunParts, StepRules } from './run-parts.ts'
-import { causesOf, failuresOf, plainFieldsOf, type StoredFailure } from './step-error.ts'
-import type { NewStep, StepLog } from './step-log.ts'
-import { tryWork } from './step-work.ts'
+import { RunEnd, StepResult } from '../features/steps/run-end.ts'
+import type { RunParts, StepRules } from '../features/steps/run-parts.ts'
+import { causesOf, failuresOf, plainFieldsOf, type StoredFailure } from '../features/steps/step-error.ts'
+import type { NewStep, StepLog } from '../features/steps/step-log.ts'
+import { tryWork } from '../features/steps/step-work.ts'
 
 /** A serialization failure and a deadlock: the database asks to repeat the transaction. */
 const conflicts = ['40001', '40P01']

@@ -1,6 +1,7 @@
 import type { ContractReturning, JobReturn, MessageHandler, MessageStore, Returning } from '@litebus/core'
-import type { OpenTransaction, ResumableContext } from './types.ts'
-import { withSteps } from './with-steps.ts'
+import type { OpenTransaction, ResumableContext } from '../features/steps/types.ts'
+import { earlierRunnerOf } from './step-entries.ts'
+import { withSteps } from '../features/steps/with-steps.ts'
 
 /** Options of {@link defineResumableHandler}. `timeoutMs` limits each run, and `maxAttempts` counts from the last wait. */
 export interface ResumableHandlerOptions<T, TTransaction = unknown, TReturned = never> extends Omit<
@@ -33,5 +34,5 @@ export interface ResumableHandlerOptions<T, TTransaction = unknown, TReturned = 
 export function defineResumableHandler<T, TTransaction = unknown, TReturned = never>(
   options: ResumableHandlerOptions<T, TTransaction, TReturned>,
 ): MessageHandler<T, TTransaction> {
-  return withSteps('resumable', options)
+  return withSteps('resumable handler', options, (context) => earlierRunnerOf(context, 'resumable'))
 }
