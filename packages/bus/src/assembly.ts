@@ -1,10 +1,11 @@
 /* A bus has one runtime for each store: a single one, unless its storage is partitioned. */
-import { readBusOptions, type BusOptions, type ResolvedBusOptions } from './bus-options.ts'
+import { readBusOptions, type BusOptions, type ResolvedBusOptions } from './plan/bus-options.ts'
+import { earlierNestFaults } from './compat/index.ts'
 import { entryOf } from './partitions/directory.ts'
 import { planPartitions } from './partitions/partition-plan.ts'
 import { assemblePartitions } from './partitions/partition-runtimes.ts'
-import type { BusPlan } from './plan.ts'
-import { createRuntime, planStore, type Assembly, type Environment } from './runtime.ts'
+import type { BusPlan } from './plan/plan.ts'
+import { createRuntime, planStore, type Assembly, type Environment } from './runtime/runtime.ts'
 
 /** The validated options of a bus, from which it can be assembled more than once. */
 export interface Blueprint<TTransaction> {
@@ -20,7 +21,7 @@ export interface Blueprint<TTransaction> {
  * @throws OptionsError naming every fault.
  */
 export function planBus<TTransaction>(given: BusOptions<TTransaction>): Blueprint<TTransaction> {
-  const options = readBusOptions(given)
+  const options = readBusOptions(given, earlierNestFaults)
   const { partitions } = options.storage
   if (partitions !== undefined) {
     const planned = planPartitions(options, partitions)

@@ -12,9 +12,9 @@ import type {
 } from '@litebus/core'
 import type { TopologyResource } from '@litebus/core/adapter'
 import type { Host, ShutdownReport } from '@litebus/host'
-import type { BusStorage } from './bus-options.ts'
+import type { BusStorage } from './plan/bus-options.ts'
 import type { Job } from './features/jobs/job.ts'
-import type { TransactionOptions } from './transactions.ts'
+import type { TransactionOptions } from './plan/transactions.ts'
 import type { Backlog } from './lifecycle/backlog.ts'
 
 /** The result of stopping a bus. */

@@ -1,5 +1,5 @@
 import { planBus } from './assembly.ts'
-import type { BusOptions } from './bus-options.ts'
+import type { BusOptions } from './plan/bus-options.ts'
 import type { LiteBus, MessageBus } from './bus-types.ts'
 import { createLifecycle, type Lifecycle } from './lifecycle/lifecycle.ts'
 import { withRunOnce } from './lifecycle/run-once.ts'

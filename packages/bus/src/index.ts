@@ -17,9 +17,9 @@ export {
   type OutgoingMessage,
   type SendMiddleware,
   type WorkerOptions,
-} from './bus-options.ts'
+} from './plan/bus-options.ts'
 export { type Schedule } from './features/timers/schedules.ts'
-export { type TransactionOptions } from './transactions.ts'
+export { type TransactionOptions } from './plan/transactions.ts'
 export { scheduleRecurring } from './compat/schedule-recurring.ts'
 export { jobOf } from './compat/job-of.ts'
 export { type Job, type JobOutcome, type JobStatus } from './features/jobs/job.ts'

@@ -39,7 +39,8 @@ export type HandlerDecorator<T, TReturned = never> = <
       : { readonly firstParameterMustAccept: T }),
 ) => void
 
-function decorator<T>(declaration: Omit<Declaration, 'method'>): HandlerDecorator<T> {
+/** Declares the decorated method as a handler. */
+export function decorator<T>(declaration: Omit<Declaration, 'method'>): HandlerDecorator<T> {
   return (target, method) => {
     declareHandler(target, { ...declaration, method })
   }
@@ -68,23 +69,6 @@ export function OnWorkflow<T>(
   options?: OnWorkflowOptions,
 ): HandlerDecorator<T> {
   return decorator({ isBatch: false, steps: 'workflow', options: { ...options, contract } })
-}
-
-/** Makes a method the resumable handler of a job. It returns the result. @deprecated Use `OnWorkflow`. */
-export function OnResumable<T, TReturned>(
-  contract: JobContract<T, unknown, unknown, TReturned>,
-  options?: OnResumableOptions,
-): HandlerDecorator<T, TReturned>
-/** Makes a method a handler with steps. It is called with the payload and a `ResumableContext`. @deprecated Use `OnWorkflow`. */
-export function OnResumable<T>(
-  contract: MessageContract<T>,
-  options?: OnResumableOptions,
-): HandlerDecorator<T>
-export function OnResumable<T>(
-  contract: MessageContract<T>,
-  options?: OnResumableOptions,
-): HandlerDecorator<T> {
-  return decorator({ isBatch: false, steps: 'resumable', options: { ...options, contract } })
 }
 
 /** Makes a method the handler of several messages in one transaction of the storage, like `defineBatchHandler`. */

@@ -1,11 +1,11 @@
 export { asyncApiOfApp } from './async-api.ts'
+// eslint-disable-next-line @typescript-eslint/no-deprecated
+export { OnResumable } from './compat/on-resumable.ts'
 export { LiteBusConsoleModule, type ConsoleLike, type LiteBusConsoleOptions } from './console-module.ts'
 export {
   HandlerGroup,
   OnBatch,
   OnMessage,
-  // eslint-disable-next-line @typescript-eslint/no-deprecated
-  OnResumable,
   OnSchedule,
   OnWorkflow,
   type HandlerDecorator,

@@ -19,7 +19,7 @@ export async function turnOfAsker(turn: Turn, answer: Route | Report): Promise<T
   return former !== undefined && (await belongsTo(former.record, turn, answer)) ? former : undefined
 }
 
-/** Like {@link turnOfAsker}. A reply that the asker could only refuse stays in `turn`, unless its step has made that choice. */
+/** The turn that gets a reply. A reply to a replaced instance goes to the current one, unless its step has `late` or `'asking'`. */
 export async function turnOfRecipient(turn: Turn, route: Route): Promise<Turn | undefined> {
   const { on, contract } = route
   if (on === undefined) return turn

@@ -2,7 +2,7 @@ import { ArgumentError, jsonSerializer } from '@litebus/core'
 import { optionFaults } from '@litebus/core/adapter'
 import { descriptionFormat, type ChannelKind, type ServiceFacts } from '@litebus/core/internal'
 import type { Bus } from '../bus-types.ts'
-import type { BusPlan } from '../plan.ts'
+import type { BusPlan } from '../plan/plan.ts'
 import { jsonSchemaOf } from './json-schema.ts'
 import { operationsOf, type Operation } from './operations.ts'
 

@@ -11,7 +11,7 @@ import {
   type ChannelKind,
   type OperationFacts,
 } from '@litebus/core/internal'
-import { distinct, type BusPlan } from '../plan.ts'
+import { distinct, type BusPlan } from '../plan/plan.ts'
 import { maxBytesOf } from '../send/route.ts'
 
 type Contract = MessageContract<unknown>

@@ -1,6 +1,6 @@
 import type { HandlerContext, MessageBusContext } from '@litebus/core'
 import { refuseProgress } from '../features/jobs/progress.ts'
-import { encodeProgress } from '../job-values.ts'
+import { encodeProgress } from '../features/job-values.ts'
 import { progressKey } from './symbols.ts'
 
 /** `context.reportProgress` as a function, for a context that is typed as `HandlerContext`. */

@@ -17,7 +17,7 @@ import { refuseProgress } from '../features/jobs/progress.ts'
 import type { Reruns } from '../features/reruns/reruns.ts'
 import type { OmittedVersions } from '../features/sql/omitted-versions.ts'
 import type { Steps } from '../features/steps/run-parts.ts'
-import type { BusPlan } from '../plan.ts'
+import type { BusPlan } from '../plan/plan.ts'
 
 type Contexts<TTransaction> = readonly HandlerContext<TTransaction>[]
 type Batch<TTransaction> = NonNullable<AnyMessageHandler<TTransaction>['batch']>

@@ -1,6 +1,6 @@
 import type { MessageStore } from '@litebus/core'
-import type { BusStorage } from '../bus-options.ts'
-import type { BusPlan } from '../plan.ts'
+import type { BusStorage } from '../plan/bus-options.ts'
+import type { BusPlan } from '../plan/plan.ts'
 
 /** The stored messages of a service that are not done, including delayed ones. Dead letters do not count. */
 export interface Backlog {

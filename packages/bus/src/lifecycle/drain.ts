@@ -1,11 +1,11 @@
 import { systemClock } from '@litebus/core'
 import { sleep, sqlRequests } from '@litebus/core/adapter'
-import { allEnded } from '../all-ended.ts'
-import type { Assembly, Runtime } from '../runtime.ts'
+import { allEnded } from '../partitions/all-ended.ts'
+import type { Assembly, Runtime } from '../runtime/runtime.ts'
 import { countDueTimers } from './backlog.ts'
 import { untilSourcesIdle } from './idle-sources.ts'
 import type { StoreParts } from './store-parts.ts'
-import { drainTasks } from './tasks.ts'
+import { drainTasks } from '../background/tasks.ts'
 
 /**
  * A due timer that does not fire is locked: briefly by another scheduler, or for long by an open transaction. Likewise, a

@@ -1,6 +1,6 @@
 import type { Clock, Logger } from '@litebus/core'
 import type { HostedPart, StopBudget } from '@litebus/host'
-import { partDefaults } from '../bus-options.ts'
+import { partDefaults } from '../plan/bus-options.ts'
 import { deferredPart, type Precondition } from './start-step.ts'
 
 /** Fractions of the remaining stop budget for processors without a `graceMs`. Handlers get most of it. */

@@ -19,8 +19,8 @@ import {
   stalledInstrument,
 } from '@litebus/core/internal'
 import type { HealthReport, HostedPart } from '@litebus/host'
-import type { BusPlan } from '../plan.ts'
-import type { Task } from './tasks.ts'
+import type { BusPlan } from '../plan/plan.ts'
+import type { Task } from '../background/tasks.ts'
 
 const healthMs = 15_000
 const surveyMs = 30_000

@@ -2,7 +2,7 @@
 import type { Clock } from '@litebus/core'
 import type { Timer } from '@litebus/core/adapter'
 import type { HealthReport, HostedPart } from '@litebus/host'
-import { allEnded } from '../all-ended.ts'
+import { allEnded } from '../partitions/all-ended.ts'
 import { mergeReports, type EngineReport } from './engine-part.ts'
 import type { StoreParts } from './store-parts.ts'
 

@@ -4,10 +4,10 @@ import { errorFields, type InstanceRegistry, type ServiceInstance } from '@liteb
 import { createLogThrottle, withTimeoutOr } from '@litebus/core/internal'
 import type { HostedPart } from '@litebus/host'
 import { forwardStranded } from '../subscriptions/forwarding.ts'
-import type { BusPlan } from '../plan.ts'
+import type { BusPlan } from '../plan/plan.ts'
 import { warnOfSecondStart } from './second-start.ts'
 import type { Subscriptions } from '../subscriptions/subscriptions.ts'
-import { tickMs, type Task } from './tasks.ts'
+import { tickMs, type Task } from '../background/tasks.ts'
 
 const renewMs = 15_000
 const retryMs = 3000

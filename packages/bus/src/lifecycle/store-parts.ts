@@ -1,14 +1,14 @@
 import { withTimeoutOr } from '@litebus/core/internal'
 import type { HealthReport, HostedPart, StopBudget } from '@litebus/host'
-import type { Assembly, Runtime } from '../runtime.ts'
-import type { CompleteStorage } from '../storage.ts'
+import type { Assembly, Runtime } from '../runtime/runtime.ts'
+import type { CompleteStorage } from '../plan/storage.ts'
 import { countBacklog, type Backlog } from './backlog.ts'
 import { describeInstance } from './describe-instance.ts'
 import { enginePart } from './engine-part.ts'
 import { createMonitor } from './monitor.ts'
 import { createServicePart, type ServicePart } from './service-part.ts'
 import { afterAll, createStartStep, deferredPart, type Precondition, type StartStep } from './start-step.ts'
-import { startTasks, type Task } from './tasks.ts'
+import { startTasks, type Task } from '../background/tasks.ts'
 
 /** A stop flushes the outbox for at most `flushMs` if the bus has written within `recentMs`. */
 const recentMs = 5000

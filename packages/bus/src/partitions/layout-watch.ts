@@ -1,7 +1,7 @@
 import { isLiteBusError, type Clock, type Logger } from '@litebus/core'
 import type { Finding } from '@litebus/core/adapter'
 import { withTimeoutOr } from '@litebus/core/internal'
-import type { Feature } from '../feature.ts'
+import type { Feature } from '../background/feature.ts'
 import type { Layout } from './layout.ts'
 
 const checkMs = 5000

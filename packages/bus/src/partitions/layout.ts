@@ -2,7 +2,7 @@
 import { isLiteBusError, OptionsError, type Clock } from '@litebus/core'
 import type { ControlLog, PartitionPlace, PartitionRecord } from '@litebus/core/adapter'
 import { inFreshContext, withTimeoutOr } from '@litebus/core/internal'
-import type { BusStorage } from '../bus-options.ts'
+import type { BusStorage } from '../plan/bus-options.ts'
 import { changedMapping, entryOf, type Directory } from './directory.ts'
 
 const pageSize = 5000

@@ -6,9 +6,9 @@ import {
   type Partitions,
   type ServiceProfile,
 } from '@litebus/core/adapter'
-import { allEnded } from '../all-ended.ts'
-import type { BusStorage } from '../bus-options.ts'
-import { nameFaults } from '../groups.ts'
+import { allEnded } from './all-ended.ts'
+import type { BusStorage } from '../plan/bus-options.ts'
+import { nameFaults } from '../plan/groups.ts'
 import { createDirectory } from './directory.ts'
 import { bindLayout } from './layout.ts'
 

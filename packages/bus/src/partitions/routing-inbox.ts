@@ -1,7 +1,7 @@
 import type { Inbox, InboxReceipt, WriteItem } from '@litebus/core'
 import { cipherOf } from '@litebus/core/internal'
 import { createInbox } from '@litebus/inbox'
-import { pick } from '../bus-options.ts'
+import { pick } from '../plan/bus-options.ts'
 import { entryOf } from './directory.ts'
 import type { PartitionPlan } from './partition-plan.ts'
 import type { Reception } from './reception.ts'

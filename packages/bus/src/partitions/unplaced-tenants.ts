@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto'
 import type { MessageStore } from '@litebus/core'
 import { sleep } from '@litebus/core/adapter'
-import type { BusPlan } from '../plan.ts'
+import type { BusPlan } from '../plan/plan.ts'
 import { unplacedContract, waitingInHome } from './wrapped-delivery.ts'
 
 /** How long an instance relies on the counters that it has read. */

@@ -10,9 +10,9 @@ import {
 import { deploymentDelayMs, errorFields, isolateLogger } from '@litebus/core/adapter'
 import { createLogThrottle, readableVersions } from '@litebus/core/internal'
 import { createInboxProcessor } from '@litebus/inbox'
-import { pick, type ResolvedBusOptions } from '../bus-options.ts'
-import type { Worker } from '../engines.ts'
-import type { BusPlan } from '../plan.ts'
+import { pick, type ResolvedBusOptions } from '../plan/bus-options.ts'
+import type { Worker } from '../runtime/engines.ts'
+import type { BusPlan } from '../plan/plan.ts'
 import type { Reception } from './reception.ts'
 import { unplacedContracts, unplacedGroup, type Wrapped } from './wrapped-delivery.ts'
 

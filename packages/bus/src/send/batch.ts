@@ -9,7 +9,7 @@ import {
   type WriteOptions,
 } from '@litebus/core'
 import { definedOptions, type Timer } from '@litebus/core/adapter'
-import type { OutgoingMessage } from '../bus-options.ts'
+import type { OutgoingMessage } from '../plan/bus-options.ts'
 import {
   batchSlot,
   inheritedBy,

@@ -1,7 +1,7 @@
 /* A message on its way to a store, and the checks of its options that precede the middleware. */
 import { ArgumentError, type Clock, type SendOptions, type SendReceipt } from '@litebus/core'
 import { isStorableText, type AppendResult, type MessageWriter } from '@litebus/core/adapter'
-import type { OutgoingMessage } from '../bus-options.ts'
+import type { OutgoingMessage } from '../plan/bus-options.ts'
 
 /** A message between the call and its write. */
 export type Outgoing<TTransaction> = Slotted<OutgoingMessage<TTransaction>> & {

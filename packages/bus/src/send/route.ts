@@ -25,8 +25,8 @@ import {
   refuseMisspelt,
   streamTopic,
 } from '@litebus/core/internal'
-import { pick, type OutgoingMessage, type ResolvedBusOptions } from '../bus-options.ts'
-import { distinct, type BusPlan } from '../plan.ts'
+import { pick, type OutgoingMessage, type ResolvedBusOptions } from '../plan/bus-options.ts'
+import { distinct, type BusPlan } from '../plan/plan.ts'
 import type { Subscriptions } from '../subscriptions/subscriptions.ts'
 import { batchSlot, type Outgoing, type RoundWriter, type Write, type Written } from './outgoing.ts'
 

@@ -4,8 +4,8 @@
  * Nothing is awaited before the write. A caller may not await its send, and the commit of its transaction must not overtake it.
  */
 import { ArgumentError, uuidV7, type SendReceipt } from '@litebus/core'
-import type { SendMiddleware } from '../bus-options.ts'
-import type { BusPlan } from '../plan.ts'
+import type { SendMiddleware } from '../plan/bus-options.ts'
+import type { BusPlan } from '../plan/plan.ts'
 import { checkUniqueKey, normalizeDelay, uniqueKeyOf, type Outgoing, type Write } from './outgoing.ts'
 import { selectForRerun } from './rerun-sends.ts'
 import type { Route } from './route.ts'

@@ -4,7 +4,7 @@ import type { ContractSelector, NewMessage, ServiceInstance } from '@litebus/cor
 import { defaultGroup, forwardedCopy, lineageOfRow } from '@litebus/core/internal'
 import { createInboxProcessor } from '@litebus/inbox'
 import { combineUnreadableHandlers } from '@litebus/ingress'
-import type { BusPlan } from '../plan.ts'
+import type { BusPlan } from '../plan/plan.ts'
 import type { ContractView, Subscription } from './subscription-view.ts'
 import type { Subscriptions } from './subscriptions.ts'
 

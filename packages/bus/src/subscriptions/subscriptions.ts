@@ -7,8 +7,8 @@ import {
   type SubscriptionSnapshot,
 } from '@litebus/core/adapter'
 import { ignoredNames } from '@litebus/core/internal'
-import { tickMs, type Task } from '../lifecycle/tasks.ts'
-import type { BusPlan } from '../plan.ts'
+import { tickMs, type Task } from '../background/tasks.ts'
+import type { BusPlan } from '../plan/plan.ts'
 import { viewsOf, type ContractView, type IsRemoved, type Subscription } from './subscription-view.ts'
 
 /**

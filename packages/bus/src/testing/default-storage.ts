@@ -1,6 +1,6 @@
 import type { Clock } from '@litebus/core'
 import { memoryStorage, type MemoryStorage, type MemoryTransaction } from '@litebus/storage-memory'
-import type { BusStorage } from '../bus-options.ts'
+import type { BusStorage } from '../plan/bus-options.ts'
 
 /** A storage in memory that also accepts the transactions of an ORM or a driver. It cannot see them end, so it commits at once. */
 export function defaultStorage<TTransaction>(clock: Clock): BusStorage<TTransaction> {

@@ -1,7 +1,7 @@
 import type { ErrorContext, Logger } from '@litebus/core'
 import { createLogThrottle } from '@litebus/core/internal'
-import type { Feature } from '../feature.ts'
-import type { BusPlan } from '../plan.ts'
+import type { Feature } from '../background/feature.ts'
+import type { BusPlan } from '../plan/plan.ts'
 
 /** A failed attempt on a test bus. */
 export interface TestHandlerError extends ErrorContext {

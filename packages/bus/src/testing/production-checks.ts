@@ -10,7 +10,7 @@ import { createLogThrottle } from '@litebus/core/internal'
 import { memoryStorage } from '@litebus/storage-memory'
 import { planBus } from '../assembly.ts'
 import { createBus } from '../bus.ts'
-import type { BusOptions, BusStorage } from '../bus-options.ts'
+import type { BusOptions, BusStorage } from '../plan/bus-options.ts'
 import { refuseTopic } from '../send/route.ts'
 import type { Outgoing } from '../send/outgoing.ts'
 

@@ -18,21 +18,20 @@ import {
 import { createContractRegistry, definedOptions, isolateLogger, optionFaults } from '@litebus/core/adapter'
 import { cipherOf, coalesce, defaultGroup, isJob, type Cipher } from '@litebus/core/internal'
 import { createHost } from '@litebus/host'
-import { allEnded } from '../all-ended.ts'
 import { planBus } from '../assembly.ts'
-import { pick, type BusOptions, type BusStorage } from '../bus-options.ts'
+import { drainTasks } from '../background/tasks.ts'
 import type { LiteBus, MessageBus } from '../bus-types.ts'
 import { errorsKey, jobKey } from '../compat/index.ts'
 import { isReaction } from '../features/jobs/job-plan.ts'
 import { countBacklog } from '../lifecycle/backlog.ts'
 import { readRunOnceOptions } from '../lifecycle/run-once.ts'
-import { drainTasks } from '../lifecycle/tasks.ts'
+import { allEnded } from '../partitions/all-ended.ts'
 import { entryOf } from '../partitions/directory.ts'
-import type { BusPlan } from '../plan.ts'
-import type { Assembly } from '../runtime.ts'
+import { pick, type BusOptions, type BusStorage } from '../plan/bus-options.ts'
+import type { BusPlan } from '../plan/plan.ts'
+import type { Assembly } from '../runtime/runtime.ts'
 import { normalizeDelay } from '../send/outgoing.ts'
 import { createRoute } from '../send/route.ts'
-import { decryptRecord } from './decrypt-record.ts'
 import { defaultStorage } from './default-storage.ts'
 import { recordErrors, type TestHandlerError } from './handler-errors.ts'
 import { checkAsInProduction } from './production-checks.ts'
@@ -366,4 +365,13 @@ async function readAll(
   }
   if (stores.length > 1) records.sort((a, b) => a.message.createdAt.getTime() - b.message.createdAt.getTime())
   return Promise.all(records.map((record) => decryptRecord(record, cipher)))
+}
+
+/** A record as it would be without encryption. */
+async function decryptRecord(record: MessageRecord, cipher: Cipher): Promise<MessageRecord> {
+  const { body } = (await cipher.decryptMessage(record.message)) ?? record.message
+  const failures = record.failures.map(async (one) =>
+    one.text === undefined ? one : { ...one, text: await cipher.decryptText('error', one.text) },
+  )
+  return { ...record, message: { ...record.message, body }, failures: await Promise.all(failures) }
 }

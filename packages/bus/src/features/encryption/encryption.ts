@@ -1,7 +1,7 @@
 import type { Logger } from '@litebus/core'
 import { cipherOf } from '@litebus/core/internal'
-import type { Feature } from '../../feature.ts'
-import type { BusPlan } from '../../plan.ts'
+import type { Feature } from '../../background/feature.ts'
+import type { BusPlan } from '../../plan/plan.ts'
 
 /** Checks the keys at start and for health. Writers and processors encrypt by themselves, since they also run without a bus. */
 export function createEncryption<TTransaction>(

@@ -8,11 +8,11 @@ import {
 } from '@litebus/core'
 import { errorFields, isolateLogger, type JobStore } from '@litebus/core/adapter'
 import { cipherOf, createLogThrottle, executionOf, isJob, isRetryOrReject } from '@litebus/core/internal'
-import type { ResolvedBusOptions } from '../../bus-options.ts'
+import type { ResolvedBusOptions } from '../../plan/bus-options.ts'
 import { progressKey } from '../../compat/index.ts'
-import type { HandlerGroup } from '../../groups.ts'
+import type { HandlerGroup } from '../../plan/groups.ts'
 import { progressWriter } from './progress.ts'
-import { encodeProgress, encodeResult, valueLimits } from '../../job-values.ts'
+import { encodeProgress, encodeResult, valueLimits } from '../job-values.ts'
 
 /** A running handler learns of a cancellation by losing its lease, so groups with jobs check their leases. */
 export function jobTuning<TTransaction>({

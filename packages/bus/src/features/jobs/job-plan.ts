@@ -1,7 +1,7 @@
 import type { MessageContract } from '@litebus/core'
 import { failurePrefix, isJob } from '@litebus/core/internal'
-import type { PlanRule } from '../../plan.ts'
-import { capabilitiesOf, unsupported } from '../../storage.ts'
+import type { PlanRule } from '../../plan/plan.ts'
+import { capabilitiesOf, unsupported } from '../../plan/storage.ts'
 
 /** Whether a contract comes from `failureOf`. The store writes its messages only for a recorded subscription. */
 export function isReaction({ name }: MessageContract<unknown>): boolean {

@@ -1,12 +1,16 @@
+/* Finds the row of a job, and decodes it. */
 import type { MessageContract } from '@litebus/core'
-import type { JobRecord } from '@litebus/core/adapter'
+import type { JobRecord, JobStore, SagaStore } from '@litebus/core/adapter'
 import {
   cancelledByOperator,
   decodeResult,
+  idOfGroupCopy,
+  isJob,
   isUnfinished,
   parseJobValue,
   type Cipher,
 } from '@litebus/core/internal'
+import type { Subscriptions } from '../../subscriptions/subscriptions.ts'
 import type { JobStatus } from './job.ts'
 
 /** Decodes a row. If the id belongs to a message of another contract, the job is unknown. */
@@ -46,4 +50,62 @@ export async function statusOf(
           record.resultVersion,
         ),
       }
+}
+
+/**
+ * A saga keeps an early job in its instance, and appends the copy at the start. Its row has both a result and the id of that
+ * copy. This reports it as waiting meanwhile.
+ */
+export function withKeptJobs(store: JobStore, sagas: Pick<SagaStore, 'findKept'> | undefined): JobStore {
+  return {
+    setProgress: (lease, progress) => store.setProgress(lease, progress),
+    cancel: (id) => store.cancel(id),
+    async read(ids) {
+      const records = await store.read(ids)
+      const early = records.filter(({ movedTo, result }) => movedTo !== undefined && result !== undefined)
+      if (early.length === 0) return records
+      const kept = new Set(await sagas?.findKept?.(early.map(({ id }) => id)))
+      return records.map((record) =>
+        kept.has(record.id)
+          ? { id: record.id, contractName: record.contractName, state: 'awaiting' }
+          : record,
+      )
+    },
+  }
+}
+
+/** A timer gets the id of its group's copy only when it fires. This reports the id of its receipt as moved to that copy. */
+export function withTimerCopies(
+  store: JobStore,
+  contracts: readonly MessageContract<unknown>[],
+  { groupsOf, lineageOf, refresh }: Subscriptions,
+): JobStore {
+  return {
+    setProgress: (lease, progress) => store.setProgress(lease, progress),
+    cancel: (id) => store.cancel(id),
+    async read(ids) {
+      const records = await store.read(ids)
+      if (records.length === ids.length) return records
+      await refresh()
+      const lineages = new Set(
+        contracts.filter(isJob).flatMap(({ name }) => groupsOf(name).map((group) => lineageOf(name, group))),
+      )
+      const found = new Set(records.map(({ id }) => id))
+      const origins = new Map(
+        ids
+          .filter((id) => !found.has(id))
+          .flatMap((id) => [...lineages].map((lineage) => [idOfGroupCopy(id, lineage), id])),
+      )
+      const copies = await store.read([...origins.keys()])
+      return [
+        ...records,
+        ...copies.map((copy) => ({
+          ...copy,
+          id: origins.get(copy.id) ?? copy.id,
+          movedTo: copy.id,
+          wasRerun: false,
+        })),
+      ]
+    },
+  }
 }

@@ -2,7 +2,7 @@
 import { type HandlerContext, type HandlerResult, type HandlerReturn, type Logger } from '@litebus/core'
 import { errorFields, type RerunCopies } from '@litebus/core/adapter'
 import { executionOf, type RerunScope } from '@litebus/core/internal'
-import type { Feature } from '../../feature.ts'
+import type { Feature } from '../../background/feature.ts'
 import { asSender } from '../../send/rerun-sends.ts'
 
 /** The reruns of one store. */

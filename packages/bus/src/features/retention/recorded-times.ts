@@ -1,7 +1,7 @@
 import type { RetentionRequest } from '@litebus/core'
 import { readRetention, type StreamNotes } from '@litebus/core/adapter'
 import { readRecordedRetention, retentionNotePrefix } from '@litebus/core/internal'
-import type { Task } from '../../lifecycle/tasks.ts'
+import type { Task } from '../../background/tasks.ts'
 
 /** How long payloads and identities are kept. */
 export type Times = Required<Omit<RetentionRequest, 'limit'>>

@@ -2,9 +2,9 @@ import { isDeepStrictEqual } from 'node:util'
 import { OptionsError, type Logger, type RetentionRequest } from '@litebus/core'
 import { warnOfProlongedRetention, type Axis } from '@litebus/core/adapter'
 import { createLogThrottle } from '@litebus/core/internal'
-import type { Feature } from '../../feature.ts'
-import { retentionTask, type Occasion, type Task } from '../../lifecycle/tasks.ts'
-import type { BusPlan } from '../../plan.ts'
+import type { Feature } from '../../background/feature.ts'
+import { retentionTask, type Occasion, type Task } from '../../background/tasks.ts'
+import type { BusPlan } from '../../plan/plan.ts'
 import {
   forever,
   readTimes,

@@ -1,8 +1,8 @@
 import type { AnySaga } from '@litebus/core'
 import type { NewMessage } from '@litebus/core/adapter'
 import { andThen, cipherOf } from '@litebus/core/internal'
-import type { BusPlan } from '../../plan.ts'
-import type { InboxAppender } from '../../storage.ts'
+import type { BusPlan } from '../../plan/plan.ts'
+import type { InboxAppender } from '../../plan/storage.ts'
 
 /** The business key of a row, unless this process lacks its step, its contract version or its encryption key. */
 export function readKey(

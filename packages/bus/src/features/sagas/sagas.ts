@@ -2,9 +2,9 @@ import { ArgumentError } from '@litebus/core'
 import { optionFaults, readSagaInstance, type WriterOptions } from '@litebus/core/adapter'
 import { cipherOf, encryptedSagas } from '@litebus/core/internal'
 import type { MessageBus } from '../../bus-types.ts'
-import type { Feature } from '../../feature.ts'
-import { retentionTask } from '../../lifecycle/tasks.ts'
-import type { BusPlan } from '../../plan.ts'
+import type { Feature } from '../../background/feature.ts'
+import { retentionTask } from '../../background/tasks.ts'
+import type { BusPlan } from '../../plan/plan.ts'
 import { inboxWithSagaKeys } from './saga-keys.ts'
 
 /** The sagas of one bus. Their steps are ordinary handlers, which `withSagas` has added to the options. */

@@ -1,6 +1,6 @@
 import type { SagaHost } from '@litebus/core/adapter'
 import { sagaPrefix } from '@litebus/core/internal'
-import type { SendMiddleware } from '../../bus-options.ts'
+import type { SendMiddleware } from '../../plan/bus-options.ts'
 
 type SuspendRole = NonNullable<SagaHost['suspendRole']>
 

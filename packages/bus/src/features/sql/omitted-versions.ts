@@ -1,8 +1,8 @@
 import type { AnyMessageHandler, Logger } from '@litebus/core'
 import { errorFields, sqlRequestFacts, sqlRequests } from '@litebus/core/adapter'
 import { createLogThrottle, inFreshContext } from '@litebus/core/internal'
-import type { Feature } from '../../feature.ts'
-import type { BusPlan } from '../../plan.ts'
+import type { Feature } from '../../background/feature.ts'
+import type { BusPlan } from '../../plan/plan.ts'
 import type { SqlRequest } from './request-handler.ts'
 
 /** The feature that finds calls of `enqueue` without a version. */

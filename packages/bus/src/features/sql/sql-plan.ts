@@ -1,10 +1,10 @@
 import { defineContract } from '@litebus/core'
 import { isolateLogger, sqlRequests } from '@litebus/core/adapter'
 import { cipherOf } from '@litebus/core/internal'
-import type { ResolvedBusOptions } from '../../bus-options.ts'
-import { distinct, type BusPlan, type PlanRule } from '../../plan.ts'
+import type { ResolvedBusOptions } from '../../plan/bus-options.ts'
+import { distinct, type BusPlan, type PlanRule } from '../../plan/plan.ts'
 import type { Route } from '../../send/route.ts'
-import { capabilitiesOf } from '../../storage.ts'
+import { capabilitiesOf } from '../../plan/storage.ts'
 import { requestHandler } from './request-handler.ts'
 
 /** Adds a handler for the requests of each contract in `fromSql`. */

@@ -1,7 +1,7 @@
 import type { MessageContract } from '@litebus/core'
 import { optionFaults, type StepRecord } from '@litebus/core/adapter'
 import { decodeResult, type ChildEnd, type ChildEnds } from '@litebus/core/internal'
-import { formerChildren } from './former-children.ts'
+import { formerChildren } from './reruns.ts'
 import { invalidStep } from './run-end.ts'
 import type { ChildrenCall, RunParts, StepRules } from './run-parts.ts'
 import type { WaitFor } from './run.ts'

@@ -2,10 +2,10 @@
 import { postpone, type HandlerContext, type LogFields } from '@litebus/core'
 import { deploymentDelayMs, errorFields, isolateLogger, type Hold } from '@litebus/core/adapter'
 import { createLogThrottle, missingKeyOf, withWiring } from '@litebus/core/internal'
-import type { BusPlan } from '../../plan.ts'
+import type { BusPlan } from '../../plan/plan.ts'
 import { RunEnd } from './run-end.ts'
 import type { RunParts } from './run-parts.ts'
-import type { Patience } from './run.ts'
+import type { Grace } from './run.ts'
 
 const unavailableMs = 1000
 const maxLateMessages = 10_000
@@ -17,8 +17,8 @@ interface Obstacles extends Pick<RunParts<unknown>, 'reach' | 'needsVersion' | '
    * A run cannot see what its handler awaits outside a step, and ends if a sleep is waiting too. If the handler then continues,
    * this wakes the message, and gives its next run in this process the time that was missing.
    */
-  readonly onLate: (patience: Patience) => void
-  readonly patience: Patience | undefined
+  readonly onLate: (grace: Grace) => void
+  readonly grace: Grace | undefined
 }
 
 /** Returns the function that creates them for the run of a row. */
@@ -27,7 +27,7 @@ export function createObstacles<TTransaction>({
   storage,
 }: BusPlan<TTransaction>): (id: string, context: HandlerContext<TTransaction>) => Obstacles {
   const throttle = createLogThrottle(clock)
-  const late = new Map<string, Patience>()
+  const late = new Map<string, Grace>()
   return (id, { contract: { name: contractName }, createdAt = new Date(0) }) => {
     const warn = (text: string, fields?: LogFields): void => {
       if (throttle(contractName + text) > 0) isolateLogger(logger).warn(text, { contractName, ...fields })
@@ -62,12 +62,12 @@ export function createObstacles<TTransaction>({
           text: `Its workflow cannot read version ${String(version)} of ${name}.`,
           remedy: 'Deploy the workflow with that version.',
         }),
-      patience: late.get(id),
-      onLate(patience) {
+      grace: late.get(id),
+      onLate(grace) {
         warn(
           'a handler awaited other work outside a step while a sleep, signal or child was waiting, so it has to run again: move that work into a step',
         )
-        const [oldest = id] = late.set(id, patience).keys()
+        const [oldest = id] = late.set(id, grace).keys()
         if (late.size > maxLateMessages) late.delete(oldest)
         storage.inbox.steps?.workflows?.wake(id).catch(unavailable)
       },

@@ -56,7 +56,7 @@ interface Waiting extends Wait {
 }
 
 /** Keeps a run from being suspended while its handler awaits something outside a step. */
-export interface Patience {
+export interface Grace {
   /** The number of steps that the handler calls before that. */
   readonly calls: number
   readonly forMs: number
@@ -67,9 +67,9 @@ interface RunOptions {
   readonly context: Pick<HandlerContext, 'signal' | 'stopping'>
   /** Whether waits end while other steps run, and other branches go on with their steps after the handler has ended. */
   readonly isConcurrent: boolean
-  readonly patience: Patience | undefined
+  readonly grace: Grace | undefined
   /** Called once if the handler continues although its run was suspended. */
-  readonly onLate: (patience: Patience) => void
+  readonly onLate: (grace: Grace) => void
   /** Called when the first step starts, and when the last one has ended. */
   readonly onBusy: (isBusy: boolean) => void
 }
@@ -303,21 +303,20 @@ export class Run {
 
   /** Continues the first wait that is due, or else ends the run if nothing is left to do. */
   #serveWaits(): void {
-    const { clock, isConcurrent, patience } = this.#options
+    const { clock, isConcurrent, grace } = this.#options
     const now = clock.now()
     const waits = [...this.#waiting]
       .filter((wait) => this.#end === undefined || (this.#lingers && outlastsHandler(wait)))
       .sort((a, b) => (a.happenedAt ?? Infinity) - (b.happenedAt ?? Infinity) || a.dueAt - b.dueAt)
     const [first] = waits
-    const isPatient =
-      patience !== undefined && this.#calls <= patience.calls && !this.#end && !this.isInterrupted
-    const patientMs = isPatient ? this.#calledAt + patience.forMs - now : 0
-    const staysAlive = this.#running.size > 0 || patientMs > 0
+    const hasGrace = grace !== undefined && this.#calls <= grace.calls && !this.#end && !this.isInterrupted
+    const graceMs = hasGrace ? this.#calledAt + grace.forMs - now : 0
+    const staysAlive = this.#running.size > 0 || graceMs > 0
     const isDue = first !== undefined && this.#dueAtOf(first) <= (isConcurrent ? now : first.since)
     if (isDue && !this.isInterrupted && (staysAlive || first.yields !== true)) {
       if (isConcurrent) keepHeadStart(first, waits, now)
       this.#resume(first, true)
-    } else if (staysAlive) this.#watch(isConcurrent && !this.isInterrupted ? waits : [], patientMs)
+    } else if (staysAlive) this.#watch(isConcurrent && !this.isInterrupted ? waits : [], graceMs)
     else if (this.#end !== undefined || waits.some(({ promise }) => promise.isAwaited)) {
       this.#isSuspended ||= this.#end === undefined
       if (first !== undefined) {
@@ -335,7 +334,7 @@ export class Run {
   }
 
   /** Polls, or sets a timer for the next thing to do. */
-  #watch(waits: readonly Waiting[], patientMs: number): void {
+  #watch(waits: readonly Waiting[], graceMs: number): void {
     const { clock } = this.#options
     const now = clock.now()
     const polling = waits.filter(({ polls }) => polls)
@@ -344,7 +343,7 @@ export class Run {
     const delayMs = Math.min(
       pollAt - now,
       (waits[0] ? this.#dueAtOf(waits[0]) : Infinity) - now,
-      patientMs > 0 ? patientMs : Infinity,
+      graceMs > 0 ? graceMs : Infinity,
     )
     if (pollAt <= now) for (const wait of polling) this.#resume(wait, false)
     // It is short, so that a step which hangs through a stop leaves no timer behind.

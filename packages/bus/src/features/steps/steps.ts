@@ -9,12 +9,12 @@ import {
 import { idOfSend, type Lease, type StepStore, type WorkflowStore } from '@litebus/core/adapter'
 import { cipherOf, defaultGroup, executionOf, startExecution, type StepHost } from '@litebus/core/internal'
 import { progressKey } from '../../compat/index.ts'
-import type { BusPlan } from '../../plan.ts'
-import { encodeProgress, valueLimits } from '../../job-values.ts'
+import type { BusPlan } from '../../plan/plan.ts'
+import { encodeProgress, valueLimits } from '../job-values.ts'
 import { namedCalls, runFunction } from './methods.ts'
 import { createObstacles } from './obstacles.ts'
 import { receiveMethod } from './receive.ts'
-import { closeSends, limitSends } from './repeated-steps.ts'
+import { closeSends, limitSends } from './reruns.ts'
 import { RunEnd } from './run-end.ts'
 import type { RunParts, Steps } from './run-parts.ts'
 import { Run } from './run.ts'
@@ -53,12 +53,12 @@ export function createSteps<TTransaction>(
     if (store === undefined || lease === undefined) throw outdated()
     const ofWorkflow = writer === 'workflow' ? requireWorkflows(store, host) : undefined
     const context = given as MessageBusContext<TTransaction>
-    const { unavailable, patience, onLate, ...obstacles } = obstaclesOf(lease.id, context)
+    const { unavailable, grace, onLate, ...obstacles } = obstaclesOf(lease.id, context)
     const onBusy = (isBusy: boolean): void => ofWorkflow?.attempts.setTimed(!isBusy)
     onBusy(true)
     const loaded = await load(store, lease, context).catch(unavailable)
     if (loaded instanceof RunEnd) return loaded
-    const run = new Run({ clock, context, isConcurrent: writer === 'workflow', patience, onLate, onBusy })
+    const run = new Run({ clock, context, isConcurrent: writer === 'workflow', grace, onLate, onBusy })
     const log = new StepLog(
       {
         ...{ store, lease, clock, group, context, key: loaded.key, open, unavailable },

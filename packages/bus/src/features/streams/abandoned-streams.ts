@@ -1,6 +1,6 @@
 import { isLiteBusError, type Logger } from '@litebus/core'
 import type { Finding, StreamNotes } from '@litebus/core/adapter'
-import type { BusPlan } from '../../plan.ts'
+import type { BusPlan } from '../../plan/plan.ts'
 import { checkMs, isAcknowledged, readFacts, reportMs } from './notes.ts'
 
 /** Records the subscriptions of this instance, and finds those of its service that no instance uses any more. */

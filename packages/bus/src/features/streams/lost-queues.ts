@@ -1,7 +1,7 @@
 import { isLiteBusError } from '@litebus/core'
 import type { Finding, ServiceDescription, ServiceTopology, StreamNotes } from '@litebus/core/adapter'
 import { isMissingResource } from '@litebus/core/internal'
-import { valuesOf, type BusPlan } from '../../plan.ts'
+import { valuesOf, type BusPlan } from '../../plan/plan.ts'
 import { isAcknowledged, readFacts, reportMs, type Facts } from './notes.ts'
 
 /** A subscription of the service, or a command queue that it reads or sends to. */

@@ -1,8 +1,7 @@
 import type { Logger } from '@litebus/core'
-import type { ServiceInstance } from '@litebus/core/adapter'
-import type { Feature } from '../../feature.ts'
-import type { BusPlan } from '../../plan.ts'
-import { reportStrandedCommands } from './stranded-commands.ts'
+import type { Finding, ServiceInstance } from '@litebus/core/adapter'
+import type { Feature } from '../../background/feature.ts'
+import { valuesOf, type BusPlan } from '../../plan/plan.ts'
 import { createTopologyWatch, type TopologyWatch } from './topology-watch.ts'
 
 /** Attaches the watch over the broker's objects. Only a named service with a transport has one. */
@@ -17,5 +16,32 @@ export function createStreams<TTransaction>(
     watch,
     flush: (budgetMs) => watch.flush(Math.min(1000, budgetMs / 3)),
     describe: () => ({ findings: watch.findings() }),
+  }
+}
+
+/** Reports the commands for other services on a bus without a transport. Released programs may rely on their staying here. */
+function reportStrandedCommands<TTransaction>(
+  { options: { service, transport, sends }, handled }: BusPlan<TTransaction>,
+  logger: Logger,
+): Feature<TTransaction> {
+  if (service === undefined || transport !== undefined) return {}
+  const own = valuesOf(handled, 'name')
+  const stranded = sends.filter(({ name, receiver = service }) => receiver !== service && !own.includes(name))
+  if (stranded.length === 0) return {}
+  const finding: Finding = {
+    check: 'queues',
+    severity: 'warning',
+    problem: `${service} has no transport, so its commands for ${valuesOf(stranded, 'receiver').join(', ')} stay in its own inbox: ${valuesOf(stranded, 'name').join(', ')}.`,
+    remedy:
+      'Give these services a transport; postgresTransport of @litebus/transport-postgres needs no broker. Then send the waiting commands again, and purge them here.',
+  }
+  return {
+    startCheck: {
+      name: 'commands',
+      start() {
+        logger.warn(finding.problem, { remedy: finding.remedy })
+      },
+    },
+    describe: () => ({ findings: [finding] }),
   }
 }

@@ -7,8 +7,8 @@ import {
   type TransportPublisher,
 } from '@litebus/core/adapter'
 import { isMissingPermission, withTimeoutOr } from '@litebus/core/internal'
-import { startTasks, type Task } from '../../lifecycle/tasks.ts'
-import { valuesOf, type BusPlan } from '../../plan.ts'
+import { startTasks, type Task } from '../../background/tasks.ts'
+import { valuesOf, type BusPlan } from '../../plan/plan.ts'
 import { findAbandonedStreams } from './abandoned-streams.ts'
 import { createReaderCheck } from './foreign-readers.ts'
 import { guardedPublisher } from './guarded-publisher.ts'

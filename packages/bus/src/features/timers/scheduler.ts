@@ -16,8 +16,8 @@ import {
   withTimeoutOr,
 } from '@litebus/core/internal'
 import type { StopBudget } from '@litebus/host'
-import type { Task } from '../../lifecycle/tasks.ts'
-import type { BusPlan } from '../../plan.ts'
+import type { Task } from '../../background/tasks.ts'
+import type { BusPlan } from '../../plan/plan.ts'
 import type { Subscriptions } from '../../subscriptions/subscriptions.ts'
 import { catchUpCheckMs, catchUpLimitMs, createCatchUp, type Receiving } from './catch-up.ts'
 import { createHeldTimeouts, type HeldTimeouts } from './held-timeouts.ts'

@@ -11,9 +11,9 @@ import {
   type ScheduleRow,
 } from '@litebus/core/adapter'
 import { cipherOf, missingKeyOf } from '@litebus/core/internal'
-import { pick } from '../../bus-options.ts'
-import type { BusPlan } from '../../plan.ts'
-import type { CompleteTimers } from '../../storage.ts'
+import { pick } from '../../plan/bus-options.ts'
+import type { BusPlan } from '../../plan/plan.ts'
+import type { CompleteTimers } from '../../plan/storage.ts'
 import type { Subscriptions } from '../../subscriptions/subscriptions.ts'
 import { firstOwedTick, graceMs } from './schedule-history.ts'
 import type { ResolvedSchedule } from './schedules.ts'

@@ -19,9 +19,9 @@ import {
   type TimerRules,
 } from '@litebus/core/adapter'
 import { andThen, isJob, nextTimerCall, sagaPrefix, timerLimits } from '@litebus/core/internal'
-import { pick } from '../../bus-options.ts'
-import type { BusPlan } from '../../plan.ts'
-import { unsupported, type CompleteTimers } from '../../storage.ts'
+import { pick } from '../../plan/bus-options.ts'
+import type { BusPlan } from '../../plan/plan.ts'
+import { unsupported, type CompleteTimers } from '../../plan/storage.ts'
 
 /** A timer that has passed the send pipeline. */
 export interface TimerWrite<TTransaction> {

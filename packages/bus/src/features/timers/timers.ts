@@ -15,11 +15,11 @@ import {
   timerOrderingKey,
 } from '@litebus/core/adapter'
 import { createLogThrottle, refuseMisspelt } from '@litebus/core/internal'
-import type { BusPlan } from '../../plan.ts'
+import type { BusPlan } from '../../plan/plan.ts'
 import type { TimerCalls } from '../../send/methods.ts'
 import type { Write } from '../../send/outgoing.ts'
 import type { Send } from '../../send/send.ts'
-import { unsupported } from '../../storage.ts'
+import { unsupported } from '../../plan/storage.ts'
 import { ambiguitiesOf } from './cron-dialects.ts'
 import { recurs } from '../../compat/index.ts'
 import { readSeries, seriesReceipt, type SeriesOptions } from './series.ts'

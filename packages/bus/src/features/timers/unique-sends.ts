@@ -6,10 +6,10 @@ import {
   type WriteItem,
 } from '@litebus/core'
 import { uniqueSendPrefix } from '@litebus/core/adapter'
-import type { BusPlan } from '../../plan.ts'
+import type { BusPlan } from '../../plan/plan.ts'
 import type { Write, Written } from '../../send/outgoing.ts'
 import { writeThrough, type SendWriter } from '../../send/route.ts'
-import { unsupported } from '../../storage.ts'
+import { unsupported } from '../../plan/storage.ts'
 import type { TimerWrite, TimerWriter } from './timer-writer.ts'
 
 /** Creates the write that stores a message with a `uniqueKey` as a unique timer. */

@@ -1,7 +1,7 @@
 import { isolateLogger } from '@litebus/core/adapter'
 import { isJob, readableVersions, unreadVersions, type ContractVersion } from '@litebus/core/internal'
-import type { Feature } from '../../feature.ts'
-import type { BusPlan } from '../../plan.ts'
+import type { Feature } from '../../background/feature.ts'
+import type { BusPlan } from '../../plan/plan.ts'
 
 /** Tells operators which versions an instance ignores, and which versions of results it reads. */
 export function createVersions<TTransaction>({

@@ -8,7 +8,7 @@ export interface Wiring extends ProcessorWiring {
   readonly readsPauses?: () => boolean
   /** For an ingress: the contract versions to which `storeEverything` always applies. */
   readonly storeVersions?: readonly { readonly name: string; readonly version: number }[]
-  /** For the write of a delivery: the metadata of this name. */
+  /** For the write of a delivery: the saga requests that caused it. */
   readonly sagaRequests?: string | undefined
   /** Of a saga's rejection: the dead letter causes no reaction and blocks no key. */
   readonly isRepeatedStart?: true

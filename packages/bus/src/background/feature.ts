@@ -2,8 +2,8 @@ import type { ServiceInstance } from '@litebus/core/adapter'
 import type { Wiring } from '@litebus/core/internal'
 import type { HostedPart } from '@litebus/host'
 import type { InboxProcessorOptions } from '@litebus/inbox'
-import type { HandlerGroup } from './groups.ts'
-import type { Task } from './lifecycle/tasks.ts'
+import type { HandlerGroup } from '../plan/groups.ts'
+import type { Task } from './tasks.ts'
 
 /** The options, periodic work and health that a feature adds to a bus. `runtime.ts` lists the features. */
 export interface Feature<TTransaction> {

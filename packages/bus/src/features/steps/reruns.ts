@@ -1,10 +1,39 @@
-/* A rerun that withholds a child job gives the workflow the outcome of its last successful run. An invented one could cause a compensation. */
+/* What the rerun of a workflow withholds. */
+import type { HandlerContext } from '@litebus/core'
+import type { RepeatedStep } from '@litebus/core/adapter'
 import { executionOf } from '@litebus/core/internal'
 import { RunEnd } from './run-end.ts'
 import type { RunParts } from './run-parts.ts'
 import type { NewStep } from './step-log.ts'
 
-/** Undefined unless the contract is withheld. The function gets the ids that the first run would have given the children. */
+/** Applies an operator's choice of sends to the context of a step that had finished. Other steps are new work. */
+export function limitSends(id: string, step: HandlerContext, repeated: RepeatedStep | undefined): void {
+  if (repeated?.sends === undefined) return
+  const { rerunId, sends } = repeated
+  executionOf(step).rerun = { id, originalId: id, rerunId, sends, withheld: new Map(), isRunning: true }
+}
+
+/** Ends that limit after the work of the step, and logs what it has withheld. */
+export function closeSends(
+  { id, context, warn }: Pick<RunParts<unknown>, 'id' | 'warn'> & { readonly context: HandlerContext },
+  step: HandlerContext,
+): void {
+  const scope = executionOf(step).rerun
+  if (scope === undefined || scope === executionOf(context).rerun) return
+  scope.isRunning = false
+  for (const { counts } of scope.withheld.values())
+    for (const [contract, count] of counts)
+      warn('a repeated step has withheld sends, since its rerun does not name their contract', {
+        messageId: id,
+        contract,
+        count,
+      })
+}
+
+/**
+ * If a rerun withholds a child job, the workflow gets the outcome of its last successful run: an invented one could cause a
+ * compensation. Undefined for any other job. The function takes the ids that the first run would have given the children.
+ */
 export function formerChildren<TTransaction>(
   { context, clock, stepsOf, reach }: RunParts<TTransaction>,
   step: NewStep,

@@ -18,12 +18,12 @@ import {
 import { createInbox, createInboxProcessor, type InboxProcessorOptions } from '@litebus/inbox'
 import { combineUnreadableHandlers, createIngress, type Ingress, type IngressOptions } from '@litebus/ingress'
 import { createOutboxProcessor } from '@litebus/outbox'
-import { partDefaults, pick } from './bus-options.ts'
-import { handledIn, replacementOf } from './subscriptions/forwarding.ts'
-import type { Feature } from './feature.ts'
-import type { BusPlan } from './plan.ts'
-import { serviceGroup, serviceRouteOf } from './send/route.ts'
-import type { Subscriptions } from './subscriptions/subscriptions.ts'
+import { partDefaults, pick } from '../plan/bus-options.ts'
+import { handledIn, replacementOf } from '../subscriptions/forwarding.ts'
+import type { Feature } from '../background/feature.ts'
+import type { BusPlan } from '../plan/plan.ts'
+import { serviceGroup, serviceRouteOf } from '../send/route.ts'
+import type { Subscriptions } from '../subscriptions/subscriptions.ts'
 
 type Processor = ReturnType<typeof createInboxProcessor>
 

@@ -1,4 +1,4 @@
-import type { Job } from './job.ts'
+import type { Job } from '../features/jobs/job.ts'
 
 /** A job whose partition is unknown, given its handle in each. The partition that has it answers, even if others are down. */
 export function jobAmong<TResult>(handles: readonly Job<TResult>[]): Job<TResult> {

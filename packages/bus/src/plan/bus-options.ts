@@ -36,8 +36,7 @@ import { cipherOf, encryptionRule } from '@litebus/core/internal'
 import type { InboxProcessorOptions } from '@litebus/inbox'
 import type { IngressOptions } from '@litebus/ingress'
 import type { OutboxProcessorOptions } from '@litebus/outbox'
-import type { Schedule } from './features/timers/schedules.ts'
-import { earlierNestFaults } from './compat/index.ts'
+import type { Schedule } from '../features/timers/schedules.ts'
 
 /** A storage, as created by the `@litebus/storage-…` packages. */
 export interface BusStorage<TTransaction> extends Partial<AsyncDisposable> {
@@ -306,6 +305,7 @@ export type ResolvedBusOptions<TTransaction> = BusOptions<TTransaction> &
  */
 export function readBusOptions<TTransaction>(
   given: BusOptions<TTransaction>,
+  moreFaults: (options: BusOptions<TTransaction>) => readonly string[],
 ): ResolvedBusOptions<TTransaction> {
   const isPartitioned = (given as Partial<typeof given> | undefined)?.storage?.partitions !== undefined
   const { options, checks } = resolveOptions<typeof given, Exclude<keyof typeof given, Defaulted>>(
@@ -313,7 +313,7 @@ export function readBusOptions<TTransaction>(
     given,
     { shape: isPartitioned ? { ...shape, storage: { members: ['partitions'] } } : shape },
   )
-  checks.faults.push(...earlierNestFaults(options))
+  checks.faults.push(...moreFaults(options))
   if (checks.faults.length > 0) throw new OptionsError('bus', checks.faults)
   warnOfInheritedOptions(options)
   const { worker, relay, ingress, encryption, clock } = options

@@ -1,5 +1,8 @@
+/* Notices waits for a job that cannot run: it is not committed yet, or it needs the slot of the waiting handler. */
 import type { Clock, SendReceipt } from '@litebus/core'
-import { isJob } from '@litebus/core/internal'
+import { isolateLogger } from '@litebus/core/adapter'
+import { callingGroup, createLogThrottle, isJob } from '@litebus/core/internal'
+import type { BusPlan } from '../../plan/plan.ts'
 import type { Outgoing } from '../../send/outgoing.ts'
 
 const maxSends = 10_000
@@ -37,5 +40,24 @@ export function createForeignSends<TTransaction>(
         return receipt
       })
     },
+  }
+}
+
+/** Warns of a handler that waits for a job which needs a slot of the same group. */
+export function createOwnGroupWarning<TTransaction>({
+  groups,
+  options,
+  transactions: bus,
+}: BusPlan<TTransaction>): (contractName: string) => void {
+  const once = createLogThrottle(options.clock, Number.POSITIVE_INFINITY)
+  return (contractName) => {
+    const caller = callingGroup.getStore()
+    if (caller?.bus !== bus) return
+    const handlers = groups.find(({ name }) => name === caller.group)?.handlers ?? []
+    if (handlers.some(({ contract }) => contract.name === contractName) && once(contractName) > 0)
+      isolateLogger(options.logger).warn(
+        'a handler waits for a job of its own group, which stalls once such handlers fill its slots: use context.run of defineWorkflow, or give the job another group',
+        { contractName, group: caller.group },
+      )
   }
 }

@@ -8,7 +8,7 @@ import {
   unrecordedWhile,
 } from '@litebus/core/adapter'
 import { inFreshContext, pollingClock } from '@litebus/core/internal'
-import type { BusPlan } from '../plan.ts'
+import type { BusPlan } from '../plan/plan.ts'
 
 /** Runs work, unless another instance has done so under this key within the task's period. Returns the latest JSON result. */
 type Once = <T>(key: string, work: () => Promise<T>) => Promise<{ value: T; isOwn: boolean } | undefined>
