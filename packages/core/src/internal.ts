@@ -37,6 +37,13 @@ export {
   normalizeError,
   statusCodePattern,
 } from './store-kit/stores/error-texts.ts'
+export {
+  completeAppender,
+  completeStore,
+  type CompleteAppender,
+  type CompleteStore,
+  type StoreCapabilities,
+} from './store-kit/stores/complete-store.ts'
 export { bodyBytes } from './store-kit/stores/body-bytes.ts'
 export {
   createPublishCall,

@@ -1,6 +1,6 @@
-import type { Clock, Logger, MessageStore } from '@litebus/core'
+import type { Clock, Logger } from '@litebus/core'
 import type { Timer } from '@litebus/core/adapter'
-import { withTimeout } from '@litebus/core/internal'
+import { withTimeout, type CompleteStore } from '@litebus/core/internal'
 
 /** Logs how many ordering keys are blocked by dead letters, which could otherwise go unnoticed. */
 export interface BlockedKeysLog {
@@ -13,7 +13,7 @@ export interface BlockedKeysLog {
 /** Options of {@link createBlockedKeysLog}. */
 export interface BlockedKeysOptions {
   /** The store. */
-  readonly store: Pick<MessageStore<never>, 'queueStatistics' | 'statusCounts'>
+  readonly store: Pick<CompleteStore, 'queueStatistics'>
   /** Gets the warning. */
   readonly logger: Logger
   /** Time source. */
@@ -38,10 +38,7 @@ export function createBlockedKeysLog(options: BlockedKeysOptions): BlockedKeysLo
     next = undefined
     lastLookMs = clock.monotonic()
     try {
-      const counts = await withTimeout(store.queueStatistics?.() ?? store.statusCounts(), {
-        clock,
-        limitMs: answerMs,
-      })
+      const counts = await withTimeout(store.queueStatistics(), { clock, limitMs: answerMs })
       if (isClosed || counts === undefined || counts.keysBlocked === 0) return
       logger.warn('ordering keys are blocked by dead letters: requeue or purge the dead letters', {
         processor: name,

@@ -60,12 +60,12 @@ interface ErrorLogOptions {
   readonly clock: Clock
   /** Name of the processor. */
   readonly name: string
-  readonly store: object
+  readonly store: { readonly given: object }
 }
 
 /** Creates the log, with no operation marked as failing. */
 export function createErrorLog({ logger, clock, name: processor, store }: ErrorLogOptions): ErrorLog {
-  const absence = absenceOf(store, { logger, clock })
+  const absence = absenceOf(store.given, { logger, clock })
   const throttle = createLogThrottle(clock)
   /** Failing operations, and whether the failure was logged; only then is the recovery logged too. */
   const failing = new Map<StoreOperation, boolean>()

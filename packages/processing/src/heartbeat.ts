@@ -1,6 +1,6 @@
-import type { Clock, MessageStore } from '@litebus/core'
+import type { Clock } from '@litebus/core'
 import type { Timer } from '@litebus/core/adapter'
-import { processWide } from '@litebus/core/internal'
+import { processWide, type CompleteStore } from '@litebus/core/internal'
 import type { HeldLeases, HeldWork } from './held-work.ts'
 import type { LeaseCalls } from './lease-calls.ts'
 import type { ErrorLog } from './error-log.ts'
@@ -25,7 +25,7 @@ export interface Heartbeat {
 /** Options of {@link createHeartbeat}. */
 export interface HeartbeatOptions {
   /** The store. */
-  readonly store: Pick<MessageStore, 'renew' | 'checkLeases'>
+  readonly store: Pick<CompleteStore, 'given' | 'renew' | 'checkLeases'>
   /** Held leases. */
   readonly held: HeldLeases
   /** Lease calls in flight. */
@@ -78,8 +78,8 @@ export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
   const check = async (): Promise<void> => {
     const works = stillHeld()
     if (works.length === 0 || renewing) return
-    const areHeld = await store.checkLeases?.(works.map((work) => work.envelope.lease))
-    const doubtful = works.filter((work, index) => areHeld?.[index] !== true && work.stage !== 'done')
+    const areHeld = await store.checkLeases(works.map((work) => work.envelope.lease))
+    const doubtful = works.filter((work, index) => areHeld[index] !== true && work.stage !== 'done')
     if (!stopped) await renew(doubtful)
   }
   const ensureChecking = (): void => {
@@ -160,8 +160,8 @@ export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
       stage === 'running' && !lostInStore && deadline <= now
     if (held.all().some(isExpired)) await renewAll()
   }
-  const renewalsOfStore = renewals.get(store) ?? new Set()
-  renewals.set(store, renewalsOfStore.add(renewOwnExpired))
+  const renewalsOfStore = renewals.get(store.given) ?? new Set()
+  renewals.set(store.given, renewalsOfStore.add(renewOwnExpired))
   return {
     ensureBeating,
     renewNow,

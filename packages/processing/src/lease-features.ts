@@ -1,6 +1,5 @@
-import type { MessageStore } from '@litebus/core'
 import type { LeaseFeature, LeaseRequest, ProcessorLimits } from '@litebus/core/adapter'
-import { defaultGroup } from '@litebus/core/internal'
+import { defaultGroup, type CompleteStore } from '@litebus/core/internal'
 import type { Dispatcher } from './dispatcher.ts'
 
 type Features = Pick<LeaseRequest, LeaseFeature | 'tenantLimits'>
@@ -10,10 +9,10 @@ export function handledFilterOf({
   store,
   dispatcher,
 }: {
-  readonly store: Pick<MessageStore, 'leaseFeatures'>
+  readonly store: Pick<CompleteStore, 'leaseFeatures'>
   readonly dispatcher: Dispatcher
 }): Dispatcher['handles'] {
-  return store.leaseFeatures?.handles === true ? dispatcher.handles : undefined
+  return store.leaseFeatures.handles === true ? dispatcher.handles : undefined
 }
 
 /** The lease features that a processor's options use. */

@@ -1,7 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
-import type { MessageStore } from '@litebus/core'
 import { sleep, type LimitOverride, type ProcessorLimits, type ProcessorReport } from '@litebus/core/adapter'
-import { pollingClock, wiringOf } from '@litebus/core/internal'
+import { pollingClock, wiringOf, type CompleteStore } from '@litebus/core/internal'
 import type { ResolvedProcessorOptions } from './processor-options.ts'
 
 /** Processors read at every second tick of the other polls, so that their store can answer all with one statement. */
@@ -31,13 +30,13 @@ export interface OperatorControl {
 /** Creates the control of a processor. Without `control`, nothing ever changes. */
 export function createOperatorControl(
   options: Pick<ResolvedProcessorOptions<never>, 'control' | 'group' | 'name' | 'clock' | 'logger'> &
-    ProcessorLimits & { readonly store: Pick<MessageStore, 'axis' | 'leaseFeatures'> },
+    ProcessorLimits & { readonly store: Pick<CompleteStore, 'axis' | 'leaseFeatures'> },
   onChange: (what: 'pause' | 'limits' | 'contracts') => void,
 ): OperatorControl {
   const { control, group, clock, logger } = options
   const fields = { processor: options.name, group }
   const configuredLimits = withOverride(options)
-  const storeCanPause = options.store.leaseFeatures?.paused === true
+  const storeCanPause = options.store.leaseFeatures.paused === true
   let limits = configuredLimits
   let override: LimitOverride | undefined
 

@@ -36,10 +36,12 @@ import {
 } from '@litebus/core/adapter'
 import {
   cipherOf,
+  completeStore,
   encryptionRule,
   leaseFeatureShape,
   warnOfUndefinedProcessorFilters,
   wiringOf,
+  type CompleteStore,
   type ProcessorWiring,
 } from '@litebus/core/internal'
 import type { Dispatcher, DispatchHooks, HookFailurePolicy } from './dispatcher.ts'
@@ -308,10 +310,12 @@ type WithoutDefault =
 
 /** Options with every default filled in. */
 export type ResolvedProcessorOptions<TTransaction> = Required<
-  Omit<ProcessorOptions<TTransaction>, WithoutDefault | keyof ProcessorWiring | 'timeoutBudget'>
+  Omit<ProcessorOptions<TTransaction>, WithoutDefault | keyof ProcessorWiring | 'timeoutBudget' | 'store'>
 > &
   ProcessorWiring &
   Pick<ProcessorOptions<TTransaction>, WithoutDefault> & {
+    /** The store, with its fallbacks. */
+    readonly store: CompleteStore<TTransaction>
     /** How many messages may be dead-lettered during an outage; undefined means no limit. */
     readonly timeoutBudget: Required<TimeoutBudgetOptions> | undefined
   }
@@ -335,6 +339,7 @@ export function resolveProcessorOptions<TTransaction>(
     ...wiring,
     ...options,
     ...(timeoutBudgetKey && { timeoutBudgetKey }),
+    store: completeStore(options.store),
     timeoutBudget: resolveTimeoutBudget(given.timeoutBudget),
   }
   checks.that(
@@ -348,7 +353,7 @@ export function resolveProcessorOptions<TTransaction>(
   )
   for (const feature of Object.keys(leaseFeaturesOf(resolved)) as LeaseFeature[]) {
     checks.that(
-      resolved.store.leaseFeatures?.[feature] === true,
+      resolved.store.leaseFeatures[feature] === true,
       `expected a store that supports ${feature}, found one without it in leaseFeatures: upgrade the storage package`,
     )
   }

@@ -48,7 +48,7 @@ const longestBusyMs = 500
 export function createProcessor<TTransaction>(given: ProcessorOptions<TTransaction>): Processor {
   const options = resolveProcessorOptions(given)
   const { store, clock, telemetry } = options
-  store.recordedBy?.(telemetry)
+  store.recordedBy(telemetry)
   const owner = `${options.name}-${crypto.randomUUID().slice(0, 13)}`
   const stopping = new AbortController()
   const { errorLog, givenUp, onDeadLetters, closeLogs } = createProcessorLogs(options)
@@ -206,7 +206,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
         bytes.claim(size.maxBytes, () => leasePass(parts, { ...size, limit })),
       )
       if (size.except === undefined)
-        isWatched = options.store.leaseFeatures?.isWatched === true && leased.batch.isWatched === true
+        isWatched = store.leaseFeatures.isWatched === true && leased.batch.isWatched === true
       if ((size.except ?? size.claim) === undefined)
         for (const watcher of [backlog, progress]) watcher.leased(leased.batch)
       parkedByLeases += leased.batch.parked
@@ -244,7 +244,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     lease: (claim, limit) => lease(() => ({ claim, limit, maxBytes: bytes.nextBatchBytes() })),
   })
   const makesOffers =
-    options.store.leaseFeatures?.offer === true && wiringOf(options.dispatcher).isTooLateFor === undefined
+    store.leaseFeatures.offer === true && wiringOf(options.dispatcher).isTooLateFor === undefined
   const leaseAhead = (): Promise<LeasedPass> =>
     lease(() => ({
       limit: Math.min(demand.limit(clock.monotonic()), prefetch.limit()),

@@ -1,14 +1,11 @@
-import { noTelemetry, type Clock, type MessageStore, type StatusCounts, type Telemetry } from '@litebus/core'
+import { noTelemetry, type Clock, type StatusCounts, type Telemetry } from '@litebus/core'
 import { axisInstruments, statusOf, type MessageState } from '@litebus/core/adapter'
-import { withTimeout } from '@litebus/core/internal'
+import { withTimeout, type CompleteStore } from '@litebus/core/internal'
 
 /** Options for the queue gauges of a store. */
 export interface QueueGaugesOptions {
   /** The store. */
-  readonly store: Pick<
-    MessageStore<never>,
-    'axis' | 'queueStatistics' | 'statusCounts' | 'isWorkSignalDegraded'
-  >
+  readonly store: Pick<CompleteStore, 'axis' | 'given' | 'queueStatistics' | 'isWorkSignalDegraded'>
   /** With `skip`, a dead letter does not block its key. */
   readonly onKeyDeadLetter?: string
   /** Receives the gauges. With `noTelemetry` the store is never queried. */
@@ -42,14 +39,13 @@ function queryCounts(
   includeBlocked: boolean,
   clock: Clock,
 ): Promise<StatusCounts | undefined> {
-  const ofStore = queries.get(store) ?? new Map<boolean, Promise<StatusCounts | undefined>>()
+  const ofStore = queries.get(store.given) ?? new Map<boolean, Promise<StatusCounts | undefined>>()
   const query =
     ofStore.get(includeBlocked) ??
-    withTimeout(store.queueStatistics?.({ includeBlocked }) ?? store.statusCounts({ includeBlocked }), {
-      clock,
-      limitMs: answerMs,
-    }).finally(() => ofStore.delete(includeBlocked))
-  queries.set(store, ofStore.set(includeBlocked, query))
+    withTimeout(store.queueStatistics({ includeBlocked }), { clock, limitMs: answerMs }).finally(() =>
+      ofStore.delete(includeBlocked),
+    )
+  queries.set(store.given, ofStore.set(includeBlocked, query))
   return query
 }
 

@@ -1,4 +1,4 @@
-import { isLiteBusError, type Clock, type MessageStore } from '@litebus/core'
+import { isLiteBusError, type Clock } from '@litebus/core'
 import {
   isStoreNotReached,
   shortLived,
@@ -8,7 +8,7 @@ import {
   type SettleOutcome,
   type SettleResult,
 } from '@litebus/core/adapter'
-import { onNextTurn } from '@litebus/core/internal'
+import { onNextTurn, type CompleteStore } from '@litebus/core/internal'
 import type { HeldWork } from './held-work.ts'
 import type { ErrorLog, StoreOperation } from './error-log.ts'
 
@@ -44,7 +44,7 @@ export interface Settler {
 /** Options of {@link createSettler}. */
 export interface SettlerOptions {
   /** The store. */
-  readonly store: Pick<MessageStore, 'settle' | 'release' | 'get' | 'countRefundedRuns'>
+  readonly store: Pick<CompleteStore, 'settle' | 'release' | 'get' | 'countRefundedRuns'>
   /** Time source. */
   readonly clock: Clock
   /** Logs store failures. */
@@ -122,7 +122,7 @@ export function createSettler({ store, clock, errorLog, signal }: SettlerOptions
       operation: 'count of runs',
       async commit(entries) {
         const leases = entries.map(({ work }) => work.envelope.lease)
-        return (await store.countRefundedRuns?.(leases, kind)) ?? []
+        return store.countRefundedRuns(leases, kind)
       },
       onAnswer({ onAnswer }, runs) {
         onAnswer(runs === 'failed' ? 1 : Math.max(1, runs))

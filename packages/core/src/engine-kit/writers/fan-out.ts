@@ -1,15 +1,18 @@
 import type { NewMessage } from '../../api/messages/new-message.ts'
 import type { AppendOptions, AppendResult, MessageAppender } from '../../ports/message-store.ts'
 
+/** The two ways to append. */
+export type Appender<TTransaction> = Required<Omit<MessageAppender<TTransaction>, 'ownsTransaction'>>
+
 /**
  * Wraps a store so that one append writes all rows of each message, and returns one result per message. `rowsOf` is
  * called after a promise that `refresh` returns.
  */
 export function fanOut<TTransaction>(
-  store: MessageAppender<TTransaction>,
+  store: Appender<TTransaction>,
   rowsOf: (message: NewMessage) => readonly NewMessage[],
   refresh?: (transaction: TTransaction | undefined) => Promise<void> | undefined,
-): MessageAppender<TTransaction> {
+): Appender<TTransaction> {
   const append = async (
     messages: readonly NewMessage[] | Promise<readonly NewMessage[]>,
     options: AppendOptions<TTransaction> = {},
@@ -21,16 +24,10 @@ export function fanOut<TTransaction>(
     }
     const copies = Promise.all([messages, refreshing]).then(([ready]) => ready.map(rowsOf))
     const rows = copies.then((lists) => lists.flat())
-    // A store that refuses the transaction never awaits the rows.
-    rows.catch(() => undefined)
-    const results = await (store.appendWhenReady?.(rows, options) ?? store.append(await rows, options))
+    const results = await store.appendWhenReady(rows, options)
     return resultsOf(await copies, results)
   }
-  return {
-    ownsTransaction: (transaction) => store.ownsTransaction?.(transaction) === true,
-    append,
-    appendWhenReady: append,
-  }
+  return { append, appendWhenReady: append }
 }
 
 /** A message is a repeat if any of its rows existed: the others belong to groups that have subscribed since. */

@@ -12,13 +12,14 @@ import type { Mutable } from '../../util/options/mutable.ts'
 import { optional, type DefaultedRule, type OptionShape } from '../../util/options/option-rules.ts'
 import { resolveOptions } from '../../util/options/read-options.ts'
 import { isolateTelemetry, isolateLogger } from '../../util/logging/isolate.ts'
-import type { AppendResult, MessageAppender, MessageStore, StoredReceipt } from '../../ports/message-store.ts'
+import type { AppendResult, MessageStore, StoredReceipt } from '../../ports/message-store.ts'
 import type { Telemetry } from '../../ports/telemetry.ts'
 import type { BatchOptions, TransactionalWriteOptions, WriteItem } from '../../ports/writers.ts'
+import { completeAppender } from '../../store-kit/stores/complete-store.ts'
 import { storeRule } from '../../store-kit/stores/store-rule.ts'
 import { isTransactionEnded } from '../../api/errors/transaction-ended.ts'
 import { recordRepeat } from '../../util/ids/occurrences.ts'
-import { fanOut } from './fan-out.ts'
+import { fanOut, type Appender } from './fan-out.ts'
 import { batchNames, refuseMisshapen, refuseMisspelt, slotNames, writeNames } from './option-names.ts'
 import { prepareNow, type WriterSettings } from './prepare-message.ts'
 import { createRoundTripCheck } from './round-trip.ts'
@@ -127,12 +128,13 @@ export function createMessageWriter<TTransaction>(
   })
   const { contracts, maxMessageBytes, ordering, telemetry, requireTransaction, strictPayloads, logger } =
     options
+  const appender = completeAppender(options.store)
   checks.that(
-    options.encryption === undefined || options.store.supportsEncryption === true,
+    options.encryption === undefined || appender.supportsEncryption,
     'expected a store that supports encryption, found one without supportsEncryption: upgrade the storage package',
   )
   if (checks.faults.length > 0) throw new OptionsError(axis, checks.faults)
-  const store = appenderOf(options)
+  const store = withGroups(appender, options)
   const isolated = isolateTelemetry(telemetry)
   const warn = createWarnOnce(isolateLogger(logger))
   const settings: WriterSettings = {
@@ -141,7 +143,7 @@ export function createMessageWriter<TTransaction>(
     allowUnknownContracts: options.allowUnknownContracts,
     encryption: options.encryption && cipherOf(options.encryption).logTo(logger),
     storesContentType: axis === 'outbox',
-    lacksPriorities: options.store.leaseFeatures?.priority !== true,
+    lacksPriorities: appender.leaseFeatures.priority !== true,
     currentTrace: () => isolated.currentTrace?.(),
     inspect: createPayloadInspector({ strict: strictPayloads, logger: isolateLogger(logger) }),
     checkRoundTrip: createRoundTripCheck(strictPayloads, warn),
@@ -153,7 +155,7 @@ export function createMessageWriter<TTransaction>(
       const transaction = (options?.from as Partial<HandlerContext<TTransaction & object>> | undefined)
         ?.transaction
       if (transaction === undefined) continue
-      if (store.ownsTransaction?.(transaction) === true) return transaction
+      if (appender.ownsTransaction(transaction)) return transaction
       warn(
         contract,
         "a transactional handler sends through another storage or after its commit, so the message is not part of its transaction: await the send, and pass transaction or use the handler's storage",
@@ -196,7 +198,7 @@ export function createMessageWriter<TTransaction>(
     if (!(messages instanceof Promise)) return messages.length === 0 ? [] : store.append(messages, options)
     // Avoid an unhandled rejection: a store that refuses the transaction never awaits the messages.
     messages.catch(() => undefined)
-    return transaction === undefined || store.appendWhenReady === undefined
+    return transaction === undefined
       ? store.append(await messages, options)
       : store.appendWhenReady(messages, options)
   }
@@ -215,13 +217,10 @@ export function createMessageWriter<TTransaction>(
   }
 }
 
-function appenderOf<TTransaction>({
-  store,
-  group = defaultGroup,
-  groupsOf,
-  lineageOf,
-  refresh,
-}: WriterOptions<TTransaction>): MessageAppender<TTransaction> {
+function withGroups<TTransaction>(
+  store: Appender<TTransaction>,
+  { group = defaultGroup, groupsOf, lineageOf, refresh }: WriterOptions<TTransaction>,
+): Appender<TTransaction> {
   if (group === defaultGroup && groupsOf === undefined) return store
   const rowsOf = (message: NewMessage): NewMessage[] => {
     const groups = groupsOf?.(message.contractName) ?? []

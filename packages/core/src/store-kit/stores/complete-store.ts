@@ -1,0 +1,128 @@
+/* A message store of an earlier release or of a third party lacks optional members. This file has the fallback for each. */
+import type { MessageStore } from '../../ports/message-store.ts'
+
+type AppenderMember =
+  'axis' | 'append' | 'appendWhenReady' | 'ownsTransaction' | 'leaseFeatures' | 'supportsEncryption'
+
+/** The part of a store that writers use, with a fallback for each optional member. */
+export type CompleteAppender<TTransaction> = Required<Pick<MessageStore<TTransaction>, AppenderMember>>
+
+/** The methods that have no fallback. A complete store has them only if the given store does. */
+type WithoutFallback = 'completeIn' | 'completeBatchInTransaction' | 'runGroupRetention'
+
+/** The parts that a store may lack. */
+type OptionalPart = 'chores' | 'partition' | 'jobs' | 'steps' | 'rerunCopies' | 'sagas' | 'deadLetters'
+
+/** What a store can do, for callers that must act differently without it. */
+export interface StoreCapabilities {
+  /** `completeIn`: it completes a message in the caller's own transaction. */
+  readonly openCompletion: boolean
+  /** `completeBatchInTransaction`: it completes several messages in one transaction. */
+  readonly batches: boolean
+  /** `runGroupRetention`: handler groups can have their own retention. */
+  readonly groupRetention: boolean
+  /** `forward` is atomic. */
+  readonly forwarding: boolean
+  /** `startTimers` finds the timers that were cancelled after they had fired. */
+  readonly timerStarts: boolean
+  /** It remembers the calls that `forgetTimerCalls` forgets. */
+  readonly timerCalls: boolean
+}
+
+/** A message store with a fallback for each optional member that can have one. */
+export interface CompleteStore<TTransaction = unknown>
+  extends
+    Required<Omit<MessageStore<TTransaction>, WithoutFallback | OptionalPart>>,
+    Pick<MessageStore<TTransaction>, WithoutFallback | OptionalPart> {
+  /**
+   * The object of the storage package. Use it as the key of state that belongs to the store, and pass it to other packages,
+   * which would take a fallback for a capability.
+   */
+  readonly given: MessageStore<TTransaction>
+  /** Its capabilities, read when it was completed. */
+  readonly supports: StoreCapabilities
+}
+
+/** Completes the part of a store that writers use. Each method calls the store before it awaits anything. */
+export function completeAppender<TTransaction>(
+  store: Pick<MessageStore<TTransaction>, AppenderMember>,
+): CompleteAppender<TTransaction> {
+  return {
+    axis: store.axis,
+    supportsEncryption: store.supportsEncryption === true,
+    leaseFeatures: store.leaseFeatures ?? {},
+    ownsTransaction: (transaction) => store.ownsTransaction?.(transaction) === true,
+    append: (...given) => store.append(...given),
+    async appendWhenReady(rows, options) {
+      // Avoid an unhandled rejection: a store that refuses the transaction never awaits the rows.
+      rows.catch(() => undefined)
+      return store.appendWhenReady?.(rows, options) ?? store.append(await rows, options)
+    },
+  }
+}
+
+/**
+ * Completes an inbox or outbox. Each call looks its method up on the given store, so a method that is replaced later takes
+ * effect. Parts, flags and capabilities are read now.
+ */
+export function completeStore<TTransaction>(store: MessageStore<TTransaction>): CompleteStore<TTransaction> {
+  const { chores, partition, jobs, steps, rerunCopies, sagas, deadLetters } = store
+  const supports: StoreCapabilities = {
+    openCompletion: store.completeIn !== undefined,
+    batches: store.completeBatchInTransaction !== undefined,
+    groupRetention: store.runGroupRetention !== undefined,
+    forwarding: store.forward !== undefined,
+    timerStarts: store.startTimers !== undefined,
+    timerCalls: store.forgetTimerCalls !== undefined,
+  }
+  const capable = store as Required<MessageStore<TTransaction>>
+  return {
+    given: store,
+    supports,
+    isVolatile: store.isVolatile === true,
+    ...completeAppender(store),
+
+    recordedBy: (telemetry) => store.recordedBy?.(telemetry),
+    queueStatistics: (...given) => store.queueStatistics?.(...given) ?? store.statusCounts(...given),
+    // A lease that is not known to be held gets renewed, which tells.
+    checkLeases: (leases) => store.checkLeases?.(leases) ?? Promise.resolve(leases.map(() => false)),
+    countRefundedRuns: (leases, kind) =>
+      store.countRefundedRuns?.(leases, kind) ?? Promise.resolve(leases.map(() => 1)),
+    startTimers: (timerIds) => store.startTimers?.(timerIds) ?? Promise.resolve([]),
+    forgetTimerCalls: (callIds) => store.forgetTimerCalls?.(callIds) ?? Promise.resolve(),
+    async forward(lease, messages) {
+      if (store.forward !== undefined) return store.forward(lease, messages)
+      await store.append(messages)
+      return (await store.settle([{ kind: 'succeeded', lease }]))[0] ?? 'leaseLost'
+    },
+
+    ...(supports.openCompletion && { completeIn: (...given) => capable.completeIn(...given) }),
+    ...(supports.batches && {
+      completeBatchInTransaction: (...given) => capable.completeBatchInTransaction(...given),
+    }),
+    ...(supports.groupRetention && { runGroupRetention: (...given) => capable.runGroupRetention(...given) }),
+    ...(chores && { chores }),
+    ...(partition && { partition }),
+    ...(jobs && { jobs }),
+    ...(steps && { steps }),
+    ...(rerunCopies && { rerunCopies }),
+    ...(sagas && { sagas }),
+    ...(deadLetters && { deadLetters }),
+
+    lease: (request) => store.lease(request),
+    renew: (leases, leaseMs) => store.renew(leases, leaseMs),
+    settle: (...given) => store.settle(...given),
+    release: (...given) => store.release(...given),
+    completeInTransaction: (...given) => store.completeInTransaction(...given),
+    waitForWork: (...given) => store.waitForWork(...given),
+    isWorkSignalDegraded: () => store.isWorkSignalDegraded(),
+    get: (id) => store.get(id),
+    query: (...given) => store.query(...given),
+    requeue: (...given) => store.requeue(...given),
+    purge: (...given) => store.purge(...given),
+    statusCounts: (...given) => store.statusCounts(...given),
+    runRetention: (...given) => store.runRetention(...given),
+    schemaInfo: () => store.schemaInfo(),
+    probe: () => store.probe(),
+  }
+}
