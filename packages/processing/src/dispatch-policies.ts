@@ -1,7 +1,7 @@
 import type { BackoffOptions, StoredMessage } from '@litebus/core'
 import { definedOptions } from '@litebus/core/adapter'
 import type { Dispatcher, DispatchOverride } from './dispatcher.ts'
-import type { SettlementPolicy } from './settlement-of.ts'
+import type { SettlementPolicy } from './settle/retry-policy.ts'
 
 /** The attempts, backoff and timeout that apply to a message. */
 export interface DispatchPolicy extends SettlementPolicy {

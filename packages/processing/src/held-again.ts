@@ -1,6 +1,6 @@
 import type { LeasedEnvelope } from '@litebus/core/adapter'
 import type { HeldLeases, HeldWork } from './held-work.ts'
-import { laneOf } from './run-queue.ts'
+import { laneOf } from './run/run-queue.ts'
 
 /** Options of {@link withoutHeld}. */
 export interface HeldAgainOptions {

@@ -7,10 +7,10 @@ export {
   type HookFailurePolicy,
 } from './dispatcher.ts'
 export { type PassSummary } from './held-work.ts'
-export { type ProcessorStopReport } from './end-work.ts'
+export { type ProcessorStopReport } from './run/end-work.ts'
 export { createProcessor } from './processor.ts'
 export { type Processor } from './processor-types.ts'
-export { type ProcessorState } from './processor-metrics.ts'
+export { type ProcessorState } from './observe/metrics.ts'
 export {
   processorDefaults,
   processorStoreRule,

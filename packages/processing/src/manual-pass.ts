@@ -1,7 +1,7 @@
 /* The steps of `processPending`, which runs without the loop. */
 import { sumOfPasses, type PassSummary } from './held-work.ts'
-import type { LeasedPass } from './lease-pass.ts'
-import type { LeaseExcept, UnhandledPass } from './unhandled-pass.ts'
+import type { LeasedPass } from './lease/leaser.ts'
+import type { LeaseExcept, UnhandledPass } from './lease/unhandled-pass.ts'
 
 /** Limit on the lease calls of each step. */
 const mostSearchCalls = 1000

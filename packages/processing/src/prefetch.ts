@@ -3,8 +3,8 @@ import type { LeasedEnvelope, Timer, ProcessorLimits } from '@litebus/core/adapt
 import type { DispatchPolicies } from './dispatch-policies.ts'
 import type { Dispatcher } from './dispatcher.ts'
 import type { HeldWork } from './held-work.ts'
-import type { RunQueue } from './run-queue.ts'
-import type { Runner } from './runner.ts'
+import type { RunQueue } from './run/run-queue.ts'
+import type { Runner } from './run/runner.ts'
 
 /** Decides whether the loop may hold rows for which it has no free slot. */
 export interface Prefetch {

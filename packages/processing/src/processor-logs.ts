@@ -1,7 +1,7 @@
 import { createGivenUpLog } from '@litebus/core/adapter'
 import { createBlockedKeysLog } from './blocked-keys.ts'
-import { createErrorLog } from './error-log.ts'
-import type { DeadLetters } from './lease-pass.ts'
+import { createErrorLog } from './observe/error-log.ts'
+import type { DeadLetters } from './lease/leaser.ts'
 import type { ResolvedProcessorOptions } from './processor-options.ts'
 
 interface ProcessorLogs {

@@ -1,7 +1,7 @@
 import type { ProcessorReport } from '@litebus/core/adapter'
-import type { ProcessorStopReport } from './end-work.ts'
+import type { ProcessorStopReport } from './run/end-work.ts'
 import type { PassSummary } from './held-work.ts'
-import type { ProcessorState } from './processor-metrics.ts'
+import type { ProcessorState } from './observe/metrics.ts'
 
 /** Leases messages, dispatches them and persists their outcomes. */
 export interface Processor extends AsyncDisposable {

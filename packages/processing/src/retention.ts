@@ -1,6 +1,6 @@
 import { runRetentionLoop, warnOfProlongedRetention } from '@litebus/core/adapter'
 import type { ResolvedProcessorOptions } from './processor-options.ts'
-import type { ErrorLog } from './error-log.ts'
+import type { ErrorLog } from './observe/error-log.ts'
 
 /** Deletes old succeeded messages while the processor runs, or warns that retention is not configured. */
 export function retain<TTransaction>(

@@ -1,13 +1,13 @@
 import type { Clock, ErrorContext, Failure, StoredMessage, TimeoutBudgetOptions } from '@litebus/core'
 import type { Hold, LeasedEnvelope, ProcessorLimits } from '@litebus/core/adapter'
-import type { DispatchOptions } from './dispatch.ts'
+import type { DispatchOptions } from './run/dispatch.ts'
 import type { HeldLeases, HeldWork, WorkResult } from './held-work.ts'
 import type { LeaseCalls } from './lease-calls.ts'
-import type { DeadLetters } from './lease-pass.ts'
-import type { ProcessorMetrics } from './processor-metrics.ts'
-import type { RunQueue } from './run-queue.ts'
-import type { Settler } from './settler.ts'
-import type { SlotShare } from './shared-slots.ts'
+import type { DeadLetters } from './lease/leaser.ts'
+import type { ProcessorMetrics } from './observe/metrics.ts'
+import type { RunQueue } from './run/run-queue.ts'
+import type { Settler } from './settle/settler.ts'
+import type { SlotShare } from './run/shared-slots.ts'
 
 /** Options of `createRunner`. */
 export interface RunnerOptions extends DispatchOptions {

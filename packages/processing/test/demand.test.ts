@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals'
-import { createDemand } from '../src/demand.ts'
+import { createDemand } from '../src/lease/demand.ts'
 
 describe('the demand for another batch', () => {
   it.each([

@@ -1,8 +1,8 @@
 import { expect, it, jest } from '@jest/globals'
 import { manualClock } from '@litebus/conformance'
 import { sleep, type LeasedEnvelope } from '@litebus/core/adapter'
-import { emptyPass } from '../src/lease-pass.ts'
-import { createUnhandledPass } from '../src/unhandled-pass.ts'
+import { emptyPass } from '../src/lease/leaser.ts'
+import { createUnhandledPass } from '../src/lease/unhandled-pass.ts'
 import { bench, succeed } from './arrange.ts'
 
 it.each([

@@ -1,7 +1,7 @@
 import { classifyHandlerFailure } from '@litebus/core/adapter'
 import { isTransactionEndedByHandler, markRun } from '@litebus/core/internal'
-import type { BatchDispatcher, DispatchOutcome } from './dispatcher.ts'
-import type { HeldWork } from './held-work.ts'
+import type { BatchDispatcher, DispatchOutcome } from '../dispatcher.ts'
+import type { HeldWork } from '../held-work.ts'
 import type { KeyRun, RunQueue } from './run-queue.ts'
 
 /** Two or more rows that share one dispatch. */

@@ -1,9 +1,9 @@
 import type { Clock } from '@litebus/core'
 import type { Timer } from '@litebus/core/adapter'
 import { processWide, type CompleteStore } from '@litebus/core/internal'
-import type { HeldLeases, HeldWork } from './held-work.ts'
-import type { LeaseCalls } from './lease-calls.ts'
-import type { ErrorLog } from './error-log.ts'
+import type { HeldLeases, HeldWork } from '../held-work.ts'
+import type { LeaseCalls } from '../lease-calls.ts'
+import type { ErrorLog } from '../observe/error-log.ts'
 
 /** Renews held leases and detects lost ones. */
 export interface Heartbeat {

@@ -11,14 +11,14 @@ import {
 import { hasGroupLimit, onNextTurn, wiringOf } from '@litebus/core/internal'
 import type { ByteShare } from './byte-limits.ts'
 import type { Demand } from './demand.ts'
-import type { ExecutionWatch } from './execution-watch.ts'
+import type { ExecutionWatch } from '../run/execution-budget.ts'
 import type { Heartbeat } from './heartbeat.ts'
-import { withoutHeld } from './held-again.ts'
-import { HeldWork, type HeldLeases, type WorkTerms, type Pass, type PassSummary } from './held-work.ts'
-import { handledFilterOf, leaseFeaturesOf } from './lease-features.ts'
-import type { ResolvedProcessorOptions } from './processor-options.ts'
-import type { RunQueue } from './run-queue.ts'
-import type { ErrorLog } from './error-log.ts'
+import { withoutHeld } from '../held-again.ts'
+import { HeldWork, type HeldLeases, type WorkTerms, type Pass, type PassSummary } from '../held-work.ts'
+import { handledFilterOf, leaseFeaturesOf } from '../lease-features.ts'
+import type { ResolvedProcessorOptions } from '../processor-options.ts'
+import type { RunQueue } from '../run/run-queue.ts'
+import type { ErrorLog } from '../observe/error-log.ts'
 
 /** A started pass and its batch. */
 export interface LeasedPass {

@@ -6,10 +6,10 @@ import {
   type TimeoutBudget,
 } from '@litebus/core/adapter'
 import { isPostponed, reasonOfResult, type AttemptDecision, type FailedAttempt } from '@litebus/core/internal'
-import { mergeBackoff } from './dispatch-policies.ts'
-import type { HeldWork } from './held-work.ts'
-import type { RunnerOptions } from './runner-options.ts'
-import { delayOf } from './settlement-of.ts'
+import { mergeBackoff } from '../dispatch-policies.ts'
+import type { HeldWork } from '../held-work.ts'
+import type { RunnerOptions } from '../runner-options.ts'
+import { delayOf } from './retry-policy.ts'
 
 /** What the failures of messages and of their steps have in common. */
 export interface Failures {

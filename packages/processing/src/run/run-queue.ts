@@ -1,5 +1,5 @@
 import type { StoredMessage } from '@litebus/core'
-import type { HeldWork } from './held-work.ts'
+import type { HeldWork } from '../held-work.ts'
 
 /** Consecutive rows of one ordering key, or one row without a key. */
 export type KeyRun = readonly [HeldWork, ...HeldWork[]]

@@ -1,8 +1,8 @@
 import type { Clock } from '@litebus/core'
 import { backoffDelayMs, boundedDelayMs, type RefundedRun } from '@litebus/core/adapter'
-import type { ErrorLog } from './error-log.ts'
-import type { HeldWork } from './held-work.ts'
-import type { RunQueue } from './run-queue.ts'
+import type { ErrorLog } from '../observe/error-log.ts'
+import type { HeldWork } from '../held-work.ts'
+import type { RunQueue } from '../run/run-queue.ts'
 import type { Settler } from './settler.ts'
 
 /**

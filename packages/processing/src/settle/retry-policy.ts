@@ -9,7 +9,7 @@ import {
   type SettleOutcome,
 } from '@litebus/core/adapter'
 import { cipherOf } from '@litebus/core/internal'
-import type { DispatchOutcome } from './dispatcher.ts'
+import type { DispatchOutcome } from '../dispatcher.ts'
 
 /** The store write for an envelope: a settle, a release, a release after the backoff of an extra run, or none. */
 export type Settlement =

@@ -9,8 +9,8 @@ import {
   type SettleResult,
 } from '@litebus/core/adapter'
 import { onNextTurn, type CompleteStore } from '@litebus/core/internal'
-import type { HeldWork } from './held-work.ts'
-import type { ErrorLog, StoreOperation } from './error-log.ts'
+import type { HeldWork } from '../held-work.ts'
+import type { ErrorLog, StoreOperation } from '../observe/error-log.ts'
 
 /**
  * The result of a settle. `failed`: the outcome was not persisted, because the store refused it or was unreachable

@@ -1,7 +1,7 @@
 import type { Telemetry } from '@litebus/core'
 import { axisInstruments, type Axis, type InstrumentId } from '@litebus/core/adapter'
 import { defaultGroup, groupTimingInstruments } from '@litebus/core/internal'
-import type { PassSummary } from './held-work.ts'
+import type { PassSummary } from '../held-work.ts'
 
 /** Measurements of one processor under the names of its axis. */
 export interface ProcessorMetrics {

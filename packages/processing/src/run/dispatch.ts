@@ -5,9 +5,9 @@ import {
   failureCode,
   isFailure,
 } from '@litebus/core/adapter'
-import type { Dispatcher, DispatchHooks, DispatchOutcome, HookFailurePolicy } from './dispatcher.ts'
-import type { ErrorLog } from './error-log.ts'
-import type { HeldWork } from './held-work.ts'
+import type { Dispatcher, DispatchHooks, DispatchOutcome, HookFailurePolicy } from '../dispatcher.ts'
+import type { ErrorLog } from '../observe/error-log.ts'
+import type { HeldWork } from '../held-work.ts'
 
 /** Options of {@link createDispatch}. */
 export interface DispatchOptions {

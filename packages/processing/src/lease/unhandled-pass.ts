@@ -1,7 +1,7 @@
 import type { Clock, StoredMessage } from '@litebus/core'
 import type { ContractSelector } from '@litebus/core/adapter'
-import type { Dispatcher } from './dispatcher.ts'
-import { emptyPass, isEmpty, type LeasedPass } from './lease-pass.ts'
+import type { Dispatcher } from '../dispatcher.ts'
+import { emptyPass, isEmpty, type LeasedPass } from './leaser.ts'
 
 /** Leases at most `limit` rows that match none of `except`. */
 export type LeaseExcept = (except: readonly ContractSelector[], limit: number) => Promise<LeasedPass>

@@ -1,8 +1,8 @@
 import type { Clock } from '@litebus/core'
 import { backoffDelayMs, sleep, type WorkSignal } from '@litebus/core/adapter'
-import { isEmpty, type LeasedPass } from './lease-pass.ts'
-import type { ErrorLog } from './error-log.ts'
-import { pollDelay, type PollingShare } from './poll-delay.ts'
+import { isEmpty, type LeasedPass } from './leaser.ts'
+import type { ErrorLog } from '../observe/error-log.ts'
+import { pollDelay, type PollingShare } from '../poll-delay.ts'
 
 /** Options of {@link runLoop}. */
 export interface ProcessorLoopOptions {

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { sleep, type LimitOverride, type ProcessorLimits, type ProcessorReport } from '@litebus/core/adapter'
 import { pollingClock, wiringOf, type CompleteStore } from '@litebus/core/internal'
-import type { ResolvedProcessorOptions } from './processor-options.ts'
+import type { ResolvedProcessorOptions } from '../processor-options.ts'
 
 /** Processors read at every second tick of the other polls, so that their store can answer all with one statement. */
 const tickMs = 1000

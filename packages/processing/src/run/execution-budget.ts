@@ -1,6 +1,6 @@
 import type { Clock } from '@litebus/core'
 import type { Timer, ProcessorLimits } from '@litebus/core/adapter'
-import type { HeldLeases, HeldWork } from './held-work.ts'
+import type { HeldLeases, HeldWork } from '../held-work.ts'
 
 /** Aborts dispatches that exceed their execution budget, and abandons those that ignore an abort. */
 export interface ExecutionWatch {

@@ -1,8 +1,8 @@
 import type { Clock, Logger, StoredMessage } from '@litebus/core'
 import type { Axis, Hold, LeaseBatch, LeasedEnvelope, ProcessorReport } from '@litebus/core/adapter'
 import { overdueMs } from '@litebus/core/internal'
-import type { HeldLeases } from './held-work.ts'
-import { createMissingKeys, type MissingKeys } from './missing-keys.ts'
+import type { HeldLeases } from '../held-work.ts'
+import { createMissingKeys, type MissingKeys } from '../missing-keys.ts'
 
 /** Keeps what a processor reports to operators. */
 export interface Progress {
