@@ -8,7 +8,7 @@ import {
   type FailedAttempt,
   type StepAttempts,
 } from '@litebus/core/internal'
-import type { DispatchPolicies, DispatchPolicy } from './dispatch-policies.ts'
+import type { DispatchPolicies, DispatchPolicy } from './settle/retry-policy.ts'
 import type { DispatchContext, DispatchOutcome } from './dispatcher.ts'
 
 /** What all rows of one processor share. */
@@ -287,50 +287,6 @@ class WorkContext implements DispatchContext {
 
   get givenUp(): AbortSignal {
     return this.nobodyWaits.signal
-  }
-}
-
-/** All rows held in this process. Rows of one lease call may share a generation. */
-export interface HeldLeases {
-  /** How many are held. */
-  readonly size: number
-  /** Total size of their bodies. */
-  readonly bytes: number
-  /** Adds a row. */
-  add(work: HeldWork): void
-  /** Removes a row. */
-  remove(work: HeldWork): void
-  /** All rows, in no particular order. */
-  all(): HeldWork[]
-}
-
-/**
- * Uses an array with swap-remove instead of a `Set`: the outgrown hash tables of a `Set` link to their successors,
- * which keeps every message alive until a full garbage collection.
- */
-export function createHeldLeases(): HeldLeases {
-  const held: HeldWork[] = []
-  let bytes = 0
-  return {
-    get size() {
-      return held.length
-    },
-    get bytes() {
-      return bytes
-    },
-    add: (work) => {
-      bytes += work.bytes
-      work.place = held.push(work) - 1
-    },
-    remove: (work) => {
-      const last = held.at(-1)
-      if (last === undefined || held[work.place] !== work) return
-      held[work.place] = last
-      last.place = work.place
-      held.pop()
-      bytes -= work.bytes
-    },
-    all: () => [...held],
   }
 }
 

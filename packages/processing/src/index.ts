@@ -8,8 +8,7 @@ export {
 } from './dispatcher.ts'
 export { type PassSummary } from './held-work.ts'
 export { type ProcessorStopReport } from './run/end-work.ts'
-export { createProcessor } from './processor.ts'
-export { type Processor } from './processor-types.ts'
+export { createProcessor, type Processor } from './processor.ts'
 export { type ProcessorState } from './observe/metrics.ts'
 export {
   processorDefaults,

@@ -1,6 +1,5 @@
 import { createGivenUpLog } from '@litebus/core/adapter'
-import { createBlockedKeysLog } from './blocked-keys.ts'
-import { createErrorLog } from './observe/error-log.ts'
+import { createBlockedKeysLog, createErrorLog } from './observe/error-log.ts'
 import type { DeadLetters } from './lease/leaser.ts'
 import type { ResolvedProcessorOptions } from './processor-options.ts'
 

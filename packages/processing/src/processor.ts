@@ -1,41 +1,87 @@
 import { InvalidOperationError, StoreUnavailableError } from '@litebus/core'
-import { isolateErrorListener, type SlotOffer } from '@litebus/core/adapter'
+import {
+  isolateErrorListener,
+  runRetentionLoop,
+  warnOfProlongedRetention,
+  type SlotOffer,
+  type ProcessorReport,
+} from '@litebus/core/adapter'
 import { hasGroupLimit, hasTenantRate, withTimeoutOr, onNextTurn, wiringOf } from '@litebus/core/internal'
-import { createBacklogGauge } from './backlog-gauge.ts'
+import {
+  createBacklogGauge,
+  createProcessorMetrics,
+  gaugeOf,
+  createQueueGauges,
+  type ProcessorState,
+} from './observe/metrics.ts'
 import { createByteShare } from './lease/byte-limits.ts'
-import { createDemand, type Demand } from './lease/demand.ts'
-import { createDispatchPolicies } from './dispatch-policies.ts'
+import { createDemand, createPrefetch, type Demand } from './lease/demand.ts'
+import { createDispatchPolicies } from './settle/retry-policy.ts'
 import { endWork, type ProcessorStopReport, type StopPatience } from './run/end-work.ts'
 import { createExecutionWatch } from './run/execution-budget.ts'
 import { createHeartbeat } from './lease/heartbeat.ts'
-import {
-  createHeldLeases,
-  sumOfPasses,
-  type HeldWork,
-  type WorkTerms,
-  type PassSummary,
-} from './held-work.ts'
-import { createLeaseCalls } from './lease-calls.ts'
+import { sumOfPasses, type HeldWork, type WorkTerms, type PassSummary } from './held-work.ts'
+import { createLeaseCalls, createHeldLeases } from './held-leases.ts'
 import { handledFilterOf } from './lease-features.ts'
 import { emptyPass, leasePass, type BatchLimits, type LeasedPass } from './lease/leaser.ts'
 import { addUnhandled, leaseUntilFound } from './manual-pass.ts'
 import { createOperatorControl } from './lease/operator-control.ts'
-import { createPrefetch } from './prefetch.ts'
-import { createDrains, createIdleWaiters, runLoop, createWakeUp } from './lease/loop.ts'
-import { createProcessorMetrics, gaugeOf, type ProcessorState } from './observe/metrics.ts'
+import { createDrains, createIdleWaiters, runLoop, createWakeUp, createPollingShare } from './lease/loop.ts'
 import { createProgress } from './observe/progress.ts'
-import { createQueueGauges } from './queue-gauges.ts'
-import { resolveProcessorOptions, type ProcessorOptions } from './processor-options.ts'
-import type { Processor } from './processor-types.ts'
-import { retain } from './retention.ts'
+import {
+  resolveProcessorOptions,
+  type ProcessorOptions,
+  type ResolvedProcessorOptions,
+} from './processor-options.ts'
 import { createRunQueue } from './run/run-queue.ts'
 import { afterSuccess } from './run/dispatch.ts'
 import { createRunner } from './run/runner.ts'
 import { createSettler } from './settle/settler.ts'
-import { createPollingShare } from './poll-delay.ts'
 import { createSlotShare } from './run/shared-slots.ts'
 import { createUnhandledPass, type LeaseExcept } from './lease/unhandled-pass.ts'
 import { createProcessorLogs } from './processor-logs.ts'
+import type { ErrorLog } from './observe/error-log.ts'
+
+/** Leases messages, dispatches them and persists their outcomes. */
+export interface Processor extends AsyncDisposable {
+  /** Label of this processor. */
+  readonly name: string
+  /** Current state. */
+  readonly state: ProcessorState
+  /** The number of successes, failures and dead letters that it has stored. Each can have caused further work. */
+  readonly outcomes?: number
+  /**
+   * Health check: resolves if the processor is healthy.
+   *
+   * @throws StoreUnavailableError when leasing, renewing or settling fails, InvalidOperationError after a stop.
+   */
+  probe(): Promise<void>
+  /** Why some messages wait although the processor is healthy, such as a destination that refuses them. */
+  degradedBy?(): string | undefined
+  /** What it is doing, for operators. */
+  report?(): ProcessorReport
+  /** Starts the loop; it runs until stopped. */
+  readonly start: () => void
+  /**
+   * Runs one pass without the loop, for tests and manual hosts, and resolves when every row of it is done. The first pass
+   * of a processor may run one suspect after its batch. Messages without a handler form a batch of their own.
+   *
+   * @throws InvalidOperationError while the loop runs, and after a stop.
+   */
+  processPending(): Promise<PassSummary>
+  /** Stops leasing. Resolves when all held messages are done, or earlier if a resume, drain or stop ends the pause. */
+  pause(): Promise<void>
+  /** Resumes leasing. */
+  resume(): void
+  /**
+   * Processes all due messages, then pauses. Resolves with true if none were left, and with false if `timeoutMs`
+   * elapsed or a stop, pause or resume interrupted the drain.
+   * @defaultValue 30 000
+   */
+  drain(timeoutMs?: number): Promise<boolean>
+  /** Stops: releases unstarted messages, lets handlers finish within `graceMs`, then aborts them. Idempotent. */
+  stop(options?: { readonly graceMs?: number; readonly abortWaitMs?: number }): Promise<ProcessorStopReport>
+}
 
 /** A processor that has held messages for this long without a break offers no free slots, so that slow work spreads over instances. */
 const longestBusyMs = 500
@@ -417,4 +463,32 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       await this.stop()
     },
   }
+}
+
+/** Deletes old succeeded messages while the processor runs, or warns that retention is not configured. */
+function retain<TTransaction>(
+  options: ResolvedProcessorOptions<TTransaction>,
+  { errorLog, signal }: { readonly errorLog: ErrorLog; readonly signal: AbortSignal },
+): Promise<void> {
+  const { store, retention, name, logger } = options
+  warnOfProlongedRetention(retention, logger)
+  return runRetentionLoop({
+    ...options,
+    retention,
+    chore: 'messages',
+    signal,
+    warn() {
+      logger.warn(
+        'retention is not configured, so the store keeps growing: set retention to true, or to false if another service runs it',
+        { processor: name },
+      )
+    },
+    async run(request) {
+      const { payloads, identities } = await store.runRetention(request)
+      return Math.max(payloads, identities)
+    },
+    onError(error) {
+      errorLog.report('retention', error)
+    },
+  })
 }

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals'
-import { createOverdueShare } from '../src/overdue-share.ts'
+import { createOverdueShare } from '../src/run/execution-budget.ts'
 
 it('frees the slot of a timed-out message even if its record was evicted during the retry', () => {
   const share = createOverdueShare(() => 4)

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals'
 import type { LeaseBatch, LeasedEnvelope } from '@litebus/core/adapter'
-import { pollDelay } from '../src/poll-delay.ts'
+import { pollDelay } from '../src/lease/loop.ts'
 
 const found = { envelopes: [{} as LeasedEnvelope], keysAreCaughtUp: true }
 const holding = { holdsMessages: true }

@@ -24,7 +24,7 @@ const ofOneCopy = [
   // Another copy repeats a warning, query, listener or connection.
   'core/src/util/logging/missing-internal.ts',
   'operations/src/partitions/availability.ts',
-  'processing/src/queue-gauges.ts',
+  'processing/src/observe/metrics.ts',
   'storage-postgres/src/database/{check-out,keep-alive,orphans,server-errors,transaction-status}.ts',
   'storage-postgres/src/libraries/{knex,prisma,sequelize}.ts',
   'storage-postgres/src/signal/shared-client.ts',

@@ -1,5 +1,5 @@
 import { processWide } from '@litebus/core/internal'
-import type { HeldLeases } from '../held-work.ts'
+import type { HeldLeases } from '../held-leases.ts'
 
 /** One processor's part of `maxHeldBytes`. */
 export interface ByteShare {

@@ -1,8 +1,8 @@
 import type { Clock } from '@litebus/core'
 import type { Timer } from '@litebus/core/adapter'
 import { processWide, type CompleteStore } from '@litebus/core/internal'
-import type { HeldLeases, HeldWork } from '../held-work.ts'
-import type { LeaseCalls } from '../lease-calls.ts'
+import type { HeldWork } from '../held-work.ts'
+import type { LeaseCalls, HeldLeases } from '../held-leases.ts'
 import type { ErrorLog } from '../observe/error-log.ts'
 
 /** Renews held leases and detects lost ones. */

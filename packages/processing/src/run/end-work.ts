@@ -2,9 +2,10 @@ import type { Clock } from '@litebus/core'
 import { withTimeoutOr } from '@litebus/core/internal'
 import type { ExecutionWatch } from './execution-budget.ts'
 import type { Heartbeat } from '../lease/heartbeat.ts'
-import type { HeldLeases, HeldWork } from '../held-work.ts'
+import type { HeldWork } from '../held-work.ts'
 import type { Settler } from '../settle/settler.ts'
 import type { ErrorLog } from '../observe/error-log.ts'
+import type { HeldLeases } from '../held-leases.ts'
 
 /** The result of a stop. */
 export interface ProcessorStopReport {

@@ -11,16 +11,15 @@ import {
 } from '@litebus/core/internal'
 import { abandon, abortedByStop, createDispatch, notRun, overBudget, wasStopped } from './dispatch.ts'
 import type { DispatchOutcome } from '../dispatcher.ts'
-import { createFailures, type Failures } from '../settle/failures.ts'
+import { createFailures, timeoutBudgetOf, type Failures } from '../settle/failures.ts'
 import type { HeldWork, WorkResult } from '../held-work.ts'
-import { createOverdueShare } from '../overdue-share.ts'
+import { createOverdueShare } from './execution-budget.ts'
 import { createPlainContracts } from '../plain-contracts.ts'
 import { createRefunds } from '../settle/conclude.ts'
 import type { RunnerOptions } from '../runner-options.ts'
 import { formBatch, isolate, mayHaveCommitted, splitBatch, type RunningBatch } from './running-batch.ts'
 import { settlementOf } from '../settle/retry-policy.ts'
 import type { ReleaseCallback, SettleCallback } from '../settle/settler.ts'
-import { timeoutBudgetOf } from '../timeout-budgets.ts'
 
 /** Runs queued rows, at most `concurrency` at a time, and hands their outcomes to the settler. */
 export interface Runner extends Pick<Failures, 'decideStep'> {

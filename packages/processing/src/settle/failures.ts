@@ -1,15 +1,21 @@
-import type { ErrorContext, Failure } from '@litebus/core'
+import type { ErrorContext, Failure, Clock, TimeoutBudgetOptions } from '@litebus/core'
 import {
   classifyHandlerFailure,
   failureOfResult,
   nonRetryableCategories,
+  createTimeoutBudget,
   type TimeoutBudget,
 } from '@litebus/core/adapter'
-import { isPostponed, reasonOfResult, type AttemptDecision, type FailedAttempt } from '@litebus/core/internal'
-import { mergeBackoff } from '../dispatch-policies.ts'
+import {
+  isPostponed,
+  reasonOfResult,
+  processWide,
+  type AttemptDecision,
+  type FailedAttempt,
+} from '@litebus/core/internal'
+import { mergeBackoff, delayOf } from './retry-policy.ts'
 import type { HeldWork } from '../held-work.ts'
 import type { RunnerOptions } from '../runner-options.ts'
-import { delayOf } from './retry-policy.ts'
 
 /** What the failures of messages and of their steps have in common. */
 export interface Failures {
@@ -68,4 +74,24 @@ export function createFailures(options: RunnerOptions, timeouts: TimeoutBudget |
       return isRetried ? { failure, delayMs } : { failure }
     },
   }
+}
+
+interface BudgetOptions {
+  readonly timeoutBudget: Required<TimeoutBudgetOptions> | undefined
+  readonly timeoutBudgetKey?: object
+  readonly clock: Clock
+}
+
+const timeoutBudgets = processWide('timeoutBudgets', () => new WeakMap<object, TimeoutBudget>())
+
+/** The budget that an earlier processor with the same key has left, or else a full one. */
+export function timeoutBudgetOf({
+  timeoutBudget,
+  timeoutBudgetKey = {},
+  clock,
+}: BudgetOptions): TimeoutBudget | undefined {
+  if (timeoutBudget === undefined) return undefined
+  const budget = timeoutBudgets.get(timeoutBudgetKey) ?? createTimeoutBudget(timeoutBudget, clock)
+  timeoutBudgets.set(timeoutBudgetKey, budget)
+  return budget
 }

@@ -1,9 +1,86 @@
 import type { LeasedEnvelope } from '@litebus/core/adapter'
-import type { HeldLeases, HeldWork } from './held-work.ts'
+import type { HeldWork } from './held-work.ts'
 import { laneOf } from './run/run-queue.ts'
 
+/** All rows held in this process. Rows of one lease call may share a generation. */
+export interface HeldLeases {
+  /** How many are held. */
+  readonly size: number
+  /** Total size of their bodies. */
+  readonly bytes: number
+  /** Adds a row. */
+  add(work: HeldWork): void
+  /** Removes a row. */
+  remove(work: HeldWork): void
+  /** All rows, in no particular order. */
+  all(): HeldWork[]
+}
+
+/**
+ * Uses an array with swap-remove instead of a `Set`: the outgrown hash tables of a `Set` link to their successors,
+ * which keeps every message alive until a full garbage collection.
+ */
+export function createHeldLeases(): HeldLeases {
+  const held: HeldWork[] = []
+  let bytes = 0
+  return {
+    get size() {
+      return held.length
+    },
+    get bytes() {
+      return bytes
+    },
+    add: (work) => {
+      bytes += work.bytes
+      work.place = held.push(work) - 1
+    },
+    remove: (work) => {
+      const last = held.at(-1)
+      if (last === undefined || held[work.place] !== work) return
+      held[work.place] = last
+      last.place = work.place
+      held.pop()
+      bytes -= work.bytes
+    },
+    all: () => [...held],
+  }
+}
+
+/** Lease calls in flight. Each may return a row that this processor still holds. */
+export interface LeaseCalls {
+  /** How many there are. */
+  readonly size: number
+  /** Runs and tracks a call. */
+  run<T>(call: () => Promise<T>): Promise<T>
+  /** Calls back when the calls now in flight have finished, or immediately if there are none. */
+  afterwards(then: () => void): void
+}
+
+/** Creates an empty tracker. */
+export function createLeaseCalls(): LeaseCalls {
+  const calls = new Set<Promise<unknown>>()
+  return {
+    get size() {
+      return calls.size
+    },
+    async run(call) {
+      const answer = call()
+      calls.add(answer)
+      try {
+        return await answer
+      } finally {
+        calls.delete(answer)
+      }
+    },
+    afterwards(then) {
+      if (calls.size === 0) then()
+      else void Promise.allSettled(calls).then(then)
+    },
+  }
+}
+
 /** Options of {@link withoutHeld}. */
-export interface HeldAgainOptions {
+interface HeldAgainOptions {
   readonly held: HeldLeases
   /** Local expiry of the new leases. */
   readonly deadline: number
