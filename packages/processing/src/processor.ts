@@ -39,8 +39,9 @@ import { createRunner } from './run/runner.ts'
 import { createSettler } from './settle/settler.ts'
 import { createSlotShare } from './run/shared-slots.ts'
 import { createUnhandledPass, type LeaseExcept } from './lease/unhandled-pass.ts'
-import { createProcessorLogs } from './processor-logs.ts'
-import type { ErrorLog } from './observe/error-log.ts'
+import { createErrorLog, type ErrorLog } from './observe/error-log.ts'
+import { createConcluder } from './settle/conclude.ts'
+import { createFailures } from './settle/failures.ts'
 
 /** Leases messages, dispatches them and persists their outcomes. */
 export interface Processor extends AsyncDisposable {
@@ -97,7 +98,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   store.recordedBy(telemetry)
   const owner = `${options.name}-${crypto.randomUUID().slice(0, 13)}`
   const stopping = new AbortController()
-  const { errorLog, givenUp, onDeadLetters, closeLogs } = createProcessorLogs(options)
+  const errorLog = createErrorLog(options)
   const held = createHeldLeases()
   const progress = createProgress(options, owner, held)
   const queue = createRunQueue()
@@ -140,12 +141,14 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     errorLog,
     ...(options.honorShutdownTokenOnPersist ? { signal: stopping.signal } : {}),
   })
+  const onError = isolateErrorListener(options.onError, options.logger)
+  const failures = createFailures({ ...options, onError, errorLog, metrics })
   const terms: WorkTerms = {
     clock,
     policies: createDispatchPolicies(options, options.dispatcher),
     stopping: stopping.signal,
     completing: (work) => afterSuccess(work, { ...options, errorLog }),
-    decideStep: (work, attempt) => runner.decideStep(work, attempt),
+    decideStep: failures.decideStep,
   }
   const isIdle = (): boolean => (held.size === 0 && leaseCalls.size === 0) || hasEnded
   /** True while the loop waits for capacity. While it waits for work, a freed slot need not trigger a poll. */
@@ -183,32 +186,21 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
         else slots?.unreserve()
       },
     })
-  const runner = createRunner({
-    ...options,
-    slots,
-    limits,
-    classifier: options.classifier,
-    onError: isolateErrorListener(options.onError, options.logger),
-    errorLog,
+  const heartbeat = createHeartbeat({ ...options, held, leaseCalls, errorLog })
+  const concluder = createConcluder({
     queue,
     held,
     leaseCalls,
+    heartbeat,
     settler,
-    metrics,
-    releasesQueued,
-    onDeadLetters,
-    onKeptAlive: (messageId, { category, code }) => {
-      errorLog.keptAlive(code)
-      // Log it: a released message looks new to the oldest-age gauge, which would therefore not reveal it.
-      givenUp.report({ as: 'skipped', messageId, place: store.axis, category, code })
+    failures,
+    errorLog,
+    progress,
+    unhandled,
+    clock,
+    onStartable: () => {
+      runner.pump()
     },
-    onNeedsOtherInstance: (message, delayMs) => unhandled?.waits(message, delayMs) ?? delayMs,
-    onRefused: () => {
-      heartbeat.renewNow()
-    },
-    onDeferred: progress.deferred,
-    onPostponed: progress.postponed,
-    onMissingKey: progress.lacksKey,
     onPersistFailed: (work) => {
       if (stopping.signal.aborted) unpersisted.push(work)
     },
@@ -218,6 +210,17 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       if (!keyed && held.size > 0 && !hasRoom()) return
       if (result !== 'succeeded' || awaitsRoom || state !== 'running' || !isWatched) wakeUp.wake()
     },
+  })
+  const runner = createRunner({
+    ...options,
+    classifier: options.classifier,
+    limits,
+    slots,
+    queue,
+    concluder,
+    metrics,
+    errorLog,
+    releasesQueued,
     onRoom: () => {
       // Without the loop, a pass runs its whole batch.
       if (loop !== undefined) prefetch.watchQueue()
@@ -226,19 +229,16 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     },
   })
   const prefetch = createPrefetch({ ...options, limits, policies: terms.policies, queue, runner })
-  const heartbeat = createHeartbeat({ ...options, held, leaseCalls, errorLog, onLost: runner.leaseLost })
   const watch = createExecutionWatch({
     ...options,
     limits,
     held,
     executionBudgetMs: terms.policies.shortestBudgetMs,
     onGivenUp: runner.giveUp,
-    onStandstill: () => {
-      errorLog.standstill(limits().concurrency)
-    },
+    errorLog,
   })
 
-  const fixedParts = { options, owner, terms, held, bytes, queue, heartbeat, watch, errorLog, onDeadLetters }
+  const fixedParts = { options, owner, terms, held, bytes, queue, heartbeat, watch, errorLog }
   let parkedByLeases = 0
   const lease = async (limitsNow: () => BatchLimits): Promise<LeasedPass> => {
     try {
@@ -339,7 +339,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     metrics.dispose()
     gauges.close()
     backlog.close()
-    closeLogs()
+    errorLog.close()
     closeDispatcher()
     return report
   }
@@ -356,7 +356,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       return visibleState()
     },
     get outcomes() {
-      return runner.outcomes + parkedByLeases
+      return concluder.outcomes + parkedByLeases
     },
     report() {
       const suspendedBy = operator.isPaused ? 'pause' : 'broker'

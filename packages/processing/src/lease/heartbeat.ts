@@ -40,8 +40,8 @@ export interface HeartbeatOptions {
   readonly clock: Clock
   /** Logs store failures. */
   readonly errorLog: ErrorLog
-  /** Called once for each row whose lease is lost, or has expired locally. */
-  readonly onLost: (work: HeldWork) => void
+  /** How long a dispatch may take to end after its lease is lost, in milliseconds. */
+  readonly abortWaitMs: number
 }
 
 /** Per store, each local processor's callback for renewing its expired leases. */
@@ -49,7 +49,7 @@ const renewals = processWide('leaseRenewals', () => new WeakMap<object, Set<() =
 
 /** Renews all held leases, queued rows included, in one statement. A hung renewal does not delay local expiry. */
 export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
-  const { store, held, leaseCalls, heartbeatMs, leaseMs, clock, errorLog, onLost } = options
+  const { store, held, leaseCalls, heartbeatMs, leaseMs, clock, errorLog, abortWaitMs } = options
   const { leaseCheckMs = Infinity } = options
   let timer: Timer | undefined
   let checkTimer: Timer | undefined
@@ -134,11 +134,12 @@ export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
   const forgetPastFailure = (): void => {
     if (held.size === 0) errorLog.forget('renewal')
   }
-  /** Marks a lease as lost, unless it is being settled: the settle itself may have removed the row. */
+  /** Marks a lease as lost and aborts its dispatch, unless it is being settled: the settle itself may have removed the row. */
   const lose = (work: HeldWork): void => {
     if (work.expiredHere || work.stage === 'settling' || work.stage === 'done') return
     work.expiredHere = true
-    onLost(work)
+    work.endsAt = clock.monotonic() + abortWaitMs
+    work.abort()
   }
   const lostInStore = (work: HeldWork): void => {
     work.lostInStore = true

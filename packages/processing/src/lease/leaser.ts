@@ -2,7 +2,6 @@ import { StoreUnavailableError, type Clock } from '@litebus/core'
 import {
   leaseExpired,
   type ContractSelector,
-  type GivenUpMessage,
   type LeaseBatch,
   type LeaseGuard,
   type LeaseRequest,
@@ -54,12 +53,7 @@ export interface LeasePassOptions<TTransaction> {
   readonly demand: Demand
   /** Logs a batch whose leases expired before it arrived. */
   readonly errorLog: ErrorLog
-  /** Called for dead-lettered messages. */
-  readonly onDeadLetters: (parked: DeadLetters) => void
 }
-
-/** Dead letters of one cause. */
-export type DeadLetters = Omit<GivenUpMessage, 'as' | 'place'>
 
 /** The limits of one lease call. */
 export interface BatchLimits extends Pick<LeaseRequest, 'freeSlots' | 'offer' | 'claim'> {
@@ -89,7 +83,6 @@ export async function leasePass<TTransaction>(
     watch,
     demand,
     errorLog,
-    onDeadLetters,
   }: LeasePassOptions<TTransaction>,
   { limit, maxBytes, onePerKey = false, except, ...slots }: BatchLimits,
 ): Promise<LeasedPass> {
@@ -147,9 +140,10 @@ export async function leasePass<TTransaction>(
   const cause = onKeyDeadLetter === 'park' ? leaseExpiredOrKeyParked : leaseExpired
   const { parkedMessages = [] } = batch
   for (const { id, contractName, category, code } of parkedMessages) {
-    onDeadLetters({ messageId: id, category, code, fields: { contractName } })
+    errorLog.deadLettered({ messageId: id, category, code, fields: { contractName } })
   }
-  onDeadLetters({ ...cause, count: batch.parked - parkedMessages.length })
+  const count = batch.parked - parkedMessages.length
+  if (count > 0) errorLog.deadLettered({ ...cause, count })
   return { pass, batch }
 }
 

@@ -1,5 +1,12 @@
-import type { Clock, Failure, Logger, StoredMessage } from '@litebus/core'
-import { absenceOf, errorFields, timerOrderingKey, type Timer } from '@litebus/core/adapter'
+import type { Clock, Failure, Logger, StoredMessage, Telemetry } from '@litebus/core'
+import {
+  absenceOf,
+  errorFields,
+  timerOrderingKey,
+  createGivenUpLog,
+  type Timer,
+  type GivenUpMessage,
+} from '@litebus/core/adapter'
 import { createLogThrottle, stackFrames, withTimeout, type CompleteStore } from '@litebus/core/internal'
 
 /** The store operations of a processor. */
@@ -18,7 +25,9 @@ export interface ErrorLog {
   /** Clears the failure of an operation that has no pending calls, since its recovery could not be observed. */
   forget(operation: StoreOperation): void
   /** Logs that a message was not dead-lettered because a dependency of its handler seems to be down. */
-  keptAlive(code: string): void
+  keptAlive(messageId: string, failure: Failure): void
+  /** Logs and counts dead letters, and later the ordering keys that they block. */
+  deadLettered(letters: DeadLetters): void
   /** Logs, once per contract, that a message gets more runs than its handler's own `maxAttempts`. */
   exceedsAttempts(message: StoredMessage, maxAttempts: number): void
   /** Logs, once per contract, that a postponed unique or debounced job holds back its successor. */
@@ -28,14 +37,19 @@ export interface ErrorLog {
   /** Logs that long dispatches use all slots. */
   standstill(concurrency: number): void
   /** Logs a retry with the kind of failure and its stack frames. The error text goes only to `onError` and the store. */
-  triedAgain(message: RetriedMessage, error: unknown): void
+  retried(message: RetriedMessage, error: unknown): void
   /** Logs that this processor drops a message without a stored outcome. */
   unsettled(message: Pick<StoredMessage, 'id' | 'contractName'>, cause: UnsettledCause): void
   /** Logs an error that does not affect health. */
   report(what: string, error: unknown): void
   /** Operations that fail now. */
   readonly current: readonly StoreOperation[]
+  /** Writes the lines that the rate limit has held back, and cancels its timers. */
+  close(): void
 }
+
+/** Dead letters of one cause. */
+type DeadLetters = Omit<GivenUpMessage, 'as' | 'place'>
 
 /** A message whose attempt has failed. */
 interface RetriedMessage {
@@ -60,11 +74,19 @@ interface ErrorLogOptions {
   readonly clock: Clock
   /** Name of the processor. */
   readonly name: string
-  readonly store: { readonly given: object }
+  readonly store: Pick<CompleteStore, 'axis' | 'given' | 'queueStatistics'>
+  readonly telemetry: Telemetry
+  readonly onKeyDeadLetter: string
 }
 
 /** Creates the log, with no operation marked as failing. */
-export function createErrorLog({ logger, clock, name: processor, store }: ErrorLogOptions): ErrorLog {
+export function createErrorLog(options: ErrorLogOptions): ErrorLog {
+  const { logger, clock, name: processor, store } = options
+  const givenUp = createGivenUpLog({
+    ...options,
+    scope: store.axis === 'inbox' ? 'LiteBus.Inbox' : 'LiteBus.Outbox',
+  })
+  const blockedKeys = createBlockedKeysLog(options)
   const absence = absenceOf(store.given, { logger, clock })
   const throttle = createLogThrottle(clock)
   /** Failing operations, and whether the failure was logged; only then is the recovery logged too. */
@@ -93,11 +115,18 @@ export function createErrorLog({ logger, clock, name: processor, store }: ErrorL
     forget(operation) {
       failing.delete(operation)
     },
-    keptAlive(code) {
+    keptAlive(messageId, { category, code }) {
       const text =
         'messages on their last attempt are retried, not dead-lettered: a dependency of their handlers seems to be down; timeoutBudget: false turns this off'
       const count = throttle(text)
       if (count > 0) logger.error(text, { processor, code, count })
+      // A released message looks new to the oldest-age gauge, which would therefore not reveal it.
+      givenUp.report({ as: 'skipped', messageId, place: store.axis, category, code })
+    },
+    deadLettered(letters) {
+      const fields = { processor, ...letters.fields }
+      givenUp.report({ ...letters, as: 'deadLettered', place: store.axis, fields })
+      if (options.onKeyDeadLetter === 'block') blockedKeys.deadLettered()
     },
     exceedsAttempts({ id: messageId, contractName }, maxAttempts) {
       if (once(`${contractName} exceeds`) === 0) return
@@ -127,7 +156,7 @@ export function createErrorLog({ logger, clock, name: processor, store }: ErrorL
         concurrency,
       })
     },
-    triedAgain({ failure, ...message }, error) {
+    retried({ failure, ...message }, error) {
       const count = throttle(`${message.contract} ${failure.code}`)
       if (count > 0)
         logger.warn('a message failed and will be retried', {
@@ -154,27 +183,19 @@ export function createErrorLog({ logger, clock, name: processor, store }: ErrorL
     report(what, error) {
       log(what, error)
     },
+    close() {
+      givenUp.close()
+      blockedKeys.close()
+    },
   }
 }
 
 /** Logs how many ordering keys are blocked by dead letters, which could otherwise go unnoticed. */
-export interface BlockedKeysLog {
+interface BlockedKeysLog {
   /** Schedules a query for blocked keys after a message was dead-lettered, at most once a minute. */
   deadLettered(): void
   /** Cancels the scheduled query and stops logging. */
   close(): void
-}
-
-/** Options of {@link createBlockedKeysLog}. */
-export interface BlockedKeysOptions {
-  /** The store. */
-  readonly store: Pick<CompleteStore, 'queueStatistics'>
-  /** Gets the warning. */
-  readonly logger: Logger
-  /** Time source. */
-  readonly clock: Clock
-  /** Name of the processor. */
-  readonly name: string
 }
 
 /** Queue statistics may be 10 s stale: wait until they include the new dead letter. */
@@ -183,7 +204,7 @@ const repeatMs = 60_000
 const answerMs = 30_000
 
 /** Creates the log, with no query scheduled. */
-export function createBlockedKeysLog(options: BlockedKeysOptions): BlockedKeysLog {
+function createBlockedKeysLog(options: ErrorLogOptions): BlockedKeysLog {
   const { store, logger, clock, name } = options
   let next: Timer | undefined
   let lastLookMs = Number.NEGATIVE_INFINITY

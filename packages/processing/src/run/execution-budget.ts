@@ -2,6 +2,7 @@ import type { Clock } from '@litebus/core'
 import type { Timer, ProcessorLimits } from '@litebus/core/adapter'
 import type { HeldWork } from '../held-work.ts'
 import type { HeldLeases } from '../held-leases.ts'
+import type { ErrorLog } from '../observe/error-log.ts'
 
 /** Aborts dispatches that exceed their execution budget, and abandons those that ignore an abort. */
 export interface ExecutionWatch {
@@ -25,8 +26,8 @@ export interface ExecutionWatchOptions {
   readonly clock: Clock
   /** The limits in effect. */
   readonly limits: () => ProcessorLimits
-  /** Called when every slot has run the same dispatch for over five minutes; at most every ten minutes. */
-  readonly onStandstill: () => void
+  /** Logs, at most every ten minutes, that every slot has run the same dispatch for over five minutes. */
+  readonly errorLog: ErrorLog
   /** Called for a dispatch that is still running `abortWaitMs` after it was aborted. */
   readonly onGivenUp: (work: HeldWork) => void
 }
@@ -39,11 +40,11 @@ export function createExecutionWatch(options: ExecutionWatchOptions): ExecutionW
   const longestMs = Math.min(heartbeatMs, executionBudgetMs)
   let timer: Timer | undefined
   let stopped = false
-  let standstillToldAt = Number.NEGATIVE_INFINITY
+  let warnedAt = Number.NEGATIVE_INFINITY
 
   /** Long handlers may be intended, but the warning helps an operator to explain a backlog. */
-  const tellStandstill = (now: number): void => {
-    if (now - standstillToldAt < 2 * standstillMs) return
+  const warnOfStandstill = (now: number): void => {
+    if (now - warnedAt < 2 * standstillMs) return
     // Only the first row of a batch has a timeout, so a batch counts once.
     const old = held
       .all()
@@ -51,11 +52,12 @@ export function createExecutionWatch(options: ExecutionWatchOptions): ExecutionW
         ({ stage, startedAt, endsAt }) =>
           stage === 'running' && endsAt !== Infinity && now - startedAt > standstillMs,
       )
-    if (old.length < options.limits().concurrency) return
-    standstillToldAt = now
-    options.onStandstill()
+    const { concurrency } = options.limits()
+    if (old.length < concurrency) return
+    warnedAt = now
+    options.errorLog.standstill(concurrency)
   }
-  const look = (): void => {
+  const check = (): void => {
     timer = undefined
     const now = clock.monotonic()
     let next = now + longestMs
@@ -64,7 +66,7 @@ export function createExecutionWatch(options: ExecutionWatchOptions): ExecutionW
       if (work.endsAt <= now) end(work, now)
       if (work.endsAt > now) next = Math.min(next, work.endsAt)
     }
-    tellStandstill(now)
+    warnOfStandstill(now)
     schedule(next - now)
   }
   const end = (work: HeldWork, now: number): void => {
@@ -78,7 +80,7 @@ export function createExecutionWatch(options: ExecutionWatchOptions): ExecutionW
   }
   const schedule = (delayMs: number): void => {
     if (timer !== undefined || stopped || held.size === 0) return
-    timer = clock.schedule(delayMs, look)
+    timer = clock.schedule(delayMs, check)
   }
   return {
     ensureWatching() {
@@ -108,21 +110,21 @@ const maxRemembered = 10_000
 /** Limits such messages to a quarter of the slots, but at least one. */
 export function createOverdueShare(concurrency: () => number): OverdueShare {
   const share = (): number => Math.max(1, Math.floor(concurrency() / 4))
-  const overdueOnes = new Set<string>()
-  /** Kept separately, since `overdueOnes` may be cleared while these messages run. */
+  const timedOut = new Set<string>()
+  /** Kept separately, since `timedOut` may be cleared while these messages run. */
   const running = new Set<string>()
   return {
     enter(messageId) {
-      if (overdueOnes.size === 0 || !overdueOnes.has(messageId)) return true
+      if (timedOut.size === 0 || !timedOut.has(messageId)) return true
       if (running.size >= share()) return false
       running.add(messageId)
       return true
     },
     leave(messageId, overdue) {
-      if (running.size > 0 && running.delete(messageId)) overdueOnes.delete(messageId)
+      if (running.size > 0 && running.delete(messageId)) timedOut.delete(messageId)
       if (!overdue) return
-      if (overdueOnes.size >= maxRemembered) overdueOnes.clear()
-      overdueOnes.add(messageId)
+      if (timedOut.size >= maxRemembered) timedOut.clear()
+      timedOut.add(messageId)
     },
   }
 }

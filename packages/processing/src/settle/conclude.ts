@@ -1,21 +1,67 @@
-import type { Clock } from '@litebus/core'
-import { backoffDelayMs, boundedDelayMs, type RefundedRun } from '@litebus/core/adapter'
-import type { ErrorLog } from '../observe/error-log.ts'
-import type { HeldWork } from '../held-work.ts'
-import type { RunQueue } from '../run/run-queue.ts'
-import type { Settler } from './settler.ts'
-
-/**
- * Releases a row after a run that uses no attempt, together with the rows behind it. The store counts such runs, so their
- * delay grows across instances and restarts.
+/*
+ * What the outcome of a dispatch does to its message. The lease has already counted an attempt (lease/leaser.ts), and only a
+ * release refunds it:
+ *
+ * - Success, retry and dead letter are settled, and the attempt stays counted.
+ * - After a lost lease, or if nothing could be stored, the attempt stays counted too.
+ * - A row is released if it never started, if it was postponed or its dependency was unavailable, if a stop has aborted it, or
+ *   if `timeoutBudget` keeps it from becoming a dead letter. So are the rows behind one that did not succeed.
  */
-export interface Refunds {
-  /** The backoff continues as if each extra run had used an attempt. `adjust` returns the delay to apply. */
-  extra(work: HeldWork, adjust: (backoffMs: number) => number): void
-  /** An extra run after the last attempt has failed. Their number has no limit, so `askedMs` cannot shorten the backoff. */
-  keptAlive(work: HeldWork, askedMs: number | undefined): void
-  /** A stop has aborted the run. That is usual once, in a deployment, so the backoff starts with the second time. */
-  aborted(work: HeldWork): void
+import type { Clock, ErrorContext, StoredMessage } from '@litebus/core'
+import {
+  backoffDelayMs,
+  boundedDelayMs,
+  type LeasedEnvelope,
+  type RefundedRun,
+  type SettleOutcome,
+} from '@litebus/core/adapter'
+import { stackFrames } from '@litebus/core/internal'
+import type { DispatchOutcome } from '../dispatcher.ts'
+import type { LeaseCalls, HeldLeases } from '../held-leases.ts'
+import type { HeldWork, WorkResult } from '../held-work.ts'
+import type { Heartbeat } from '../lease/heartbeat.ts'
+import type { ErrorLog } from '../observe/error-log.ts'
+import type { Progress } from '../observe/progress.ts'
+import { abortedByStop } from '../run/dispatch.ts'
+import type { RunQueue } from '../run/run-queue.ts'
+import type { Failures } from './failures.ts'
+import { settlementOf } from './retry-policy.ts'
+import type { ReleaseCallback, SettleCallback, Settler } from './settler.ts'
+
+/** Ends the stay of rows in a processor: hands their outcomes to the settler, and forgets them when the store has answered. */
+export interface Concluder {
+  /** Successes, failures and dead letters stored so far. */
+  readonly outcomes: number
+  /** Settles or releases a row, as the outcome of its dispatch requires. */
+  readonly conclude: (work: HeldWork, outcome: DispatchOutcome) => void
+  /** Forgets the rows of a batch that its dispatcher has completed. `heads` has the first row of each key. */
+  readonly completeBatch: (works: readonly HeldWork[], heads: readonly HeldWork[]) => void
+  /** Releases a row, which refunds its attempt. Without `delayMs`, it keeps its turn. */
+  readonly release: (work: HeldWork, delayMs?: number) => void
+  /** Releases the rows that are queued behind a row. */
+  readonly releaseRestOfKey: (work: HeldWork, delayMs?: number) => void
+  /** Drops a row whose lease is lost. If this processor has leased the row again, the newer lease is released. */
+  readonly dropLost: (work: HeldWork) => void
+}
+
+interface ConcluderOptions {
+  readonly queue: RunQueue
+  readonly held: HeldLeases
+  readonly leaseCalls: LeaseCalls
+  readonly heartbeat: Heartbeat
+  readonly settler: Settler
+  readonly failures: Failures
+  readonly errorLog: ErrorLog
+  readonly progress: Progress
+  /** The pass over the messages that no instance handles, if there is one. */
+  readonly unhandled: { waits(message: StoredMessage, delayMs: number): number } | undefined
+  readonly clock: Clock
+  /** Called when a stored success has let the next row of its key start. */
+  readonly onStartable: () => void
+  /** Called for a row whose outcome or release could not be stored. */
+  readonly onPersistFailed: (work: HeldWork) => void
+  /** Called whenever a row is done; `keyFreed`: its key has no queued or running rows left. */
+  readonly onDone: (keyFreed: boolean, result: WorkResult) => void
 }
 
 /** An abort is no failure, so the handler's backoff does not apply. Without jitter, a stop releases its rows together. */
@@ -23,19 +69,139 @@ const abortBackoff = { initialDelayMs: 1000, maxDelayMs: 60_000, jitter: 'none' 
 /** Each distinct delay takes a statement. */
 const jitterSteps = 8
 
-interface RefundOptions {
-  readonly queue: RunQueue
-  readonly settler: Settler
-  readonly errorLog: ErrorLog
-  readonly clock: Clock
-}
+const resultOf = { succeeded: 'succeeded', retry: 'failed', deadLettered: 'deadLettered' } as const
 
-/** Creates the refunds of one runner. */
-export function createRefunds(
-  { queue, settler, errorLog, clock }: RefundOptions,
-  release: (work: HeldWork, delayMs: number) => void,
-): Refunds {
-  const refund = (work: HeldWork, kind: RefundedRun, delayAfter: (runs: number) => number): void => {
+/** Creates the concluder of one processor. */
+export function createConcluder(options: ConcluderOptions): Concluder {
+  const { queue, held, leaseCalls, heartbeat, settler, failures, errorLog, progress, unhandled, clock } =
+    options
+  const plainContracts = createPlainContracts()
+  let outcomes = 0
+
+  function conclude(work: HeldWork, outcome: DispatchOutcome): void {
+    if (outcome.kind === 'settled' || work.isCompleting) plainContracts.record(work, 'dispatcher')
+    if (outcome.kind === 'settled') forgetCompleted(work)
+    else if (hasLostLease(work, outcome)) dropLost(work)
+    else if (outcome === abortedByStop) refundAborted(work)
+    else {
+      const settlement = settlementOf(work.envelope, outcome, work.policy)
+      if (settlement.kind === 'settle') settle(work, outcome, settlement.outcome)
+      else if (settlement.kind === 'release') refundAfterDelay(work, outcome, settlement.delayMs)
+      else if (settlement.kind === 'extraRun')
+        refundAfterBackoff(work, (backoffMs) => reportWait(work.envelope, outcome, backoffMs))
+      else retryUnconfirmed(work, outcome)
+    }
+  }
+
+  // The attempt stays counted.
+
+  /** The dispatcher has stored the success in the handler's transaction. */
+  function forgetCompleted(work: HeldWork): void {
+    failures.succeeded()
+    queue.goOn(work)
+    done(work, 'succeeded')
+  }
+  function settle(work: HeldWork, outcome: DispatchOutcome, settled: SettleOutcome): void {
+    if (settled.kind === 'succeeded') failures.succeeded()
+    // Rejected messages bypass the timeout budget: a retry would not help.
+    else if (
+      settled.kind === 'deadLettered' &&
+      outcome.kind === 'failed' &&
+      failures.keepsAlive(work, settled)
+    ) {
+      reportError(work, outcome, 'retry')
+      refundLastAttempt(work, outcome.retryAfterMs)
+      return
+    } else {
+      if ('error' in outcome) work.error = outcome.error
+      reportError(work, outcome, settled.kind === 'retry' ? 'retry' : 'deadLetter')
+    }
+    work.stage = 'settling'
+    work.isReturning = settled.kind === 'retry'
+    settler.settle(work, settled, onSettled)
+    if (settled.kind === 'succeeded') continueKey(work)
+    else releaseRestOfKey(work)
+  }
+  /** Lets a key continue after a success that is on its way to the store. */
+  function continueKey(work: HeldWork): void {
+    plainContracts.record(work, 'processor')
+    const successor = queue.successorOf(work)
+    if (successor === undefined || plainContracts.has(successor)) {
+      if (successor !== undefined) successor.predecessor = work
+      queue.goOn(work)
+      return
+    }
+    void work.ended.then(() => {
+      if (work.result === 'succeeded') queue.goOn(work)
+      else releaseRestOfKey(work)
+      options.onStartable()
+    })
+  }
+  /** Handles a completion of unknown result. The last attempt is left to expire, which dead-letters it if it had failed. */
+  function retryUnconfirmed(work: HeldWork, outcome: DispatchOutcome): void {
+    releaseRestOfKey(work)
+    const { lease, attempt } = work.envelope
+    if (outcome.kind !== 'persistFailed' || outcome.isAtomic !== true || work.isLastAttempt) {
+      done(work, 'persistFailed')
+      return
+    }
+    work.markReturning()
+    const delayMs = backoffDelayMs(attempt, work.policy.backoff, work.policy.random)
+    settler.settle(
+      work,
+      { kind: 'retry', lease, delayMs, category: 'DEPENDENCY', code: 'COMMIT_FAILED' },
+      () => {
+        done(work, 'persistFailed')
+      },
+    )
+  }
+  function dropLost(work: HeldWork): void {
+    releaseRestOfKey(work)
+    if (work.leasedAgain && !work.lostInStore) {
+      release(work)
+      return
+    }
+    // Local lease expiry only: no other owner is known and no outcome was stored, so report a persist failure.
+    if (work.expiredHere && !work.lostInStore) options.onPersistFailed(work)
+    done(work, 'leaseLost')
+  }
+
+  // The attempt is refunded.
+
+  function release(work: HeldWork, delayMs?: number): void {
+    work.markReturning()
+    settler.release(work, delayMs, onReleased)
+  }
+  function releaseRestOfKey(work: HeldWork, delayMs?: number): void {
+    for (const behind of queue.cutKey(work)) release(behind, delayMs)
+  }
+  /** The dispatcher has said how long the message has to wait. */
+  function refundAfterDelay(work: HeldWork, outcome: DispatchOutcome, askedMs: number): void {
+    const delayMs = reportWait(work.envelope, outcome, askedMs)
+    release(work, delayMs)
+    // A postponed message can be woken or cancelled, and its key then continues before that time.
+    releaseRestOfKey(work, 'isPostponed' in outcome ? undefined : delayMs)
+  }
+  /** The backoff continues as if each refunded run had used an attempt. `adjust` returns the delay to apply. */
+  function refundAfterBackoff(work: HeldWork, adjust: (backoffMs: number) => number): void {
+    countAndRelease(work, 'extra', (runs) => adjust(backoffOf(work, work.envelope.attempt + runs - 1)))
+  }
+  /** `timeoutBudget` allows no more dead letters. Such runs have no limit, so `askedMs` cannot shorten the backoff. */
+  function refundLastAttempt(work: HeldWork, askedMs = 0): void {
+    const { maxAttempts } = work.policy.override ?? {}
+    if (maxAttempts !== undefined) errorLog.exceedsAttempts(work.envelope.message, maxAttempts)
+    refundAfterBackoff(work, (backoffMs) => Math.max(backoffMs, boundedDelayMs(askedMs)))
+  }
+  /** A stop has aborted the run. That is usual once, in a deployment, so the backoff starts with the second time. */
+  function refundAborted(work: HeldWork): void {
+    countAndRelease(work, 'aborted', (runs) => {
+      if (runs === 1) return 0
+      errorLog.abortedAgain(work.envelope.message, runs, clock.monotonic() - work.startedAt)
+      return backoffDelayMs(runs - 1, abortBackoff, work.policy.random)
+    })
+  }
+  /** Releases a row and those behind it. The store counts refunded runs, so their delay grows across instances and restarts. */
+  function countAndRelease(work: HeldWork, kind: RefundedRun, delayAfter: (runs: number) => number): void {
     const works = [work, ...queue.cutKey(work)]
     for (const each of works) each.markReturning()
     settler.countRun(work, kind, (runs) => {
@@ -43,26 +209,121 @@ export function createRefunds(
       for (const each of works) if (each.stage !== 'done') release(each, delayMs)
     })
   }
-  const extra: Refunds['extra'] = (work, adjust) => {
-    refund(work, 'extra', (runs) => adjust(backoffOf(work, work.envelope.attempt + runs - 1)))
+
+  // The store has answered.
+
+  const onReleased: ReleaseCallback = (work, answer) => {
+    done(work, answer === 'failed' ? 'persistFailed' : 'released')
   }
-  return {
-    extra,
-    keptAlive(work, askedMs = 0) {
-      const { maxAttempts } = work.policy.override ?? {}
-      if (maxAttempts !== undefined) errorLog.exceedsAttempts(work.envelope.message, maxAttempts)
-      extra(work, (backoffMs) => Math.max(backoffMs, boundedDelayMs(askedMs)))
-    },
-    aborted(work) {
-      refund(work, 'aborted', (runs) => {
-        if (runs === 1) return 0
-        errorLog.abortedAgain(work.envelope.message, runs, clock.monotonic() - work.startedAt)
-        return backoffDelayMs(runs - 1, abortBackoff, work.policy.random)
+  const onSettled: SettleCallback = (work, settled, answer) => {
+    if (answer === 'failed') done(work, 'persistFailed')
+    else if (answer === 'leaseLost') {
+      leaseCalls.afterwards(() => {
+        settleAgainIfLeased(work, settled)
       })
-    },
+    } else {
+      if (settled.kind === 'deadLettered') {
+        const { category, code } = settled
+        const { id: messageId, contractName } = work.envelope.message
+        errorLog.deadLettered({
+          category,
+          code,
+          messageId,
+          fields: { contractName, ...stackFrames(work.error) },
+        })
+      }
+      done(work, resultOf[settled.kind])
+    }
   }
+  /** Handles a settle refused as `leaseLost`: repeats it if this processor has leased the message again. */
+  function settleAgainIfLeased(work: HeldWork, settled: SettleOutcome): void {
+    if (work.stage !== 'settling') return
+    if (!work.leasedAgain) {
+      done(work, 'leaseLost')
+      // Other held rows may have lost their leases too.
+      heartbeat.renewNow()
+      return
+    }
+    work.leasedAgain = false
+    settler.settle(work, settled, onSettled)
+  }
+  function done(work: HeldWork, result: WorkResult): void {
+    if (work.stage === 'done') return
+    if (result === 'persistFailed') options.onPersistFailed(work)
+    if (result === 'persistFailed' || result === 'leaseLost')
+      errorLog.unsettled(work.envelope.message, result)
+    // A row that was never started has no outcome that could get lost.
+    if (result === 'leaseLost' && work.stage !== 'queued') work.pass.counts.outcomeLost += 1
+    if (result === 'succeeded' || result === 'failed' || result === 'deadLettered') outcomes += 1
+    held.remove(work)
+    work.end(result)
+    options.onDone(queue.hasFreed(work), result)
+  }
+
+  function reportError(work: HeldWork, outcome: DispatchOutcome, next: ErrorContext['next']): void {
+    if ('error' in outcome)
+      failures.report(work, outcome.error, { attempt: work.envelope.attempt, failure: outcome.failure, next })
+  }
+  /** Records why a released message waits, and returns the delay to apply. */
+  function reportWait(envelope: LeasedEnvelope, outcome: DispatchOutcome, delayMs: number): number {
+    if (outcome.kind !== 'unavailable') return delayMs
+    const { message } = envelope
+    if (outcome.isPostponed === true) {
+      errorLog.postponed(message)
+      progress.postponed(envelope, outcome.hold, delayMs)
+      return delayMs
+    }
+    if (outcome.keyError !== undefined) return progress.lacksKey(message, outcome.keyError)
+    if (outcome.needsOtherInstance === true) return unhandled?.waits(message, delayMs) ?? delayMs
+    if (delayMs > 0) progress.deferred(message, delayMs)
+    return delayMs
+  }
+
+  return {
+    get outcomes() {
+      return outcomes
+    },
+    conclude,
+    completeBatch(works, heads) {
+      failures.succeeded()
+      for (const head of heads) queue.goOn(head)
+      for (const work of works) done(work, 'succeeded')
+    },
+    release,
+    releaseRestOfKey,
+    dropLost,
+  }
+}
+
+/** If the lease expired only by the local clock, a success is still sent: the store refuses it if another owner has the message. */
+function hasLostLease(work: HeldWork, { kind }: DispatchOutcome): boolean {
+  return kind === 'leaseLost' || work.lostInStore || (work.expiredHere && kind !== 'succeeded')
 }
 
 function backoffOf({ policy }: HeldWork, attempt: number): number {
   return backoffDelayMs(attempt, policy.backoff, () => Math.ceil(policy.random() * jitterSteps) / jitterSteps)
+}
+
+/**
+ * Learns which contracts leave their completion to the processor. Only their messages start before the previous success of
+ * their key is stored. Any other would have to wait for that inside its transaction, with a connection and locks.
+ */
+interface PlainContracts {
+  has(work: HeldWork): boolean
+  /** Records who stores the success of a message. */
+  record(work: HeldWork, by: 'processor' | 'dispatcher'): void
+}
+
+const maxContracts = 10_000
+
+function createPlainContracts(): PlainContracts {
+  const isPlain = new Map<string, boolean>()
+  return {
+    has: ({ envelope }) => isPlain.get(envelope.message.contractName) === true,
+    record({ envelope: { message } }, by) {
+      if (isPlain.size >= maxContracts) isPlain.clear()
+      if (by === 'dispatcher' || !isPlain.has(message.contractName))
+        isPlain.set(message.contractName, by === 'processor')
+    },
+  }
 }

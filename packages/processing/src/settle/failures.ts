@@ -1,4 +1,4 @@
-import type { ErrorContext, Failure, Clock, TimeoutBudgetOptions } from '@litebus/core'
+import type { ErrorContext, Failure, Clock, TimeoutBudgetOptions, FailureClassifier } from '@litebus/core'
 import {
   classifyHandlerFailure,
   failureOfResult,
@@ -15,32 +15,49 @@ import {
 } from '@litebus/core/internal'
 import { mergeBackoff, delayOf } from './retry-policy.ts'
 import type { HeldWork } from '../held-work.ts'
-import type { RunnerOptions } from '../runner-options.ts'
+import type { ErrorLog } from '../observe/error-log.ts'
+import type { ProcessorMetrics } from '../observe/metrics.ts'
 
-/** What the failures of messages and of their steps have in common. */
+/** Applies `timeoutBudget` and `onError` to the failures of messages and of their steps. */
 export interface Failures {
+  /** Records a success, which adds to `timeoutBudget`. */
+  readonly succeeded: () => void
   /** Whether a last attempt is followed by another run, because `timeoutBudget` allows no more final failures. */
   readonly keepsAlive: (work: HeldWork, failure: Failure) => boolean
   /** Passes an error to `onError`, and logs a retry. */
   readonly report: (work: HeldWork, error: unknown, facts: FailureFacts) => void
-  /** See `StepAttempts.decide`. */
+  /** Decides whether and when a failed step of a workflow runs again. */
   readonly decideStep: (work: HeldWork, attempt: FailedAttempt) => AttemptDecision
 }
 
 type FailureFacts = Pick<ErrorContext, 'attempt' | 'failure' | 'next' | 'step'>
 
-/** Creates them for one runner. */
-export function createFailures(options: RunnerOptions, timeouts: TimeoutBudget | undefined): Failures {
+interface FailureOptions {
+  /** How many messages may be dead-lettered during a dependency outage; undefined: no limit. */
+  readonly timeoutBudget: Required<TimeoutBudgetOptions> | undefined
+  /** Identifies a budget that outlives the processor. */
+  readonly timeoutBudgetKey?: object
+  readonly classifier?: FailureClassifier
+  /** Never throws. */
+  readonly onError: (error: unknown, context: ErrorContext) => void
+  readonly errorLog: ErrorLog
+  readonly metrics: ProcessorMetrics
+  readonly clock: Clock
+}
+
+/** Creates the failure handling of one processor. */
+export function createFailures(options: FailureOptions): Failures {
+  const timeouts = timeoutBudgetOf(options)
   const keepsAlive: Failures['keepsAlive'] = ({ policy, envelope }, failure) => {
     if (policy.override?.timeoutBudget === false || timeouts?.applies(failure.category) !== true) return false
     if (timeouts.take()) return false
-    options.onKeptAlive(envelope.message.id, failure)
+    options.errorLog.keptAlive(envelope.message.id, failure)
     return true
   }
   const report: Failures['report'] = ({ envelope: { message } }, error, { next, ...facts }) => {
     if (error === undefined) return
     const { id: messageId, contractName: name, contractVersion: version, tenantId, correlationId } = message
-    if (next === 'retry') options.errorLog.triedAgain({ messageId, contract: name, ...facts }, error)
+    if (next === 'retry') options.errorLog.retried({ messageId, contract: name, ...facts }, error)
     options.onError(error, {
       messageId,
       contract: { name, version },
@@ -51,6 +68,7 @@ export function createFailures(options: RunnerOptions, timeouts: TimeoutBudget |
     })
   }
   return {
+    succeeded: () => timeouts?.succeeded(),
     keepsAlive,
     report,
     decideStep(work, { step, attempt, maxAttempts, backoff = {}, result, error }) {
@@ -76,20 +94,14 @@ export function createFailures(options: RunnerOptions, timeouts: TimeoutBudget |
   }
 }
 
-interface BudgetOptions {
-  readonly timeoutBudget: Required<TimeoutBudgetOptions> | undefined
-  readonly timeoutBudgetKey?: object
-  readonly clock: Clock
-}
-
 const timeoutBudgets = processWide('timeoutBudgets', () => new WeakMap<object, TimeoutBudget>())
 
 /** The budget that an earlier processor with the same key has left, or else a full one. */
-export function timeoutBudgetOf({
+function timeoutBudgetOf({
   timeoutBudget,
   timeoutBudgetKey = {},
   clock,
-}: BudgetOptions): TimeoutBudget | undefined {
+}: FailureOptions): TimeoutBudget | undefined {
   if (timeoutBudget === undefined) return undefined
   const budget = timeoutBudgets.get(timeoutBudgetKey) ?? createTimeoutBudget(timeoutBudget, clock)
   timeoutBudgets.set(timeoutBudgetKey, budget)

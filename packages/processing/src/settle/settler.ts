@@ -252,7 +252,7 @@ function createGroupCommit<T extends { readonly work: HeldWork }, A>(
     while (waiting.length > 0) {
       const entries = waiting
       waiting = []
-      const left = await tell(entries)
+      const left = await write(entries)
       if (left.length === 0) {
         delayMs = firstRetryMs
         continue
@@ -265,7 +265,7 @@ function createGroupCommit<T extends { readonly work: HeldWork }, A>(
     busy = false
   }
   /** Writes the entries; returns those to retry because the store was unavailable. */
-  const tell = async (offered: readonly T[]): Promise<readonly T[]> => {
+  const write = async (offered: readonly T[]): Promise<readonly T[]> => {
     const entries = options.admit?.(offered) ?? offered
     if (entries.length === 0) return []
     let answers: readonly A[]
@@ -293,15 +293,15 @@ function createGroupCommit<T extends { readonly work: HeldWork }, A>(
       return []
     }
     const left: T[] = []
-    for (const entry of entries) left.push(...(await tell([entry])))
+    for (const entry of entries) left.push(...(await write([entry])))
     return left
   }
   /** Returns the entries to retry, and fails the rest: their lease has expired, or retries were stopped. */
   const stillHeld = (entries: readonly T[]): readonly T[] => {
     const now = clock.monotonic()
-    const stands = ({ work }: T): boolean => !ending.aborted && work.deadline > now
-    failAll(entries.filter((entry) => !stands(entry)))
-    return entries.filter(stands)
+    const isHeld = ({ work }: T): boolean => !ending.aborted && work.deadline > now
+    failAll(entries.filter((entry) => !isHeld(entry)))
+    return entries.filter(isHeld)
   }
   const failAll = (entries: readonly T[]): void => {
     for (const entry of entries) onAnswer(entry, 'failed', unanswered.delete(entry))
