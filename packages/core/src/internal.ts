@@ -73,7 +73,7 @@ export {
   type GroupsOf,
 } from './api/messages/group-copy.ts'
 export { copyHandler, handlerFaults } from './api/handlers/handler-faults.ts'
-export { leaseFeatureShape } from './store-kit/stores/lease-request.ts'
+export { leaseFeatureShape, leaseFeaturesOf } from './store-kit/stores/lease-request.ts'
 export {
   allowedCount,
   burstOf,

@@ -39,13 +39,13 @@ import {
   completeStore,
   encryptionRule,
   leaseFeatureShape,
+  leaseFeaturesOf,
   warnOfUndefinedProcessorFilters,
   wiringOf,
   type CompleteStore,
   type ProcessorWiring,
 } from '@litebus/core/internal'
 import type { Dispatcher, DispatchHooks, HookFailurePolicy } from './dispatcher.ts'
-import { leaseFeaturesOf } from './lease-features.ts'
 
 /** Options that every processor takes. */
 export interface ProcessorTuning {

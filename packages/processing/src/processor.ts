@@ -3,10 +3,10 @@ import {
   isolateErrorListener,
   runRetentionLoop,
   warnOfProlongedRetention,
-  type SlotOffer,
   type ProcessorReport,
+  type ProcessorLimits,
 } from '@litebus/core/adapter'
-import { hasGroupLimit, hasTenantRate, withTimeoutOr, onNextTurn, wiringOf } from '@litebus/core/internal'
+import { withTimeoutOr } from '@litebus/core/internal'
 import {
   createBacklogGauge,
   createProcessorMetrics,
@@ -15,18 +15,17 @@ import {
   type ProcessorState,
 } from './observe/metrics.ts'
 import { createByteShare } from './lease/byte-limits.ts'
-import { createDemand, createPrefetch, type Demand } from './lease/demand.ts'
+import { createPrefetch } from './lease/demand.ts'
 import { createDispatchPolicies } from './settle/retry-policy.ts'
-import { endWork, type ProcessorStopReport, type StopPatience } from './run/end-work.ts'
+import { endWork, type ProcessorStopReport, type StopLimits } from './run/end-work.ts'
 import { createExecutionWatch } from './run/execution-budget.ts'
 import { createHeartbeat } from './lease/heartbeat.ts'
-import { sumOfPasses, type HeldWork, type WorkTerms, type PassSummary } from './held-work.ts'
+import type { HeldWork, PassSummary } from './held-work.ts'
 import { createLeaseCalls, createHeldLeases } from './held-leases.ts'
-import { handledFilterOf } from './lease-features.ts'
-import { emptyPass, leasePass, type BatchLimits, type LeasedPass } from './lease/leaser.ts'
-import { addUnhandled, leaseUntilFound } from './manual-pass.ts'
+import { emptyPass, createLeaser } from './lease/leaser.ts'
+import { runManualPass } from './lease/manual-pass.ts'
 import { createOperatorControl } from './lease/operator-control.ts'
-import { createDrains, createIdleWaiters, runLoop, createWakeUp, createPollingShare } from './lease/loop.ts'
+import { createDrains, runLoop, createWakeUp, createPollingShare } from './lease/loop.ts'
 import { createProgress } from './observe/progress.ts'
 import {
   resolveProcessorOptions,
@@ -38,7 +37,7 @@ import { afterSuccess } from './run/dispatch.ts'
 import { createRunner } from './run/runner.ts'
 import { createSettler } from './settle/settler.ts'
 import { createSlotShare } from './run/shared-slots.ts'
-import { createUnhandledPass, type LeaseExcept } from './lease/unhandled-pass.ts'
+import { createUnhandledPass } from './lease/unhandled-pass.ts'
 import { createErrorLog, type ErrorLog } from './observe/error-log.ts'
 import { createConcluder } from './settle/conclude.ts'
 import { createFailures } from './settle/failures.ts'
@@ -84,9 +83,6 @@ export interface Processor extends AsyncDisposable {
   stop(options?: { readonly graceMs?: number; readonly abortWaitMs?: number }): Promise<ProcessorStopReport>
 }
 
-/** A processor that has held messages for this long without a break offers no free slots, so that slow work spreads over instances. */
-const longestBusyMs = 500
-
 /**
  * Creates a processor for an inbox or an outbox.
  *
@@ -97,44 +93,61 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   const { store, clock, telemetry } = options
   store.recordedBy(telemetry)
   const owner = `${options.name}-${crypto.randomUUID().slice(0, 13)}`
-  const stopping = new AbortController()
-  const errorLog = createErrorLog(options)
-  const held = createHeldLeases()
-  const progress = createProgress(options, owner, held)
-  const queue = createRunQueue()
-  const wakeUp = createWakeUp()
-  /** `LeaseBatch.isWatched` of the last batch. */
-  let isWatched = false
-  const bytes = createByteShare(options, held, () => {
-    if (awaitsRoom) wakeUp.wake()
-  })
-  const unhandled = handledFilterOf(options) && createUnhandledPass(options)
-  const idle = createIdleWaiters()
-  const drains = createDrains()
-  const operator = createOperatorControl(options, (what) => {
-    if (what === 'limits') demand = demandOfLimits()
-    // Rows that were leased under other limits or pauses must not start.
-    if (what !== 'pause' || operator.isPaused) runner.releaseQueued()
-    wakeUp.wake()
-  })
-  const { limits } = operator
-  const demandOfLimits = (): Demand =>
-    createDemand({
-      ...options,
-      concurrency: limits().concurrency * (options.dispatcher.batches?.largest ?? 1),
-    })
-  let demand = demandOfLimits()
+
+  // Lifecycle
   let state: ProcessorState = 'idle'
-  const leaseCalls = createLeaseCalls()
   let loop: Promise<void> | undefined
   let stopped: Promise<ProcessorStopReport> | undefined
   /** True once the stop has finished; a hung lease call is no longer awaited. */
   let hasEnded = false
+  let hasPassed = false
   let isDispatcherAvailable = true
+  const stopping = new AbortController()
+  const wakeUp = createWakeUp()
+  const idle = createIdleWaiters()
+  const drains = createDrains()
+  const operator = createOperatorControl(options, (what) => {
+    if (what === 'limits') leaser.limitsChanged()
+    // Rows that were leased under other limits or pauses must not start.
+    if (what !== 'pause' || operator.isPaused) runner.releaseQueued()
+    wakeUp.wake()
+  })
+  const limits = (): ProcessorLimits => operator.limits
   const isSuspended = (): boolean => operator.isPaused || !isDispatcherAvailable
+  const mayLeaseAgain = (): boolean => state !== 'paused' && !stopping.signal.aborted
+  const mayLease = (): boolean => mayLeaseAgain() && !isSuspended()
+  const releasesQueued = (): boolean => stopping.signal.aborted || operator.isPaused
+  const isIdle = (): boolean => (held.size === 0 && leaseCalls.size === 0) || hasEnded
   const visibleState = (): ProcessorState => (state === 'running' && operator.isPaused ? 'paused' : state)
+
+  // The rows that it holds
+  const held = createHeldLeases()
+  const leaseCalls = createLeaseCalls()
+  const queue = createRunQueue()
+  const bytes = createByteShare(options, held, () => {
+    if (leaser.awaitsRoom) wakeUp.wake()
+  })
+  const handles = store.leaseFeatures.handles === true ? options.dispatcher.handles : undefined
+  const unhandled = handles && createUnhandledPass(options)
+
+  // Observe
+  const errorLog = createErrorLog(options)
+  const progress = createProgress(options, owner, held)
   const metrics = createProcessorMetrics(store.axis, telemetry, () => gaugeOf[visibleState()], options.group)
   const gauges = createQueueGauges(options)
+  const backlog = createBacklogGauge({
+    ...options,
+    axis: store.axis,
+    loop: () =>
+      visibleState() !== 'running' && state !== 'draining'
+        ? 'inactive'
+        : leaser.awaitsRoom
+          ? 'full'
+          : 'polling',
+  })
+
+  // Settle
+  const heartbeat = createHeartbeat({ ...options, held, leaseCalls, errorLog })
   const settler = createSettler({
     store,
     clock,
@@ -143,35 +156,31 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   })
   const onError = isolateErrorListener(options.onError, options.logger)
   const failures = createFailures({ ...options, onError, errorLog, metrics })
-  const terms: WorkTerms = {
-    clock,
-    policies: createDispatchPolicies(options, options.dispatcher),
-    stopping: stopping.signal,
-    completing: (work) => afterSuccess(work, { ...options, errorLog }),
-    decideStep: failures.decideStep,
-  }
-  const isIdle = (): boolean => (held.size === 0 && leaseCalls.size === 0) || hasEnded
-  /** True while the loop waits for capacity. While it waits for work, a freed slot need not trigger a poll. */
-  let awaitsRoom = false
-  const limitsTenantRate = hasTenantRate(options.tenantLimits)
-  /** A limited group does not prefetch: waiting messages would hold global slots, and later start together. */
-  const leasable = (): number =>
-    limitsTenantRate || hasGroupLimit(limits())
-      ? Math.min(limits().concurrency - runner.running, runner.freeSlots) - queue.startable
-      : Infinity
-  const hasRoom = (): boolean => {
-    if (!bytes.hasRoom() || leasable() <= 0 || prefetch.limit() <= 0) return false
-    const { startable, behind } = queue
-    return demand.hasRoom(startable, runner.running, held.size - startable - behind - runner.running)
-  }
-  const backlog = createBacklogGauge({
-    ...options,
-    axis: store.axis,
-    loop: () =>
-      visibleState() !== 'running' && state !== 'draining' ? 'inactive' : awaitsRoom ? 'full' : 'polling',
-  })
   const unpersisted: HeldWork[] = []
-  const releasesQueued = (): boolean => stopping.signal.aborted || operator.isPaused
+  const shared = { held, leaseCalls, queue, heartbeat, errorLog, progress, metrics }
+  const concluder = createConcluder({
+    ...shared,
+    settler,
+    failures,
+    unhandled,
+    clock,
+    onStartable() {
+      runner.pump()
+    },
+    onPersistFailed(work) {
+      if (stopping.signal.aborted) unpersisted.push(work)
+    },
+    onDone(keyFreed, result) {
+      bytes.freed()
+      if (isIdle()) idle.release()
+      if (!keyFreed && held.size > 0 && !leaser.hasRoom()) return
+      if (result !== 'succeeded' || leaser.awaitsRoom || state !== 'running' || !leaser.isWatched)
+        wakeUp.wake()
+    },
+  })
+
+  // Run
+  const policies = createDispatchPolicies(options, options.dispatcher)
   const slots =
     options.sharedConcurrency &&
     createSlotShare(options.sharedConcurrency, {
@@ -182,135 +191,62 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       probe: async () => store.probe(),
       onSlot() {
         if (queue.startable > 0) runner.pump()
-        else if (awaitsRoom && mayLeaseAgain() && !isSuspended()) wakeUp.wake()
+        else if (leaser.awaitsRoom && mayLease()) wakeUp.wake()
         else slots?.unreserve()
       },
     })
-  const heartbeat = createHeartbeat({ ...options, held, leaseCalls, errorLog })
-  const concluder = createConcluder({
-    queue,
-    held,
-    leaseCalls,
-    heartbeat,
-    settler,
-    failures,
-    errorLog,
-    progress,
-    unhandled,
-    clock,
-    onStartable: () => {
-      runner.pump()
-    },
-    onPersistFailed: (work) => {
-      if (stopping.signal.aborted) unpersisted.push(work)
-    },
-    onDone: (keyed, result) => {
-      bytes.freed()
-      if (isIdle()) idle.release()
-      if (!keyed && held.size > 0 && !hasRoom()) return
-      if (result !== 'succeeded' || awaitsRoom || state !== 'running' || !isWatched) wakeUp.wake()
-    },
-  })
   const runner = createRunner({
     ...options,
+    ...shared,
     classifier: options.classifier,
     limits,
     slots,
-    queue,
     concluder,
-    metrics,
-    errorLog,
     releasesQueued,
-    onRoom: () => {
+    onRoom() {
       // Without the loop, a pass runs its whole batch.
       if (loop !== undefined) prefetch.watchQueue()
       slots?.settle()
-      if (awaitsRoom && hasRoom()) wakeUp.wake()
+      if (leaser.awaitsRoom && leaser.hasRoom()) wakeUp.wake()
     },
   })
-  const prefetch = createPrefetch({ ...options, limits, policies: terms.policies, queue, runner })
   const watch = createExecutionWatch({
     ...options,
+    ...shared,
     limits,
-    held,
-    executionBudgetMs: terms.policies.shortestBudgetMs,
+    executionBudgetMs: policies.shortestBudgetMs,
     onGivenUp: runner.giveUp,
-    errorLog,
   })
 
-  const fixedParts = { options, owner, terms, held, bytes, queue, heartbeat, watch, errorLog }
-  let parkedByLeases = 0
-  const lease = async (limitsNow: () => BatchLimits): Promise<LeasedPass> => {
-    try {
-      if (!operator.isKnown) await operator.read()
-      if (isSuspended() || !mayLeaseAgain()) return emptyPass()
-      const parts = { ...fixedParts, limits: limits(), paused: operator.pausedContracts, demand }
-      // No await may separate this from the claim, or several processors would count on the same bytes.
-      const size = limitsNow()
-      const limit = Math.max(1, Math.min(size.limit, leasable()))
-      const leased = await leaseCalls.run(() =>
-        bytes.claim(size.maxBytes, () => leasePass(parts, { ...size, limit })),
-      )
-      if (size.except === undefined)
-        isWatched = store.leaseFeatures.isWatched === true && leased.batch.isWatched === true
-      if ((size.except ?? size.claim) === undefined)
-        for (const watcher of [backlog, progress]) watcher.leased(leased.batch)
-      parkedByLeases += leased.batch.parked
-      prefetch.leased(leased.batch.envelopes)
-      const startedAt = clock.monotonic()
-      void leased.pass.finished.then((summary) => {
-        demand.observe(summary.leased, clock.monotonic() - startedAt)
-        if (summary.leased > 0 || summary.deadLettered > 0) metrics.passed(summary)
-      })
-      // A stop, pause or change of limits during the lease call released only the rows queued at that time: release this batch too.
-      if (releasesQueued() || parts.limits !== limits() || parts.paused !== operator.pausedContracts)
-        runner.releaseQueued()
-      // Let the loop start the next lease call first, so that it overlaps with handling this batch.
-      else if (leased.batch.more) onNextTurn(runner.pump)
-      else runner.pump()
-      return leased
-    } finally {
-      if (queue.startable === 0) slots?.unreserve()
-      if (isIdle()) idle.release()
-    }
-  }
-  const mayLeaseAgain = (): boolean => state !== 'paused' && !stopping.signal.aborted
-  let idleAt = 0
-  const offeredSlots = (): number => {
-    if (held.size === 0) idleAt = clock.monotonic()
-    return clock.monotonic() - idleAt > longestBusyMs ? 0 : Math.max(0, runner.freeSlots - queue.startable)
-  }
-  /** An offer ends with the limits and pauses of its request. Its rows may have to wait for a slot, like prefetched ones. */
-  const offerSlots = (offered = limits(), paused = operator.pausedContracts): SlotOffer => ({
-    freeSlots() {
-      const isCurrent = offered === limits() && paused === operator.pausedContracts
-      const isPolling = state === 'running' && !isSuspended() && !awaitsRoom && hasRoom()
-      return isCurrent && isPolling && prefetch.limit() === Infinity ? offeredSlots() : 0
+  // Lease
+  const prefetch = createPrefetch({ ...options, limits, policies, queue, runner })
+  const leaser = createLeaser(options, {
+    ...shared,
+    owner,
+    handles,
+    terms: {
+      clock,
+      policies,
+      stopping: stopping.signal,
+      completing: (work) => afterSuccess(work, { ...options, errorLog }),
+      decideStep: failures.decideStep,
     },
-    lease: (claim, limit) => lease(() => ({ claim, limit, maxBytes: bytes.nextBatchBytes() })),
+    operator,
+    bytes,
+    slots,
+    prefetch,
+    watch,
+    runner,
+    backlog,
+    mayLease,
+    isRunning: () => state === 'running' && !isSuspended(),
+    hasLoop: () => loop !== undefined,
+    releasesQueued,
+    onLeaseEnded() {
+      if (isIdle()) idle.release()
+    },
   })
-  const makesOffers =
-    store.leaseFeatures.offer === true && wiringOf(options.dispatcher).isTooLateFor === undefined
-  const leaseAhead = (): Promise<LeasedPass> =>
-    lease(() => ({
-      limit: Math.min(demand.limit(clock.monotonic()), prefetch.limit()),
-      freeSlots: offeredSlots(),
-      ...(makesOffers && { offer: offerSlots() }),
-      onePerKey: terms.policies.forbidsPrefetch,
-      maxBytes: bytes.nextBatchBytes(),
-    }))
-  const leaseUnhandled: LeaseExcept = (except, limit) =>
-    lease(() => ({
-      limit: loop === undefined ? options.batchSize : Math.min(limit, options.batchSize, prefetch.limit()),
-      onePerKey: true,
-      maxBytes: bytes.nextBatchBytes(),
-      except,
-    }))
-  const withUnhandled = (ordinary: PassSummary): Promise<PassSummary> =>
-    addUnhandled(ordinary, unhandled, leaseUnhandled)
-  const leaseWhatIsDue = (limit: number): Promise<LeasedPass> =>
-    leaseUntilFound(() => lease(() => ({ limit, maxBytes: bytes.limit() })), mayLeaseAgain)
-  let hasPassed = false
+
   /** Changes state, ending any pending pause or drain that the new state supersedes. */
   const enter = (next: ProcessorState): void => {
     state = next
@@ -322,14 +258,14 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     if (stopped === undefined) return
     throw new InvalidOperationError(`processor ${options.name} was stopped; create a new one`)
   }
-  const stop = async (patience: StopPatience): Promise<ProcessorStopReport> => {
+  const stop = async (stopLimits: StopLimits): Promise<ProcessorStopReport> => {
     enter('stopped')
     stopping.abort()
     runner.releaseQueued()
     const finished = Promise.all([loop, idle.wait(isIdle)])
     const report = await endWork(
       { held, unpersisted, finished, settler, heartbeat, watch, errorLog, clock },
-      patience,
+      stopLimits,
     )
     hasEnded = true
     idle.release()
@@ -356,11 +292,11 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       return visibleState()
     },
     get outcomes() {
-      return concluder.outcomes + parkedByLeases
+      return concluder.outcomes + leaser.deadLettered
     },
     report() {
       const suspendedBy = operator.isPaused ? 'pause' : 'broker'
-      const blockedBy = isSuspended() ? suspendedBy : awaitsRoom ? 'concurrency' : undefined
+      const blockedBy = isSuspended() ? suspendedBy : leaser.awaitsRoom ? 'concurrency' : undefined
       return { ...progress.report(blockedBy), ...operator.report() }
     },
     async probe() {
@@ -383,11 +319,8 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       void retain(options, { errorLog, signal: stopping.signal })
       void operator.follow(stopping.signal)
       loop = runLoop({
-        lease: () => unhandled?.interleave(leaseAhead, leaseUnhandled, state === 'draining') ?? leaseAhead(),
-        hasRoom: () => {
-          awaitsRoom = !(slots?.mayLease(hasRoom) ?? hasRoom())
-          return !awaitsRoom
-        },
+        leaser,
+        unhandled,
         isIdle,
         pollingShare: options.sharedPolling && createPollingShare(options.sharedPolling, clock),
         wakeUp,
@@ -398,10 +331,8 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
         pollMs: options.pollMs,
         stopping: stopping.signal,
         random: options.random,
-        onError: () => {
-          metrics.loopError()
-          demand.failed()
-        },
+        metrics,
+        isDraining: () => state === 'draining',
         // While leasing is suspended, a drain ends as soon as the running handlers have finished.
         isPaused: () => state === 'paused' || (isSuspended() && (state === 'running' || !isIdle())),
         drains,
@@ -426,13 +357,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       if (options.control !== undefined) await operator.read()
       const isFirst = !hasPassed
       hasPassed = true
-      const { pass, batch } = await leaseWhatIsDue(options.batchSize)
-      const summary = await pass.finished
-      // A suspect is leased only in the pass after the one that found it. Run that pass now, or a one-shot process
-      // would never reach the suspect.
-      const hasSeenSuspect = isFirst && batch.withheld === true && batch.envelopes.length > 0
-      if (!hasSeenSuspect || !mayLeaseAgain()) return withUnhandled(summary)
-      return withUnhandled(sumOfPasses(summary, await (await leaseWhatIsDue(1)).pass.finished))
+      return runManualPass({ leaser, unhandled, mayLeaseAgain }, options.batchSize, isFirst)
     },
     async pause() {
       refuseAfterStop()
@@ -491,4 +416,30 @@ function retain<TTransaction>(
       errorLog.report('retention', error)
     },
   })
+}
+
+/** Waits for conditions that are rechecked on each `release`. */
+interface IdleWaiters {
+  /** Resolves immediately if the condition holds, otherwise at the first `release` at which it does. */
+  wait(condition: () => boolean): Promise<void>
+  /** Resolves the waiters whose condition holds. */
+  release(): void
+}
+
+function createIdleWaiters(): IdleWaiters {
+  let waiters: { readonly condition: () => boolean; readonly resolve: () => void }[] = []
+  return {
+    wait(condition) {
+      if (condition()) return Promise.resolve()
+      return new Promise((resolve) => {
+        waiters.push({ condition, resolve })
+      })
+    },
+    release() {
+      const left = waiters.filter(({ condition }) => !condition())
+      const served = waiters.filter((waiter) => !left.includes(waiter))
+      waiters = left
+      for (const { resolve } of served) resolve()
+    },
+  }
 }

@@ -1,4 +1,4 @@
-import { StoreUnavailableError, type Clock } from '@litebus/core'
+import { StoreUnavailableError } from '@litebus/core'
 import {
   leaseExpired,
   type ContractSelector,
@@ -6,18 +6,23 @@ import {
   type LeaseGuard,
   type LeaseRequest,
   type ProcessorLimits,
+  type SlotOffer,
 } from '@litebus/core/adapter'
-import { hasGroupLimit, onNextTurn, wiringOf } from '@litebus/core/internal'
-import type { ByteShare } from './byte-limits.ts'
-import type { Demand } from './demand.ts'
-import type { ExecutionWatch } from '../run/execution-budget.ts'
-import type { Heartbeat } from './heartbeat.ts'
-import { withoutHeld, type HeldLeases } from '../held-leases.ts'
-import { HeldWork, type WorkTerms, type Pass, type PassSummary } from '../held-work.ts'
-import { handledFilterOf, leaseFeaturesOf } from '../lease-features.ts'
-import type { ResolvedProcessorOptions } from '../processor-options.ts'
-import type { RunQueue } from '../run/run-queue.ts'
+import { hasGroupLimit, hasTenantRate, leaseFeaturesOf, onNextTurn, wiringOf } from '@litebus/core/internal'
+import { withoutHeld, type HeldLeases, type LeaseCalls } from '../held-leases.ts'
+import { HeldWork, type Pass, type PassSummary, type WorkTerms } from '../held-work.ts'
 import type { ErrorLog } from '../observe/error-log.ts'
+import type { BacklogGauge, ProcessorMetrics } from '../observe/metrics.ts'
+import type { Progress } from '../observe/progress.ts'
+import type { ResolvedProcessorOptions } from '../processor-options.ts'
+import type { ExecutionWatch } from '../run/execution-budget.ts'
+import type { RunQueue } from '../run/run-queue.ts'
+import type { Runner } from '../run/runner.ts'
+import type { SlotShare } from '../run/shared-slots.ts'
+import type { ByteShare } from './byte-limits.ts'
+import { createDemand, type Demand, type Prefetch } from './demand.ts'
+import type { Heartbeat } from './heartbeat.ts'
+import type { OperatorControl } from './operator-control.ts'
 
 /** A started pass and its batch. */
 export interface LeasedPass {
@@ -27,36 +32,68 @@ export interface LeasedPass {
   readonly batch: LeaseBatch
 }
 
-/** Options of {@link leasePass}. */
-export interface LeasePassOptions<TTransaction> {
-  /** Options of the processor. */
-  readonly options: ResolvedProcessorOptions<TTransaction>
-  /** The contracts that an operator has paused. */
-  readonly paused: readonly string[]
-  /** The limits in effect, which replace those of `options`. */
-  readonly limits: ProcessorLimits
-  /** Owner written into the leases. */
-  readonly owner: string
-  /** Settings and signals shared by all leased messages. */
-  readonly terms: WorkTerms
-  /** Rows that this processor holds. */
-  readonly held: HeldLeases
-  /** Limits their size. */
-  readonly bytes: ByteShare
-  /** Rows to run. */
-  readonly queue: RunQueue
-  /** Renews held leases. */
-  readonly heartbeat: Heartbeat
-  /** Enforces the execution budget. */
-  readonly watch: ExecutionWatch
-  /** Supplies the per-key limit and records the size of each batch. */
-  readonly demand: Demand
-  /** Logs a batch whose leases expired before it arrived. */
-  readonly errorLog: ErrorLog
+/** Leases at most `limit` rows that match none of `except`. */
+export type LeaseExcept = (except: readonly ContractSelector[], limit: number) => Promise<LeasedPass>
+
+/** Leases batches, and queues their rows for the runner. */
+export interface Leaser {
+  /** Leases the next batch of the loop, whose size follows the speed of the handlers. */
+  readonly leaseAhead: () => Promise<LeasedPass>
+  /** Leases up to `limit` rows, for a pass without the loop. */
+  readonly leaseUpTo: (limit: number) => Promise<LeasedPass>
+  /** Leases rows that no instance handles. */
+  readonly leaseUnhandled: LeaseExcept
+  /** Whether another batch may be held now. */
+  readonly hasRoom: () => boolean
+  /** Like `hasRoom`, before a lease of the loop: also reserves a shared slot, and sets `awaitsRoom`. */
+  reserveRoom(): boolean
+  /** True while the loop waits for capacity. While it waits for work, a freed slot need not trigger a poll. */
+  readonly awaitsRoom: boolean
+  /** Whether the store has said, with its last batch, that a success need not be followed by a poll. */
+  readonly isWatched: boolean
+  /** The number of dead letters that its lease calls have made. */
+  readonly deadLettered: number
+  /** Shrinks the next batch after a failed call. */
+  failed(): void
+  /** Sizes the batches anew, after an operator has changed the limits. */
+  limitsChanged(): void
 }
 
-/** The limits of one lease call. */
-export interface BatchLimits extends Pick<LeaseRequest, 'freeSlots' | 'offer' | 'claim'> {
+/** The parts of a processor that a lease involves. */
+interface LeaserParts {
+  /** Owner written into the leases. */
+  readonly owner: string
+  /** What the dispatcher handles, if the store can filter by it. Otherwise every message is leased. */
+  readonly handles: readonly ContractSelector[] | undefined
+  readonly terms: WorkTerms
+  readonly operator: OperatorControl
+  readonly held: HeldLeases
+  readonly leaseCalls: LeaseCalls
+  readonly bytes: ByteShare
+  readonly slots: SlotShare | undefined
+  readonly prefetch: Prefetch
+  readonly heartbeat: Heartbeat
+  readonly watch: ExecutionWatch
+  readonly queue: RunQueue
+  readonly runner: Runner
+  readonly errorLog: ErrorLog
+  readonly metrics: ProcessorMetrics
+  readonly backlog: BacklogGauge
+  readonly progress: Progress
+  /** False while the processor is paused, suspended or stopping. */
+  readonly mayLease: () => boolean
+  /** Whether the processor is in the state `running`, and not suspended. */
+  readonly isRunning: () => boolean
+  /** Whether the processor was started. */
+  readonly hasLoop: () => boolean
+  /** Whether queued rows must be released instead of started. */
+  readonly releasesQueued: () => boolean
+  /** Called after each lease, also if it has failed. */
+  readonly onLeaseEnded: () => void
+}
+
+/** The size of one lease call. */
+interface BatchSize extends Pick<LeaseRequest, 'freeSlots' | 'offer' | 'claim'> {
   readonly limit: number
   readonly maxBytes: number
   /** Whether no row may wait behind another of its key. */
@@ -65,86 +102,226 @@ export interface BatchLimits extends Pick<LeaseRequest, 'freeSlots' | 'offer' | 
   readonly except?: readonly ContractSelector[]
 }
 
+/** The settings of a lease call that an operator can replace while it is in flight. */
+interface LeaseSettings {
+  readonly limits: ProcessorLimits
+  readonly paused: readonly string[]
+  readonly demand: Demand
+}
+
 /** If a run has one row, each message of a key would wait for the whole line. A longer turn delays the other keys. */
 const shortRunsPerTurn = 8
 
-/** Leases one batch and queues its rows. */
-export async function leasePass<TTransaction>(
-  {
-    options,
-    limits,
-    paused,
-    owner,
-    terms,
-    held,
-    bytes,
-    queue,
-    heartbeat,
-    watch,
-    demand,
-    errorLog,
-  }: LeasePassOptions<TTransaction>,
-  { limit, maxBytes, onePerKey = false, except, ...slots }: BatchLimits,
-): Promise<LeasedPass> {
+/** A processor that has held messages for this long without a break offers no free slots, so that slow work spreads over instances. */
+const longestBusyMs = 500
+
+const leaseExpiredOrKeyParked = { category: 'UNKNOWN', code: 'LEASE_EXPIRED_OR_KEY_PARKED' } as const
+
+/** Creates the leaser of one processor. `lease` sizes a batch, leases it, holds its rows and hands them to run/runner.ts. */
+export function createLeaser<TTransaction>(
+  options: ResolvedProcessorOptions<TTransaction>,
+  parts: LeaserParts,
+): Leaser {
   const { store, clock, leaseMs, onKeyDeadLetter, tenants, contracts, group, fairTenants } = options
+  const { owner, terms, operator, held, bytes, slots, prefetch, heartbeat, queue, runner, errorLog } = parts
   const { isTooLateFor } = wiringOf(options.dispatcher)
-  const handles = handledFilterOf(options)?.filter(({ name }) => isTooLateFor?.(name) !== true)
-  if (isTooLateFor !== undefined && except === undefined && handles?.length === 0) return emptyPass()
-  // The store takes claimed rows as soon as this function yields, and none of them can be running.
-  if (slots.claim === undefined) await heartbeat.renewExpired()
-  const deadline = localDeadline(clock, leaseMs)
-  const isLimited = hasGroupLimit(limits) || limits.tenantLimits !== undefined
-  const hasShortRuns = onePerKey || isLimited || bytes.hasLargeQueue()
-  const batch = await store.lease({
-    owner,
-    limit,
-    maxBytes,
-    leaseMs,
-    maxAttempts: terms.policies.mostAttempts,
-    maxPerKey: hasShortRuns ? 1 : demand.mostPerKey(queue.behind),
-    ...(hasShortRuns && { runsPerTurn: Math.min(options.maxPerKey, shortRunsPerTurn) }),
-    ...slots,
-    onKeyDeadLetter,
-    // No handler runs for unhandled rows, so the limits of the group do not apply to them.
-    ...(except === undefined
-      ? { ...leaseFeaturesOf({ group, fairTenants, ...limits }), ...(handles && { handles }) }
-      : { ...leaseFeaturesOf({ group }), except }),
-    ...(paused.length > 0 && { paused }),
-    ...(tenants === undefined ? {} : { tenants }),
-    ...(contracts === undefined ? {} : { contracts }),
-  })
-  // The sender of a claimed message continues first, with its id.
-  if (slots.claim !== undefined) await new Promise<void>(onNextTurn)
-  const envelopes = withoutHeld(batch.envelopes, { held, deadline, onLost: heartbeat.lostInStore })
-  const pass = startPass(envelopes.length, batch.parked)
-  const { guard } = batch
-  if (guard !== undefined) abortOnRevocation(guard, pass, held)
-  for (const envelope of envelopes) {
-    const work = new HeldWork(envelope, pass, { deadline, guard, terms })
-    work.isUnhandled = except !== undefined
-    held.add(work)
-    queue.push(work)
+  const makesOffers = store.leaseFeatures.offer === true && isTooLateFor === undefined
+  const limitsTenantRate = hasTenantRate(options.tenantLimits)
+  let demand = demandOfLimits()
+  let awaitsRoom = false
+  let isWatched = false
+  let deadLettered = 0
+  let idleAt = 0
+
+  async function lease(sizeNow: () => BatchSize): Promise<LeasedPass> {
+    try {
+      if (!operator.isKnown) await operator.read()
+      if (!parts.mayLease()) return emptyPass()
+      const settings = { limits: operator.limits, paused: operator.pausedContracts, demand }
+      // No await may separate this from the claim, or several processors would count on the same bytes.
+      const size = sizeNow()
+      const limit = Math.max(1, Math.min(size.limit, leasable()))
+      const leased = await parts.leaseCalls.run(() =>
+        bytes.claim(size.maxBytes, () => leaseAndHold({ ...size, limit }, settings)),
+      )
+      record(leased, size)
+      // A stop, pause or change of limits during the lease call released only the rows queued at that time: release this batch too.
+      if (parts.releasesQueued() || !isCurrent(settings)) runner.releaseQueued()
+      // Let the loop start the next lease call first, so that it overlaps with handling this batch.
+      else if (leased.batch.more) onNextTurn(runner.pump)
+      else runner.pump()
+      return leased
+    } finally {
+      if (queue.startable === 0) slots?.unreserve()
+      parts.onLeaseEnded()
+    }
   }
-  heartbeat.ensureBeating()
-  watch.ensureWatching()
-  if (envelopes.length === 0 || clock.monotonic() < deadline) {
-    if (slots.claim === undefined) demand.leased(batch.envelopes.length, batch.more)
-  } else {
-    // The leases expired before the batch arrived. Its rows are released unstarted; shrink the next batch, or it would
-    // be late too.
-    demand.failed()
-    const fault = `expected leased messages within leaseMs (${String(leaseMs)}), found their leases expired on arrival`
-    errorLog.report('starting a batch', new StoreUnavailableError(fault))
+
+  async function leaseAndHold(size: BatchSize, settings: LeaseSettings): Promise<LeasedPass> {
+    const isClaim = size.claim !== undefined
+    const handles = parts.handles?.filter(({ name }) => isTooLateFor?.(name) !== true)
+    if (isTooLateFor !== undefined && size.except === undefined && handles?.length === 0) return emptyPass()
+    // The store takes claimed rows as soon as this function yields, and none of them can be running.
+    if (!isClaim) await heartbeat.renewExpired()
+    // Computed before the call, so that a lease never expires later locally than in the store.
+    const deadline = clock.monotonic() + leaseMs
+    // This call counts an attempt for each row that it returns, so that a crash uses one. Only a release refunds it.
+    const batch = await store.lease(requestOf(size, settings, handles))
+    // The sender of a claimed message continues first, with its id.
+    if (isClaim) await new Promise<void>(onNextTurn)
+    const pass = hold(batch, deadline, size.except !== undefined)
+    if (pass.counts.leased === 0 || clock.monotonic() < deadline) {
+      if (!isClaim) settings.demand.leased(batch.envelopes.length, batch.more)
+    } else {
+      // The leases expired before the batch arrived. Its rows are released unstarted; shrink the next batch, or it would
+      // be late too.
+      settings.demand.failed()
+      const fault = `expected leased messages within leaseMs (${String(leaseMs)}), found their leases expired on arrival`
+      errorLog.report('starting a batch', new StoreUnavailableError(fault))
+    }
+    logDeadLetters(batch)
+    return { pass, batch }
   }
-  // With `park`, the cause may also be an earlier dead letter of the same key.
-  const cause = onKeyDeadLetter === 'park' ? leaseExpiredOrKeyParked : leaseExpired
-  const { parkedMessages = [] } = batch
-  for (const { id, contractName, category, code } of parkedMessages) {
-    errorLog.deadLettered({ messageId: id, category, code, fields: { contractName } })
+
+  function requestOf(
+    { onePerKey = false, except, ...size }: BatchSize,
+    { limits, paused, demand }: LeaseSettings,
+    handles: LeaserParts['handles'],
+  ): LeaseRequest {
+    const isLimited = hasGroupLimit(limits) || limits.tenantLimits !== undefined
+    const hasShortRuns = onePerKey || isLimited || bytes.hasLargeQueue()
+    return {
+      owner,
+      leaseMs,
+      maxAttempts: terms.policies.mostAttempts,
+      maxPerKey: hasShortRuns ? 1 : demand.mostPerKey(queue.behind),
+      ...(hasShortRuns && { runsPerTurn: Math.min(options.maxPerKey, shortRunsPerTurn) }),
+      ...size,
+      onKeyDeadLetter,
+      // No handler runs for unhandled rows, so the limits of the group do not apply to them.
+      ...(except === undefined
+        ? { ...leaseFeaturesOf({ group, fairTenants, ...limits }), ...(handles && { handles }) }
+        : { ...leaseFeaturesOf({ group }), except }),
+      ...(paused.length > 0 && { paused }),
+      ...(tenants === undefined ? {} : { tenants }),
+      ...(contracts === undefined ? {} : { contracts }),
+    }
   }
-  const count = batch.parked - parkedMessages.length
-  if (count > 0) errorLog.deadLettered({ ...cause, count })
-  return { pass, batch }
+
+  /** Queues the rows of a batch, and renews their leases from now on. */
+  function hold({ envelopes, parked, guard }: LeaseBatch, deadline: number, isUnhandled: boolean): Pass {
+    const fresh = withoutHeld(envelopes, { held, deadline, onLost: heartbeat.lostInStore })
+    const pass = startPass(fresh.length, parked)
+    if (guard !== undefined) abortOnRevocation(guard, pass, held)
+    for (const envelope of fresh) {
+      const work = new HeldWork(envelope, pass, { deadline, guard, terms })
+      work.isUnhandled = isUnhandled
+      held.add(work)
+      queue.push(work)
+    }
+    heartbeat.ensureBeating()
+    parts.watch.ensureWatching()
+    return pass
+  }
+
+  /** The store dead-letters a message whose attempts were used up by lost leases. */
+  function logDeadLetters({ parked, parkedMessages = [] }: LeaseBatch): void {
+    for (const { id, contractName, category, code } of parkedMessages)
+      errorLog.deadLettered({ messageId: id, category, code, fields: { contractName } })
+    // With `park`, the cause may also be an earlier dead letter of the same key.
+    const cause = onKeyDeadLetter === 'park' ? leaseExpiredOrKeyParked : leaseExpired
+    const count = parked - parkedMessages.length
+    if (count > 0) errorLog.deadLettered({ ...cause, count })
+  }
+
+  /** Updates the gauges, and what sizes the next batch. */
+  function record({ pass, batch }: LeasedPass, { except, claim }: BatchSize): void {
+    if (except === undefined) isWatched = store.leaseFeatures.isWatched === true && batch.isWatched === true
+    if ((except ?? claim) === undefined) {
+      parts.backlog.leased(batch)
+      parts.progress.leased(batch)
+    }
+    deadLettered += batch.parked
+    prefetch.leased(batch.envelopes)
+    const startedAt = clock.monotonic()
+    void pass.finished.then((summary) => {
+      demand.observe(summary.leased, clock.monotonic() - startedAt)
+      if (summary.leased > 0 || summary.deadLettered > 0) parts.metrics.passed(summary)
+    })
+  }
+
+  function demandOfLimits(): Demand {
+    const concurrency = operator.limits.concurrency * (options.dispatcher.batches?.largest ?? 1)
+    return createDemand({ ...options, concurrency })
+  }
+  function isCurrent({ limits, paused }: Omit<LeaseSettings, 'demand'>): boolean {
+    return limits === operator.limits && paused === operator.pausedContracts
+  }
+  /** A limited group does not prefetch: waiting messages would hold global slots, and later start together. */
+  function leasable(): number {
+    return limitsTenantRate || hasGroupLimit(operator.limits)
+      ? Math.min(operator.limits.concurrency - runner.running, runner.freeSlots) - queue.startable
+      : Infinity
+  }
+  function hasRoom(): boolean {
+    if (!bytes.hasRoom() || leasable() <= 0 || prefetch.limit() <= 0) return false
+    const { startable, behind } = queue
+    return demand.hasRoom(startable, runner.running, held.size - startable - behind - runner.running)
+  }
+  function offeredSlots(): number {
+    if (held.size === 0) idleAt = clock.monotonic()
+    return clock.monotonic() - idleAt > longestBusyMs ? 0 : Math.max(0, runner.freeSlots - queue.startable)
+  }
+  /** An offer ends with the limits and pauses of its request. Its rows may have to wait for a slot, like prefetched ones. */
+  function offerSlots(): SlotOffer {
+    const offered = { limits: operator.limits, paused: operator.pausedContracts }
+    return {
+      freeSlots() {
+        const isPolling = parts.isRunning() && !awaitsRoom && hasRoom()
+        return isCurrent(offered) && isPolling && prefetch.limit() === Infinity ? offeredSlots() : 0
+      },
+      lease: (claim, limit) => lease(() => ({ claim, limit, maxBytes: bytes.nextBatchBytes() })),
+    }
+  }
+
+  return {
+    leaseAhead: () =>
+      lease(() => ({
+        limit: Math.min(demand.limit(clock.monotonic()), prefetch.limit()),
+        freeSlots: offeredSlots(),
+        ...(makesOffers && { offer: offerSlots() }),
+        onePerKey: terms.policies.forbidsPrefetch,
+        maxBytes: bytes.nextBatchBytes(),
+      })),
+    leaseUpTo: (limit) => lease(() => ({ limit, maxBytes: bytes.limit() })),
+    leaseUnhandled: (except, limit) =>
+      lease(() => ({
+        limit: parts.hasLoop() ? Math.min(limit, options.batchSize, prefetch.limit()) : options.batchSize,
+        onePerKey: true,
+        maxBytes: bytes.nextBatchBytes(),
+        except,
+      })),
+    hasRoom,
+    reserveRoom() {
+      awaitsRoom = !(slots?.mayLease(hasRoom) ?? hasRoom())
+      return !awaitsRoom
+    },
+    get awaitsRoom() {
+      return awaitsRoom
+    },
+    get isWatched() {
+      return isWatched
+    },
+    get deadLettered() {
+      return deadLettered
+    },
+    failed() {
+      demand.failed()
+    },
+    limitsChanged() {
+      demand = demandOfLimits()
+    },
+  }
 }
 
 /**
@@ -202,11 +379,4 @@ function startPass(leased: number, parked: number): Pass {
       if (left === 0) resolve(counts)
     },
   }
-}
-
-const leaseExpiredOrKeyParked = { category: 'UNKNOWN', code: 'LEASE_EXPIRED_OR_KEY_PARKED' } as const
-
-/** Computed before the lease call, so that the lease never expires later locally than in the store. */
-function localDeadline(clock: Clock, leaseMs: number): number {
-  return clock.monotonic() + leaseMs
 }

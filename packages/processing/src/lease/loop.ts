@@ -1,15 +1,17 @@
 import type { Clock } from '@litebus/core'
 import { backoffDelayMs, sleep, type WorkSignal, type LeaseBatch } from '@litebus/core/adapter'
 import { processWide } from '@litebus/core/internal'
-import { isEmpty, type LeasedPass } from './leaser.ts'
+import { isEmpty, type Leaser } from './leaser.ts'
 import type { ErrorLog } from '../observe/error-log.ts'
+import type { UnhandledPass } from './unhandled-pass.ts'
+import type { ProcessorMetrics } from '../observe/metrics.ts'
 
 /** Options of {@link runLoop}. */
 export interface ProcessorLoopOptions {
-  /** Leases one batch and starts it. */
-  readonly lease: () => Promise<LeasedPass>
-  /** Whether another batch may be held now. */
-  readonly hasRoom: () => boolean
+  /** Leases each batch. */
+  readonly leaser: Leaser
+  /** Present if the store leases only what the dispatcher handles. */
+  readonly unhandled: UnhandledPass | undefined
   /** Whether nothing is held and nothing is being leased. */
   readonly isIdle: () => boolean
   /** Present if other processors poll other stores for the same traffic. */
@@ -30,8 +32,10 @@ export interface ProcessorLoopOptions {
   readonly stopping: AbortSignal
   /** Random number source, uniform in [0, 1). */
   readonly random: () => number
-  /** Called for each fault. */
-  readonly onError: () => void
+  /** Counts faults. */
+  readonly metrics: ProcessorMetrics
+  /** Whether the processor is in the state `draining`. */
+  readonly isDraining: () => boolean
   /** Whether nothing may be leased now. */
   readonly isPaused: () => boolean
   /** Pending drain requests. */
@@ -42,14 +46,14 @@ export interface ProcessorLoopOptions {
 
 /**
  * The main loop: leases while there is capacity and work, and backs off after errors. It does not await handlers:
- * `lease` (processor.ts) queues each batch, runner.ts dispatches the messages, and settler.ts stores their outcomes.
+ * leaser.ts queues each batch, run/runner.ts dispatches the messages, and settle/conclude.ts stores their outcomes.
  */
 export async function runLoop(options: ProcessorLoopOptions): Promise<void> {
-  const { lease, hasRoom, isIdle, drains, wakeUp, errorLog, store, clock, pollMs, stopping } = options
+  const { leaser, unhandled, isIdle, drains, wakeUp, errorLog, store, clock, pollMs, stopping } = options
   let faults = 0
   let emptyPolls = 0
   while (!stopping.aborted) {
-    if (options.isPaused() || !hasRoom()) {
+    if (options.isPaused() || !leaser.reserveRoom()) {
       if (options.isPaused()) errorLog.forget('lease')
       await wakeUp.wait(stopping)
       continue
@@ -58,7 +62,11 @@ export async function runLoop(options: ProcessorLoopOptions): Promise<void> {
       // A poll that starts while messages are held cannot see the later messages of their keys.
       const drain = isIdle() ? drains.latest : 0
       const startedAt = clock.monotonic()
-      const { batch } = await lease()
+      const { batch } = await (unhandled?.interleave(
+        leaser.leaseAhead,
+        leaser.leaseUnhandled,
+        options.isDraining(),
+      ) ?? leaser.leaseAhead())
       const tookMs = clock.monotonic() - startedAt
       errorLog.recovered('lease')
       faults = 0
@@ -87,7 +95,8 @@ export async function runLoop(options: ProcessorLoopOptions): Promise<void> {
       )
     } catch (error) {
       faults += 1
-      options.onError()
+      options.metrics.loopError()
+      leaser.failed()
       errorLog.failed('lease', error)
       const delayMs = backoffDelayMs(faults, faultBackoff(pollMs), options.random)
       await wakeUp.during(stopping, (ended) => sleep(clock, delayMs, ended))
@@ -223,33 +232,6 @@ export function createWakeUp(): WakeUp {
           }),
       ),
     during,
-  }
-}
-
-/** Waits for conditions that are rechecked on each `release`. */
-export interface IdleWaiters {
-  /** Resolves immediately if the condition holds, otherwise at the first `release` at which it does. */
-  wait(condition: () => boolean): Promise<void>
-  /** Resolves the waiters whose condition holds. */
-  release(): void
-}
-
-/** Starts with no waiters. */
-export function createIdleWaiters(): IdleWaiters {
-  let waiters: { readonly condition: () => boolean; readonly resolve: () => void }[] = []
-  return {
-    wait(condition) {
-      if (condition()) return Promise.resolve()
-      return new Promise((resolve) => {
-        waiters.push({ condition, resolve })
-      })
-    },
-    release() {
-      const left = waiters.filter(({ condition }) => !condition())
-      const served = waiters.filter((waiter) => !left.includes(waiter))
-      waiters = left
-      for (const { resolve } of served) resolve()
-    },
   }
 }
 

@@ -15,7 +15,7 @@ export interface OperatorControl {
   /** The contracts that were paused at the last read. Each change makes a new list. */
   readonly pausedContracts: readonly string[]
   /** The limits in effect. Each change makes a new object. */
-  readonly limits: () => ProcessorLimits
+  readonly limits: ProcessorLimits
   /** The limits and their origin, for operators. */
   report(): Pick<
     ProcessorReport,
@@ -37,7 +37,6 @@ export function createOperatorControl(
   const fields = { processor: options.name, group }
   const configuredLimits = withOverride(options)
   const storeCanPause = options.store.leaseFeatures.paused === true
-  let limits = configuredLimits
   let override: LimitOverride | undefined
 
   const setPaused = (isPaused: boolean): void => {
@@ -54,7 +53,7 @@ export function createOperatorControl(
   const setOverride = (desired: LimitOverride | undefined): void => {
     if (isDeepStrictEqual(desired, override)) return
     override = desired
-    limits = withOverride(configuredLimits, override)
+    operator.limits = withOverride(configuredLimits, override)
     if (override === undefined) logger.info('an operator has reset the limits', fields)
     else
       logger.warn(
@@ -78,9 +77,9 @@ export function createOperatorControl(
     pausedContracts: [] as readonly string[],
     isPaused: false,
     isKnown: control === undefined,
-    limits: () => limits,
-    report: () => ({
-      limits,
+    limits: configuredLimits,
+    report: (): ReturnType<OperatorControl['report']> => ({
+      limits: operator.limits,
       canPauseContracts:
         storeCanPause &&
         control?.pausedContracts !== undefined &&

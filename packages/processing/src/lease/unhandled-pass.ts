@@ -1,10 +1,7 @@
 import type { Clock, StoredMessage } from '@litebus/core'
 import type { ContractSelector } from '@litebus/core/adapter'
 import type { Dispatcher } from '../dispatcher.ts'
-import { emptyPass, isEmpty, type LeasedPass } from './leaser.ts'
-
-/** Leases at most `limit` rows that match none of `except`. */
-export type LeaseExcept = (except: readonly ContractSelector[], limit: number) => Promise<LeasedPass>
+import { emptyPass, isEmpty, type LeasedPass, type LeaseExcept } from './leaser.ts'
 
 /** The periodic pass over the messages that no live instance handles. The dispatcher decides what becomes of them. */
 export interface UnhandledPass {

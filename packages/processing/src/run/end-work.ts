@@ -20,7 +20,7 @@ export interface ProcessorStopReport {
 }
 
 /** How long a stop waits. */
-export interface StopPatience {
+export interface StopLimits {
   /** How long handlers may keep running, in milliseconds. */
   readonly graceMs: number
   /** How long handlers may take to end after their signal was aborted, in milliseconds. */
@@ -51,7 +51,7 @@ export interface EndWorkOptions {
  * How long a stop retries failed releases. Giving up only costs time, since the leases expire. Handler outcomes are
  * retried for the whole grace period.
  */
-const giveBackMs = 3000
+const releaseRetryMs = 3000
 
 /** The end of `abortWaitMs`, up to half of it, is for rolling back open transactions and releasing their messages. */
 const rollBackMs = 1000
@@ -59,16 +59,16 @@ const rollBackMs = 1000
 /** Waits for held work, aborts it after the grace period, and finally abandons it. Nothing is held afterwards. */
 export async function endWork(
   { held, unpersisted, finished, settler, heartbeat, watch, errorLog, clock }: EndWorkOptions,
-  { graceMs, abortWaitMs }: StopPatience,
+  { graceMs, abortWaitMs }: StopLimits,
 ): Promise<ProcessorStopReport> {
   const startedAt = clock.monotonic()
   const done = finished.then(() => true)
   const wait = (limitMs: number): Promise<boolean> => withTimeoutOr(done, { clock, limitMs }, false)
-  const patienceMs = Math.min(graceMs, giveBackMs)
-  let graceful = await wait(patienceMs)
+  const releaseWaitMs = Math.min(graceMs, releaseRetryMs)
+  let graceful = await wait(releaseWaitMs)
   if (!graceful) {
     settler.giveUpReleases()
-    graceful = await wait(graceMs - patienceMs)
+    graceful = await wait(graceMs - releaseWaitMs)
   }
   let running: readonly HeldWork[] = []
   if (!graceful) {
@@ -79,7 +79,7 @@ export async function endWork(
     for (const work of works) work.abort()
     // If no handler is running, only store writes are pending: use the shorter wait.
     const isRunning = graceMs === 0 || running.length > 0
-    const limitMs = isRunning ? abortWaitMs : Math.min(abortWaitMs, giveBackMs)
+    const limitMs = isRunning ? abortWaitMs : Math.min(abortWaitMs, releaseRetryMs)
     const reserveMs = Math.min(rollBackMs, limitMs / 2)
     if (!(await wait(limitMs - reserveMs)))
       for (const work of running) if (work.stage === 'running' && !work.isCompleting) work.giveUp()

@@ -12,6 +12,7 @@ import type {
   TenantLimit,
   TenantLimits,
 } from '../../ports/lease.ts'
+import type { ProcessorLimits } from '../../ports/processor-report.ts'
 
 /** Defaults of a {@link LeaseRequest}. */
 export const leaseRequestDefaults: {
@@ -111,6 +112,25 @@ export const leaseFeatureShape: OptionShape<Pick<LeaseRequest, LeaseFeature | 't
     },
   ),
   fairTenants: optional.kind('boolean?', false),
+}
+
+type Features = Pick<LeaseRequest, LeaseFeature | 'tenantLimits'>
+
+/** The lease features that a processor's options use. */
+export function leaseFeaturesOf({
+  group = defaultGroup,
+  globalConcurrency,
+  rateLimit,
+  tenantLimits,
+  fairTenants,
+}: Pick<Features, 'group' | 'fairTenants'> & Omit<ProcessorLimits, 'concurrency'>): Features {
+  return {
+    ...(group === defaultGroup ? {} : { group }),
+    ...(globalConcurrency === undefined ? {} : { globalConcurrency }),
+    ...(rateLimit === undefined ? {} : { rateLimit }),
+    ...(tenantLimits === undefined ? {} : { tenantLimits }),
+    ...(fairTenants === true ? { fairTenants } : {}),
+  }
 }
 
 function isSelector(given: Partial<ContractSelector> | null | undefined): boolean {
