@@ -91,7 +91,7 @@ export { createKeyedQueue } from './store-kit/stores/keyed-queue.ts'
 export { appendTimers } from './store-kit/stores/append-timers.ts'
 export { announceFailedSteps, nextTimerCall, timerCallsOf } from './api/handlers/timer-calls.ts'
 export { timerLimits } from './store-kit/stores/timer-limits.ts'
-export { refuseMisspelt } from './engine-kit/writers/option-names.ts'
+export { refuseMisspelt } from './engine-kit/writers/check-write-options.ts'
 export {
   stepHostKey,
   type AttemptDecision,

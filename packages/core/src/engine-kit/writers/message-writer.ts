@@ -1,4 +1,4 @@
-import { createPayloadInspector } from './payload-inspector.ts'
+import { createPayloadInspector, createRoundTripCheck } from './check-payload.ts'
 import type { Logger } from '../../ports/logger.ts'
 import { createContractRegistry } from '../../api/contracts/contract-registry.ts'
 import type { MessageContract } from '../../api/contracts/message-contract.ts'
@@ -12,18 +12,30 @@ import type { Mutable } from '../../util/options/mutable.ts'
 import { optional, type DefaultedRule, type OptionShape } from '../../util/options/option-rules.ts'
 import { resolveOptions } from '../../util/options/read-options.ts'
 import { isolateTelemetry, isolateLogger } from '../../util/logging/isolate.ts'
-import type { AppendResult, MessageStore, StoredReceipt } from '../../ports/message-store.ts'
+import type {
+  AppendResult,
+  MessageStore,
+  StoredReceipt,
+  AppendOptions,
+  MessageAppender,
+} from '../../ports/message-store.ts'
 import type { Telemetry } from '../../ports/telemetry.ts'
 import type { BatchOptions, TransactionalWriteOptions, WriteItem } from '../../ports/writers.ts'
 import { completeAppender } from '../../store-kit/stores/complete-store.ts'
 import { storeRule } from '../../store-kit/stores/store-rule.ts'
 import { isTransactionEnded } from '../../api/errors/transaction-ended.ts'
 import { recordRepeat } from '../../util/ids/occurrences.ts'
-import { fanOut, type Appender } from './fan-out.ts'
-import { batchNames, refuseMisshapen, refuseMisspelt, slotNames, writeNames } from './option-names.ts'
+import {
+  batchNames,
+  refuseMisshapen,
+  refuseMisspelt,
+  slotNames,
+  writeNames,
+  createWarnOnce,
+  warnOfOptions,
+  warnOfRepeat,
+} from './check-write-options.ts'
 import { prepareNow, type WriterSettings } from './prepare-message.ts'
-import { createRoundTripCheck } from './round-trip.ts'
-import { createWarnOnce, warnOfOptions, warnOfRepeat } from './write-warnings.ts'
 import { cipherOf } from '../encryption/cipher.ts'
 import { encryptionRule, type EncryptionOptions } from '../encryption/encryption-options.ts'
 
@@ -217,6 +229,7 @@ export function createMessageWriter<TTransaction>(
   }
 }
 
+/** Makes the rows of a message for its handler groups, unless there is only the default group. */
 function withGroups<TTransaction>(
   store: Appender<TTransaction>,
   { group = defaultGroup, groupsOf, lineageOf, refresh }: WriterOptions<TTransaction>,
@@ -229,6 +242,47 @@ function withGroups<TTransaction>(
     return [group === defaultGroup ? message : { ...message, group }]
   }
   return fanOut(store, rowsOf, refresh)
+}
+
+/** The two ways to append. */
+type Appender<TTransaction> = Required<Omit<MessageAppender<TTransaction>, 'ownsTransaction'>>
+
+/**
+ * Wraps a store so that one append writes all rows of each message, and returns one result per message. `rowsOf` is
+ * called after a promise that `refresh` returns.
+ */
+function fanOut<TTransaction>(
+  store: Appender<TTransaction>,
+  rowsOf: (message: NewMessage) => readonly NewMessage[],
+  refresh?: (transaction: TTransaction | undefined) => Promise<void> | undefined,
+): Appender<TTransaction> {
+  const append = async (
+    messages: readonly NewMessage[] | Promise<readonly NewMessage[]>,
+    options: AppendOptions<TTransaction> = {},
+  ): Promise<AppendResult[]> => {
+    const refreshing = refresh?.(options.transaction)
+    if (refreshing === undefined && !(messages instanceof Promise)) {
+      const copies = messages.map(rowsOf)
+      return resultsOf(copies, await store.append(copies.flat(), options))
+    }
+    const copies = Promise.all([messages, refreshing]).then(([ready]) => ready.map(rowsOf))
+    const rows = copies.then((lists) => lists.flat())
+    const results = await store.appendWhenReady(rows, options)
+    return resultsOf(await copies, results)
+  }
+  return { append, appendWhenReady: append }
+}
+
+/** A message is a repeat if any of its rows existed: the others belong to groups that have subscribed since. */
+function resultsOf(
+  copies: readonly (readonly NewMessage[])[],
+  results: readonly AppendResult[],
+): AppendResult[] {
+  let end = 0
+  return copies.flatMap(({ length }) => {
+    const own = results.slice(end, (end += length))
+    return own.find(({ status }) => status === 'existing') ?? own.slice(0, 1)
+  })
 }
 
 /** The id of a handler's send depends on which earlier sends were rolled back, so it has to know its transaction. */
