@@ -37,6 +37,13 @@ export {
   normalizeError,
   statusCodePattern,
 } from './store-kit/stores/error-texts.ts'
+export {
+  completeAppender,
+  completeStore,
+  type CompleteAppender,
+  type CompleteStore,
+  type StoreCapabilities,
+} from './store-kit/stores/complete-store.ts'
 export { bodyBytes } from './store-kit/stores/body-bytes.ts'
 export {
   createPublishCall,
@@ -66,7 +73,7 @@ export {
   type GroupsOf,
 } from './api/messages/group-copy.ts'
 export { copyHandler, handlerFaults } from './api/handlers/handler-faults.ts'
-export { leaseFeatureShape } from './store-kit/stores/lease-request.ts'
+export { leaseFeatureShape, leaseFeaturesOf } from './store-kit/stores/lease-request.ts'
 export {
   allowedCount,
   burstOf,
@@ -84,7 +91,7 @@ export { createKeyedQueue } from './store-kit/stores/keyed-queue.ts'
 export { appendTimers } from './store-kit/stores/append-timers.ts'
 export { nextTimerCall, timerCallsOf } from './api/handlers/timer-calls.ts'
 export { timerLimits } from './store-kit/stores/timer-limits.ts'
-export { refuseMisspelt } from './engine-kit/writers/option-names.ts'
+export { refuseMisspelt } from './engine-kit/writers/check-write-options.ts'
 export {
   stepHostKey,
   type AttemptDecision,

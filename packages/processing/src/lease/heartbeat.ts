@@ -1,0 +1,181 @@
+import type { Clock } from '@litebus/core'
+import type { Timer } from '@litebus/core/adapter'
+import { processWide, type CompleteStore } from '@litebus/core/internal'
+import type { HeldWork } from '../held-work.ts'
+import type { LeaseCalls, HeldLeases } from '../held-leases.ts'
+import type { ErrorLog } from '../observe/error-log.ts'
+
+/** Renews held leases and detects lost ones. */
+export interface Heartbeat {
+  /** Schedules the next heartbeat if any leases are held. */
+  ensureBeating(): void
+  /**
+   * Each processor of this store object renews its leases if one of its running messages is past its local lease
+   * expiry. Otherwise the next lease call could return a message that is still running. Rejects if the renewal fails.
+   */
+  renewExpired(): Promise<void>
+  /** Starts a renewal, unless one is under way. */
+  renewNow(): void
+  /** Records that the store has ended the lease of a row, and aborts its dispatch. */
+  readonly lostInStore: (work: HeldWork) => void
+  /** Stops the heartbeat. */
+  stop(): void
+}
+
+/** Options of {@link createHeartbeat}. */
+export interface HeartbeatOptions {
+  /** The store. */
+  readonly store: Pick<CompleteStore, 'given' | 'renew' | 'checkLeases'>
+  /** Held leases. */
+  readonly held: HeldLeases
+  /** Lease calls in flight. */
+  readonly leaseCalls: LeaseCalls
+  /** Interval in milliseconds. */
+  readonly heartbeatMs: number
+  /** Interval of the checks between renewals, in milliseconds. */
+  readonly leaseCheckMs?: number | undefined
+  /** Duration of a lease in milliseconds. */
+  readonly leaseMs: number
+  /** Time source. */
+  readonly clock: Clock
+  /** Logs store failures. */
+  readonly errorLog: ErrorLog
+  /** How long a dispatch may take to end after its lease is lost, in milliseconds. */
+  readonly abortWaitMs: number
+}
+
+/** Per store, each local processor's callback for renewing its expired leases. */
+const renewals = processWide('leaseRenewals', () => new WeakMap<object, Set<() => Promise<void>>>())
+
+/** Renews all held leases, queued rows included, in one statement. A hung renewal does not delay local expiry. */
+export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
+  const { store, held, leaseCalls, heartbeatMs, leaseMs, clock, errorLog, abortWaitMs } = options
+  const { leaseCheckMs = Infinity } = options
+  let timer: Timer | undefined
+  let checkTimer: Timer | undefined
+  let dueAt = 0
+  let renewing = false
+  let stopped = false
+
+  const renewNow = (): void => {
+    if (!renewing && !stopped) void renewAll().catch(() => undefined)
+  }
+  const beat = (): void => {
+    timer = undefined
+    // A late heartbeat means that this process stalled: try to renew before expiring leases locally.
+    const stoodStill = clock.monotonic() - dueAt > heartbeatMs
+    if (!stoodStill) expireLocally()
+    renewNow()
+    ensureBeating()
+  }
+  /** Local lease expiry: a lease that was not renewed in time counts as lost, even if the store is unreachable. */
+  const expireLocally = (): void => {
+    const now = clock.monotonic()
+    for (const work of held.all()) if (!work.expiredHere && work.deadline <= now) lose(work)
+  }
+  const stillHeld = (): readonly HeldWork[] => held.all().filter((work) => !work.lostInStore)
+  /** Renews only the leases that a read finds lost, since a renewal fails a handler under REPEATABLE READ. */
+  const check = async (): Promise<void> => {
+    const works = stillHeld()
+    if (works.length === 0 || renewing) return
+    const areHeld = await store.checkLeases(works.map((work) => work.envelope.lease))
+    const doubtful = works.filter((work, index) => areHeld[index] !== true && work.stage !== 'done')
+    if (!stopped) await renew(doubtful)
+  }
+  const ensureChecking = (): void => {
+    if (checkTimer !== undefined || leaseCheckMs >= heartbeatMs || stopped || held.size === 0) return
+    checkTimer = clock.schedule(leaseCheckMs, () => {
+      // The next renewal reports a failure of the store.
+      void check()
+        .catch(() => undefined)
+        .then(() => {
+          checkTimer = undefined
+          ensureChecking()
+        })
+    })
+  }
+  const renewAll = async (): Promise<void> => {
+    renewing = true
+    try {
+      await renew(stillHeld())
+    } finally {
+      renewing = false
+    }
+  }
+  const renew = async (works: readonly HeldWork[]): Promise<void> => {
+    if (works.length === 0) {
+      forgetPastFailure()
+      return
+    }
+    const deadline = clock.monotonic() + leaseMs
+    try {
+      const leases = works.map((work) => ({ ...work.envelope.lease }))
+      const results = await store.renew(leases, leaseMs)
+      errorLog.recovered('renewal')
+      works.forEach((work, index) => {
+        if (results[index] === 'renewed') {
+          work.deadline = deadline
+          work.expiredHere = work.lostInStore
+        } else if (results[index] === 'lost') {
+          leaseCalls.afterwards(() => {
+            // Ignore the loss if this processor has leased the message again meanwhile.
+            if (work.envelope.lease.generation === leases[index]?.generation) lostInStore(work)
+          })
+        }
+      })
+    } catch (error) {
+      errorLog.failed('renewal', error)
+      throw error
+    } finally {
+      forgetPastFailure()
+    }
+  }
+  /** Clears the renewal failure when no leases are held, since no successful renewal will follow to clear it. */
+  const forgetPastFailure = (): void => {
+    if (held.size === 0) errorLog.forget('renewal')
+  }
+  /** Marks a lease as lost and aborts its dispatch, unless it is being settled: the settle itself may have removed the row. */
+  const lose = (work: HeldWork): void => {
+    if (work.expiredHere || work.stage === 'settling' || work.stage === 'done') return
+    work.expiredHere = true
+    work.endsAt = clock.monotonic() + abortWaitMs
+    work.abort()
+  }
+  const lostInStore = (work: HeldWork): void => {
+    work.lostInStore = true
+    lose(work)
+  }
+  const ensureBeating = (): void => {
+    ensureChecking()
+    if (timer !== undefined || stopped || held.size === 0) return
+    const now = clock.monotonic()
+    // Beat sooner if a lease expires first: from then on other processors can lease its message and those behind it.
+    let delayMs = heartbeatMs
+    for (const { deadline } of held.all()) if (deadline > now) delayMs = Math.min(delayMs, deadline - now)
+    dueAt = now + delayMs
+    timer = clock.schedule(delayMs, beat)
+  }
+  const renewOwnExpired = async (): Promise<void> => {
+    const now = clock.monotonic()
+    const isExpired = ({ stage, lostInStore, deadline }: HeldWork): boolean =>
+      stage === 'running' && !lostInStore && deadline <= now
+    if (held.all().some(isExpired)) await renewAll()
+  }
+  const renewalsOfStore = renewals.get(store.given) ?? new Set()
+  renewals.set(store.given, renewalsOfStore.add(renewOwnExpired))
+  return {
+    ensureBeating,
+    renewNow,
+    lostInStore,
+    async renewExpired() {
+      await Promise.all([...renewalsOfStore].map((renewOf) => renewOf()))
+    },
+    stop() {
+      stopped = true
+      renewalsOfStore.delete(renewOwnExpired)
+      checkTimer?.cancel()
+      timer?.cancel()
+      timer = undefined
+    },
+  }
+}

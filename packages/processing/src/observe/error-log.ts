@@ -1,0 +1,238 @@
+import type { Clock, Failure, Logger, StoredMessage, Telemetry } from '@litebus/core'
+import {
+  absenceOf,
+  errorFields,
+  timerOrderingKey,
+  createGivenUpLog,
+  type Timer,
+  type GivenUpMessage,
+} from '@litebus/core/adapter'
+import { createLogThrottle, stackFrames, withTimeout, type CompleteStore } from '@litebus/core/internal'
+
+/** The store operations of a processor. */
+export type StoreOperation =
+  'lease' | 'renewal' | 'settle' | 'settle of failures' | 'release' | 'count of runs'
+
+/**
+ * Logs recurring errors, each kind at most every 10 s, and tracks failing store operations for the health check. Errors
+ * in application code do not affect health.
+ */
+export interface ErrorLog {
+  /** Marks an operation as failing. Logs the kind of error, never its text. */
+  failed(operation: StoreOperation, error: unknown): void
+  /** Marks an operation as healthy again. */
+  recovered(operation: StoreOperation): void
+  /** Clears the failure of an operation that has no pending calls, since its recovery could not be observed. */
+  forget(operation: StoreOperation): void
+  /** Logs that a message was not dead-lettered because a dependency of its handler seems to be down. */
+  keptAlive(messageId: string, failure: Failure): void
+  /** Logs and counts dead letters, and later the ordering keys that they block. */
+  deadLettered(letters: DeadLetters): void
+  /** Logs, once per contract, that a message gets more runs than its handler's own `maxAttempts`. */
+  exceedsAttempts(message: StoredMessage, maxAttempts: number): void
+  /** Logs, once per contract, that a postponed unique or debounced job holds back its successor. */
+  postponed(message: StoredMessage): void
+  /** Logs that stops have aborted several runs of one message. */
+  abortedAgain(message: StoredMessage, abortedRuns: number, elapsedMs: number): void
+  /** Logs that long dispatches use all slots. */
+  standstill(concurrency: number): void
+  /** Logs a retry with the kind of failure and its stack frames. The error text goes only to `onError` and the store. */
+  retried(message: RetriedMessage, error: unknown): void
+  /** Logs that this processor drops a message without a stored outcome. */
+  unsettled(message: Pick<StoredMessage, 'id' | 'contractName'>, cause: UnsettledCause): void
+  /** Logs an error that does not affect health. */
+  report(what: string, error: unknown): void
+  /** Operations that fail now. */
+  readonly current: readonly StoreOperation[]
+  /** Writes the lines that the rate limit has held back, and cancels its timers. */
+  close(): void
+}
+
+/** Dead letters of one cause. */
+type DeadLetters = Omit<GivenUpMessage, 'as' | 'place'>
+
+/** A message whose attempt has failed. */
+interface RetriedMessage {
+  readonly messageId: string
+  readonly contract: string
+  readonly attempt: number
+  readonly failure: Failure
+}
+
+/** Why no outcome of a message was stored. */
+type UnsettledCause = 'leaseLost' | 'persistFailed' | 'unfinished'
+
+const unsettledCodes: Readonly<Record<UnsettledCause, string>> = {
+  leaseLost: 'LEASE_LOST',
+  persistFailed: 'PERSIST_FAILED',
+  unfinished: 'UNFINISHED_AT_STOP',
+}
+
+/** Options of {@link createErrorLog}. */
+interface ErrorLogOptions {
+  readonly logger: Logger
+  readonly clock: Clock
+  /** Name of the processor. */
+  readonly name: string
+  readonly store: Pick<CompleteStore, 'axis' | 'given' | 'queueStatistics'>
+  readonly telemetry: Telemetry
+  readonly onKeyDeadLetter: string
+}
+
+/** Creates the log, with no operation marked as failing. */
+export function createErrorLog(options: ErrorLogOptions): ErrorLog {
+  const { logger, clock, name: processor, store } = options
+  const givenUp = createGivenUpLog({
+    ...options,
+    scope: store.axis === 'inbox' ? 'LiteBus.Inbox' : 'LiteBus.Outbox',
+  })
+  const blockedKeys = createBlockedKeysLog(options)
+  const absence = absenceOf(store.given, { logger, clock })
+  const throttle = createLogThrottle(clock)
+  /** Failing operations, and whether the failure was logged; only then is the recovery logged too. */
+  const failing = new Map<StoreOperation, boolean>()
+  const once = createLogThrottle(clock, Number.POSITIVE_INFINITY)
+
+  const log = (what: string, error: unknown): boolean => {
+    const count = throttle(what)
+    if (count === 0 || !absence.isNews(error)) return false
+    logger.error(`${what} failed`, { processor, ...errorFields(error), count })
+    return true
+  }
+  return {
+    get current() {
+      return [...failing.keys()]
+    },
+    failed(operation, error) {
+      failing.set(operation, log(operation, error) || failing.get(operation) === true)
+    },
+    recovered(operation) {
+      absence.end()
+      const wasLogged = failing.get(operation) === true
+      failing.delete(operation)
+      if (wasLogged) logger.info(`${operation} works again`, { processor })
+    },
+    forget(operation) {
+      failing.delete(operation)
+    },
+    keptAlive(messageId, { category, code }) {
+      const text =
+        'messages on their last attempt are retried, not dead-lettered: a dependency of their handlers seems to be down; timeoutBudget: false turns this off'
+      const count = throttle(text)
+      if (count > 0) logger.error(text, { processor, code, count })
+      // A released message looks new to the oldest-age gauge, which would therefore not reveal it.
+      givenUp.report({ as: 'skipped', messageId, place: store.axis, category, code })
+    },
+    deadLettered(letters) {
+      const fields = { processor, ...letters.fields }
+      givenUp.report({ ...letters, as: 'deadLettered', place: store.axis, fields })
+      if (options.onKeyDeadLetter === 'block') blockedKeys.deadLettered()
+    },
+    exceedsAttempts({ id: messageId, contractName }, maxAttempts) {
+      if (once(`${contractName} exceeds`) === 0) return
+      logger.warn(
+        'a handler will run more often than its maxAttempts, because a dependency seems to be down: for a strict limit, set timeoutBudget: false on the handler',
+        { processor, messageId, contractName, maxAttempts },
+      )
+    },
+    postponed({ id: messageId, contractName, topic, orderingKey }) {
+      if (topic === undefined || orderingKey !== timerOrderingKey(contractName, topic)) return
+      if (once(`${contractName} postponed`) > 0)
+        logger.warn(
+          'a unique or debounced job is postponed, and the later jobs of its key wait for it: let it succeed once it is outdated',
+          { processor, messageId, contractName },
+        )
+    },
+    abortedAgain({ id: messageId, contractName }, abortedRuns, elapsedMs) {
+      if (throttle(`${contractName} aborted`) > 0)
+        logger.warn(
+          "stops keep aborting this message, so it may never finish: give the worker more time, split the job, or set the handler's timeoutMs so that such runs use attempts",
+          { processor, messageId, contractName, abortedRuns, elapsedMs: Math.round(elapsedMs) },
+        )
+    },
+    standstill(concurrency) {
+      logger.warn('every dispatch has been running for more than five minutes: nothing else is started', {
+        processor,
+        concurrency,
+      })
+    },
+    retried({ failure, ...message }, error) {
+      const count = throttle(`${message.contract} ${failure.code}`)
+      if (count > 0)
+        logger.warn('a message failed and will be retried', {
+          processor,
+          ...message,
+          contractName: message.contract,
+          ...failure,
+          ...stackFrames(error),
+          count,
+        })
+    },
+    unsettled({ id: messageId, contractName: contract }, cause) {
+      const code = unsettledCodes[cause]
+      const count = throttle(code)
+      if (count > 0)
+        logger.warn('a message was not settled and may run again', {
+          processor,
+          messageId,
+          contract,
+          code,
+          count,
+        })
+    },
+    report(what, error) {
+      log(what, error)
+    },
+    close() {
+      givenUp.close()
+      blockedKeys.close()
+    },
+  }
+}
+
+/** Logs how many ordering keys are blocked by dead letters, which could otherwise go unnoticed. */
+interface BlockedKeysLog {
+  /** Schedules a query for blocked keys after a message was dead-lettered, at most once a minute. */
+  deadLettered(): void
+  /** Cancels the scheduled query and stops logging. */
+  close(): void
+}
+
+/** Queue statistics may be 10 s stale: wait until they include the new dead letter. */
+const firstLookMs = 11_000
+const repeatMs = 60_000
+const answerMs = 30_000
+
+/** Creates the log, with no query scheduled. */
+function createBlockedKeysLog(options: ErrorLogOptions): BlockedKeysLog {
+  const { store, logger, clock, name } = options
+  let next: Timer | undefined
+  let lastLookMs = Number.NEGATIVE_INFINITY
+  let isClosed = false
+
+  const look = async (): Promise<void> => {
+    next = undefined
+    lastLookMs = clock.monotonic()
+    try {
+      const counts = await withTimeout(store.queueStatistics(), { clock, limitMs: answerMs })
+      if (isClosed || counts === undefined || counts.keysBlocked === 0) return
+      logger.warn('ordering keys are blocked by dead letters: requeue or purge the dead letters', {
+        processor: name,
+        keysBlocked: counts.keysBlocked,
+      })
+    } catch {
+      // Store failures are already logged by the lease, renew and settle calls.
+    }
+  }
+  return {
+    deadLettered() {
+      if (isClosed || next !== undefined) return
+      const sinceLastMs = clock.monotonic() - lastLookMs
+      next = clock.schedule(Math.max(firstLookMs, repeatMs - sinceLastMs), () => void look())
+    },
+    close() {
+      isClosed = true
+      next?.cancel()
+    },
+  }
+}

@@ -1,0 +1,180 @@
+import type { Clock, Logger, StoredMessage } from '@litebus/core'
+import {
+  deploymentDelayMs,
+  errorFields,
+  type Axis,
+  type Hold,
+  type LeaseBatch,
+  type LeasedEnvelope,
+  type ProcessorReport,
+} from '@litebus/core/adapter'
+import { overdueMs, createLogThrottle, missingKeyOf } from '@litebus/core/internal'
+import type { HeldLeases } from '../held-leases.ts'
+
+/** Keeps what a processor reports to operators. */
+export interface Progress {
+  /** Records the result of a lease call. */
+  leased(batch: LeaseBatch): void
+  /** Records a message that is released without an attempt, although no handler has asked for that. */
+  readonly deferred: (message: StoredMessage, delayMs: number) => void
+  /** Records why a message is postponed. */
+  readonly postponed: (envelope: LeasedEnvelope, hold: Hold | undefined, delayMs: number) => void
+  /** Records a message that waits for an encryption key, and returns its delay. */
+  readonly lacksKey: MissingKeys['defer']
+  /** Describes the processor. `blockedBy` is what keeps it from calling the store. */
+  report(blockedBy: ProcessorReport['waitsFor'] | 'pause'): Omit<ProcessorReport, 'limits'>
+}
+
+interface ProgressOptions {
+  readonly store: { readonly axis: Axis }
+  readonly group: string
+  readonly onKeyDeadLetter: string
+  readonly clock: Clock
+  readonly logger: Logger
+}
+
+/** Creates the record. It does no work for each message. */
+export function createProgress(options: ProgressOptions, owner: string, held: HeldLeases): Progress {
+  const { clock, store, group } = options
+  let leasedAt = clock.monotonic()
+  let caughtUpAt: number | undefined
+  let limit: ProcessorReport['waitsFor']
+  let hasSuspects = false
+  const deferred = createSample<string>(clock)
+  const holds = createSample<Required<ProcessorReport>['holds'][number]>(clock)
+  const missingKeys = createMissingKeys(options)
+  return {
+    lacksKey: missingKeys.defer,
+    deferred({ id, contractName, createdAt }, delayMs) {
+      if (clock.now() - createdAt.getTime() > overdueMs) deferred.put(contractName, id, delayMs)
+    },
+    postponed({ message: { id }, attempt }, hold, delayMs) {
+      if (hold === undefined) holds.delete(id)
+      else holds.put(id, { ...hold, id, attempts: attempt - 1 }, delayMs)
+    },
+    leased({ envelopes, more, limitedBy, withheld, hasLimitedTenants }) {
+      hasSuspects = limitedBy === undefined && withheld === true
+      // A suspect waits until all slots are free.
+      limit = limitedBy ?? (withheld === true ? 'concurrency' : more ? limit : undefined)
+      if (hasLimitedTenants === true) limit ??= 'tenantLimits'
+      if (envelopes.length > 0) leasedAt = clock.monotonic()
+      caughtUpAt = more || limit !== undefined ? undefined : clock.monotonic()
+    },
+    report(blockedBy) {
+      const now = clock.monotonic()
+      if (blockedBy === 'pause' || blockedBy === 'broker') {
+        // That time must not look like a stall once the processor has resumed.
+        leasedAt = now
+        caughtUpAt = undefined
+      }
+      const running = held
+        .all()
+        .filter(({ stage }) => stage === 'running')
+        .sort((a, b) => a.startedAt - b.startedAt)
+      return {
+        axis: store.axis,
+        group,
+        owner,
+        skipsDeadLetters: options.onKeyDeadLetter === 'skip',
+        waitsFor: blockedBy === 'pause' ? undefined : (blockedBy ?? limit),
+        ...(hasSuspects && blockedBy === undefined && { waitsForSuspects: true }),
+        progressAgoMs: Math.round(now - Math.max(leasedAt, running.at(-1)?.startedAt ?? leasedAt)),
+        caughtUpAgoMs: caughtUpAt === undefined ? undefined : Math.round(now - caughtUpAt),
+        deferred: deferred.values(),
+        holds: holds.values(),
+        ...missingKeys.report(),
+        running: running
+          .filter(({ startedAt }) => now - startedAt >= 1000)
+          .slice(0, 20)
+          .map(({ envelope, startedAt, policy: { executionBudgetMs } }) => ({
+            id: envelope.message.id,
+            elapsedMs: Math.round(now - startedAt),
+            timeoutMs: Number.isFinite(executionBudgetMs) ? executionBudgetMs : undefined,
+          })),
+      }
+    },
+  }
+}
+
+/** Keeps entries for up to 20 released messages, each until its next turn is overdue. */
+function createSample<T>(clock: Clock): {
+  put(key: string, value: T, delayMs: number): void
+  delete(key: string): void
+  values(): T[]
+} {
+  const entries = new Map<string, { readonly value: T; readonly until: number }>()
+  return {
+    put(key, value, delayMs) {
+      if (entries.size < 20 || entries.has(key))
+        entries.set(key, { value, until: clock.monotonic() + delayMs + overdueMs })
+    },
+    delete: (key) => void entries.delete(key),
+    values() {
+      for (const [key, { until }] of entries) if (until < clock.monotonic()) entries.delete(key)
+      return [...entries.values()].map(({ value }) => value)
+    },
+  }
+}
+
+/** The messages of one key are tried this far apart, so that a large backlog does not keep the store busy. */
+const spacingMs = 2
+const longestDelayMs = 10 * 60_000
+const maxKeys = 100
+
+/** Paces and reports the messages that wait for an encryption key. */
+interface MissingKeys {
+  /** Records a message, and returns the delay for its release. */
+  readonly defer: (message: StoredMessage, keyError: unknown) => number
+  /** The keys whose messages are waiting. */
+  report(): Pick<ProcessorReport, 'missingKeys'>
+}
+
+/** Creates the record of one processor. */
+function createMissingKeys({
+  clock,
+  logger,
+}: {
+  readonly clock: Clock
+  readonly logger: Logger
+}): MissingKeys {
+  const throttle = createLogThrottle(clock, 60_000)
+  const waiting = new Map<
+    string,
+    { readonly messageId: string; readonly turnAt: number; readonly until: number }
+  >()
+  /** The turn of the keys for which there is no room. */
+  let sharedTurnAt = 0
+  const prune = (): void => {
+    for (const [keyId, { until }] of waiting) if (until < clock.monotonic()) waiting.delete(keyId)
+  }
+  return {
+    defer({ id: messageId, contractName, createdAt }, keyError) {
+      const keyId = missingKeyOf(keyError) ?? ''
+      const now = clock.monotonic()
+      if (!waiting.has(keyId)) prune()
+      const hasRoom = waiting.has(keyId) || waiting.size < maxKeys
+      const lastTurnAt = hasRoom ? (waiting.get(keyId)?.turnAt ?? now) : sharedTurnAt
+      const turnAt = Math.min(Math.max(now, lastTurnAt) + spacingMs, now + longestDelayMs)
+      // In whole seconds, since each distinct delay takes a statement.
+      const delayMs =
+        Math.round(Math.max(turnAt - now, deploymentDelayMs(createdAt, clock.now())) / 1000) * 1000
+      if (hasRoom) waiting.set(keyId, { messageId, turnAt, until: now + delayMs + overdueMs })
+      else sharedTurnAt = turnAt
+      const count = throttle('')
+      if (count > 0)
+        logger.warn('messages wait for an encryption key', {
+          messageId,
+          contractName,
+          count,
+          ...errorFields(keyError),
+        })
+      return delayMs
+    },
+    report() {
+      prune()
+      return waiting.size === 0
+        ? {}
+        : { missingKeys: [...waiting].map(([keyId, { messageId }]) => ({ keyId, messageId })) }
+    },
+  }
+}

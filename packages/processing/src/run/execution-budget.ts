@@ -1,0 +1,130 @@
+import type { Clock } from '@litebus/core'
+import type { Timer, ProcessorLimits } from '@litebus/core/adapter'
+import type { HeldWork } from '../held-work.ts'
+import type { HeldLeases } from '../held-leases.ts'
+import type { ErrorLog } from '../observe/error-log.ts'
+
+/** Aborts dispatches that exceed their execution budget, and abandons those that ignore an abort. */
+export interface ExecutionWatch {
+  /** Starts the timer if any rows are held. */
+  ensureWatching(): void
+  /** Ends the watch. */
+  stop(): void
+}
+
+/** Options of {@link createExecutionWatch}. */
+export interface ExecutionWatchOptions {
+  /** Held leases. */
+  readonly held: HeldLeases
+  /** The shortest timeout of any dispatch, in milliseconds. */
+  readonly executionBudgetMs: number
+  /** How long a dispatch may take to end after its signal was aborted, in milliseconds. */
+  readonly abortWaitMs: number
+  /** Longest interval between checks, in milliseconds. */
+  readonly heartbeatMs: number
+  /** Time source. */
+  readonly clock: Clock
+  /** The limits in effect. */
+  readonly limits: () => ProcessorLimits
+  /** Logs, at most every ten minutes, that every slot has run the same dispatch for over five minutes. */
+  readonly errorLog: ErrorLog
+  /** Called for a dispatch that is still running `abortWaitMs` after it was aborted. */
+  readonly onGivenUp: (work: HeldWork) => void
+}
+
+const standstillMs = 300_000
+
+/** Uses one timer, set to the earliest deadline, instead of one per message. */
+export function createExecutionWatch(options: ExecutionWatchOptions): ExecutionWatch {
+  const { held, clock, executionBudgetMs, abortWaitMs, heartbeatMs, onGivenUp } = options
+  const longestMs = Math.min(heartbeatMs, executionBudgetMs)
+  let timer: Timer | undefined
+  let stopped = false
+  let warnedAt = Number.NEGATIVE_INFINITY
+
+  /** Long handlers may be intended, but the warning helps an operator to explain a backlog. */
+  const warnOfStandstill = (now: number): void => {
+    if (now - warnedAt < 2 * standstillMs) return
+    // Only the first row of a batch has a timeout, so a batch counts once.
+    const old = held
+      .all()
+      .filter(
+        ({ stage, startedAt, endsAt }) =>
+          stage === 'running' && endsAt !== Infinity && now - startedAt > standstillMs,
+      )
+    const { concurrency } = options.limits()
+    if (old.length < concurrency) return
+    warnedAt = now
+    options.errorLog.standstill(concurrency)
+  }
+  const check = (): void => {
+    timer = undefined
+    const now = clock.monotonic()
+    let next = now + longestMs
+    for (const work of held.all()) {
+      if (work.stage !== 'running') continue
+      if (work.endsAt <= now) end(work, now)
+      if (work.endsAt > now) next = Math.min(next, work.endsAt)
+    }
+    warnOfStandstill(now)
+    schedule(next - now)
+  }
+  const end = (work: HeldWork, now: number): void => {
+    if (work.cancelled) {
+      onGivenUp(work)
+      return
+    }
+    work.overdue = true
+    work.endsAt = now + abortWaitMs
+    work.abort()
+  }
+  const schedule = (delayMs: number): void => {
+    if (timer !== undefined || stopped || held.size === 0) return
+    timer = clock.schedule(delayMs, check)
+  }
+  return {
+    ensureWatching() {
+      schedule(longestMs)
+    },
+    stop() {
+      stopped = true
+      timer?.cancel()
+      timer = undefined
+    },
+  }
+}
+
+/**
+ * Limits the slots used by messages that previously exceeded their execution budget. A hung handler holds its slot for
+ * the whole budget, which is longer than the backoff, so retries could otherwise fill every slot.
+ */
+export interface OverdueShare {
+  /** Admits a message. Returns false if it timed out before and such messages already use their share of slots. */
+  enter(messageId: string): boolean
+  /** Records the end of a dispatch; `overdue`: it exceeded its budget. */
+  leave(messageId: string, overdue: boolean): void
+}
+
+const maxRemembered = 10_000
+
+/** Limits such messages to a quarter of the slots, but at least one. */
+export function createOverdueShare(concurrency: () => number): OverdueShare {
+  const share = (): number => Math.max(1, Math.floor(concurrency() / 4))
+  const timedOut = new Set<string>()
+  /** Kept separately, since `timedOut` may be cleared while these messages run. */
+  const running = new Set<string>()
+  return {
+    enter(messageId) {
+      if (timedOut.size === 0 || !timedOut.has(messageId)) return true
+      if (running.size >= share()) return false
+      running.add(messageId)
+      return true
+    },
+    leave(messageId, overdue) {
+      if (running.size > 0 && running.delete(messageId)) timedOut.delete(messageId)
+      if (!overdue) return
+      if (timedOut.size >= maxRemembered) timedOut.clear()
+      timedOut.add(messageId)
+    },
+  }
+}

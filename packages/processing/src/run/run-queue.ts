@@ -1,0 +1,204 @@
+import type { StoredMessage } from '@litebus/core'
+import type { HeldWork } from '../held-work.ts'
+
+/** Consecutive rows of one ordering key, or one row without a key. */
+export type KeyRun = readonly [HeldWork, ...HeldWork[]]
+
+/** Rows waiting for a worker. Rows of one ordering key are handed out in order, one row or run at a time. */
+export interface RunQueue {
+  /** Rows that can start as soon as a worker is free. */
+  readonly startable: number
+  /** Rows that wait for another one of their key. */
+  readonly behind: number
+  /**
+   * Queues a row behind the others of its key. Suspects go ahead of other keys, since they block other leasing. So does a
+   * last retry, which a crash would use up.
+   */
+  push(work: HeldWork): void
+  /** Takes the next row that may run; `undefined` when none may. */
+  next(): HeldWork | undefined
+  /**
+   * Takes rows that may run with `first`, which came from `next`, up to `limit` rows in all. Returns one run of
+   * consecutive rows per key; a row that does not fit ends the run of its key.
+   */
+  takeBatch(first: HeldWork, limit: number, fits: (work: HeldWork) => boolean): KeyRun[]
+  /** Queues the later rows of a run again, directly behind its first row. */
+  putBehind(run: KeyRun): void
+  /** Makes rows that were taken as the first of their keys startable again, ahead of the others. */
+  putFirst(works: readonly HeldWork[]): void
+  /** The next queued row of this row's key. */
+  successorOf(work: HeldWork): HeldWork | undefined
+  /** Makes the next row of this row's key startable. */
+  goOn(work: HeldWork): void
+  /** Whether the row's key has no queued or running rows left, so that more of them can be leased. */
+  hasFreed(work: HeldWork): boolean
+  /** Removes and returns, in order, the rows queued behind a row that did not succeed. */
+  cutKey(work: HeldWork): HeldWork[]
+  /** The rows that wait only for a worker. */
+  listStartable(): HeldWork[]
+  /** Removes and returns the startable rows that match, each followed by the rows behind it. */
+  takeStartable(matches: (work: HeldWork) => boolean): HeldWork[]
+  /** The rows that wait for another one of their key. */
+  listBehind(): HeldWork[]
+  /** Removes and returns those rows, for each key of which all match. */
+  takeBehind(matches: (work: HeldWork) => boolean): HeldWork[]
+  /** Removes and returns all queued rows. */
+  drain(): HeldWork[]
+}
+
+/** Identifies the ordering key of a message among those of all tenants. */
+export function laneOf({ orderingKey, tenantId = '' }: StoredMessage): string | undefined {
+  return orderingKey === undefined ? undefined : `${tenantId}\0${orderingKey}`
+}
+
+/** Starts an empty queue. */
+export function createRunQueue(): RunQueue {
+  const ready = createFifo<HeldWork>()
+  const urgent = createFifo<HeldWork>()
+  const lanes = new Map<string, HeldWork[]>()
+  let waitingInLanes = 0
+
+  const cut = (lane: string): HeldWork[] => {
+    const behind = lanes.get(lane) ?? []
+    lanes.delete(lane)
+    waitingInLanes -= behind.length
+    return behind
+  }
+  const behindOf = (work: HeldWork): HeldWork[] => {
+    const lane = laneOf(work.envelope.message)
+    return (lane === undefined ? undefined : lanes.get(lane)) ?? []
+  }
+  const next = (): HeldWork | undefined => urgent.shift() ?? ready.shift()
+  const cutKey = (work: HeldWork): HeldWork[] => {
+    const lane = laneOf(work.envelope.message)
+    return lane === undefined ? [] : cut(lane)
+  }
+  const takeStartable: RunQueue['takeStartable'] = (matches) =>
+    [...urgent.take(matches), ...ready.take(matches)].flatMap((work) => [work, ...cutKey(work)])
+  const takeBehind: RunQueue['takeBehind'] = (matches) => {
+    // Each lane has a startable or running row. It stays, so that later rows still wait.
+    const taken = [...lanes.values()].flatMap((behind) => (behind.every(matches) ? behind.splice(0) : []))
+    waitingInLanes -= taken.length
+    return taken
+  }
+  return {
+    get startable() {
+      return ready.size + urgent.size
+    },
+    get behind() {
+      return waitingInLanes
+    },
+    push(work) {
+      const lane = laneOf(work.envelope.message)
+      const behind = lane === undefined ? undefined : lanes.get(lane)
+      if (behind !== undefined) {
+        behind.push(work)
+        waitingInLanes += 1
+        return
+      }
+      if (lane !== undefined) lanes.set(lane, [])
+      if (work.envelope.suspect || (work.envelope.attempt > 1 && work.isLastAttempt)) urgent.push(work)
+      else ready.push(work)
+    },
+    next,
+    takeBatch(first, limit, fits) {
+      const runs: KeyRun[] = []
+      const skipped: HeldWork[] = []
+      let room = limit
+      for (
+        let work: HeldWork | undefined = first;
+        work !== undefined;
+        work = room > 0 ? ready.shift() : undefined
+      ) {
+        if (work !== first && !fits(work)) {
+          skipped.push(work)
+          continue
+        }
+        const behind = behindOf(work)
+        const end = behind.findIndex((later, index) => index === room - 1 || !fits(later))
+        const following = behind.splice(0, end === -1 ? behind.length : end)
+        waitingInLanes -= following.length
+        room -= 1 + following.length
+        runs.push([work, ...following])
+      }
+      ready.prepend(skipped)
+      return runs
+    },
+    putBehind([first, ...following]) {
+      behindOf(first).unshift(...following)
+      waitingInLanes += following.length
+    },
+    putFirst(works) {
+      ready.prepend(works)
+    },
+    successorOf: (work) => behindOf(work)[0],
+    goOn(work) {
+      const lane = laneOf(work.envelope.message)
+      if (lane === undefined) return
+      const following = lanes.get(lane)?.shift()
+      if (following === undefined) {
+        lanes.delete(lane)
+        return
+      }
+      waitingInLanes -= 1
+      ready.push(following)
+    },
+    hasFreed(work) {
+      const lane = laneOf(work.envelope.message)
+      return lane !== undefined && !lanes.has(lane)
+    },
+    cutKey,
+    listStartable: () => [...urgent.list(), ...ready.list()],
+    takeStartable,
+    listBehind: () => [...lanes.values()].flat(),
+    takeBehind,
+    drain: () => [...takeStartable(() => true), ...takeBehind(() => true)],
+  }
+}
+
+interface Fifo<T> {
+  readonly size: number
+  push(item: T): void
+  prepend(first: readonly T[]): void
+  shift(): T | undefined
+  list(): T[]
+  take(matches: (item: T) => boolean): T[]
+}
+
+/** An array with a moving head: `shift` of a long array copies it. */
+function createFifo<T>(): Fifo<T> {
+  let items: (T | undefined)[] = []
+  let head = 0
+  const list = (): T[] => items.slice(head) as T[]
+  return {
+    list,
+    take(matches) {
+      const all = list()
+      items = all.filter((item) => !matches(item))
+      head = 0
+      return all.filter(matches)
+    },
+    get size() {
+      return items.length - head
+    },
+    push: (item) => {
+      items.push(item)
+    },
+    prepend(first) {
+      if (first.length === 0) return
+      items = [...first, ...items.slice(head)]
+      head = 0
+    },
+    shift() {
+      if (head === items.length) return undefined
+      const item = items[head]
+      items[head] = undefined
+      head += 1
+      if (head === items.length) {
+        items = []
+        head = 0
+      }
+      return item
+    },
+  }
+}

@@ -1,0 +1,244 @@
+import type { Clock } from '@litebus/core'
+import type { ProcessorLimits } from '@litebus/core/adapter'
+import {
+  hasTenantRate,
+  inFreshContext,
+  markRun,
+  onNextTick,
+  onNextTurn,
+  wiringOf,
+} from '@litebus/core/internal'
+import type { DispatchOutcome } from '../dispatcher.ts'
+import type { HeldWork } from '../held-work.ts'
+import type { ProcessorMetrics } from '../observe/metrics.ts'
+import type { Concluder } from '../settle/conclude.ts'
+import {
+  abandon,
+  abortedByStop,
+  createDispatch,
+  notRun,
+  overBudget,
+  wasStopped,
+  type DispatchOptions,
+} from './dispatch.ts'
+import { createOverdueShare } from './execution-budget.ts'
+import type { RunQueue } from './run-queue.ts'
+import { formBatch, isolate, mayHaveCommitted, splitBatch, type RunningBatch } from './running-batch.ts'
+import type { SlotShare } from './shared-slots.ts'
+
+/** Runs queued rows, at most `concurrency` at a time. */
+export interface Runner {
+  /** Rows being dispatched. */
+  readonly running: number
+  /** Slots that no dispatch uses. */
+  readonly freeSlots: number
+  /** Dispatches started so far. */
+  readonly starts: number
+  /** Starts queued rows while slots are free. */
+  readonly pump: () => void
+  /** Releases rows that were taken from the queue. */
+  readonly release: (works: readonly HeldWork[]) => void
+  /** Releases all unstarted rows. */
+  readonly releaseQueued: () => void
+  /** Abandons a hung dispatch: frees its slot, fails the attempt and ignores a late result. */
+  readonly giveUp: (work: HeldWork) => void
+}
+
+interface RunnerOptions extends DispatchOptions {
+  /** The limits in effect. */
+  readonly limits: () => ProcessorLimits
+  /** Present if it shares `concurrency` with other processors. */
+  readonly slots: SlotShare | undefined
+  readonly queue: RunQueue
+  readonly concluder: Concluder
+  readonly metrics: ProcessorMetrics
+  readonly clock: Clock
+  /** Whether queued rows must be released instead of started. */
+  readonly releasesQueued: () => boolean
+  /** Called after free slots were filled from the queue: there may be capacity to lease more. */
+  readonly onRoom: () => void
+}
+
+/**
+ * Limit on dispatches started per tick. Starting a whole batch at once would keep all its parsed bodies in memory
+ * together, which costs more than parsing them.
+ */
+const startsAtOnce = 16
+
+/** Release delay for a message that timed out before, when such messages already use their share of slots. */
+const overdueRestMs = 5000
+
+const exhausted: DispatchOutcome = {
+  kind: 'rejected',
+  failure: { category: 'UNKNOWN', code: 'ATTEMPTS_EXHAUSTED' },
+}
+
+/**
+ * Creates an idle runner. `pump` takes a row from the queue, `start` takes a slot and dispatches it, and `finish` frees the slot
+ * and passes the outcome to settle/conclude.ts.
+ */
+export function createRunner(options: RunnerOptions): Runner {
+  const { limits, slots, queue, concluder, clock, metrics, errorLog } = options
+  const { conclude } = concluder
+  const { batches } = options.dispatcher
+  const { isTooLateFor } = wiringOf(options.dispatcher)
+  const overdueShare = createOverdueShare(() => limits().concurrency)
+  const runningBatches = new Set<RunningBatch>()
+  const isolated = new Set<string>()
+  let starts = 0
+  /** Slots in use. */
+  let running = 0
+  /** Rows that run in the slot of another row. */
+  let joined = 0
+  let pumping = false
+
+  function pump(): void {
+    if (pumping) return
+    pumping = true
+    startSome()
+  }
+  function startSome(): void {
+    let started = 0
+    while (freeSlots() > 0 && started < startsAtOnce) {
+      const work = queue.next()
+      if (work === undefined) break
+      start(work)
+      started += 1
+    }
+    pumping = started === startsAtOnce
+    if (pumping) onNextTick(startSome)
+    else options.onRoom()
+  }
+  function start(work: HeldWork): void {
+    const now = clock.monotonic()
+    if (work.expiredHere) concluder.dropLost(work)
+    else if (work.isExhausted) conclude(work, exhausted)
+    else if (!overdueShare.enter(work.envelope.message.id)) releaseUnstarted(work, overdueRestMs)
+    else if (work.mayStore !== 'never' && hasTime(work) && work.begin(now)) {
+      takeSlot(work, now)
+      const batch = batches && formBatch(work, queue, batches, isolated)
+      inFreshContext(() => {
+        if (batch === undefined) dispatch(work)
+        else dispatchBatch(batch)
+      })
+    } else {
+      overdueShare.leave(work.envelope.message.id, false)
+      releaseUnstarted(work)
+    }
+  }
+  const dispatch = createDispatch(options, (work, outcome) => {
+    if (work.stage === 'running') finish(work, outcome)
+  })
+  function finish(work: HeldWork, outcome: DispatchOutcome): void {
+    markRun(work.envelope.lease, 'endedAt')
+    freeSlot(work)
+    overdueShare.leave(work.envelope.message.id, work.overdue)
+    conclude(work, outcome)
+    pump()
+  }
+
+  function dispatchBatch(batch: RunningBatch): void {
+    runningBatches.add(batch)
+    joined += batch.works.length - 1
+    void batch.dispatch().then((outcome) => {
+      finishBatch(batch, outcome)
+    })
+  }
+  /** Without an outcome, the batch was abandoned. */
+  function finishBatch(batch: RunningBatch, outcome: DispatchOutcome | undefined): void {
+    const { first, works, runs } = batch
+    if (!runningBatches.delete(batch) || first.stage !== 'running') return
+    for (const { envelope } of works) markRun(envelope.lease, 'endedAt')
+    freeSlot(first)
+    joined -= works.length - 1
+    overdueShare.leave(first.envelope.message.id, false)
+    if (outcome?.kind === 'settled') {
+      const heads = runs.map(([head]) => head)
+      concluder.completeBatch(works, heads)
+    } else if (outcome !== undefined && mayHaveCommitted(outcome)) {
+      const unstarted = outcome.kind === 'failed' ? outcome.unstarted : undefined
+      for (const work of works) conclude(work, unstarted?.has(work.envelope) === true ? notRun : outcome)
+    } else if (outcome?.kind === 'persistFailed') {
+      // One message may be the cause. The release changes nothing if the batch did commit.
+      releaseToRunAlone(batch)
+    } else if (outcome?.kind === 'unavailable' && outcome.isPostponed !== true) {
+      for (const head of splitBatch(batch, queue)) conclude(head, outcome)
+    } else if (outcome !== undefined && wasStopped(first, outcome)) {
+      for (const head of splitBatch(batch, queue)) conclude(head, abortedByStop)
+    } else {
+      if (first.overdue) isolate(batch, isolated)
+      // An error that needs several messages would otherwise never show.
+      if (outcome?.kind === 'failed' && outcome.error instanceof Error)
+        errorLog.report('a batch, now retried in smaller ones,', outcome.error)
+      // Only a lease takes a token of the rate limit.
+      if (limits().rateLimit === undefined && !hasTenantRate(limits().tenantLimits))
+        queue.putFirst(splitBatch(batch, queue))
+      else releaseToRunAlone(batch)
+      if (options.releasesQueued()) releaseQueued()
+    }
+    pump()
+  }
+  function releaseToRunAlone(batch: RunningBatch): void {
+    isolate(batch, isolated)
+    for (const head of splitBatch(batch, queue)) conclude(head, notRun)
+  }
+
+  function freeSlots(): number {
+    return slots?.free() ?? Math.max(0, limits().concurrency - running)
+  }
+  function takeSlot(work: HeldWork, now: number): void {
+    running += 1
+    slots?.take()
+    starts += 1
+    work.stage = 'running'
+    work.startedAt = now
+    markRun(work.envelope.lease, 'startedAt')
+  }
+  function freeSlot({ startedAt, envelope }: HeldWork): void {
+    metrics.dispatched(clock.monotonic() - startedAt, envelope.message.contractName)
+    running -= 1
+    slots?.give()
+  }
+  function hasTime({ isUnhandled, envelope }: HeldWork): boolean {
+    return isUnhandled || isTooLateFor?.(envelope.message.contractName) !== true
+  }
+  function releaseUnstarted(work: HeldWork, delayMs?: number): void {
+    concluder.releaseRestOfKey(work, delayMs)
+    concluder.release(work, delayMs)
+  }
+  function release(works: readonly HeldWork[]): void {
+    for (const work of works) concluder.release(work)
+  }
+  function releaseQueued(): void {
+    release(queue.drain())
+  }
+
+  return {
+    get running() {
+      return running + joined
+    },
+    get freeSlots() {
+      return freeSlots()
+    },
+    get starts() {
+      return starts
+    },
+    pump,
+    release,
+    releaseQueued,
+    giveUp(work) {
+      work.giveUp()
+      errorLog.report('aborting a dispatch', new DOMException('', 'TimeoutError'))
+      const batch = [...runningBatches].find(({ works }) => works.includes(work))
+      if (batch !== undefined) {
+        // Let the store roll back first: the next runs send messages with the same ids.
+        onNextTurn(() => {
+          finishBatch(batch, undefined)
+        })
+        return
+      }
+      finish(work, work.isCompleting ? { kind: 'persistFailed' } : overBudget)
+      void inFreshContext(() => abandon(work, options))
+    },
+  }
+}

@@ -1,0 +1,109 @@
+import type { ErrorContext, Failure, Clock, TimeoutBudgetOptions, FailureClassifier } from '@litebus/core'
+import {
+  classifyHandlerFailure,
+  failureOfResult,
+  nonRetryableCategories,
+  createTimeoutBudget,
+  type TimeoutBudget,
+} from '@litebus/core/adapter'
+import {
+  isPostponed,
+  reasonOfResult,
+  processWide,
+  type AttemptDecision,
+  type FailedAttempt,
+} from '@litebus/core/internal'
+import { mergeBackoff, delayOf } from './retry-policy.ts'
+import type { HeldWork } from '../held-work.ts'
+import type { ErrorLog } from '../observe/error-log.ts'
+import type { ProcessorMetrics } from '../observe/metrics.ts'
+
+/** Applies `timeoutBudget` and `onError` to the failures of messages and of their steps. */
+export interface Failures {
+  /** Records a success, which adds to `timeoutBudget`. */
+  readonly succeeded: () => void
+  /** Whether a last attempt is followed by another run, because `timeoutBudget` allows no more final failures. */
+  readonly keepsAlive: (work: HeldWork, failure: Failure) => boolean
+  /** Passes an error to `onError`, and logs a retry. */
+  readonly report: (work: HeldWork, error: unknown, facts: FailureFacts) => void
+  /** Decides whether and when a failed step of a workflow runs again. */
+  readonly decideStep: (work: HeldWork, attempt: FailedAttempt) => AttemptDecision
+}
+
+type FailureFacts = Pick<ErrorContext, 'attempt' | 'failure' | 'next' | 'step'>
+
+interface FailureOptions {
+  /** How many messages may be dead-lettered during a dependency outage; undefined: no limit. */
+  readonly timeoutBudget: Required<TimeoutBudgetOptions> | undefined
+  /** Identifies a budget that outlives the processor. */
+  readonly timeoutBudgetKey?: object
+  readonly classifier?: FailureClassifier
+  /** Never throws. */
+  readonly onError: (error: unknown, context: ErrorContext) => void
+  readonly errorLog: ErrorLog
+  readonly metrics: ProcessorMetrics
+  readonly clock: Clock
+}
+
+/** Creates the failure handling of one processor. */
+export function createFailures(options: FailureOptions): Failures {
+  const timeouts = timeoutBudgetOf(options)
+  const keepsAlive: Failures['keepsAlive'] = ({ policy, envelope }, failure) => {
+    if (policy.override?.timeoutBudget === false || timeouts?.applies(failure.category) !== true) return false
+    if (timeouts.take()) return false
+    options.errorLog.keptAlive(envelope.message.id, failure)
+    return true
+  }
+  const report: Failures['report'] = ({ envelope: { message } }, error, { next, ...facts }) => {
+    if (error === undefined) return
+    const { id: messageId, contractName: name, contractVersion: version, tenantId, correlationId } = message
+    if (next === 'retry') options.errorLog.retried({ messageId, contract: name, ...facts }, error)
+    options.onError(error, {
+      messageId,
+      contract: { name, version },
+      ...facts,
+      next,
+      ...(tenantId === undefined ? {} : { tenantId }),
+      ...(correlationId === undefined ? {} : { correlationId }),
+    })
+  }
+  return {
+    succeeded: () => timeouts?.succeeded(),
+    keepsAlive,
+    report,
+    decideStep(work, { step, attempt, maxAttempts, backoff = {}, result, error }) {
+      const policy = { ...work.policy, backoff: mergeBackoff(work.policy.backoff, backoff) }
+      const { failure = classifyHandlerFailure(error, options.classifier), retryAfterMs } =
+        failureOfResult(result) ?? {}
+      const delayMs = delayOf(retryAfterMs, attempt, policy)
+      if (isPostponed(result)) return { delayMs }
+      const isRetried =
+        !nonRetryableCategories.has(failure.category) &&
+        (attempt < (maxAttempts ?? policy.maxAttempts) ||
+          (maxAttempts === undefined && keepsAlive(work, failure)))
+      options.metrics.stepFailed()
+      const next = isRetried ? 'retry' : 'deadLetter'
+      report(work, result === undefined ? error : (reasonOfResult(result) ?? failure.code), {
+        step,
+        attempt,
+        failure,
+        next,
+      })
+      return isRetried ? { failure, delayMs } : { failure }
+    },
+  }
+}
+
+const timeoutBudgets = processWide('timeoutBudgets', () => new WeakMap<object, TimeoutBudget>())
+
+/** The budget that an earlier processor with the same key has left, or else a full one. */
+function timeoutBudgetOf({
+  timeoutBudget,
+  timeoutBudgetKey = {},
+  clock,
+}: FailureOptions): TimeoutBudget | undefined {
+  if (timeoutBudget === undefined) return undefined
+  const budget = timeoutBudgets.get(timeoutBudgetKey) ?? createTimeoutBudget(timeoutBudget, clock)
+  timeoutBudgets.set(timeoutBudgetKey, budget)
+  return budget
+}

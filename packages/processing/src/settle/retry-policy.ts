@@ -1,0 +1,143 @@
+import type { BackoffOptions, EncryptionOptions, Failure, StoredMessage } from '@litebus/core'
+import {
+  backoffDelayMs,
+  shortLived,
+  boundedDelayMs,
+  errorText,
+  nonRetryableCategories,
+  definedOptions,
+  type LeasedEnvelope,
+  type SettleOutcome,
+} from '@litebus/core/adapter'
+import { cipherOf } from '@litebus/core/internal'
+import type { DispatchOutcome, Dispatcher, DispatchOverride } from '../dispatcher.ts'
+
+/** The store write for an envelope: a settle, a release, a release after the backoff of an extra run, or none. */
+export type Settlement =
+  | { readonly kind: 'settle'; readonly outcome: SettleOutcome }
+  | { readonly kind: 'release'; readonly delayMs: number }
+  | { readonly kind: 'extraRun' }
+  | { readonly kind: 'none' }
+
+/** Settings that determine how a dispatch outcome is stored. */
+export interface SettlementPolicy {
+  /** Attempts before parking. */
+  readonly maxAttempts: number
+  /** Delay between attempts. */
+  readonly backoff: BackoffOptions
+  /** Whether error texts are stored. */
+  readonly keepErrorText: boolean
+  /** Encrypts them. */
+  readonly encryption?: EncryptionOptions
+  /** Random number source, uniform in [0, 1). */
+  readonly random: () => number
+}
+
+/** The attempts, backoff and timeout that apply to a message. */
+export interface DispatchPolicy extends SettlementPolicy {
+  readonly executionBudgetMs: number
+  /** The options that the handler itself has set. */
+  readonly override?: DispatchOverride
+}
+
+/** The options of a processor, combined with the overrides of its dispatcher. */
+export interface DispatchPolicies {
+  readonly of: (message: StoredMessage) => DispatchPolicy
+  /** The highest `maxAttempts`. The store applies only this one to lost leases. */
+  readonly mostAttempts: number
+  /**
+   * Whether an ordinary batch can hold the last attempt of a message that has never run. With more attempts, lost leases
+   * make it a suspect first, and suspects are leased singly.
+   */
+  readonly forbidsPrefetch: boolean
+  /** The lowest `executionBudgetMs`. */
+  readonly shortestBudgetMs: number
+}
+
+/** Resolves each override once. */
+export function createDispatchPolicies(base: DispatchPolicy, { overrides }: Dispatcher): DispatchPolicies {
+  const resolved = new Map<DispatchOverride | undefined, DispatchPolicy>()
+  for (const override of overrides?.all ?? []) {
+    const { maxAttempts = base.maxAttempts, backoff = {}, timeoutMs = base.executionBudgetMs } = override
+    resolved.set(override, {
+      ...base,
+      maxAttempts,
+      override,
+      backoff: mergeBackoff(base.backoff, backoff),
+      executionBudgetMs: timeoutMs,
+    })
+  }
+  const all = [base, ...resolved.values()]
+  const mostAttempts = Math.max(...all.map(({ maxAttempts }) => maxAttempts))
+  const lossesOfSuspect = mostAttempts <= 2 ? 1 : 2
+  return {
+    of: resolved.size === 0 ? () => base : (message) => resolved.get(overrides?.of(message)) ?? base,
+    mostAttempts,
+    forbidsPrefetch: all.some(({ maxAttempts }) => maxAttempts <= lossesOfSuspect),
+    shortestBudgetMs: Math.min(...all.map(({ executionBudgetMs }) => executionBudgetMs)),
+  }
+}
+
+/** A handler does not inherit a `maxDelayMs` that would shorten its own initial delay. */
+export function mergeBackoff(inherited: BackoffOptions, own: BackoffOptions): BackoffOptions {
+  const { maxDelayMs = Infinity, ...uncapped } = inherited
+  return { ...((own.initialDelayMs ?? 0) > maxDelayMs ? uncapped : inherited), ...definedOptions(own) }
+}
+
+/** Maps a dispatch outcome to a store write. */
+export function settlementOf(
+  envelope: LeasedEnvelope,
+  outcome: DispatchOutcome,
+  policy: SettlementPolicy,
+): Settlement {
+  const { lease, attempt } = envelope
+  switch (outcome.kind) {
+    case 'succeeded':
+      return { kind: 'settle', outcome: shortLived({ kind: 'succeeded', lease }) }
+    case 'rejected':
+      return {
+        kind: 'settle',
+        outcome: { kind: 'deadLettered', lease, ...failureOf(envelope, outcome, policy) },
+      }
+    case 'failed': {
+      const permanent = nonRetryableCategories.has(outcome.failure.category)
+      const failure = failureOf(envelope, outcome, policy)
+      if (permanent || attempt >= policy.maxAttempts) {
+        return { kind: 'settle', outcome: { kind: 'deadLettered', lease, ...failure } }
+      }
+      const delayMs = delayOf(outcome.retryAfterMs, attempt, policy)
+      return { kind: 'settle', outcome: { kind: 'retry', lease, delayMs, ...failure } }
+    }
+    case 'unavailable':
+      return isDelay(outcome.delayMs)
+        ? { kind: 'release', delayMs: boundedDelayMs(outcome.delayMs) }
+        : { kind: 'extraRun' }
+    case 'settled':
+    case 'leaseLost':
+    case 'persistFailed':
+      return { kind: 'none' }
+  }
+}
+
+/** What is written about a failure. */
+function failureOf(
+  { message }: LeasedEnvelope,
+  { failure, error }: Extract<DispatchOutcome, { readonly failure: Failure }>,
+  { keepErrorText, encryption }: SettlementPolicy,
+): Failure & { readonly text?: string } {
+  if (!keepErrorText || error === undefined) return failure
+  const text = encryption
+    ? cipherOf(encryption).errorText(error, message)
+    : errorText(error, message.text ?? Buffer.from(message.body).toString())
+  return text === undefined ? failure : { ...failure, text }
+}
+
+/** The requested delay, clamped to the store's range; the backoff if it is missing or `NaN` (from a bad header). */
+export function delayOf(askedMs: unknown, attempt: number, { backoff, random }: SettlementPolicy): number {
+  if (isDelay(askedMs)) return boundedDelayMs(askedMs)
+  return backoffDelayMs(attempt, backoff, random)
+}
+
+function isDelay(askedMs: unknown): askedMs is number {
+  return typeof askedMs === 'number' && !Number.isNaN(askedMs)
+}

@@ -1,0 +1,318 @@
+import { isLiteBusError, type Clock } from '@litebus/core'
+import {
+  isStoreNotReached,
+  shortLived,
+  sleep,
+  type Lease,
+  type RefundedRun,
+  type SettleOutcome,
+  type SettleResult,
+} from '@litebus/core/adapter'
+import { onNextTurn, type CompleteStore } from '@litebus/core/internal'
+import type { HeldWork } from '../held-work.ts'
+import type { ErrorLog, StoreOperation } from '../observe/error-log.ts'
+
+/**
+ * The result of a settle. `failed`: the outcome was not persisted, because the store refused it or was unreachable
+ * until the lease expired or a stop gave up.
+ */
+type SettleAnswer = SettleResult | 'failed'
+
+/** Callback for the result of a settle; shared by all messages, to avoid a closure for each. */
+export type SettleCallback = (work: HeldWork, outcome: SettleOutcome, answer: SettleAnswer) => void
+
+/** Callback for the result of a release. */
+export type ReleaseCallback = (work: HeldWork, answer: 'released' | 'failed') => void
+
+/**
+ * Persists outcomes. Successes, failures and releases use separate, concurrent statements, so that a failing write of
+ * one kind does not block the others. The outcomes of an ordering key are stored in its order.
+ */
+export interface Settler {
+  /** Settles one row and calls `onAnswer` with the result. */
+  settle(work: HeldWork, outcome: SettleOutcome, onAnswer: SettleCallback): void
+  /** Releases one row, and calls `onAnswer` with the result. Without `delayMs`, the row keeps its turn. */
+  release(work: HeldWork, delayMs: number | undefined, onAnswer: ReleaseCallback): void
+  /** Counts a run that uses no attempt, and calls `onAnswer` with the message's total; 1 if the store does not tell. */
+  countRun(work: HeldWork, kind: RefundedRun, onAnswer: (runs: number) => void): void
+  /** From now on each release is tried once; failed ones are not repeated. */
+  giveUpReleases(): void
+  /** Stops retrying failed settles and releases. */
+  giveUp(): void
+}
+
+/** Options of {@link createSettler}. */
+export interface SettlerOptions {
+  /** The store. */
+  readonly store: Pick<CompleteStore, 'settle' | 'release' | 'get' | 'countRefundedRuns'>
+  /** Time source. */
+  readonly clock: Clock
+  /** Logs store failures. */
+  readonly errorLog: ErrorLog
+  /** Cancels settles on a stop; set if `honorShutdownTokenOnPersist` is true. */
+  readonly signal?: AbortSignal
+}
+
+interface Settling {
+  readonly work: HeldWork
+  readonly outcome: SettleOutcome
+  readonly onAnswer: SettleCallback
+}
+
+interface Releasing {
+  readonly work: HeldWork
+  readonly delayMs: number | undefined
+  readonly onAnswer: ReleaseCallback
+}
+
+interface Counting {
+  readonly work: HeldWork
+  readonly onAnswer: (runs: number) => void
+}
+
+/** Creates a settler. */
+export function createSettler({ store, clock, errorLog, signal }: SettlerOptions): Settler {
+  const ending = new AbortController()
+  const releasing = new AbortController()
+  const common = { clock, errorLog, ending: ending.signal }
+  const settleOptions = signal === undefined ? {} : { signal }
+  const settling = (operation: 'settle' | 'settle of failures'): GroupCommit<Settling> =>
+    createGroupCommit<Settling, SettleResult>({
+      ...common,
+      operation,
+      admit: (entries) => inKeyOrder(entries, add),
+      commit: (entries) =>
+        store.settle(
+          entries.map(({ outcome }) => outcome),
+          settleOptions,
+        ),
+      onAnswer({ work, outcome, onAnswer }, answer, isRepeated) {
+        if (!isRepeated || answer !== 'leaseLost') {
+          onAnswer(work, outcome, answer)
+          return
+        }
+        void lookUp(store, work, outcome).then((found) => {
+          onAnswer(work, outcome, found)
+        })
+      },
+    })
+  const successes = settling('settle')
+  const failures = settling('settle of failures')
+  const add = (entry: Settling): void => {
+    const group = entry.outcome.kind === 'succeeded' ? successes : failures
+    group.add(entry)
+  }
+  const releases = createGroupCommit<Releasing, 'released'>({
+    ...common,
+    ending: releasing.signal,
+    operation: 'release',
+    async commit(entries) {
+      for (const [delayMs, leases] of byDelay(entries))
+        await store.release(leases, delayMs === undefined ? {} : { delayMs })
+      return entries.map(() => 'released')
+    },
+    onAnswer({ work, onAnswer }, answer) {
+      onAnswer(work, answer)
+    },
+  })
+  const counting = (kind: RefundedRun): GroupCommit<Counting> =>
+    createGroupCommit<Counting, number>({
+      ...common,
+      ending: releasing.signal,
+      operation: 'count of runs',
+      async commit(entries) {
+        const leases = entries.map(({ work }) => work.envelope.lease)
+        return store.countRefundedRuns(leases, kind)
+      },
+      onAnswer({ onAnswer }, runs) {
+        onAnswer(runs === 'failed' ? 1 : Math.max(1, runs))
+      },
+    })
+  const counts = { extra: counting('extra'), aborted: counting('aborted') }
+  return {
+    settle(work, outcome, onAnswer) {
+      add(shortLived({ work, outcome, onAnswer }))
+    },
+    release(work, delayMs, onAnswer) {
+      releases.add({ work, delayMs, onAnswer })
+    },
+    countRun(work, kind, onAnswer) {
+      counts[kind].add({ work, onAnswer })
+    },
+    giveUpReleases() {
+      releasing.abort()
+    },
+    giveUp() {
+      releasing.abort()
+      ending.abort()
+    },
+  }
+}
+
+/**
+ * Returns the entries that one statement may store: their predecessors are stored already, or in that statement. Each other
+ * entry is added again when its predecessor is done, or fails with it.
+ */
+function inKeyOrder(entries: readonly Settling[], add: (entry: Settling) => void): readonly Settling[] {
+  if (entries.every(({ work }) => work.mayStore === 'now' && work.stage !== 'done')) return entries
+  const admitted = new Set<HeldWork | undefined>()
+  for (const entry of entries) {
+    const { work, outcome, onAnswer } = entry
+    // A row is done before its answer only if a stop has given it up, and its predecessor with it.
+    if (work.mayStore === 'never' || work.stage === 'done') onAnswer(work, outcome, 'failed')
+    else if (work.mayStore === 'now' || admitted.has(work.predecessor)) admitted.add(work)
+    else
+      void work.predecessor?.ended.then(() => {
+        add(entry)
+      })
+  }
+  return entries.filter(({ work }) => admitted.has(work))
+}
+
+/**
+ * Resolves an ambiguous `leaseLost` on a retried settle by reading the stored message: either the first settle was
+ * applied and its response was lost, or another worker has taken over the message.
+ */
+async function lookUp(
+  store: SettlerOptions['store'],
+  { envelope }: HeldWork,
+  outcome: SettleOutcome,
+): Promise<SettleAnswer> {
+  try {
+    const record = await store.get(envelope.message.id)
+    // Retention may delete a message as soon as it has succeeded.
+    const { state = 'succeeded', failures = [] } = record ?? {}
+    const isStored =
+      outcome.kind === 'succeeded'
+        ? state === 'succeeded'
+        : (outcome.kind === 'retry' || state === 'parked') &&
+          failures.some(({ attempt, code }) => attempt === envelope.attempt && code === outcome.code)
+    return isStored ? 'applied' : 'leaseLost'
+  } catch {
+    return 'failed'
+  }
+}
+
+function byDelay(entries: readonly Releasing[]): ReadonlyMap<number | undefined, readonly Lease[]> {
+  const groups = new Map<number | undefined, Lease[]>()
+  for (const { work, delayMs } of entries) {
+    const { lease } = work.envelope
+    const group = groups.get(delayMs)
+    if (group === undefined) groups.set(delayMs, [lease])
+    else group.push(lease)
+  }
+  return groups
+}
+
+/**
+ * Batches all entries added since the last statement into the next one, so that each waits at most one round trip to be
+ * sent.
+ */
+interface GroupCommit<T> {
+  /** Adds an entry. */
+  add(entry: T): void
+}
+
+/** Options of {@link createGroupCommit}. */
+interface GroupCommitOptions<T, A> {
+  /** Its name in log lines and for health. */
+  readonly operation: StoreOperation
+  /** Returns the entries that may be written together now, and takes care of the others. @defaultValue all */
+  readonly admit?: (entries: readonly T[]) => readonly T[]
+  /** Writes the entries and returns one result each, in order. Safe to retry, since leases are fenced. */
+  readonly commit: (entries: readonly T[]) => Promise<readonly A[]>
+  /**
+   * Called once per entry with its result; `failed`: the write was refused or given up. `isRepeated`: an earlier try
+   * got no answer, and may have been applied.
+   */
+  readonly onAnswer: (entry: T, answer: A | 'failed', isRepeated: boolean) => void
+  /** Time source. */
+  readonly clock: Clock
+  /** Logs store failures. */
+  readonly errorLog: ErrorLog
+  /** Aborts when failed writes should no longer be retried. */
+  readonly ending: AbortSignal
+}
+
+const firstRetryMs = 50
+const longestRetryMs = 2000
+
+/** Starts with no entries. */
+function createGroupCommit<T extends { readonly work: HeldWork }, A>(
+  options: GroupCommitOptions<T, A>,
+): GroupCommit<T> {
+  const { operation, commit, onAnswer, clock, errorLog, ending } = options
+  let waiting: T[] = []
+  /** Entries whose write got no response, and may have been applied. */
+  const unanswered = new WeakSet<T>()
+  let busy = false
+
+  const run = async (): Promise<void> => {
+    let delayMs = firstRetryMs
+    while (waiting.length > 0) {
+      const entries = waiting
+      waiting = []
+      const left = await write(entries)
+      if (left.length === 0) {
+        delayMs = firstRetryMs
+        continue
+      }
+      await sleep(clock, delayMs, ending)
+      delayMs = Math.min(delayMs * 2, longestRetryMs)
+      waiting = [...stillHeld(left), ...waiting]
+    }
+    errorLog.forget(operation)
+    busy = false
+  }
+  /** Writes the entries; returns those to retry because the store was unavailable. */
+  const write = async (offered: readonly T[]): Promise<readonly T[]> => {
+    const entries = options.admit?.(offered) ?? offered
+    if (entries.length === 0) return []
+    let answers: readonly A[]
+    try {
+      answers = await commit(entries)
+    } catch (error) {
+      if (isLiteBusError(error, 'STORE_UNAVAILABLE')) {
+        errorLog.failed(operation, error)
+        if (!isStoreNotReached(error)) for (const entry of entries) unanswered.add(entry)
+        return entries
+      }
+      errorLog.report(operation, error)
+      return commitOneByOne(entries)
+    }
+    errorLog.recovered(operation)
+    entries.forEach((entry, index) => {
+      onAnswer(entry, answers[index] ?? 'failed', unanswered.delete(entry))
+    })
+    return []
+  }
+  /** Retries a refused batch entry by entry, so that one bad entry does not fail the others. */
+  const commitOneByOne = async (entries: readonly T[]): Promise<readonly T[]> => {
+    if (entries.length === 1) {
+      failAll(entries)
+      return []
+    }
+    const left: T[] = []
+    for (const entry of entries) left.push(...(await write([entry])))
+    return left
+  }
+  /** Returns the entries to retry, and fails the rest: their lease has expired, or retries were stopped. */
+  const stillHeld = (entries: readonly T[]): readonly T[] => {
+    const now = clock.monotonic()
+    const isHeld = ({ work }: T): boolean => !ending.aborted && work.deadline > now
+    failAll(entries.filter((entry) => !isHeld(entry)))
+    return entries.filter(isHeld)
+  }
+  const failAll = (entries: readonly T[]): void => {
+    for (const entry of entries) onAnswer(entry, 'failed', unanswered.delete(entry))
+  }
+  return {
+    add(entry) {
+      waiting.push(entry)
+      if (busy) return
+      busy = true
+      // Defer to the next turn of the event loop, to batch everything that finishes in this one.
+      onNextTurn(() => void run())
+    },
+  }
+}
