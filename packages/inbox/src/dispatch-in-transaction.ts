@@ -1,13 +1,17 @@
-import { isLiteBusError } from '@litebus/core'
+import { isLiteBusError, type HandlerResult } from '@litebus/core'
 import {
   errorFields,
+  failureOfResult,
   type GivenUpLog,
   type Lease,
   type SettleOptions,
   type SettleResult,
 } from '@litebus/core/adapter'
-import { announceCommit } from '@litebus/core/internal'
+import { announceCommit, isPostponed, reasonOfResult, wiringOf } from '@litebus/core/internal'
 import type { DispatchContext, DispatchOutcome } from '@litebus/processing'
+
+/** The outcome of a dispatch, which may need a promise. */
+export type Outcome = DispatchOutcome | Promise<DispatchOutcome>
 
 /** One dispatch whose handler completes its message in a transaction of the store. */
 export interface TransactionalDispatch<TTransaction> {
@@ -104,4 +108,21 @@ export function noTransactionReporter(givenUp: GivenUpLog): (lease: Lease, error
     const failure = { category: 'DEPENDENCY', code: 'NO_TRANSACTION' } as const
     givenUp.report({ ...failure, as: 'skipped', messageId, place: 'inbox', fields: errorFields(error) })
   }
+}
+
+/** The outcome of a dispatch for what its handler has returned. */
+export function outcomeOf(result: HandlerResult): DispatchOutcome {
+  const failed = failureOfResult(result)
+  const keyError = result?.kind === 'retry' ? wiringOf(result).keyError : undefined
+  if (keyError !== undefined) return { kind: 'unavailable', delayMs: 0, keyError }
+  if (isPostponed(result))
+    return {
+      kind: 'unavailable',
+      delayMs: failed?.retryAfterMs ?? Number.NaN,
+      isPostponed: true,
+      ...(result?.kind === 'retry' && result.hold && { hold: result.hold }),
+    }
+  return failed === undefined
+    ? { kind: 'succeeded' }
+    : { kind: 'failed', ...failed, error: reasonOfResult(result) }
 }

@@ -4,7 +4,7 @@ import type { DispatchOutcome } from '@litebus/processing'
 import type { WaitedMs } from './waits.ts'
 
 /** After this time the failures count, since the handler itself may have opened the other transaction. */
-const patienceMs = 300_000
+const maxWaitMs = 300_000
 const delayRangeMs = { min: 1000, max: 30_000 }
 
 /**
@@ -19,7 +19,7 @@ export function createDuplicateWaits(
   return async (messageId, error) => {
     if (!isLiteBusError(error, 'DUPLICATE_IN_FLIGHT')) throw error
     const waitedMs = await waited(messageId)
-    if (waitedMs >= patienceMs) throw error
+    if (waitedMs >= maxWaitMs) throw error
     givenUp.report({ as: 'skipped', messageId, place: 'inbox', category: 'CONFLICT', code: error.code })
     const longestMs = Math.min(delayRangeMs.max, Math.max(delayRangeMs.min, waitedMs))
     // Without jitter, messages that send the same follow-up would collide again, and only one would finish each time.

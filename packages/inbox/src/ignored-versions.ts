@@ -1,21 +1,28 @@
-import type { Telemetry } from '@litebus/core'
+import type { StoredMessage, Telemetry } from '@litebus/core'
 import { transportInstruments, type ContractSelector, type LeasedEnvelope } from '@litebus/core/adapter'
 import { hasVersionOf, type ContractVersion } from '@litebus/core/internal'
 import type { Dispatcher, DispatchOutcome } from '@litebus/processing'
 
 const retryMs = 1000
 
-/**
- * Completes the messages of ignored versions, unless another instance handles them. While none does, they are leased
- * with the handled messages, so that their ordering keys need not wait for the periodic pass.
- */
-export function withIgnoredVersions(
-  dispatcher: Dispatcher,
+/** The versions of handled contracts that are completed without handling, unless another instance handles them. */
+export interface IgnoredVersions {
+  includes(message: StoredMessage): boolean
+  complete(envelope: LeasedEnvelope): Promise<DispatchOutcome>
+  /** Reads what other instances handle, and updates `leased`. */
+  readonly handledElsewhere: () => Promise<readonly ContractSelector[]>
+  /** Those that no instance handles. They are leased with the handled messages, so that their keys need not wait for the periodic pass. */
+  leased(): ContractSelector[]
+}
+
+/** Undefined if the list is empty. */
+export function createIgnoredVersions(
   versions: readonly ContractVersion[],
+  readElsewhere: Dispatcher['handledElsewhere'],
   telemetry: Telemetry,
-): Dispatcher {
-  if (versions.length === 0) return dispatcher
-  /** Empty at first, because the periodic pass takes the initial `handles` for those that have a handler. */
+): IgnoredVersions | undefined {
+  if (versions.length === 0) return undefined
+  /** Starts empty, or the periodic pass would think that ignored versions have handlers. */
   let leased: readonly ContractVersion[] = []
   const without = (handled: readonly ContractSelector[]): ContractVersion[] =>
     versions.filter(
@@ -23,11 +30,11 @@ export function withIgnoredVersions(
         !handled.some((one) => one.name === name && (one.versions?.includes(version) ?? true)),
     )
   const handledElsewhere = async (): Promise<readonly ContractSelector[]> => {
-    const handled = (await dispatcher.handledElsewhere?.()) ?? []
+    const handled = (await readElsewhere?.()) ?? []
     leased = without(handled)
     return handled
   }
-  const ignore = async ({ message }: LeasedEnvelope): Promise<DispatchOutcome> => {
+  const complete = async ({ message }: LeasedEnvelope): Promise<DispatchOutcome> => {
     // An instance may have started since the last look. The periodic pass reports a failure to look.
     const handled = await handledElsewhere().catch(() => undefined)
     if (handled === undefined || !hasVersionOf(without(handled), message))
@@ -36,15 +43,9 @@ export function withIgnoredVersions(
     return { kind: 'succeeded' }
   }
   return {
-    ...dispatcher,
-    get handles() {
-      return [
-        ...(dispatcher.handles ?? []),
-        ...leased.map(({ name, version }) => ({ name, versions: [version] })),
-      ]
-    },
+    includes: (message) => hasVersionOf(versions, message),
+    complete,
     handledElsewhere,
-    dispatch: (envelope, context) =>
-      hasVersionOf(versions, envelope.message) ? ignore(envelope) : dispatcher.dispatch(envelope, context),
+    leased: () => leased.map(({ name, version }) => ({ name, versions: [version] })),
   }
 }

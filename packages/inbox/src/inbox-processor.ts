@@ -22,6 +22,7 @@ import {
 } from '@litebus/core/adapter'
 import {
   cipherOf,
+  completeStore,
   encryptionRule,
   ignoredNames,
   ignoreRule,
@@ -40,16 +41,14 @@ import {
   type Processor,
   type ProcessorTuning,
 } from '@litebus/processing'
-import { batchingOf } from './batching.ts'
-import { createDispatchSteps } from './features/steps.ts'
-import { createHandlerDispatcher } from './handler-dispatcher.ts'
+import { batchingOf } from './batches.ts'
+import { earlierBusFaults } from './compat/index.ts'
+import { createDispatcher } from './dispatch.ts'
 import { handlerOverrides } from './handler-overrides.ts'
-import { withIgnoredVersions } from './ignored-versions.ts'
-import { recordedDispatcher } from './recorded-dispatcher.ts'
-import { createAdmission } from './short-run.ts'
+import { createIgnoredVersions } from './ignored-versions.ts'
+import { createLateCheck } from './short-run.ts'
 import { createUnknownContractPolicy } from './unknown-contracts.ts'
 import { createWaits } from './waits.ts'
-import { earlierBusFaults } from './compat/index.ts'
 
 /** Options of {@link createInboxProcessor}. */
 export interface InboxProcessorOptions<TTransaction> extends ProcessorTuning {
@@ -135,27 +134,22 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
       `expected contracts to name those of the handlers (${[...handled].join(', ')}), found ${unknown.map(String).join(', ')}`,
     ])
   }
-  const { clock, telemetry, logger: givenLogger } = withDefaults(given, shape)
+  const { clock, telemetry: givenTelemetry, logger: givenLogger } = withDefaults(given, shape)
   const logger = isolateLogger(givenLogger)
-  const givenUp = createGivenUpLog({
-    logger,
-    telemetry: isolateTelemetry(telemetry),
-    scope: 'LiteBus.Inbox',
-    clock,
-  })
-  const { classifier, store } = options
+  const telemetry = isolateTelemetry(givenTelemetry)
+  const givenUp = createGivenUpLog({ logger, telemetry, scope: 'LiteBus.Inbox', clock })
+  const store = completeStore(options.store)
   const largestBatch = Math.max(
     ...handlers.map(
       ({ contract }) => batchingOf(registry.find(contract.name, contract.version))?.maxMessages ?? 0,
     ),
   )
-  if (largestBatch > 0 && store.completeBatchInTransaction === undefined) {
+  if (largestBatch > 0 && !store.supports.batches) {
     throw new OptionsError('inbox processor', [
       'expected a store that supports batch handlers, found one without completeBatchInTransaction: upgrade the storage package',
     ])
   }
   const contracts = handlers.map(({ contract }) => contract)
-  const versions = unreadVersions(ignoreVersions, contracts)
   const { shortRun } = wiringOf(given)
   const waited = createWaits(clock, options.group, shortRun && store)
   const onUnknownContract = createUnknownContractPolicy({
@@ -167,43 +161,36 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
     waited,
     clock,
     givenUp,
-    telemetry: isolateTelemetry(telemetry),
+    telemetry,
   })
   const cipher = cipherOf(options.encryption, clock).logTo(logger)
-  const dispatcher = createHandlerDispatcher({
-    steps: createDispatchSteps(store, registry.contracts, cipher, givenUp),
-    registry,
-    store,
-    largestBatch,
-    clock,
-    random: options.random,
-    givenUp,
-    logger,
-    classifier,
-    onUnknownContract,
-    waited,
+  const ignoredVersions = createIgnoredVersions(
+    unreadVersions(ignoreVersions, contracts),
+    handledElsewhere,
+    telemetry,
+  )
+  const readElsewhere = ignoredVersions?.handledElsewhere ?? handledElsewhere
+  const handles = readableVersions(contracts)
+  const dispatcher = createDispatcher({
+    ...{ registry, store, cipher, largestBatch, onUnknownContract, ignoredVersions, waited },
+    ...{ clock, random: options.random, givenUp, logger, telemetry, classifier: options.classifier },
   })
   return createProcessor({
     ...options,
     ...(options.encryption && { encryption: cipher }),
     batchSize: options.batchSize ?? Math.max(processorDefaults.batchSize, largestBatch),
     maxPerKey: options.maxPerKey ?? Math.max(processorDefaults.maxPerKey, largestBatch),
-    dispatcher: withIgnoredVersions(
-      recordedDispatcher(
-        {
-          ...dispatcher,
-          overrides: handlerOverrides(handlers, registry),
-          handles: readableVersions(contracts),
-          ...(handledElsewhere && { handledElsewhere }),
-          // A store without this filter would lease the released messages again at once.
-          ...(shortRun &&
-            store.leaseFeatures?.handles === true &&
-            withWiring({}, { isTooLateFor: createAdmission(shortRun, handlers, { ...options, clock }) })),
-        },
-        isolateTelemetry(telemetry),
-      ),
-      versions,
-      isolateTelemetry(telemetry),
-    ),
+    dispatcher: {
+      ...dispatcher,
+      overrides: handlerOverrides(handlers, registry),
+      get handles() {
+        return ignoredVersions === undefined ? handles : [...handles, ...ignoredVersions.leased()]
+      },
+      ...(readElsewhere && { handledElsewhere: readElsewhere }),
+      // A store without this filter would lease the released messages again at once.
+      ...(shortRun &&
+        store.leaseFeatures.handles === true &&
+        withWiring({}, { isTooLateFor: createLateCheck(shortRun, handlers, { ...options, clock }) })),
+    },
   })
 }

@@ -1,17 +1,28 @@
 import type { ClockContext, HandlingContext, TraceContext } from '@litebus/core'
-import type { Lease, LeasedEnvelope, RegisteredHandler } from '@litebus/core/adapter'
+import type { DecodedMessage, Lease, LeasedEnvelope, RegisteredHandler } from '@litebus/core/adapter'
 import { startExecution, type DataKey } from '@litebus/core/internal'
 import type { DispatchContext } from '@litebus/processing'
 import { addEarlierSymbols } from './compat/index.ts'
-import type { Outcome } from './dispatch-steps.ts'
-import { stepHostOf } from './step-host.ts'
+import type { Outcome } from './dispatch-in-transaction.ts'
 import { HandlerCompletion, type CompletionTerms } from './open-completion.ts'
+import { stepHostOf } from './step-host.ts'
+
+/** A decoded message, with its key if it was encrypted. */
+export type DecodedRow = DecodedMessage & { readonly key?: DataKey | undefined }
+
+/** A message that is about to reach its handler. */
+export interface HandlerCall<TTransaction> {
+  readonly handler: RegisteredHandler<TTransaction>
+  readonly envelope: LeasedEnvelope
+  readonly row: DecodedRow
+  readonly dispatch: DispatchContext
+}
 
 /** The inputs of a handler context, besides handler and message. */
 export interface ContextParts<TTransaction>
   extends Omit<CompletionTerms<TTransaction>, 'lease'>, ClockContext {
   /** The transaction that completes the message, if any. */
-  readonly transaction?: TTransaction
+  readonly transaction: TTransaction | undefined
   /** The key with which the message was encrypted, if any. */
   readonly key: DataKey | undefined
   /** Decides on an error of rolled-back work, and rejects if that uses an attempt. */

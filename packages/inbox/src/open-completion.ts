@@ -1,11 +1,5 @@
-import { InvalidOperationError, isLiteBusError, type Logger, type MessageStore } from '@litebus/core'
-import {
-  classifyHandlerFailure,
-  errorFields,
-  toCaller,
-  type Lease,
-  type OpenCompletion,
-} from '@litebus/core/adapter'
+import { InvalidOperationError, isLiteBusError, type MessageStore } from '@litebus/core'
+import { classifyHandlerFailure, toCaller, type Lease, type OpenCompletion } from '@litebus/core/adapter'
 import type { DispatchContext, DispatchOutcome } from '@litebus/processing'
 
 /** What a handler needs to complete its message itself. */
@@ -94,15 +88,4 @@ export class HandlerCompletion<TTransaction> {
     if (this.#refusal !== undefined || handler === 'failed') return this.#refusal
     return { kind: 'failed', failure: { category: 'UNKNOWN', code: 'TRANSACTION_ROLLED_BACK' } }
   }
-}
-
-/** Logs that a handler threw after its message may have been completed; the error does not affect the outcome. */
-export function tellFailedAfterwards(logger: Logger, messageId: string, error: unknown): void {
-  logger.error(
-    'a handler failed after completing its message in its own transaction: that transaction determines the outcome',
-    {
-      messageId,
-      ...errorFields(error),
-    },
-  )
 }

@@ -5,7 +5,7 @@ import type { ShortRun } from '@litebus/core/internal'
  * Returns whether the time limit of a contract's handler fits into a run, but no longer into this one. A limit is often far
  * above the real duration, so any handler may start in the first half of a run: other work could otherwise always displace it.
  */
-export function createAdmission(
+export function createLateCheck(
   { abortsAt, lengthMs, waitedMs }: ShortRun,
   handlers: readonly Pick<AnyMessageHandler, 'contract' | 'timeoutMs'>[],
   { clock, executionBudgetMs = Infinity }: { readonly clock: Clock; readonly executionBudgetMs?: number },

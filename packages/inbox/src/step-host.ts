@@ -2,7 +2,7 @@ import { postpone, type Clock } from '@litebus/core'
 import { deploymentDelayMs, type GivenUpLog, type Hold, type LeasedEnvelope } from '@litebus/core/adapter'
 import { stepHostKey, withWiring, type StepAttempts, type StepHost } from '@litebus/core/internal'
 import type { DispatchContext, DispatchOutcome } from '@litebus/processing'
-import type { Outcome } from './dispatch-steps.ts'
+import type { Outcome } from './dispatch-in-transaction.ts'
 
 interface StepOption {
   readonly acceptsSteps?: boolean
@@ -15,13 +15,13 @@ const hold: Hold = {
     'Deploy the workflow again, or cancel the message. To run it from its start, set acceptsSteps on the handler.',
 }
 
-/** Returns a check that postpones a message with steps, unless its handler accepts them. */
+/** Returns a check for a message with steps, which postpones it unless its handler accepts them. */
 export function createStepFence(
   clock: Clock,
   givenUp: GivenUpLog,
-): (handler: StepOption, envelope: LeasedEnvelope | undefined) => DispatchOutcome | undefined {
+): (handler: StepOption, envelope: LeasedEnvelope) => DispatchOutcome | undefined {
   return ({ acceptsSteps }, envelope) => {
-    if (envelope?.hasSteps !== true || acceptsSteps === true) return undefined
+    if (acceptsSteps === true) return undefined
     const { id: messageId, contractName, createdAt } = envelope.message
     const failure = { category: 'CONFIGURATION', code: 'HANDLER_WITHOUT_STEPS' } as const
     const fields = { contractName, remedy: hold.remedy }

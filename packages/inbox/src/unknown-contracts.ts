@@ -1,4 +1,4 @@
-import type { Clock, MessageStore, StoredMessage, Telemetry } from '@litebus/core'
+import type { Clock, StoredMessage, Telemetry } from '@litebus/core'
 import {
   deploymentDelayMs,
   transportInstruments,
@@ -7,7 +7,7 @@ import {
   type LeasedEnvelope,
   type NewMessage,
 } from '@litebus/core/adapter'
-import { forwardedCopy } from '@litebus/core/internal'
+import { forwardedCopy, type CompleteStore } from '@litebus/core/internal'
 import type { DispatchOutcome } from '@litebus/processing'
 import type { WaitedMs } from './waits.ts'
 
@@ -18,7 +18,7 @@ export type UnknownContractPolicy = (
 ) => DispatchOutcome | Promise<DispatchOutcome>
 
 interface UnknownContractOptions {
-  readonly store: Pick<MessageStore<never>, 'append' | 'forward'>
+  readonly store: Pick<CompleteStore, 'forward'>
   readonly replace: ((message: StoredMessage) => Promise<readonly NewMessage[] | undefined>) | undefined
   readonly forwardTo: GroupsOf | undefined
   readonly isIgnored: (contractName: string) => boolean
@@ -55,10 +55,8 @@ export function createUnknownContractPolicy(options: UnknownContractOptions): Un
   return async ({ message, lease }, error) => {
     const { id: messageId, contractName, contractVersion, createdAt } = message
     const rows = await (replace ?? byContract)(message)
-    if (rows !== undefined && rows.length > 0) {
-      if (store.forward === undefined) return store.append(rows).then(() => ({ kind: 'succeeded' }))
+    if (rows !== undefined && rows.length > 0)
       return { kind: (await store.forward(lease, rows)) === 'applied' ? 'settled' : 'leaseLost' }
-    }
     if (rows !== undefined) {
       telemetry.count(transportInstruments.ignored, 1, { 'messaging.destination.name': 'inbox' })
       return { kind: 'succeeded' }

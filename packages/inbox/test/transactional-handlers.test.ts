@@ -8,10 +8,9 @@ import {
   silentLogger,
 } from '@litebus/core'
 import { createGivenUpLog, createHandlerRegistry } from '@litebus/core/adapter'
-import { cipherOf } from '@litebus/core/internal'
+import { cipherOf, completeStore } from '@litebus/core/internal'
 import { effectful, effects } from './effects.ts'
-import { createDispatchSteps } from '../src/features/steps.ts'
-import { createHandlerDispatcher } from '../src/handler-dispatcher.ts'
+import { createDispatcher } from '../src/dispatch.ts'
 import { createInbox, defineTransactionalHandler } from '../src/index.ts'
 import { bench, orderPlaced } from './arrange.ts'
 import type { MemoryTransaction } from '@litebus/storage-memory'
@@ -208,12 +207,13 @@ describe('the signal of a handler', () => {
     const [envelope] = envelopes
     if (envelope?.message.id !== id) throw new Error('expected the message')
     const never = new AbortController().signal
-    await createHandlerDispatcher({
+    await createDispatcher({
       waited: () => Promise.resolve(0),
       onUnknownContract: () => ({ kind: 'unavailable', delayMs: 0 }),
       registry,
-      steps: createDispatchSteps(storage.inbox, registry.contracts, cipherOf(), givenUp),
-      store: storage.inbox,
+      cipher: cipherOf(),
+      store: completeStore(storage.inbox),
+      telemetry: noTelemetry,
       clock,
       givenUp,
       logger: silentLogger,

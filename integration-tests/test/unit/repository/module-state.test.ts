@@ -15,7 +15,7 @@ const ofOneCopy = [
   'cli/src/contracts/read-schema.ts',
   'core/src/api/errors/litebus-error.ts',
   'core/src/store-kit/stores/nested-transactions.ts',
-  'inbox/src/batching.ts',
+  'inbox/src/batches.ts',
   'saga/src/compat/read-saga.ts',
   'storage-memory/src/partition.ts',
   'storage-postgres/src/append/undoable-writes.ts',

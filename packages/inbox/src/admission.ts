@@ -1,0 +1,60 @@
+/* A job or timer can be cancelled between its lease and its start, as while it is prefetched. */
+import type { MessageContract } from '@litebus/core'
+import type { Lease, LeasedEnvelope } from '@litebus/core/adapter'
+import { coalesce, isJob, type CompleteStore } from '@litebus/core/internal'
+import type { DispatchContext } from '@litebus/processing'
+import type { Outcome } from './dispatch-in-transaction.ts'
+
+/** Checks that leased messages may start, and then calls `run` with a test for the timers that were cancelled. */
+export type Admit = (
+  contract: MessageContract<unknown>,
+  envelopes: readonly [LeasedEnvelope, ...LeasedEnvelope[]],
+  context: DispatchContext,
+  run: (isCancelled: (envelope: LeasedEnvelope) => boolean) => Outcome,
+) => Outcome
+
+/** Both checks precede the handler's transaction. Inside it, they would need a second connection. */
+export function createAdmission(
+  store: Pick<CompleteStore, 'jobs' | 'startTimers'>,
+  onError: (lease: Lease, error: unknown) => void,
+): Admit {
+  const { jobs } = store
+  const readLeased =
+    jobs &&
+    coalesce(
+      async (ids: readonly (readonly string[])[]) =>
+        new Set((await jobs.read(ids.flat())).flatMap(({ id, state }) => (state === 'leased' ? id : []))),
+    )
+  const startTogether = coalesce(async (calls: readonly (readonly string[])[]) => ({
+    cancelled: await store.startTimers(calls.flat()),
+    isShared: calls.length > 1,
+  }))
+  /** The start of a timer commits on its own, so a rollback of its handler does not make it cancellable again. */
+  const startTimers = async (
+    ids: readonly string[],
+  ): Promise<readonly (string | undefined)[] | undefined> => {
+    const { cancelled, isShared } = await startTogether(ids)
+    // A locked timer must not hold back the others.
+    return cancelled ?? (isShared ? store.startTimers(ids) : undefined)
+  }
+  return async (contract, envelopes, context, run) => {
+    const timerIds = envelopes.flatMap(({ message }) => message.timerId ?? [])
+    let cancelled: readonly (string | undefined)[] | undefined = []
+    try {
+      if (readLeased !== undefined && isJob(contract)) {
+        const ids = envelopes.map(({ lease }) => lease.id)
+        const leased = await readLeased(ids)
+        if (!ids.every((id) => leased.has(id)) || !context.begin())
+          return { kind: 'unavailable', delayMs: 0, isPostponed: true }
+      }
+      if (timerIds.length > 0) {
+        cancelled = await startTimers(timerIds)
+        if (cancelled === undefined || !context.begin()) return { kind: 'unavailable', delayMs: 250 }
+      }
+    } catch (error) {
+      onError(envelopes[0].lease, error)
+      return { kind: 'unavailable', delayMs: 1000 }
+    }
+    return run(({ message }) => cancelled.includes(message.timerId))
+  }
+}

@@ -1,0 +1,311 @@
+/*
+ * The path of a leased message to its handler: decode it, check that it was not cancelled, run the handler, and complete it.
+ *
+ * The lease has already counted the attempt. The outcome `unavailable` gives that attempt back. The processor stores every outcome
+ * but `settled`, which means that the message was completed in the transaction of its handler.
+ */
+import {
+  isLiteBusError,
+  noTelemetry,
+  type Clock,
+  type FailureClassifier,
+  type HandlerContext,
+  type HandlerResult,
+  type Logger,
+  type StoredMessage,
+  type Telemetry,
+} from '@litebus/core'
+import {
+  classifyFailure,
+  createBoundedLines,
+  errorFields,
+  isContractUnknownHere,
+  unplacedMessages,
+  type ContractRegistry,
+  type GivenUpLog,
+  type HandlerRegistry,
+  type LeasedEnvelope,
+} from '@litebus/core/adapter'
+import {
+  andThen,
+  isJob,
+  missingKeyOf,
+  timerCallsOf,
+  unreadableContract,
+  type Cipher,
+  type CompleteStore,
+} from '@litebus/core/internal'
+import type { DispatchContext, Dispatcher, DispatchOutcome } from '@litebus/processing'
+import { createAdmission } from './admission.ts'
+import { createBatches } from './batches.ts'
+import {
+  dispatchInTransaction,
+  noTransactionReporter,
+  outcomeOf,
+  type Outcome,
+} from './dispatch-in-transaction.ts'
+import { createDuplicateWaits } from './duplicate-waits.ts'
+import type { IgnoredVersions } from './ignored-versions.ts'
+import { MessageContext, type DecodedRow, type HandlerCall } from './message-context.ts'
+import { inSpan } from './spans.ts'
+import { createStepFence } from './step-host.ts'
+import type { UnknownContractPolicy } from './unknown-contracts.ts'
+import type { WaitedMs } from './waits.ts'
+
+/** Options of {@link createDispatcher}. */
+export interface DispatcherOptions<TTransaction> {
+  readonly registry: HandlerRegistry<TTransaction>
+  readonly store: CompleteStore<TTransaction>
+  readonly cipher: Cipher
+  /** The highest `maxMessages` or `maxPerCommit` of the handlers; 0 without any. */
+  readonly largestBatch?: number
+  /** Decides on messages without a handler. */
+  readonly onUnknownContract: UnknownContractPolicy
+  readonly ignoredVersions?: IgnoredVersions | undefined
+  /** Measures the waits for follow-ups that another transaction is writing. */
+  readonly waited: WaitedMs
+  readonly clock: Clock
+  /** Random number source, uniform in [0, 1). @defaultValue Math.random */
+  readonly random?: (() => number) | undefined
+  /** Logs messages that are skipped because no transaction is available. */
+  readonly givenUp: GivenUpLog
+  /** Logs paused shared commits, and errors that occur after a handler has called `completeIn`. */
+  readonly logger: Logger
+  readonly telemetry: Telemetry
+  /** Classifies decoding failures. */
+  readonly classifier?: FailureClassifier | undefined
+}
+
+/** Creates the dispatcher of an inbox. Its stages avoid async functions, so that only the handler and its schema are awaited. */
+export function createDispatcher<TTransaction>(options: DispatcherOptions<TTransaction>): Dispatcher {
+  const {
+    registry,
+    store,
+    cipher,
+    largestBatch = 0,
+    ignoredVersions,
+    clock,
+    givenUp,
+    logger,
+    telemetry,
+  } = options
+  const lines = createBoundedLines({ clock })
+  const now = (): Date => new Date(clock.now())
+  const onNoTransaction = noTransactionReporter(givenUp)
+  const admit = createAdmission(store, onNoTransaction)
+  const fence = createStepFence(clock, givenUp)
+  const waitIfDuplicate = createDuplicateWaits(options.waited, givenUp, options.random ?? Math.random)
+
+  /** 1. Completes a message of an ignored version. Any other gets a span, in which its handler then sends. */
+  function dispatch(envelope: LeasedEnvelope, context: DispatchContext): Outcome {
+    if (ignoredVersions?.includes(envelope.message) === true) return ignoredVersions.complete(envelope)
+    if (telemetry === noTelemetry) return decode(envelope, context)
+    return inSpan(telemetry, envelope, () => decode(envelope, context))
+  }
+
+  /** 2. Decrypts, parses and validates the payload. */
+  function decode(envelope: LeasedEnvelope, context: DispatchContext): Outcome {
+    let decoded: DecodedRow | Promise<DecodedRow>
+    try {
+      decoded = decodeStored(envelope.message, registry.contracts, cipher)
+    } catch (error) {
+      return undecodable(envelope, error)
+    }
+    if (!(decoded instanceof Promise)) return start(envelope, decoded, context)
+    return decoded.then(
+      // The wait for a key does not count towards the handler's timeout, which `begin` restarts.
+      (row) =>
+        row.key === undefined || context.begin()
+          ? start(envelope, row, context)
+          : { kind: 'unavailable', delayMs: 0 },
+      (error: unknown) => undecodable(envelope, error),
+    )
+  }
+
+  /** 3. Asks the store whether a job or timer has been cancelled since its lease. */
+  function start(envelope: LeasedEnvelope, row: DecodedRow, context: DispatchContext): Outcome {
+    if (!isJob(row.contract) && envelope.message.timerId === undefined) return run(envelope, row, context)
+    return admit(row.contract, [envelope], context, (isCancelled) =>
+      isCancelled(envelope) ? { kind: 'succeeded' } : run(envelope, row, context),
+    )
+  }
+
+  /** 4. Runs the handler. In a bus, `run-handler.ts` of `@litebus/bus` has wrapped it. */
+  function run(envelope: LeasedEnvelope, row: DecodedRow, dispatch: DispatchContext): Outcome {
+    const handler = registry.find(row.contract.name, row.contract.version)
+    const fenced = envelope.hasSteps === true ? fence(handler, envelope) : undefined
+    if (fenced !== undefined) return fenced
+    const call = { handler, envelope, row, dispatch }
+    if (handler.transactional === true) return runInTransaction(call)
+    const context = contextOf(call)
+    const result = handler.handle(row.message, context)
+    if (!isPromiseLike(result)) return outcomeOf(result)
+    return Promise.resolve(result).then(
+      (answer) => afterReturn(context, outcomeOf(answer)),
+      (error: unknown) => afterThrow(context, error),
+    )
+  }
+
+  /** 5a. A transactional handler commits its writes, its sends and the completion of its message together, or none of them. */
+  function runInTransaction(call: HandlerCall<TTransaction>): Outcome {
+    const {
+      handler,
+      envelope: { lease, message },
+      row,
+      dispatch,
+    } = call
+    return dispatchInTransaction<TTransaction>({
+      complete: (work, terms) => store.completeInTransaction(lease, work, terms),
+      lease,
+      context: dispatch,
+      async handle(transaction) {
+        const context = contextOf(call, transaction)
+        return afterHandler(context, outcomeOf(await handler.handle(row.message, context)))
+      },
+      onNoTransaction,
+    }).catch((error: unknown) => waitAfter(message.id, error))
+  }
+
+  /** 5b. Nothing commits with any other handler, unless it has called `completeIn`. That transaction then decides. */
+  function afterReturn(context: MessageContext<TTransaction>, answered: DispatchOutcome): Outcome {
+    const { completion, messageId, handler } = context
+    if (completion === undefined) return afterHandler(context, answered)
+    const onUnnoticed = (error: unknown): void => {
+      lines.tell(handler, (count) => {
+        logger.error(
+          'a handler succeeded although completeIn failed, so another attempt repeats what it has committed: await completeIn before the commit, and let it throw',
+          { messageId, handler, count, ...errorFields(error) },
+        )
+      })
+    }
+    return completion
+      .outcome(answered.kind === 'succeeded' ? 'succeeded' : 'failed', onUnnoticed)
+      .then((outcome) => outcome ?? afterHandler(context, answered))
+  }
+
+  /** 5c. An error fails the attempt, unless the message is already completed, or its work has rolled back for lack of a key. */
+  async function afterThrow(
+    { completion, messageId, transaction }: MessageContext<TTransaction>,
+    error: unknown,
+  ): Promise<DispatchOutcome> {
+    if (completion === undefined) {
+      // Sagas and NestJS put the transaction of an ORM on the context.
+      const wait = transaction === undefined ? undefined : waitForKey(error)
+      if (wait === undefined) throw error
+      return wait
+    }
+    const outcome = await completion.outcome('failed')
+    if (outcome === undefined) throw error
+    if (outcome.kind !== 'unavailable')
+      logger.error(
+        'a handler failed after completing its message in its own transaction: that transaction determines the outcome',
+        { messageId, ...errorFields(error) },
+      )
+    return outcome
+  }
+
+  /** The run after a `postpone` continues the work instead of repeating it, so its calls for timers count as new. */
+  function afterHandler(context: HandlerContext, outcome: DispatchOutcome): Outcome {
+    const calls = outcome.kind === 'unavailable' && outcome.isPostponed === true ? timerCallsOf(context) : []
+    if (calls.length === 0) return outcome
+    // An outage must not use an attempt. The next run then counts as a retry, as it does after a crash.
+    return store
+      .forgetTimerCalls(calls)
+      .catch(() => undefined)
+      .then(() => outcome)
+  }
+
+  function contextOf(
+    { handler, envelope, row, dispatch }: HandlerCall<TTransaction>,
+    transaction?: TTransaction,
+  ): MessageContext<TTransaction> {
+    return new MessageContext(handler, envelope, {
+      dispatch,
+      store,
+      transaction,
+      key: row.key,
+      now,
+      waitAfter,
+    })
+  }
+
+  /** Decides on an error of work that has rolled back. Rejects if the error uses an attempt. */
+  function waitAfter(messageId: string, error: unknown): Outcome {
+    return waitForKey(error) ?? waitIfDuplicate(messageId, error)
+  }
+
+  /** A decoding failure may be transient, if the schema calls a service. */
+  function undecodable(envelope: LeasedEnvelope, error: unknown): Outcome {
+    if (isContractUnknownHere(error)) return options.onUnknownContract(envelope, error)
+    return waitForKey(error) ?? { kind: 'failed', failure: classifyFailure(error, options.classifier), error }
+  }
+
+  return {
+    dispatch,
+    ...(largestBatch > 0 && {
+      batches: createBatches({
+        ...options,
+        largestBatch,
+        decode: (message) => decodeStored(message, registry.contracts, cipher),
+        admit,
+        fence,
+        contextOf,
+        onNoTransaction,
+      }),
+    }),
+    close() {
+      givenUp.close()
+      lines.close()
+    },
+  }
+}
+
+/** A message whose encryption key is missing waits without using an attempt. Its handler must not have had any effect. */
+function waitForKey(keyError: unknown): DispatchOutcome | undefined {
+  return missingKeyOf(keyError) === undefined ? undefined : { kind: 'unavailable', delayMs: 0, keyError }
+}
+
+/** Decrypts and decodes a row, which itself stays encrypted: it may yet be forwarded. */
+function decodeStored(
+  message: StoredMessage,
+  contracts: ContractRegistry,
+  cipher: Cipher,
+): DecodedRow | Promise<DecodedRow> {
+  const { contractName: name, contractVersion: version } = message
+  // A message without a handler needs no key.
+  contracts.resolve(name, version)
+  const decrypting =
+    name === unreadableContract.name
+      ? decryptUnreadable(message, cipher)
+      : cipher.decryptMessage(message, 'brief')
+  // A kept delivery is only passed on, also while its tenant has no key.
+  if (decrypting === undefined && (!cipher.encrypts || name === unplacedMessages.contract))
+    return contracts.decodeNow(name, version, message.text ?? message.body)
+  return andThen(decrypting, (decrypted) =>
+    // The error text and the result of a clear row need the current key.
+    andThen(decrypted?.key ?? cipher.keyFor(message.tenantId, 'brief'), () =>
+      andThen(contracts.decodeNow(name, version, (decrypted ?? message).body), (decoded): DecodedRow => ({
+        ...decoded,
+        key: decrypted?.key,
+      })),
+    ),
+  )
+}
+
+/** A delivery that arrived encrypted stays so, and is authenticated once it is stored under its own contract. */
+async function decryptUnreadable(
+  message: StoredMessage,
+  cipher: Cipher,
+): Promise<Awaited<ReturnType<Cipher['decryptMessage']>>> {
+  try {
+    return await cipher.decryptMessage(message, 'brief')
+  } catch (error) {
+    if (isLiteBusError(error, 'PAYLOAD_INVALID')) return undefined
+    throw error
+  }
+}
+
+/** Handlers may return promises of other libraries. */
+function isPromiseLike(result: HandlerResult | Promise<HandlerResult>): result is Promise<HandlerResult> {
+  return typeof (result as Partial<PromiseLike<unknown>> | undefined)?.then === 'function'
+}
