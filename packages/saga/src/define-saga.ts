@@ -7,6 +7,7 @@ import {
 } from '@litebus/core'
 import type { SagaHost } from '@litebus/core/adapter'
 import { createHandleInTransaction, createLogThrottle, isJob, withWiring } from '@litebus/core/internal'
+import { completeHost } from './compat/index.ts'
 import { reportsOf, signalsOf, type Report, type Signal } from './contracts.ts'
 import { onMessage, onReport, onSignal } from './decide.ts'
 import { createKeyReader, keyOf } from './keys.ts'
@@ -60,7 +61,7 @@ export function defineSaga<TState, TTimeout extends string = never, TTransaction
     state: options.state,
     jobs: jobs.map(({ contract }) => contract),
     keyOf: createKeyReader(routes),
-    handlers: (host) => handlersOf({ ...parts, ...host, warn: warningsOf(name, host) }),
+    handlers: (host) => handlersOf({ ...parts, ...completeHost(host), warn: warningsOf(name, host) }),
   }
 }
 

@@ -12,17 +12,18 @@ import {
   type TransactionalBusContext,
   type Visibility,
 } from '@litebus/core'
-import { definedOptions, type NewMessage, type SagaHost, type SagaRecord } from '@litebus/core/adapter'
+import { definedOptions, type NewMessage, type SagaRecord } from '@litebus/core/adapter'
 import {
   businessKeyOf,
   encodeStep,
+  executionOf,
   findRequest,
   isJob,
   isRetryOrReject,
-  executionOf,
   timerOfSaga,
   type SagaRequest,
 } from '@litebus/core/internal'
+import type { CompleteHost } from './compat/index.ts'
 import type { Signal } from './contracts.ts'
 import { correlationOf, keptKeysOf } from './kept.ts'
 import { digestOf } from './keys.ts'
@@ -51,7 +52,7 @@ export function messageOf(context: Context): StoredMessage {
 }
 
 /** A saga in one bus. */
-export interface Runtime extends Definition, SagaHost {
+export interface Runtime extends Definition, CompleteHost {
   readonly codec: StateCodec
   readonly signals: MessageContract<Signal>
   /** Logs each text at most once a minute. */
@@ -284,12 +285,7 @@ export class Turn {
 
   /** The id of an older, unfinished message that may be for this instance, but lacks its key. */
   async findUnkeyed(): Promise<string | undefined> {
-    const { message, record, runtime } = this
-    const { transaction } = this.#context
-    return (
-      runtime.findUnkeyed?.(record, message.id, transaction) ??
-      runtime.inbox().sagas.findUnkeyed(message.id, transaction)
-    )
+    return this.runtime.findUnkeyed(this.record, this.message.id, this.#context.transaction)
   }
 
   /** The id of an older, unfinished message with the same source key, if only one of the two is stored under the business key. */
@@ -299,19 +295,18 @@ export class Turn {
     if (sourceKey === undefined || sourceKey === record.key) return undefined
     const otherKey = hasSagaKey ? sourceKey : record.key
     const { transaction } = this.#context
-    const { sagas } = runtime.inbox()
     const passed: string[] = []
     for (;;) {
-      const id = await sagas.findPredecessor?.({ ...message, sourceKey }, otherKey, transaction, passed)
+      const id = await runtime.findPredecessor({ ...message, sourceKey }, otherKey, transaction, passed)
       if (id === undefined || !hasSagaKey || passed.length === maxPassed) return id
-      if (((await runtime.keyOfRow?.(id, transaction)) ?? record.key) === record.key) return id
+      if (((await runtime.keyOfRow(id, transaction)) ?? record.key) === record.key) return id
       passed.push(id)
     }
   }
 
   /** Whether the outbox has a message. */
   async hasSent(messageId: string): Promise<boolean> {
-    return this.runtime.inbox().sagas.hasSent?.(messageId, this.#context.transaction) ?? true
+    return this.runtime.hasSent(messageId, this.#context.transaction)
   }
 
   /** Lets the caller of a job wait for the copy that the instance keeps. */

@@ -46,6 +46,7 @@ export function createUnplacedTenants<TTransaction>({
   },
   options: { clock },
 }: BusPlan<TTransaction>): UnplacedTenants {
+  const store = completeRecord(inbox)
   const stream = unplacedContract.name
   let latest: { readonly at: number; readonly reading: Promise<Reading> } | undefined
   /** The last count, with the counters that were read before it. */
@@ -73,7 +74,7 @@ export function createUnplacedTenants<TTransaction>({
   }
   const count = async (counters: Counters): Promise<void> => {
     const startedAt = clock.monotonic()
-    const counts = await (inbox.partition?.countUnplaced?.() ?? countByQuery(inbox))
+    const counts = await store.countUnplaced()
     const now = clock.monotonic()
     known = { counters, counts, until: now + Math.min(reuse.maxMs, reuse.factor * (now - startedAt)) }
   }
@@ -106,8 +107,17 @@ export function createUnplacedTenants<TTransaction>({
       if (doubtful.length === 0) return new Set()
       // Lets later calls do without the search.
       if (!isBusy) await counts()
-      return new Set((await inbox.partition?.findUnplaced?.(doubtful)) ?? (await countByQuery(inbox)).keys())
+      return new Set(await store.findUnplaced(doubtful))
     },
+  }
+}
+
+/** A store without these queries lists its rows. */
+function completeRecord(inbox: Pick<MessageStore, 'query' | 'partition'>) {
+  return {
+    countUnplaced: () => inbox.partition?.countUnplaced?.() ?? countByQuery(inbox),
+    findUnplaced: async (tenants: readonly string[]): Promise<Iterable<string>> =>
+      (await inbox.partition?.findUnplaced?.(tenants)) ?? (await countByQuery(inbox)).keys(),
   }
 }
 

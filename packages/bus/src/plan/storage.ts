@@ -1,4 +1,4 @@
-/* An older or third-party storage lacks optional members. This file has the fallback or the refusal for each. */
+/* An older or third-party storage lacks optional members. This file has the fallback or the refusal for each that the bus uses. */
 import {
   InvalidOperationError,
   type HandlerContext,
@@ -7,20 +7,34 @@ import {
 } from '@litebus/core'
 import type {
   NewTimer,
+  SagaStore,
+  StepStore,
   ServiceClaim,
   ServiceProfile,
   StreamNotes,
   SubscriptionStore,
   TimerStore,
 } from '@litebus/core/adapter'
+import {
+  completeAppender,
+  completeStore,
+  type CompleteAppender,
+  type CompleteStore,
+} from '@litebus/core/internal'
 import type { BusStorage } from './bus-options.ts'
 
-/** The part of an inbox that writers use. */
-export type InboxAppender<TTransaction> = Required<
-  Pick<
-    MessageStore<TTransaction>,
-    'axis' | 'append' | 'appendWhenReady' | 'ownsTransaction' | 'leaseFeatures' | 'supportsEncryption'
-  >
+/** A step store with a fallback for each optional method. */
+export interface CompleteSteps<TTransaction> extends Required<
+  Omit<StepStore<TTransaction>, 'workflows' | 'wake'>
+> {
+  /** Undefined in a store on which only resumable handlers run. */
+  readonly workflows: StepStore<TTransaction>['workflows']
+  readonly forgetTimerCalls: CompleteStore['forgetTimerCalls']
+}
+
+/** The optional methods of a saga store that the bus itself calls. Without a saga store, they find nothing. */
+export type SagaQueries<TTransaction> = Required<
+  Pick<SagaStore<TTransaction>, 'suspendRole' | 'readPayloads' | 'findKept' | 'listUnkeyed'>
 >
 
 /** A timer store whose `set` also takes a timer that is still being encoded. */
@@ -49,15 +63,19 @@ type Capability =
   | 'timerCalls'
   | 'timerJobs'
   | 'reruns'
+  | 'sagaPayloads'
 
 /** The storage of one service, as the bus uses it. A part that is undefined has no fallback. */
 export interface CompleteStorage<TTransaction> {
   /** The object of the storage package, which applications get as `bus.storage`. */
   readonly given: BusStorage<TTransaction>
   readonly supports: Readonly<Record<Capability, boolean>>
+  /** As given, like `outbox`. The engines complete them. */
   readonly inbox: MessageStore<TTransaction>
   readonly outbox: MessageStore<TTransaction>
-  readonly appender: InboxAppender<TTransaction>
+  readonly appender: CompleteAppender<TTransaction>
+  readonly steps: CompleteSteps<TTransaction> | undefined
+  readonly sagas: SagaQueries<TTransaction>
   readonly subscriptions: Required<Pick<SubscriptionStore, 'read' | 'add' | 'remove'>>
   readonly timers: CompleteTimers<TTransaction> | undefined
   readonly streams: StreamNotes | undefined
@@ -104,6 +122,7 @@ export function capabilitiesOf<TTransaction>(storage: BusStorage<TTransaction>):
     timerStarts: inbox.startTimers !== undefined,
     timerCalls: inbox.forgetTimerCalls !== undefined,
     jobs: inbox.jobs !== undefined,
+    sagaPayloads: inbox.sagas?.listUnkeyed !== undefined && inbox.sagas.readPayloads !== undefined,
     reruns: inbox.rerunCopies !== undefined,
     sagas: inbox.sagas !== undefined && timers !== undefined,
   }
@@ -124,6 +143,8 @@ export function completeStorage<TTransaction>(
     inbox,
     outbox,
     appender,
+    steps: inbox.steps && completeSteps(inbox.steps, completeStore(inbox)),
+    sagas: completeSagas(inbox.sagas),
     subscriptions: {
       read: async (transaction) =>
         subscriptions?.read?.(transaction) ?? { subscriptions: (await subscriptions?.list()) ?? [] },
@@ -159,18 +180,27 @@ export function completeStorage<TTransaction>(
   }
 }
 
-function completeAppender<TTransaction>(inbox: MessageStore<TTransaction>): InboxAppender<TTransaction> {
+function completeSteps<TTransaction>(
+  store: StepStore<TTransaction>,
+  inbox: CompleteStore<TTransaction>,
+): CompleteSteps<TTransaction> {
   return {
-    axis: inbox.axis,
-    supportsEncryption: inbox.supportsEncryption === true,
-    leaseFeatures: inbox.leaseFeatures ?? {},
-    ownsTransaction: (transaction) => inbox.ownsTransaction?.(transaction) === true,
-    append: (rows, options) => inbox.append(rows, options),
-    async appendWhenReady(rows, options) {
-      // A store that refuses the transaction never awaits the rows.
-      rows.catch(() => undefined)
-      return inbox.appendWhenReady?.(rows, options) ?? inbox.append(await rows, options)
-    },
+    workflows: store.workflows,
+    read: (id) => store.read(id),
+    save: (...given) => store.save(...given),
+    saveInTransaction: (...given) => store.saveInTransaction(...given),
+    isLost: async (transaction) => store.isLost?.(transaction) ?? false,
+    setCurrent: async (lease, step) => store.setCurrent?.(lease, step),
+    forgetTimerCalls: (callIds) => inbox.forgetTimerCalls(callIds),
+  }
+}
+
+function completeSagas<TTransaction>(store: SagaStore<TTransaction> | undefined): SagaQueries<TTransaction> {
+  return {
+    suspendRole: async (transaction) => store?.suspendRole?.(transaction),
+    readPayloads: async (...given) => store?.readPayloads?.(...given) ?? [],
+    findKept: async (messageIds) => store?.findKept?.(messageIds) ?? [],
+    listUnkeyed: async (...given) => store?.listUnkeyed?.(...given) ?? [],
   }
 }
 

@@ -46,8 +46,8 @@ export function createJobs<TTransaction>(
 ): Jobs<TTransaction> {
   const { storage, options, local, transactions } = plan
   const warnOfOwnGroup = createOwnGroupWarning(plan)
-  const { jobs, sagas } = storage.inbox
-  const store = jobs && withTimerCopies(withKeptJobs(jobs, sagas), local, subscriptions)
+  const { jobs } = storage.inbox
+  const store = jobs && withTimerCopies(withKeptJobs(jobs, storage.sagas), local, subscriptions)
   const waiters = store && createWaiters(store, options.clock)
   const cipher = cipherOf(options.encryption)
   const foreignSends = createForeignSends(options.clock, transactions.current)

@@ -56,7 +56,7 @@ export async function statusOf(
  * A saga keeps an early job in its instance, and appends the copy at the start. Its row has both a result and the id of that
  * copy. This reports it as waiting meanwhile.
  */
-export function withKeptJobs(store: JobStore, sagas: Pick<SagaStore, 'findKept'> | undefined): JobStore {
+export function withKeptJobs(store: JobStore, sagas: Required<Pick<SagaStore, 'findKept'>>): JobStore {
   return {
     setProgress: (lease, progress) => store.setProgress(lease, progress),
     cancel: (id) => store.cancel(id),
@@ -64,7 +64,7 @@ export function withKeptJobs(store: JobStore, sagas: Pick<SagaStore, 'findKept'>
       const records = await store.read(ids)
       const early = records.filter(({ movedTo, result }) => movedTo !== undefined && result !== undefined)
       if (early.length === 0) return records
-      const kept = new Set(await sagas?.findKept?.(early.map(({ id }) => id)))
+      const kept = new Set(await sagas.findKept(early.map(({ id }) => id)))
       return records.map((record) =>
         kept.has(record.id)
           ? { id: record.id, contractName: record.contractName, state: 'awaiting' }

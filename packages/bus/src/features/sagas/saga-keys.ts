@@ -1,8 +1,7 @@
 import type { AnySaga } from '@litebus/core'
 import type { NewMessage } from '@litebus/core/adapter'
-import { andThen, cipherOf } from '@litebus/core/internal'
+import { andThen, cipherOf, type CompleteAppender } from '@litebus/core/internal'
 import type { BusPlan } from '../../plan/plan.ts'
-import type { InboxAppender } from '../../plan/storage.ts'
 
 /** The business key of a row, unless this process lacks its step, its contract version or its encryption key. */
 export function readKey(
@@ -30,7 +29,7 @@ export function readKey(
 export function inboxWithSagaKeys<TTransaction>({
   options: { sagas = [], encryption },
   storage: { appender },
-}: BusPlan<TTransaction>): InboxAppender<TTransaction> {
+}: BusPlan<TTransaction>): CompleteAppender<TTransaction> {
   const cipher = cipherOf(encryption)
   const rowFor = (saga: AnySaga<TTransaction>, row: NewMessage): NewMessage | Promise<NewMessage> =>
     andThen(readKey(saga, row, cipher), (key): NewMessage => ({

@@ -3,7 +3,7 @@ import { isolateLogger, readRetention, type SagaHost } from '@litebus/core/adapt
 import { cipherOf, encryptedSagas } from '@litebus/core/internal'
 import type { ResolvedBusOptions } from '../../plan/bus-options.ts'
 import type { BusPlan, PlanRule } from '../../plan/plan.ts'
-import { capabilitiesOf, unsupported } from '../../plan/storage.ts'
+import { capabilitiesOf, unsupported, type SagaQueries } from '../../plan/storage.ts'
 import { readKey } from './saga-keys.ts'
 import { createSignalMiddleware } from './signal-middleware.ts'
 import { createUnkeyedSearch } from './unkeyed.ts'
@@ -16,8 +16,8 @@ export function withSagas<TTransaction>(
   const { sagas = [], storage, clock, sendOnly, transport, service = '' } = options
   if (sagas.length === 0) return options
   const cipher = cipherOf(options.encryption)
-  const { suspendRole, adapt } = createSignalMiddleware(async (transaction) =>
-    plan().storage.inbox.sagas?.suspendRole?.(transaction as TTransaction),
+  const { suspendRole, adapt } = createSignalMiddleware((transaction) =>
+    plan().storage.sagas.suspendRole(transaction as TTransaction),
   )
   const inbox = () => plan().storage.inbox as ReturnType<SagaHost['inbox']>
   const retentionMs = (): number => {
@@ -43,11 +43,15 @@ export function withSagas<TTransaction>(
   const faults = supports.sagas ? [] : [unsupported('sagas')]
   for (const saga of sagas) {
     const { name } = saga
+    const findUnkeyed = createUnkeyedSearch(saga, () => plan().storage.sagas as SagaQueries<unknown>, cipher)
     const own = saga.handlers({
       ...host,
-      findUnkeyed: createUnkeyedSearch(saga, () => inbox().sagas, cipher),
+      findUnkeyed: (instance, messageId, transaction) =>
+        plan().storage.supports.sagaPayloads
+          ? findUnkeyed(instance, messageId, transaction)
+          : inbox().sagas.findUnkeyed(messageId, transaction),
       async keyOfRow(messageId, transaction) {
-        const [row] = (await inbox().sagas.readPayloads?.([messageId], transaction)) ?? []
+        const [row] = await plan().storage.sagas.readPayloads([messageId], transaction as TTransaction)
         return row && readKey(saga, row, cipher)
       },
     })

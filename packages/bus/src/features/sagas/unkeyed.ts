@@ -1,6 +1,7 @@
 import type { AnySaga } from '@litebus/core'
-import type { SagaHost, SagaStore } from '@litebus/core/adapter'
+import type { SagaHost } from '@litebus/core/adapter'
 import type { cipherOf } from '@litebus/core/internal'
+import type { SagaQueries } from '../../plan/storage.ts'
 import { readKey } from './saga-keys.ts'
 
 const payloadsPerRead = 10
@@ -9,15 +10,13 @@ const maxKnownKeys = 10_000
 /** Reads the business keys of the messages that were stored without them. One whose key is unreadable may be for any instance. */
 export function createUnkeyedSearch(
   saga: Pick<AnySaga, 'keyOf'>,
-  storeOf: () => SagaStore,
+  storeOf: () => SagaQueries<unknown>,
   cipher: ReturnType<typeof cipherOf>,
 ): NonNullable<SagaHost['findUnkeyed']> {
   // All timeouts meet the same backlog.
   const keys = new Map<string, string>()
   return async ({ key }, messageId, transaction) => {
     const store = storeOf()
-    if (store.listUnkeyed === undefined || store.readPayloads === undefined)
-      return store.findUnkeyed(messageId, transaction)
     const ids = (await store.listUnkeyed(messageId, transaction)).filter(
       (id) => (keys.get(id) ?? key) === key,
     )

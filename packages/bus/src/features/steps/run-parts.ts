@@ -64,7 +64,9 @@ export interface RunParts<TTransaction> {
   /** Whether a timeout that is due has to wait for the work that an outage has delayed. */
   readonly holdsTimeout: (id: string, dueAt: number) => Promise<boolean>
   /** Records for operators where the message stands. */
-  readonly setCurrent: (step: CurrentStep | undefined) => Promise<void> | undefined
+  readonly setCurrent: (step: CurrentStep | undefined) => Promise<void>
+  /** Makes the calls for timers with these ids count as new. */
+  readonly forgetTimerCalls: (ids: readonly string[]) => Promise<void>
   /** The decrypted steps of another row. */
   readonly stepsOf: (id: string) => Promise<readonly StepRecord[]>
   /** Postpones the message for an instance that knows a later version of a contract. */

@@ -102,7 +102,7 @@ export function createSignalSender<TTransaction>(
     address: SignalOptions<TTransaction>,
   ): Promise<SignalOutcome> => {
     const { plan } = sites().find((site) => site.plan.partition === outgoing.partition) ?? own
-    const store = plan.storage.inbox.steps?.workflows
+    const store = plan.storage.steps?.workflows
     const transaction = plan.storage.transactionOf(outgoing.options)
     if (store === undefined)
       throw new InvalidOperationError(

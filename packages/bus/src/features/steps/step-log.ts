@@ -6,9 +6,9 @@ import {
   type RepeatedStep,
   type SettleResult,
   type StepRecord,
-  type StepStore,
 } from '@litebus/core/adapter'
 import { announceCommit, type DataKey } from '@litebus/core/internal'
+import type { CompleteSteps } from '../../plan/storage.ts'
 import { invalidStep, RunEnd } from './run-end.ts'
 import type { OpenTransaction } from './types.ts'
 
@@ -28,7 +28,7 @@ export interface TransactionTerms {
 }
 
 interface LogParts<TTransaction> {
-  readonly store: StepStore<TTransaction>
+  readonly store: CompleteSteps<TTransaction>
   readonly lease: Lease
   readonly clock: Clock
   readonly group: string
@@ -180,7 +180,7 @@ export class StepLog<TTransaction> {
       Object.assign(reached, { isOpen: true, hasFailed: false, record: undefined })
       announceCommit(transaction, committed.promise)
       const step = await work(transaction).catch(async (error: unknown) => {
-        reached.hasFailed = (await store.isLost?.(transaction)) !== true
+        reached.hasFailed = !(await store.isLost(transaction))
         throw error
       })
       reached.record = this.#recordOf(step)

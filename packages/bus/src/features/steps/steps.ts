@@ -6,10 +6,12 @@ import {
   type MessageBusContext,
   type MessageSender,
 } from '@litebus/core'
-import { idOfSend, type Lease, type StepStore, type WorkflowStore } from '@litebus/core/adapter'
+import { idOfSend, type Lease, type WorkflowStore } from '@litebus/core/adapter'
 import { cipherOf, defaultGroup, executionOf, startExecution, type StepHost } from '@litebus/core/internal'
 import { progressKey } from '../../compat/index.ts'
 import type { BusPlan } from '../../plan/plan.ts'
+import type { CompleteSteps } from '../../plan/storage.ts'
+import { inStep } from '../../send/step-sends.ts'
 import { encodeProgress, valueLimits } from '../job-values.ts'
 import { namedCalls, runFunction } from './methods.ts'
 import { createObstacles } from './obstacles.ts'
@@ -19,7 +21,6 @@ import { RunEnd } from './run-end.ts'
 import type { RunParts, Steps } from './run-parts.ts'
 import { Run } from './run.ts'
 import { StepLog } from './step-log.ts'
-import { inStep } from '../../send/step-sends.ts'
 import type { StepContext } from './types.ts'
 import { workflowRules } from './workflow-rules.ts'
 
@@ -34,7 +35,7 @@ export function createSteps<TTransaction>(
   const cipher = cipherOf(options.encryption)
   const limits = valueLimits(options)
   const obstaclesOf = createObstacles(plan)
-  const readSteps = async (store: StepStore<TTransaction>, id: string) =>
+  const readSteps = async (store: CompleteSteps<TTransaction>, id: string) =>
     Promise.all(
       (await store.read(id)).map(async (step) => ({
         ...step,
@@ -42,14 +43,14 @@ export function createSteps<TTransaction>(
       })),
     )
   /** The key is taken first: a missing one must not fail a step that has had its effects. */
-  const load = async (store: StepStore<TTransaction>, { id }: Lease, context: HandlerContext) => ({
+  const load = async (store: CompleteSteps<TTransaction>, { id }: Lease, context: HandlerContext) => ({
     key: executionOf(context).key ?? (await cipher.keyFor(context.tenantId, 'brief')),
     records: await readSteps(store, id),
   })
   const startRun: Steps<TTransaction>['startRun'] = async (given, { writer, open, hasBusSends }) => {
     const { lease, stepHost, message: { group = defaultGroup } = {} } = executionOf(given)
     const host = stepHost?.()
-    const { steps: store } = storage.inbox
+    const { steps: store } = storage
     if (store === undefined || lease === undefined) throw outdated()
     const ofWorkflow = writer === 'workflow' ? requireWorkflows(store, host) : undefined
     const context = given as MessageBusContext<TTransaction>
@@ -74,7 +75,8 @@ export function createSteps<TTransaction>(
     const parts: RunParts<TTransaction> = {
       ...{ id: lease.id, context, run, log, clock, jobs, holdsTimeout, cipher, host, ...obstacles },
       workflows: store.workflows,
-      setCurrent: (step) => store.setCurrent?.(lease, step),
+      setCurrent: (step) => store.setCurrent(lease, step),
+      forgetTimerCalls: store.forgetTimerCalls,
       stepsOf: (id) => readSteps(store, id),
       maxValueBytes: limits.each,
       contextOf: (name, transaction) => {
@@ -116,7 +118,6 @@ export function createSteps<TTransaction>(
       ...started,
       ...requireWorkflows(started, started.host),
       errors,
-      forgetTimerCalls: (ids: readonly string[]) => storage.inbox.forgetTimerCalls?.(ids),
     }
     const rules = workflowRules(parts)
     return runFunction(parts, rules, handle, {

@@ -40,7 +40,6 @@ export interface WorkflowParts<TTransaction> extends RunParts<TTransaction> {
   readonly workflows: WorkflowStore<TTransaction>
   readonly attempts: StepAttempts
   readonly errors: readonly ErrorClass[] | undefined
-  readonly forgetTimerCalls: (ids: readonly string[]) => Promise<unknown> | undefined
 }
 
 /** Creates the rules for one run. */
