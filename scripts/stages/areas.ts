@@ -1,4 +1,4 @@
-/* Divides the tests that `pnpm test` does not run between `.ci/run` and `.ci/full`. CONTRIBUTING.md says when to run an area. */
+/* Divides the tests that `pnpm test` does not run between `.ci/run` and `.ci/full`. docs/contributing/ci.md says when to run an area. */
 import { globSync } from 'node:fs'
 import { join } from 'node:path'
 

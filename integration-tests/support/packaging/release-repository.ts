@@ -20,7 +20,7 @@ export interface ReleaseRepository {
   readonly checkpoint: () => Disposable
   /** Publishes the versions as they are. */
   readonly publish: () => Promise<unknown>
-  /** Prepares and publishes a train, as CONTRIBUTING says, without the checks. */
+  /** Prepares and publishes a train, as docs/contributing/releasing.md says, without the checks. */
   readonly release: (channel: 'stable' | 'canary') => Promise<void>
 }
 

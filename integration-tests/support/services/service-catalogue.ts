@@ -4,7 +4,7 @@ import { rabbitmqDefinition } from './rabbitmq/rabbitmq-definition.ts'
 import { sqsDefinition } from './sqs/sqs-definition.ts'
 import type { ServiceDefinition } from './service-definition.ts'
 
-/** Every service that tests may ask for. `CONTRIBUTING.md` lists what a new broker needs. */
+/** Every service that tests may ask for. `docs/contributing/packages.md` lists what a new broker needs. */
 export const serviceCatalogue: readonly ServiceDefinition[] = [
   postgresDefinition,
   rabbitmqDefinition,

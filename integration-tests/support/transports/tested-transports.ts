@@ -37,7 +37,7 @@ export interface PreparedBroker {
   readonly membership?: (source: string) => Promise<unknown>
 }
 
-/** A transport that every matrix runs with. A new one joins all of them by an entry below; `CONTRIBUTING.md` lists what it needs before. */
+/** A transport that every matrix runs with. A new one joins all of them by an entry below; `docs/contributing/packages.md` lists what it needs before. */
 export interface TestedTransport {
   /** As it appears in the names of tests. */
   readonly name: string

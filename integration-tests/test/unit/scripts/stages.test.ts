@@ -57,7 +57,7 @@ describe('the areas of scripts/stages/areas.ts', () => {
 
   test.each(areas)('include %s, which has tests and a row in the guide', (area) => {
     expect(filesOf(area)).not.toEqual([])
-    expect(readPage('CONTRIBUTING.md')).toContain(`\n| \`${area}\` `)
+    expect(readPage('docs/contributing/ci.md')).toContain(`\n| \`${area}\` `)
   })
 
   test('all run on GitHub', () => {
