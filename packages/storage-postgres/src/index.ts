@@ -4,7 +4,7 @@ export {
   type PostgresQuery,
   type PostgresResult,
   type PostgresTransaction,
-} from './database/postgres-client.ts'
+} from './sql/postgres-client.ts'
 export { type PostgresConnection } from './connection.ts'
 export { postgresStorageDefaults, type PostgresStorageOptions } from './options.ts'
 export { postgresStorage, type PostgresStorage } from './postgres-storage.ts'

@@ -10,8 +10,8 @@ import {
   type OptionShape,
 } from '@litebus/core/adapter'
 import { connectionFault, isConnection, type PostgresConnection } from './connection.ts'
-import type { PostgresPool } from './database/postgres-client.ts'
-import { identifierFault } from './schema/names.ts'
+import { identifierFault } from './sql/names.ts'
+import type { PostgresPool } from './sql/postgres-client.ts'
 
 /** Options of {@link postgresStorage}. */
 export interface PostgresStorageOptions {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals'
-import { withBody } from '../src/lease/body-of-text.ts'
+import { withBody } from '../src/sql/stored-message.ts'
 
 const fields = { id: 'a', contractName: 'order-placed', contractVersion: 1, createdAt: new Date(0) }
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals'
-import { createMetadataReader, decodeMetadata, encodeMetadata } from '../src/database/metadata.ts'
+import { createMetadataReader, decodeMetadata, encodeMetadata } from '../src/sql/stored-message.ts'
 
 const message = { id: 'a', contractName: 'order-placed', contractVersion: 1, body: Buffer.alloc(0) }
 

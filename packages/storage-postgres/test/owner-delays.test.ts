@@ -3,7 +3,7 @@ import { manualClock } from '@litebus/conformance'
 import { silentLogger } from '@litebus/core'
 import { sleep, type LeaseGuard } from '@litebus/core/adapter'
 import { fc } from '../../../integration-tests/support/random/fast-check.ts'
-import { namesOf } from '../src/schema/names.ts'
+import { namesOf } from '../src/sql/names.ts'
 import { OwnerSession } from '../src/signal/owner-session.ts'
 
 const timeoutMs = 10_000

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals'
 import { manualClock } from '@litebus/conformance'
 import { silentLogger, StoreUnavailableError } from '@litebus/core'
-import { namesOf } from '../src/schema/names.ts'
+import { namesOf } from '../src/sql/names.ts'
 import { OwnerSession } from '../src/signal/owner-session.ts'
 
 const timeoutMs = 10_000

@@ -1,6 +1,6 @@
 import { expect, it, jest } from '@jest/globals'
 import { PoolGate } from '../src/database/pool-gate.ts'
-import type { PostgresPoolClient } from '../src/database/postgres-client.ts'
+import type { PostgresPoolClient } from '../src/sql/postgres-client.ts'
 
 it.each([
   [2, false],

@@ -2,7 +2,7 @@ import { expect, it, jest } from '@jest/globals'
 import type { LeaseContext } from '../src/lease/lease-context.ts'
 import { ScanState } from '../src/lease/scan-state.ts'
 import { sweepWhenDue } from '../src/lease/sweep.ts'
-import { namesOf } from '../src/schema/names.ts'
+import { namesOf } from '../src/sql/names.ts'
 
 it.each([
   ['leaves the sweep to the leader, until that is gone', {}, 0],

@@ -10,10 +10,10 @@ import type { Database, Row } from '../database/database.ts'
 import { withPlannerSettings } from '../database/planner-settings.ts'
 import type { PartitionWatch } from '../partition/watch.ts'
 import { groupOf } from '../schema/current/message-columns.ts'
-import type { AxisNames } from '../schema/names.ts'
-import { anyOf, knownCategory, selectionSql, type SelectionSql } from './selection-sql.ts'
+import type { AxisNames } from '../sql/names.ts'
 import { lastError, normalized, roughlyMasked } from './error-text-sql.ts'
 import { categoryOf, messageColumns, milliseconds, recordOf } from './query.ts'
+import { anyOf, knownCategory, selectionSql, type SelectionSql } from './selection-sql.ts'
 
 const pageSize = 2000
 

@@ -7,7 +7,7 @@ import {
   wrapperStart,
 } from '@litebus/core/internal'
 import { membersOf } from '../schema/current/json-members.ts'
-import { literal, type AxisNames } from '../schema/names.ts'
+import { literal, type AxisNames } from '../sql/names.ts'
 
 /** SQL for `bodyDigest` of a message `m`, as it was first stored. */
 export const storedDigest: string = `coalesce(m.body_digest,

@@ -2,7 +2,7 @@ import type { MessageFilter } from '@litebus/core'
 import { selectionOfFilter } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
 import { forgetErrorTexts } from '../schema/current/history-tables.ts'
-import type { AxisNames } from '../schema/names.ts'
+import type { AxisNames } from '../sql/names.ts'
 import { isHeld, selectionSql } from './selection-sql.ts'
 
 /** Rows per statement; more would hold locks and a snapshot for too long. */

@@ -7,9 +7,8 @@ import {
 } from '@litebus/core/adapter'
 import { selectionOfFilter } from '@litebus/core/internal'
 import type { Database, Row } from '../database/database.ts'
-import { decodeMetadataIfAny } from '../database/metadata.ts'
-import { decodeMessage } from '../lease/decode-leased.ts'
-import type { AxisNames } from '../schema/names.ts'
+import type { AxisNames } from '../sql/names.ts'
+import { decodeMetadataIfAny, decodeMessage } from '../sql/stored-message.ts'
 import { isHeld, selectionSql, stateOfMessage } from './selection-sql.ts'
 
 /** SQL for a time as milliseconds since the epoch, in text. */

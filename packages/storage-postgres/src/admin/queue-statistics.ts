@@ -2,8 +2,8 @@ import type { StatusCounts } from '@litebus/core'
 import type { SharedChores } from '@litebus/core/adapter'
 import { cancelledByOperator } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
-import { literal, type AxisNames } from '../schema/names.ts'
 import { hasLane } from '../schema/current/function-parts.ts'
+import { literal, type AxisNames } from '../sql/names.ts'
 
 /** How long all instances share the statistics that one of them computed. */
 const sharedMs = 10_000

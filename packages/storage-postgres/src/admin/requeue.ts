@@ -1,10 +1,10 @@
 import type { MessageFilter, RequeueResult } from '@litebus/core'
 import { selectionOfFilter } from '@litebus/core/internal'
-import { textArray } from '../database/array-literal.ts'
 import type { Database, Row, Run } from '../database/database.ts'
-import type { AxisNames } from '../schema/names.ts'
-import { selectionSql } from './selection-sql.ts'
+import type { AxisNames } from '../sql/names.ts'
+import { textArray } from '../sql/statement.ts'
 import { lockLanes, rewindLanes } from './rewind-lanes.ts'
+import { selectionSql } from './selection-sql.ts'
 
 /**
  * Requeues dead letters under their original sequence, so they go first; those parked for lost leases run in isolation.

@@ -1,12 +1,12 @@
 import type { RetentionRequest, RetentionResult } from '@litebus/core'
 import type { RetentionProgress, RetentionScope } from '@litebus/core/adapter'
-import { textArray } from '../database/array-literal.ts'
 import type { Database, Run } from '../database/database.ts'
-import { olderThan } from '../database/older-than.ts'
 import { fromMicros, micros } from '../schema/current/function-parts.ts'
 import { forgetErrorTexts } from '../schema/current/history-tables.ts'
 import { groupOf } from '../schema/current/message-columns.ts'
-import type { AxisNames } from '../schema/names.ts'
+import type { AxisNames } from '../sql/names.ts'
+import { textArray } from '../sql/statement.ts'
+import { olderThan } from '../sql/time-sql.ts'
 import { storedDigest } from './encrypted-sql.ts'
 
 interface Target {

@@ -1,9 +1,9 @@
 /* A selection as SQL on a message `m`, its queue row `q`, its done row `d` and its dead letter `x`. */
 import { failureCategories, isStorableText, isUuid, type MessageState } from '@litebus/core/adapter'
 import type { RowSelection } from '@litebus/core/internal'
-import { storedGroup } from '../database/group-name.ts'
 import { groupOf, hasAnyId, hasId } from '../schema/current/message-columns.ts'
-import { literal, type AxisNames } from '../schema/names.ts'
+import { literal, type AxisNames } from '../sql/names.ts'
+import { storedGroup } from '../sql/stored-message.ts'
 import { needsKey } from './encrypted-sql.ts'
 import { lastError } from './error-text-sql.ts'
 

@@ -1,7 +1,7 @@
 import type { StatusCounts } from '@litebus/core'
 import { cancelledByOperator } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
-import type { AxisNames } from '../schema/names.ts'
+import type { AxisNames } from '../sql/names.ts'
 import { isHeld } from './selection-sql.ts'
 
 /** Counts by state, from the narrow tables only; succeeded messages are not counted. */

@@ -1,12 +1,15 @@
 import { InboxStorageError } from '@litebus/core'
 import type { NewMessage } from '@litebus/core/adapter'
-import { plainArray, textArray } from '../database/array-literal.ts'
-import { storedGroup } from '../database/group-name.ts'
-import { laneIdOf } from '../database/lane-id.ts'
-import { encodeMetadata, encodeTrace } from '../database/metadata.ts'
-import { priorityCodes } from '../database/priority.ts'
 import { maxIdentityLocks } from '../schema/current/append-locks.ts'
-import { storedId } from '../schema/current/message-columns.ts'
+import { plainArray, textArray } from '../sql/statement.ts'
+import {
+  storedGroup,
+  laneIdOf,
+  encodeMetadata,
+  encodeTrace,
+  priorityCodes,
+  storedId,
+} from '../sql/stored-message.ts'
 
 /** All bodies are sent as one value, whose size the protocol limits. */
 const batchBytes = 512 * 1024 * 1024

@@ -1,5 +1,5 @@
 import type { Axis, NewMessage } from '@litebus/core/adapter'
-import type { AxisNames } from '../schema/names.ts'
+import type { AxisNames } from '../sql/names.ts'
 import type { Write } from './append.ts'
 
 /** What is known about the server that is written to. */

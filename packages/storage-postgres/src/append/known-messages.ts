@@ -1,8 +1,8 @@
 import { isSameBody, type KnownMessage, type NewMessage, type StoredReceipt } from '@litebus/core/adapter'
-import type { Run } from '../database/database.ts'
-import { decodeMetadataIfAny, decodeTrace } from '../database/metadata.ts'
-import type { AxisNames } from '../schema/names.ts'
 import { storedDigest } from '../admin/encrypted-sql.ts'
+import type { Run } from '../database/database.ts'
+import type { AxisNames } from '../sql/names.ts'
+import { decodeMetadataIfAny, decodeTrace } from '../sql/stored-message.ts'
 
 /** The stored messages that have the ids or keys of a batch. */
 export interface KnownMessages {

@@ -1,4 +1,4 @@
-import type { AxisNames } from '../schema/names.ts'
+import type { AxisNames } from '../sql/names.ts'
 
 /** The unfinished appends of each store, by the ids that they have inserted. */
 const writersOfStores = new WeakMap<AxisNames, Map<string, UndoableWrites>>()

@@ -1,10 +1,9 @@
 import type { LeaseBatch, LeaseGuard, LeaseRequest, NewMessage } from '@litebus/core/adapter'
 import { inFreshContext, matchesFilter } from '@litebus/core/internal'
-import { textArray } from '../database/array-literal.ts'
-import type { Row } from '../database/statement.ts'
 import { filterArguments, readLeased, releaseRows, type LeaseContext } from '../lease/lease-context.ts'
 import type { NotificationBudget } from '../signal/notification-budget.ts'
 import type { GroupSignal } from '../signal/work-signal.ts'
+import { textArray, type Row } from '../sql/statement.ts'
 import { runWithClaims, type Claim } from './claim-statements.ts'
 
 /** Limits of one claim. More rows are a batch for `lease`, and large bodies would slow the sender's commit. */

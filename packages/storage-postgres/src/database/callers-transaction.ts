@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto'
 import { InvalidOperationError } from '@litebus/core'
+import type { PostgresTransaction } from '../sql/postgres-client.ts'
+import { statement, type Run } from '../sql/statement.ts'
 import { handleFault, isClientOfPg } from './foreign-handles.ts'
 import { LentTransactionOver } from './lent-transaction.ts'
 import { LibraryClient, LibraryTransactionOver } from './library-client.ts'
-import type { PostgresTransaction } from './postgres-client.ts'
-import { statement, type Run } from './statement.ts'
 import { statusOf } from './transaction-status.ts'
 import { sqlStateOf, translateError } from './translate-error.ts'
 

@@ -1,8 +1,8 @@
 import type pg from 'pg'
 import { StoreUnavailableError, type Clock, type Logger } from '@litebus/core'
 import { absenceOf } from '@litebus/core/adapter'
+import type { PostgresPool, PostgresPoolClient } from '../sql/postgres-client.ts'
 import { PoolGate } from './pool-gate.ts'
-import type { PostgresPool, PostgresPoolClient } from './postgres-client.ts'
 import { fullServerRemedy, isServerFull, sqlStateOf } from './translate-error.ts'
 
 /** How a client is taken from a pool. */

@@ -1,7 +1,7 @@
 import { TransactionEndedByHandlerError } from '@litebus/core'
 import { commitWithClaims } from '../claim/claim-statements.ts'
+import type { PostgresTransaction } from '../sql/postgres-client.ts'
 import { isMarked, type CommitSql, type Database, type Run, type WorkOptions } from './database.ts'
-import type { PostgresTransaction } from './postgres-client.ts'
 import { SharedTransaction } from './shared-transaction.ts'
 import { sqlStateOf } from './translate-error.ts'
 

@@ -1,8 +1,8 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { StoreUnavailableError } from '@litebus/core'
 import { processWide } from '@litebus/core/internal'
+import type { PostgresPool } from '../sql/postgres-client.ts'
 import { PoolGate } from './pool-gate.ts'
-import type { PostgresPool } from './postgres-client.ts'
 import { admitFirst, waitIn, type Patience, type Waiters } from './waiters.ts'
 
 /** The right to keep one connection for as long as the application decides. */

@@ -1,8 +1,8 @@
 import { StoreUnavailableError } from '@litebus/core'
+import type { Run } from '../sql/statement.ts'
 import { ConnectionBudget } from './connection-budget.ts'
 import type { LockMonitor } from './lock-monitor.ts'
 import type { ConnectionSource } from './own-connection.ts'
-import type { Run } from './statement.ts'
 import { isLockTimeout } from './translate-error.ts'
 import { createNamedSemaphores, type Patience } from './waiters.ts'
 

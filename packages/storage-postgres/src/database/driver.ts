@@ -3,7 +3,7 @@ import pg from 'pg'
 import { limitHalfClose } from '@litebus/core/internal'
 import { clientConfig, type PostgresConnection } from '../connection.ts'
 import type { ResolvedOptions } from '../options.ts'
-import type { PostgresPool } from './postgres-client.ts'
+import type { PostgresPool } from '../sql/postgres-client.ts'
 
 /** The application's pool, or a new one that the storage has to end. */
 export function openPools(resolved: ResolvedOptions): {

@@ -1,6 +1,6 @@
 import { onNextTurn } from '@litebus/core/internal'
+import type { Row } from '../sql/statement.ts'
 import { hedge } from './hedge.ts'
-import type { Row } from './statement.ts'
 
 type Read = (doing: string, text: string, values: readonly unknown[]) => Promise<readonly Row[]>
 

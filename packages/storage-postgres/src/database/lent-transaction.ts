@@ -1,10 +1,10 @@
 import { InvalidOperationError, TransactionEndedError, type Clock } from '@litebus/core'
 import { NestedTransactions, type Savepoint } from '@litebus/core/internal'
 import { WrittenMessages } from '../claim/written-messages.ts'
-import type { PostgresTransaction } from './postgres-client.ts'
+import type { PostgresTransaction } from '../sql/postgres-client.ts'
+import { statement, type Row } from '../sql/statement.ts'
 import { isPromise, QueryQueue } from './query-queue.ts'
 import { serverErrorsOf } from './server-errors.ts'
-import { statement, type Row } from './statement.ts'
 import { followedStatusOf } from './transaction-status.ts'
 import { sqlStateOf, translateError } from './translate-error.ts'
 

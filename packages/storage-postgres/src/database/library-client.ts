@@ -1,6 +1,6 @@
 import { processWide } from '@litebus/core/internal'
-import { textArray } from './array-literal.ts'
-import type { PostgresQuery, PostgresResult, PostgresTransaction } from './postgres-client.ts'
+import type { PostgresQuery, PostgresResult, PostgresTransaction } from '../sql/postgres-client.ts'
+import { textArray } from '../sql/statement.ts'
 import type { SavepointWatch } from './savepoint-watch.ts'
 
 const overMessage = 'the library refuses a statement in this transaction'

@@ -1,5 +1,5 @@
 import type { Clock } from '@litebus/core'
-import type { Row, Run } from './statement.ts'
+import type { Row, Run } from '../sql/statement.ts'
 
 /** Explains timeouts. A lock wait is visible only while it lasts, so slow calls take a sample before they time out. */
 export interface LockMonitor {

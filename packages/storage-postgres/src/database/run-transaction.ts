@@ -1,8 +1,8 @@
 import { callingGroup } from '@litebus/core/internal'
+import type { PostgresTransaction } from '../sql/postgres-client.ts'
 import { completeWith, type Commit } from './complete-with.ts'
 import { requestsGroup } from './connection-budget.ts'
 import { isMarked, type Database } from './database.ts'
-import type { PostgresTransaction } from './postgres-client.ts'
 import { sqlStateOf } from './translate-error.ts'
 
 /** Reading this undefined setting raises an error without a function of the schema, which may not exist yet. */

@@ -1,4 +1,4 @@
-import type { PostgresTransaction } from './postgres-client.ts'
+import type { PostgresTransaction } from '../sql/postgres-client.ts'
 import { sqlStateOf } from './translate-error.ts'
 
 /** What the server has answered on one connection, to any statement: of the store, the application, an ORM or a cursor. */

@@ -1,6 +1,6 @@
 import { TransactionEndedByHandlerError } from '@litebus/core'
+import { statement } from '../sql/statement.ts'
 import type { LentTransaction } from './lent-transaction.ts'
-import { statement } from './statement.ts'
 
 /**
  * Well below the default `deadlock_timeout`. Handlers that see one message each cannot order their locks, so their shared

@@ -1,4 +1,4 @@
-import type { PostgresTransaction } from './postgres-client.ts'
+import type { PostgresTransaction } from '../sql/postgres-client.ts'
 
 /**
  * The transaction status of a client of `pg` that is not running anything: `I` idle, `T` in a transaction, `E` in a

@@ -1,5 +1,5 @@
-import { olderThan } from '../database/older-than.ts'
-import type { Names } from '../schema/names.ts'
+import type { Names } from '../sql/names.ts'
+import { olderThan } from '../sql/time-sql.ts'
 
 /**
  * Claims a key by inserting a row or taking over an expired lease. A row locked by a completing transaction is skipped,

@@ -9,8 +9,8 @@ import { HeldTransactionEnded, holdTransaction, type GuardedText } from '../data
 import { completeWith } from '../database/complete-with.ts'
 import { isMarked, type Database, type Run } from '../database/database.ts'
 import type { LateCalls } from '../database/late-calls.ts'
-import type { PostgresTransaction } from '../database/postgres-client.ts'
-import type { Names } from '../schema/names.ts'
+import type { Names } from '../sql/names.ts'
+import type { PostgresTransaction } from '../sql/postgres-client.ts'
 import { claimSql, completeSql, completeWithinSql, releaseSql, retentionSql } from './dedup-sql.ts'
 
 /** Dependencies of the dedup store. */

@@ -9,13 +9,13 @@ import {
   type ErasureKind,
 } from '@litebus/core/internal'
 import { keyOfMessage, needsKey } from '../admin/encrypted-sql.ts'
-import { plainArray } from '../database/array-literal.ts'
 import type { Row, Run } from '../database/database.ts'
-import { decodeMetadataIfAny } from '../database/metadata.ts'
 import { lockRows } from '../operations/change-messages.ts'
 import { forgetErrorTexts } from '../schema/current/history-tables.ts'
 import { groupOf, hasAnyId, hasId } from '../schema/current/message-columns.ts'
-import { literal, type AxisNames } from '../schema/names.ts'
+import { literal, type AxisNames } from '../sql/names.ts'
+import { plainArray } from '../sql/statement.ts'
+import { decodeMetadataIfAny } from '../sql/stored-message.ts'
 import { bindTo, equals, hasKey, type Bind, type Found, type Source } from './source.ts'
 
 /** Their headers are compared outside the database, whose JSON types reject some values. */

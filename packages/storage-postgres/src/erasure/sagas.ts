@@ -4,7 +4,7 @@ import { keyOfBytes, sagaNeedsKey } from '../admin/encrypted-sql.ts'
 import type { Row, Run } from '../database/database.ts'
 import { endSagaSql, recordOf } from '../sagas/saga-store.ts'
 import { sagaJson } from '../schema/current/sagas.ts'
-import type { Names } from '../schema/names.ts'
+import type { Names } from '../sql/names.ts'
 import { candidatesOf, equals, hasKey, mentionsTrail, type Source } from './source.ts'
 
 const key = { key: 'text', saga: 'text', tenant: 'text' }

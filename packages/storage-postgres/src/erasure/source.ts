@@ -1,7 +1,7 @@
 import type { Axis, TracedErasure } from '@litebus/core/adapter'
 import type { ErasureKind } from '@litebus/core/internal'
-import { plainArray } from '../database/array-literal.ts'
 import type { Row, Run } from '../database/database.ts'
+import { plainArray } from '../sql/statement.ts'
 
 /** Adds a parameter, and returns its placeholder. The server hashes an array only if the parameter itself has that type. */
 export type Bind = (text: string | null, type?: 'text[]' | 'uuid[]') => string

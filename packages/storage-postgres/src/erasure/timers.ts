@@ -3,7 +3,7 @@ import { erases, isSelectedTimer } from '@litebus/core/internal'
 import { keyOfBytes } from '../admin/encrypted-sql.ts'
 import type { Row, Run } from '../database/database.ts'
 import { timerStages } from '../schema/current/timer-tables.ts'
-import type { Names } from '../schema/names.ts'
+import type { Names } from '../sql/names.ts'
 import { equals, hasKey, mentionsTrail, type Found, type Source } from './source.ts'
 
 const key = { key: 'text', contract_name: 'text', tenant: 'text' }

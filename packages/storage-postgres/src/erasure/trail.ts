@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto'
 import { isUuid, type ErasureSelection, type ErasureTrail } from '@litebus/core/adapter'
-import { plainArray } from '../database/array-literal.ts'
 import type { Row, Run } from '../database/database.ts'
 import { fieldsOf, hasFieldText, hasId, hasIdPrefix } from '../schema/current/message-columns.ts'
 import type { MetadataId } from '../schema/current/search-indexes.ts'
-import type { AxisNames, Names } from '../schema/names.ts'
+import type { AxisNames, Names } from '../sql/names.ts'
+import { plainArray } from '../sql/statement.ts'
 import { isSelected } from './messages.ts'
 import { bindTo, candidatesOf, equals, type Bind } from './source.ts'
 

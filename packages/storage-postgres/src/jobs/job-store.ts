@@ -1,12 +1,12 @@
 import type { JobRecord, JobStore } from '@litebus/core/adapter'
 import { failuresOf } from '../admin/query.ts'
+import { selectionSql } from '../admin/selection-sql.ts'
 import type { Database, Run } from '../database/database.ts'
 import { isLockTimeout } from '../database/translate-error.ts'
 import { lockChangedRows } from '../operations/change-messages.ts'
 import type { PartitionBinding } from '../partition/binding.ts'
-import { selectionSql } from '../admin/selection-sql.ts'
 import { cancelledSend, isTrigger, withDeleted } from '../schema/current/timer-tables.ts'
-import type { AxisNames, Names } from '../schema/names.ts'
+import type { AxisNames, Names } from '../sql/names.ts'
 
 /** Dependencies of the stores of jobs and steps. */
 export interface JobParts {

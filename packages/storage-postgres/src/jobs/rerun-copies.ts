@@ -1,5 +1,5 @@
 import type { RerunCopies, RerunTerms } from '@litebus/core/adapter'
-import type { AxisNames } from '../schema/names.ts'
+import type { AxisNames } from '../sql/names.ts'
 import type { JobParts } from './job-store.ts'
 
 /** Builds the terms of the copies that reruns have stored in an inbox. */

@@ -1,9 +1,8 @@
 import type { StoredMessage } from '@litebus/core'
 import { shortLived, type LeasedEnvelope } from '@litebus/core/adapter'
 import type { Row } from '../database/database.ts'
-import { createMetadataReader, decodeMetadata, decodeTrace } from '../database/metadata.ts'
+import { createMetadataReader, decodeMessage, type BodiesAre } from '../sql/stored-message.ts'
 import type { UnreadableRow } from './parked-messages.ts'
-import { withBody, type BodiesAre } from './body-of-text.ts'
 
 /**
  * What a lease found for a tenant before it took any row. `start` is the place of its first due row, if any. It is `busy` if
@@ -102,46 +101,6 @@ export async function decodeLeased(
     )
   }
   return { envelopes, header, unreadable, server: rows.at(-1)?.[13] ?? '' }
-}
-
-/**
- * Builds a message from columns `id, created, tenant, contract, version, ordering key, key, metadata, trace, body` at
- * an offset.
- */
-export function decodeMessage(
-  row: Row,
-  offset: number,
-  {
-    body,
-    bodies,
-    readMetadata = decodeMetadata,
-  }: {
-    readonly body?: Buffer | undefined
-    readonly bodies?: BodiesAre
-    readonly readMetadata?: typeof decodeMetadata
-  } = {},
-): StoredMessage {
-  const tenantId = row[offset + 2]
-  const orderingKey = row[offset + 5]
-  const idempotencyKey = row[offset + 6]
-  const metadata = row[offset + 7]
-  const trace = decodeTrace(row[offset + 8])
-  // Assigned one by one: most messages have none of them, and copying what is absent would cost as much as the rest.
-  const message = withBody(
-    {
-      id: String(row[offset]),
-      contractName: String(row[offset + 3]),
-      contractVersion: Number(row[offset + 4]),
-      createdAt: new Date(Number(row[offset + 1])),
-    },
-    body ?? row[offset + 9],
-    bodies,
-  )
-  if (tenantId != null && tenantId !== '') message.tenantId = tenantId
-  if (orderingKey != null) message.orderingKey = orderingKey
-  if (idempotencyKey != null) message.idempotencyKey = idempotencyKey
-  if (trace !== undefined) message.trace = trace
-  return metadata == null ? message : Object.assign(message, readMetadata(metadata))
 }
 
 /**

@@ -1,8 +1,8 @@
 import type { TenantLimit, TenantLimits } from '@litebus/core'
 import type { LeaseRequest } from '@litebus/core/adapter'
 import { burstOf, limitOfTenant } from '@litebus/core/internal'
-import { storedGroup } from '../database/group-name.ts'
-import type { AxisNames } from '../schema/names.ts'
+import type { AxisNames } from '../sql/names.ts'
+import { storedGroup } from '../sql/stored-message.ts'
 
 /** Another owner used the allowance of a limited group first, or is leasing from it now. Internal only. */
 export class NotAdmitted extends Error {}

@@ -1,6 +1,6 @@
 import { isLiteBusError } from '@litebus/core'
 import type { Database } from '../database/database.ts'
-import type { AxisNames } from '../schema/names.ts'
+import type { AxisNames } from '../sql/names.ts'
 
 /** Limit on tracked owners; the oldest are evicted first. */
 const rememberedOwners = 100

@@ -1,7 +1,7 @@
 import type { Lease, ParkedMessage } from '@litebus/core/adapter'
 import type { Database } from '../database/database.ts'
-import type { AxisNames } from '../schema/names.ts'
 import { settle } from '../settle/settle.ts'
+import type { AxisNames } from '../sql/names.ts'
 
 /** Minimum interval between lookups of dead letters: no index covers their time, so each lookup is a full scan. */
 const lookPauseMs = 1000

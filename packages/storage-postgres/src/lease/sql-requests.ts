@@ -6,11 +6,10 @@ import {
   type LeaseRequest,
   type SeparateLease,
 } from '@litebus/core/adapter'
-import { laneIdOf } from '../database/lane-id.ts'
 import { withPlannerSettings } from '../database/planner-settings.ts'
-import { eachPriority } from '../database/priority.ts'
 import { lineOrder, place } from '../schema/current/line.ts'
-import type { AxisNames } from '../schema/names.ts'
+import type { AxisNames } from '../sql/names.ts'
+import { laneIdOf, eachPriority } from '../sql/stored-message.ts'
 import type { LeaseContext } from './lease-context.ts'
 
 type LeaseOrdinary = (request: LeaseRequest) => Promise<SeparateLease>

@@ -4,7 +4,7 @@ import { errorFields } from '@litebus/core/adapter'
 import { createLogThrottle } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
 import { sqlStateOf } from '../database/translate-error.ts'
-import type { AxisNames } from '../schema/names.ts'
+import type { AxisNames } from '../sql/names.ts'
 
 /**
  * Ends the transactions that a frozen or unreachable process keeps open after it has lost its leases. A process that runs

@@ -2,8 +2,8 @@
 import type { PoolClient } from 'pg'
 import { isClientOfPg } from '../database/foreign-handles.ts'
 import type { RunInLibrary } from '../database/library-client.ts'
-import type { PostgresTransaction } from '../database/postgres-client.ts'
 import type { PostgresStorage } from '../postgres-storage.ts'
+import type { PostgresTransaction } from '../sql/postgres-client.ts'
 import { storageFor, type LibraryStorage } from './library.ts'
 
 /** The `tx` of `db.transaction(async (tx) => …)`, on `pg` or postgres.js. */

@@ -1,4 +1,4 @@
-import type { PostgresTransaction } from '../database/postgres-client.ts'
+import type { PostgresTransaction } from '../sql/postgres-client.ts'
 
 /** A client that acts as both pool and client, for libraries that begin and end transactions themselves. */
 export interface LentPool extends PostgresTransaction {

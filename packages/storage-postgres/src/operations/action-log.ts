@@ -2,9 +2,9 @@
 import { isUuid, type ActionRecord, type Axis, type WorkStore } from '@litebus/core/adapter'
 import { controlRetentionMs } from '@litebus/core/internal'
 import type { Run } from '../database/database.ts'
-import { olderThan } from '../database/older-than.ts'
 import { fromMicros, micros } from '../schema/current/function-parts.ts'
-import type { Names } from '../schema/names.ts'
+import type { Names } from '../sql/names.ts'
+import { olderThan } from '../sql/time-sql.ts'
 
 interface Entry extends Omit<ActionRecord, 'at'> {
   /** Identifies the selection of an erasure. */

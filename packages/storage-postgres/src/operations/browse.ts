@@ -7,15 +7,15 @@ import {
   type Timing,
 } from '@litebus/core/adapter'
 import { defaultGroup, selectionOfWork } from '@litebus/core/internal'
+import { keyOfMessage, keyOfOutcome } from '../admin/encrypted-sql.ts'
 import { milliseconds } from '../admin/query.ts'
+import { currentStepOf, isBacklog, isHeld, joinsOf, selectionSql, waitMsOf } from '../admin/selection-sql.ts'
 import type { Row, Run } from '../database/database.ts'
-import { eachPriority } from '../database/priority.ts'
 import { blockingLetters } from '../schema/current/function-parts.ts'
 import { groupsInLine, lineOrder, place, tenantOfRow } from '../schema/current/line.ts'
-import { literal, type AxisNames, type Names } from '../schema/names.ts'
+import { literal, type AxisNames, type Names } from '../sql/names.ts'
+import { eachPriority } from '../sql/stored-message.ts'
 import { listedOf, summaryColumns } from './messages.ts'
-import { currentStepOf, isBacklog, isHeld, joinsOf, selectionSql, waitMsOf } from '../admin/selection-sql.ts'
-import { keyOfMessage, keyOfOutcome } from '../admin/encrypted-sql.ts'
 
 /** Rows that `front` examines in each line, among the oldest, and behind dead letters. */
 const examined = '500'

@@ -17,8 +17,8 @@ import {
 import { milliseconds } from '../admin/query.ts'
 import type { Database, Row } from '../database/database.ts'
 import type { PartitionWatch } from '../partition/watch.ts'
-import { olderThan } from '../database/older-than.ts'
-import type { Names } from '../schema/names.ts'
+import type { Names } from '../sql/names.ts'
+import { olderThan } from '../sql/time-sql.ts'
 
 /** A table of changes, of which the last of each group is in effect. */
 interface Log<T> {

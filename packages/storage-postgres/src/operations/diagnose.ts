@@ -5,11 +5,11 @@ import { sampledColumns } from '../schema/current/content-statistics.ts'
 import { searchIndexes } from '../schema/current/search-indexes.ts'
 import { manifestArguments, ownNames } from '../schema/manifest.ts'
 import { migrations } from '../schema/migrations.ts'
-import { quote, type Names } from '../schema/names.ts'
 import { createSchemaManager } from '../schema/schema-manager.ts'
+import { quote, type Names } from '../sql/names.ts'
 import { checkFunctionAccess } from './function-access.ts'
-import { checkStepAccess } from './step-access.ts'
 import { checkSessions } from './harmful-sessions.ts'
+import { checkStepAccess } from './step-access.ts'
 
 /** Checks permissions, the schema, autovacuum and other sessions. A check is left out if an earlier finding would make it fail. */
 export async function diagnose(

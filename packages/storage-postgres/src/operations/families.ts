@@ -1,6 +1,6 @@
 import type { FamilyStore } from '@litebus/core/adapter'
 import type { Run } from '../database/database.ts'
-import type { Names } from '../schema/names.ts'
+import type { Names } from '../sql/names.ts'
 import type { Write } from './actions.ts'
 import { changedRows } from './change-messages.ts'
 import { readMembers } from './family-members.ts'

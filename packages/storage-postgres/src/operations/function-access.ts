@@ -4,7 +4,7 @@ import type { Run } from '../database/database.ts'
 import { privilegesOn } from '../schema/grants.ts'
 import { ownFunctions, withManifestArguments } from '../schema/manifest.ts'
 import { migrations } from '../schema/migrations.ts'
-import type { Names } from '../schema/names.ts'
+import type { Names } from '../sql/names.ts'
 
 /** A `with` clause for those functions as `definer`, and for `enqueue` among them. */
 function withDefiners(names: Names): string {

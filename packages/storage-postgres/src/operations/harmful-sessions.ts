@@ -1,7 +1,7 @@
 import type { Finding } from '@litebus/core/adapter'
 import { describedSession } from '../database/lock-monitor.ts'
-import type { Run } from '../database/statement.ts'
 import { sqlStateOf } from '../database/translate-error.ts'
+import type { Run } from '../sql/statement.ts'
 
 /** Without `pg_read_all_stats`, the age of another role's transaction is known only as a number of later transactions. */
 const defaultLimits = { waitMs: 5000, openMs: 600_000, laterTransactions: 100_000 }

@@ -1,14 +1,14 @@
 import type { WorkStore } from '@litebus/core/adapter'
 import { cancelledByOperator, defaultGroup, historyRetentionMs } from '@litebus/core/internal'
 import { failuresOf, milliseconds } from '../admin/query.ts'
+import { isBacklog, waitMsOf } from '../admin/selection-sql.ts'
 import type { Run } from '../database/database.ts'
-import { storedGroup } from '../database/group-name.ts'
-import { olderThan } from '../database/older-than.ts'
 import { fromMicros, micros } from '../schema/current/function-parts.ts'
 import { groupOf } from '../schema/current/message-columns.ts'
-import { literal, type AxisNames, type Names } from '../schema/names.ts'
+import { literal, type AxisNames, type Names } from '../sql/names.ts'
+import { storedGroup } from '../sql/stored-message.ts'
+import { olderThan } from '../sql/time-sql.ts'
 import type { Write } from './actions.ts'
-import { isBacklog, waitMsOf } from '../admin/selection-sql.ts'
 
 /** Rows that one call counts or deletes, of each kind. */
 const portion = '50000'

@@ -2,7 +2,7 @@ import type { KeyUse } from '@litebus/core/adapter'
 import { keyOfBytes, keyOfMessage, keyOfOutcome, keyOfText } from '../admin/encrypted-sql.ts'
 import type { Run } from '../database/database.ts'
 import { timerStages } from '../schema/current/timer-tables.ts'
-import type { AxisNames, Names } from '../schema/names.ts'
+import type { AxisNames, Names } from '../sql/names.ts'
 import { countUses, type Source } from './count-uses.ts'
 
 const errorKeys = (failures: string): string =>

@@ -7,11 +7,11 @@ import {
   type SearchField,
 } from '@litebus/core/adapter'
 import { summaryOf } from '@litebus/core/internal'
-import { joinsOf } from '../admin/selection-sql.ts'
 import { recordColumns, recordOf } from '../admin/query.ts'
+import { joinsOf } from '../admin/selection-sql.ts'
 import type { Row, Run } from '../database/database.ts'
 import { hasId } from '../schema/current/message-columns.ts'
-import type { AxisNames } from '../schema/names.ts'
+import type { AxisNames } from '../sql/names.ts'
 
 /** The columns that {@link listedOf} reads. */
 export const summaryColumns: string = `octet_length(m.body)::text, ${recordColumns}`

@@ -1,6 +1,6 @@
 import type { SignalOutcome, WorkStore } from '@litebus/core/adapter'
 import { signalCall, signalValues } from '../jobs/workflow-store.ts'
-import type { Names } from '../schema/names.ts'
+import type { Names } from '../sql/names.ts'
 import { audit } from './action-log.ts'
 import type { Write } from './actions.ts'
 

@@ -1,7 +1,7 @@
 import type { Finding } from '@litebus/core/adapter'
 import type { Run } from '../database/database.ts'
-import type { Names } from '../schema/names.ts'
 import { selectForStepTriggers } from '../schema/grants.ts'
+import type { Names } from '../sql/names.ts'
 
 /** Reports the roles that may read the values of steps but no payloads, as after the upgrade that version 1.1 ran. */
 export async function checkStepAccess(read: Run, { step, inbox }: Names): Promise<readonly Finding[]> {

@@ -3,7 +3,7 @@ import { defaultGroup } from '@litebus/core/internal'
 import type { Run } from '../database/database.ts'
 import { groupOf } from '../schema/current/message-columns.ts'
 import { timerStages } from '../schema/current/timer-tables.ts'
-import { literal, type Names } from '../schema/names.ts'
+import { literal, type Names } from '../sql/names.ts'
 import { countUses, type Source } from './count-uses.ts'
 
 /** The contract version of a pending timer, as text. The JSON operators would fail for a header that contains NUL. */

@@ -1,8 +1,8 @@
 import type { ActionNote, PartitionSplit, TenantRows } from '@litebus/core/adapter'
-import { textArray } from '../database/array-literal.ts'
 import type { Database, Run } from '../database/database.ts'
 import { audit } from '../operations/action-log.ts'
-import type { Names } from '../schema/names.ts'
+import type { Names } from '../sql/names.ts'
+import { textArray } from '../sql/statement.ts'
 import { rowOwners } from './row-owners.ts'
 import { placingTenant, recordTenantsOfRows, tenantQueries } from './tenants.ts'
 

@@ -1,9 +1,9 @@
 import { unplacedMessages, type PartitionRecord } from '@litebus/core/adapter'
-import { textArray } from '../database/array-literal.ts'
 import type { Database, Run } from '../database/database.ts'
-import { laneIdOf } from '../database/lane-id.ts'
 import { place, tenantOfRow } from '../schema/current/line.ts'
-import { literal, type Names } from '../schema/names.ts'
+import { literal, type Names } from '../sql/names.ts'
+import { textArray } from '../sql/statement.ts'
+import { laneIdOf } from '../sql/stored-message.ts'
 
 /** SQL for the tenant by which a message `m` is placed. */
 export const placingTenant: string = `case when m.contract_name = ${literal(unplacedMessages.contract)} then '' else m.tenant end`

@@ -2,14 +2,18 @@ import type { StoredMessage } from '@litebus/core'
 import type { Replay } from '@litebus/core/adapter'
 import { defaultGroup, forwardedCopy, lineageOfRow } from '@litebus/core/internal'
 import { lockLanes, rewindLanes } from '../admin/rewind-lanes.ts'
-import { textArray } from '../database/array-literal.ts'
 import type { Run } from '../database/database.ts'
-import { storedGroup } from '../database/group-name.ts'
-import { laneIdOf, laneIdSql } from '../database/lane-id.ts'
-import { decodeMetadataIfAny, encodeMetadata } from '../database/metadata.ts'
 import { copiedColumns, copiedValues } from '../schema/current/group-parts.ts'
-import { storedId } from '../schema/current/message-columns.ts'
-import type { Names } from '../schema/names.ts'
+import type { Names } from '../sql/names.ts'
+import { textArray } from '../sql/statement.ts'
+import {
+  storedGroup,
+  laneIdOf,
+  laneIdSql,
+  decodeMetadataIfAny,
+  encodeMetadata,
+  storedId,
+} from '../sql/stored-message.ts'
 import { writersHaveEnded } from './open-writers.ts'
 import { isDelayed, Selection } from './selection.ts'
 

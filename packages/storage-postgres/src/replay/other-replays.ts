@@ -2,7 +2,7 @@
 import type { ReplayFilter } from '@litebus/core/adapter'
 import type { Run } from '../database/database.ts'
 import { hasField } from '../schema/current/message-columns.ts'
-import type { Names } from '../schema/names.ts'
+import type { Names } from '../sql/names.ts'
 import { Selection, type Window } from './selection.ts'
 
 /** The `from` and `where` clauses for those messages, with their rows `d`. */

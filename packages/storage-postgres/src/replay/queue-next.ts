@@ -1,7 +1,7 @@
 import type { Replay } from '@litebus/core/adapter'
 import type { Run } from '../database/database.ts'
 import { notifyGroup } from '../schema/current/append-wake.ts'
-import type { Names } from '../schema/names.ts'
+import type { Names } from '../sql/names.ts'
 import { copyToGroup } from './copy-to-group.ts'
 import { beforeOtherReplays } from './other-replays.ts'
 import { republish } from './republish.ts'

@@ -1,12 +1,12 @@
 import type { Replay } from '@litebus/core/adapter'
 import { lockLanes, rewindLanes } from '../admin/rewind-lanes.ts'
-import { textArray } from '../database/array-literal.ts'
 import type { Run } from '../database/database.ts'
-import { laneIdSql } from '../database/lane-id.ts'
 import { copiedColumns, copiedValues } from '../schema/current/group-parts.ts'
 import { membersOf } from '../schema/current/json-members.ts'
 import { groupOf } from '../schema/current/message-columns.ts'
-import type { AxisNames, Names } from '../schema/names.ts'
+import type { AxisNames, Names } from '../sql/names.ts'
+import { textArray } from '../sql/statement.ts'
+import { laneIdSql } from '../sql/stored-message.ts'
 import { Selection } from './selection.ts'
 
 /** Returns published rows to the queue of the outbox, and resolves to their sequences. */

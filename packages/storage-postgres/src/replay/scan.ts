@@ -5,10 +5,10 @@ import {
   type ReplaySurvey,
   type SurveyedMessages,
 } from '@litebus/core/adapter'
-import { fieldsOf } from '../schema/current/message-columns.ts'
 import { milliseconds } from '../admin/query.ts'
 import type { Run } from '../database/database.ts'
-import type { Names } from '../schema/names.ts'
+import { fieldsOf } from '../schema/current/message-columns.ts'
+import type { Names } from '../sql/names.ts'
 import { Selection, sourceOf, type Window } from './selection.ts'
 
 /** No index serves the filter, so each statement reads at most this many sequences. */

@@ -7,7 +7,7 @@ import {
   hasIdPrefix,
   hasSagaKey,
 } from '../schema/current/message-columns.ts'
-import { literal, type AxisNames, type Names } from '../schema/names.ts'
+import { literal, type AxisNames, type Names } from '../sql/names.ts'
 
 /** The sequences above `after`, up to and including `to`. */
 export interface Window {

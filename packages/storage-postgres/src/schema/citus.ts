@@ -2,10 +2,10 @@ import { StoreUnavailableError, systemClock, type Logger } from '@litebus/core'
 import { errorFields, type Finding } from '@litebus/core/adapter'
 import { createLogThrottle } from '@litebus/core/internal'
 import type { Database, Run } from '../database/database.ts'
+import { literal, type Names } from '../sql/names.ts'
 import { isMarkerManaged, unmarkedTables } from './current/citus-marker.ts'
 import { manifestArguments, ownNames } from './manifest.ts'
 import { migrations } from './migrations.ts'
-import { literal, type Names } from './names.ts'
 
 /** A column that is `true` if the database has the extension. It is added to statements that run anyway. */
 export const hasCitus = `(pg_catalog.to_regclass('pg_catalog.pg_dist_partition') is not null)::text`

@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto'
 import type { Run } from '../database/database.ts'
+import type { Names } from '../sql/names.ts'
 import { enqueueFunctions } from './current/enqueue.ts'
 import { currentFunctions } from './current/functions.ts'
 import { searchIndexName } from './current/search-indexes.ts'
 import { functionName, manifestArguments, ownFunctions, readManifest } from './manifest.ts'
 import type { Migration } from './migration.ts'
-import type { Names } from './names.ts'
 
 /** What a schema is compared with. */
 interface Expected {

@@ -1,6 +1,6 @@
+import { literal, type Names } from '../sql/names.ts'
 import { ownFunctions, withManifestArguments } from './manifest.ts'
 import type { Migration } from './migration.ts'
-import { literal, type Names } from './names.ts'
 
 /** The privileges on a function, also while they are the default. The grantee 0 is PUBLIC. */
 export function privilegesOn(proc: string): string {

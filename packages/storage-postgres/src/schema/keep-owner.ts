@@ -1,6 +1,6 @@
+import { literal, type Names } from '../sql/names.ts'
 import { ownFunctions, ownNames, withManifestArguments } from './manifest.ts'
 import type { Migration } from './migration.ts'
-import { literal, type Names } from './names.ts'
 
 /**
  * SQL that gives the objects which the current role has created to the owner of the installation. Otherwise an upgrade by an

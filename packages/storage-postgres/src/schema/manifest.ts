@@ -1,7 +1,7 @@
 import type { Run } from '../database/database.ts'
+import { literal, type Names } from '../sql/names.ts'
 import { enqueueTypes } from './current/enqueue.ts'
 import type { Migration } from './migration.ts'
-import { literal, type Names } from './names.ts'
 
 /**
  * Reads the definition of every object that the given migrations created from the catalog, by name. The result is

@@ -1,3 +1,4 @@
+import { dollarQuoted, literal, type Names } from '../sql/names.ts'
 import { keepTablesLocal } from './current/citus-marker.ts'
 import { installEnqueue } from './current/enqueue.ts'
 import { currentFunctions } from './current/functions.ts'
@@ -8,7 +9,6 @@ import { hasMigrationTable } from './installed.ts'
 import { keepOwnerSql } from './keep-owner.ts'
 import { storeManifestsSql } from './manifest.ts'
 import type { Migration } from './migration.ts'
-import { dollarQuoted, literal, type Names } from './names.ts'
 
 /** The version from which a migration starts. Both are 0 for a new installation. */
 interface Origin {

@@ -1,4 +1,4 @@
-import type { Names } from './names.ts'
+import type { Names } from '../sql/names.ts'
 
 /**
  * The upgrade from one version of the schema to the next. It holds no function bodies: the current functions and triggers are

@@ -1,10 +1,10 @@
 import { StoreUnavailableError } from '@litebus/core'
-import type { Run } from '../database/statement.ts'
 import { sqlStateOf } from '../database/translate-error.ts'
 import { mayBePartition, type PartitionWatch } from '../partition/watch.ts'
+import type { AxisNames, Names } from '../sql/names.ts'
+import type { Run } from '../sql/statement.ts'
 import { hasCitus } from './citus.ts'
 import { serverStart } from './current/check-server.ts'
-import type { AxisNames, Names } from './names.ts'
 import { isSequenceBehind } from './sequences.ts'
 
 interface ProbeParts {

@@ -1,6 +1,6 @@
 import { StoreUnavailableError } from '@litebus/core'
-import type { Row, Run } from '../database/statement.ts'
-import { literal, type AxisNames, type Names } from './names.ts'
+import { literal, type AxisNames, type Names } from '../sql/names.ts'
+import type { Row, Run } from '../sql/statement.ts'
 import { serverStart } from './current/check-server.ts'
 
 /**

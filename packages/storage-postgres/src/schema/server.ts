@@ -1,5 +1,5 @@
 import { StoreUnavailableError } from '@litebus/core'
-import type { Run } from '../database/statement.ts'
+import type { Run } from '../sql/statement.ts'
 
 /** The oldest PostgreSQL version that has all required features. */
 const oldestVersion = 15

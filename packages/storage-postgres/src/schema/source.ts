@@ -1,11 +1,11 @@
-import type { Run } from '../database/statement.ts'
+import { namesOf, type Relocations } from '../sql/names.ts'
+import type { Run } from '../sql/statement.ts'
 import { enqueueFunctions } from './current/enqueue.ts'
 import { currentFunctions } from './current/functions.ts'
 import { grantToReaders } from './grants.ts'
 import { readManifest } from './manifest.ts'
 import { migrationScript, recordSql, upgradeStatements } from './migration-plan.ts'
 import { expectedVersion, migrations } from './migrations.ts'
-import { namesOf, type Relocations } from './names.ts'
 
 /** The parts from which a movable store is installed. */
 export interface SchemaSource {

@@ -1,7 +1,7 @@
 import type { Run } from '../database/database.ts'
+import { literal, type Names } from '../sql/names.ts'
 import { manifestArguments, ownNames } from './manifest.ts'
 import type { Migration } from './migration.ts'
-import { literal, type Names } from './names.ts'
 
 /** A transaction that holds a lock on a table. */
 export interface LockHolder {

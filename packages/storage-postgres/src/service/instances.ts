@@ -2,7 +2,7 @@ import type { InstanceRegistry, ServiceInstance } from '@litebus/core/adapter'
 import type { Database } from '../database/database.ts'
 import type { Lifeline } from '../database/lifeline.ts'
 import { hasCitus } from '../schema/citus.ts'
-import type { Names } from '../schema/names.ts'
+import type { Names } from '../sql/names.ts'
 
 /** Builds the registry of the buses that use a schema. Citus can be installed while they run, so each heartbeat looks for it. */
 export function createInstanceRegistry(

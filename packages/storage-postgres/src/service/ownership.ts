@@ -1,9 +1,9 @@
 import { OptionsError } from '@litebus/core'
 import type { ServiceProfile } from '@litebus/core/adapter'
-import { textArray } from '../database/array-literal.ts'
 import type { Database } from '../database/database.ts'
 import { hasField } from '../schema/current/message-columns.ts'
-import type { AxisNames, Names } from '../schema/names.ts'
+import type { AxisNames, Names } from '../sql/names.ts'
+import { textArray } from '../sql/statement.ts'
 
 const doing = 'find the tables of a service'
 

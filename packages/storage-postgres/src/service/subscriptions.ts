@@ -1,10 +1,10 @@
 import type { GroupSubscription, SubscriptionSnapshot, SubscriptionStore } from '@litebus/core/adapter'
-import { textArray } from '../database/array-literal.ts'
 import { HeldTransactionEnded, holdTransaction } from '../database/callers-transaction.ts'
 import type { Database, Run } from '../database/database.ts'
 import { LentTransactionOver } from '../database/lent-transaction.ts'
-import type { PostgresTransaction } from '../database/postgres-client.ts'
-import type { Names } from '../schema/names.ts'
+import type { Names } from '../sql/names.ts'
+import type { PostgresTransaction } from '../sql/postgres-client.ts'
+import { textArray } from '../sql/statement.ts'
 import { createStreamNotes } from './stream-notes.ts'
 
 /** Builds the subscriptions of an installation. `ready` rejects while its schema is not migrated. */

@@ -4,10 +4,10 @@ import { runTimeOf } from '@litebus/core/internal'
 import { HeldTransactionEnded, holdTransaction, type GuardedText } from '../database/callers-transaction.ts'
 import type { Database, Run } from '../database/database.ts'
 import type { LateCalls } from '../database/late-calls.ts'
-import type { PostgresTransaction } from '../database/postgres-client.ts'
 import { outcomeOfTransaction } from '../database/transaction-outcome.ts'
 import type { PartitionBinding } from '../partition/binding.ts'
-import type { AxisNames } from '../schema/names.ts'
+import type { AxisNames } from '../sql/names.ts'
+import type { PostgresTransaction } from '../sql/postgres-client.ts'
 import { settle } from './settle.ts'
 
 /** Dependencies of {@link completeIn}. */

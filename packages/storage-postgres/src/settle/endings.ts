@@ -1,6 +1,6 @@
 import type { Lease } from '@litebus/core/adapter'
 import { runTimeOf } from '@litebus/core/internal'
-import type { AxisNames } from '../schema/names.ts'
+import type { AxisNames } from '../sql/names.ts'
 
 /** Whether the completion has more to record than its time. */
 export function hasEnding({ result, movedTo }: Lease): boolean {

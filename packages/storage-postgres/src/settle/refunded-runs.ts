@@ -1,6 +1,6 @@
 import type { Lease, RefundedRun } from '@litebus/core/adapter'
 import type { Database } from '../database/database.ts'
-import type { AxisNames } from '../schema/names.ts'
+import type { AxisNames } from '../sql/names.ts'
 import { byOwner, leaseArrays, leaseKey } from './lease-arrays.ts'
 
 const columns: Readonly<Record<RefundedRun, string>> = { extra: 'extra_runs', aborted: 'aborted_runs' }

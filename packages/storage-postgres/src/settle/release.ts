@@ -1,6 +1,6 @@
 import { boundedDelayMs, type Lease } from '@litebus/core/adapter'
 import type { Database } from '../database/database.ts'
-import type { AxisNames } from '../schema/names.ts'
+import type { AxisNames } from '../sql/names.ts'
 import { byOwner, leaseArrays } from './lease-arrays.ts'
 
 /** Releases leases and refunds their attempts, in one statement per owner. */

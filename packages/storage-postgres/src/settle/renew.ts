@@ -1,7 +1,7 @@
 import type { Lease, RenewResult } from '@litebus/core/adapter'
 import type { Database } from '../database/database.ts'
 import type { Lifeline } from '../database/lifeline.ts'
-import type { AxisNames } from '../schema/names.ts'
+import type { AxisNames } from '../sql/names.ts'
 import { byOwner, leaseArrays, leaseKey } from './lease-arrays.ts'
 
 const letters: Readonly<Record<string, RenewResult>> = { r: 'renewed', s: 'skipped', l: 'lost' }

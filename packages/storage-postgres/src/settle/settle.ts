@@ -6,9 +6,9 @@ import {
   type SettleResult,
 } from '@litebus/core/adapter'
 import type { Database, Run } from '../database/database.ts'
-import type { AxisNames } from '../schema/names.ts'
-import { byOwner, leaseArrays, leaseKey } from './lease-arrays.ts'
+import type { AxisNames } from '../sql/names.ts'
 import { endingsOf, hasEnding, inPortions, recordEndings, runTimesOf } from './endings.ts'
+import { byOwner, leaseArrays, leaseKey } from './lease-arrays.ts'
 
 type Failed = Exclude<SettleOutcome, { readonly kind: 'succeeded' }>
 

@@ -1,9 +1,9 @@
 import { assertLeaseRequest, type LeaseBatch, type LeaseRequest } from '@litebus/core/adapter'
 import { coalesce, defaultGroup } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
-import { storedGroup } from '../database/group-name.ts'
 import { lanePrefix } from '../schema/current/group-parts.ts'
-import type { AxisNames } from '../schema/names.ts'
+import type { AxisNames } from '../sql/names.ts'
+import { storedGroup } from '../sql/stored-message.ts'
 
 /** An idle group still leases this often, which advances its scan positions and runs its housekeeping. */
 const ownLeaseMs = 60_000

@@ -3,9 +3,9 @@ import type { Clock, Logger } from '@litebus/core'
 import { errorFields, untilAborted, type Timer } from '@litebus/core/adapter'
 import { withTimeout, withTimeoutOr } from '@litebus/core/internal'
 import { fullServerRemedy, isServerFull } from '../database/translate-error.ts'
-import type { PostgresTransaction } from '../database/postgres-client.ts'
-import { statement, type Row } from '../database/statement.ts'
-import { quote } from '../schema/names.ts'
+import { quote } from '../sql/names.ts'
+import type { PostgresTransaction } from '../sql/postgres-client.ts'
+import { statement, type Row } from '../sql/statement.ts'
 
 /** The connection of a listener: a `Client` of `pg`. */
 export interface ListenerClient {

@@ -4,7 +4,7 @@ import { untilAborted, type LeaseGuard, type Timer } from '@litebus/core/adapter
 import { pollingClock } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
 import { sqlStateOf } from '../database/translate-error.ts'
-import type { Names } from '../schema/names.ts'
+import type { Names } from '../sql/names.ts'
 import type { DirectConnection } from './listener.ts'
 import { OwnerTable, type OwnerStatement } from './owner-table.ts'
 import { backendOf, backendQuery } from './shared-client.ts'

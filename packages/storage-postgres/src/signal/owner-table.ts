@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { takeoverLock } from '../schema/current/lost-leases.ts'
-import type { Names } from '../schema/names.ts'
+import type { Names } from '../sql/names.ts'
 
 /** The text and values of a statement. */
 export type OwnerStatement = readonly [text: string, values: unknown[]]

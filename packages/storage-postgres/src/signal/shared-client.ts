@@ -1,9 +1,9 @@
 import { EventEmitter } from 'node:events'
 import { isDeepStrictEqual } from 'node:util'
-import { coalesce } from '@litebus/core/internal'
 import type pg from 'pg'
+import { coalesce } from '@litebus/core/internal'
 import { clientConfig, type PostgresConnection } from '../connection.ts'
-import { quote } from '../schema/names.ts'
+import { quote } from '../sql/names.ts'
 import type { ListenerClient } from './listener.ts'
 
 interface Session {

@@ -1,7 +1,7 @@
 import type { Axis, LeaseRequest } from '@litebus/core/adapter'
 import type { Database } from '../database/database.ts'
-import { storedGroup } from '../database/group-name.ts'
-import type { Names } from '../schema/names.ts'
+import type { Names } from '../sql/names.ts'
+import { storedGroup } from '../sql/stored-message.ts'
 
 /** A row that is not renewed expires after this time, so that a process that died while idle does not slow every commit. */
 const sleepMs = 30_000

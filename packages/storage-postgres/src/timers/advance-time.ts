@@ -1,7 +1,7 @@
 import { cancelledByOperator } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
 import { isPending } from '../schema/current/timer-tables.ts'
-import type { Names } from '../schema/names.ts'
+import type { Names } from '../sql/names.ts'
 
 /** Moves the due times of an installation back, which has the effect of advancing the database's clock. */
 export async function advanceTime(database: Database, names: Names, ms: number): Promise<void> {

@@ -1,8 +1,8 @@
 import type { FireOptions, NewMessage } from '@litebus/core/adapter'
 import { timerLimits } from '@litebus/core/internal'
 import type { Run } from '../database/database.ts'
-import { hasFieldText } from '../schema/current/message-columns.ts'
 import { rowByRow } from '../schema/current/function-parts.ts'
+import { hasFieldText } from '../schema/current/message-columns.ts'
 import {
   allWorkers,
   countQueued,
@@ -12,8 +12,8 @@ import {
   share,
   sharesOf,
 } from '../schema/current/timer-tables.ts'
-import type { Names } from '../schema/names.ts'
-import { ms, timeOf } from './time-sql.ts'
+import type { Names } from '../sql/names.ts'
+import { ms, timeOf } from '../sql/time-sql.ts'
 
 /** Bytes of bodies per share of a batch, after the first. */
 const batchBytes = 8 * 1024 * 1024

@@ -1,7 +1,7 @@
 import type { LeaseBatch, TimerInbox } from '@litebus/core/adapter'
 import type { Database } from '../database/database.ts'
-import { laneIdOf } from '../database/lane-id.ts'
-import type { Names } from '../schema/names.ts'
+import type { Names } from '../sql/names.ts'
+import { laneIdOf } from '../sql/stored-message.ts'
 
 /** Builds the members that timers add to the inbox. */
 export function createTimerInbox(database: Database, names: Names): Required<TimerInbox> {

@@ -4,13 +4,13 @@ import { andThen, appendTimers, createKeyedQueue, timerLimits } from '@litebus/c
 import { HeldTransactionEnded, holdTransaction, type GuardedText } from '../database/callers-transaction.ts'
 import type { Database, Run } from '../database/database.ts'
 import type { LateCalls } from '../database/late-calls.ts'
-import type { PostgresTransaction } from '../database/postgres-client.ts'
 import type { PartitionBinding, Tenanted } from '../partition/binding.ts'
 import { failureRecord } from '../schema/current/function-parts.ts'
 import { firstTrigger, isPending, standsForTimer } from '../schema/current/timer-tables.ts'
-import type { Names } from '../schema/names.ts'
+import type { Names } from '../sql/names.ts'
+import type { PostgresTransaction } from '../sql/postgres-client.ts'
+import { ms, timeOf } from '../sql/time-sql.ts'
 import { createTakeDue } from './take-due.ts'
-import { ms, timeOf } from './time-sql.ts'
 import {
   cancelSql,
   cancelValues,

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals'
 import pg from 'pg'
 import { postgresStorage } from '../../src/index.ts'
-import { namesOf } from '../../src/schema/names.ts'
+import { namesOf } from '../../src/sql/names.ts'
 import { migrateToRelease } from '../../../../integration-tests/support/compatibility/released-schema.ts'
 import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
 

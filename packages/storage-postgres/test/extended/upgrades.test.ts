@@ -8,7 +8,7 @@ import {
 import { postgres, startPostgresNode } from '../../../../integration-tests/support/services/index.ts'
 import { postgresStorage } from '../../src/index.ts'
 import { expectedVersion, migrations } from '../../src/schema/migrations.ts'
-import { namesOf } from '../../src/schema/names.ts'
+import { namesOf } from '../../src/sql/names.ts'
 import { releasedChecksums } from '../migration-checksums.ts'
 import { freshSchema } from '../postgres-fixture.ts'
 import { checksumOf, readDefinitions } from '../schema-definitions.ts'

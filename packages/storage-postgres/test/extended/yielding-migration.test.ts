@@ -3,7 +3,7 @@ import { silentLogger, type LogFields } from '@litebus/core'
 import pg from 'pg'
 import { postgresStorage, type PostgresStorageOptions } from '../../src/index.ts'
 import { expectedVersion, migrations } from '../../src/schema/migrations.ts'
-import { namesOf } from '../../src/schema/names.ts'
+import { namesOf } from '../../src/sql/names.ts'
 import { migrateToRelease } from '../../../../integration-tests/support/compatibility/released-schema.ts'
 import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
 

@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals'
 import pg from 'pg'
 import { systemClock, uuidV7 } from '@litebus/core'
 import { postgresStorage } from '../../src/index.ts'
-import { namesOf } from '../../src/schema/names.ts'
+import { namesOf } from '../../src/sql/names.ts'
 import { databaseUrl, migratedSchema as schema } from '../postgres-fixture.ts'
 
 /** A process that has announced its lead, and a connection that can repeat this in the name of another. */

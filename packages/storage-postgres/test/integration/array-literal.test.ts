@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
 import pg from 'pg'
 import { fc } from '../../../../integration-tests/support/random/fast-check.ts'
-import { plainArray, textArray } from '../../src/database/array-literal.ts'
+import { plainArray, textArray } from '../../src/sql/statement.ts'
 import { databaseUrl } from '../postgres-fixture.ts'
 
 describe('array literals', () => {

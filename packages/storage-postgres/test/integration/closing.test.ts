@@ -4,7 +4,7 @@ import { expect, it } from '@jest/globals'
 import pg from 'pg'
 import { until } from '../../../../integration-tests/support/services/index.ts'
 import { postgresStorage } from '../../src/index.ts'
-import { namesOf } from '../../src/schema/names.ts'
+import { namesOf } from '../../src/sql/names.ts'
 import { databaseUrl } from '../postgres-fixture.ts'
 
 it('ends a wait for a connection when the pool ends', async () => {

@@ -1,7 +1,7 @@
 import { afterAll, expect, it } from '@jest/globals'
 import pg from 'pg'
 import { fc } from '../../../../integration-tests/support/random/fast-check.ts'
-import { encodeMetadata } from '../../src/database/metadata.ts'
+import { encodeMetadata } from '../../src/sql/stored-message.ts'
 import { hasField, hasId, hasSagaKey } from '../../src/schema/current/message-columns.ts'
 import { databaseUrl } from '../postgres-fixture.ts'
 

@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it } from '@jest/globals'
 import pg from 'pg'
 import { uuidV7 } from '@litebus/core'
 import { postgresStorage, type PostgresStorage } from '../../src/index.ts'
-import { namesOf } from '../../src/schema/names.ts'
+import { namesOf } from '../../src/sql/names.ts'
 import { until } from '../../../../integration-tests/support/services/index.ts'
 import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
 

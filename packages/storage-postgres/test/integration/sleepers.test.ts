@@ -3,7 +3,7 @@ import pg from 'pg'
 import { silentLogger, systemClock, uuidV7 } from '@litebus/core'
 import { createDatabase } from '../../src/database/database.ts'
 import { postgresStorage } from '../../src/index.ts'
-import { namesOf } from '../../src/schema/names.ts'
+import { namesOf } from '../../src/sql/names.ts'
 import { Sleeper } from '../../src/signal/sleepers.ts'
 import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
 

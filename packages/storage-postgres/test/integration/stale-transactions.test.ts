@@ -3,7 +3,7 @@ import { silentLogger as logger } from '@litebus/core'
 import pg from 'pg'
 import { describeWithServices } from '../../../../integration-tests/support/services/describe-with-services.ts'
 import { until } from '../../../../integration-tests/support/services/index.ts'
-import { statement } from '../../src/database/statement.ts'
+import { statement } from '../../src/sql/statement.ts'
 import { postgresStorage } from '../../src/index.ts'
 import { checkSessions } from '../../src/operations/harmful-sessions.ts'
 

@@ -1,4 +1,4 @@
-import { literal, type AxisNames } from '../names.ts'
+import { literal, type AxisNames } from '../../sql/names.ts'
 
 /**
  * Locks keep two open transactions from writing one identity: the second would wait for the first inside the caller's

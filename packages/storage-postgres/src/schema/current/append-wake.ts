@@ -1,5 +1,5 @@
 import { defaultGroup } from '@litebus/core/internal'
-import { literal, type AxisNames, type Names } from '../names.ts'
+import { literal, type AxisNames, type Names } from '../../sql/names.ts'
 import { isolationGuard } from './function-parts.ts'
 
 /** Contracts share 32 bits of one number. */

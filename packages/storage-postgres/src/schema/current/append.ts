@@ -1,4 +1,4 @@
-import { literal, type AxisNames, type Names } from '../names.ts'
+import { literal, type AxisNames, type Names } from '../../sql/names.ts'
 import { countIdentities, idLock, isHeld, keyLock, largeBatchLock, turnOf } from './append-locks.ts'
 import { mayWakeAny, notifyGroup } from './append-wake.ts'
 import { fromMicros, writeTime } from './function-parts.ts'

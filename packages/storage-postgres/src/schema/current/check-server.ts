@@ -1,4 +1,4 @@
-import type { AxisNames } from '../names.ts'
+import type { AxisNames } from '../../sql/names.ts'
 import { micros } from './function-parts.ts'
 
 /** Identifies a server, and changes on restart. It is a number, so that the session's time zone does not affect it. */

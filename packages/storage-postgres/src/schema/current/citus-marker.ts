@@ -1,4 +1,4 @@
-import { literal, type Names } from '../names.ts'
+import { literal, type Names } from '../../sql/names.ts'
 
 const asOwner = 'language plpgsql volatile security definer set search_path = pg_catalog, pg_temp'
 

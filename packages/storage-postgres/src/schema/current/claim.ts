@@ -1,4 +1,4 @@
-import { literal, type AxisNames } from '../names.ts'
+import { literal, type AxisNames } from '../../sql/names.ts'
 import { isSingle, laneMutex } from './examine-key.ts'
 import { filterParameters, lineSettings, rowsWithMessages } from './line.ts'
 import { sql } from './steps.ts'

@@ -1,5 +1,5 @@
 /* ANALYZE copies sample values into the catalog, where neither retention nor an erasure reaches them. */
-import { literal, type Names } from '../names.ts'
+import { literal, type Names } from '../../sql/names.ts'
 
 type Columns = readonly (readonly [table: string, column: string])[]
 

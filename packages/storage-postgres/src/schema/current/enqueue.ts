@@ -1,7 +1,6 @@
 import { headerBounds, sqlRequestFacts, sqlRequests, storeLimits } from '@litebus/core/adapter'
-import { laneIdSql, utf16Length } from '../../database/lane-id.ts'
-import { priorityCodes } from '../../database/priority.ts'
-import { dollarQuoted, literal, type Names } from '../names.ts'
+import { dollarQuoted, literal, type Names } from '../../sql/names.ts'
+import { laneIdSql, utf16Length, priorityCodes } from '../../sql/stored-message.ts'
 import { serverStart } from './check-server.ts'
 import { sql, step } from './steps.ts'
 

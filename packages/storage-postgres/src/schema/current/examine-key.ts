@@ -1,4 +1,4 @@
-import type { AxisNames } from '../names.ts'
+import type { AxisNames } from '../../sql/names.ts'
 import { blockingLetters, failureRecord, rowsOfLane, withFailure } from './function-parts.ts'
 import { isOver, place, rowsWithMessages } from './line.ts'
 import { leasedRowsOfLane } from './lost-leases.ts'

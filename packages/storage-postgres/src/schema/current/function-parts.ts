@@ -1,5 +1,5 @@
 import { cancelledByOperator } from '@litebus/core/internal'
-import { literal, type AxisNames } from '../names.ts'
+import { literal, type AxisNames } from '../../sql/names.ts'
 
 /**
  * Head of every leasing function. Plans are fixed by construction: statistics of a queue are always out of date, and

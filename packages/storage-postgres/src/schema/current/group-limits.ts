@@ -1,5 +1,5 @@
-import { eachPriority } from '../../database/priority.ts'
-import { literal, type AxisNames, type Names } from '../names.ts'
+import { literal, type AxisNames, type Names } from '../../sql/names.ts'
+import { eachPriority } from '../../sql/stored-message.ts'
 import { isolationGuard, leasingSettings, onePlan } from './function-parts.ts'
 import { isInLine, isOver, place } from './line.ts'
 import { goneOwners } from './lost-leases.ts'

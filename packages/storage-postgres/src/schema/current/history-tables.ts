@@ -1,4 +1,4 @@
-import type { AxisNames } from '../names.ts'
+import type { AxisNames } from '../../sql/names.ts'
 import { leasingSettings } from './function-parts.ts'
 import { groupOf } from './message-columns.ts'
 

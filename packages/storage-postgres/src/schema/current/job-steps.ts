@@ -1,6 +1,6 @@
 /* The steps of workflows and resumable handlers. Triggers tie them to their message, so that they also cover the statements of released packages. */
 import { cancelledByOperator } from '@litebus/core/internal'
-import { literal, type Names } from '../names.ts'
+import { literal, type Names } from '../../sql/names.ts'
 import { cancelAsOperator, leasingSettings, onePlan } from './function-parts.ts'
 
 /** The functions of the table `inbox_step`. */

@@ -1,10 +1,10 @@
 import { defaultGroup, failurePrefix, repeatedStart } from '@litebus/core/internal'
-import { laneIdSql } from '../../database/lane-id.ts'
-import { literal, type Names } from '../names.ts'
+import { literal, type Names } from '../../sql/names.ts'
+import { laneIdSql } from '../../sql/stored-message.ts'
+import { freeId } from './free-id.ts'
 import { leasingSettings } from './function-parts.ts'
 import { membersOf } from './json-members.ts'
 import { groupOf, isRerunCopy } from './message-columns.ts'
-import { freeId } from './free-id.ts'
 import { sagaInstanceOf } from './sagas.ts'
 
 /**

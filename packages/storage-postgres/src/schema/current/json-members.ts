@@ -1,4 +1,4 @@
-import type { AxisNames } from '../names.ts'
+import type { AxisNames } from '../../sql/names.ts'
 
 /**
  * Parses a JSON object into one whose values are the JSON texts of its members, in their order; null if it is not valid.

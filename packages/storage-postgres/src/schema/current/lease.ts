@@ -1,4 +1,4 @@
-import { literal, type AxisNames, type Names } from '../names.ts'
+import { literal, type AxisNames, type Names } from '../../sql/names.ts'
 import {
   confirmSingles,
   examineKey,

@@ -1,4 +1,4 @@
-import type { AxisNames, Names } from '../names.ts'
+import type { AxisNames, Names } from '../../sql/names.ts'
 import { failureRecord, leasingSettings, onePlan, withFailure } from './function-parts.ts'
 import { isOver, place } from './line.ts'
 

@@ -4,18 +4,13 @@
  * those of fields, so every test on its text belongs here.
  */
 import type { StoredMessage } from '@litebus/core'
-import { isStorableText } from '@litebus/core/adapter'
+import { storedId } from '../../sql/stored-message.ts'
 import { indexedId, mentions, type MetadataId } from './search-indexes.ts'
 
 const idColumns: Readonly<Record<MetadataId, string>> = {
   correlationId: 'correlation_id',
   causationId: 'causation_id',
   sourceId: 'source_id',
-}
-
-/** The value of an id's column. */
-export function storedId(id: string | undefined): string | null {
-  return id !== undefined && isStorableText(id) ? id : null
 }
 
 /** The group of a message row. The default group is the empty string. */

@@ -1,4 +1,4 @@
-import type { AxisNames } from '../names.ts'
+import type { AxisNames } from '../../sql/names.ts'
 import { hasLane } from './function-parts.ts'
 import { place, tenantOfRow } from './line.ts'
 import { searchIndexes } from './search-indexes.ts'

@@ -1,4 +1,4 @@
-import type { Names } from '../names.ts'
+import type { Names } from '../../sql/names.ts'
 import { sql } from './steps.ts'
 
 /** Precedes each write to a partition. It raises LB007 in a caller's transaction on another database, and otherwise LB008. */

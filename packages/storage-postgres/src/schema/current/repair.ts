@@ -1,4 +1,4 @@
-import type { AxisNames } from '../names.ts'
+import type { AxisNames } from '../../sql/names.ts'
 import { blockingLetters, rowsOfLane } from './function-parts.ts'
 import { lanePrefix } from './group-parts.ts'
 import {

@@ -1,12 +1,11 @@
 import { cancelledByOperator, sagaPrefix } from '@litebus/core/internal'
-import { laneIdSql } from '../../database/lane-id.ts'
-import { priorityCodes } from '../../database/priority.ts'
-import { literal, type AxisNames, type Names } from '../names.ts'
+import { literal, type AxisNames, type Names } from '../../sql/names.ts'
+import { laneIdSql, priorityCodes } from '../../sql/stored-message.ts'
+import { freeId } from './free-id.ts'
 import { leasingSettings } from './function-parts.ts'
 import { membersOf } from './json-members.ts'
 import { lineOrder, lineSettings } from './line.ts'
 import { hasField, hasSagaKey } from './message-columns.ts'
-import { freeId } from './free-id.ts'
 
 /** Plans are cached, and may have been made while the tables were empty. */
 const settings = 'language plpgsql volatile set enable_seqscan = off'

@@ -1,5 +1,5 @@
 import { cancelledByOperator } from '@litebus/core/internal'
-import { literal, type AxisNames } from '../names.ts'
+import { literal, type AxisNames } from '../../sql/names.ts'
 
 /** The ids that a message has in its metadata. */
 export type MetadataId = 'sourceId' | 'correlationId' | 'causationId'

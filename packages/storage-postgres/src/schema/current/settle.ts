@@ -1,4 +1,4 @@
-import type { AxisNames } from '../names.ts'
+import type { AxisNames } from '../../sql/names.ts'
 import { failureRecord, isolationGuard, leasingSettings, onePlan, withFailure } from './function-parts.ts'
 import { isInLine, lineOrder, lineSettings, place } from './line.ts'
 

@@ -1,4 +1,4 @@
-import type { AxisNames, Names } from '../names.ts'
+import type { AxisNames, Names } from '../../sql/names.ts'
 import { fromMicros, isolationGuard, micros } from './function-parts.ts'
 import {
   filterNames,

@@ -1,4 +1,4 @@
-import type { Names } from '../names.ts'
+import type { Names } from '../../sql/names.ts'
 import { contentColumns } from './content-statistics.ts'
 import { familyIndexes } from './job-steps.ts'
 import { messageTables } from './message-tables.ts'

@@ -1,4 +1,4 @@
-import { literal, type AxisNames } from '../names.ts'
+import { literal, type AxisNames } from '../../sql/names.ts'
 import { laneLockSlots } from './examine-key.ts'
 import { tokens } from './group-limits.ts'
 import { isOver } from './line.ts'

@@ -1,4 +1,4 @@
-import type { AxisNames } from '../names.ts'
+import type { AxisNames } from '../../sql/names.ts'
 import { isSuspect } from './examine-key.ts'
 import { fromMicros, isolationGuard, micros } from './function-parts.ts'
 import { tokens } from './group-limits.ts'

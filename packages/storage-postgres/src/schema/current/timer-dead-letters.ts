@@ -1,4 +1,4 @@
-import type { Names } from '../names.ts'
+import type { Names } from '../../sql/names.ts'
 import { leasingSettings } from './function-parts.ts'
 import { membersOf } from './json-members.ts'
 

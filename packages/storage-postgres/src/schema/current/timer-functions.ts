@@ -1,5 +1,5 @@
 import { uniqueSendPrefix } from '@litebus/core/adapter'
-import { literal, type Names } from '../names.ts'
+import { literal, type Names } from '../../sql/names.ts'
 import { freeId } from './free-id.ts'
 import { isolationGuard } from './function-parts.ts'
 import {

@@ -1,5 +1,5 @@
 import { uniqueSendPrefix } from '@litebus/core/adapter'
-import { literal, type Names } from '../names.ts'
+import { literal, type Names } from '../../sql/names.ts'
 
 /** The `fired_at` of a recurring timer. Packages of version 3 neither fire nor delete such a row, so they cannot end its series. */
 export const recurring = "'infinity'::timestamptz"

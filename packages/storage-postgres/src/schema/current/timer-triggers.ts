@@ -2,7 +2,7 @@
  * A trigger is a call for a unique or debounced timer. It locks nothing: it inserts a row of its own into the table of
  * timers, which a scheduler merges into the timer after the commit. An older scheduler fires that row like any other.
  */
-import { literal, type Names } from '../names.ts'
+import { literal, type Names } from '../../sql/names.ts'
 import { idSeries } from './free-id.ts'
 import { isolationGuard, onePlan } from './function-parts.ts'
 import {

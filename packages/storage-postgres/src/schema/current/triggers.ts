@@ -1,5 +1,5 @@
 import { cancelledByOperator } from '@litebus/core/internal'
-import { literal, type AxisNames, type Names } from '../names.ts'
+import { literal, type AxisNames, type Names } from '../../sql/names.ts'
 import { stepTriggers } from './job-steps.ts'
 
 /** The version that introduced a trigger, and its statements. */

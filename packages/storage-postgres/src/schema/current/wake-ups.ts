@@ -3,7 +3,7 @@
  * job's queue row would deadlock with batches, fail under repeatable read, and be overwritten by the release of a running job.
  */
 import { cancelledByOperator } from '@litebus/core/internal'
-import { literal, type Names } from '../names.ts'
+import { literal, type Names } from '../../sql/names.ts'
 import { notifyGroup } from './append-wake.ts'
 import { leasingSettings } from './function-parts.ts'
 import { lineSettings } from './line.ts'

@@ -1,6 +1,6 @@
+import { literal, type AxisNames, type Names } from '../../sql/names.ts'
 import { grantLike } from '../grants.ts'
 import type { Migration } from '../migration.ts'
-import { literal, type AxisNames, type Names } from '../names.ts'
 
 /** The upgrade to version 3. */
 export const version3: Migration = {

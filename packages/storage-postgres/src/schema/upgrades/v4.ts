@@ -1,6 +1,6 @@
+import type { AxisNames, Names } from '../../sql/names.ts'
 import { grantLike } from '../grants.ts'
 import type { Migration } from '../migration.ts'
-import type { AxisNames, Names } from '../names.ts'
 
 /** The upgrade to version 4. */
 export const version4: Migration = {

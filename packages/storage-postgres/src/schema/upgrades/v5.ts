@@ -1,7 +1,7 @@
+import { literal, type AxisNames, type Names } from '../../sql/names.ts'
 import { sampledColumns } from '../current/content-statistics.ts'
 import { grantLike, grantToReaders } from '../grants.ts'
 import type { Migration } from '../migration.ts'
-import { literal, type AxisNames, type Names } from '../names.ts'
 
 /** The upgrade to version 5. */
 export const version5: Migration = {

@@ -1,6 +1,6 @@
+import type { Names } from '../../sql/names.ts'
 import { grantOnSteps, grantToWorkers, grantToWriters } from '../grants.ts'
 import type { Migration } from '../migration.ts'
-import type { Names } from '../names.ts'
 
 /** The upgrade to version 6. */
 export const version6: Migration = {

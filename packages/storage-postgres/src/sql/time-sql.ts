@@ -1,3 +1,8 @@
+/** The interval of a number of milliseconds. */
+export const ms = (value: string | number): string => `${String(value)}::float8 * interval '1 millisecond'`
+/** The time of a number of milliseconds since the epoch. */
+export const timeOf = (value: string): string => `to_timestamp(${value}::float8 / 1000)`
+
 /**
  * SQL that is true where a time is at least `ageMs` old. It uses `statement_timestamp()`: the volatile
  * `clock_timestamp()` cannot bound an index scan, which would then read every row that is too young.
