@@ -1,7 +1,7 @@
 /* What `@litebus/storage-citus` builds on. It is not meant for applications. Names are only added within a major version. */
 export { clientConfig, connectionFault } from './connection.ts'
 export { statement, type Row, type Run, type StatementResult } from './sql/statement.ts'
-export { sqlStateOf, translateError } from './database/translate-error.ts'
+export { sqlStateOf, translateError } from './errors/translate-error.ts'
 export { owningTenant } from './partition/row-owners.ts'
 export { movableStorage, type Placement } from './postgres-storage.ts'
 export { movableUpgrade, schemaSource, tablesAfter, type SchemaSource } from './schema/source.ts'

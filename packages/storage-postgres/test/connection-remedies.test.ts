@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals'
-import { translateError } from '../src/database/translate-error.ts'
+import { translateError } from '../src/errors/translate-error.ts'
 
 it.each([
   ['PGPASSWORD', { message: 'SASL: SCRAM-SERVER-FIRST-MESSAGE: client password must be a string' }],

@@ -5,7 +5,7 @@ import { sleep } from '@litebus/core/adapter'
 import pg from 'pg'
 import { createContended } from '../src/database/contended.ts'
 import { createLockMonitor } from '../src/database/lock-monitor.ts'
-import { translateError } from '../src/database/translate-error.ts'
+import { translateError } from '../src/errors/translate-error.ts'
 
 /** A server on which the lock of a call takes `waits[lock]` to get. Two blocked calls have the slots for lock waits. */
 function arrange(waits: Record<string, number>) {

@@ -1,5 +1,5 @@
 /* Adds claims to the statement that commits their rows. A claim that fails must not fail that write. */
-import { endsConnection, sqlStateOf } from '../database/translate-error.ts'
+import { endsConnection, sqlStateOf } from '../errors/translate-error.ts'
 import { inlineText, type Row, type Run } from '../sql/statement.ts'
 
 /** A call of the function `claim`, for which a processor keeps slots. */

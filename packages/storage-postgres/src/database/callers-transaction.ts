@@ -1,12 +1,13 @@
 import { randomBytes } from 'node:crypto'
 import { InvalidOperationError } from '@litebus/core'
+import { LibraryTransactionOver } from '../errors/internal-errors.ts'
+import { sqlStateOf, translateError } from '../errors/translate-error.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
 import { statement, type Run } from '../sql/statement.ts'
 import { handleFault, isClientOfPg } from './foreign-handles.ts'
 import { LentTransactionOver } from './lent-transaction.ts'
-import { LibraryClient, LibraryTransactionOver } from './library-client.ts'
+import { LibraryClient } from './library-client.ts'
 import { statusOf } from './transaction-status.ts'
-import { sqlStateOf, translateError } from './translate-error.ts'
 
 const refusal =
   'expected a client with an open transaction (run BEGIN on it first), found one without: the message would be ' +

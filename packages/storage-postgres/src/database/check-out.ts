@@ -1,9 +1,9 @@
 import type pg from 'pg'
 import { StoreUnavailableError, type Clock, type Logger } from '@litebus/core'
 import { absenceOf } from '@litebus/core/adapter'
+import { fullServerRemedy, isServerFull, sqlStateOf } from '../errors/translate-error.ts'
 import type { PostgresPool, PostgresPoolClient } from '../sql/postgres-client.ts'
 import { PoolGate } from './pool-gate.ts'
-import { fullServerRemedy, isServerFull, sqlStateOf } from './translate-error.ts'
 
 /** How a client is taken from a pool. */
 export interface CheckOutOptions {

@@ -1,9 +1,9 @@
 import { TransactionEndedByHandlerError } from '@litebus/core'
 import { commitWithClaims } from '../claim/claim-statements.ts'
+import { sqlStateOf } from '../errors/translate-error.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
 import { isMarked, type CommitSql, type Database, type Run, type WorkOptions } from './database.ts'
 import { SharedTransaction } from './shared-transaction.ts'
-import { sqlStateOf } from './translate-error.ts'
 
 /** Rolls back a transaction whose lease was lost. Internal only. */
 class LeaseLost extends Error {}

@@ -1,9 +1,9 @@
 import { StoreUnavailableError } from '@litebus/core'
+import { isLockTimeout } from '../errors/translate-error.ts'
 import type { Run } from '../sql/statement.ts'
 import { ConnectionBudget } from './connection-budget.ts'
 import type { LockMonitor } from './lock-monitor.ts'
 import type { ConnectionSource } from './own-connection.ts'
-import { isLockTimeout } from './translate-error.ts'
 import { createNamedSemaphores, type Patience } from './waiters.ts'
 
 /** A transaction of the store that can meet a lock of the application. */

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto'
 import { InvalidOperationError, StoreUnavailableError } from '@litebus/core'
 import { untilAborted } from '@litebus/core/adapter'
 import { createLogThrottle, defaultGroup } from '@litebus/core/internal'
+import { isServerFull, sqlStateOf } from '../errors/translate-error.ts'
 import type { Row, Run } from '../sql/statement.ts'
 import { hasConnected, shortageOf } from './check-out.ts'
 import { ConnectionBudget, requestsGroup } from './connection-budget.ts'
@@ -15,7 +16,6 @@ import { withConnection, type ConnectionSource, type OwnConnection } from './own
 import { PoolGate } from './pool-gate.ts'
 import { createTransactionChains, type Link } from './transaction-chains.ts'
 import { setMark } from './transaction-mark.ts'
-import { isServerFull, sqlStateOf } from './translate-error.ts'
 
 export type { Row, Run }
 

@@ -1,12 +1,12 @@
 import { InvalidOperationError, TransactionEndedError, type Clock } from '@litebus/core'
 import { NestedTransactions, type Savepoint } from '@litebus/core/internal'
 import { WrittenMessages } from '../claim/written-messages.ts'
+import { sqlStateOf, translateError } from '../errors/translate-error.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
 import { statement, type Row } from '../sql/statement.ts'
 import { isPromise, QueryQueue } from './query-queue.ts'
 import { serverErrorsOf } from './server-errors.ts'
 import { followedStatusOf } from './transaction-status.ts'
-import { sqlStateOf, translateError } from './translate-error.ts'
 
 /** Thrown for a statement sent in a handler's transaction after the handler has ended. */
 export class LentTransactionOver extends InvalidOperationError {

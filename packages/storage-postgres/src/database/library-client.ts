@@ -1,22 +1,8 @@
 import { processWide } from '@litebus/core/internal'
+import { LibraryTransactionOver } from '../errors/internal-errors.ts'
 import type { PostgresQuery, PostgresResult, PostgresTransaction } from '../sql/postgres-client.ts'
 import { textArray } from '../sql/statement.ts'
 import type { SavepointWatch } from './savepoint-watch.ts'
-
-const overMessage = 'the library refuses a statement in this transaction'
-
-/** The library no longer accepts statements in this transaction, or does not yet. Internal only. */
-export class LibraryTransactionOver extends Error {
-  /** Wraps the library's error. */
-  constructor(cause: unknown) {
-    super(overMessage, { cause })
-  }
-
-  /** Also recognizes the error of another copy of this package. */
-  static override [Symbol.hasInstance](value: unknown): boolean {
-    return value instanceof Error && value.message === overMessage
-  }
-}
 
 /** For the client of a library's handle in a transactional handler, the client that the store has lent to that library. */
 export const lentBehind: WeakMap<object, PostgresTransaction> = processWide(

@@ -1,10 +1,10 @@
 import type { Finding } from '@litebus/core/adapter'
+import { fullPoolerRemedy, fullServerRemedy } from '../errors/translate-error.ts'
 import type { Row } from '../sql/statement.ts'
 import type { Database } from './database.ts'
 import { hedge } from './hedge.ts'
 import type { ConnectionSource } from './own-connection.ts'
 import { PoolGate } from './pool-gate.ts'
-import { fullPoolerRemedy, fullServerRemedy } from './translate-error.ts'
 
 /** Carries renewals and heartbeats past a pool or a pooler that has no free connection. */
 export interface Lifeline {

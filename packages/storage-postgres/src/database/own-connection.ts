@@ -1,6 +1,7 @@
 import { StoreUnavailableError, type Clock, type Logger } from '@litebus/core'
 import { asStoreNotReached } from '@litebus/core/adapter'
 import { onNextTurn } from '@litebus/core/internal'
+import { endsConnection, fullPoolerRemedy, sqlStateOf, translateError } from '../errors/translate-error.ts'
 import type { PostgresPool, PostgresPoolClient, PostgresTransaction } from '../sql/postgres-client.ts'
 import { statement, type StatementResult } from '../sql/statement.ts'
 import { checkOut, type CheckOutOptions } from './check-out.ts'
@@ -8,7 +9,6 @@ import type { LockMonitor } from './lock-monitor.ts'
 import { PoolGate } from './pool-gate.ts'
 import { serverErrorsOf } from './server-errors.ts'
 import { beginToFollow, followedStatusOf, isBusy } from './transaction-status.ts'
-import { endsConnection, fullPoolerRemedy, sqlStateOf, translateError } from './translate-error.ts'
 import { startTimeout, type Patience } from './waiters.ts'
 
 /** Where connections come from, and how long anything on them may take. */

@@ -2,8 +2,8 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import { clearInterval, clearTimeout, setImmediate, setInterval, setTimeout } from 'node:timers'
 import type pg from 'pg'
 import { processWide } from '@litebus/core/internal'
+import { isServerFull } from '../errors/translate-error.ts'
 import type { PostgresPool, PostgresPoolClient } from '../sql/postgres-client.ts'
-import { isServerFull } from './translate-error.ts'
 
 type Callback = Parameters<PostgresPool['connect']>[0]
 

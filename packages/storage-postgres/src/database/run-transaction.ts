@@ -1,9 +1,9 @@
 import { callingGroup } from '@litebus/core/internal'
+import { sqlStateOf } from '../errors/translate-error.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
 import { completeWith, type Commit } from './complete-with.ts'
 import { requestsGroup } from './connection-budget.ts'
 import { isMarked, type Database } from './database.ts'
-import { sqlStateOf } from './translate-error.ts'
 
 /** Reading this undefined setting raises an error without a function of the schema, which may not exist yet. */
 const endedEarly = 'litebus.transaction_was_ended_by_the_application'

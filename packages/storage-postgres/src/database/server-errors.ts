@@ -1,5 +1,5 @@
+import { sqlStateOf } from '../errors/translate-error.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
-import { sqlStateOf } from './translate-error.ts'
 
 /** What the server has answered on one connection, to any statement: of the store, the application, an ORM or a cursor. */
 export interface ServerErrors {

@@ -3,7 +3,7 @@ import type { Clock, Logger } from '@litebus/core'
 import { errorFields } from '@litebus/core/adapter'
 import { createLogThrottle } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
-import { sqlStateOf } from '../database/translate-error.ts'
+import { sqlStateOf } from '../errors/translate-error.ts'
 import type { AxisNames } from '../sql/names.ts'
 
 /**

@@ -1,6 +1,6 @@
 import type { PartitionPlace, PartitionRecord } from '@litebus/core/adapter'
 import type { Database, Run } from '../database/database.ts'
-import { sqlStateOf } from '../database/translate-error.ts'
+import { sqlStateOf } from '../errors/translate-error.ts'
 import type { Names } from '../sql/names.ts'
 import { textArray } from '../sql/statement.ts'
 import type { PartitionBinding } from './binding.ts'

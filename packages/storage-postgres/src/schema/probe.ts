@@ -1,5 +1,5 @@
 import { StoreUnavailableError } from '@litebus/core'
-import { sqlStateOf } from '../database/translate-error.ts'
+import { sqlStateOf } from '../errors/translate-error.ts'
 import { mayBePartition, type PartitionWatch } from '../partition/watch.ts'
 import type { AxisNames, Names } from '../sql/names.ts'
 import type { Run } from '../sql/statement.ts'

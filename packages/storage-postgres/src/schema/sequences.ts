@@ -1,21 +1,7 @@
-import { StoreUnavailableError } from '@litebus/core'
+import { asAfterSwitchOver, SequenceBehindError } from '../errors/internal-errors.ts'
 import { literal, type AxisNames, type Names } from '../sql/names.ts'
 import type { Row, Run } from '../sql/statement.ts'
 import { serverStart } from './current/check-server.ts'
-
-/**
- * A sequence is behind its table. This happens after a switch-over by logical replication, which copies tables but not
- * sequences.
- */
-export class SequenceBehindError extends StoreUnavailableError {
-  /** `fault` says which sequence is behind. */
-  constructor(fault: string, options?: { readonly cause?: unknown }) {
-    super(`${fault}. Run schema.migrate(), which advances the sequence`, options)
-  }
-}
-
-/** The likely cause, appended to such a fault. */
-export const asAfterSwitchOver = 'as after a switch-over by logical replication, which copies no sequences'
 
 /** A sequence and the highest number that it must have passed. */
 interface Counter {

@@ -1,7 +1,7 @@
 import type { Lease, SettleResult } from '@litebus/core/adapter'
 import { completeWith, type Commit, type CompletedWork } from '../database/complete-with.ts'
 import { isMarked, type Database, type Run } from '../database/database.ts'
-import { sqlStateOf } from '../database/translate-error.ts'
+import { sqlStateOf } from '../errors/translate-error.ts'
 import type { AxisNames } from '../sql/names.ts'
 import { inlineText } from '../sql/statement.ts'
 import { endingsOf, hasEnding, recordEndings, runTimesOf } from './endings.ts'

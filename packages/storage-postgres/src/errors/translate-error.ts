@@ -4,8 +4,7 @@ import {
   isLiteBusError,
   StoreUnavailableError,
 } from '@litebus/core'
-import { LibraryTransactionOver } from './library-client.ts'
-import { asAfterSwitchOver, SequenceBehindError } from '../schema/sequences.ts'
+import { LibraryTransactionOver, asAfterSwitchOver, SequenceBehindError } from './internal-errors.ts'
 
 const migrateFirst = 'call `schema.migrate()` of the storage before the service starts'
 
