@@ -5,7 +5,7 @@ export {
   type PostgresResult,
   type PostgresTransaction,
 } from './sql/postgres-client.ts'
-export { type PostgresConnection } from './connection.ts'
+export { type PostgresConnection } from './pool/connection-config.ts'
 export { postgresStorageDefaults, type PostgresStorageOptions } from './options.ts'
 export { postgresStorage, type PostgresStorage } from './postgres-storage.ts'
 export { type MigrateOptions, type SchemaManager, type SchemaValidation } from './schema/schema-manager.ts'

@@ -1,5 +1,5 @@
 /* What `@litebus/storage-citus` builds on. It is not meant for applications. Names are only added within a major version. */
-export { clientConfig, connectionFault } from './connection.ts'
+export { clientConfig, connectionFault } from './pool/connection-config.ts'
 export { statement, type Row, type Run, type StatementResult } from './sql/statement.ts'
 export { sqlStateOf, translateError } from './errors/translate-error.ts'
 export { owningTenant } from './partition/row-owners.ts'

@@ -9,7 +9,7 @@ import {
   type DefaultedRule,
   type OptionShape,
 } from '@litebus/core/adapter'
-import { connectionFault, isConnection, type PostgresConnection } from './connection.ts'
+import { connectionFault, isConnection, type PostgresConnection } from './pool/connection-config.ts'
 import { identifierFault } from './sql/names.ts'
 import type { PostgresPool } from './sql/postgres-client.ts'
 

@@ -27,14 +27,10 @@ import { withTimeout, withTimeoutOr } from '@litebus/core/internal'
 import { createRedriveAudit } from './admin/redrive-audit.ts'
 import { ownContext } from './append/append-in.ts'
 import { append } from './append/append.ts'
-import { connectionOf } from './connection.ts'
-import { hasConnected } from './database/check-out.ts'
 import { createDatabase, type Run } from './database/database.ts'
-import { hearIdleLosses, openClient, openPools } from './database/driver.ts'
 import { createHousekeeping } from './database/housekeeping.ts'
 import { createLateCalls } from './database/late-calls.ts'
 import { createLifeline } from './database/lifeline.ts'
-import { PoolGate } from './database/pool-gate.ts'
 import { runTransaction } from './database/run-transaction.ts'
 import { createDedupStore } from './dedup/dedup-store.ts'
 import { createControlLog } from './operations/control-log.ts'
@@ -43,6 +39,10 @@ import { resolvePostgresOptions, type PostgresStorageOptions, type ResolvedOptio
 import { createPartitionBinding, UnboundPartitionError } from './partition/binding.ts'
 import { createPartitionRecord } from './partition/record.ts'
 import { createPartitionWatch } from './partition/watch.ts'
+import { connectionOf } from './pool/connection-config.ts'
+import { ignoreIdleErrors, openClient, openPools } from './pool/driver.ts'
+import { hasConnected } from './pool/own-connection.ts'
+import { PoolGate } from './pool/pool-gate.ts'
 import { createSagaStore } from './sagas/saga-store.ts'
 import { createCitusGuard, hasCitus } from './schema/citus.ts'
 import { readInstalled, versionFault } from './schema/installed.ts'
@@ -155,13 +155,13 @@ function openStorage(
   const names = namesOf(resolved.schema, resolved.tablePrefix, placement?.relocations)
   const { pool, ownPool } = openPools(resolved)
   const source = { ownsPool: ownPool !== undefined, ...resolved, pool }
-  hearIdleLosses(pool)
+  ignoreIdleErrors(pool)
   const database = createDatabase(source)
-  const patient = { ...source, statementTimeoutMs: resolved.maintenanceTimeoutMs }
-  const maintenance = createDatabase(patient)
+  const longTimeout = { ...source, statementTimeoutMs: resolved.maintenanceTimeoutMs }
+  const maintenance = createDatabase(longTimeout)
   const housekeeping = createHousekeeping(database, resolved.telemetry)
   const closed = new AbortController()
-  const manager = createSchemaManager(createDatabase({ ...patient, closed: closed.signal }), names)
+  const manager = createSchemaManager(createDatabase({ ...longTimeout, closed: closed.signal }), names)
   const waiting = { logger, limitMs: resolved.maintenanceTimeoutMs, signal: closed.signal }
   const citus = createCitusGuard(maintenance, names, logger)
   const migrate = async (): Promise<SchemaInfo> => {

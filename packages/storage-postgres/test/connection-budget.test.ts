@@ -1,8 +1,8 @@
 import { expect, it } from '@jest/globals'
 import { manualClock } from '@litebus/conformance'
 import pg from 'pg'
-import { ConnectionBudget, requestsGroup } from '../src/database/connection-budget.ts'
-import { PoolGate } from '../src/database/pool-gate.ts'
+import { ConnectionBudget, requestsGroup } from '../src/pool/connection-budget.ts'
+import { PoolGate } from '../src/pool/pool-gate.ts'
 
 /** A budget of four slots by default, with work that holds its slot until it is ended. */
 function arrange(max = 5) {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals'
 import pg from 'pg'
 import { silentLogger } from '@litebus/core'
-import { clientConfig, connectionOf } from '../src/connection.ts'
+import { clientConfig, connectionOf } from '../src/pool/connection-config.ts'
 import { postgresStorage } from '../src/index.ts'
 
 describe('the connection of a storage', () => {

@@ -3,8 +3,8 @@ import { manualClock } from '@litebus/conformance'
 import { silentLogger } from '@litebus/core'
 import { sleep } from '@litebus/core/adapter'
 import pg from 'pg'
-import { createContended } from '../src/database/contended.ts'
-import { createLockMonitor } from '../src/database/lock-monitor.ts'
+import { createContended } from '../src/pool/contended.ts'
+import { createLockMonitor } from '../src/pool/lock-monitor.ts'
 import { translateError } from '../src/errors/translate-error.ts'
 
 /** A server on which the lock of a call takes `waits[lock]` to get. Two blocked calls have the slots for lock waits. */

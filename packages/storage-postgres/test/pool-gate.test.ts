@@ -1,5 +1,5 @@
 import { expect, it, jest } from '@jest/globals'
-import { PoolGate } from '../src/database/pool-gate.ts'
+import { PoolGate } from '../src/pool/pool-gate.ts'
 import type { PostgresPoolClient } from '../src/sql/postgres-client.ts'
 
 it.each([

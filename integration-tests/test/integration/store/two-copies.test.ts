@@ -6,14 +6,14 @@ import { postgresStorage } from '@litebus/storage-postgres'
 import { knexStorage as ownKnexStorage } from '@litebus/storage-postgres/knex'
 import knex from 'knex'
 import pg from 'pg'
-import { ConnectionBudget } from '../../../../packages/storage-postgres/src/database/connection-budget.ts'
+import { ConnectionBudget } from '../../../../packages/storage-postgres/src/pool/connection-budget.ts'
 import { postgres } from '../../../support/services/index.ts'
 
 // The imports that follow load second copies of their packages, and of core.
 jest.resetModules()
 const { createOutbox } = await import('@litebus/outbox')
 const { knexStorage } = await import('@litebus/storage-postgres/knex')
-const other = await import('../../../../packages/storage-postgres/src/database/connection-budget.ts')
+const other = await import('../../../../packages/storage-postgres/src/pool/connection-budget.ts')
 
 const server = await postgres()
 const contract = { name: 'order', version: 1 }

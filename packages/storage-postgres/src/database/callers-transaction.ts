@@ -2,12 +2,12 @@ import { randomBytes } from 'node:crypto'
 import { InvalidOperationError } from '@litebus/core'
 import { LibraryTransactionOver } from '../errors/internal-errors.ts'
 import { sqlStateOf, translateError } from '../errors/translate-error.ts'
+import { isClientOfPg, statusOf } from '../pool/client-state.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
 import { statement, type Run } from '../sql/statement.ts'
-import { handleFault, isClientOfPg } from './foreign-handles.ts'
+import { handleFault } from './foreign-handles.ts'
 import { LentTransactionOver } from './lent-transaction.ts'
 import { LibraryClient } from './library-client.ts'
-import { statusOf } from './transaction-status.ts'
 
 const refusal =
   'expected a client with an open transaction (run BEGIN on it first), found one without: the message would be ' +

@@ -3,17 +3,22 @@ import { InvalidOperationError, StoreUnavailableError } from '@litebus/core'
 import { untilAborted } from '@litebus/core/adapter'
 import { createLogThrottle, defaultGroup } from '@litebus/core/internal'
 import { isServerFull, sqlStateOf } from '../errors/translate-error.ts'
+import { ConnectionBudget, requestsGroup } from '../pool/connection-budget.ts'
+import { createContended, withLockTimeout, type RunContended } from '../pool/contended.ts'
+import { createLockMonitor } from '../pool/lock-monitor.ts'
+import {
+  hasConnected,
+  shortageOf,
+  withConnection,
+  type ConnectionSource,
+  type OwnConnection,
+} from '../pool/own-connection.ts'
+import { PoolGate } from '../pool/pool-gate.ts'
 import type { Row, Run } from '../sql/statement.ts'
-import { hasConnected, shortageOf } from './check-out.ts'
-import { ConnectionBudget, requestsGroup } from './connection-budget.ts'
-import { createContended, withLockTimeout, type RunContended } from './contended.ts'
 import { createJointPoll } from './joint-poll.ts'
 import { keepAliveSql, keepSessionAlive } from './keep-alive.ts'
 import { lendTransaction, type LentTransaction } from './lent-transaction.ts'
-import { createLockMonitor } from './lock-monitor.ts'
 import { createOrphans } from './orphans.ts'
-import { withConnection, type ConnectionSource, type OwnConnection } from './own-connection.ts'
-import { PoolGate } from './pool-gate.ts'
 import { createTransactionChains, type Link } from './transaction-chains.ts'
 import { setMark } from './transaction-mark.ts'
 
@@ -107,7 +112,7 @@ export function createDatabase(source: ConnectionSource): Database {
   const shareOf = (group: string = defaultGroup): string =>
     group === requestsGroup ? group : ownGroups + group
   const locks = createLockMonitor(source.clock, (text, values) => read('read lock waits', text, values))
-  const slotPatience = { clock: source.clock, limitMs: source.connectTimeoutMs, onSlow: locks.sample }
+  const slotWaitLimit = { clock: source.clock, limitMs: source.connectTimeoutMs, onSlow: locks.sample }
   const watched: ConnectionSource = {
     ...source,
     locks,
@@ -209,9 +214,9 @@ export function createDatabase(source: ConnectionSource): Database {
       }
       // The slot is freed once the caller stops waiting, even if the work never ends.
       const inSlot = async (limitMs: number): ReturnType<typeof work> => {
-        const slot = await budget.forTransaction(shareOf(group), { ...slotPatience, limitMs })
+        const slot = await budget.forTransaction(shareOf(group), { ...slotWaitLimit, limitMs })
         if (slot === undefined) {
-          const { limitMs: waitedMs } = slotPatience
+          const { limitMs: waitedMs } = slotWaitLimit
           const { remedy, ...options } = shortageOf(source.pool)
           throw new StoreUnavailableError(
             `expected to ${doing}, found that other transactions kept the connections of the pool for ${String(waitedMs)} ms${locks.describe(waitedMs) || remedy}`,

@@ -1,3 +1,5 @@
+import { isClientOfPg } from '../pool/client-state.ts'
+
 /** An object of unknown type. */
 type Handle = Readonly<Record<PropertyKey, unknown>>
 
@@ -92,12 +94,6 @@ export function handleFault(handle: unknown): string | undefined {
   return has(known, 'query')
     ? undefined
     : 'expected a client of pg as transaction, found another value: pass the client on which BEGIN was run'
-}
-
-/** Detects a `pg` client by members that other clients lack. */
-export function isClientOfPg(handle: object): boolean {
-  const known = handle as Handle
-  return typeof known['readyForQuery'] === 'boolean' && has(known, 'query')
 }
 
 function has(handle: Handle, ...methods: readonly string[]): boolean {

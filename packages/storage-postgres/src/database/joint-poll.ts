@@ -5,7 +5,7 @@ import { hedge } from './hedge.ts'
 type Read = (doing: string, text: string, values: readonly unknown[]) => Promise<readonly Row[]>
 
 /** After this time each query runs alone, so that a locked table holds up only its own reader. */
-const patienceMs = 500
+const runAloneAfterMs = 500
 
 /** Answers the queries of one turn of the event loop with one statement, which starts after all of them. Columns must be text. */
 export function createJointPoll(read: Read): Read {
@@ -32,6 +32,6 @@ export function createJointPoll(read: Read): Read {
     if (own.queries.length === 1) return read(...query)
     own.row ??= readAll(own.queries)
     const rows = own.row.then((row) => JSON.parse(row[index] ?? '[]') as readonly Row[])
-    return hedge(rows, patienceMs, () => read(...query))
+    return hedge(rows, runAloneAfterMs, () => read(...query))
   }
 }

@@ -1,5 +1,5 @@
 /* Application work may be idle for long. With the usual nine probes, the server notices a vanished host within a minute. */
-import type { OwnConnection } from './own-connection.ts'
+import type { OwnConnection } from '../pool/own-connection.ts'
 
 const settings = Object.entries({ tcp_keepalives_idle: '20', tcp_keepalives_interval: '4' })
 const forTransaction = settings.map(([name, value]) => `set local ${name} = ${value}; `).join('')

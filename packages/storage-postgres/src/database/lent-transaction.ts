@@ -2,11 +2,10 @@ import { InvalidOperationError, TransactionEndedError, type Clock } from '@liteb
 import { NestedTransactions, type Savepoint } from '@litebus/core/internal'
 import { WrittenMessages } from '../claim/written-messages.ts'
 import { sqlStateOf, translateError } from '../errors/translate-error.ts'
+import { serverErrorsOf, trackedStatusOf } from '../pool/client-state.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
 import { statement, type Row } from '../sql/statement.ts'
 import { isPromise, QueryQueue } from './query-queue.ts'
-import { serverErrorsOf } from './server-errors.ts'
-import { followedStatusOf } from './transaction-status.ts'
 
 /** Thrown for a statement sent in a handler's transaction after the handler has ended. */
 export class LentTransactionOver extends InvalidOperationError {
@@ -143,7 +142,7 @@ export function lendTransaction(
     failure: () => failure,
     refusal: () => refusal,
     lockConflict: () => errors.lockConflict,
-    hasEnded: () => followedStatusOf(client) === 'I',
+    hasEnded: () => trackedStatusOf(client) === 'I',
     savepoint: (work) =>
       isOver
         ? Promise.reject(new TransactionEndedError())

@@ -1,10 +1,10 @@
 import type { Finding } from '@litebus/core/adapter'
 import { fullPoolerRemedy, fullServerRemedy } from '../errors/translate-error.ts'
+import type { ConnectionSource } from '../pool/own-connection.ts'
+import { PoolGate } from '../pool/pool-gate.ts'
 import type { Row } from '../sql/statement.ts'
 import type { Database } from './database.ts'
 import { hedge } from './hedge.ts'
-import type { ConnectionSource } from './own-connection.ts'
-import { PoolGate } from './pool-gate.ts'
 
 /** Carries renewals and heartbeats past a pool or a pooler that has no free connection. */
 export interface Lifeline {
@@ -14,7 +14,7 @@ export interface Lifeline {
   readonly findings: () => Finding[]
 }
 
-const longestPatienceMs = 1000
+const longestPoolWaitMs = 1000
 const reportMs = 300_000
 
 const fullPooler: Finding = {
@@ -43,7 +43,7 @@ export function createLifeline(
   return {
     within: (validMs) => (doing, text, values) => {
       const pooled = database.run(doing, text, values)
-      return hedge(pooled, Math.min(longestPatienceMs, validMs / 10, slowMs / 2), async () => {
+      return hedge(pooled, Math.min(longestPoolWaitMs, validMs / 10, slowMs / 2), async () => {
         const rows = await runDirectly(text, values)?.catch(() => undefined)
         if (rows === undefined) return pooled
         const answeredAt = performance.now()

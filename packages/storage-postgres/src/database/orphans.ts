@@ -1,7 +1,7 @@
 import type { Logger } from '@litebus/core'
 import { errorFields } from '@litebus/core/adapter'
+import type { OwnConnection } from '../pool/own-connection.ts'
 import type { Row } from '../sql/statement.ts'
-import type { OwnConnection } from './own-connection.ts'
 
 /**
  * Ends the sessions of transactions whose connection broke. The server may not notice, as behind a load balancer that has

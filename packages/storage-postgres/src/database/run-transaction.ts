@@ -1,8 +1,8 @@
 import { callingGroup } from '@litebus/core/internal'
 import { sqlStateOf } from '../errors/translate-error.ts'
+import { requestsGroup } from '../pool/connection-budget.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
 import { completeWith, type Commit } from './complete-with.ts'
-import { requestsGroup } from './connection-budget.ts'
 import { isMarked, type Database } from './database.ts'
 
 /** Reading this undefined setting raises an error without a function of the schema, which may not exist yet. */

@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { setImmediate } from 'node:timers'
-import type { ConnectionSource, OwnConnection } from './own-connection.ts'
-import { PoolGate } from './pool-gate.ts'
+import type { ConnectionSource, OwnConnection } from '../pool/own-connection.ts'
+import { PoolGate } from '../pool/pool-gate.ts'
 
 /** The place of a transaction among those that follow each other on one connection. */
 export interface Link {

@@ -1,7 +1,7 @@
 /* `@litebus/storage-postgres/drizzle` */
 import type { PoolClient } from 'pg'
-import { isClientOfPg } from '../database/foreign-handles.ts'
 import type { RunInLibrary } from '../database/library-client.ts'
+import { isClientOfPg } from '../pool/client-state.ts'
 import type { PostgresStorage } from '../postgres-storage.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
 import { storageFor, type LibraryStorage } from './library.ts'

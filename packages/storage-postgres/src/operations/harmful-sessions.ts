@@ -1,6 +1,6 @@
 import type { Finding } from '@litebus/core/adapter'
-import { describedSession } from '../database/lock-monitor.ts'
 import { sqlStateOf } from '../errors/translate-error.ts'
+import { describedSession } from '../pool/lock-monitor.ts'
 import type { Run } from '../sql/statement.ts'
 
 /** Without `pg_read_all_stats`, the age of another role's transaction is known only as a number of later transactions. */

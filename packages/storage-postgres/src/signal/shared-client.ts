@@ -2,7 +2,7 @@ import { EventEmitter } from 'node:events'
 import { isDeepStrictEqual } from 'node:util'
 import type pg from 'pg'
 import { coalesce } from '@litebus/core/internal'
-import { clientConfig, type PostgresConnection } from '../connection.ts'
+import { clientConfig, type PostgresConnection } from '../pool/connection-config.ts'
 import { quote } from '../sql/names.ts'
 import type { ListenerClient } from './listener.ts'
 

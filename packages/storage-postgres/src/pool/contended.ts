@@ -1,10 +1,9 @@
 import { StoreUnavailableError } from '@litebus/core'
 import { isLockTimeout } from '../errors/translate-error.ts'
 import type { Run } from '../sql/statement.ts'
-import { ConnectionBudget } from './connection-budget.ts'
+import { admitFirst, ConnectionBudget, waitIn, type Waiters } from './connection-budget.ts'
 import type { LockMonitor } from './lock-monitor.ts'
-import type { ConnectionSource } from './own-connection.ts'
-import { createNamedSemaphores, type Patience } from './waiters.ts'
+import type { ConnectionSource, WaitLimit } from './own-connection.ts'
 
 /** A transaction of the store that can meet a lock of the application. */
 interface ContendedCall {
@@ -16,7 +15,7 @@ interface ContendedCall {
   readonly limitMs?: number
 }
 
-/** Runs such a transaction. The work may be rolled back and repeated. */
+/** Runs a {@link ContendedCall} in a transaction. The work may be rolled back and repeated. */
 export type RunContended = <T>(call: ContendedCall, work: (run: Run) => Promise<T>) => Promise<T>
 
 type RunTransaction = <T>(doing: string, work: (run: Run) => Promise<T>, lockTimeoutMs?: number) => Promise<T>
@@ -57,7 +56,7 @@ export function createContended(
   return async <T>(call: ContendedCall, work: (run: Run) => Promise<T>): Promise<T> => {
     const { doing, lock, limitMs = statementTimeoutMs } = call
     const startedAt = clock.monotonic()
-    const remaining = (): Patience => ({ clock, limitMs: startedAt + limitMs - clock.monotonic() })
+    const remaining = (): WaitLimit => ({ clock, limitMs: startedAt + limitMs - clock.monotonic() })
     let cause: unknown
     const attempt = async (lockTimeoutMs: number): Promise<{ readonly result: T } | undefined> => {
       try {
@@ -99,5 +98,29 @@ export function createContended(
       `expected to ${doing} within ${String(limitMs)} ms, found ${found}${locks.describe(limitMs) || locks.describeOldest(limitMs)}`,
       { cause },
     )
+  }
+}
+
+/** Runs work when it is its turn among that of the same name. Resolves with undefined if that does not come in time. */
+type NamedSemaphores = <T>(
+  name: string,
+  waitLimit: WaitLimit,
+  work: () => Promise<T>,
+) => Promise<T | undefined>
+
+/** Creates a semaphore of the given size for each name that is in use. */
+function createNamedSemaphores(size: number): NamedSemaphores {
+  const semaphores = new Map<string, { held: number; readonly waiters: Waiters }>()
+  return async (name, waitLimit, work) => {
+    const semaphore = semaphores.get(name) ?? { held: 0, waiters: new Set() }
+    semaphores.set(name, semaphore)
+    if (semaphore.held < size) semaphore.held += 1
+    else if (!(await waitIn(semaphore.waiters, waitLimit))) return undefined
+    try {
+      return await work()
+    } finally {
+      if (semaphore.waiters.size > 0) admitFirst(semaphore.waiters)
+      else if (--semaphore.held === 0) semaphores.delete(name)
+    }
   }
 }

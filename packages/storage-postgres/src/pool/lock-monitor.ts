@@ -10,7 +10,7 @@ export interface LockMonitor {
    * most connections wait for, with their holders. Empty if none is known.
    */
   describe(waitedMs: number, processId?: unknown): string
-  /** The same for the oldest writing transaction, the likely holder of a lock for which nobody waits in the server. */
+  /** A clause for an error that names the oldest writing transaction, the likely holder of a lock for which nobody waits in the server. */
   describeOldest(waitedMs: number): string
 }
 

@@ -2,11 +2,11 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import { StoreUnavailableError } from '@litebus/core'
 import { processWide } from '@litebus/core/internal'
 import type { PostgresPool } from '../sql/postgres-client.ts'
+import { startTimeout, type WaitLimit } from './own-connection.ts'
 import { PoolGate } from './pool-gate.ts'
-import { admitFirst, waitIn, type Patience, type Waiters } from './waiters.ts'
 
 /** The right to keep one connection for as long as the application decides. */
-export interface Slot {
+interface Slot {
   /** Runs work. The transactions that it starts while the slot is held are inner ones. */
   run<T>(work: () => T): T
   release(): void
@@ -101,17 +101,17 @@ export class ConnectionBudget {
    * A slot for a transaction of the application; undefined if none is free in time. From the first inner transaction on, a
    * slot is kept for each depth, since outer ones wait for inner ones.
    */
-  forTransaction(group: string, patience: Patience): Promise<Slot | undefined> {
+  forTransaction(group: string, waitLimit: WaitLimit): Promise<Slot | undefined> {
     const outer = surrounding.getStore()?.findLast(({ budget }) => budget === this)
     const depth = outer === undefined ? 0 : Math.min(outer.depth + 1, maxDepth)
     const share =
       depth === 0 ? this.#share(group, 'group') : this.#share(`(inner ${String(depth)})`, 'inner', depth)
-    return this.#acquire(share, patience)
+    return this.#acquire(share, waitLimit)
   }
 
   /** A slot for a call that may wait for a lock of the application; undefined if none is free in time. */
-  forLockWait(patience: Patience): Promise<Slot | undefined> {
-    return this.#acquire(this.#share('(locks)', 'locks'), patience)
+  forLockWait(waitLimit: WaitLimit): Promise<Slot | undefined> {
+    return this.#acquire(this.#share('(locks)', 'locks'), waitLimit)
   }
 
   get #slots(): number {
@@ -124,22 +124,22 @@ export class ConnectionBudget {
     return share
   }
 
-  async #acquire(share: Share, patience: Patience): Promise<Slot | undefined> {
+  async #acquire(share: Share, waitLimit: WaitLimit): Promise<Slot | undefined> {
     if (share.waiters.size === 0 && this.#mayTake(share)) this.#take(share)
-    else if (!(await this.#wait(share, patience))) return undefined
+    else if (!(await this.#wait(share, waitLimit))) return undefined
     const slot = this.#slot(share)
     const mayBorrow = share.kind === 'inner' || share.name === requestsGroup
-    return mayBorrow && this.#held > this.#slots ? this.#borrowed(slot, patience) : slot
+    return mayBorrow && this.#held > this.#slots ? this.#borrowed(slot, waitLimit) : slot
   }
 
   /** A loan can be recalled, so requests get none as long as waiting serves them. */
-  async #wait(share: Share, patience: Patience): Promise<boolean> {
-    if (share.name !== requestsGroup || this.takesAll) return waitIn(share.waiters, patience)
-    const timer = patience.clock.schedule(Math.max(0, 0.9 * patience.limitMs), () => {
+  async #wait(share: Share, waitLimit: WaitLimit): Promise<boolean> {
+    if (share.name !== requestsGroup || this.takesAll) return waitIn(share.waiters, waitLimit)
+    const timer = waitLimit.clock.schedule(Math.max(0, 0.9 * waitLimit.limitMs), () => {
       this.#starvesRequests ||= share.held === 0
       this.#admit()
     })
-    const isAdmitted = await waitIn(share.waiters, patience, this.#whileSlowed(share))
+    const isAdmitted = await waitIn(share.waiters, waitLimit, this.#whileSlowed(share))
     timer.cancel()
     return isAdmitted
   }
@@ -202,8 +202,8 @@ export class ConnectionBudget {
     )
   }
 
-  /** In both cases, one transaction borrows the store's connection. */
-  #borrowed(slot: Slot, { clock }: Patience): Slot {
+  /** Lends the store's own connection to one transaction, and recalls it after `loanMs` if others wait for the pool. */
+  #borrowed(slot: Slot, { clock }: WaitLimit): Slot {
     const recall = new AbortController()
     const check = (): void => {
       if (this.#held <= this.#slots) return
@@ -258,4 +258,30 @@ export class ConnectionBudget {
       admitFirst(next.waiters)
     }
   }
+}
+
+/** Callers that wait for their turn, oldest first. */
+export type Waiters = Set<() => void>
+
+/** Resolves with true when it is admitted, or with false at the limit, unless `staysOn` then grants that time again. */
+export function waitIn(waiters: Waiters, waitLimit: WaitLimit, staysOn?: () => boolean): Promise<boolean> {
+  if (waitLimit.limitMs <= 0) return Promise.resolve(false)
+  return new Promise((resolve) => {
+    const leave = (isAdmitted = true): void => {
+      waiters.delete(leave)
+      cancel()
+      resolve(isAdmitted)
+    }
+    const onTimeout = (): void => {
+      if (staysOn?.() === true) cancel = startTimeout(waitLimit, onTimeout)
+      else leave(false)
+    }
+    let cancel = startTimeout(waitLimit, onTimeout)
+    waiters.add(leave)
+  })
+}
+
+/** Admits the oldest waiter. */
+export function admitFirst(waiters: Waiters): void {
+  waiters.values().next().value?.()
 }

@@ -1,4 +1,4 @@
-import type { PostgresPool } from './sql/postgres-client.ts'
+import type { PostgresPool } from '../sql/postgres-client.ts'
 
 /** Where PostgreSQL is: a connection string, or the configuration object that `pg` takes. */
 export type PostgresConnection = string | Readonly<Record<string, unknown>>

@@ -1,15 +1,21 @@
+/* Takes an idle connection from the pool, runs statements on it with a timeout, and returns or closes it. */
+import type pg from 'pg'
 import { StoreUnavailableError, type Clock, type Logger } from '@litebus/core'
-import { asStoreNotReached } from '@litebus/core/adapter'
+import { absenceOf, asStoreNotReached } from '@litebus/core/adapter'
 import { onNextTurn } from '@litebus/core/internal'
-import { endsConnection, fullPoolerRemedy, sqlStateOf, translateError } from '../errors/translate-error.ts'
+import {
+  endsConnection,
+  fullPoolerRemedy,
+  fullServerRemedy,
+  isServerFull,
+  sqlStateOf,
+  translateError,
+} from '../errors/translate-error.ts'
 import type { PostgresPool, PostgresPoolClient, PostgresTransaction } from '../sql/postgres-client.ts'
 import { statement, type StatementResult } from '../sql/statement.ts'
-import { checkOut, type CheckOutOptions } from './check-out.ts'
+import { isBusy, serverErrorsOf, startTrackingStatus, trackedStatusOf } from './client-state.ts'
 import type { LockMonitor } from './lock-monitor.ts'
 import { PoolGate } from './pool-gate.ts'
-import { serverErrorsOf } from './server-errors.ts'
-import { beginToFollow, followedStatusOf, isBusy } from './transaction-status.ts'
-import { startTimeout, type Patience } from './waiters.ts'
 
 /** Where connections come from, and how long anything on them may take. */
 export interface ConnectionSource extends Pick<CheckOutOptions, 'handlesRefusal'> {
@@ -76,7 +82,7 @@ async function checkOutIdle(
     try {
       // The status arrives only with a response: get one if tracking has just begun, or an unawaited statement is
       // running.
-      if (beginToFollow(client) || isBusy(client) === true) {
+      if (startTrackingStatus(client) || isBusy(client) === true) {
         const onLate = (): Error =>
           new StoreUnavailableError(
             `expected to ${doing}, found a connection whose last statement was not awaited and did not end in time`,
@@ -86,7 +92,7 @@ async function checkOutIdle(
     } catch (error) {
       fault = error
     }
-    const status = followedStatusOf(client)
+    const status = trackedStatusOf(client)
     if (fault === undefined && (status == null || status === 'I')) return client
     client.off('error', onError)
     PoolGate.of(pool).giveBack(client, asError(fault ?? new Error('released within a transaction')))
@@ -182,16 +188,145 @@ export async function withConnection<T>(
   }
 }
 
+/** How a client is taken from a pool. */
+interface CheckOutOptions {
+  /** Description of the operation, for error messages. */
+  readonly doing: string
+  /** The clock. */
+  readonly clock: Clock
+  /** Receives a warning when the first connection is slow. */
+  readonly logger: Logger
+  /** Milliseconds to wait for a free client and for its connection. */
+  readonly limitMs: number
+  /** Whether the caller itself tries again if the server is full. */
+  readonly handlesRefusal?: boolean | undefined
+  /** Called if the connection is lost; attached as soon as the client is checked out. */
+  readonly onError: (error: Error) => void
+}
+
+/**
+ * Checks a client out of the pool, with a timeout. The error listener is attached in the pool's callback, not after a
+ * promise: a connection lost in between would emit an unhandled error and crash the process.
+ *
+ * @throws StoreUnavailableError on timeout, or if the pool ends; a client that arrives later is released at once.
+ */
+function checkOut(
+  pool: PostgresPool,
+  { doing, clock, logger, limitMs, onError, handlesRefusal = false }: CheckOutOptions,
+): Promise<PostgresPoolClient> {
+  return new Promise((resolve, reject) => {
+    let late = false
+    const gate = PoolGate.of(pool)
+    const waits = waitsFor(pool)
+    const endWait = (): void => {
+      timer.cancel()
+      silence?.cancel()
+      waits.delete(giveUp)
+      gate.cancel(onAnswer)
+    }
+    const giveUp = (found: string, options?: ErrorOptions): void => {
+      late = true
+      endWait()
+      reject(new StoreUnavailableError(`expected to ${doing}, found ${found}`, options))
+    }
+    const timer = clock.schedule(limitMs, () => {
+      const { remedy, ...options } = shortageOf(pool)
+      giveUp(`no connection of the pool within ${String(limitMs)} ms${remedy}`, options)
+    })
+    const silence = connected.has(pool)
+      ? undefined
+      : absenceOf(pool, { logger, clock }).warnOfSilence(silent, { doing })
+    waits.add(giveUp)
+    const onAnswer = (error: Error | undefined, client: PostgresPoolClient | undefined): void => {
+      if (isServerFull(error) && !late && !handlesRefusal) {
+        gate.connect(onAnswer)
+        return
+      }
+      endWait()
+      if (client !== undefined) connected.add(pool)
+      if (client === undefined) reject(error ?? new Error('the pool returned no client'))
+      else if (late) gate.giveBack(client)
+      else {
+        client.on('error', onError)
+        resolve(client)
+      }
+    }
+    if ((pool as Partial<pg.Pool>).ending === true) giveUp('that the pool was closed')
+    else gate.connect(onAnswer)
+  })
+}
+
+/** Explains a wait for a connection that has timed out. */
+export function shortageOf(pool: PostgresPool): ErrorOptions & { readonly remedy: string } {
+  const { limit, refusal } = PoolGate.of(pool)
+  if (limit === Infinity)
+    return {
+      remedy: connected.has(pool)
+        ? '; if all its connections are in use, raise max of the pool; behind a pooler, raise its pool size first'
+        : '',
+    }
+  return {
+    remedy: `; the server allows no more connections (SQLSTATE ${String(sqlStateOf(refusal?.error))}): ${fullServerRemedy}`,
+    cause: refusal?.error,
+  }
+}
+
+type Waits = Set<(found: string) => void>
+const waitsByPool = new WeakMap<PostgresPool, Waits>()
+
+/** The pending check-outs. A pool of `pg` that ends never answers its queue, so they are ended with its last connection. */
+function waitsFor(pool: PostgresPool): Waits {
+  const known = waitsByPool.get(pool)
+  if (known !== undefined) return known
+  const waits: Waits = new Set()
+  waitsByPool.set(pool, waits)
+  const ofPg = pool as Partial<pg.Pool>
+  if (ofPg.ending === false)
+    ofPg.on?.('remove', () => {
+      if (ofPg.ending === true && ofPg.totalCount === 0)
+        for (const giveUp of waits) giveUp('that the pool was closed')
+    })
+  return waits
+}
+
+const silent = 'PostgreSQL does not answer yet: check its address, the network, and the size of the pool'
+/** Pools that have connected at least once. */
+const connected = new WeakSet<PostgresPool>()
+
+/** Whether the pool has ever supplied a connection. */
+export function hasConnected(pool: PostgresPool): boolean {
+  return connected.has(pool)
+}
+
+/** How long a caller waits. */
+export interface WaitLimit {
+  readonly clock: Clock
+  readonly limitMs: number
+  /** Called after half of `limitMs`. */
+  readonly onSlow?: (() => void) | undefined
+}
+
+/** Calls `onTimeout` at the limit, and returns the function that cancels this. A fast call costs one timer. */
+export function startTimeout({ clock, limitMs, onSlow }: WaitLimit, onTimeout: () => void): () => void {
+  let timer = clock.schedule(limitMs / 2, () => {
+    timer = clock.schedule(limitMs / 2, onTimeout)
+    onSlow?.()
+  })
+  return () => {
+    timer.cancel()
+  }
+}
+
 /** After a blocked event loop, timers run before sockets are read. The timeout waits one turn for a response that has arrived. */
 function awaitResponse(
   response: Promise<StatementResult>,
-  patience: Patience & { readonly onLate: () => Error },
+  waitLimit: WaitLimit & { readonly onLate: () => Error },
 ): Promise<StatementResult> {
   return new Promise((resolve, reject) => {
     let isAnswered = false
-    const cancel = startTimeout(patience, () => {
+    const cancel = startTimeout(waitLimit, () => {
       onNextTurn(() => {
-        if (!isAnswered) reject(patience.onLate())
+        if (!isAnswered) reject(waitLimit.onLate())
       })
     })
     const onAnswer = (): void => {

@@ -1,0 +1,85 @@
+/* Reads from a client of `pg` what the server has last reported on its connection: the transaction status, and errors. */
+import { sqlStateOf } from '../errors/translate-error.ts'
+import type { PostgresTransaction } from '../sql/postgres-client.ts'
+
+/** Detects a `pg` client by members that other clients lack. */
+export function isClientOfPg(handle: unknown): boolean {
+  const { readyForQuery, query } = (handle ?? {}) as Readonly<Record<string, unknown>>
+  return typeof readyForQuery === 'boolean' && typeof query === 'function'
+}
+
+/**
+ * The transaction status of a client of `pg` that is not running anything: `I` idle, `T` in a transaction, `E` in a
+ * failed one. Undefined while a statement runs, since the last reported status is then stale.
+ */
+export function statusOf(client: PostgresTransaction): string | null | undefined {
+  return isBusy(client) === false ? client.getTransactionStatus?.() : undefined
+}
+
+/** The last reported status of clients of `pg` 8.20 and older, which do not store it. */
+const lastStatuses = new WeakMap<PostgresTransaction, { status?: string }>()
+
+/** Where a client of `pg` gets the messages of the server. */
+interface ProtocolConnection {
+  prependListener(event: 'readyForQuery', listener: (message: { readonly status: string }) => void): unknown
+}
+
+/**
+ * Starts tracking the status of a client that does not expose it. Returns true if tracking has just begun:
+ * {@link trackedStatusOf} has the status after the next response.
+ */
+export function startTrackingStatus(client: PostgresTransaction): boolean {
+  if (client.getTransactionStatus !== undefined || lastStatuses.has(client) || isBusy(client) === undefined)
+    return false
+  const { connection } = client as { readonly connection?: ProtocolConnection }
+  if (connection === undefined) return false
+  const last: { status?: string } = {}
+  lastStatuses.set(client, last)
+  connection.prependListener('readyForQuery', ({ status }) => {
+    last.status = status
+  })
+  return true
+}
+
+/** {@link statusOf}, also for a client whose status is tracked. */
+export function trackedStatusOf(client: PostgresTransaction): string | null | undefined {
+  return statusOf(client) ?? lastStatuses.get(client)?.status
+}
+
+/** Whether a client of `pg` is running a statement; undefined for other clients. */
+export function isBusy(client: PostgresTransaction): boolean | undefined {
+  const { readyForQuery } = client as { readonly readyForQuery?: unknown }
+  return typeof readyForQuery === 'boolean' ? !readyForQuery : undefined
+}
+
+/** What the server has answered on one connection, to any statement: of the store, the application, an ORM or a cursor. */
+interface ServerErrors {
+  /** Whether it has refused a write, as the former primary does after a failover. */
+  isReadOnly: boolean
+  /** The last deadlock or lock timeout. */
+  lockConflict: Error | undefined
+  /** Records an error. Needed only for clients that do not expose their protocol connection, such as that of `pg-native`. */
+  readonly record: (error: unknown) => void
+}
+
+/** Not keyed by client, since a pool may wrap its clients anew for each use. */
+const errorsByConnection = new WeakMap<object, ServerErrors>()
+
+/** The errors of a pooled client, from the first call on. */
+export function serverErrorsOf(client: PostgresTransaction): ServerErrors {
+  const { connection } = client as { readonly connection?: Partial<NodeJS.EventEmitter> }
+  const known = errorsByConnection.get(connection ?? client)
+  if (known !== undefined) return known
+  const errors: ServerErrors = {
+    isReadOnly: false,
+    lockConflict: undefined,
+    record(error) {
+      const state = sqlStateOf(error)
+      if (state === '25006') errors.isReadOnly = true
+      else if (state === '40P01' || state === '55P03') errors.lockConflict = error as Error
+    },
+  }
+  connection?.prependListener?.('errorMessage', errors.record)
+  errorsByConnection.set(connection ?? client, errors)
+  return errors
+}
