@@ -29,9 +29,7 @@ import { ownContext } from './append/append-in.ts'
 import { append } from './append/append.ts'
 import { createDatabase, type Run } from './database/database.ts'
 import { createHousekeeping } from './database/housekeeping.ts'
-import { createLateCalls } from './database/late-calls.ts'
 import { createLifeline } from './database/lifeline.ts'
-import { runTransaction } from './database/run-transaction.ts'
 import { createDedupStore } from './dedup/dedup-store.ts'
 import { createControlLog } from './operations/control-log.ts'
 import { createOperationsStore } from './operations/operations-store.ts'
@@ -69,6 +67,8 @@ import { createStore } from './store.ts'
 import { advanceTime } from './timers/advance-time.ts'
 import { createTimerInbox } from './timers/timer-inbox.ts'
 import { createTimerStore } from './timers/timer-store.ts'
+import { runTransaction } from './transaction/complete-with.ts'
+import { createLateCalls } from './transaction/late-calls.ts'
 
 /** Inbox and outbox on PostgreSQL. {@link postgresStorage} returns all members; a wrapper may omit the optional ones. */
 export interface PostgresStorage extends AsyncDisposable {

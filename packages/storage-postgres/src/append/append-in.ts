@@ -1,21 +1,20 @@
 import type { AppendOptions, AppendResult, NewMessage } from '@litebus/core/adapter'
-import { runWithClaims } from '../claim/claim-statements.ts'
-import { WrittenMessages, type FindClaimer } from '../claim/written-messages.ts'
+import type { Database, Run } from '../database/database.ts'
+import { SequenceBehindError } from '../errors/internal-errors.ts'
+import type { PartitionBinding } from '../partition/binding.ts'
+import { claimedSetting } from '../schema/current/append-wake.ts'
+import type { AxisNames } from '../sql/names.ts'
+import type { PostgresTransaction } from '../sql/postgres-client.ts'
 import {
   evaluate,
   HeldTransactionEnded,
   HeldTransactionUnknown,
   holdTransaction,
   type HeldTransaction,
-} from '../database/callers-transaction.ts'
-import type { Database, Run } from '../database/database.ts'
-import type { LateCalls } from '../database/late-calls.ts'
-import { lentBehind } from '../database/library-client.ts'
-import { SequenceBehindError } from '../errors/internal-errors.ts'
-import type { PartitionBinding } from '../partition/binding.ts'
-import { claimedSetting } from '../schema/current/append-wake.ts'
-import type { AxisNames } from '../sql/names.ts'
-import type { PostgresTransaction } from '../sql/postgres-client.ts'
+} from '../transaction/callers-transaction.ts'
+import { runWithClaims, WrittenMessages, type FindClaimer } from '../transaction/commit-claims.ts'
+import type { LateCalls } from '../transaction/late-calls.ts'
+import { lentBehind } from '../transaction/library-client.ts'
 import { append, appendNew, inFlight, planOf, takesLock, type AppendContext, type Write } from './append.ts'
 import { guardOrder, type CheckedServer } from './guard-order.ts'
 import type { PendingLimit } from './pending-limit.ts'

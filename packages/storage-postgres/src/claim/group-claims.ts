@@ -4,7 +4,7 @@ import { filterArguments, readLeased, releaseRows, type LeaseContext } from '../
 import type { NotificationBudget } from '../signal/notification-budget.ts'
 import type { GroupSignal } from '../signal/work-signal.ts'
 import { textArray, type Row } from '../sql/statement.ts'
-import { runWithClaims, type Claim } from './claim-statements.ts'
+import { runWithClaims, type Claim } from '../transaction/commit-claims.ts'
 
 /** Limits of one claim. More rows are a batch for `lease`, and large bodies would slow the sender's commit. */
 const maxRows = 16

@@ -15,12 +15,15 @@ import {
 } from '../pool/own-connection.ts'
 import { PoolGate } from '../pool/pool-gate.ts'
 import type { Row, Run } from '../sql/statement.ts'
+import {
+  createOrphans,
+  keepAliveSql,
+  keepSessionAlive,
+  setMark,
+} from '../transaction/abandoned-transactions.ts'
+import { lendTransaction, setMarker, type LentTransaction } from '../transaction/lent-transaction.ts'
+import { createTransactionChains, type Link } from '../transaction/transaction-chains.ts'
 import { createJointPoll } from './joint-poll.ts'
-import { keepAliveSql, keepSessionAlive } from './keep-alive.ts'
-import { lendTransaction, type LentTransaction } from './lent-transaction.ts'
-import { createOrphans } from './orphans.ts'
-import { createTransactionChains, type Link } from './transaction-chains.ts'
-import { setMark } from './transaction-mark.ts'
 
 export type { Row, Run }
 
@@ -85,11 +88,6 @@ export interface Database {
 const begin = 'begin isolation level read committed'
 /** The store only computes between its own statements, so a client that is idle for longer is presumed dead. */
 const longestIdleMs = 10_000
-/* A transaction-local marker: application work may end the transaction and begin another, which will not have it. */
-const setMarker = "set local litebus.work = 'open'"
-
-/** Whether the transaction in which a statement runs is the one that {@link Database.transactionOf} has begun. */
-export const isMarked = "current_setting('litebus.work', true) = 'open'"
 
 /** Creates the {@link Database} of a pool. */
 export function createDatabase(source: ConnectionSource): Database {

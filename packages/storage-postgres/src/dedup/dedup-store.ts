@@ -5,12 +5,17 @@ import {
   type DedupStore,
   type SettleResult,
 } from '@litebus/core/adapter'
-import { HeldTransactionEnded, holdTransaction, type GuardedText } from '../database/callers-transaction.ts'
-import { completeWith } from '../database/complete-with.ts'
-import { isMarked, type Database, type Run } from '../database/database.ts'
-import type { LateCalls } from '../database/late-calls.ts'
+import type { Database, Run } from '../database/database.ts'
 import type { Names } from '../sql/names.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
+import {
+  HeldTransactionEnded,
+  holdTransaction,
+  type GuardedText,
+} from '../transaction/callers-transaction.ts'
+import { completeWith } from '../transaction/complete-with.ts'
+import type { LateCalls } from '../transaction/late-calls.ts'
+import { isMarked } from '../transaction/lent-transaction.ts'
 import { claimSql, completeSql, completeWithinSql, releaseSql, retentionSql } from './dedup-sql.ts'
 
 /** Dependencies of the dedup store. */

@@ -1,6 +1,5 @@
 import { TransactionEndedError } from '@litebus/core'
 import type { NewSignal, SignalOutcome, WorkflowStore } from '@litebus/core/adapter'
-import { evaluate, HeldTransactionEnded, holdTransaction } from '../database/callers-transaction.ts'
 import { withPlannerSettings } from '../database/planner-settings.ts'
 import { micros } from '../schema/current/function-parts.ts'
 import { groupsInLine, lineOrder, place } from '../schema/current/line.ts'
@@ -8,6 +7,7 @@ import { unreceivedSignals } from '../schema/current/wake-ups.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
 import { textArray } from '../sql/statement.ts'
 import { eachPriority } from '../sql/stored-message.ts'
+import { evaluate, HeldTransactionEnded, holdTransaction } from '../transaction/callers-transaction.ts'
 import type { JobParts } from './job-store.ts'
 
 /** Builds the signals and wake-ups of an inbox. */

@@ -7,11 +7,11 @@ import { knowsWorkflows } from '../schema/current/line.ts'
 import { release } from '../settle/release.ts'
 import { literal, type AxisNames } from '../sql/names.ts'
 import { storedGroup, priorityCodes } from '../sql/stored-message.ts'
+import type { StaleTransactions } from '../transaction/abandoned-transactions.ts'
 import { decodeLeased, type DecodedLease, type RefetchBodies } from './decode-leased.ts'
 import { NotAdmitted, tenantLimitsArgument, withinLimits } from './limit-statement.ts'
 import type { LostResponses } from './lost-responses.ts'
 import type { ParkedMessages } from './parked-messages.ts'
-import type { StaleTransactions } from './stale-transactions.ts'
 import type { TenantRotation } from './tenant-rotation.ts'
 
 /** Dependencies of the leasing operations. */

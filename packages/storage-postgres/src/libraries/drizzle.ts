@@ -1,9 +1,9 @@
 /* `@litebus/storage-postgres/drizzle` */
 import type { PoolClient } from 'pg'
-import type { RunInLibrary } from '../database/library-client.ts'
 import { isClientOfPg } from '../pool/client-state.ts'
 import type { PostgresStorage } from '../postgres-storage.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
+import type { RunInLibrary } from '../transaction/library-client.ts'
 import { storageFor, type LibraryStorage } from './library.ts'
 
 /** The `tx` of `db.transaction(async (tx) => …)`, on `pg` or postgres.js. */

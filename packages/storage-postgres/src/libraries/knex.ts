@@ -1,8 +1,8 @@
 /* `@litebus/storage-postgres/knex` */
-import type { RunInLibrary } from '../database/library-client.ts'
-import { notifyWatches, watchStatements, type SavepointWatch } from '../database/savepoint-watch.ts'
 import type { PostgresStorage } from '../postgres-storage.ts'
+import type { RunInLibrary, SavepointWatch } from '../transaction/library-client.ts'
 import { storageFor, type LibraryStorage } from './library.ts'
+import { notifyWatches, watchStatements } from './savepoint-watch.ts'
 
 /** The `trx` of `knex.transaction(async (trx) => …)`. */
 export interface KnexTransaction {

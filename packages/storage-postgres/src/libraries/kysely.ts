@@ -1,7 +1,7 @@
 /* `@litebus/storage-postgres/kysely` */
 import type { Pool } from 'pg'
-import type { RunInLibrary } from '../database/library-client.ts'
 import type { PostgresStorage } from '../postgres-storage.ts'
+import type { RunInLibrary } from '../transaction/library-client.ts'
 import { storageFor, type LibraryStorage } from './library.ts'
 
 /** The `trx` of `db.transaction().execute(async (trx) => …)`, or of `startTransaction()`. */

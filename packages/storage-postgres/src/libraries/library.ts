@@ -8,10 +8,14 @@ import {
   type StepStore,
   type TimerStore,
 } from '@litebus/core/adapter'
-import { lentBehind, LibraryClient, type RunInLibrary } from '../database/library-client.ts'
-import type { SavepointWatch } from '../database/savepoint-watch.ts'
 import type { PostgresStorage } from '../postgres-storage.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
+import {
+  lentBehind,
+  LibraryClient,
+  type RunInLibrary,
+  type SavepointWatch,
+} from '../transaction/library-client.ts'
 import { lentPool, type LentPool } from './lent-pool.ts'
 
 /** The adapter that each library's entry point provides. */

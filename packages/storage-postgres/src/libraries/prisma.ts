@@ -1,9 +1,10 @@
 /* `@litebus/storage-postgres/prisma` */
 import { consoleLogger } from '@litebus/core'
 import { warnOfMissingInternal } from '@litebus/core/internal'
-import { notifyWatches, watchEvents, type SavepointWatch } from '../database/savepoint-watch.ts'
 import type { PostgresStorage } from '../postgres-storage.ts'
+import type { SavepointWatch } from '../transaction/library-client.ts'
 import { storageFor, type LibraryStorage } from './library.ts'
+import { notifyWatches, watchEvents } from './savepoint-watch.ts'
 
 /** The `tx` of `prisma.$transaction(async (tx) => …)`. */
 export interface PrismaTransaction {

@@ -1,7 +1,8 @@
 /* `@litebus/storage-postgres/sequelize` */
-import { notifyWatches, watchStatements, type SavepointWatch } from '../database/savepoint-watch.ts'
 import type { PostgresStorage } from '../postgres-storage.ts'
+import type { SavepointWatch } from '../transaction/library-client.ts'
 import { storageFor, type LibraryStorage } from './library.ts'
+import { notifyWatches, watchStatements } from './savepoint-watch.ts'
 
 /** The `transaction` of `sequelize.transaction(async (transaction) => …)`. */
 export interface SequelizeTransaction {

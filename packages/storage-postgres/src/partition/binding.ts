@@ -1,9 +1,9 @@
 import { StoreUnavailableError } from '@litebus/core'
 import type { PartitionRecord } from '@litebus/core/adapter'
-import type { GuardedText } from '../database/callers-transaction.ts'
 import type { Run } from '../database/database.ts'
 import type { Names } from '../sql/names.ts'
 import { textArray } from '../sql/statement.ts'
+import type { GuardedText } from '../transaction/callers-transaction.ts'
 
 /** A statement that writes, with its values. */
 type Write = [textOf: GuardedText, values: readonly unknown[]]

@@ -9,7 +9,6 @@ import {
 } from '@litebus/core/adapter'
 import { sagaPrefix } from '@litebus/core/internal'
 import { sagaNeedsKey } from '../admin/encrypted-sql.ts'
-import { evaluate, HeldTransactionEnded, holdTransaction } from '../database/callers-transaction.ts'
 import type { Database } from '../database/database.ts'
 import { blockingLetters, rowsOfLane } from '../schema/current/function-parts.ts'
 import { groupOf, hasField, hasFieldText, hasSagaKey } from '../schema/current/message-columns.ts'
@@ -19,6 +18,7 @@ import type { PostgresTransaction } from '../sql/postgres-client.ts'
 import { plainArray } from '../sql/statement.ts'
 import { laneIdOf, laneIdSql } from '../sql/stored-message.ts'
 import { olderThan } from '../sql/time-sql.ts'
+import { evaluate, HeldTransactionEnded, holdTransaction } from '../transaction/callers-transaction.ts'
 
 const keyArguments = '$1::text, $2::text, $3::text'
 const isInstance = `(s.key, s.saga, s.tenant) = (${keyArguments})`

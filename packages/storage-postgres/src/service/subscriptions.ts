@@ -1,10 +1,10 @@
 import type { GroupSubscription, SubscriptionSnapshot, SubscriptionStore } from '@litebus/core/adapter'
-import { HeldTransactionEnded, holdTransaction } from '../database/callers-transaction.ts'
 import type { Database, Run } from '../database/database.ts'
-import { LentTransactionOver } from '../database/lent-transaction.ts'
 import type { Names } from '../sql/names.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
 import { textArray } from '../sql/statement.ts'
+import { HeldTransactionEnded, holdTransaction } from '../transaction/callers-transaction.ts'
+import { LentTransactionOver } from '../transaction/lent-transaction.ts'
 import { createStreamNotes } from './stream-notes.ts'
 
 /** Builds the subscriptions of an installation. `ready` rejects while its schema is not migrated. */

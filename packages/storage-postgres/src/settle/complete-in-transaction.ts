@@ -1,9 +1,10 @@
 import type { Lease, SettleResult } from '@litebus/core/adapter'
-import { completeWith, type Commit, type CompletedWork } from '../database/complete-with.ts'
-import { isMarked, type Database, type Run } from '../database/database.ts'
+import type { Database, Run } from '../database/database.ts'
 import { sqlStateOf } from '../errors/translate-error.ts'
 import type { AxisNames } from '../sql/names.ts'
 import { inlineText } from '../sql/statement.ts'
+import { completeWith, type Commit, type CompletedWork } from '../transaction/complete-with.ts'
+import { isMarked } from '../transaction/lent-transaction.ts'
 import { endingsOf, hasEnding, recordEndings, runTimesOf } from './endings.ts'
 
 /** Runs work and the completion of its messages in one transaction. */

@@ -1,13 +1,16 @@
 import { TransactionEndedError, type Clock } from '@litebus/core'
 import type { Lease, OpenCompletion } from '@litebus/core/adapter'
 import { runTimeOf } from '@litebus/core/internal'
-import { HeldTransactionEnded, holdTransaction, type GuardedText } from '../database/callers-transaction.ts'
 import type { Database, Run } from '../database/database.ts'
-import type { LateCalls } from '../database/late-calls.ts'
-import { outcomeOfTransaction } from '../database/transaction-outcome.ts'
 import type { PartitionBinding } from '../partition/binding.ts'
 import type { AxisNames } from '../sql/names.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
+import {
+  HeldTransactionEnded,
+  holdTransaction,
+  type GuardedText,
+} from '../transaction/callers-transaction.ts'
+import { type LateCalls, outcomeOfTransaction } from '../transaction/late-calls.ts'
 import { settle } from './settle.ts'
 
 /** Dependencies of {@link completeIn}. */

@@ -1,11 +1,11 @@
 /* The statements that change timers. All values are sent as text, which every library passes on unchanged. */
 import type { TimerReceipt } from '@litebus/core'
 import { assertStorable, type NewTimer, type TimerCall, type TimerKey } from '@litebus/core/adapter'
-import { evaluate, type GuardedText } from '../database/callers-transaction.ts'
 import { allWorkers } from '../schema/current/timer-tables.ts'
 import type { Names } from '../sql/names.ts'
 import { textArray } from '../sql/statement.ts'
 import { ms, timeOf } from '../sql/time-sql.ts'
+import { evaluate, type GuardedText } from '../transaction/callers-transaction.ts'
 
 const callArguments = '$1::text, $2::text, $3::text, $4::text::uuid, $5::text::boolean, $6::text::uuid[]'
 const dueOf = (at: string, afterMs: string): string =>

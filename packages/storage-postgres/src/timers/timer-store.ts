@@ -1,15 +1,19 @@
 import type { CancelOutcome } from '@litebus/core'
 import type { NewMessage, NewTimer, ScheduleRow, TimerStore } from '@litebus/core/adapter'
 import { andThen, appendTimers, createKeyedQueue, timerLimits } from '@litebus/core/internal'
-import { HeldTransactionEnded, holdTransaction, type GuardedText } from '../database/callers-transaction.ts'
 import type { Database, Run } from '../database/database.ts'
-import type { LateCalls } from '../database/late-calls.ts'
 import type { PartitionBinding, Tenanted } from '../partition/binding.ts'
 import { failureRecord } from '../schema/current/function-parts.ts'
 import { firstTrigger, isPending, standsForTimer } from '../schema/current/timer-tables.ts'
 import type { Names } from '../sql/names.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
 import { ms, timeOf } from '../sql/time-sql.ts'
+import {
+  HeldTransactionEnded,
+  holdTransaction,
+  type GuardedText,
+} from '../transaction/callers-transaction.ts'
+import type { LateCalls } from '../transaction/late-calls.ts'
 import { createTakeDue } from './take-due.ts'
 import {
   cancelSql,

@@ -1,9 +1,16 @@
+/*
+ * Runs the application's work in a transaction of the store: a transactional handler or step, or `bus.transaction`.
+ * `completeWith` lends the client, runs the work, takes the client back, and sends the completion with the commit.
+ */
 import { TransactionEndedByHandlerError } from '@litebus/core'
-import { commitWithClaims } from '../claim/claim-statements.ts'
+import { callingGroup } from '@litebus/core/internal'
+import type { CommitSql, Database, Run, WorkOptions } from '../database/database.ts'
 import { sqlStateOf } from '../errors/translate-error.ts'
+import { requestsGroup } from '../pool/connection-budget.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
-import { isMarked, type CommitSql, type Database, type Run, type WorkOptions } from './database.ts'
-import { SharedTransaction } from './shared-transaction.ts'
+import { statement } from '../sql/statement.ts'
+import { commitWithClaims } from './commit-claims.ts'
+import { isMarked, type LentTransaction } from './lent-transaction.ts'
 
 /** Rolls back a transaction whose lease was lost. Internal only. */
 class LeaseLost extends Error {}
@@ -71,6 +78,41 @@ export async function completeWith(
   }
 }
 
+/** Reading this undefined setting raises an error without a function of the schema, which may not exist yet. */
+const endedEarly = 'litebus.transaction_was_ended_by_the_application'
+
+/** Runs application work in a transaction on a pooled connection, under the same rules as a transactional handler. */
+export async function runTransaction<T>(
+  database: Database,
+  work: (transaction: PostgresTransaction) => Promise<T>,
+): Promise<T> {
+  let result: T | undefined
+  await completeWith(database, {
+    doing: 'run a transaction',
+    group: callingGroup.getStore()?.group ?? requestsGroup,
+    async work(transaction) {
+      result = await work(transaction)
+    },
+    complete: (_, commit) => checkAndCommit(commit),
+  })
+  return result as T
+}
+
+/** Takes one round trip: if the check fails, the server skips the commit. */
+async function checkAndCommit(commit: Commit): Promise<'applied' | 'ended'> {
+  try {
+    // Not chained, so that `now()` never precedes the application's call.
+    await commit(
+      `select case when ${isMarked} then null else current_setting('${endedEarly}') end; `,
+      'alone',
+    )
+    return 'applied'
+  } catch (error) {
+    if (sqlStateOf(error) === '42704' && String(error).includes(endedEarly)) return 'ended'
+    throw error
+  }
+}
+
 /** An aborted transaction rejects the query but still counts as open. */
 async function isOpen(run: Run): Promise<boolean> {
   try {
@@ -100,4 +142,41 @@ function commitFailure(error: unknown): unknown {
   const cause = causeOf(error)
   const code: unknown = (cause as { readonly code?: unknown } | undefined)?.code
   return typeof code === 'string' && /^(?:23...|40...|42501)$/.test(code) ? cause : error
+}
+
+/**
+ * Well below the default `deadlock_timeout`. Handlers that see one message each cannot order their locks, so their shared
+ * transaction gives way before the server would choose a request as the victim.
+ */
+const lockTimeoutMs = 100
+
+/** Keeps the messages that are handled one after another in a transaction from harming each other, or other transactions. */
+class SharedTransaction {
+  readonly #lent: LentTransaction
+  #hasLockTimeout = false
+
+  constructor(lent: LentTransaction) {
+    this.#lent = lent
+  }
+
+  /** Prepares for a further message. The first may wait for locks, since it holds only those that it would hold alone. */
+  readonly beforeNext = async (): Promise<void> => {
+    if (this.#lent.hasEnded()) throw new TransactionEndedByHandlerError()
+    this.check()
+    if (this.#hasLockTimeout) return
+    this.#hasLockTimeout = true
+    await statement(this.#lent.client, `set local lock_timeout = ${String(lockTimeoutMs)}`)
+  }
+
+  /** Throws an error that a handler has caught, and that it would not have met alone. */
+  check(): void {
+    // A message that starts in an aborted transaction can recover only by undoing the writes of an earlier one.
+    const error = this.#lent.refusal() ?? (this.#hasLockTimeout ? this.#lent.lockConflict() : undefined)
+    if (error !== undefined) throw error
+  }
+
+  /** Statements to send ahead of the completion, which has to outwait a renewal of its leases. */
+  get resetSql(): string {
+    return this.#hasLockTimeout ? 'set local lock_timeout to default; ' : ''
+  }
 }

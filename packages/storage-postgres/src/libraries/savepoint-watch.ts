@@ -1,10 +1,4 @@
-/** Tracks a transaction's savepoints during one call, for cases where the call's marker cannot reveal a rollback. */
-export interface SavepointWatch {
-  /** Whether a savepoint that was open when the call began has been rolled back. */
-  isRolledBack(): boolean
-  /** Has to be called at the end of the call. */
-  stop(): void
-}
+import type { SavepointWatch } from '../transaction/library-client.ts'
 
 /** Listeners of the calls that are under way, by transaction. */
 const listeners = new Map<unknown, Set<(event: string) => void>>()

@@ -1,8 +1,7 @@
 import { TransactionEndedError, type Clock, type LogFields, type Logger } from '@litebus/core'
-import type { GivenUpLog, GivenUpMessage } from '@litebus/core/adapter'
+import { sleep, type GivenUpLog, type GivenUpMessage } from '@litebus/core/adapter'
+import type { Database } from '../database/database.ts'
 import type { HeldTransactionEnded } from './callers-transaction.ts'
-import type { Database } from './database.ts'
-import { outcomeOfTransaction } from './transaction-outcome.ts'
 
 /** A call that came too late for its transaction. */
 interface LateCall<T> {
@@ -27,7 +26,7 @@ export interface LateCalls {
 }
 
 /** Dependencies of {@link createLateCalls}. */
-export interface LateCallParts {
+interface LateCallParts {
   readonly database: Database
   readonly clock: Clock
   readonly logger: Logger
@@ -57,5 +56,31 @@ export function createLateCalls({ database, clock, logger, givenUp, epoch }: Lat
       givenUp.report({ ...dropped, as: 'dropped', category: 'CANCELLED', code: 'TRANSACTION_ENDED' })
       throw new TransactionEndedError()
     },
+  }
+}
+
+/** How long to poll a transaction that is ending, and at which interval. */
+const longestEndMs = 5000
+const pauseMs = 50
+
+/** An application's transaction, identified by its id. */
+interface NamedTransaction {
+  /** Its id. */
+  readonly transactionId: string
+  /** Whether its commit or rollback is in progress, so that the outcome is worth waiting for. */
+  readonly isEnding: boolean
+  /** Description of the operation, for error messages. */
+  readonly doing: string
+}
+
+/** Queries a transaction's status: `committed`, `aborted`, `in progress`, or null if the server no longer knows it. */
+export async function outcomeOfTransaction(
+  { database, clock }: { readonly database: Pick<Database, 'read'>; readonly clock: Clock },
+  { transactionId, isEnding, doing }: NamedTransaction,
+): Promise<string | null | undefined> {
+  for (let waitedMs = 0; ; waitedMs += pauseMs) {
+    const [row] = await database.read(doing, 'select pg_xact_status($1::xid8)', [transactionId])
+    if (!isEnding || row?.[0] !== 'in progress' || waitedMs >= longestEndMs) return row?.[0]
+    await sleep(clock, pauseMs)
   }
 }

@@ -2,7 +2,6 @@ import { processWide } from '@litebus/core/internal'
 import { LibraryTransactionOver } from '../errors/internal-errors.ts'
 import type { PostgresQuery, PostgresResult, PostgresTransaction } from '../sql/postgres-client.ts'
 import { textArray } from '../sql/statement.ts'
-import type { SavepointWatch } from './savepoint-watch.ts'
 
 /** For the client of a library's handle in a transactional handler, the client that the store has lent to that library. */
 export const lentBehind: WeakMap<object, PostgresTransaction> = processWide(
@@ -12,6 +11,14 @@ export const lentBehind: WeakMap<object, PostgresTransaction> = processWide(
 
 /** Sends one statement in a library's transaction before returning. Resolves with rows as objects keyed by column. */
 export type RunInLibrary = (text: string, values: readonly unknown[]) => PromiseLike<readonly object[]>
+
+/** Tracks a transaction's savepoints during one call, for cases where the call's marker cannot reveal a rollback. */
+export interface SavepointWatch {
+  /** Whether a savepoint that was open when the call began has been rolled back. */
+  isRolledBack(): boolean
+  /** Has to be called at the end of the call. */
+  stop(): void
+}
 
 /**
  * Adapts a library's open transaction for the storage. Every selected column must be text with a unique name, since

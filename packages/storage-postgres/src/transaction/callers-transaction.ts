@@ -80,7 +80,7 @@ export class HeldTransactionEnded extends Error {
 export class HeldTransactionUnknown extends Error {}
 
 /** How a transaction is held. */
-export interface HoldOptions {
+interface HoldOptions {
   /** Description of the operation, for error messages. */
   readonly doing: string
   /** The first statement is a write that is sent before anything is awaited. */
@@ -122,7 +122,8 @@ export function holdTransaction(
   client: PostgresTransaction,
   { doing, atOnce }: HoldOptions,
 ): HeldTransaction {
-  const fault = handleFault(client)
+  const isOfPg = isClientOfPg(client)
+  const fault = isOfPg ? undefined : handleFault(client)
   if (fault !== undefined) throw new InvalidOperationError(fault)
   const status = statusOf(client)
   if (status === 'I') throw new InvalidOperationError(refusal)
@@ -139,8 +140,9 @@ export function holdTransaction(
     return newMark()
   }
   // Libraries reject late statements, or run them outside the transaction that they report as open.
-  const isWhole = !(client instanceof LibraryClient) || client.isCommittedWhole()
-  const watch = client instanceof LibraryClient ? client.watchSavepoints() : undefined
+  const library = !isOfPg && client instanceof LibraryClient ? client : undefined
+  const isWhole = library?.isCommittedWhole() ?? true
+  const watch = library?.watchSavepoints()
   const isRolledBack = (): boolean => watch?.isRolledBack() === true
   const endedIfRefused = (error: unknown, { transactionId }: Guard): unknown =>
     error instanceof LibraryTransactionOver
