@@ -67,6 +67,14 @@ function publicMembersCheck(name: string, typeArguments = ''): string {
   return `new Now.${type}(...released<ConstructorParameters<typeof Released.${type}>>()) satisfies Omit<Released.${type}, never>`
 }
 
+/** `WorkflowContext` has a unique symbol as its brand. This is one side's `WorkflowOptions`, given the other side's brand. */
+function workflowOptions(side: string, other: string): string {
+  const options = `${side}.WorkflowOptions<string, 1, 2>`
+  const handle = `${options}['handle']`
+  const context = `Omit<Parameters<${handle}>[1], symbol> & Omit<${other}.WorkflowContext<1>, string>`
+  return `Omit<${options}, 'handle'> & { handle: (message: string, context: ${context}) => ReturnType<${handle}> }`
+}
+
 /** Checks for the values that TypeScript does not find assignable even to an identical copy. */
 const specialChecks: Readonly<Record<string, string>> = {
   // A class with private fields is compared by identity.
@@ -91,7 +99,9 @@ const specialChecks: Readonly<Record<string, string>> = {
   // So is a unique symbol.
   busEncryption: 'Now.busEncryption satisfies symbol',
   leaseKey: 'Now.leaseKey satisfies symbol',
+  stepHostKey: 'Now.stepHostKey satisfies symbol',
   storedMessageKey: 'Now.storedMessageKey satisfies symbol',
+  defineWorkflow: `Now.defineWorkflow(released<${workflowOptions('Released', 'Now')}>()) satisfies ReturnType<typeof Released.defineWorkflow<string, 1, 2>>`,
   // Its second type parameter cannot be inferred.
   resolveOptions:
     "(Now.resolveOptions<{ a?: 1; b?: 2 }, 'b'>) satisfies typeof Released.resolveOptions<{ a?: 1; b?: 2 }, 'b'>",
@@ -115,7 +125,10 @@ function checksOf(node: ts.Statement, specifier: string): readonly string[] {
   const name = node.name.text
   const type = typeOf(node)
   // Assignability alone would not notice that an optional member is gone.
-  const members = `released<keyof Released.${type}>() satisfies keyof Now.${type}`
+  const keys = name === 'WorkflowContext' ? `string & keyof Released.${type}` : `keyof Released.${type}`
+  const members = `released<${keys}>() satisfies keyof Now.${type}`
+  // The check of `defineWorkflow` passes its options.
+  if (name === 'WorkflowOptions') return [exists(name), members]
   const accepted = `released<Released.${type}>() satisfies Now.${type}`
   return [exists(name), members, ...(name.endsWith('Options') ? [accepted] : [])]
 }
@@ -129,6 +142,12 @@ function implementationChecksOf(node: ts.Statement): readonly string[] {
   if (!ts.isInterfaceDeclaration(node) && !ts.isTypeAliasDeclaration(node)) return []
   // It holds a `SuspectGate`, which is compared by identity.
   if (node.name.text === 'SuspectGating') return []
+  // Its brand keeps programs from implementing it.
+  if (node.name.text === 'WorkflowContext') return []
+  if (node.name.text === 'WorkflowOptions')
+    return [
+      `released<${workflowOptions('Now', 'Released')}>() satisfies Released.WorkflowOptions<string, 1, 2>`,
+    ]
   const type = typeOf(node)
   const implemented = `released<Released.${type}>() satisfies Now.${type}`
   const read = `released<Now.${type}>() satisfies Released.${type}`
