@@ -26,7 +26,7 @@ import {
 import { withTimeout, withTimeoutOr } from '@litebus/core/internal'
 import { createRedriveAudit } from './admin/redrive-audit.ts'
 import { ownContext } from './append/append-in.ts'
-import { append } from './append/append.ts'
+import { writeBatch } from './append/write-batch.ts'
 import { createDatabase, type Run } from './database/database.ts'
 import { createHousekeeping } from './database/housekeeping.ts'
 import { createLifeline } from './database/lifeline.ts'
@@ -414,7 +414,7 @@ function openStorage(
       ready,
       migrated,
       append: (run, messages) =>
-        append(ownContext({ axis: names.inbox, checkedServers, binding }, run, messages), messages),
+        writeBatch(ownContext({ axis: names.inbox, checkedServers, binding }, run, messages), messages),
       wake: () => {
         signals.inbox.raiseAll()
       },

@@ -18,7 +18,7 @@ const ofOneCopy = [
   'inbox/src/batching.ts',
   'saga/src/compat/read-saga.ts',
   'storage-memory/src/partition.ts',
-  'storage-postgres/src/append/undoable-writes.ts',
+  'storage-postgres/src/append/write-batch.ts',
   'storage-postgres/src/transaction/callers-transaction.ts',
   'storage-postgres/src/libraries/savepoint-watch.ts',
   // Another copy repeats a warning, query, listener or connection.

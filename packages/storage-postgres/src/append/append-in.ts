@@ -15,9 +15,17 @@ import {
 import { runWithClaims, WrittenMessages, type FindClaimer } from '../transaction/commit-claims.ts'
 import type { LateCalls } from '../transaction/late-calls.ts'
 import { lentBehind } from '../transaction/library-client.ts'
-import { append, appendNew, inFlight, planOf, takesLock, type AppendContext, type Write } from './append.ts'
 import { guardOrder, type CheckedServer } from './guard-order.ts'
 import type { PendingLimit } from './pending-limit.ts'
+import {
+  inFlight,
+  planOf,
+  takesLock,
+  writeBatch,
+  writeIfAllNew,
+  type AppendContext,
+  type Write,
+} from './write-batch.ts'
 
 /** Where messages are written. */
 export interface AppendTarget extends CheckedServer {
@@ -68,7 +76,7 @@ async function appendAlone(
   await ready(read)
   await pending?.admit(read, messages.length)
   const inSteps = (run: Run): Promise<readonly AppendResult[]> =>
-    append(ownContext(target, run, messages, ordering === 'commit'), messages)
+    writeBatch(ownContext(target, run, messages, ordering === 'commit'), messages)
   const ordered =
     ordering === 'commit' ? messages.find(({ orderingKey }) => orderingKey !== undefined) : undefined
   if (ordered !== undefined) {
@@ -77,8 +85,8 @@ async function appendAlone(
   }
   const single = singleContext(target, messages)
   const plan = planOf(messages)
-  if (plan === 'oneStatement') return append(single, messages)
-  const written = plan === 'oneStatementIfNew' ? await appendNew(single, messages) : undefined
+  if (plan === 'oneStatement') return writeBatch(single, messages)
+  const written = plan === 'oneStatementIfNew' ? await writeIfAllNew(single, messages) : undefined
   return written ?? database.transaction(doing, inSteps)
 }
 
@@ -126,7 +134,7 @@ async function appendWithin(
     if (!atOnce) await ready(held.run)
     const counting = pending?.admit(held.run, batch.length)
     if (counting !== undefined) await counting
-    return await append(contextWithin(target, held, batch, options), batch)
+    return await writeBatch(contextWithin(target, held, batch, options), batch)
   } catch (error) {
     const batch = await messages
     if (error instanceof HeldTransactionUnknown)

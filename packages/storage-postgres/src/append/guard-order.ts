@@ -1,6 +1,6 @@
 import type { Axis, NewMessage } from '@litebus/core/adapter'
 import type { AxisNames } from '../sql/names.ts'
-import type { Write } from './append.ts'
+import type { Write } from './write-batch.ts'
 
 /** What is known about the server that is written to. */
 export interface CheckedServer {

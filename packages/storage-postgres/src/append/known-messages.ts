@@ -72,7 +72,7 @@ export async function readKnown(
 }
 
 /** Compares a stored message with a new one. */
-export function meet(known: Known | undefined, message: NewMessage): KnownMessage | undefined {
+export function compareWithStored(known: Known | undefined, message: NewMessage): KnownMessage | undefined {
   if (known === undefined) return undefined
   return {
     receipt: known.receipt,

@@ -1,5 +1,3 @@
-import { isClientOfPg } from '../pool/client-state.ts'
-
 /** An object of unknown type. */
 type Handle = Readonly<Record<PropertyKey, unknown>>
 
@@ -78,14 +76,13 @@ const libraries: readonly Library[] = [
 ]
 
 /**
- * Explains why a handle is not a `pg` client, and what to pass instead. Many libraries also have a `query` method,
+ * Explains why a handle that fails `isClientOfPg` cannot be used, and what to pass instead. Many libraries also have a `query` method,
  * which would write the message and then fail on the result format.
  */
 export function handleFault(handle: unknown): string | undefined {
   if ((typeof handle !== 'object' && typeof handle !== 'function') || handle === null) {
     return `expected a client of pg as transaction, found ${handle === null ? 'null' : typeof handle}`
   }
-  if (isClientOfPg(handle)) return undefined
   const known = handle as Handle
   const library = libraries.find(({ isOf }) => isOf(known))
   if (library !== undefined) {

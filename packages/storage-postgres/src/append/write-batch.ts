@@ -1,3 +1,4 @@
+/* Inserts a batch with the SQL functions of `schema/current/append*.ts`, and resolves the ids and keys that are taken. */
 import {
   DuplicateInFlightError,
   IdempotencyConflictError,
@@ -18,8 +19,7 @@ import { refuseSequenceBehind } from '../schema/sequences.ts'
 import type { AxisNames } from '../sql/names.ts'
 import type { WriteHow } from '../transaction/callers-transaction.ts'
 import { appendCall, appendOneCall, isLarge, locksOf, type AppendCall } from './append-arguments.ts'
-import { keyScopeOf, meet, readKnown, type KnownMessages } from './known-messages.ts'
-import { UndoableWrites } from './undoable-writes.ts'
+import { compareWithStored, keyScopeOf, readKnown, type KnownMessages } from './known-messages.ts'
 
 /** Evaluates a SQL expression that writes, and returns its value as text. */
 export type Write = (expression: string, values: readonly unknown[], how?: WriteHow) => Promise<string>
@@ -48,7 +48,7 @@ const answers = {
   lockedByOthers: '!',
 }
 
-/** Chooses how to write a batch that has its own transaction. */
+/** Chooses how to write a batch outside a transaction of the caller. */
 export function planOf(messages: readonly NewMessage[]): 'oneStatement' | 'oneStatementIfNew' | 'steps' {
   if (messages.length <= 1) return 'oneStatement'
   return isLarge(messages) ? 'steps' : 'oneStatementIfNew'
@@ -58,7 +58,7 @@ export function planOf(messages: readonly NewMessage[]): 'oneStatement' | 'oneSt
  * Writes the messages in one statement if all are new, the usual case. Returns `undefined` and writes nothing if one
  * conflicts with a stored message or another in the batch, or is locked.
  */
-export async function appendNew(
+export async function writeIfAllNew(
   { axis, write, inCommitOrder }: Pick<AppendContext, 'axis' | 'write' | 'inCommitOrder'>,
   messages: readonly NewMessage[],
 ): Promise<readonly AppendResult[] | undefined> {
@@ -74,7 +74,7 @@ export async function appendNew(
  * Writes all messages or none. The first statement inserts the new ones; only slots skipped because their id or key is
  * taken are looked up, with a snapshot that sees the conflicting rows.
  */
-export async function append(
+export async function writeBatch(
   context: AppendContext,
   messages: readonly NewMessage[],
 ): Promise<readonly AppendResult[]> {
@@ -98,15 +98,15 @@ export async function append(
 async function writeSlots(progress: Progress, slots: readonly number[]): Promise<void> {
   const { context, messages, results, written } = progress
   let open = slots
-  for (let round = 1, inVain = 0; open.length > 0; round += 1) {
+  for (let round = 1, roundsWithoutProgress = 0; open.length > 0; round += 1) {
     const before = open.length
     written.add(await insert(progress, firstOfEachIdentity(messages, open)))
     open = open.filter((slot) => results[slot] === undefined)
     if (open.length > 0) open = await resolveTaken(progress, open)
     // A slot with no conflict is skipped a second time only if its sequence number is already in use.
     if (open.length > 0 && round > 1) await refuseSequenceBehind(context.run, [context.axis])
-    inVain = open.length < before ? 0 : inVain + 1
-    if (inVain === mostRoundsInVain) {
+    roundsWithoutProgress = open.length < before ? 0 : roundsWithoutProgress + 1
+    if (roundsWithoutProgress === maxRoundsWithoutProgress) {
       throw new HiddenConflictError(
         `expected to read what ${String(open.length)} messages conflict with, found nothing; nothing was written. Look for triggers or row security on the store's tables`,
       )
@@ -138,7 +138,7 @@ function independentRuns(messages: readonly NewMessage[]): readonly (readonly nu
  * Rounds without progress before giving up. Retention may delete a conflicting row before its lookup, but not
  * repeatedly.
  */
-const mostRoundsInVain = 10
+const maxRoundsWithoutProgress = 10
 
 /** Messages could be neither inserted nor found. They are not at fault, so an ingress holds them. */
 class HiddenConflictError extends StoreUnavailableError {}
@@ -189,7 +189,7 @@ async function insert(progress: Progress, slots: readonly number[]): Promise<str
   let answer = await write(...sqlOf(axis, first))
   if (answer === answers.mustWait)
     answer = await write(...sqlOf(axis, appendCall(batch, { ...context, waits: true })))
-  if (answer.startsWith(answers.lockedByOthers)) return insertBeside(progress, slots, answer.slice(1))
+  if (answer.startsWith(answers.lockedByOthers)) return insertUnlocked(progress, slots, answer.slice(1))
   const [created, list] = answer.split(':')
   const createdAt = new Date(Number(created))
   const places = list === undefined ? undefined : new Set(list.split(',').filter(Boolean).map(Number))
@@ -207,7 +207,7 @@ async function insert(progress: Progress, slots: readonly number[]): Promise<str
  * Continues after other transactions were found to hold locks. One that repeats a committed message holds its lock too,
  * so only a slot that is not stored is in flight. `positions` are 1-based; without any, each lock may be the one.
  */
-async function insertBeside(
+async function insertUnlocked(
   progress: Progress,
   slots: readonly number[],
   positions: string,
@@ -217,7 +217,7 @@ async function insertBeside(
   const locked = new Set(
     positions === '' ? locking : positions.split(',').map((position) => slots[Number(position) - 1]),
   )
-  // All are looked up, or each attempt could meet the lock of another repeat.
+  // All are looked up, or each attempt could compareWithStored the lock of another repeat.
   const unstored = (await resolveTaken(progress, locking)).filter((slot) => locked.has(slot))
   if (unstored.length > 0 || locking.length === 0) throw inFlight(messages, unstored)
   const rest = slots.filter((slot) => results[slot] === undefined)
@@ -252,7 +252,11 @@ async function resolveTaken(
   for (const slot of open) {
     const message = messages[slot]
     if (message === undefined) continue
-    const decision = decideSlot(message, meet(known.byId.get(message.id), message), byKey(known, message))
+    const decision = decideSlot(
+      message,
+      compareWithStored(known.byId.get(message.id), message),
+      byKey(known, message),
+    )
     if (decision.kind === 'existing') {
       const dependency = written.dependencyOn(decision.receipt.id)
       if (dependency === 'later') throw inFlight(messages, [slot])
@@ -271,10 +275,10 @@ async function resolveTaken(
   return free
 }
 
-function byKey(known: KnownMessages, message: NewMessage): ReturnType<typeof meet> {
+function byKey(known: KnownMessages, message: NewMessage): ReturnType<typeof compareWithStored> {
   const { idempotency, tenantId } = message
   if (idempotency === undefined) return undefined
-  return meet(known.byKey.get(keyScopeOf(tenantId, idempotency.key)), message)
+  return compareWithStored(known.byKey.get(keyScopeOf(tenantId, idempotency.key)), message)
 }
 
 /** The error for slots that another transaction may be writing. */
@@ -296,4 +300,47 @@ function receiptOf(message: NewMessage, createdAt: Date): StoredReceipt {
   if (tenantId !== undefined) receipt.tenantId = tenantId
   if (trace !== undefined) receipt.trace = trace
   return receipt
+}
+
+/** The unfinished appends of each store, by the ids that they have inserted. */
+const writersOfStores = new WeakMap<AxisNames, Map<string, UndoableWrites>>()
+let started = 0
+
+/**
+ * What an append has inserted, and deletes again if the rest of its batch is refused. A concurrent append in the same
+ * transaction sees these rows, and must not report its messages as duplicates of them.
+ */
+class UndoableWrites {
+  /** The ids that were inserted. */
+  readonly ids: string[] = []
+  readonly #number = (started += 1)
+  readonly #end = Promise.withResolvers<undefined>()
+  readonly #writers: Map<string, UndoableWrites>
+
+  /** Begins an append to the store that owns `axis`. */
+  constructor(axis: AxisNames) {
+    this.#writers = writersOfStores.get(axis) ?? new Map<string, UndoableWrites>()
+    writersOfStores.set(axis, this.#writers)
+  }
+
+  /** Records inserted ids. */
+  add(ids: readonly string[]): void {
+    for (const id of ids) {
+      this.ids.push(id)
+      this.#writers.set(id, this)
+    }
+  }
+
+  /** If another append may still delete the message, returns its end, or `later` if that append may be waiting for this one. */
+  dependencyOn(id: string): Promise<undefined> | 'later' | undefined {
+    const writer = this.#writers.get(id)
+    if (writer === undefined || writer === this) return undefined
+    return writer.#number < this.#number ? writer.#end.promise : 'later'
+  }
+
+  /** The rows are final, or were deleted. */
+  end(): void {
+    for (const id of this.ids) if (this.#writers.get(id) === this) this.#writers.delete(id)
+    this.#end.resolve(undefined)
+  }
 }
