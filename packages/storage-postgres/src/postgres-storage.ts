@@ -25,7 +25,7 @@ import {
 } from '@litebus/core/adapter'
 import { withTimeout, withTimeoutOr } from '@litebus/core/internal'
 import { createRedriveAudit } from './admin/redrive-audit.ts'
-import { ownContext } from './append/append-in.ts'
+import { ownContext } from './append/append.ts'
 import { writeBatch } from './append/write-batch.ts'
 import { createDatabase, type Run } from './database/database.ts'
 import { createHousekeeping } from './database/housekeeping.ts'

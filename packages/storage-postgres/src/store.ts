@@ -9,12 +9,9 @@ import {
   readRetention,
   sqlRequests,
   untilAborted,
-  type AppendOptions,
-  type AppendResult,
   type Lease,
   type LeaseBatch,
   type LeaseRequest,
-  type NewMessage,
   type SeparateLeaser,
   type SuspectGate,
 } from '@litebus/core/adapter'
@@ -26,7 +23,7 @@ import { queueStatistics } from './admin/queue-statistics.ts'
 import { requeue } from './admin/requeue.ts'
 import { runGroupRetention, runRetention } from './admin/retention.ts'
 import { statusCounts } from './admin/status-counts.ts'
-import { appendTo, type AppendTarget } from './append/append-in.ts'
+import { append, type AppendTarget } from './append/append.ts'
 import { createPendingLimit } from './append/pending-limit.ts'
 import { GroupClaims } from './claim/group-claims.ts'
 import type { Database, Run } from './database/database.ts'
@@ -62,7 +59,7 @@ import { createStaleTransactions } from './transaction/abandoned-transactions.ts
 import type { LateCalls } from './transaction/late-calls.ts'
 
 /** Dependencies of a store. */
-export interface StoreParts {
+interface StoreParts {
   readonly options: ResolvedOptions
   readonly database: Database
   readonly housekeeping: Housekeeping
@@ -214,30 +211,8 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     },
   }
   const leaser = gateSuspects(separate, { axis: axis.axis, gate, clock: options.clock })
-  const target: AppendTarget = { ...parts, pending, findClaimer }
-  const append = async (
-    messages: readonly NewMessage[] | Promise<readonly NewMessage[]>,
-    appendOptions: AppendOptions<PostgresTransaction> = {},
-  ): Promise<readonly AppendResult[]> => {
-    appendOptions.signal?.throwIfAborted()
-    const results = await untilAborted(appendTo(target, messages, appendOptions), appendOptions.signal)
-    const isCommitted = appendOptions.transaction === undefined
-    for (const message of await messages) {
-      const { group = defaultGroup, visibility } = message
-      const signal = signals.find(group)
-      if (signal === undefined) continue
-      if (visibility === undefined) {
-        if (isCommitted && claims.get(group)?.covered.has(message) !== true) signal.notified()
-      }
-      // A delayed message notifies nobody, so a leading process would not learn when it is due.
-      else if (isCommitted) signals.raise(group)
-      else {
-        groups.of(group).usesDelays = true
-        signal.dispatch({ type: 'rowLeftBehind' })
-      }
-    }
-    return results
-  }
+  const target: AppendTarget = { ...parts, pending, findClaimer, groups }
+  const appendTo = append.bind(undefined, target)
   const retain = async <T>(
     request: RetentionRequest | undefined,
     run: (wanted: Required<RetentionRequest>) => Promise<T>,
@@ -308,8 +283,8 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       housekeeping.recordedBy(telemetry)
     },
     chores,
-    append,
-    appendWhenReady: append,
+    append: appendTo,
+    appendWhenReady: appendTo,
     ownsTransaction: (transaction) => parts.database.lentAs(transaction) !== undefined,
     ...leaser,
     checkLeases: (leases) => checkLeases(context, leases),
@@ -322,7 +297,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     async forward(lease, messages) {
       const moved = { ...lease, movedTo: messages[0]?.id }
       const result = await leaser.completeInTransaction(moved, async (transaction) => {
-        await append(messages, { transaction })
+        await appendTo(messages, { transaction })
         const ids = [lease.id, messages.map(({ id }) => id)]
         if (messages[0]?.rerunId !== undefined) await transaction.query(forwardRerunTerms(axis), ids)
         // The copies of a corrected message have to absorb a repeat of its original.

@@ -1,8 +1,25 @@
-import type { AppendOptions, AppendResult, NewMessage } from '@litebus/core/adapter'
+/*
+ * Where a send is written. A message becomes one row in the table `message` and one in `queue`, of the inbox or outbox.
+ *
+ * 1. `appendInCallersTransaction` writes on the caller's client, so the message commits or rolls back with the caller's
+ *    other writes. Without a transaction, `appendInOwnTransaction` writes on a pooled connection, and commits.
+ * 2. Both call `writeBatch`, which runs the `insert` and resolves duplicates.
+ * 3. `wakeProcessors` wakes the workers and relays of this process.
+ */
+import {
+  untilAborted,
+  type AppendOptions,
+  type AppendResult,
+  type Axis,
+  type NewMessage,
+} from '@litebus/core/adapter'
+import { defaultGroup } from '@litebus/core/internal'
 import type { Database, Run } from '../database/database.ts'
 import { SequenceBehindError } from '../errors/internal-errors.ts'
+import type { GroupLeasings } from '../lease/group-leasings.ts'
 import type { PartitionBinding } from '../partition/binding.ts'
 import { claimedSetting } from '../schema/current/append-wake.ts'
+import type { AxisSignals } from '../signal/storage-signals.ts'
 import type { AxisNames } from '../sql/names.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
 import {
@@ -15,7 +32,6 @@ import {
 import { runWithClaims, WrittenMessages, type FindClaimer } from '../transaction/commit-claims.ts'
 import type { LateCalls } from '../transaction/late-calls.ts'
 import { lentBehind } from '../transaction/library-client.ts'
-import { guardOrder, type CheckedServer } from './guard-order.ts'
 import type { PendingLimit } from './pending-limit.ts'
 import {
   inFlight,
@@ -41,15 +57,29 @@ export interface AppendTarget extends CheckedServer {
   readonly lateCalls: LateCalls
   readonly binding: PartitionBinding
   readonly findClaimer: FindClaimer
+  readonly signals: AxisSignals
+  readonly groups: GroupLeasings
 }
 
 const doing = 'append messages'
 
+/** `MessageStore.append`. It awaits nothing before it has pinned the caller's transaction. */
+export async function append(
+  target: AppendTarget,
+  messages: readonly NewMessage[] | Promise<readonly NewMessage[]>,
+  options: AppendOptions<PostgresTransaction> = {},
+): Promise<readonly AppendResult[]> {
+  options.signal?.throwIfAborted()
+  const results = await untilAborted(writeMessages(target, messages, options), options.signal)
+  wakeProcessors(target, await messages, options.transaction === undefined)
+  return results
+}
+
 /**
- * Appends. If the sequence is behind, forces a new schema check, so that later calls are refused before they write in
- * their transactions, and succeed again once it is repaired.
+ * Chooses the transaction. If the sequence is behind, forces a new schema check, so that later calls are refused before they
+ * write in their transactions, and succeed again once it is repaired.
  */
-export async function appendTo(
+async function writeMessages(
   target: AppendTarget,
   messages: readonly NewMessage[] | Promise<readonly NewMessage[]>,
   options: AppendOptions<PostgresTransaction>,
@@ -57,16 +87,53 @@ export async function appendTo(
   const { transaction } = options
   try {
     return await (transaction === undefined
-      ? appendAlone(target, await messages, options)
-      : appendWithin(target, messages, { ...options, transaction }))
+      ? appendInOwnTransaction(target, await messages, options)
+      : appendInCallersTransaction(target, messages, { ...options, transaction }))
   } catch (error) {
     if (error instanceof SequenceBehindError) target.distrust()
     throw error
   }
 }
 
+/**
+ * Appends in the caller's transaction. Nothing may be awaited before the first statement is sent: if the caller does
+ * not await this call, that statement must still precede the commit or rollback.
+ */
+async function appendInCallersTransaction(
+  target: AppendTarget,
+  messages: readonly NewMessage[] | Promise<readonly NewMessage[]>,
+  options: AppendOptions<PostgresTransaction> & { readonly transaction: PostgresTransaction },
+): Promise<readonly AppendResult[]> {
+  const { ready, isReady, pending } = target
+  const isPrepared = !(messages instanceof Promise)
+  const atOnce = isPrepared && isReady() && (pending === undefined || pending.isFresh())
+  const held = holdTransaction(options.transaction, { doing, atOnce })
+  try {
+    const batch = isPrepared ? messages : await messages
+    if (!atOnce) await ready(held.run)
+    const counting = pending?.admit(held.run, batch.length)
+    if (counting !== undefined) await counting
+    return await writeBatch(callersContext(target, held, batch, options), batch)
+  } catch (error) {
+    const batch = await messages
+    if (error instanceof HeldTransactionUnknown)
+      throw inFlight(
+        batch,
+        [...batch.keys()].filter((slot) => takesLock(batch[slot])),
+      )
+    if (!(error instanceof HeldTransactionEnded)) throw error
+    return await target.lateCalls.finish(error, {
+      doing,
+      again: () => appendInOwnTransaction(target, batch, options),
+      dropped: { messageId: batch.at(-1)?.id, place: target.axis.axis, count: batch.length },
+    })
+  } finally {
+    held.release()
+  }
+}
+
 /** Appends in a transaction of the store's own: a single statement where that is enough. */
-async function appendAlone(
+async function appendInOwnTransaction(
   target: AppendTarget,
   messages: readonly NewMessage[],
   { ordering }: AppendOptions<PostgresTransaction>,
@@ -83,15 +150,37 @@ async function appendAlone(
     const lock = JSON.stringify([target.axis.axis, ordered.group, ordered.tenantId, ordered.orderingKey])
     return database.contended({ doing: `${doing} in commit order`, lock }, inSteps)
   }
-  const single = singleContext(target, messages)
+  const single = autocommitContext(target, messages)
   const plan = planOf(messages)
   if (plan === 'oneStatement') return writeBatch(single, messages)
   const written = plan === 'oneStatementIfNew' ? await writeIfAllNew(single, messages) : undefined
   return written ?? database.transaction(doing, inSteps)
 }
 
+/** Tells the processors of this process about new rows. Other processes hear the notification that the SQL function sends. */
+function wakeProcessors(
+  { signals, groups }: AppendTarget,
+  messages: readonly NewMessage[],
+  isCommitted: boolean,
+): void {
+  for (const message of messages) {
+    const { group = defaultGroup, visibility } = message
+    const signal = signals.find(group)
+    if (signal === undefined) continue
+    if (visibility === undefined) {
+      if (isCommitted && signals.claims.get(group)?.covered.has(message) !== true) signal.notified()
+    }
+    // A delayed message notifies nobody, so a leading process would not learn when it is due.
+    else if (isCommitted) signals.raise(group)
+    else {
+      groups.of(group).usesDelays = true
+      signal.dispatch({ type: 'rowLeftBehind' })
+    }
+  }
+}
+
 /** The context in which each statement commits on its own. A write also claims its rows, if it can. */
-function singleContext(target: AppendTarget, messages: readonly NewMessage[]): AppendContext {
+function autocommitContext(target: AppendTarget, messages: readonly NewMessage[]): AppendContext {
   const run: Run = (text, values) => target.database.run(doing, text, values)
   const plain = ownContext(target, run, messages)
   return {
@@ -109,6 +198,7 @@ function singleContext(target: AppendTarget, messages: readonly NewMessage[]): A
   }
 }
 
+/** Keeps the SQL function from notifying, because the commit claims these messages. */
 function withoutNotification(write: Write, [first]: readonly NewMessage[]): Write {
   return (expression, values, how) => {
     const setting = `set_config('${claimedSetting}', $${String(values.length + 1)}::text, true)`
@@ -116,44 +206,8 @@ function withoutNotification(write: Write, [first]: readonly NewMessage[]): Writ
   }
 }
 
-/**
- * Appends in the caller's transaction. Nothing may be awaited before the first statement is sent: if the caller does
- * not await this call, that statement must still precede the commit or rollback.
- */
-async function appendWithin(
-  target: AppendTarget,
-  messages: readonly NewMessage[] | Promise<readonly NewMessage[]>,
-  options: AppendOptions<PostgresTransaction> & { readonly transaction: PostgresTransaction },
-): Promise<readonly AppendResult[]> {
-  const { ready, isReady, pending } = target
-  const isPrepared = !(messages instanceof Promise)
-  const atOnce = isPrepared && isReady() && (pending === undefined || pending.isFresh())
-  const held = holdTransaction(options.transaction, { doing, atOnce })
-  try {
-    const batch = isPrepared ? messages : await messages
-    if (!atOnce) await ready(held.run)
-    const counting = pending?.admit(held.run, batch.length)
-    if (counting !== undefined) await counting
-    return await writeBatch(contextWithin(target, held, batch, options), batch)
-  } catch (error) {
-    const batch = await messages
-    if (error instanceof HeldTransactionUnknown)
-      throw inFlight(
-        batch,
-        [...batch.keys()].filter((slot) => takesLock(batch[slot])),
-      )
-    if (!(error instanceof HeldTransactionEnded)) throw error
-    return await target.lateCalls.finish(error, {
-      doing,
-      again: () => appendAlone(target, batch, options),
-      dropped: { messageId: batch.at(-1)?.id, place: target.axis.axis, count: batch.length },
-    })
-  } finally {
-    held.release()
-  }
-}
-
-function contextWithin(
+/** The context of an append in the caller's transaction. If the store has begun that one, its commit may claim the rows. */
+function callersContext(
   target: AppendTarget,
   held: HeldTransaction,
   messages: readonly NewMessage[],
@@ -208,5 +262,31 @@ export function ownContext(
     undo: async (ids) => {
       await run(undoSql(target.axis, 'true'), [ids])
     },
+  }
+}
+
+/** What is known about the server that is written to. */
+interface CheckedServer {
+  readonly axis: AxisNames
+  /** For each axis, the start time of the server on which its sequence was last verified. */
+  readonly checkedServers: Record<Axis, string>
+}
+
+/**
+ * Keeps messages with an ordering key from overtaking older ones after a switch-over, which leaves the sequence behind.
+ * The check is part of the write, so a caller who does not await it loses nothing when the server has only restarted.
+ */
+function guardOrder(
+  { axis, checkedServers }: CheckedServer,
+  messages: readonly NewMessage[],
+  write: Write,
+): Write {
+  if (messages.every(({ orderingKey }) => orderingKey === undefined)) return write
+  return async (expression, values, how) => {
+    const check = `${axis.fn('check_server')}($${String(values.length + 1)})`
+    const answer = await write(`${check} || ${expression}`, [...values, checkedServers[axis.axis]], how)
+    const end = answer.indexOf('@')
+    if (end >= 0) checkedServers[axis.axis] = answer.slice(0, end)
+    return answer.slice(end + 1)
   }
 }
