@@ -25,18 +25,18 @@ import { runGroupRetention, runRetention } from './admin/retention.ts'
 import { statusCounts } from './admin/status-counts.ts'
 import { append, type AppendTarget } from './append/append.ts'
 import { createPendingLimit } from './append/pending-limit.ts'
-import { GroupClaims } from './claim/group-claims.ts'
 import type { Database, Run } from './database/database.ts'
 import type { Housekeeping } from './database/housekeeping.ts'
 import type { Lifeline } from './database/lifeline.ts'
 import { createJobStore } from './jobs/job-store.ts'
 import { createRerunCopies, forwardRerunTerms } from './jobs/rerun-copies.ts'
 import { createStepStore } from './jobs/step-store.ts'
-import { GroupLeasings } from './lease/group-leasings.ts'
-import { leaseLimited } from './lease/lease-limited.ts'
-import { hasWaitingRows, leaseOrdinary, leaseSuspect } from './lease/lease.ts'
+import { GroupClaims } from './lease/claim.ts'
+import { GroupLeasings, hasWaitingRows } from './lease/group-leasings.ts'
+import { leaseLimited } from './lease/group-limits.ts'
 import { LostResponses } from './lease/lost-responses.ts'
 import { ParkedMessages } from './lease/parked-messages.ts'
+import { pollOrdinary, pollSuspect } from './lease/poll.ts'
 import { inContractTurns, withoutEarlyRepeats } from './lease/sql-requests.ts'
 import type { ResolvedOptions } from './options.ts'
 import type { PartitionWatch } from './partition/watch.ts'
@@ -139,12 +139,12 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
   }
   const findClaimer = (group: string = defaultGroup): GroupClaims | undefined => claims.get(group)
   const leaseInTurns = inContractTurns(context, (request) =>
-    leaseOrdinary(groups.of(sqlRequests.group), request),
+    pollOrdinary(groups.of(sqlRequests.group), request),
   )
   const backOff = (lease: Lease | undefined): void => {
     const group = groups.groupOf(lease)
     signals.find(group)?.dispatch({ type: 'failed' })
-    claims.get(group)?.rest()
+    claims.get(group)?.pause()
   }
   const completeBatch: NonNullable<
     SeparateLeaser<PostgresTransaction>['completeBatchInTransaction']
@@ -164,9 +164,9 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       if (claimed !== undefined) return { batch: await claimed, suspectsWaiting: false }
       return request.group === sqlRequests.group
         ? leaseInTurns(request)
-        : leaseOrdinary(groups.of(request.group), request)
+        : pollOrdinary(groups.of(request.group), request)
     },
-    leaseSuspect: (request) => leaseSuspect(groups.of(request.group), request),
+    leaseSuspect: (request) => pollSuspect(groups.of(request.group), request),
     async renew(leases, leaseMs) {
       const results = await renew(parts, leases, leaseMs)
       // If all handlers wait for the locks of a frozen process, no lease call takes its messages over.

@@ -1,8 +1,7 @@
 import type { Lease, LeaseRequest } from '@litebus/core/adapter'
 import { defaultGroup, PriorityTurns } from '@litebus/core/internal'
 import type { LeaseContext } from './lease-context.ts'
-import type { Leasing } from './lease.ts'
-import { ScanStates } from './scan-state.ts'
+import { ScanStates, type Leasing } from './scan-state.ts'
 
 /** Limit on tracked owners, since stopped ones are not removed. Live ones register again with their next lease. */
 const maxOwners = 1000
@@ -43,4 +42,9 @@ export class GroupLeasings {
   groupOf(lease: Lease | undefined): string {
     return this.#groups.get(lease?.owner ?? '') ?? defaultGroup
   }
+}
+
+/** Whether a recent lease of the group has met a row that waits for its ordering key. */
+export function hasWaitingRows({ usesKeys, hasWaitingUntilMs, context }: Leasing): boolean {
+  return usesKeys && context.monotonic() < hasWaitingUntilMs
 }

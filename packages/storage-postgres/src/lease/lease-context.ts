@@ -1,15 +1,14 @@
-import type { Priority } from '@litebus/core'
+/* What polls and claims share: the arguments of their SQL functions, and the reading of the leased rows. */
+import type { Priority, TenantLimit, TenantLimits } from '@litebus/core'
 import { leaseRequestDefaults, type ContractSelector, type LeaseRequest } from '@litebus/core/adapter'
-import { hasGroupLimit } from '@litebus/core/internal'
+import { burstOf, limitOfTenant } from '@litebus/core/internal'
 import type { Database, Row } from '../database/database.ts'
-import { serverStart } from '../schema/current/check-server.ts'
 import { knowsWorkflows } from '../schema/current/line.ts'
 import { release } from '../settle/release.ts'
-import { literal, type AxisNames } from '../sql/names.ts'
-import { storedGroup, priorityCodes } from '../sql/stored-message.ts'
+import type { AxisNames } from '../sql/names.ts'
+import { priorityCodes, storedGroup } from '../sql/stored-message.ts'
 import type { StaleTransactions } from '../transaction/abandoned-transactions.ts'
 import { decodeLeased, type DecodedLease, type RefetchBodies } from './decode-leased.ts'
-import { NotAdmitted, tenantLimitsArgument, withinLimits } from './limit-statement.ts'
 import type { LostResponses } from './lost-responses.ts'
 import type { ParkedMessages } from './parked-messages.ts'
 import type { TenantRotation } from './tenant-rotation.ts'
@@ -51,6 +50,21 @@ export function lineArguments({
   return [priorityCodes[priority], tenantLimits === undefined ? null : tenantLimitsArgument(tenantLimits)]
 }
 
+/** The argument `p_limits`: the limits by tenant, with the common ones under the empty name. */
+function tenantLimitsArgument(limits: TenantLimits): string {
+  const named = Object.keys(limits.overrides ?? {}).map((tenant) => [
+    tenant,
+    limitValues(limitOfTenant(limits, tenant)),
+  ])
+  return JSON.stringify(Object.fromEntries([['', limitValues(limits)], ...named]))
+}
+
+export function limitValues({ concurrency, rateLimit }: TenantLimit = {}): readonly (number | null)[] {
+  const bucket =
+    rateLimit === undefined ? [null, null] : [(rateLimit.max * 1000) / rateLimit.perMs, burstOf(rateLimit)]
+  return [concurrency ?? null, ...bucket]
+}
+
 /** The arguments that select rows: group, tenants, contracts, handled and excepted contracts, and dead-letter policy. */
 export function filterArguments(request: LeaseRequest): readonly unknown[] {
   return [
@@ -73,42 +87,6 @@ function selectorSet(selectors: readonly ContractSelector[] | undefined, ...flag
     versions.map((version) => `${String(version)}:${name}`),
   )
   return JSON.stringify(Object.fromEntries([...keys.sort(), ...flags].map((key) => [key, true])))
-}
-
-/** How the function `lease` is called. */
-export interface LeaseCall {
-  /** Its arguments. */
-  readonly values: readonly unknown[]
-  /** The request, with the row limit of this call. */
-  readonly request: LeaseRequest
-  /** Whether it leases suspects. */
-  readonly suspect: boolean
-}
-
-/** Runs `lease`. */
-export async function callLease(
-  context: LeaseContext,
-  { values, request, suspect }: LeaseCall,
-): Promise<DecodedLease> {
-  const { database, axis, lostResponses } = context
-  const places = values.map((_, index) => `$${String(index + 1)}`).join(', ')
-  const { owner } = request
-  const call = { text: `${axis.fn('lease')}(${places}, true)`, values }
-  const isLimited = hasGroupLimit(request)
-  const source = isLimited ? withinLimits(axis, request, call) : call
-  // A table that has moved away and back is a new one, with rows that were placed by another clock.
-  const server = axis.isMovable
-    ? `${serverStart} || ':' || ${literal(axis.queue)}::regclass::oid`
-    : serverStart
-  // The timeout check is on the last row, which has no sequence, so that it runs after all the function's lock waits.
-  const text = `select l.*, case when l.o_seq is null then ${server} end from ${source.text} l where l.o_seq is not null or ${database.isAwaited}`
-  const rows = await lostResponses.watch(
-    owner,
-    () => database.run('lease messages', text, source.values),
-    generationOf,
-  )
-  if (isLimited && rows.length === 0) throw new NotAdmitted()
-  return readLeased(context, rows, { owner, suspect })
 }
 
 /** Decodes the result of `lease`. If that fails, the leased rows are released; no processor would hold them otherwise. */
@@ -134,7 +112,7 @@ export async function readLeased(
 }
 
 /** The last row is the header, which has the generation of all of them. */
-function generationOf(rows: readonly Row[]): number {
+export function generationOf(rows: readonly Row[]): number {
   const { generation = 0 } = JSON.parse(rows.at(-1)?.[10] ?? '{}') as { readonly generation?: number }
   return generation
 }

@@ -1,5 +1,6 @@
+import type { PriorityTurns } from '@litebus/core/internal'
 import type { DecodedLease } from './decode-leased.ts'
-import { filterArguments, lineArguments, type LineRequest } from './lease-context.ts'
+import { filterArguments, lineArguments, type LeaseContext, type LineRequest } from './lease-context.ts'
 import { lookbacks, SafeMark, ScanPositions, type Lookback, type ScanTicket } from './positions.ts'
 import { TenantRotation } from './tenant-rotation.ts'
 
@@ -7,7 +8,7 @@ import { TenantRotation } from './tenant-rotation.ts'
 const idleLeadMicros = 2_000_000
 
 /** The starting state of one lease. */
-export interface ScanTickets {
+interface ScanTickets {
   /**
    * The scan positions at the start of the lease. If they are reset meanwhile, the result does not update the new ones.
    */
@@ -128,4 +129,17 @@ export class ScanStates {
     this.#states.set(key, state)
     return state
   }
+}
+
+/** The leasing state of one group. */
+export interface Leasing {
+  readonly context: LeaseContext
+  readonly states: ScanStates
+  readonly priorities: PriorityTurns
+  /** Whether rows with an ordering key have been leased, so that the end of a lease may make another row ready. */
+  usesKeys: boolean
+  /** Whether a transaction, perhaps that of a handler, has written a delayed row. Such a row notifies nobody. */
+  usesDelays?: boolean
+  hasWaitingUntilMs: number
+  usesPrioritiesUntilMs: number
 }

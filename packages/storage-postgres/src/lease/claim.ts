@@ -1,20 +1,24 @@
+/*
+ * A claim leases new rows by primary key, without a poll: in the commit that writes them, or when a notification names them.
+ * The SQL function `claim` counts their first attempt. The processor then collects the rows through `MessageStore.lease`.
+ */
 import type { LeaseBatch, LeaseGuard, LeaseRequest, NewMessage } from '@litebus/core/adapter'
 import { inFreshContext, matchesFilter } from '@litebus/core/internal'
-import { filterArguments, readLeased, releaseRows, type LeaseContext } from '../lease/lease-context.ts'
 import type { NotificationBudget } from '../signal/notification-budget.ts'
 import type { GroupSignal } from '../signal/work-signal.ts'
 import { textArray, type Row } from '../sql/statement.ts'
 import { runWithClaims, type Claim } from '../transaction/commit-claims.ts'
+import { filterArguments, readLeased, releaseRows, type LeaseContext } from './lease-context.ts'
 
 /** Limits of one claim. More rows are a batch for `lease`, and large bodies would slow the sender's commit. */
 const maxRows = 16
 const maxBodyBytes = 64 * 1024
-/** The rest after the server has refused a claim, as under a role of the application. Each refusal is an error in its log. */
-const refusedRestMs = 60_000
-/** The rest after a message has failed or was released. The cause may lie in this process, so it must not attract all work. */
-const failedRestMs = 1000
-/** The rest of a new process, until a poll has found work. A script that sends and exits would take its message along. */
-const firstRestMs = 5000
+/** The pause after the server has refused a claim, as under a role of the application. Each refusal is an error in its log. */
+const pauseAfterRefusalMs = 60_000
+/** The pause after a message has failed or was released. The cause may lie in this process, so it must not attract all work. */
+const pauseAfterFailureMs = 1000
+/** The pause of a new process, until a poll has found work. A script that sends and exits would take its message along. */
+const initialPauseMs = 5000
 
 /** The result of the function `claim`. Rows have the columns of `lease`, with the body in base64. */
 interface ClaimAnswer {
@@ -35,7 +39,7 @@ interface ClaimParts {
   readonly guard: () => LeaseGuard | undefined
 }
 
-/** Leases new rows of a group by primary key, for a processor that has offered its slots. docs/contributing/leasing.md has the rules. */
+/** The claims of a group, for a processor that has offered its slots. docs/contributing/leasing.md has the rules. */
 export class GroupClaims {
   readonly #parts: ClaimParts
   /** The claims that their processor has yet to collect. */
@@ -46,14 +50,14 @@ export class GroupClaims {
   #reserved = 0
   #notifying: 'no' | 'once' | 'again' = 'no'
   #startsAt: number
-  #restsUntil = -Infinity
+  #pausedUntil = -Infinity
   /** The sequences that notifications have named, while a claim for earlier ones runs. */
   #named: string[] | undefined
 
   /** Claims nothing before the first poll. */
   constructor(parts: ClaimParts) {
     this.#parts = parts
-    this.#startsAt = parts.context.monotonic() + firstRestMs
+    this.#startsAt = parts.context.monotonic() + initialPauseMs
   }
 
   /** Records an ordinary poll, whose filter and offer then apply. */
@@ -63,8 +67,8 @@ export class GroupClaims {
   }
 
   /** Declines all rows for a while. */
-  rest(ms: number = failedRestMs): void {
-    this.#restsUntil = Math.max(this.#restsUntil, this.#parts.context.monotonic() + ms)
+  pause(ms: number = pauseAfterFailureMs): void {
+    this.#pausedUntil = Math.max(this.#pausedUntil, this.#parts.context.monotonic() + ms)
   }
 
   /** Whether all these messages could be claimed now. */
@@ -121,7 +125,7 @@ export class GroupClaims {
       request?.offer !== undefined &&
       rows <= maxRows &&
       signal.isWatched() &&
-      context.monotonic() >= Math.max(this.#startsAt, this.#restsUntil) &&
+      context.monotonic() >= Math.max(this.#startsAt, this.#pausedUntil) &&
       !context.lostResponses.hasLoss(request.owner) &&
       rows + this.#reserved < request.offer.freeSlots()
     )
@@ -184,7 +188,7 @@ export class GroupClaims {
         `${context.axis.fn('claim')}(${argumentTypes.map((type, at) => `${bind(asText(values[at]))}::${type}`).join(', ')})`,
       end: (outcome) => {
         const answer = typeof outcome === 'string' ? undefined : (JSON.parse(outcome.answer) as ClaimAnswer)
-        if (outcome === 'refused') this.rest(refusedRestMs)
+        if (outcome === 'refused') this.pause(pauseAfterRefusalMs)
         call.end(outcome === 'unknown' ? 'lost' : (answer?.generation ?? 0))
         // This process has to release what the claim may have leased, even if another one leads.
         if (outcome === 'unknown') this.#parts.signal.dispatch({ type: 'localWork' })
@@ -212,7 +216,7 @@ export class GroupClaims {
     await offer?.lease(claim, count).catch(() => undefined)
     this.#reserved -= count
     if (!this.#open.delete(claim)) return
-    this.rest()
+    this.pause()
     await releaseRows(context, await rows, owner)
     this.notify()
   }
