@@ -1,21 +1,16 @@
 import type { MessageStore, RetentionRequest } from '@litebus/core'
 import {
   axisInstruments,
-  gateSuspects,
   normalizeUuid,
   readMessageQuery,
   readPurge,
   readRequeue,
   readRetention,
-  sqlRequests,
   untilAborted,
   type Lease,
-  type LeaseBatch,
-  type LeaseRequest,
-  type SeparateLeaser,
   type SuspectGate,
 } from '@litebus/core/adapter'
-import { defaultGroup, hasGroupLimit, keysRepairedInstrument } from '@litebus/core/internal'
+import { defaultGroup, keysRepairedInstrument } from '@litebus/core/internal'
 import { createDeadLetterReader } from './admin/dead-letters.ts'
 import { purge } from './admin/purge.ts'
 import { get, query } from './admin/query.ts'
@@ -32,12 +27,9 @@ import { createJobStore } from './jobs/job-store.ts'
 import { createRerunCopies, forwardRerunTerms } from './jobs/rerun-copies.ts'
 import { createStepStore } from './jobs/step-store.ts'
 import { GroupClaims } from './lease/claim.ts'
-import { GroupLeasings, hasWaitingRows } from './lease/group-leasings.ts'
-import { leaseLimited } from './lease/group-limits.ts'
+import { createLeaser, GroupLeasings, type HeldLeaseMethods } from './lease/lease.ts'
 import { LostResponses } from './lease/lost-responses.ts'
 import { ParkedMessages } from './lease/parked-messages.ts'
-import { pollOrdinary, pollSuspect } from './lease/poll.ts'
-import { inContractTurns, withoutEarlyRepeats } from './lease/sql-requests.ts'
 import type { ResolvedOptions } from './options.ts'
 import type { PartitionWatch } from './partition/watch.ts'
 import { createProbe } from './schema/probe.ts'
@@ -54,7 +46,6 @@ import type { OwnerSession } from './signal/owner-session.ts'
 import type { AxisSignals } from './signal/storage-signals.ts'
 import type { AxisNames, Names } from './sql/names.ts'
 import type { PostgresTransaction } from './sql/postgres-client.ts'
-import { createTimerInbox, startLeasedTimers } from './timers/timer-inbox.ts'
 import { createStaleTransactions } from './transaction/abandoned-transactions.ts'
 import type { LateCalls } from './transaction/late-calls.ts'
 
@@ -93,7 +84,7 @@ interface StoreParts {
 
 /** Builds the store of one axis. Both axes are this one store over different tables. */
 export function createStore(parts: StoreParts): MessageStore<PostgresTransaction> {
-  const { options, housekeeping, maintenance, axis, gate, signals } = parts
+  const { options, housekeeping, maintenance, axis, signals } = parts
   const monotonic = (): number => options.clock.monotonic() + parts.advancedMs()
   const context = {
     database: housekeeping.database,
@@ -112,7 +103,6 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
   const { maxPendingRows, leaseOnWrite = true } = options
   const pending = maxPendingRows === undefined ? undefined : createPendingLimit(context, maxPendingRows)
   const groups = new GroupLeasings(context)
-  const idleGroups = createIdleGroups(context)
   const readSchema =
     (by: Database): Run =>
     (text, values) =>
@@ -127,28 +117,18 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     const { usesKeys, usesDelays = false } = groups.of(group)
     if (usesKeys || usesDelays) signals.find(group)?.succeeded(leases)
   }
-  const { claims, budget } = signals
-  /** The requests of `enqueue` have rules of their own, and only a lease notices that tables have moved. */
-  const claimsOf = (group: string): GroupClaims | undefined => {
-    if (!leaseOnWrite || axis.isMovable || group === sqlRequests.group) return undefined
-    const guard = () => (gate.hasRunningSuspect ? undefined : parts.ownerSession.validGuard())
-    const notifyGroup = () => signals.notify(`${axis.axis}:${group}`)
-    if (!claims.has(group))
-      claims.set(group, new GroupClaims({ context, signal: signals.of(group), budget, notifyGroup, guard }))
-    return claims.get(group)
-  }
+  const { claims } = signals
   const findClaimer = (group: string = defaultGroup): GroupClaims | undefined => claims.get(group)
-  const leaseInTurns = inContractTurns(context, (request) =>
-    pollOrdinary(groups.of(sqlRequests.group), request),
-  )
   const backOff = (lease: Lease | undefined): void => {
     const group = groups.groupOf(lease)
     signals.find(group)?.dispatch({ type: 'failed' })
     claims.get(group)?.pause()
   }
-  const completeBatch: NonNullable<
-    SeparateLeaser<PostgresTransaction>['completeBatchInTransaction']
-  > = async (leases, work, completeOptions) => {
+  const completeBatch: NonNullable<HeldLeaseMethods['completeBatchInTransaction']> = async (
+    leases,
+    work,
+    completeOptions,
+  ) => {
     const result = await completeInTransaction(context, leases, {
       work,
       group: groups.groupOf(leases[0]),
@@ -158,15 +138,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     succeeded(leases)
     return result
   }
-  const separate: SeparateLeaser<PostgresTransaction> = {
-    async leaseOrdinary(request) {
-      const claimed = findClaimer(request.group)?.collect(request)
-      if (claimed !== undefined) return { batch: await claimed, suspectsWaiting: false }
-      return request.group === sqlRequests.group
-        ? leaseInTurns(request)
-        : pollOrdinary(groups.of(request.group), request)
-    },
-    leaseSuspect: (request) => pollSuspect(groups.of(request.group), request),
+  const heldLeases: HeldLeaseMethods = {
     async renew(leases, leaseMs) {
       const results = await renew(parts, leases, leaseMs)
       // If all handlers wait for the locks of a frozen process, no lease call takes its messages over.
@@ -210,7 +182,10 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       )
     },
   }
-  const leaser = gateSuspects(separate, { axis: axis.axis, gate, clock: options.clock })
+  const leaser = createLeaser(
+    { ...parts, context, groups, idleGroups: createIdleGroups(context) },
+    heldLeases,
+  )
   const target: AppendTarget = { ...parts, pending, findClaimer, groups }
   const appendTo = append.bind(undefined, target)
   const retain = async <T>(
@@ -240,30 +215,6 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     axis: axis.axis,
     ready: parts.migrated,
   })
-  const leaseRequests = withoutEarlyRepeats(context, leaser)
-  const leaseDue = async (group: string, request: LeaseRequest): Promise<LeaseBatch> => {
-    const leasing = groups.of(group)
-    const lease: typeof leaseRequests =
-      group === sqlRequests.group ? leaseRequests : (allowed) => leaser.lease(allowed)
-    const guard = await parts.ownerSession.guard()
-    const batch = await (hasGroupLimit(request) ? leaseLimited(leasing, request, lease) : lease(request))
-    leasing.usesKeys ||= batch.envelopes.some(({ message }) => message.orderingKey !== undefined)
-    // Claimed rows bring the guard under which they were taken.
-    return batch.envelopes.length === 0 ? batch : { guard, ...batch }
-  }
-  const poll = async (group: string, request: LeaseRequest): Promise<LeaseBatch> => {
-    const signal = signals.of(group)
-    signal.beforePoll(request)
-    const track = signal.trackLeases()
-    let batch = signal.state.activity === 'quiet' ? await idleGroups.poll(request) : undefined
-    const startedAt = performance.now()
-    if (batch === undefined) idleGroups.leased(group, (batch = await leaseDue(group, request)))
-    if (batch.envelopes.length > 0) budget.leased(performance.now() - startedAt)
-    signal.afterPoll(request, batch, hasWaitingRows(groups.of(group)))
-    track(batch.envelopes)
-    if (request.except === undefined) claimsOf(group)?.polled(request, batch)
-    return batch
-  }
   return {
     axis: axis.axis,
     supportsEncryption: true,
@@ -309,18 +260,6 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       })
       for (const { group = defaultGroup } of messages) signals.raise(group)
       return result
-    },
-    async lease(request) {
-      await parts.ready(readSchema(context.database))
-      const group = groups.register(request)
-      if (axis.axis === 'inbox') parts.database.expectGroup(group)
-      const batch = await (request.claim === undefined ? poll(group, request) : leaseDue(group, request))
-      const watched = request.except === undefined && signals.of(group).isWatched() && { isWatched: true }
-      if (batch.envelopes.length === 0) return { ...batch, ...watched }
-      parts.ownerSession.leases(request.owner)
-      if (batch.envelopes.some(({ message }) => message.startsWithLease))
-        await startLeasedTimers(batch, createTimerInbox(parts.database, parts.installation))
-      return { ...batch, ...watched, keysAreCaughtUp: !hasWaitingRows(groups.of(group)) }
     },
     // Uses the short timeout: processors call this after a settle got no response, when other connections of the pool
     // may be dead too.

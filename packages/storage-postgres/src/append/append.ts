@@ -16,7 +16,7 @@ import {
 import { defaultGroup } from '@litebus/core/internal'
 import type { Database, Run } from '../database/database.ts'
 import { SequenceBehindError } from '../errors/internal-errors.ts'
-import type { GroupLeasings } from '../lease/group-leasings.ts'
+import type { GroupLeasings } from '../lease/lease.ts'
 import type { PartitionBinding } from '../partition/binding.ts'
 import { claimedSetting } from '../schema/current/append-wake.ts'
 import type { AxisSignals } from '../signal/storage-signals.ts'
