@@ -1,3 +1,15 @@
+/*
+ * What commits with a transactional handler. One transaction holds all of these, or none:
+ *
+ * 1. The handler's own statements, and the messages that it sends in that transaction (`append/append.ts`).
+ * 2. The completion: the SQL function `complete` moves the message from `queue` to `done`. It raises an error if the
+ *    lease is lost, which rolls back the handler's work.
+ * 3. The result of a job, if it has one.
+ * 4. The claims of the messages that it has sent, if this process can run them at once (`lease/claim.ts`).
+ *
+ * `completeWith` begins the transaction and runs the handler; `completeAndCommit` sends 2 to 4 with the commit. A failure
+ * is recorded after the rollback by `settle.ts`, as is the outcome of a handler that is not transactional.
+ */
 import type { Lease, SettleResult } from '@litebus/core/adapter'
 import type { Database, Run } from '../database/database.ts'
 import { sqlStateOf } from '../errors/translate-error.ts'
@@ -5,7 +17,7 @@ import type { AxisNames } from '../sql/names.ts'
 import { inlineText } from '../sql/statement.ts'
 import { completeWith, type Commit, type CompletedWork } from '../transaction/complete-with.ts'
 import { isMarked } from '../transaction/lent-transaction.ts'
-import { endingsOf, hasEnding, recordEndings, runTimesOf } from './endings.ts'
+import { endingsOf, hasEnding, recordEndings, runTimesOf } from './lease-arguments.ts'
 
 /** Runs work and the completion of its messages in one transaction. */
 export function completeInTransaction(

@@ -1,3 +1,4 @@
+/* Completes a message in a transaction that the application has begun. For one of the store, see `complete-in-transaction.ts`. */
 import { TransactionEndedError, type Clock } from '@litebus/core'
 import type { Lease, OpenCompletion } from '@litebus/core/adapter'
 import { runTimeOf } from '@litebus/core/internal'

@@ -7,8 +7,16 @@ import {
 } from '@litebus/core/adapter'
 import type { Database, Run } from '../database/database.ts'
 import type { AxisNames } from '../sql/names.ts'
-import { endingsOf, hasEnding, inPortions, recordEndings, runTimesOf } from './endings.ts'
-import { byOwner, leaseArrays, leaseKey } from './lease-arrays.ts'
+import {
+  endingsOf,
+  hasEnding,
+  inPortions,
+  recordEndings,
+  runTimesOf,
+  byOwner,
+  leaseArrays,
+  leaseKey,
+} from './lease-arguments.ts'
 
 type Failed = Exclude<SettleOutcome, { readonly kind: 'succeeded' }>
 

@@ -1,6 +1,34 @@
+/* Formats leases, and the results that they carry, as the arguments of SQL statements. */
 import type { Lease } from '@litebus/core/adapter'
 import { runTimeOf } from '@litebus/core/internal'
 import type { AxisNames } from '../sql/names.ts'
+import { plainArray } from '../sql/statement.ts'
+
+/** Leases of one owner as the arrays that the functions take, in the text form of the server. */
+interface LeaseArrays {
+  readonly sequences: string
+  readonly generations: string
+  readonly owner: string
+}
+
+/** The arrays for leases of one owner. */
+export function leaseArrays(leases: readonly Lease[]): LeaseArrays {
+  return {
+    sequences: plainArray(leases.map((lease) => lease.sequence)),
+    generations: plainArray(leases.map((lease) => lease.generation)),
+    owner: leases[0]?.owner ?? '',
+  }
+}
+
+/** A unique key for a lease. */
+export function leaseKey({ sequence, generation, owner }: Lease): string {
+  return `${sequence}:${generation}:${owner}`
+}
+
+/** Groups by owner. A processor is a single owner, so it needs one statement. */
+export function byOwner<T>(items: readonly T[], leaseOf: (item: T) => Lease): readonly (readonly T[])[] {
+  return [...Map.groupBy(items, (item) => leaseOf(item).owner).values()]
+}
 
 /** Whether the completion has more to record than its time. */
 export function hasEnding({ result, movedTo }: Lease): boolean {
