@@ -53,7 +53,6 @@ import {
 } from './schema/schema-manager.ts'
 import { refuseSequenceBehind } from './schema/sequences.ts'
 import { refuseServer } from './schema/server.ts'
-import { forwardTo } from './service/forward.ts'
 import { createInstanceRegistry } from './service/instances.ts'
 import { recordOwner, schemaOfService, usesUnnamed } from './service/ownership.ts'
 import { createSubscriptionStore } from './service/subscriptions.ts'
@@ -436,3 +435,19 @@ function openStorage(
 
 /** Timeout for cleanup on close. It may be cut short: sleeper rows expire, and listening ends with the process. */
 const longestTidyingMs = 1000
+
+/** An object whose methods, also those of nested objects, call whichever object `current` returns at the time. */
+function forwardTo<T extends object>(current: () => T): T {
+  const members = (Object.entries(current()) as [keyof T, unknown][]).map(([name, value]) => {
+    if (typeof value === 'function')
+      return [
+        name,
+        (...values: unknown[]) => (current()[name] as (...values: unknown[]) => unknown)(...values),
+      ]
+    return [
+      name,
+      typeof value === 'object' && value !== null ? forwardTo(() => current()[name] as object) : value,
+    ]
+  })
+  return Object.fromEntries(members) as T
+}

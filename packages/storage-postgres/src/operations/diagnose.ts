@@ -3,13 +3,13 @@ import type { Database, Run } from '../database/database.ts'
 import { citusFindings } from '../schema/citus.ts'
 import { sampledColumns } from '../schema/current/content-statistics.ts'
 import { searchIndexes } from '../schema/current/search-indexes.ts'
+import { selectForStepTriggers } from '../schema/grants.ts'
 import { manifestArguments, ownNames } from '../schema/manifest.ts'
 import { migrations } from '../schema/migrations.ts'
 import { createSchemaManager } from '../schema/schema-manager.ts'
 import { quote, type Names } from '../sql/names.ts'
 import { checkFunctionAccess } from './function-access.ts'
 import { checkSessions } from './harmful-sessions.ts'
-import { checkStepAccess } from './step-access.ts'
 
 /** Checks permissions, the schema, autovacuum and other sessions. A check is left out if an earlier finding would make it fail. */
 export async function diagnose(
@@ -174,4 +174,27 @@ async function checkAutovacuum(read: Run): Promise<readonly Finding[]> {
       remedy: 'Set autovacuum and track_counts to on.',
     },
   ]
+}
+
+/** Reports the roles that may read the values of steps but no payloads, as after the upgrade that version 1.1 ran. */
+async function checkStepAccess(read: Run, { step, inbox }: Names): Promise<readonly Finding[]> {
+  const rows = await read(
+    `select distinct case when a.grantee = 0 then 'public' else a.grantee::regrole::text end,
+      has_table_privilege(a.grantee, c.oid, 'insert, update, delete')::text
+    from pg_catalog.pg_class c, pg_catalog.aclexplode(c.relacl) a
+    where c.oid = to_regclass($1) and a.privilege_type = 'SELECT'
+      and not has_column_privilege(a.grantee, to_regclass($2), 'body', 'select')
+    order by 1 limit 100`,
+    [step, inbox.message],
+  )
+  return rows.map(([role, writes]) => ({
+    check: 'permissions',
+    severity: 'warning',
+    problem: `Role ${String(role)} may not read payloads, but can read the values of steps.`,
+    remedy: [
+      'Run:',
+      `revoke select on ${step} from ${String(role)};`,
+      ...(writes === 'true' ? [`grant ${selectForStepTriggers} on ${step} to ${String(role)};`] : []),
+    ].join('\n'),
+  }))
 }

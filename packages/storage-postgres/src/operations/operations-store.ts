@@ -3,6 +3,8 @@ import {
   type OperationsStore,
   type PendingTimer,
   type ServiceInstance,
+  type SignalOutcome,
+  type WorkStore,
 } from '@litebus/core/adapter'
 import { defaultGroup } from '@litebus/core/internal'
 import { keyOfBytes } from '../admin/encrypted-sql.ts'
@@ -10,11 +12,12 @@ import { milliseconds } from '../admin/query.ts'
 import type { Database, Run } from '../database/database.ts'
 import { withPlannerSettings } from '../database/planner-settings.ts'
 import { createErasure } from '../erasure/erasure.ts'
+import { signalCall, signalValues } from '../jobs/workflow-store.ts'
 import type { PartitionWatch } from '../partition/watch.ts'
 import { createReplayStore } from '../replay/replay-store.ts'
 import { isPending, isTrigger, standsForTimer } from '../schema/current/timer-tables.ts'
 import type { Names } from '../sql/names.ts'
-import { createActionLists } from './action-log.ts'
+import { audit, createActionLists } from './action-log.ts'
 import { createActions, type Write } from './actions.ts'
 import { readActivity } from './activity.ts'
 import { createBrowsing } from './browse.ts'
@@ -22,12 +25,10 @@ import { diagnose } from './diagnose.ts'
 import { createFamilies } from './families.ts'
 import { enqueueCallers } from './function-access.ts'
 import { createHistory } from './history.ts'
-import { readKeyUses } from './key-uses.ts'
 import { blockedKeys, findMessages, waitsFor } from './messages.ts'
 import { createReruns } from './reruns.ts'
 import { createPayloadScan } from './scan-payloads.ts'
-import { createAuditedSignals } from './signals.ts'
-import { readVersionUses, versionOfTimer } from './version-uses.ts'
+import { readKeyUses, readVersionUses, versionOfTimer } from './uses.ts'
 
 /** Creates the queries of operators. `migrated` rejects while the schema is not up to date. */
 export function createOperationsStore(
@@ -168,5 +169,24 @@ export function createOperationsStore(
         position: [String(id)],
       }))
     },
+  }
+}
+
+/** Creates the signals of operators. */
+function createAuditedSignals(write: Write, names: Names): Pick<WorkStore, 'signal'> {
+  return {
+    signal: (signal, note) =>
+      write(async (run) => {
+        const [[outcome] = []] = await run(`select ${signalCall(names.inbox)}`, signalValues(signal))
+        if (outcome === 'sent')
+          await audit(run, names, {
+            ...note,
+            action: 'runNow',
+            signal: signal.name,
+            axis: 'inbox',
+            messageIds: [signal.jobId],
+          })
+        return outcome as SignalOutcome
+      }),
   }
 }

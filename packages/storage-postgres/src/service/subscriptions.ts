@@ -1,11 +1,16 @@
-import type { GroupSubscription, SubscriptionSnapshot, SubscriptionStore } from '@litebus/core/adapter'
+import type {
+  GroupSubscription,
+  StreamNote,
+  StreamNotes,
+  SubscriptionSnapshot,
+  SubscriptionStore,
+} from '@litebus/core/adapter'
 import type { Database, Run } from '../database/database.ts'
 import type { Names } from '../sql/names.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
 import { textArray } from '../sql/statement.ts'
 import { HeldTransactionEnded, holdTransaction } from '../transaction/callers-transaction.ts'
 import { LentTransactionOver } from '../transaction/lent-transaction.ts'
-import { createStreamNotes } from './stream-notes.ts'
 
 /** Builds the subscriptions of an installation. `ready` rejects while its schema is not migrated. */
 export function createSubscriptionStore(
@@ -85,5 +90,35 @@ export function createSubscriptionStore(
         `delete from ${table} where (contract_name, group_name) in (select g.contract_name, g.group_name from ${given})`,
         rows,
       ),
+  }
+}
+
+/** Builds the notes of an installation. */
+function createStreamNotes(database: Database, table: string): StreamNotes {
+  const write = async ({ stream, fact, value, by }: StreamNote, newValue: string): Promise<void> => {
+    await database.run(
+      'write a note on a stream',
+      `insert into ${table} as n (stream, fact, value, actor, reason) values ($1, $2, $3::bigint, $4, $5)
+      on conflict (stream, fact) do update set value = ${newValue}, noted_at = excluded.noted_at, actor = $4, reason = $5`,
+      [stream, fact, value, by?.actor ?? null, by?.reason ?? null],
+    )
+  }
+  return {
+    async list() {
+      const rows = await database.read(
+        'list the notes on streams',
+        `select stream, fact, value::text, (date_part('epoch', clock_timestamp() - noted_at) * 1000)::text as age, actor, reason from ${table}`,
+        [],
+      )
+      return rows.map(([stream, fact, value, age, actor, reason]) => ({
+        stream: String(stream),
+        fact: String(fact),
+        value: Number(value),
+        ageMs: Math.max(0, Number(age)),
+        ...(actor != null && { by: { actor, reason: String(reason) } }),
+      }))
+    },
+    set: (note) => write(note, 'excluded.value'),
+    add: (note) => write(note, 'n.value + excluded.value'),
   }
 }
