@@ -1,7 +1,7 @@
 import { literal, type AxisNames } from '../../sql/names.ts'
+import { sql } from './blocks.ts'
 import { isSingle, laneMutex } from './examine-key.ts'
 import { filterParameters, lineSettings, rowsWithMessages } from './line.ts'
-import { sql } from './steps.ts'
 
 /**
  * Leases new rows by sequence or, if `p_seqs` is null, by id. Afterwards they look as if `lease` had taken them. It waits for

@@ -1,8 +1,8 @@
 import { headerBounds, sqlRequestFacts, sqlRequests, storeLimits } from '@litebus/core/adapter'
 import { dollarQuoted, literal, type Names } from '../../sql/names.ts'
-import { laneIdSql, utf16Length, priorityCodes } from '../../sql/stored-message.ts'
+import { laneIdSql, priorityCodes, utf16Length } from '../../sql/stored-message.ts'
+import { block, sql } from './blocks.ts'
 import { serverStart } from './check-server.ts'
-import { sql, step } from './steps.ts'
 
 /** The default of `maxMessageBytes`. */
 const maxPayloadBytes = 4 * 1024 * 1024
@@ -103,7 +103,7 @@ function sizeFault(name: string, max: number): string {
       then '${name} of at most ${String(max)} bytes, found ' || octet_length(${name}::text) || '; send a reference instead'`
 }
 
-const checkArguments = step(
+const checkArguments = block(
   {
     name: 'check_arguments',
     purpose: 'Errors quote no value, since keys and payloads can be personal data.',
@@ -138,7 +138,7 @@ const checkArguments = step(
 )
 
 function warnIfUnlisted({ subscription }: Names): string {
-  return step(
+  return block(
     {
       name: 'warn_if_unlisted',
       purpose:
@@ -154,7 +154,7 @@ function warnIfUnlisted({ subscription }: Names): string {
 }
 
 function warnIfUnversioned({ streamNote }: Names): string {
-  return step(
+  return block(
     {
       name: 'warn_if_unversioned',
       purpose:
@@ -176,7 +176,7 @@ function warnIfUnversioned({ streamNote }: Names): string {
 
 function checkSequence({ inbox }: Names): string {
   const setting = literal(`litebus.checked_server_${inbox.lockSeed.replace('-', '_')}`)
-  return step(
+  return block(
     {
       name: 'check_sequence',
       purpose:
@@ -199,7 +199,7 @@ function requestId({ inbox }: Names): string {
 
 function appendRequest(names: Names): string {
   const { inbox } = names
-  return step(
+  return block(
     {
       name: 'append_request',
       purpose:

@@ -1,9 +1,9 @@
 import type { AxisNames } from '../../sql/names.ts'
+import { block, sql } from './blocks.ts'
 import { blockingLetters, failureRecord, rowsOfLane, withFailure } from './function-parts.ts'
 import { isOver, place, rowsWithMessages } from './line.ts'
 import { leasedRowsOfLane } from './lost-leases.ts'
 import { causingInstanceOf } from './sagas.ts'
-import { sql, step } from './steps.ts'
 
 /** Lanes share this many mutexes, so that a lease cannot fill the lock table of the server. */
 export const laneLockSlots = 1024
@@ -44,7 +44,7 @@ export const keyVariables: string = sql`
  * snapshot of the cursor is older than the mutex, so the key is read again.
  */
 export function examineKey(names: AxisNames): string {
-  return step(
+  return block(
     {
       name: 'examine_key',
       purpose:
@@ -113,7 +113,7 @@ export function looksSingle(names: AxisNames): string {
  * and this reads all their keys again, under the mutexes. A row that is no longer single is left for the next call.
  */
 export function confirmSingles(names: AxisNames): string {
-  return step(
+  return block(
     {
       name: 'confirm_single_rows',
       purpose: 'Drop the chosen rows that are no longer alone in their keys.',
@@ -156,7 +156,7 @@ function readKey(names: AxisNames): string {
   const rowsOfKey = `from ${rowsWithMessages(names)}
               where ${rowsOfLane('v_row.lane', 'least(coalesce(t.safe_from, 0), v_row.seq)')} order by q.lane, q.seq`
   const withPosition = `from (select) one left join ${names.lane} t on t.lane = v_row.lane`
-  return step(
+  return block(
     { name: 'read_key', purpose: 'Read the first rows of the key into v_key, and find its run in flight.' },
     sql`
     select case when ${isBlocked} or (
@@ -184,7 +184,7 @@ function readKey(names: AxisNames): string {
 
 /** Takes the first rows of the key, up to one that cannot run or is locked. The row after them becomes the anchor. */
 function takeRun({ queue }: AxisNames): string {
-  return step(
+  return block(
     {
       name: 'take_run',
       purpose: 'Choose consecutive rows of the key. The row after them becomes the anchor.',
@@ -232,7 +232,7 @@ function takeRun({ queue }: AxisNames): string {
 
 /** For a key that does not run now: its first row without a lease stays in the line for all later ones. */
 function chooseAnchor({ queue }: AxisNames): string {
-  return step(
+  return block(
     {
       name: 'choose_anchor',
       purpose: 'The key cannot run now. Its first row without a lease stays in the line.',
@@ -264,7 +264,7 @@ function passToSuccessor(names: AxisNames): string {
         where ${rowsOfLane('v_row.lane', 'v_row.seq')} order by q.lane ${order}, q.seq ${order} limit 5000)`
   const isOwn = `${sender} -> 'id' = v_sender -> 'id'`
   const rowsOfKey = `from ${queue} q where ${rowsOfLane('v_row.lane', 'v_key.seqs[1]')}`
-  return step(
+  return block(
     {
       name: 'pass_to_successor',
       purpose: 'If a later saga instance waits, dead-letter the rows of the failed one, and open the key.',
@@ -295,7 +295,7 @@ function passToSuccessor(names: AxisNames): string {
 
 /** Applies `block` or `park`. Rows sleep behind a dead letter only under its lock, so that its removal cannot miss them. */
 function stopBehindLetter(names: AxisNames): string {
-  return step(
+  return block(
     { name: 'stop_behind_dead_letter', purpose: 'Block the key, or dead-letter its rows.' },
     sql`
     if p_policy = 'block' then
@@ -314,7 +314,7 @@ function parkRows(names: AxisNames, condition: string): string {
     code: `'KEY_PARKED'`,
     at: 'v_now',
   })
-  return step(
+  return block(
     { name: 'park_rows', purpose: 'Dead-letter waiting rows of the key.', variables: ['v_count bigint'] },
     sql`
     with x as (
@@ -339,7 +339,7 @@ function parkRows(names: AxisNames, condition: string): string {
  * line, so that busy keys take turns.
  */
 export function recordKeys({ queue, lane }: AxisNames): string {
-  return step(
+  return block(
     {
       name: 'record_keys',
       purpose: 'Write the sleeping rows, the anchors and the scan positions of the examined keys.',

@@ -1,4 +1,5 @@
 import { literal, type AxisNames, type Names } from '../../sql/names.ts'
+import { block, sql } from './blocks.ts'
 import {
   confirmSingles,
   examineKey,
@@ -25,7 +26,6 @@ import {
   tenantOfRow,
 } from './line.ts'
 import { goneOwners, parkExhausted } from './lost-leases.ts'
-import { sql, step } from './steps.ts'
 import { chargeTenants } from './tenant-counters.ts'
 
 /** Limit on the runs that one call leases, and on the rows that it takes out of the line without leasing them. */
@@ -111,7 +111,7 @@ end $litebus$`
 
 function readLine(names: AxisNames): string {
   const { queue } = names
-  return step(
+  return block(
     { name: 'read_line', purpose: 'Find the front of the line, and the next row that will be due.' },
     sql`
     -- Read before this transaction has an id, so that whoever writes up to this sequence has a smaller id.
@@ -129,7 +129,7 @@ function readLine(names: AxisNames): string {
 }
 
 function listCandidates(names: AxisNames): string {
-  return step(
+  return block(
     {
       name: 'list_candidates',
       purpose: 'With tenant limits or fair shares, list the rows of the tenants in turn.',
@@ -157,7 +157,7 @@ function chooseRows(names: AxisNames): string {
   // The case keeps the mutex from being taken before the filter is checked.
   const isAvailable = `${isCandidate(names)}
       and case when not m.is_wanted then false when q.lane is null then true else ${laneMutex(names, 'q.lane')} end`
-  return step(
+  return block(
     {
       name: 'choose_rows',
       purpose:
@@ -228,7 +228,7 @@ function writeLeases(names: AxisNames): string {
       : 'l.aborted_runs'
   const { queue } = names
   const wakes = 'q.is_asleep and q.seq in (select unnest(v_woken))'
-  return step(
+  return block(
     {
       name: 'write_leases',
       purpose: 'Lease the chosen rows, return their messages, and charge their tenants.',
@@ -262,7 +262,7 @@ function writeLeases(names: AxisNames): string {
 }
 
 function endLostLeases(names: AxisNames): string {
-  return step(
+  return block(
     {
       name: 'end_lost_leases',
       purpose: 'Dead-letter the rows without attempts, and make the other lost ones ready again.',
@@ -276,7 +276,7 @@ function endLostLeases(names: AxisNames): string {
 }
 
 function applyWakeUps({ inbox, wakeUp }: Names): string {
-  return step(
+  return block(
     {
       name: 'apply_wake_ups',
       purpose: 'Make the workflows due that can continue. The next call leases them.',
@@ -290,7 +290,7 @@ function applyWakeUps({ inbox, wakeUp }: Names): string {
 }
 
 function returnHeader(): string {
-  return step(
+  return block(
     {
       name: 'return_header',
       purpose: 'The last row has no message. It tells the caller where and when to continue.',

@@ -1,5 +1,5 @@
 import type { Names } from '../../sql/names.ts'
-import { sql } from './steps.ts'
+import { sql } from './blocks.ts'
 
 /** Precedes each write to a partition. It raises LB007 in a caller's transaction on another database, and otherwise LB008. */
 export function enterPartitionFunction(names: Names): string {

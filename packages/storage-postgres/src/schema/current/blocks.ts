@@ -1,15 +1,15 @@
 /** A part of a PL/pgSQL function. */
-export interface Step {
+interface Block {
   /** Its label. */
   readonly name: string
   /** The comment above it. */
   readonly purpose: string
-  /** The variables that no other step uses. */
+  /** The variables that no other block uses. */
   readonly variables?: readonly string[]
 }
 
 /** A labelled block. Unlike a function of its own, it costs no call, and passes no arrays. */
-export function step({ name, purpose, variables = [] }: Step, statements: string): string {
+export function block({ name, purpose, variables = [] }: Block, statements: string): string {
   const declarations = variables.length === 0 ? [] : ['declare', ...variables.map((one) => `  ${one};`)]
   return [
     `-- ${purpose}`,
