@@ -1,12 +1,13 @@
 import type { ErasureCounts, TracedErasure, WorkStore } from '@litebus/core/adapter'
 import { countKinds } from '@litebus/core/internal'
+import { leftoverErrorTexts } from '../compat/index.ts'
 import type { Row, Run } from '../database/database.ts'
 import { audit } from '../operations/action-log.ts'
 import { forgetTenant } from '../partition/tenants.ts'
 import type { PartitionWatch } from '../partition/watch.ts'
 import { sampledColumns } from '../schema/current/content-statistics.ts'
 import type { Names } from '../sql/names.ts'
-import { failureSource, messageSource } from './messages.ts'
+import { messageSource } from './messages.ts'
 import { sagasChangedBy, sagaSource } from './sagas.ts'
 import { candidatesOf, type Found, type Source } from './source.ts'
 import { timerSources } from './timers.ts'
@@ -31,7 +32,7 @@ export function createErasure({
     visit: (source: Source, keys: readonly Row[]) => Promise<readonly Found[]>,
   ): Promise<ErasureCounts> => {
     const ofAxes = [names.inbox, names.outbox].flatMap((axis) => [
-      ...(erasure.encryptionKey === undefined ? [failureSource(axis)] : []),
+      ...(erasure.encryptionKey === undefined ? [leftoverErrorTexts(axis)] : []),
       messageSource(axis, erasure),
     ])
     let counts: ErasureCounts = {}

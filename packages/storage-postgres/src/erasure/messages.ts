@@ -16,7 +16,7 @@ import { groupOf, hasAnyId, hasId } from '../schema/current/message-columns.ts'
 import { literal, type AxisNames } from '../sql/names.ts'
 import { plainArray } from '../sql/statement.ts'
 import { decodeMetadataIfAny } from '../sql/stored-message.ts'
-import { bindTo, equals, hasKey, type Bind, type Found, type Source } from './source.ts'
+import { bindTo, equals, type Bind, type Found, type Source } from './source.ts'
 
 /** Their headers are compared outside the database, whose JSON types reject some values. */
 const isUnreadable = `m.contract_name = ${literal(unreadableContract.name)} and m.body is not null`
@@ -83,26 +83,6 @@ export function messageSource(names: AxisNames, erasure: TracedErasure): Source 
         [seqs],
       )
       return rows
-    },
-  }
-}
-
-/** The error texts of former dead letters that the retention or a purge of schema version 3 has left behind. */
-export function failureSource(names: AxisNames): Source {
-  const key = { removed_at: 'timestamptz', seq: 'bigint' }
-  const find: Source['find'] = (_, keys) => Promise.resolve(keys.map(() => ({ kind: 'remnants' })))
-  return {
-    table: names.failure,
-    axis: names.axis,
-    key,
-    batchSize: 500,
-    isCandidate: () =>
-      `jsonb_path_exists(m.failures, '$[*].m') and (select s.body is null from ${names.message} s where s.seq = m.seq) is not false`,
-    find,
-    async erase(run, keys) {
-      const ids = `array(select m.id from ${names.failure} m where ${hasKey(key)})`
-      await run(forgetErrorTexts(names, ids), [JSON.stringify(keys)])
-      return find(run, keys)
     },
   }
 }

@@ -1,4 +1,4 @@
-import { literal, type AxisNames, type Names } from '../../sql/names.ts'
+import { literal, type AxisNames, type Names } from '../sql/names.ts'
 
 /** The functions that only packages of schema versions 2 and 3 call. */
 export const legacyFunctions = (names: Names, axis: AxisNames): readonly string[] => [
