@@ -4,10 +4,10 @@ import type { Database, Run } from '../database/database.ts'
 import { fromMicros, micros } from '../schema/current/function-parts.ts'
 import { forgetErrorTexts } from '../schema/current/history-tables.ts'
 import { groupOf } from '../schema/current/message-columns.ts'
+import { storedDigest } from '../schema/encrypted-sql.ts'
 import type { AxisNames } from '../sql/names.ts'
 import { textArray } from '../sql/statement.ts'
 import { olderThan } from '../sql/time-sql.ts'
-import { storedDigest } from './encrypted-sql.ts'
 
 interface Target {
   readonly database: Database

@@ -2,9 +2,9 @@
 import { failureCategories, isStorableText, isUuid, type MessageState } from '@litebus/core/adapter'
 import type { RowSelection } from '@litebus/core/internal'
 import { groupOf, hasAnyId, hasId } from '../schema/current/message-columns.ts'
+import { needsKey } from '../schema/encrypted-sql.ts'
 import { literal, type AxisNames } from '../sql/names.ts'
 import { storedGroup } from '../sql/stored-message.ts'
-import { needsKey } from './encrypted-sql.ts'
 import { lastError } from './error-text-sql.ts'
 
 /** Whether a queue row is leased. With `now()`, the clock is not read for each row. */

@@ -1,6 +1,6 @@
 import { isSameBody, type KnownMessage, type NewMessage, type StoredReceipt } from '@litebus/core/adapter'
-import { storedDigest } from '../admin/encrypted-sql.ts'
 import type { Run } from '../database/database.ts'
+import { storedDigest } from '../schema/encrypted-sql.ts'
 import type { AxisNames } from '../sql/names.ts'
 import { decodeMetadataIfAny, decodeTrace } from '../sql/stored-message.ts'
 

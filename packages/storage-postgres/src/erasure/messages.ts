@@ -8,11 +8,11 @@ import {
   unreadableContract,
   type ErasureKind,
 } from '@litebus/core/internal'
-import { keyOfMessage, needsKey } from '../admin/encrypted-sql.ts'
+import { lockRows } from '../admin/change-messages.ts'
 import type { Row, Run } from '../database/database.ts'
-import { lockRows } from '../operations/change-messages.ts'
 import { forgetErrorTexts } from '../schema/current/history-tables.ts'
 import { groupOf, hasAnyId, hasId } from '../schema/current/message-columns.ts'
+import { keyOfMessage, needsKey } from '../schema/encrypted-sql.ts'
 import { literal, type AxisNames } from '../sql/names.ts'
 import { plainArray } from '../sql/statement.ts'
 import { decodeMetadataIfAny } from '../sql/stored-message.ts'

@@ -1,8 +1,8 @@
 import type { FamilyStore } from '@litebus/core/adapter'
+import { changedRows } from '../admin/change-messages.ts'
 import type { Run } from '../database/database.ts'
 import type { Names } from '../sql/names.ts'
 import type { Write } from './actions.ts'
-import { changedRows } from './change-messages.ts'
 import { readMembers } from './family-members.ts'
 import { rewind } from './rewind.ts'
 

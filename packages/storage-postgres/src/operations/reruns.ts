@@ -1,5 +1,6 @@
 import type { RerunCandidate, RerunStore } from '@litebus/core/adapter'
 import { rerunCopy, selectionOfWork, timerLimits } from '@litebus/core/internal'
+import { audit } from '../admin/action-log.ts'
 import { selectionSql } from '../admin/selection-sql.ts'
 import type { Run } from '../database/database.ts'
 import { copiedColumns, copiedValues } from '../schema/current/group-parts.ts'
@@ -8,7 +9,6 @@ import type { Names } from '../sql/names.ts'
 import { textArray } from '../sql/statement.ts'
 import { laneIdSql, decodeMetadataIfAny, encodeMetadata, storedId } from '../sql/stored-message.ts'
 import { olderThan } from '../sql/time-sql.ts'
-import { audit } from './action-log.ts'
 import type { Write } from './actions.ts'
 
 const uuidIn = (fields: string, name: string): string =>

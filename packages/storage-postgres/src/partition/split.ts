@@ -1,6 +1,6 @@
 import type { ActionNote, PartitionSplit, TenantRows } from '@litebus/core/adapter'
+import { audit } from '../admin/action-log.ts'
 import type { Database, Run } from '../database/database.ts'
-import { audit } from '../operations/action-log.ts'
 import type { Names } from '../sql/names.ts'
 import { textArray } from '../sql/statement.ts'
 import { rowOwners } from './row-owners.ts'

@@ -8,11 +8,11 @@ import {
   type SagaStore,
 } from '@litebus/core/adapter'
 import { sagaPrefix } from '@litebus/core/internal'
-import { sagaNeedsKey } from '../admin/encrypted-sql.ts'
 import type { Database } from '../database/database.ts'
 import { blockingLetters, rowsOfLane } from '../schema/current/function-parts.ts'
 import { groupOf, hasField, hasFieldText, hasSagaKey } from '../schema/current/message-columns.ts'
 import { isUnkeyed, sagaJson } from '../schema/current/sagas.ts'
+import { sagaNeedsKey } from '../schema/encrypted-sql.ts'
 import type { Names } from '../sql/names.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
 import { plainArray } from '../sql/statement.ts'

@@ -1,11 +1,11 @@
 import { StoreUnavailableError } from '@litebus/core'
 import { sqlStateOf } from '../errors/translate-error.ts'
 import { mayBePartition, type PartitionWatch } from '../partition/watch.ts'
+import { hasCitus } from '../schema/citus.ts'
+import { serverStart } from '../schema/current/check-server.ts'
+import { isSequenceBehind } from '../schema/sequences.ts'
 import type { AxisNames, Names } from '../sql/names.ts'
 import type { Run } from '../sql/statement.ts'
-import { hasCitus } from './citus.ts'
-import { serverStart } from './current/check-server.ts'
-import { isSequenceBehind } from './sequences.ts'
 
 interface ProbeParts {
   readonly axis: AxisNames

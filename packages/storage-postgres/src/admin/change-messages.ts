@@ -1,14 +1,14 @@
 import type { ListRange, MessageChange, WorkStore } from '@litebus/core/adapter'
 import { filterOfChange, isNewestFirst, selectionOfWork } from '@litebus/core/internal'
-import { storedDigest } from '../admin/encrypted-sql.ts'
-import { deleteRows } from '../admin/purge.ts'
-import { lockLanes } from '../admin/rewind-lanes.ts'
-import { isHeld, selectionSql } from '../admin/selection-sql.ts'
 import type { Row, Run } from '../database/database.ts'
 import { cancelAsOperator, rowsOfLane } from '../schema/current/function-parts.ts'
 import { wakeUp } from '../schema/current/line.ts'
+import { storedDigest } from '../schema/encrypted-sql.ts'
 import type { AxisNames } from '../sql/names.ts'
 import { textArray } from '../sql/statement.ts'
+import { deleteRows } from './purge.ts'
+import { lockLanes } from './rewind-lanes.ts'
+import { isHeld, selectionSql } from './selection-sql.ts'
 
 const appliesTo: Readonly<Record<MessageChange['action'], string>> = {
   runNow: 'q.lease_expires_at is null and q.due_at > now()',

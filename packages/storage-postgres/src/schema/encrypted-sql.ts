@@ -6,8 +6,8 @@ import {
   reportPattern,
   wrapperStart,
 } from '@litebus/core/internal'
-import { membersOf } from '../schema/current/json-members.ts'
 import { literal, type AxisNames } from '../sql/names.ts'
+import { membersOf } from './current/json-members.ts'
 
 /** SQL for `bodyDigest` of a message `m`, as it was first stored. */
 export const storedDigest: string = `coalesce(m.body_digest,
