@@ -1,9 +1,9 @@
 /* The audit of actions. Each batch writes a row in its own transaction, and the rows of one action share their id. */
 import { isUuid, type ActionRecord, type Axis, type WorkStore } from '@litebus/core/adapter'
 import { controlRetentionMs } from '@litebus/core/internal'
-import type { Run } from '../database/database.ts'
 import { fromMicros, micros } from '../schema/current/function-parts.ts'
 import type { Names } from '../sql/names.ts'
+import type { Run } from '../sql/statement.ts'
 import { olderThan } from '../sql/time-sql.ts'
 
 interface Entry extends Omit<ActionRecord, 'at'> {

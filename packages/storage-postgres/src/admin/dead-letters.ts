@@ -6,11 +6,12 @@ import {
   type ErrorCount,
 } from '@litebus/core/adapter'
 import { defaultGroup, selectionOfSearch } from '@litebus/core/internal'
-import type { Database, Row } from '../database/database.ts'
+import type { Database } from '../database/database.ts'
 import { withPlannerSettings } from '../database/planner-settings.ts'
 import type { PartitionWatch } from '../partition/watch.ts'
 import { groupOf } from '../schema/current/message-columns.ts'
 import type { AxisNames } from '../sql/names.ts'
+import type { Row } from '../sql/statement.ts'
 import { lastError, normalized, roughlyMasked } from './error-text-sql.ts'
 import { categoryOf, messageColumns, milliseconds, recordOf } from './query.ts'
 import { anyOf, knownCategory, selectionSql, type SelectionSql } from './selection-sql.ts'

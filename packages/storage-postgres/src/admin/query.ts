@@ -6,8 +6,9 @@ import {
   type ResolvedMessageQuery,
 } from '@litebus/core/adapter'
 import { selectionOfFilter } from '@litebus/core/internal'
-import type { Database, Row } from '../database/database.ts'
+import type { Database } from '../database/database.ts'
 import type { AxisNames } from '../sql/names.ts'
+import type { Row } from '../sql/statement.ts'
 import { decodeMetadataIfAny, decodeMessage } from '../sql/stored-message.ts'
 import { isHeld, selectionSql, stateOfMessage } from './selection-sql.ts'
 

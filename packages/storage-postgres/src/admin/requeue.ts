@@ -1,8 +1,8 @@
 import type { MessageFilter, RequeueResult } from '@litebus/core'
 import { selectionOfFilter } from '@litebus/core/internal'
-import type { Database, Row, Run } from '../database/database.ts'
+import type { Database } from '../database/database.ts'
 import type { AxisNames } from '../sql/names.ts'
-import { textArray } from '../sql/statement.ts'
+import { type Row, type Run, textArray } from '../sql/statement.ts'
 import { lockLanes, rewindLanes } from './rewind-lanes.ts'
 import { selectionSql } from './selection-sql.ts'
 

@@ -1,12 +1,12 @@
 import type { RetentionRequest, RetentionResult } from '@litebus/core'
 import type { RetentionProgress, RetentionScope } from '@litebus/core/adapter'
-import type { Database, Run } from '../database/database.ts'
+import type { Database } from '../database/database.ts'
 import { fromMicros, micros } from '../schema/current/function-parts.ts'
 import { forgetErrorTexts } from '../schema/current/history-tables.ts'
 import { groupOf } from '../schema/current/message-columns.ts'
 import { storedDigest } from '../schema/encrypted-sql.ts'
 import type { AxisNames } from '../sql/names.ts'
-import { textArray } from '../sql/statement.ts'
+import { type Run, textArray } from '../sql/statement.ts'
 import { olderThan } from '../sql/time-sql.ts'
 
 interface Target {

@@ -1,6 +1,6 @@
-import type { Run } from '../database/database.ts'
 import { laneLockSlots } from '../schema/current/examine-key.ts'
 import type { AxisNames } from '../sql/names.ts'
+import type { Run } from '../sql/statement.ts'
 
 /** Takes the mutexes of an array literal of lanes, so that no lease call advances their positions until the transaction ends. */
 export async function lockLanes(run: Run, axis: AxisNames, lanes: string): Promise<void> {

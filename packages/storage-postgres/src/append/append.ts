@@ -14,7 +14,7 @@ import {
   type NewMessage,
 } from '@litebus/core/adapter'
 import { defaultGroup } from '@litebus/core/internal'
-import type { Database, Run } from '../database/database.ts'
+import type { Database } from '../database/database.ts'
 import { SequenceBehindError } from '../errors/internal-errors.ts'
 import type { GroupLeasings } from '../lease/lease.ts'
 import type { PartitionBinding } from '../partition/binding.ts'
@@ -22,6 +22,7 @@ import { claimedSetting } from '../schema/current/append-wake.ts'
 import type { AxisSignals } from '../signal/storage-signals.ts'
 import type { AxisNames } from '../sql/names.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
+import type { Run } from '../sql/statement.ts'
 import {
   evaluate,
   HeldTransactionEnded,

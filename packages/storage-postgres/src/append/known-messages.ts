@@ -1,7 +1,7 @@
 import { isSameBody, type KnownMessage, type NewMessage, type StoredReceipt } from '@litebus/core/adapter'
-import type { Run } from '../database/database.ts'
 import { storedDigest } from '../schema/encrypted-sql.ts'
 import type { AxisNames } from '../sql/names.ts'
+import type { Run } from '../sql/statement.ts'
 import { decodeMetadataIfAny, decodeTrace } from '../sql/stored-message.ts'
 
 /** The stored messages that have the ids or keys of a batch. */

@@ -1,6 +1,6 @@
 import { assertRoom } from '@litebus/core/adapter'
-import type { Run } from '../database/database.ts'
 import type { AxisNames } from '../sql/names.ts'
+import type { Run } from '../sql/statement.ts'
 
 /** How long a row count is cached. */
 const freshMs = 1000

@@ -13,10 +13,10 @@ import {
   type NewMessage,
   type StoredReceipt,
 } from '@litebus/core/adapter'
-import type { Run } from '../database/database.ts'
 import { SequenceBehindError } from '../errors/internal-errors.ts'
 import { refuseSequenceBehind } from '../schema/sequences.ts'
 import type { AxisNames } from '../sql/names.ts'
+import type { Run } from '../sql/statement.ts'
 import type { WriteHow } from '../transaction/callers-transaction.ts'
 import { appendCall, appendOneCall, isLarge, locksOf, type AppendCall } from './append-arguments.ts'
 import { compareWithStored, keyScopeOf, readKnown, type KnownMessages } from './known-messages.ts'

@@ -25,8 +25,6 @@ import { lendTransaction, setMarker, type LentTransaction } from '../transaction
 import { createTransactionChains, type Link } from '../transaction/transaction-chains.ts'
 import { createJointPoll } from './joint-poll.ts'
 
-export type { Row, Run }
-
 /** Returns the SQL of a commit. If it is `chained`, it may also begin the group's next transaction. */
 export type CommitSql = (how: 'alone' | 'chained') => string
 

@@ -1,5 +1,6 @@
 import type { PartitionWatch } from '../partition/watch.ts'
-import type { Database, Run } from './database.ts'
+import type { Run } from '../sql/statement.ts'
+import type { Database } from './database.ts'
 
 /**
  * Runs an operator's query with planner settings. Its transaction has a timeout on the server, so an abandoned query

@@ -5,9 +5,10 @@ import {
   type DedupStore,
   type SettleResult,
 } from '@litebus/core/adapter'
-import type { Database, Run } from '../database/database.ts'
+import type { Database } from '../database/database.ts'
 import type { Names } from '../sql/names.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
+import type { Run } from '../sql/statement.ts'
 import { olderThan } from '../sql/time-sql.ts'
 import {
   HeldTransactionEnded,

@@ -1,10 +1,10 @@
 import type { SagaRecord, TracedErasure } from '@litebus/core/adapter'
 import { erasedSaga, erases, replacedPrefix } from '@litebus/core/internal'
-import type { Row, Run } from '../database/database.ts'
 import { endSagaSql, recordOf } from '../sagas/saga-store.ts'
 import { sagaJson } from '../schema/current/sagas.ts'
 import { keyOfBytes, sagaNeedsKey } from '../schema/encrypted-sql.ts'
 import type { Names } from '../sql/names.ts'
+import type { Row, Run } from '../sql/statement.ts'
 import { candidatesOf, equals, hasKey, mentionsTrail, type Source } from './source.ts'
 
 const key = { key: 'text', saga: 'text', tenant: 'text' }

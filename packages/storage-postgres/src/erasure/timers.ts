@@ -1,9 +1,9 @@
 import type { NewMessage, TracedErasure } from '@litebus/core/adapter'
 import { erases, isSelectedTimer } from '@litebus/core/internal'
-import type { Row, Run } from '../database/database.ts'
 import { timerStages } from '../schema/current/timer-tables.ts'
 import { keyOfBytes } from '../schema/encrypted-sql.ts'
 import type { Names } from '../sql/names.ts'
+import type { Row, Run } from '../sql/statement.ts'
 import { equals, hasKey, mentionsTrail, type Found, type Source } from './source.ts'
 
 const key = { key: 'text', contract_name: 'text', tenant: 'text' }

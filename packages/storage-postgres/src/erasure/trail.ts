@@ -1,10 +1,9 @@
 import { createHash } from 'node:crypto'
 import { isUuid, type ErasureSelection, type ErasureTrail } from '@litebus/core/adapter'
-import type { Row, Run } from '../database/database.ts'
 import { fieldsOf, hasFieldText, hasId, hasIdPrefix } from '../schema/current/message-columns.ts'
 import type { MetadataId } from '../schema/current/search-indexes.ts'
 import type { AxisNames, Names } from '../sql/names.ts'
-import { plainArray } from '../sql/statement.ts'
+import { type Row, type Run, plainArray } from '../sql/statement.ts'
 import { isSelected } from './messages.ts'
 import { bindTo, candidatesOf, equals, type Bind } from './source.ts'
 

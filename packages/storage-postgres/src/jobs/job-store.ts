@@ -2,11 +2,12 @@ import type { JobRecord, JobStore } from '@litebus/core/adapter'
 import { lockChangedRows } from '../admin/change-messages.ts'
 import { failuresOf } from '../admin/query.ts'
 import { selectionSql } from '../admin/selection-sql.ts'
-import type { Database, Run } from '../database/database.ts'
+import type { Database } from '../database/database.ts'
 import { isLockTimeout } from '../errors/translate-error.ts'
 import type { PartitionBinding } from '../partition/binding.ts'
 import { cancelledSend, isTrigger, withDeleted } from '../schema/current/timer-tables.ts'
 import type { AxisNames, Names } from '../sql/names.ts'
+import type { Run } from '../sql/statement.ts'
 
 /** Dependencies of the stores of jobs and steps. */
 export interface JobParts {

@@ -1,6 +1,6 @@
 import type { StoredMessage } from '@litebus/core'
 import { shortLived, type LeasedEnvelope } from '@litebus/core/adapter'
-import type { Row } from '../database/database.ts'
+import type { Row } from '../sql/statement.ts'
 import { createMetadataReader, decodeMessage, type BodiesAre } from '../sql/stored-message.ts'
 import type { UnreadableRow } from './parked-messages.ts'
 

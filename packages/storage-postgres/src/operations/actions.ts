@@ -2,10 +2,10 @@ import type { ServiceChange, WorkStore } from '@litebus/core/adapter'
 import { auditedIds } from '@litebus/core/internal'
 import { audit } from '../admin/action-log.ts'
 import { changedRows, changeMessages } from '../admin/change-messages.ts'
-import type { Run } from '../database/database.ts'
 import { endSagaSql } from '../sagas/saga-store.ts'
 import { isPending, isTrigger, standsForTimer } from '../schema/current/timer-tables.ts'
 import type { Names } from '../sql/names.ts'
+import type { Run } from '../sql/statement.ts'
 
 /** Runs work in a transaction. */
 export type Write = <T>(work: (run: Run) => Promise<T>) => Promise<T>

@@ -9,11 +9,11 @@ import {
 import { defaultGroup, selectionOfWork } from '@litebus/core/internal'
 import { milliseconds } from '../admin/query.ts'
 import { currentStepOf, isBacklog, isHeld, joinsOf, selectionSql, waitMsOf } from '../admin/selection-sql.ts'
-import type { Row, Run } from '../database/database.ts'
 import { blockingLetters } from '../schema/current/function-parts.ts'
 import { groupsInLine, lineOrder, place, tenantOfRow } from '../schema/current/line.ts'
 import { keyOfMessage, keyOfOutcome } from '../schema/encrypted-sql.ts'
 import { literal, type AxisNames, type Names } from '../sql/names.ts'
+import type { Row, Run } from '../sql/statement.ts'
 import { eachPriority } from '../sql/stored-message.ts'
 import { listedOf, summaryColumns } from './messages.ts'
 

@@ -1,7 +1,7 @@
 import type { FamilyStore } from '@litebus/core/adapter'
 import { changedRows } from '../admin/change-messages.ts'
-import type { Run } from '../database/database.ts'
 import type { Names } from '../sql/names.ts'
+import type { Run } from '../sql/statement.ts'
 import type { Write } from './actions.ts'
 import { readMembers } from './family-members.ts'
 import { rewind } from './rewind.ts'

@@ -1,9 +1,9 @@
 import type { FamilyMember, StepOutline } from '@litebus/core/adapter'
 import { cancelledByOperator } from '@litebus/core/internal'
 import { isHeld, joinsOf } from '../admin/selection-sql.ts'
-import type { Run } from '../database/database.ts'
 import { stepFields } from '../jobs/step-store.ts'
 import { literal, type Names } from '../sql/names.ts'
+import type { Run } from '../sql/statement.ts'
 
 const state = `case when ${isHeld} then 'leased' when q.due_at > now() then 'delayed' when q.seq is not null then 'due'
   when x.code = ${literal(cancelledByOperator.code)} then 'setAside' when x.seq is not null then 'failed'

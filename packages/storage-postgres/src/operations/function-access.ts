@@ -1,10 +1,10 @@
 /* A function that runs as its owner lets its callers write without any privilege on a table. */
 import type { Finding } from '@litebus/core/adapter'
-import type { Run } from '../database/database.ts'
 import { privilegesOn } from '../schema/grants.ts'
 import { ownFunctions, withManifestArguments } from '../schema/manifest.ts'
 import { migrations } from '../schema/migrations.ts'
 import type { Names } from '../sql/names.ts'
+import type { Run } from '../sql/statement.ts'
 
 /** A `with` clause for those functions as `definer`, and for `enqueue` among them. */
 function withDefiners(names: Names): string {

@@ -9,9 +9,9 @@ import {
 import { summaryOf } from '@litebus/core/internal'
 import { recordColumns, recordOf } from '../admin/query.ts'
 import { joinsOf } from '../admin/selection-sql.ts'
-import type { Row, Run } from '../database/database.ts'
 import { hasId } from '../schema/current/message-columns.ts'
 import type { AxisNames } from '../sql/names.ts'
+import type { Row, Run } from '../sql/statement.ts'
 
 /** The columns that {@link listedOf} reads. */
 export const summaryColumns: string = `octet_length(m.body)::text, ${recordColumns}`

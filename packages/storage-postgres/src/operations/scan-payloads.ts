@@ -2,8 +2,8 @@ import type { WorkStore } from '@litebus/core/adapter'
 import { selectionOfWork } from '@litebus/core/internal'
 import { milliseconds } from '../admin/query.ts'
 import { selectionSql } from '../admin/selection-sql.ts'
-import type { Run } from '../database/database.ts'
 import type { AxisNames, Names } from '../sql/names.ts'
+import type { Run } from '../sql/statement.ts'
 
 /** What one statement reads at most, however few rows it selects. */
 const stretch = { rows: '20000', bytes: String(16 * 2 ** 20) }

@@ -1,11 +1,11 @@
 /* Counts the stored rows that still need an encryption key or a contract version. */
 import type { KeyUse, VersionUse } from '@litebus/core/adapter'
 import { defaultGroup } from '@litebus/core/internal'
-import type { Run } from '../database/database.ts'
 import { groupOf } from '../schema/current/message-columns.ts'
 import { timerStages } from '../schema/current/timer-tables.ts'
 import { keyOfBytes, keyOfMessage, keyOfOutcome, keyOfText } from '../schema/encrypted-sql.ts'
 import { literal, type AxisNames, type Names } from '../sql/names.ts'
+import type { Run } from '../sql/statement.ts'
 
 /** Rows per statement, so that a large table exceeds no timeout. */
 const pageSize = 5000

@@ -1,8 +1,7 @@
 import { StoreUnavailableError } from '@litebus/core'
 import type { PartitionRecord } from '@litebus/core/adapter'
-import type { Run } from '../database/database.ts'
 import type { Names } from '../sql/names.ts'
-import { textArray } from '../sql/statement.ts'
+import { type Run, textArray } from '../sql/statement.ts'
 import type { GuardedText } from '../transaction/callers-transaction.ts'
 
 /** A statement that writes, with its values. */

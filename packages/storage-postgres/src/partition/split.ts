@@ -1,8 +1,8 @@
 import type { ActionNote, PartitionSplit, TenantRows } from '@litebus/core/adapter'
 import { audit } from '../admin/action-log.ts'
-import type { Database, Run } from '../database/database.ts'
+import type { Database } from '../database/database.ts'
 import type { Names } from '../sql/names.ts'
-import { textArray } from '../sql/statement.ts'
+import { type Run, textArray } from '../sql/statement.ts'
 import { rowOwners } from './row-owners.ts'
 import { placingTenant, recordTenantsOfRows, tenantQueries } from './tenants.ts'
 

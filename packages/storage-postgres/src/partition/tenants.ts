@@ -1,8 +1,8 @@
 import { unplacedMessages, type PartitionRecord } from '@litebus/core/adapter'
-import type { Database, Run } from '../database/database.ts'
+import type { Database } from '../database/database.ts'
 import { place, tenantOfRow } from '../schema/current/line.ts'
 import { literal, type Names } from '../sql/names.ts'
-import { textArray } from '../sql/statement.ts'
+import { type Run, textArray } from '../sql/statement.ts'
 import { laneIdOf } from '../sql/stored-message.ts'
 
 /** SQL for the tenant by which a message `m` is placed. */

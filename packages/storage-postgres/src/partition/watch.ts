@@ -1,6 +1,6 @@
 import type { Clock } from '@litebus/core'
-import type { Run } from '../database/database.ts'
 import { literal, type Names } from '../sql/names.ts'
+import type { Run } from '../sql/statement.ts'
 
 /** SQL for the text `false` in a store that has never been a partition. It needs no privilege on the table, which may be missing. */
 export function mayBePartition({ partition }: Names): string {

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { Row, Run } from '../database/database.ts'
 import type { AxisNames } from '../sql/names.ts'
+import type { Row, Run } from '../sql/statement.ts'
 
 /** Waits up to about five seconds for the transactions that have drawn a sequence so far. It blocks none of them. */
 export async function writersHaveEnded(run: Run, { sequence }: AxisNames): Promise<boolean> {

@@ -1,8 +1,8 @@
 /* A message that is queued for one receiver does not serve the others, so their replays wait until it is published. */
 import type { ReplayFilter } from '@litebus/core/adapter'
-import type { Run } from '../database/database.ts'
 import { hasField } from '../schema/current/message-columns.ts'
 import type { Names } from '../sql/names.ts'
+import type { Run } from '../sql/statement.ts'
 import { Selection, type Window } from './selection.ts'
 
 /** The `from` and `where` clauses for those messages, with their rows `d`. */

@@ -2,13 +2,12 @@ import type { StoredMessage } from '@litebus/core'
 import type { Replay } from '@litebus/core/adapter'
 import { defaultGroup, forwardedCopy, lineageOfRow } from '@litebus/core/internal'
 import { lockLanes, rewindLanes } from '../admin/rewind-lanes.ts'
-import type { Run } from '../database/database.ts'
 import { notifyGroup } from '../schema/current/append-wake.ts'
 import { copiedColumns, copiedValues } from '../schema/current/group-parts.ts'
 import { membersOf } from '../schema/current/json-members.ts'
 import { groupOf } from '../schema/current/message-columns.ts'
 import type { AxisNames, Names } from '../sql/names.ts'
-import { textArray } from '../sql/statement.ts'
+import { type Run, textArray } from '../sql/statement.ts'
 import {
   decodeMetadataIfAny,
   encodeMetadata,

@@ -6,9 +6,9 @@ import {
   type SurveyedMessages,
 } from '@litebus/core/adapter'
 import { milliseconds } from '../admin/query.ts'
-import type { Run } from '../database/database.ts'
 import { fieldsOf } from '../schema/current/message-columns.ts'
 import type { Names } from '../sql/names.ts'
+import type { Run } from '../sql/statement.ts'
 import { Selection, sourceOf, type Window } from './selection.ts'
 
 /** No index serves the filter, so each statement reads at most this many sequences. */

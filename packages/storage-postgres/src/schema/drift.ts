@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
-import type { Run } from '../database/database.ts'
 import type { Names } from '../sql/names.ts'
+import type { Run } from '../sql/statement.ts'
 import { enqueueFunctions } from './current/enqueue.ts'
 import { currentFunctions } from './current/functions.ts'
 import { searchIndexName } from './current/search-indexes.ts'

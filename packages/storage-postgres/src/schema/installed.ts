@@ -1,6 +1,6 @@
-import type { Run } from '../database/database.ts'
 import type { PartitionWatch } from '../partition/watch.ts'
 import { literal, type Names } from '../sql/names.ts'
+import type { Run } from '../sql/statement.ts'
 
 /** What is installed. */
 export interface Installed {

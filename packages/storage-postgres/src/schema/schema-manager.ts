@@ -6,8 +6,9 @@ import {
   type OptionShape,
   type SchemaInfo,
 } from '@litebus/core/adapter'
-import type { Database, Run } from '../database/database.ts'
+import type { Database } from '../database/database.ts'
 import type { Names } from '../sql/names.ts'
+import type { Run } from '../sql/statement.ts'
 import { refuseCitusLayout } from './citus.ts'
 import { findDrift } from './drift.ts'
 import { readInstalled, versionFault } from './installed.ts'

@@ -1,5 +1,5 @@
-import type { Run } from '../database/database.ts'
 import { literal, type Names } from '../sql/names.ts'
+import type { Run } from '../sql/statement.ts'
 import { manifestArguments, ownNames } from './manifest.ts'
 import type { Migration } from './migration.ts'
 

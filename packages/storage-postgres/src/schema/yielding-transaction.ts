@@ -1,7 +1,8 @@
 import { StoreUnavailableError, systemClock, type Logger } from '@litebus/core'
 import { sleep } from '@litebus/core/adapter'
 import { createLogThrottle } from '@litebus/core/internal'
-import type { Database, Run } from '../database/database.ts'
+import type { Database } from '../database/database.ts'
+import type { Run } from '../sql/statement.ts'
 import { readHolders, tryToLock, type LockHolder } from './table-locks.ts'
 
 /** How a migration waits for tables that are in use. */

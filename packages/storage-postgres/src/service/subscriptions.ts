@@ -5,10 +5,10 @@ import type {
   SubscriptionSnapshot,
   SubscriptionStore,
 } from '@litebus/core/adapter'
-import type { Database, Run } from '../database/database.ts'
+import type { Database } from '../database/database.ts'
 import type { Names } from '../sql/names.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
-import { textArray } from '../sql/statement.ts'
+import { type Run, textArray } from '../sql/statement.ts'
 import { HeldTransactionEnded, holdTransaction } from '../transaction/callers-transaction.ts'
 import { LentTransactionOver } from '../transaction/lent-transaction.ts'
 

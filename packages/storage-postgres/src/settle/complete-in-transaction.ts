@@ -11,10 +11,10 @@
  * is recorded after the rollback by `settle.ts`, as is the outcome of a handler that is not transactional.
  */
 import type { Lease, SettleResult } from '@litebus/core/adapter'
-import type { Database, Run } from '../database/database.ts'
+import type { Database } from '../database/database.ts'
 import { sqlStateOf } from '../errors/translate-error.ts'
 import type { AxisNames } from '../sql/names.ts'
-import { inlineText } from '../sql/statement.ts'
+import { type Run, inlineText } from '../sql/statement.ts'
 import { completeWith, type Commit, type CompletedWork } from '../transaction/complete-with.ts'
 import { isMarked } from '../transaction/lent-transaction.ts'
 import { endingsOf, hasEnding, recordEndings, runTimesOf } from './lease-arguments.ts'

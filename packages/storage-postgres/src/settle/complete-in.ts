@@ -2,10 +2,11 @@
 import { TransactionEndedError, type Clock } from '@litebus/core'
 import type { Lease, OpenCompletion } from '@litebus/core/adapter'
 import { runTimeOf } from '@litebus/core/internal'
-import type { Database, Run } from '../database/database.ts'
+import type { Database } from '../database/database.ts'
 import type { PartitionBinding } from '../partition/binding.ts'
 import type { AxisNames } from '../sql/names.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
+import type { Run } from '../sql/statement.ts'
 import {
   HeldTransactionEnded,
   holdTransaction,

@@ -5,8 +5,9 @@ import {
   type SettleOutcome,
   type SettleResult,
 } from '@litebus/core/adapter'
-import type { Database, Run } from '../database/database.ts'
+import type { Database } from '../database/database.ts'
 import type { AxisNames } from '../sql/names.ts'
+import type { Run } from '../sql/statement.ts'
 import {
   endingsOf,
   hasEnding,

@@ -8,7 +8,7 @@ import {
   type NewMessage,
 } from '@litebus/core/adapter'
 import { defaultGroup } from '@litebus/core/internal'
-import type { Row } from '../database/database.ts'
+import type { Row } from './statement.ts'
 
 /** The name of a group in SQL, where the default group is the empty string. */
 export function storedGroup(group: string = defaultGroup): string {

@@ -1,6 +1,5 @@
 import type { FireOptions, NewMessage } from '@litebus/core/adapter'
 import { timerLimits } from '@litebus/core/internal'
-import type { Run } from '../database/database.ts'
 import { rowByRow } from '../schema/current/function-parts.ts'
 import { hasFieldText } from '../schema/current/message-columns.ts'
 import {
@@ -13,6 +12,7 @@ import {
   sharesOf,
 } from '../schema/current/timer-tables.ts'
 import type { Names } from '../sql/names.ts'
+import type { Run } from '../sql/statement.ts'
 import { ms, timeOf } from '../sql/time-sql.ts'
 
 /** Bytes of bodies per share of a batch, after the first. */

@@ -1,12 +1,13 @@
 import type { CancelOutcome } from '@litebus/core'
 import type { NewMessage, NewTimer, ScheduleRow, TimerStore } from '@litebus/core/adapter'
 import { andThen, appendTimers, createKeyedQueue, timerLimits } from '@litebus/core/internal'
-import type { Database, Run } from '../database/database.ts'
+import type { Database } from '../database/database.ts'
 import type { PartitionBinding, Tenanted } from '../partition/binding.ts'
 import { failureRecord } from '../schema/current/function-parts.ts'
 import { firstTrigger, isPending, standsForTimer } from '../schema/current/timer-tables.ts'
 import type { Names } from '../sql/names.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
+import type { Run } from '../sql/statement.ts'
 import { ms, timeOf } from '../sql/time-sql.ts'
 import {
   HeldTransactionEnded,

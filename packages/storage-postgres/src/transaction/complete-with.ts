@@ -4,11 +4,11 @@
  */
 import { TransactionEndedByHandlerError } from '@litebus/core'
 import { callingGroup } from '@litebus/core/internal'
-import type { CommitSql, Database, Run, WorkOptions } from '../database/database.ts'
+import type { CommitSql, Database, WorkOptions } from '../database/database.ts'
 import { sqlStateOf } from '../errors/translate-error.ts'
 import { requestsGroup } from '../pool/connection-budget.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
-import { statement } from '../sql/statement.ts'
+import { type Run, statement } from '../sql/statement.ts'
 import { commitWithClaims } from './commit-claims.ts'
 import { isMarked, type LentTransaction } from './lent-transaction.ts'
 
