@@ -43,7 +43,7 @@ import { hasConnected } from './pool/own-connection.ts'
 import { PoolGate } from './pool/pool-gate.ts'
 import { createSagaStore } from './sagas/saga-store.ts'
 import { createCitusGuard, hasCitus } from './schema/citus.ts'
-import { readInstalled, versionFault } from './schema/installed.ts'
+import { readInstalled, versionFault, type SchemaCheck } from './schema/installed.ts'
 import { expectedVersion } from './schema/migrations.ts'
 import {
   createSchemaManager,
@@ -259,10 +259,24 @@ function openStorage(
       throw error
     }
   }
-  const ready = async (run: Run): Promise<void> => {
-    if (!checked) await check(run)
+  /** Unlike `ready`, it uses no sequence, so it passes on a standby and with `select` on the tables alone. */
+  const migrated = async (run?: Run): Promise<void> => {
+    if (!isMigrated)
+      await checkVersion(
+        run ?? ((text, values) => housekeeping.database.read('read the schema', text, values)),
+      )
   }
-  const isReady = (): boolean => checked
+  const schemaCheck: SchemaCheck = {
+    check,
+    migrated,
+    async ready(run) {
+      if (!checked) await check(run)
+    },
+    isReady: () => checked,
+    distrust() {
+      checked = false
+    },
+  }
   const telemetry: Telemetry = {
     ...resolved.telemetry,
     count: (...counted) => {
@@ -293,16 +307,10 @@ function openStorage(
       ownerSession,
       schema,
       lateCalls: lateCalls[axis],
-      migrated: (run?: Run) => migrated(run),
       checkedServers,
       binding,
       watch,
-      distrust() {
-        checked = false
-      },
-      ready,
-      isReady,
-      check,
+      ...schemaCheck,
     })
   const end = async (): Promise<void> => {
     closed.abort()
@@ -347,29 +355,14 @@ function openStorage(
         names,
         binding,
         watch,
-        migrated: () => migrated(),
+        migrated,
       }),
       sagas: createSagaStore(database, names, () => migrated()),
     }),
     outbox: storeOf('outbox'),
-    dedup: createDedupStore({
-      database,
-      maintenance,
-      names,
-      lateCalls: lateCalls.inbox,
-      ready,
-      isReady,
-      check,
-    }),
+    dedup: createDedupStore({ database, maintenance, names, lateCalls: lateCalls.inbox, ...schemaCheck }),
   }
   shareAbsence(pool, [...Object.values(stores), schema])
-  /** Unlike `ready`, it uses no sequence, so it passes on a standby and with `select` on the tables alone. */
-  const migrated = async (run?: Run): Promise<void> => {
-    if (!isMigrated)
-      await checkVersion(
-        run ?? ((text, values) => housekeeping.database.read('read the schema', text, values)),
-      )
-  }
   const forService: Required<PostgresStorage>['forService'] = (profile) => {
     const ownNames = isPlaced ? names : namesOf(schemaOfService(profile.service), '')
     const own = isPlaced ? storage : openStorage({ ...source, schema: ownNames.schemaName }, true)
@@ -411,8 +404,7 @@ function openStorage(
       names,
       lateCalls: lateCalls.inbox,
       binding,
-      ready,
-      migrated,
+      ...schemaCheck,
       append: (run, messages) =>
         writeBatch(ownContext({ axis: names.inbox, checkedServers, binding }, run, messages), messages),
       wake: () => {

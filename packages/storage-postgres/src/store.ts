@@ -8,7 +8,6 @@ import {
   readRetention,
   untilAborted,
   type Lease,
-  type SuspectGate,
 } from '@litebus/core/adapter'
 import { defaultGroup, keysRepairedInstrument } from '@litebus/core/internal'
 import { createDeadLetterReader } from './admin/dead-letters.ts'
@@ -26,8 +25,7 @@ import type { Lifeline } from './database/lifeline.ts'
 import { createJobStore } from './jobs/job-store.ts'
 import { createRerunCopies, forwardRerunTerms } from './jobs/rerun-copies.ts'
 import { createStepStore } from './jobs/step-store.ts'
-import { GroupClaims } from './lease/claim.ts'
-import { createLeaser, GroupLeasings, type HeldLeaseMethods } from './lease/lease.ts'
+import { createLeaser, GroupLeasings, type HeldLeaseMethods, type LeaserParts } from './lease/lease.ts'
 import { LostResponses } from './lease/lost-responses.ts'
 import { ParkedMessages } from './lease/parked-messages.ts'
 import type { ResolvedOptions } from './options.ts'
@@ -37,48 +35,25 @@ import { createChores } from './service/chores.ts'
 import { createProbe } from './service/probe.ts'
 import { completeInTransaction } from './settle/complete-in-transaction.ts'
 import { completeIn } from './settle/complete-in.ts'
-import { countRefundedRuns, release, checkLeases, renew } from './settle/held-leases.ts'
+import { checkLeases, countRefundedRuns, release, renew } from './settle/held-leases.ts'
 import { settle } from './settle/settle.ts'
 import { createIdleGroups } from './signal/idle-groups.ts'
-import type { OwnerSession } from './signal/owner-session.ts'
-import type { AxisSignals } from './signal/storage-signals.ts'
-import type { AxisNames, Names } from './sql/names.ts'
 import type { PostgresTransaction } from './sql/postgres-client.ts'
 import type { Run } from './sql/statement.ts'
 import { createStaleTransactions } from './transaction/abandoned-transactions.ts'
-import type { LateCalls } from './transaction/late-calls.ts'
 
 /** Dependencies of a store. */
-interface StoreParts {
+interface StoreParts
+  extends Omit<AppendTarget, 'pending' | 'groups'>, Omit<LeaserParts, 'context' | 'groups' | 'idleGroups'> {
   readonly options: ResolvedOptions
-  readonly database: Database
   readonly housekeeping: Housekeeping
   /** The same database with a longer statement timeout, for operator tasks. */
   readonly maintenance: Database
-  readonly axis: AxisNames
   readonly lifeline: Lifeline
-  readonly installation: Names
-  readonly gate: SuspectGate
-  readonly signals: AxisSignals
-  /** Shows other processes that the lease owners of this one are alive. */
-  readonly ownerSession: Pick<OwnerSession, 'guard' | 'validGuard' | 'leases'>
   /** How far tests have advanced the time of the database. */
   readonly advancedMs: () => number
-  readonly lateCalls: LateCalls
   readonly schema: SchemaManager
-  /** Rejects if this package does not support the schema; queries only until the check has passed. */
-  readonly ready: (run: Run) => Promise<void>
-  /** The part of `ready` that a read needs. */
-  readonly migrated: (run?: Run) => Promise<void>
   readonly watch: PartitionWatch
-  /** Whether the schema check has passed, so that `ready` sends no query. */
-  readonly isReady: () => boolean
-  readonly binding: AppendTarget['binding']
-  readonly checkedServers: AppendTarget['checkedServers']
-  /** Makes `ready` check the schema again. */
-  readonly distrust: () => void
-  /** Like `ready`, but always queries the database. */
-  readonly check: (run: Run) => Promise<void>
 }
 
 /** Builds the store of one axis. Both axes are this one store over different tables. */
@@ -107,17 +82,16 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     (text, values) =>
       by.read('read the schema', text, values)
   // The next message of a key can be leased when the one before it has ended.
-  const ended = (lease: Lease | undefined): void => {
+  const wakeNextOfKey = (lease: Lease | undefined): void => {
     const group = groups.groupOf(lease)
     if (groups.of(group).usesKeys) signals.raise(group)
   }
-  const succeeded = (leases: readonly Lease[]): void => {
+  const reportSuccess = (leases: readonly Lease[]): void => {
     const group = groups.groupOf(leases[0])
     const { usesKeys, usesDelays = false } = groups.of(group)
     if (usesKeys || usesDelays) signals.find(group)?.succeeded(leases)
   }
   const { claims } = signals
-  const findClaimer = (group: string = defaultGroup): GroupClaims | undefined => claims.get(group)
   const backOff = (lease: Lease | undefined): void => {
     const group = groups.groupOf(lease)
     signals.find(group)?.dispatch({ type: 'failed' })
@@ -134,7 +108,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       mark: context.staleTransactions.markOf(leases[0]?.owner ?? ''),
       signal: completeOptions?.signal,
     })
-    succeeded(leases)
+    reportSuccess(leases)
     return result
   }
   const heldLeases: HeldLeaseMethods = {
@@ -142,17 +116,17 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       const results = await renew(parts, leases, leaseMs)
       // If all handlers wait for the locks of a frozen process, no lease call takes its messages over.
       if (axis.axis === 'inbox') context.staleTransactions.end('blocking')
-      if (results.includes('lost')) ended(leases[0])
+      if (results.includes('lost')) wakeNextOfKey(leases[0])
       return results
     },
     async settle(outcomes, settleOptions) {
       settleOptions?.signal?.throwIfAborted()
       const results = await untilAborted(settle(context.database, axis, outcomes), settleOptions?.signal)
       const lease = outcomes[0]?.lease
-      if (outcomes.every(({ kind }) => kind === 'succeeded')) succeeded(outcomes.map((one) => one.lease))
+      if (outcomes.every(({ kind }) => kind === 'succeeded')) reportSuccess(outcomes.map((one) => one.lease))
       else {
         backOff(lease)
-        ended(lease)
+        wakeNextOfKey(lease)
       }
       return results
     },
@@ -165,7 +139,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
         signals.raise(group)
         // No other process has heard of a claimed row.
         claims.get(group)?.notify()
-      } else ended(leases[0])
+      } else wakeNextOfKey(leases[0])
     },
     completeInTransaction: (held, work, completeOptions) => completeBatch([held], work, completeOptions),
     completeBatchInTransaction: completeBatch,
@@ -175,7 +149,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
         open && {
           outcome: () =>
             open.outcome().finally(() => {
-              succeeded([held])
+              reportSuccess([held])
             }),
         }
       )
@@ -185,8 +159,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     { ...parts, context, groups, idleGroups: createIdleGroups(context) },
     heldLeases,
   )
-  const target: AppendTarget = { ...parts, pending, findClaimer, groups }
-  const appendTo = append.bind(undefined, target)
+  const appendTo = append.bind(undefined, { ...parts, pending, groups })
   const retain = async <T>(
     request: RetentionRequest | undefined,
     run: (wanted: Required<RetentionRequest>) => Promise<T>,

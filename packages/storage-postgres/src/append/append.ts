@@ -19,6 +19,7 @@ import { SequenceBehindError } from '../errors/internal-errors.ts'
 import type { GroupLeasings } from '../lease/lease.ts'
 import type { PartitionBinding } from '../partition/binding.ts'
 import { claimedSetting } from '../schema/current/append-wake.ts'
+import type { SchemaCheck } from '../schema/installed.ts'
 import type { AxisSignals } from '../signal/storage-signals.ts'
 import type { AxisNames } from '../sql/names.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
@@ -30,7 +31,7 @@ import {
   holdTransaction,
   type HeldTransaction,
 } from '../transaction/callers-transaction.ts'
-import { runWithClaims, WrittenMessages, type FindClaimer } from '../transaction/commit-claims.ts'
+import { runWithClaims, WrittenMessages } from '../transaction/commit-claims.ts'
 import type { LateCalls } from '../transaction/late-calls.ts'
 import { lentBehind } from '../transaction/library-client.ts'
 import type { PendingLimit } from './pending-limit.ts'
@@ -45,19 +46,12 @@ import {
 } from './write-batch.ts'
 
 /** Where messages are written. */
-export interface AppendTarget extends CheckedServer {
+export interface AppendTarget extends CheckedServer, SchemaCheck {
   readonly database: Database
-  /** Checks the schema on the given connection, and rejects if this package does not support it. */
-  readonly ready: (run: Run) => Promise<void>
-  /** Whether the schema check has passed, so that `ready` sends no query. */
-  readonly isReady: () => boolean
-  /** Makes `ready` check the schema again. */
-  readonly distrust: () => void
   /** Absent: any number of rows may wait. */
   readonly pending: PendingLimit | undefined
   readonly lateCalls: LateCalls
   readonly binding: PartitionBinding
-  readonly findClaimer: FindClaimer
   readonly signals: AxisSignals
   readonly groups: GroupLeasings
 }
@@ -188,7 +182,7 @@ function autocommitContext(target: AppendTarget, messages: readonly NewMessage[]
     ...plain,
     async write(...given) {
       const written = new WrittenMessages()
-      if (!written.add(messages, target.findClaimer)) return plain.write(...given)
+      if (!written.add(messages, target.signals.claims)) return plain.write(...given)
       const claiming: Run = (...statement) => runWithClaims(run, written.claim(), statement)
       try {
         return await withoutNotification(ownContext(target, claiming, messages).write, messages)(...given)
@@ -222,7 +216,7 @@ function callersContext(
     held.write(...target.binding.guard([evaluate(expression), values], messages, 'callers'), how),
   )
   const lent = target.database.lentAs(lentBehind.get(transaction) ?? transaction)
-  const isClaimed = lent?.written.add(messages, target.findClaimer) === true
+  const isClaimed = lent?.written.add(messages, target.signals.claims) === true
   return {
     axis,
     run: held.run,

@@ -6,6 +6,7 @@ import {
   type SettleResult,
 } from '@litebus/core/adapter'
 import type { Database } from '../database/database.ts'
+import type { SchemaCheck } from '../schema/installed.ts'
 import type { Names } from '../sql/names.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
 import type { Run } from '../sql/statement.ts'
@@ -20,18 +21,12 @@ import type { LateCalls } from '../transaction/late-calls.ts'
 import { isMarked } from '../transaction/lent-transaction.ts'
 
 /** Dependencies of the dedup store. */
-interface DedupParts {
+interface DedupParts extends SchemaCheck {
   readonly database: Database
   /** The same database with a longer statement timeout, for operator tasks. */
   readonly maintenance: Database
   readonly names: Names
-  /** Rejects if this package does not support the schema; queries only until the check has passed. */
-  readonly ready: (run: Run) => Promise<void>
-  /** Whether the schema check has passed, so that `ready` sends no query. */
-  readonly isReady: () => boolean
   readonly lateCalls: LateCalls
-  /** Like `ready`, but always queries the database. */
-  readonly check: (run: Run) => Promise<void>
 }
 
 /** Builds the dedup store. Each operation is one statement, and uses the database's clock. */

@@ -23,6 +23,7 @@ import {
 import { defaultGroup, hasGroupLimit, PriorityTurns } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
 import type { ResolvedOptions } from '../options.ts'
+import type { SchemaCheck } from '../schema/installed.ts'
 import type { IdleGroups } from '../signal/idle-groups.ts'
 import type { OwnerSession } from '../signal/owner-session.ts'
 import type { AxisSignals } from '../signal/storage-signals.ts'
@@ -38,19 +39,18 @@ import { ScanStates, type Leasing } from './scan-state.ts'
 import { inContractTurns, withoutEarlyRepeats } from './sql-requests.ts'
 
 /** Dependencies of {@link createLeaser}. */
-interface LeaserParts {
+export interface LeaserParts extends SchemaCheck {
   readonly context: LeaseContext
   readonly groups: GroupLeasings
   readonly idleGroups: IdleGroups
   readonly signals: AxisSignals
   readonly gate: SuspectGate
+  /** Shows other processes that the lease owners of this one are alive. */
   readonly ownerSession: Pick<OwnerSession, 'guard' | 'validGuard' | 'leases'>
   readonly options: Pick<ResolvedOptions, 'clock' | 'leaseOnWrite'>
   /** Handlers take their transactions from it. Unlike those of the context's database, its queries appear in traces. */
   readonly database: Database
   readonly installation: Names
-  /** Rejects if this package does not support the schema. */
-  readonly ready: (run: Run) => Promise<void>
 }
 
 /** The methods of a store for leases that a processor already holds. */

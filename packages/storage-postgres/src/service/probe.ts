@@ -3,18 +3,15 @@ import { sqlStateOf } from '../errors/translate-error.ts'
 import { mayBePartition, type PartitionWatch } from '../partition/watch.ts'
 import { hasCitus } from '../schema/citus.ts'
 import { serverStart } from '../schema/current/check-server.ts'
+import type { SchemaCheck } from '../schema/installed.ts'
 import { isSequenceBehind } from '../schema/sequences.ts'
 import type { AxisNames, Names } from '../sql/names.ts'
 import type { Run } from '../sql/statement.ts'
 
-interface ProbeParts {
+interface ProbeParts extends SchemaCheck {
   readonly axis: AxisNames
   readonly installation: Names
   readonly watch: PartitionWatch
-  /** Checks the server, the schema and the sequences, with several statements. */
-  readonly check: (run: Run) => Promise<void>
-  /** Whether the last `check` has passed. */
-  readonly isReady: () => boolean
 }
 
 const mayWrite = "has_table_privilege($1::text, 'insert, update')"

@@ -4,24 +4,22 @@ import type { Lease, OpenCompletion } from '@litebus/core/adapter'
 import { runTimeOf } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
 import type { PartitionBinding } from '../partition/binding.ts'
+import type { SchemaCheck } from '../schema/installed.ts'
 import type { AxisNames } from '../sql/names.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
-import type { Run } from '../sql/statement.ts'
 import {
   HeldTransactionEnded,
   holdTransaction,
   type GuardedText,
 } from '../transaction/callers-transaction.ts'
-import { type LateCalls, outcomeOfTransaction } from '../transaction/late-calls.ts'
+import { outcomeOfTransaction, type LateCalls } from '../transaction/late-calls.ts'
 import { settle } from './settle.ts'
 
 /** Dependencies of {@link completeIn}. */
-export interface CompletionParts {
+interface CompletionParts extends SchemaCheck {
   readonly database: Database
   readonly axis: AxisNames
   readonly clock: Clock
-  readonly ready: (run: Run) => Promise<void>
-  readonly isReady: () => boolean
   readonly lateCalls: LateCalls
   readonly binding: PartitionBinding
 }

@@ -5,6 +5,7 @@ import type { Database } from '../database/database.ts'
 import type { PartitionBinding, Tenanted } from '../partition/binding.ts'
 import { failureRecord } from '../schema/current/function-parts.ts'
 import { firstTrigger, isPending, standsForTimer } from '../schema/current/timer-tables.ts'
+import type { SchemaCheck } from '../schema/installed.ts'
 import type { Names } from '../sql/names.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
 import type { Run } from '../sql/statement.ts'
@@ -32,14 +33,11 @@ interface Call {
   readonly rows: Tenanted
 }
 
-interface TimerParts {
+interface TimerParts extends SchemaCheck {
   readonly database: Database
   readonly names: Names
   readonly lateCalls: LateCalls
   readonly binding: PartitionBinding
-  readonly ready: (run: Run) => Promise<void>
-  /** The part of `ready` that a read needs. */
-  readonly migrated: () => Promise<void>
   /** Appends to the inbox in a transaction of the store. */
   readonly append: (run: Run, messages: readonly NewMessage[]) => Promise<unknown>
   /** Wakes the processors of this process. */

@@ -1,5 +1,6 @@
 /* Adds claims to the statement that commits their rows. A claim that fails must not fail that write. */
 import type { NewMessage } from '@litebus/core/adapter'
+import { defaultGroup } from '@litebus/core/internal'
 import { endsConnection, sqlStateOf } from '../errors/translate-error.ts'
 import { inlineText, type Row, type Run } from '../sql/statement.ts'
 
@@ -18,17 +19,14 @@ interface Claimer {
   notify(): void
 }
 
-/** Finds the claimer of a group that this process polls. */
-export type FindClaimer = (group: string | undefined) => Claimer | undefined
-
 /** The messages that one transaction of the store writes without a notification, because its commit is to claim them. */
 export class WrittenMessages {
   /** Undefined once a message of the group was declined: one poll then takes them all. */
   readonly #groups = new Map<Claimer, readonly NewMessage[] | undefined>()
 
-  /** Adds all messages of one statement, or returns false. */
-  add(messages: readonly NewMessage[], find: FindClaimer): boolean {
-    const groups = [...Map.groupBy(messages, ({ group }) => find(group))]
+  /** Adds all messages of one statement, or returns false. `claimers` has the groups that this process polls. */
+  add(messages: readonly NewMessage[], claimers: ReadonlyMap<string, Claimer>): boolean {
+    const groups = [...Map.groupBy(messages, ({ group = defaultGroup }) => claimers.get(group))]
     const accepted = groups.flatMap(([claimer, added]) => {
       const earlier = claimer && (this.#groups.has(claimer) ? this.#groups.get(claimer) : [])
       const all = earlier?.concat(added)
