@@ -3,11 +3,11 @@ import type { NewMessage } from '@litebus/core/adapter'
 import { maxIdentityLocks } from '../schema/current/append-locks.ts'
 import { plainArray, textArray } from '../sql/statement.ts'
 import {
-  storedGroup,
-  laneIdOf,
   encodeMetadata,
   encodeTrace,
+  laneIdOf,
   priorityCodes,
+  storedGroup,
   storedId,
 } from '../sql/stored-message.ts'
 
@@ -21,7 +21,7 @@ export interface AppendCall {
 }
 
 /** How a batch is written. */
-export interface AppendHow {
+interface AppendHow {
   /** Whether writers of the same ordering key are serialized, so that sequence order is commit order. */
   readonly inCommitOrder: boolean
   /**
@@ -78,18 +78,13 @@ export function appendCall(
   }
 }
 
-/** How one message is written. */
-export interface AppendOneHow {
-  /** Whether writers of the same ordering key are serialized, so that sequence order is commit order. */
-  readonly inCommitOrder: boolean
-  /** Whether to skip the duplicate check for ids marked as new. A collision would then fail the transaction. */
-  readonly trustsNewIds: boolean
-}
-
-/** A call for one message: a shorter function when it has no key, cause or priority, is due at once and needs no lock. */
+/**
+ * A call for one message: a shorter function when it has no key, cause or priority, is due at once and needs no lock.
+ * `trustsNewIds` skips the duplicate check for ids marked as new; a collision would then fail the transaction.
+ */
 export function appendOneCall(
   message: NewMessage,
-  { inCommitOrder, trustsNewIds }: AppendOneHow,
+  { inCommitOrder, trustsNewIds }: AppendHow & { readonly trustsNewIds: boolean },
 ): AppendCall {
   const { id, contractVersion, contractName, body, tenantId = '', orderingKey = null, idempotency } = message
   const common = [

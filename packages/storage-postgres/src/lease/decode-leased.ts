@@ -61,17 +61,9 @@ export type RefetchBodies = (sequences: readonly string[]) => Promise<ReadonlyMa
 /** Splits off the header and builds the envelopes. */
 export async function decodeLeased(
   rows: readonly Row[],
-  {
-    owner,
-    suspect,
-    bodies,
-    refetch,
-  }: {
-    readonly owner: string
-    readonly suspect: boolean
-    readonly bodies: BodiesAre
-    readonly refetch: RefetchBodies
-  },
+  { owner, suspect }: { readonly owner: string; readonly suspect: boolean },
+  bodies: BodiesAre,
+  refetch: RefetchBodies,
 ): Promise<DecodedLease> {
   const header = JSON.parse(rows.at(-1)?.[10] ?? '{}') as LeaseHeader
   const generation = String(header.generation)

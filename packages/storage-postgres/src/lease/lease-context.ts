@@ -98,7 +98,7 @@ export async function readLeased(
 ): Promise<DecodedLease> {
   try {
     const bodies = context.axis.axis === 'outbox' ? 'madeAtOnce' : 'madeOnDemand'
-    const leased = await decodeLeased(rows, { owner, suspect, bodies, refetch: refetchBodies(context) })
+    const leased = await decodeLeased(rows, { owner, suspect }, bodies, refetchBodies(context))
     // The driver's result lives until a full garbage collection; clear it so that its strings can be freed.
     ;(rows as Row[]).length = 0
     const { unreadable, header } = leased

@@ -144,7 +144,6 @@ export class GroupLeasings {
   readonly #leasings = new Map<string, Leasing>()
   readonly #groups = new Map<string, string>()
 
-  /** Starts without any group. */
   constructor(context: LeaseContext) {
     this.#context = context
   }

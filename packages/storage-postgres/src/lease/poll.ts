@@ -173,25 +173,17 @@ async function scan(
     request.runsPerTurn ?? 1,
     request.passesSuspects === true,
   ]
-  const leased = await callLease(context, { values, request, suspect: suspects !== undefined })
+  const leased = await callLease(context, request, values, suspects !== undefined)
   if (!state.learn(tickets, leased)) context.distrust()
   return { ...leased, more: leased.header.more }
 }
 
-/** How the function `lease` is called. */
-interface LeaseCall {
-  /** Its arguments. */
-  readonly values: readonly unknown[]
-  /** The request, with the row limit of this call. */
-  readonly request: LeaseRequest
-  /** Whether it leases suspects. */
-  readonly suspect: boolean
-}
-
-/** Runs `lease`. */
+/** Runs the SQL function `lease` with `values` as its arguments. `request` has the row limit of this call. */
 async function callLease(
   context: LeaseContext,
-  { values, request, suspect }: LeaseCall,
+  request: LeaseRequest,
+  values: readonly unknown[],
+  suspect: boolean,
 ): Promise<DecodedLease> {
   const { database, axis, lostResponses } = context
   const places = values.map((_, index) => `$${String(index + 1)}`).join(', ')

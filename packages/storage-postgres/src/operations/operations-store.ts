@@ -173,7 +173,6 @@ export function createOperationsStore(
   }
 }
 
-/** Creates the signals of operators. */
 function createAuditedSignals(write: Write, names: Names): Pick<WorkStore, 'signal'> {
   return {
     signal: (signal, note) =>

@@ -18,12 +18,10 @@ import type { LockMonitor } from './lock-monitor.ts'
 import { PoolGate } from './pool-gate.ts'
 
 /** Where connections come from, and how long anything on them may take. */
-export interface ConnectionSource extends Pick<CheckOutOptions, 'handlesRefusal'> {
-  /** The pool. */
+export interface ConnectionSource {
   readonly pool: PostgresPool
   /** Whether the storage has created it, so that the application does not share its sessions. */
   readonly ownsPool?: boolean
-  /** The clock. */
   readonly clock: Clock
   /** Milliseconds to wait for a connection. */
   readonly connectTimeoutMs: number
@@ -31,6 +29,8 @@ export interface ConnectionSource extends Pick<CheckOutOptions, 'handlesRefusal'
   readonly statementTimeoutMs: number
   /** Logs slow connections, and connections that the application released in an unusable state. */
   readonly logger: Logger
+  /** Whether the caller itself tries again if the server is full. */
+  readonly handlesRefusal?: boolean
   /** Explains timeouts. */
   readonly locks?: LockMonitor
   /** Aborts when the storage is closed, and then closes the connections that are in use. */
@@ -56,54 +56,6 @@ export interface OwnConnection {
 const readOnly = 'the connection is read-only'
 
 /**
- * Checks out a client that is not in a transaction. A transaction the application left open would absorb the store's
- * writes or be committed half done, so it is rolled back by closing its connection.
- */
-async function checkOutIdle(
-  { pool, clock, connectTimeoutMs, statementTimeoutMs, logger, onReadOnly, handlesRefusal }: ConnectionSource,
-  { doing, onError }: Pick<CheckOutOptions, 'doing' | 'onError'>,
-): Promise<PostgresPoolClient> {
-  for (;;) {
-    const client = await checkOut(pool, {
-      doing,
-      clock,
-      logger,
-      onError,
-      handlesRefusal,
-      limitMs: connectTimeoutMs,
-    })
-    if (serverErrorsOf(client).isReadOnly) {
-      client.off('error', onError)
-      PoolGate.of(pool).giveBack(client, new Error(readOnly))
-      onReadOnly?.()
-      continue
-    }
-    let fault: unknown
-    try {
-      // The status arrives only with a response: get one if tracking has just begun, or an unawaited statement is
-      // running.
-      if (startTrackingStatus(client) || isBusy(client) === true) {
-        const onLate = (): Error =>
-          new StoreUnavailableError(
-            `expected to ${doing}, found a connection whose last statement was not awaited and did not end in time`,
-          )
-        await awaitResponse(statement(client, ''), { clock, limitMs: statementTimeoutMs, onLate })
-      }
-    } catch (error) {
-      fault = error
-    }
-    const status = trackedStatusOf(client)
-    if (fault === undefined && (status == null || status === 'I')) return client
-    client.off('error', onError)
-    PoolGate.of(pool).giveBack(client, asError(fault ?? new Error('released within a transaction')))
-    if (fault !== undefined) throw asError(fault)
-    logger.warn('connection closed: it was released to the pool within a transaction, which is rolled back', {
-      doing,
-    })
-  }
-}
-
-/**
  * Takes a connection for `work` and gives it back. One that broke, or did not answer in time, is closed instead: its
  * statement may still run, and a network that drops packets would lose the next one too.
  */
@@ -121,7 +73,7 @@ export async function withConnection<T>(
   const onError = (error: Error): void => {
     broken = error
   }
-  const client = await checkOutIdle(source, { doing, onError }).catch((error: unknown) => {
+  const client = await checkOutIdle(source, doing, onError).catch((error: unknown) => {
     throw asStoreNotReached(translateError(error, doing))
   })
   const errors = serverErrorsOf(client)
@@ -188,20 +140,47 @@ export async function withConnection<T>(
   }
 }
 
-/** How a client is taken from a pool. */
-interface CheckOutOptions {
-  /** Description of the operation, for error messages. */
-  readonly doing: string
-  /** The clock. */
-  readonly clock: Clock
-  /** Receives a warning when the first connection is slow. */
-  readonly logger: Logger
-  /** Milliseconds to wait for a free client and for its connection. */
-  readonly limitMs: number
-  /** Whether the caller itself tries again if the server is full. */
-  readonly handlesRefusal?: boolean | undefined
-  /** Called if the connection is lost; attached as soon as the client is checked out. */
-  readonly onError: (error: Error) => void
+/**
+ * Checks out a client that is not in a transaction. A transaction the application left open would absorb the store's
+ * writes or be committed half done, so it is rolled back by closing its connection.
+ */
+async function checkOutIdle(
+  source: ConnectionSource,
+  doing: string,
+  onError: (error: Error) => void,
+): Promise<PostgresPoolClient> {
+  const { pool, clock, statementTimeoutMs, logger, onReadOnly } = source
+  for (;;) {
+    const client = await checkOut(source, doing, onError)
+    if (serverErrorsOf(client).isReadOnly) {
+      client.off('error', onError)
+      PoolGate.of(pool).giveBack(client, new Error(readOnly))
+      onReadOnly?.()
+      continue
+    }
+    let fault: unknown
+    try {
+      // The status arrives only with a response: get one if tracking has just begun, or an unawaited statement is
+      // running.
+      if (startTrackingStatus(client) || isBusy(client) === true) {
+        const onLate = (): Error =>
+          new StoreUnavailableError(
+            `expected to ${doing}, found a connection whose last statement was not awaited and did not end in time`,
+          )
+        await awaitResponse(statement(client, ''), { clock, limitMs: statementTimeoutMs, onLate })
+      }
+    } catch (error) {
+      fault = error
+    }
+    const status = trackedStatusOf(client)
+    if (fault === undefined && (status == null || status === 'I')) return client
+    client.off('error', onError)
+    PoolGate.of(pool).giveBack(client, asError(fault ?? new Error('released within a transaction')))
+    if (fault !== undefined) throw asError(fault)
+    logger.warn('connection closed: it was released to the pool within a transaction, which is rolled back', {
+      doing,
+    })
+  }
 }
 
 /**
@@ -211,8 +190,9 @@ interface CheckOutOptions {
  * @throws StoreUnavailableError on timeout, or if the pool ends; a client that arrives later is released at once.
  */
 function checkOut(
-  pool: PostgresPool,
-  { doing, clock, logger, limitMs, onError, handlesRefusal = false }: CheckOutOptions,
+  { pool, clock, logger, connectTimeoutMs: limitMs, handlesRefusal = false }: ConnectionSource,
+  doing: string,
+  onError: (error: Error) => void,
 ): Promise<PostgresPoolClient> {
   return new Promise((resolve, reject) => {
     let late = false

@@ -14,7 +14,7 @@ import type { Lease, SettleResult } from '@litebus/core/adapter'
 import type { Database } from '../database/database.ts'
 import { sqlStateOf } from '../errors/translate-error.ts'
 import type { AxisNames } from '../sql/names.ts'
-import { type Run, inlineText } from '../sql/statement.ts'
+import { inlineText, type Run } from '../sql/statement.ts'
 import { completeWith, type Commit, type CompletedWork } from '../transaction/complete-with.ts'
 import { isMarked } from '../transaction/lent-transaction.ts'
 import { endingsOf, hasEnding, recordEndings, runTimesOf } from './lease-arguments.ts'
@@ -25,15 +25,14 @@ export function completeInTransaction(
   leases: readonly Lease[],
   work: Pick<CompletedWork, 'work' | 'signal' | 'group' | 'mark'>,
 ): Promise<SettleResult> {
-  const complete: CompletedWork['complete'] = async (run, commit, before) => {
-    const endings = leases.some(hasEnding) ? await sendEndings(run, axis, leases) : ''
-    return completeAndCommit(commit, axis, leases, { before, after: endings })
-  }
   return completeWith(database, {
     ...work,
     doing: 'complete a message',
-    complete,
     isShared: leases.length > 1,
+    async complete(run, commit, before) {
+      const after = leases.some(hasEnding) ? await sendEndings(run, axis, leases) : ''
+      return completeAndCommit(commit, axis, leases, { before, after })
+    },
   })
 }
 

@@ -50,7 +50,6 @@ const sessionStart = 'extract(epoch from backend_start)::text'
 /** Undefined behind a pooler, which gives the session to other clients, and reports a process id of its own making. */
 const sessions = new WeakMap<object, Row | undefined>()
 
-/** Starts with no orphans. */
 export function createOrphans(logger: Logger): Orphans {
   const orphans: Row[] = []
   /** A role may lack the privileges for this, which must not fail the work that the connection was taken for. */

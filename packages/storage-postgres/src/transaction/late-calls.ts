@@ -63,20 +63,13 @@ export function createLateCalls({ database, clock, logger, givenUp, epoch }: Lat
 const longestEndMs = 5000
 const pauseMs = 50
 
-/** An application's transaction, identified by its id. */
-interface NamedTransaction {
-  /** Its id. */
-  readonly transactionId: string
-  /** Whether its commit or rollback is in progress, so that the outcome is worth waiting for. */
-  readonly isEnding: boolean
-  /** Description of the operation, for error messages. */
-  readonly doing: string
-}
-
-/** Queries a transaction's status: `committed`, `aborted`, `in progress`, or null if the server no longer knows it. */
+/**
+ * Queries a transaction's status: `committed`, `aborted`, `in progress`, or null if the server no longer knows it.
+ * With `isEnding`, its commit or rollback is in progress, so the outcome is worth waiting for.
+ */
 export async function outcomeOfTransaction(
   { database, clock }: { readonly database: Pick<Database, 'read'>; readonly clock: Clock },
-  { transactionId, isEnding, doing }: NamedTransaction,
+  { transactionId, isEnding, doing }: { transactionId: string; isEnding: boolean; doing: string },
 ): Promise<string | null | undefined> {
   for (let waitedMs = 0; ; waitedMs += pauseMs) {
     const [row] = await database.read(doing, 'select pg_xact_status($1::xid8)', [transactionId])

@@ -1,8 +1,7 @@
 /** A part of a PL/pgSQL function. */
 interface Block {
-  /** Its label. */
   readonly name: string
-  /** The comment above it. */
+  /** The SQL comment above the block. */
   readonly purpose: string
   /** The variables that no other block uses. */
   readonly variables?: readonly string[]
