@@ -13,10 +13,9 @@ import { defaultGroup, keysRepairedInstrument } from '@litebus/core/internal'
 import { createDeadLetterReader } from './admin/dead-letters.ts'
 import { purge } from './admin/purge.ts'
 import { get, query } from './admin/query.ts'
-import { queueStatistics } from './admin/queue-statistics.ts'
+import { queueStatistics, statusCounts } from './admin/queue-statistics.ts'
 import { requeue } from './admin/requeue.ts'
 import { runGroupRetention, runRetention } from './admin/retention.ts'
-import { statusCounts } from './admin/status-counts.ts'
 import { append, type AppendTarget } from './append/append.ts'
 import { createPendingLimit } from './append/pending-limit.ts'
 import type { Database } from './database/database.ts'
@@ -37,14 +36,13 @@ import { completeInTransaction } from './settle/complete-in-transaction.ts'
 import { completeIn } from './settle/complete-in.ts'
 import { checkLeases, countRefundedRuns, release, renew } from './settle/held-leases.ts'
 import { settle } from './settle/settle.ts'
-import { createIdleGroups } from './signal/idle-groups.ts'
 import type { PostgresTransaction } from './sql/postgres-client.ts'
 import type { Run } from './sql/statement.ts'
 import { createStaleTransactions } from './transaction/abandoned-transactions.ts'
 
 /** Dependencies of a store. */
 interface StoreParts
-  extends Omit<AppendTarget, 'pending' | 'groups'>, Omit<LeaserParts, 'context' | 'groups' | 'idleGroups'> {
+  extends Omit<AppendTarget, 'pending' | 'groups'>, Omit<LeaserParts, 'context' | 'groups'> {
   readonly options: ResolvedOptions
   readonly housekeeping: Housekeeping
   /** The same database with a longer statement timeout, for operator tasks. */
@@ -155,10 +153,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       )
     },
   }
-  const leaser = createLeaser(
-    { ...parts, context, groups, idleGroups: createIdleGroups(context) },
-    heldLeases,
-  )
+  const leaser = createLeaser({ ...parts, context, groups }, heldLeases)
   const appendTo = append.bind(undefined, { ...parts, pending, groups })
   const retain = async <T>(
     request: RetentionRequest | undefined,
@@ -182,11 +177,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       signals.raiseAll()
     },
   }
-  const chores = createChores(context.database, {
-    table: parts.installation.chore,
-    axis: axis.axis,
-    ready: parts.migrated,
-  })
+  const chores = createChores(context.database, parts.installation.chore, axis.axis, parts.migrated)
   return {
     axis: axis.axis,
     supportsEncryption: true,

@@ -4,7 +4,7 @@ import { cancelAsOperator, rowsOfLane } from '../schema/current/function-parts.t
 import { wakeUp } from '../schema/current/line.ts'
 import { storedDigest } from '../schema/encrypted-sql.ts'
 import type { AxisNames } from '../sql/names.ts'
-import { type Row, type Run, textArray } from '../sql/statement.ts'
+import { textArray, type Row, type Run } from '../sql/statement.ts'
 import { deleteRows } from './purge.ts'
 import { lockLanes } from './rewind-lanes.ts'
 import { isHeld, selectionSql } from './selection-sql.ts'

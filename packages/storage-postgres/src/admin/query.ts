@@ -9,7 +9,7 @@ import { selectionOfFilter } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
 import type { AxisNames } from '../sql/names.ts'
 import type { Row } from '../sql/statement.ts'
-import { decodeMetadataIfAny, decodeMessage } from '../sql/stored-message.ts'
+import { decodeMessage, decodeMetadataIfAny } from '../sql/stored-message.ts'
 import { isHeld, selectionSql, stateOfMessage } from './selection-sql.ts'
 
 /** SQL for a time as milliseconds since the epoch, in text. */

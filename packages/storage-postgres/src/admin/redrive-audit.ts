@@ -2,7 +2,7 @@ import type { RedriveAudit, RedriveRecord, RedriveStep } from '@litebus/core/ada
 import type { Database } from '../database/database.ts'
 import { withPlannerSettings } from '../database/planner-settings.ts'
 import type { Names } from '../sql/names.ts'
-import { type Row, textArray } from '../sql/statement.ts'
+import { textArray, type Row } from '../sql/statement.ts'
 
 const pageSize = 1000
 /** Rows per statement; more would hold locks and a snapshot for too long. */

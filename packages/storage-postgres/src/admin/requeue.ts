@@ -2,7 +2,7 @@ import type { MessageFilter, RequeueResult } from '@litebus/core'
 import { selectionOfFilter } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
 import type { AxisNames } from '../sql/names.ts'
-import { type Row, type Run, textArray } from '../sql/statement.ts'
+import { textArray, type Row, type Run } from '../sql/statement.ts'
 import { lockLanes, rewindLanes } from './rewind-lanes.ts'
 import { selectionSql } from './selection-sql.ts'
 

@@ -6,7 +6,7 @@ import { forgetErrorTexts } from '../schema/current/history-tables.ts'
 import { groupOf } from '../schema/current/message-columns.ts'
 import { storedDigest } from '../schema/encrypted-sql.ts'
 import type { AxisNames } from '../sql/names.ts'
-import { type Run, textArray } from '../sql/statement.ts'
+import { textArray, type Run } from '../sql/statement.ts'
 import { olderThan } from '../sql/time-sql.ts'
 
 interface Target {

@@ -13,7 +13,7 @@ import { forgetErrorTexts } from '../schema/current/history-tables.ts'
 import { groupOf, hasAnyId, hasId } from '../schema/current/message-columns.ts'
 import { keyOfMessage, needsKey } from '../schema/encrypted-sql.ts'
 import { literal, type AxisNames } from '../sql/names.ts'
-import { type Row, type Run, plainArray } from '../sql/statement.ts'
+import { plainArray, type Row, type Run } from '../sql/statement.ts'
 import { decodeMetadataIfAny } from '../sql/stored-message.ts'
 import { bindTo, equals, type Bind, type Found, type Source } from './source.ts'
 

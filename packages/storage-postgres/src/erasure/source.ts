@@ -1,6 +1,6 @@
 import type { Axis, TracedErasure } from '@litebus/core/adapter'
 import type { ErasureKind } from '@litebus/core/internal'
-import { type Row, type Run, plainArray } from '../sql/statement.ts'
+import { plainArray, type Row, type Run } from '../sql/statement.ts'
 
 /** Adds a parameter, and returns its placeholder. The server hashes an array only if the parameter itself has that type. */
 export type Bind = (text: string | null, type?: 'text[]' | 'uuid[]') => string

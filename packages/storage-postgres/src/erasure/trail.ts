@@ -3,7 +3,7 @@ import { isUuid, type ErasureSelection, type ErasureTrail } from '@litebus/core/
 import { fieldsOf, hasFieldText, hasId, hasIdPrefix } from '../schema/current/message-columns.ts'
 import type { MetadataId } from '../schema/current/search-indexes.ts'
 import type { AxisNames, Names } from '../sql/names.ts'
-import { type Row, type Run, plainArray } from '../sql/statement.ts'
+import { plainArray, type Row, type Run } from '../sql/statement.ts'
 import { isSelected } from './messages.ts'
 import { bindTo, candidatesOf, equals, type Bind } from './source.ts'
 

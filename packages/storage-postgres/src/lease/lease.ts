@@ -24,7 +24,6 @@ import { defaultGroup, hasGroupLimit, PriorityTurns } from '@litebus/core/intern
 import type { Database } from '../database/database.ts'
 import type { ResolvedOptions } from '../options.ts'
 import type { SchemaCheck } from '../schema/installed.ts'
-import type { IdleGroups } from '../signal/idle-groups.ts'
 import type { OwnerSession } from '../signal/owner-session.ts'
 import type { AxisSignals } from '../signal/storage-signals.ts'
 import type { Names } from '../sql/names.ts'
@@ -33,6 +32,7 @@ import type { Run } from '../sql/statement.ts'
 import { createTimerInbox, startLeasedTimers } from '../timers/timer-inbox.ts'
 import { GroupClaims } from './claim.ts'
 import { leaseLimited } from './group-limits.ts'
+import { createIdleGroups } from './idle-groups.ts'
 import type { LeaseContext } from './lease-context.ts'
 import { pollOrdinary, pollSuspect } from './poll.ts'
 import { ScanStates, type Leasing } from './scan-state.ts'
@@ -42,7 +42,6 @@ import { inContractTurns, withoutEarlyRepeats } from './sql-requests.ts'
 export interface LeaserParts extends SchemaCheck {
   readonly context: LeaseContext
   readonly groups: GroupLeasings
-  readonly idleGroups: IdleGroups
   readonly signals: AxisSignals
   readonly gate: SuspectGate
   /** Shows other processes that the lease owners of this one are alive. */
@@ -58,7 +57,7 @@ export type HeldLeaseMethods = Omit<SeparateLeaser<PostgresTransaction>, 'leaseO
 
 /** Builds `MessageStore.lease`. It also returns the methods of `held`, wrapped so that the end of a suspect's run is noticed. */
 export function createLeaser(parts: LeaserParts, held: HeldLeaseMethods): MessageLeaser<PostgresTransaction> {
-  const { context, groups, idleGroups, signals, gate, ownerSession } = parts
+  const { context, groups, signals, gate, ownerSession } = parts
   const { axis } = context
   const { claims, budget } = signals
   const { clock, leaseOnWrite = true } = parts.options
@@ -66,6 +65,7 @@ export function createLeaser(parts: LeaserParts, held: HeldLeaseMethods): Messag
     { leaseOrdinary, leaseSuspect: (request) => pollSuspect(groups.of(request.group), request), ...held },
     { axis: axis.axis, gate, clock },
   )
+  const idleGroups = createIdleGroups(context)
   const leaseSqlRequests = withoutEarlyRepeats(context, gated)
   const pollSqlRequests = inContractTurns(context, (request) =>
     pollOrdinary(groups.of(sqlRequests.group), request),

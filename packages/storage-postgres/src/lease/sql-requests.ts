@@ -9,7 +9,7 @@ import {
 import { withPlannerSettings } from '../database/planner-settings.ts'
 import { lineOrder, place } from '../schema/current/line.ts'
 import type { AxisNames } from '../sql/names.ts'
-import { laneIdOf, eachPriority } from '../sql/stored-message.ts'
+import { eachPriority, laneIdOf } from '../sql/stored-message.ts'
 import type { LeaseContext } from './lease-context.ts'
 
 type LeaseOrdinary = (request: LeaseRequest) => Promise<SeparateLease>

@@ -5,7 +5,7 @@ import { lockRows } from '../admin/change-messages.ts'
 import { requeueLocked } from '../admin/requeue.ts'
 import { joinsOf } from '../admin/selection-sql.ts'
 import type { Names } from '../sql/names.ts'
-import { type Run, textArray } from '../sql/statement.ts'
+import { textArray, type Run } from '../sql/statement.ts'
 import { readMembers } from './family-members.ts'
 import { createReruns } from './reruns.ts'
 

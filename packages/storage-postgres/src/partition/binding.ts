@@ -1,7 +1,7 @@
 import { StoreUnavailableError } from '@litebus/core'
 import type { PartitionRecord } from '@litebus/core/adapter'
 import type { Names } from '../sql/names.ts'
-import { type Run, textArray } from '../sql/statement.ts'
+import { textArray, type Run } from '../sql/statement.ts'
 import type { GuardedText } from '../transaction/callers-transaction.ts'
 
 /** A statement that writes, with its values. */

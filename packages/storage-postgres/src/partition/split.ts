@@ -2,7 +2,7 @@ import type { ActionNote, PartitionSplit, TenantRows } from '@litebus/core/adapt
 import { audit } from '../admin/action-log.ts'
 import type { Database } from '../database/database.ts'
 import type { Names } from '../sql/names.ts'
-import { type Run, textArray } from '../sql/statement.ts'
+import { textArray, type Run } from '../sql/statement.ts'
 import { rowOwners } from './row-owners.ts'
 import { placingTenant, recordTenantsOfRows, tenantQueries } from './tenants.ts'
 

@@ -2,7 +2,7 @@ import { unplacedMessages, type PartitionRecord } from '@litebus/core/adapter'
 import type { Database } from '../database/database.ts'
 import { place, tenantOfRow } from '../schema/current/line.ts'
 import { literal, type Names } from '../sql/names.ts'
-import { type Run, textArray } from '../sql/statement.ts'
+import { textArray, type Run } from '../sql/statement.ts'
 import { laneIdOf } from '../sql/stored-message.ts'
 
 /** SQL for the tenant by which a message `m` is placed. */

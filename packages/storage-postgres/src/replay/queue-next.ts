@@ -7,7 +7,7 @@ import { copiedColumns, copiedValues } from '../schema/current/group-parts.ts'
 import { membersOf } from '../schema/current/json-members.ts'
 import { groupOf } from '../schema/current/message-columns.ts'
 import type { AxisNames, Names } from '../sql/names.ts'
-import { type Run, textArray } from '../sql/statement.ts'
+import { textArray, type Run } from '../sql/statement.ts'
 import {
   decodeMetadataIfAny,
   encodeMetadata,

@@ -6,11 +6,9 @@ import { micros } from '../schema/current/function-parts.ts'
 /** Builds the chores of one store. Each step is one statement, so it holds neither a session nor a lock while the work runs. */
 export function createChores(
   database: Database,
-  {
-    table,
-    axis,
-    ready,
-  }: { readonly table: string; readonly axis: Axis; readonly ready: () => Promise<void> },
+  table: string,
+  axis: Axis,
+  ready: () => Promise<void>,
 ): SharedChores {
   // A start in the future means that the clock was set back.
   const claim = `with claimed as (

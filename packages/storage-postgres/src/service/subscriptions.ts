@@ -8,7 +8,7 @@ import type {
 import type { Database } from '../database/database.ts'
 import type { Names } from '../sql/names.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
-import { type Run, textArray } from '../sql/statement.ts'
+import { textArray, type Run } from '../sql/statement.ts'
 import { HeldTransactionEnded, holdTransaction } from '../transaction/callers-transaction.ts'
 import { LentTransactionOver } from '../transaction/lent-transaction.ts'
 

@@ -9,14 +9,14 @@ import type { Database } from '../database/database.ts'
 import type { AxisNames } from '../sql/names.ts'
 import type { Run } from '../sql/statement.ts'
 import {
+  byOwner,
   endingsOf,
   hasEnding,
   inPortions,
-  recordEndings,
-  runTimesOf,
-  byOwner,
   leaseArrays,
   leaseKey,
+  recordEndings,
+  runTimesOf,
 } from './lease-arguments.ts'
 
 type Failed = Exclude<SettleOutcome, { readonly kind: 'succeeded' }>

@@ -53,16 +53,8 @@ const triggerCall = (timers: readonly NewTimer[]): Call => ({
 })
 
 /** Builds the timers and schedules of an installation. */
-export function createTimerStore({
-  database,
-  names,
-  lateCalls,
-  binding,
-  ready,
-  migrated,
-  append,
-  wake,
-}: TimerParts): TimerStore<PostgresTransaction> {
+export function createTimerStore(parts: TimerParts): TimerStore<PostgresTransaction> {
+  const { database, names, lateCalls, binding, ready, migrated, append, wake } = parts
   const { timer, timerFiring, timerCall, schedule, inbox } = names
   const doing = 'change a timer'
   const read: Run = (text, values) => database.read('read timers', text, values)

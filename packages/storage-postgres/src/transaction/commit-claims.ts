@@ -8,7 +8,7 @@ import { inlineText, type Row, type Run } from '../sql/statement.ts'
 export interface Claim {
   /** The SQL expression. `bind` returns the SQL of a value of type `text`. */
   sql(bind: (value: string | null) => string): string
-  /** Has to be called once, after the transaction has ended. `refused`: the server did not run the claim, but all else. */
+  /** Has to be called once, after the transaction has ended. `refused`: the transaction has committed without the claim. */
   end(outcome: { readonly answer: string } | 'refused' | 'rolledBack' | 'unknown'): void
 }
 

@@ -8,7 +8,7 @@ import type { CommitSql, Database, WorkOptions } from '../database/database.ts'
 import { sqlStateOf } from '../errors/translate-error.ts'
 import { requestsGroup } from '../pool/connection-budget.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
-import { type Run, statement } from '../sql/statement.ts'
+import { statement, type Run } from '../sql/statement.ts'
 import { commitWithClaims } from './commit-claims.ts'
 import { isMarked, type LentTransaction } from './lent-transaction.ts'
 
@@ -43,12 +43,13 @@ export async function completeWith(
 ): Promise<'applied' | 'leaseLost'> {
   // Errors of the work are rethrown as the handler's own; only the store's errors are translated.
   const handler: { failed: boolean; error: unknown } = { failed: false, error: undefined }
-  let whatAborted = (error: unknown): unknown => error
+  let firstErrorOf = (error: unknown): unknown => error
   try {
     await database.transactionOf(
       doing,
       async (run, lent, commitSql) => {
-        whatAborted = (error) => (isOfAborted(error) ? (lent.failure() ?? causeOf(error) ?? error) : error)
+        firstErrorOf = (error) =>
+          isInFailedTransaction(error) ? (lent.failure() ?? causeOf(error) ?? error) : error
         const shared = isShared ? new SharedTransaction(lent) : undefined
         try {
           await work(lent.client, shared?.beforeNext)
@@ -58,7 +59,7 @@ export async function completeWith(
           handler.failed = true
           await lent.takeBack('failed')
           // The caller has to know of a lock conflict of a shared transaction, even if the handler has caught it.
-          const cause = (shared && lent.lockConflict()) ?? whatAborted(error)
+          const cause = (shared && lent.lockConflict()) ?? firstErrorOf(error)
           handler.error = (await isOpen(run)) ? cause : new TransactionEndedByHandlerError()
           throw error
         }
@@ -74,7 +75,7 @@ export async function completeWith(
   } catch (error) {
     if (handler.failed) throw handler.error
     if (error instanceof LeaseLost || causeOf(error) instanceof LeaseLost) return 'leaseLost'
-    throw commitFailure(whatAborted(error))
+    throw commitFailure(firstErrorOf(error))
   }
 }
 
@@ -126,7 +127,7 @@ async function isOpen(run: Run): Promise<boolean> {
 /**
  * True if a statement failed because an earlier error aborted the transaction. That earlier error decides on a retry.
  */
-function isOfAborted(error: unknown): boolean {
+function isInFailedTransaction(error: unknown): boolean {
   return sqlStateOf(error) === '25P02' || sqlStateOf(causeOf(error)) === '25P02'
 }
 

@@ -36,16 +36,12 @@ export class LibraryClient implements PostgresTransaction {
   /** `run` belongs to one transaction. */
   constructor(
     run: RunInLibrary,
-    {
-      isCommittedWhole,
-      watchSavepoints,
-      escapeCause,
-    }: Pick<LibraryClient, 'isCommittedWhole' | 'watchSavepoints' | 'escapeCause'>,
+    traits: Pick<LibraryClient, 'isCommittedWhole' | 'watchSavepoints' | 'escapeCause'>,
   ) {
     this.#run = run
-    this.escapeCause = escapeCause
-    this.isCommittedWhole = isCommittedWhole
-    this.watchSavepoints = watchSavepoints
+    this.escapeCause = traits.escapeCause
+    this.isCommittedWhole = traits.isCommittedWhole
+    this.watchSavepoints = traits.watchSavepoints
   }
 
   /** The adapter of a library may come from another copy of this package than its storage, as with Citus. */

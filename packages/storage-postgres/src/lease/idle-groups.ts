@@ -1,9 +1,8 @@
 import { assertLeaseRequest, type LeaseBatch, type LeaseRequest } from '@litebus/core/adapter'
 import { coalesce, defaultGroup } from '@litebus/core/internal'
-import type { Database } from '../database/database.ts'
 import { lanePrefix } from '../schema/current/group-parts.ts'
-import type { AxisNames } from '../sql/names.ts'
 import { storedGroup } from '../sql/stored-message.ts'
+import type { LeaseContext } from './lease-context.ts'
 
 /** An idle group still leases this often, which advances its scan positions and runs its housekeeping. */
 const ownLeaseMs = 60_000
@@ -12,7 +11,7 @@ const ownLeaseMs = 60_000
 const slowMs = 100
 
 /** Answers the polls of idle groups with one statement. */
-export interface IdleGroups {
+interface IdleGroups {
   /** An empty batch if the group certainly has nothing to lease or to recover; otherwise undefined. */
   poll(request: LeaseRequest): Promise<LeaseBatch | undefined>
   /** Records the result of a lease. */
@@ -20,15 +19,7 @@ export interface IdleGroups {
 }
 
 /** Wake-ups, leased rows and all rows with an ordering key count as work, so the query need not know the rules of leasing. */
-export function createIdleGroups({
-  database,
-  axis,
-  monotonic,
-}: {
-  readonly database: Database
-  readonly axis: AxisNames
-  readonly monotonic: () => number
-}): IdleGroups {
+export function createIdleGroups({ database, axis, monotonic }: LeaseContext): IdleGroups {
   const idleUntil = new Map<string, number>()
   let restsUntil = Number.NEGATIVE_INFINITY
   let slowReads = 0
