@@ -25,7 +25,7 @@ const ofOneCopy = [
   'core/src/util/logging/missing-internal.ts',
   'operations/src/partitions/availability.ts',
   'processing/src/queue-gauges.ts',
-  'storage-postgres/src/database/{keep-alive,orphans}.ts',
+  'storage-postgres/src/transaction/abandoned-transactions.ts',
   'storage-postgres/src/pool/{client-state,own-connection}.ts',
   'storage-postgres/src/libraries/{knex,prisma,sequelize}.ts',
   'storage-postgres/src/signal/shared-client.ts',
