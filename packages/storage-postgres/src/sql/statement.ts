@@ -9,6 +9,7 @@ export type Run = (text: string, values: readonly unknown[]) => Promise<readonly
 
 /** The result of a statement. */
 export interface StatementResult {
+  /** The rows. */
   readonly rows: readonly Row[]
   /** Command tag. */
   readonly command: string
