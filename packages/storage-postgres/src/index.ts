@@ -4,8 +4,8 @@ export {
   type PostgresQuery,
   type PostgresResult,
   type PostgresTransaction,
-} from './database/postgres-client.ts'
-export { type PostgresConnection } from './connection.ts'
+} from './sql/postgres-client.ts'
+export { type PostgresConnection } from './pool/connection-config.ts'
 export { postgresStorageDefaults, type PostgresStorageOptions } from './options.ts'
 export { postgresStorage, type PostgresStorage } from './postgres-storage.ts'
 export { type MigrateOptions, type SchemaManager, type SchemaValidation } from './schema/schema-manager.ts'

@@ -9,9 +9,9 @@ import {
   type DefaultedRule,
   type OptionShape,
 } from '@litebus/core/adapter'
-import { connectionFault, isConnection, type PostgresConnection } from './connection.ts'
-import type { PostgresPool } from './database/postgres-client.ts'
-import { identifierFault } from './schema/names.ts'
+import { connectionFault, isConnection, type PostgresConnection } from './pool/connection-config.ts'
+import { identifierFault } from './sql/names.ts'
+import type { PostgresPool } from './sql/postgres-client.ts'
 
 /** Options of {@link postgresStorage}. */
 export interface PostgresStorageOptions {

@@ -1,102 +1,62 @@
 import type { MessageStore, RetentionRequest } from '@litebus/core'
 import {
   axisInstruments,
-  gateSuspects,
   normalizeUuid,
   readMessageQuery,
   readPurge,
   readRequeue,
   readRetention,
-  sqlRequests,
   untilAborted,
-  type AppendOptions,
-  type AppendResult,
   type Lease,
-  type LeaseBatch,
-  type LeaseRequest,
-  type NewMessage,
-  type SeparateLeaser,
-  type SuspectGate,
 } from '@litebus/core/adapter'
-import { defaultGroup, hasGroupLimit, keysRepairedInstrument } from '@litebus/core/internal'
+import { defaultGroup, keysRepairedInstrument } from '@litebus/core/internal'
 import { createDeadLetterReader } from './admin/dead-letters.ts'
 import { purge } from './admin/purge.ts'
 import { get, query } from './admin/query.ts'
-import { queueStatistics } from './admin/queue-statistics.ts'
+import { queueStatistics, statusCounts } from './admin/queue-statistics.ts'
 import { requeue } from './admin/requeue.ts'
 import { runGroupRetention, runRetention } from './admin/retention.ts'
-import { statusCounts } from './admin/status-counts.ts'
-import { appendTo, type AppendTarget } from './append/append-in.ts'
+import { append, type AppendTarget } from './append/append.ts'
 import { createPendingLimit } from './append/pending-limit.ts'
-import { GroupClaims } from './claim/group-claims.ts'
-import type { Database, Run } from './database/database.ts'
+import type { Database } from './database/database.ts'
 import type { Housekeeping } from './database/housekeeping.ts'
-import type { LateCalls } from './database/late-calls.ts'
 import type { Lifeline } from './database/lifeline.ts'
-import type { PostgresTransaction } from './database/postgres-client.ts'
 import { createJobStore } from './jobs/job-store.ts'
 import { createRerunCopies, forwardRerunTerms } from './jobs/rerun-copies.ts'
 import { createStepStore } from './jobs/step-store.ts'
-import { GroupLeasings } from './lease/group-leasings.ts'
-import { inContractTurns, withoutEarlyRepeats } from './lease/sql-requests.ts'
-import { leaseLimited } from './lease/lease-limited.ts'
-import { hasWaitingRows, leaseOrdinary, leaseSuspect } from './lease/lease.ts'
-import { ParkedMessages } from './lease/parked-messages.ts'
+import { createLeaser, GroupLeasings, type HeldLeaseMethods, type LeaserParts } from './lease/lease.ts'
 import { LostResponses } from './lease/lost-responses.ts'
-import { createStaleTransactions } from './lease/stale-transactions.ts'
-import type { PartitionWatch } from './partition/watch.ts'
+import { ParkedMessages } from './lease/parked-messages.ts'
 import type { ResolvedOptions } from './options.ts'
-import type { AxisNames, Names } from './schema/names.ts'
-import { createProbe } from './schema/probe.ts'
+import type { PartitionWatch } from './partition/watch.ts'
 import type { SchemaManager } from './schema/schema-manager.ts'
 import { createChores } from './service/chores.ts'
-import { completeIn } from './settle/complete-in.ts'
+import { createProbe } from './service/probe.ts'
 import { completeInTransaction } from './settle/complete-in-transaction.ts'
-import { countRefundedRuns } from './settle/refunded-runs.ts'
-import { release } from './settle/release.ts'
-import { checkLeases, renew } from './settle/renew.ts'
+import { completeIn } from './settle/complete-in.ts'
+import { checkLeases, countRefundedRuns, release, renew } from './settle/held-leases.ts'
 import { settle } from './settle/settle.ts'
-import { createIdleGroups } from './signal/idle-groups.ts'
-import type { OwnerSession } from './signal/owner-session.ts'
-import type { AxisSignals } from './signal/storage-signals.ts'
-import { createTimerInbox, startLeasedTimers } from './timers/timer-inbox.ts'
+import type { PostgresTransaction } from './sql/postgres-client.ts'
+import type { Run } from './sql/statement.ts'
+import { createStaleTransactions } from './transaction/abandoned-transactions.ts'
 
 /** Dependencies of a store. */
-export interface StoreParts {
+interface StoreParts
+  extends Omit<AppendTarget, 'pending' | 'groups'>, Omit<LeaserParts, 'context' | 'groups'> {
   readonly options: ResolvedOptions
-  readonly database: Database
   readonly housekeeping: Housekeeping
   /** The same database with a longer statement timeout, for operator tasks. */
   readonly maintenance: Database
-  readonly axis: AxisNames
   readonly lifeline: Lifeline
-  readonly installation: Names
-  readonly gate: SuspectGate
-  readonly signals: AxisSignals
-  /** Shows other processes that the lease owners of this one are alive. */
-  readonly ownerSession: Pick<OwnerSession, 'guard' | 'validGuard' | 'leases'>
   /** How far tests have advanced the time of the database. */
   readonly advancedMs: () => number
-  readonly lateCalls: LateCalls
   readonly schema: SchemaManager
-  /** Rejects if this package does not support the schema; queries only until the check has passed. */
-  readonly ready: (run: Run) => Promise<void>
-  /** The part of `ready` that a read needs. */
-  readonly migrated: (run?: Run) => Promise<void>
   readonly watch: PartitionWatch
-  /** Whether the schema check has passed, so that `ready` sends no query. */
-  readonly isReady: () => boolean
-  readonly binding: AppendTarget['binding']
-  readonly checkedServers: AppendTarget['checkedServers']
-  /** Makes `ready` check the schema again. */
-  readonly distrust: () => void
-  /** Like `ready`, but always queries the database. */
-  readonly check: (run: Run) => Promise<void>
 }
 
 /** Builds the store of one axis. Both axes are this one store over different tables. */
 export function createStore(parts: StoreParts): MessageStore<PostgresTransaction> {
-  const { options, housekeeping, maintenance, axis, gate, signals } = parts
+  const { options, housekeeping, maintenance, axis, signals } = parts
   const monotonic = (): number => options.clock.monotonic() + parts.advancedMs()
   const context = {
     database: housekeeping.database,
@@ -115,76 +75,56 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
   const { maxPendingRows, leaseOnWrite = true } = options
   const pending = maxPendingRows === undefined ? undefined : createPendingLimit(context, maxPendingRows)
   const groups = new GroupLeasings(context)
-  const idleGroups = createIdleGroups(context)
   const readSchema =
     (by: Database): Run =>
     (text, values) =>
       by.read('read the schema', text, values)
   // The next message of a key can be leased when the one before it has ended.
-  const ended = (lease: Lease | undefined): void => {
+  const wakeNextOfKey = (lease: Lease | undefined): void => {
     const group = groups.groupOf(lease)
     if (groups.of(group).usesKeys) signals.raise(group)
   }
-  const succeeded = (leases: readonly Lease[]): void => {
+  const reportSuccess = (leases: readonly Lease[]): void => {
     const group = groups.groupOf(leases[0])
     const { usesKeys, usesDelays = false } = groups.of(group)
     if (usesKeys || usesDelays) signals.find(group)?.succeeded(leases)
   }
-  const { claims, budget } = signals
-  /** The requests of `enqueue` have rules of their own, and only a lease notices that tables have moved. */
-  const claimsOf = (group: string): GroupClaims | undefined => {
-    if (!leaseOnWrite || axis.isMovable || group === sqlRequests.group) return undefined
-    const guard = () => (gate.hasRunningSuspect ? undefined : parts.ownerSession.validGuard())
-    const notifyGroup = () => signals.notify(`${axis.axis}:${group}`)
-    if (!claims.has(group))
-      claims.set(group, new GroupClaims({ context, signal: signals.of(group), budget, notifyGroup, guard }))
-    return claims.get(group)
-  }
-  const findClaimer = (group: string = defaultGroup): GroupClaims | undefined => claims.get(group)
-  const leaseInTurns = inContractTurns(context, (request) =>
-    leaseOrdinary(groups.of(sqlRequests.group), request),
-  )
+  const { claims } = signals
   const backOff = (lease: Lease | undefined): void => {
     const group = groups.groupOf(lease)
     signals.find(group)?.dispatch({ type: 'failed' })
-    claims.get(group)?.rest()
+    claims.get(group)?.pause()
   }
-  const completeBatch: NonNullable<
-    SeparateLeaser<PostgresTransaction>['completeBatchInTransaction']
-  > = async (leases, work, completeOptions) => {
+  const completeBatch: NonNullable<HeldLeaseMethods['completeBatchInTransaction']> = async (
+    leases,
+    work,
+    completeOptions,
+  ) => {
     const result = await completeInTransaction(context, leases, {
       work,
       group: groups.groupOf(leases[0]),
       mark: context.staleTransactions.markOf(leases[0]?.owner ?? ''),
       signal: completeOptions?.signal,
     })
-    succeeded(leases)
+    reportSuccess(leases)
     return result
   }
-  const separate: SeparateLeaser<PostgresTransaction> = {
-    async leaseOrdinary(request) {
-      const claimed = findClaimer(request.group)?.collect(request)
-      if (claimed !== undefined) return { batch: await claimed, suspectsWaiting: false }
-      return request.group === sqlRequests.group
-        ? leaseInTurns(request)
-        : leaseOrdinary(groups.of(request.group), request)
-    },
-    leaseSuspect: (request) => leaseSuspect(groups.of(request.group), request),
+  const heldLeases: HeldLeaseMethods = {
     async renew(leases, leaseMs) {
       const results = await renew(parts, leases, leaseMs)
       // If all handlers wait for the locks of a frozen process, no lease call takes its messages over.
       if (axis.axis === 'inbox') context.staleTransactions.end('blocking')
-      if (results.includes('lost')) ended(leases[0])
+      if (results.includes('lost')) wakeNextOfKey(leases[0])
       return results
     },
     async settle(outcomes, settleOptions) {
       settleOptions?.signal?.throwIfAborted()
       const results = await untilAborted(settle(context.database, axis, outcomes), settleOptions?.signal)
       const lease = outcomes[0]?.lease
-      if (outcomes.every(({ kind }) => kind === 'succeeded')) succeeded(outcomes.map((one) => one.lease))
+      if (outcomes.every(({ kind }) => kind === 'succeeded')) reportSuccess(outcomes.map((one) => one.lease))
       else {
         backOff(lease)
-        ended(lease)
+        wakeNextOfKey(lease)
       }
       return results
     },
@@ -197,7 +137,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
         signals.raise(group)
         // No other process has heard of a claimed row.
         claims.get(group)?.notify()
-      } else ended(leases[0])
+      } else wakeNextOfKey(leases[0])
     },
     completeInTransaction: (held, work, completeOptions) => completeBatch([held], work, completeOptions),
     completeBatchInTransaction: completeBatch,
@@ -207,37 +147,14 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
         open && {
           outcome: () =>
             open.outcome().finally(() => {
-              succeeded([held])
+              reportSuccess([held])
             }),
         }
       )
     },
   }
-  const leaser = gateSuspects(separate, { axis: axis.axis, gate, clock: options.clock })
-  const target: AppendTarget = { ...parts, pending, findClaimer }
-  const append = async (
-    messages: readonly NewMessage[] | Promise<readonly NewMessage[]>,
-    appendOptions: AppendOptions<PostgresTransaction> = {},
-  ): Promise<readonly AppendResult[]> => {
-    appendOptions.signal?.throwIfAborted()
-    const results = await untilAborted(appendTo(target, messages, appendOptions), appendOptions.signal)
-    const isCommitted = appendOptions.transaction === undefined
-    for (const message of await messages) {
-      const { group = defaultGroup, visibility } = message
-      const signal = signals.find(group)
-      if (signal === undefined) continue
-      if (visibility === undefined) {
-        if (isCommitted && claims.get(group)?.covered.has(message) !== true) signal.notified()
-      }
-      // A delayed message notifies nobody, so a leading process would not learn when it is due.
-      else if (isCommitted) signals.raise(group)
-      else {
-        groups.of(group).usesDelays = true
-        signal.dispatch({ type: 'rowLeftBehind' })
-      }
-    }
-    return results
-  }
+  const leaser = createLeaser({ ...parts, context, groups }, heldLeases)
+  const appendTo = append.bind(undefined, { ...parts, pending, groups })
   const retain = async <T>(
     request: RetentionRequest | undefined,
     run: (wanted: Required<RetentionRequest>) => Promise<T>,
@@ -260,35 +177,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       signals.raiseAll()
     },
   }
-  const chores = createChores(context.database, {
-    table: parts.installation.chore,
-    axis: axis.axis,
-    ready: parts.migrated,
-  })
-  const leaseRequests = withoutEarlyRepeats(context, leaser)
-  const leaseDue = async (group: string, request: LeaseRequest): Promise<LeaseBatch> => {
-    const leasing = groups.of(group)
-    const lease: typeof leaseRequests =
-      group === sqlRequests.group ? leaseRequests : (allowed) => leaser.lease(allowed)
-    const guard = await parts.ownerSession.guard()
-    const batch = await (hasGroupLimit(request) ? leaseLimited(leasing, request, lease) : lease(request))
-    leasing.usesKeys ||= batch.envelopes.some(({ message }) => message.orderingKey !== undefined)
-    // Claimed rows bring the guard under which they were taken.
-    return batch.envelopes.length === 0 ? batch : { guard, ...batch }
-  }
-  const poll = async (group: string, request: LeaseRequest): Promise<LeaseBatch> => {
-    const signal = signals.of(group)
-    signal.beforePoll(request)
-    const track = signal.trackLeases()
-    let batch = signal.state.activity === 'quiet' ? await idleGroups.poll(request) : undefined
-    const startedAt = performance.now()
-    if (batch === undefined) idleGroups.leased(group, (batch = await leaseDue(group, request)))
-    if (batch.envelopes.length > 0) budget.leased(performance.now() - startedAt)
-    signal.afterPoll(request, batch, hasWaitingRows(groups.of(group)))
-    track(batch.envelopes)
-    if (request.except === undefined) claimsOf(group)?.polled(request, batch)
-    return batch
-  }
+  const chores = createChores(context.database, parts.installation.chore, axis.axis, parts.migrated)
   return {
     axis: axis.axis,
     supportsEncryption: true,
@@ -308,8 +197,8 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       housekeeping.recordedBy(telemetry)
     },
     chores,
-    append,
-    appendWhenReady: append,
+    append: appendTo,
+    appendWhenReady: appendTo,
     ownsTransaction: (transaction) => parts.database.lentAs(transaction) !== undefined,
     ...leaser,
     checkLeases: (leases) => checkLeases(context, leases),
@@ -322,7 +211,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     async forward(lease, messages) {
       const moved = { ...lease, movedTo: messages[0]?.id }
       const result = await leaser.completeInTransaction(moved, async (transaction) => {
-        await append(messages, { transaction })
+        await appendTo(messages, { transaction })
         const ids = [lease.id, messages.map(({ id }) => id)]
         if (messages[0]?.rerunId !== undefined) await transaction.query(forwardRerunTerms(axis), ids)
         // The copies of a corrected message have to absorb a repeat of its original.
@@ -334,18 +223,6 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       })
       for (const { group = defaultGroup } of messages) signals.raise(group)
       return result
-    },
-    async lease(request) {
-      await parts.ready(readSchema(context.database))
-      const group = groups.register(request)
-      if (axis.axis === 'inbox') parts.database.expectGroup(group)
-      const batch = await (request.claim === undefined ? poll(group, request) : leaseDue(group, request))
-      const watched = request.except === undefined && signals.of(group).isWatched() && { isWatched: true }
-      if (batch.envelopes.length === 0) return { ...batch, ...watched }
-      parts.ownerSession.leases(request.owner)
-      if (batch.envelopes.some(({ message }) => message.startsWithLease))
-        await startLeasedTimers(batch, createTimerInbox(parts.database, parts.installation))
-      return { ...batch, ...watched, keysAreCaughtUp: !hasWaitingRows(groups.of(group)) }
     },
     // Uses the short timeout: processors call this after a settle got no response, when other connections of the pool
     // may be dead too.

@@ -1,12 +1,15 @@
 import { InboxStorageError } from '@litebus/core'
 import type { NewMessage } from '@litebus/core/adapter'
-import { plainArray, textArray } from '../database/array-literal.ts'
-import { storedGroup } from '../database/group-name.ts'
-import { laneIdOf } from '../database/lane-id.ts'
-import { encodeMetadata, encodeTrace } from '../database/metadata.ts'
-import { priorityCodes } from '../database/priority.ts'
 import { maxIdentityLocks } from '../schema/current/append-locks.ts'
-import { storedId } from '../schema/current/message-columns.ts'
+import { plainArray, textArray } from '../sql/statement.ts'
+import {
+  encodeMetadata,
+  encodeTrace,
+  laneIdOf,
+  priorityCodes,
+  storedGroup,
+  storedId,
+} from '../sql/stored-message.ts'
 
 /** All bodies are sent as one value, whose size the protocol limits. */
 const batchBytes = 512 * 1024 * 1024
@@ -18,7 +21,7 @@ export interface AppendCall {
 }
 
 /** How a batch is written. */
-export interface AppendHow {
+interface AppendHow {
   /** Whether writers of the same ordering key are serialized, so that sequence order is commit order. */
   readonly inCommitOrder: boolean
   /**
@@ -75,18 +78,13 @@ export function appendCall(
   }
 }
 
-/** How one message is written. */
-export interface AppendOneHow {
-  /** Whether writers of the same ordering key are serialized, so that sequence order is commit order. */
-  readonly inCommitOrder: boolean
-  /** Whether to skip the duplicate check for ids marked as new. A collision would then fail the transaction. */
-  readonly trustsNewIds: boolean
-}
-
-/** A call for one message: a shorter function when it has no key, cause or priority, is due at once and needs no lock. */
+/**
+ * A call for one message: a shorter function when it has no key, cause or priority, is due at once and needs no lock.
+ * `trustsNewIds` skips the duplicate check for ids marked as new; a collision would then fail the transaction.
+ */
 export function appendOneCall(
   message: NewMessage,
-  { inCommitOrder, trustsNewIds }: AppendOneHow,
+  { inCommitOrder, trustsNewIds }: AppendHow & { readonly trustsNewIds: boolean },
 ): AppendCall {
   const { id, contractVersion, contractName, body, tenantId = '', orderingKey = null, idempotency } = message
   const common = [

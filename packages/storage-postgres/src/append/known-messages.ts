@@ -1,8 +1,8 @@
 import { isSameBody, type KnownMessage, type NewMessage, type StoredReceipt } from '@litebus/core/adapter'
-import type { Run } from '../database/database.ts'
-import { decodeMetadataIfAny, decodeTrace } from '../database/metadata.ts'
-import type { AxisNames } from '../schema/names.ts'
-import { storedDigest } from '../admin/encrypted-sql.ts'
+import { storedDigest } from '../schema/encrypted-sql.ts'
+import type { AxisNames } from '../sql/names.ts'
+import type { Run } from '../sql/statement.ts'
+import { decodeMetadataIfAny, decodeTrace } from '../sql/stored-message.ts'
 
 /** The stored messages that have the ids or keys of a batch. */
 export interface KnownMessages {
@@ -72,7 +72,7 @@ export async function readKnown(
 }
 
 /** Compares a stored message with a new one. */
-export function meet(known: Known | undefined, message: NewMessage): KnownMessage | undefined {
+export function compareWithStored(known: Known | undefined, message: NewMessage): KnownMessage | undefined {
   if (known === undefined) return undefined
   return {
     receipt: known.receipt,

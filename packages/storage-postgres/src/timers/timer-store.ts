@@ -1,16 +1,22 @@
 import type { CancelOutcome } from '@litebus/core'
 import type { NewMessage, NewTimer, ScheduleRow, TimerStore } from '@litebus/core/adapter'
 import { andThen, appendTimers, createKeyedQueue, timerLimits } from '@litebus/core/internal'
-import { HeldTransactionEnded, holdTransaction, type GuardedText } from '../database/callers-transaction.ts'
-import type { Database, Run } from '../database/database.ts'
-import type { LateCalls } from '../database/late-calls.ts'
-import type { PostgresTransaction } from '../database/postgres-client.ts'
+import type { Database } from '../database/database.ts'
 import type { PartitionBinding, Tenanted } from '../partition/binding.ts'
 import { failureRecord } from '../schema/current/function-parts.ts'
 import { firstTrigger, isPending, standsForTimer } from '../schema/current/timer-tables.ts'
-import type { Names } from '../schema/names.ts'
+import type { SchemaCheck } from '../schema/installed.ts'
+import type { Names } from '../sql/names.ts'
+import type { PostgresTransaction } from '../sql/postgres-client.ts'
+import type { Run } from '../sql/statement.ts'
+import { ms, timeOf } from '../sql/time-sql.ts'
+import {
+  HeldTransactionEnded,
+  holdTransaction,
+  type GuardedText,
+} from '../transaction/callers-transaction.ts'
+import type { LateCalls } from '../transaction/late-calls.ts'
 import { createTakeDue } from './take-due.ts'
-import { ms, timeOf } from './time-sql.ts'
 import {
   cancelSql,
   cancelValues,
@@ -27,14 +33,11 @@ interface Call {
   readonly rows: Tenanted
 }
 
-interface TimerParts {
+interface TimerParts extends SchemaCheck {
   readonly database: Database
   readonly names: Names
   readonly lateCalls: LateCalls
   readonly binding: PartitionBinding
-  readonly ready: (run: Run) => Promise<void>
-  /** The part of `ready` that a read needs. */
-  readonly migrated: () => Promise<void>
   /** Appends to the inbox in a transaction of the store. */
   readonly append: (run: Run, messages: readonly NewMessage[]) => Promise<unknown>
   /** Wakes the processors of this process. */
@@ -50,16 +53,8 @@ const triggerCall = (timers: readonly NewTimer[]): Call => ({
 })
 
 /** Builds the timers and schedules of an installation. */
-export function createTimerStore({
-  database,
-  names,
-  lateCalls,
-  binding,
-  ready,
-  migrated,
-  append,
-  wake,
-}: TimerParts): TimerStore<PostgresTransaction> {
+export function createTimerStore(parts: TimerParts): TimerStore<PostgresTransaction> {
+  const { database, names, lateCalls, binding, ready, migrated, append, wake } = parts
   const { timer, timerFiring, timerCall, schedule, inbox } = names
   const doing = 'change a timer'
   const read: Run = (text, values) => database.read('read timers', text, values)

@@ -1,0 +1,123 @@
+import type { ListRange, MessageChange, WorkStore } from '@litebus/core/adapter'
+import { filterOfChange, isNewestFirst, selectionOfWork } from '@litebus/core/internal'
+import { cancelAsOperator, rowsOfLane } from '../schema/current/function-parts.ts'
+import { wakeUp } from '../schema/current/line.ts'
+import { storedDigest } from '../schema/encrypted-sql.ts'
+import type { AxisNames } from '../sql/names.ts'
+import { textArray, type Row, type Run } from '../sql/statement.ts'
+import { deleteRows } from './purge.ts'
+import { lockLanes } from './rewind-lanes.ts'
+import { isHeld, selectionSql } from './selection-sql.ts'
+
+const appliesTo: Readonly<Record<MessageChange['action'], string>> = {
+  runNow: 'q.lease_expires_at is null and q.due_at > now()',
+  cancel: 'q.seq is not null',
+  skip: 'x.blocks and x.lane is not null',
+  purge: `not ${isHeld}`,
+  correct: '(x.seq is not null or q.seq is not null and q.lease_expires_at is null)',
+}
+
+/** The messages to which a change applies. */
+export function changedRows(names: AxisNames, change: MessageChange): ReturnType<typeof selectionSql> {
+  const sql = selectionSql(names, selectionOfWork(filterOfChange(change)))
+  const storedBy =
+    change.storedBy && `and m.created_at <= ${sql.bind(change.storedBy.toISOString(), 'timestamptz')}`
+  return { ...sql, rows: `${sql.rows} and ${appliesTo[change.action]} ${storedBy ?? ''}` }
+}
+
+/**
+ * Locks messages, each given as its sequence and lane: dead letters before key mutexes, as a requeue does,
+ * and key mutexes before queue rows, as a lease does.
+ */
+export async function lockRows(
+  run: Run,
+  names: AxisNames,
+  chosen: readonly Row[],
+): Promise<{ locked: readonly string[]; lanes: readonly string[] }> {
+  const lock = (table: string, more: typeof chosen = []): ReturnType<Run> =>
+    run(`select t.seq::text from ${table} t where t.seq = any ($1::bigint[]) order by t.seq for update`, [
+      [...chosen, ...more].map(([seq]) => seq),
+    ])
+  const lanes = [...new Set(chosen.flatMap(([, lane]) => lane ?? []))]
+  const letters = await lock(names.dead)
+  await lockLanes(run, names, textArray(lanes))
+  // A wake-up locks the first remaining row of its key. Out of sequence order, that could deadlock with a worker.
+  const heads = await run(
+    `select f.seq::text from unnest($1::text[]) u(lane), lateral (select q.seq from ${names.queue} q
+      where ${rowsOfLane('u.lane', '0')} and q.seq <> all ($2::bigint[]) order by q.lane, q.seq limit 1) f`,
+    [lanes, chosen.map(([seq]) => seq)],
+  )
+  const locked = [...letters, ...(await lock(names.queue, heads)), ...(await lock(names.done))]
+    .map(([seq]) => String(seq))
+    .filter((seq) => !heads.some(([head]) => head === seq))
+  return { locked, lanes }
+}
+
+/** Locks a range of the messages of a change. */
+export async function lockChangedRows(
+  run: Run,
+  names: AxisNames,
+  change: MessageChange,
+  { limit, after }: ListRange,
+): Promise<{ rows: readonly Row[]; lanes: readonly string[]; next: [string] | undefined }> {
+  const all = changedRows(names, change)
+  const [beyond, direction] = isNewestFirst(change) ? ['<', 'desc'] : ['>', 'asc']
+  const rest = after === undefined ? '' : `and ${all.seq} ${beyond} ${all.bind(after[0], 'bigint')}`
+  const chosen = await run(
+    `select ${all.seq}::text, coalesce(q.lane, x.lane) ${all.rows} ${rest}
+    order by ${all.seq} ${direction} limit ${all.bind(limit, 'integer')}`,
+    all.values,
+  )
+  const { locked, lanes } = await lockRows(run, names, chosen)
+  // A row may have changed before it was locked.
+  const still = changedRows(names, change)
+  const rows = await run(
+    `select m.seq::text, (q.seq is not null)::text, m.id::text ${still.rows} and ${still.seq} = any (${still.bind(locked, 'bigint[]')}) order by m.seq`,
+    still.values,
+  )
+  return { rows, lanes, next: chosen.length < limit ? undefined : [String(chosen.at(-1)?.[0])] }
+}
+
+/** Changes a range of messages in the transaction of `run`. */
+export async function changeMessages(
+  run: Run,
+  names: AxisNames,
+  change: MessageChange,
+  range: ListRange,
+): ReturnType<WorkStore['changeMessages']> {
+  const { rows, lanes, next } = await lockChangedRows(run, names, change, range)
+  const seqs = rows.map(([seq]) => seq)
+  switch (change.action) {
+    case 'runNow':
+      await run(
+        `update ${names.queue} set due_at = clock_timestamp(), queued_at = clock_timestamp() where seq = any ($1::bigint[])`,
+        [seqs],
+      )
+      break
+    case 'cancel':
+      await run(cancelAsOperator(names, '$1::bigint[]'), [seqs])
+      break
+    case 'skip':
+      await run(`update ${names.dead} set blocks = false where seq = any ($1::bigint[])`, [seqs])
+      await run(wakeSql(names), [lanes])
+      break
+    case 'purge':
+      await deleteRows(run, names, rows)
+      break
+    case 'correct':
+      // With the digest of the original, a redelivery of that is still a duplicate.
+      await run(
+        `update ${names.message} m set original_body = coalesce(original_body, body), body_digest = ${storedDigest},
+          body = decode($2::text, 'base64') where seq = any ($1::bigint[])`,
+        [seqs, Buffer.from(change.body).toString('base64')],
+      )
+  }
+  return { ids: rows.map(([, , id]) => String(id)), next }
+}
+
+/** A skipped dead letter stops being the anchor without being deleted, so no trigger wakes its key. */
+function wakeSql({ queue }: AxisNames): string {
+  return `update ${queue} q set is_anchor = true, ${wakeUp} where q.seq = any (array(
+    select f.seq from unnest($1::text[]) u(lane), lateral (
+      select q.seq from ${queue} q where ${rowsOfLane('u.lane', '0')} order by q.lane, q.seq limit 1 for update) f))`
+}

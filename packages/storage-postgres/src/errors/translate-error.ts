@@ -1,0 +1,207 @@
+import {
+  InboxStorageError,
+  InvalidOperationError,
+  isLiteBusError,
+  StoreUnavailableError,
+} from '@litebus/core'
+import { LibraryTransactionOver, asAfterSwitchOver, SequenceBehindError } from './internal-errors.ts'
+
+const migrateFirst = 'call `schema.migrate()` of the storage before the service starts'
+
+/** What to do about a server that refuses further connections. */
+export const fullServerRemedy =
+  "lower max of each instance's pool, or raise max_connections (max_client_conn in PgBouncer)"
+
+/** What to do about a pooler whose server connections are all in use. */
+export const fullPoolerRemedy =
+  'raise its pool size (default_pool_size in PgBouncer) above the open transactions of all instances, or lower max of their pools'
+
+/** SQLSTATE codes and classes that mean that the database is unavailable, with their descriptions. */
+const unavailable: readonly (readonly [prefix: string, meaning: string])[] = [
+  ['08', 'the connection failed'],
+  // A standby refuses a statement that names an unlogged table before it notices that the statement writes.
+  ['0A000', 'the server does not support the statement; it may be a read-only standby'],
+  ['28', 'the database refused the login'],
+  ['3D000', 'the database does not exist'],
+  ['3F000', `the schema does not exist: ${migrateFirst}`],
+  ['25006', 'the database is read-only'],
+  ['25P03', 'the transaction was idle too long'],
+  ['25P04', 'the transaction exceeded the transaction_timeout of the server'],
+  ['40P01', 'found a deadlock with another transaction; retry, and lock timers and keys in a fixed order'],
+  ['40', 'the transaction was rolled back because of a conflict'],
+  [
+    '42501',
+    'the role lacks a privilege: check its grants, for example with `litebus doctor`; the first migration needs `grant create on database`',
+  ],
+  ['42P01', `a table of the schema is missing: check the name of the schema, or ${migrateFirst}`],
+  ['42703', `a column of the schema is missing: ${migrateFirst}`],
+  ['42883', `a function of the schema is missing: ${migrateFirst}`],
+  ['42804', 'the schema is of another version'],
+  ['53300', `the server allows no more connections: ${fullServerRemedy}`],
+  ['53', 'the database has run out of a resource'],
+  // Such as a server that accepts no writes to avoid wraparound. Values that could exceed a limit are rejected before
+  // they are sent.
+  ['54000', 'the database has reached an internal limit'],
+  ['55006', 'an object is in use'],
+  ['55P03', 'a lock was not available in time'],
+  ['57P05', 'the session was idle for too long'],
+  ['57', 'the statement was cancelled or the database is shutting down'],
+  ['58', 'the database has a system fault'],
+  ['72000', 'the snapshot was too old'],
+  ['F0', 'the configuration of the database has a fault'],
+  ['LB010', 'the partition is on another Citus node; retry in a new bus.transaction'],
+  ['XX', 'the database has an internal fault'],
+]
+
+/**
+ * Whether a server error makes its connection unusable: it was terminated, or the server is read-only, like the old
+ * primary after a failover.
+ */
+export function endsConnection(state: string): boolean {
+  return /^(?:08...|0A000|25006|25P0[34]|57P0[1-5]|LB010)$/.test(state)
+}
+
+/** The SQLSTATE of an error of the server, if it is one. */
+export function sqlStateOf(error: unknown): string | undefined {
+  if (typeof error !== 'object' || error === null) return undefined
+  const { code, severity } = error as { readonly code?: unknown; readonly severity?: unknown }
+  return typeof code === 'string' && /^[0-9A-Z]{5}$/.test(code) && severity !== undefined ? code : undefined
+}
+
+/** Whether a connection was refused for the limit of the server, the database, the role or PgBouncer. */
+export function isServerFull(error: unknown): error is Error {
+  const state = sqlStateOf(error)
+  // PgBouncer has one SQLSTATE for all its errors, and does not translate their texts.
+  return (
+    state === '53300' ||
+    (state === '08P01' && (error as Error).message.startsWith('no more connections allowed'))
+  )
+}
+
+/** Whether an error of {@link translateError} stands for a lock timeout. */
+export function isLockTimeout(error: unknown): error is Error {
+  return error instanceof StoreUnavailableError && sqlStateOf(error.cause) === '55P03'
+}
+
+/**
+ * Translates driver and server errors into the store's documented errors. An error without a SQLSTATE counts as a
+ * connection failure. `detail` is appended if the server is unavailable.
+ */
+export function translateError(error: unknown, doing: string, detail = ''): unknown {
+  if (isLiteBusError(error) || error instanceof LibraryTransactionOver) return error
+  // Not by instanceof: errors of the runtime itself may come from another realm.
+  if (typeof error !== 'object' || error === null || !('message' in error)) return error
+  if ('name' in error && (error.name === 'AbortError' || error.name === 'TimeoutError')) return error
+  const state = sqlStateOf(error)
+  if (state === undefined) {
+    return new StoreUnavailableError(
+      `expected to ${doing}, the connection to PostgreSQL failed${systemCode(error)}${remedyFor(error)}`,
+      { cause: error },
+    )
+  }
+  if (state === '25P02') {
+    return new InvalidOperationError(
+      `expected to ${doing} in an open transaction, found one that an earlier error has aborted`,
+      { cause: error },
+    )
+  }
+  if (state === 'LB004') {
+    const fault = `expected the sequence of messages to be ahead of its table, found it behind, ${asAfterSwitchOver}`
+    return new SequenceBehindError(fault, { cause: error })
+  }
+  if (state === 'LB007') {
+    return new InvalidOperationError(
+      `expected to ${doing} in a transaction on ${partitionFault(error)}; roll back, and open the transaction on the tenant's database once the bus has started`,
+      { cause: error },
+    )
+  }
+  if (state === 'LB008') {
+    return new StoreUnavailableError(
+      `expected to ${doing} in ${partitionFault(error)}; check the connection of the partition, and start the bus first`,
+      { cause: error },
+    )
+  }
+  if (state === 'LB011') {
+    return new InvalidOperationError(
+      `expected to ${doing} in a transaction on the Citus node of the partition, found one on another node; roll back, and use bus.transaction(work, { tenantId })`,
+      { cause: error },
+    )
+  }
+  if (state === '23505') return takenBy(error) ?? error
+  const known = unavailable.find(([prefix]) => (isServerFull(error) ? '53300' : state).startsWith(prefix))
+  if (known !== undefined) {
+    return new StoreUnavailableError(
+      `expected to ${doing}, ${known[1]} (SQLSTATE ${state})${state === '28000' ? remedyFor(error) : detail}`,
+      {
+        cause: error,
+      },
+    )
+  }
+  if (state.startsWith('22') || state.startsWith('54')) {
+    return new InboxStorageError(`expected to ${doing}, PostgreSQL refused a value (SQLSTATE ${state})`, {
+      cause: error,
+    })
+  }
+  return error
+}
+
+/** The text of `partition_enter`. Knex puts the statement before it, and Prisma has it only in a cause. */
+function partitionFault({ message, cause }: { readonly message: unknown; readonly cause?: unknown }): string {
+  const text =
+    /the database of partition [\w-]+, found (?:that of partition [\w-]+|one that is not yet a partition)/u
+  return (
+    text.exec(`${String(message)} ${String(cause)}`)?.[0] ?? 'the database of its partition, found another'
+  )
+}
+
+/** Remedies for connection mistakes, by the error's code and message. The message itself may hold secrets. */
+const remedies: readonly (readonly [pattern: RegExp, remedy: string])[] = [
+  [/client password must be a/, 'the server requires a password; add it to the URL, or set PGPASSWORD'],
+  [
+    /^28000 .*(?:no encryption|SSL off)/,
+    'pg_hba.conf does not allow this connection without TLS; try sslmode=verify-full',
+  ],
+  [/does not support SSL/, 'the server does not offer TLS; enable it there, or remove sslmode'],
+  [
+    /SELF_SIGNED_CERT|^UNABLE_TO_(?:VERIFY_LEAF|GET_ISSUER)/,
+    'the certificate is not trusted; set sslrootcert to the file of its CA',
+  ],
+  [/^ENOENT .*, open /, 'the file of sslrootcert, sslcert or sslkey does not exist'],
+  [/^ERR_INVALID_URL /, 'the URL is malformed; percent-encode characters such as #, / and ? in the password'],
+]
+
+function remedyFor({ code, message }: { readonly code?: unknown; readonly message: unknown }): string {
+  const found = remedies.find(([pattern]) => pattern.test(`${String(code)} ${String(message)}`))
+  return found === undefined ? '' : `: ${found[1]}`
+}
+
+/** The system error code and address, such as `ECONNREFUSED` with the address that refused. */
+function systemCode(error: object): string {
+  // A host name with several addresses yields one error per address.
+  const { errors } = error as { readonly errors?: unknown }
+  const first: unknown = Array.isArray(errors) ? errors[0] : undefined
+  const { code, address, port, hostname } = (
+    typeof first === 'object' && first !== null ? first : error
+  ) as Partial<Record<'code' | 'address' | 'port' | 'hostname', unknown>>
+  if (typeof code !== 'string' || !/^[A-Z][A-Z0-9_]{1,39}$/.test(code)) return ''
+  const place = typeof address === 'string' ? address : hostname
+  if (typeof place !== 'string') return ` (${code})`
+  return ` (${code} ${place}${typeof port === 'number' ? `:${String(port)}` : ''})`
+}
+
+/**
+ * Translates unique violations that are not the caller's fault: a sequence number in use, or a collision of a new id.
+ */
+function takenBy(error: object): unknown {
+  const { constraint } = error as { readonly constraint?: unknown }
+  if (typeof constraint !== 'string') return undefined
+  if (/(?:(?:inbox|outbox)_(?:message|queue)|redrive)_pkey(?:_\d+)?$/.test(constraint)) {
+    const fault = `expected the next position in a table to be free, found it taken (${constraint}), ${asAfterSwitchOver}`
+    return new SequenceBehindError(fault, { cause: error })
+  }
+  return /(?:inbox|outbox)_message_id(?:_\d+)?$/.test(constraint)
+    ? new StoreUnavailableError('expected a new message id, found it taken; write the message again', {
+        cause: error,
+      })
+    : undefined
+}

@@ -1,0 +1,79 @@
+/* Sends one statement, and formats the values that the driver does not. */
+import type { PostgresResult, PostgresTransaction } from './postgres-client.ts'
+
+/** One row; every value is text or null. Bodies are text too, see {@link statement}. */
+export type Row = readonly (string | null)[]
+
+/** Runs a statement and returns its rows. */
+export type Run = (text: string, values: readonly unknown[]) => Promise<readonly Row[]>
+
+/** The result of a statement. */
+export interface StatementResult {
+  /** The rows. */
+  readonly rows: readonly Row[]
+  /** Command tag. */
+  readonly command: string
+}
+
+const asReceived = { getTypeParser: () => (value: unknown) => value }
+
+/**
+ * Runs one statement on a client, or several without values, for which it returns the last command tag and the rows of
+ * the last query. Values are never parsed by the driver: applications change its parsers.
+ */
+export async function statement(
+  client: PostgresTransaction,
+  text: string,
+  values: readonly unknown[] = [],
+): Promise<StatementResult> {
+  const sent = [...values]
+  const answer: PostgresResult | PostgresResult[] = await client.query({
+    text,
+    values: sent,
+    rowMode: 'array',
+    types: asReceived,
+    binary: values.length > 0,
+  })
+  // The driver's query object lives until a full garbage collection; clear its values so that the bodies can be freed.
+  sent.length = 0
+  const results = Array.isArray(answer) ? (answer as PostgresResult[]) : [answer]
+  const query = results.findLast((result) => result.command === 'SELECT') ?? results.at(-1)
+  return { rows: (query?.rows ?? []) as Row[], command: results.at(-1)?.command ?? '' }
+}
+
+/**
+ * SQL for a text in a query that cannot have parameters. Neither form needs escaping under any session setting, and the first
+ * is cheaper to plan.
+ */
+export function inlineText(text: string): string {
+  if (/^[\w-]*$/u.test(text)) return `'${text}'`
+  return `convert_from(decode('${Buffer.from(text).toString('hex')}', 'hex'), 'UTF8')`
+}
+
+/** Formats a PostgreSQL array literal of numbers, booleans or ids, which need no quotes. */
+export function plainArray(values: readonly (string | number | boolean)[]): string {
+  return `{${values.join(',')}}`
+}
+
+/**
+ * Formats a PostgreSQL text array literal. The driver scans each string twice, which is a large part of a batch's cost.
+ */
+export function textArray(values: readonly (string | null)[]): string {
+  let literal = ''
+  for (const value of values)
+    literal += `${literal === '' ? '{' : ','}${value === null ? 'NULL' : quoted(value)}`
+  return literal === '' ? '{}' : `${literal}}`
+}
+
+/**
+ * `JSON.stringify` escapes the same two characters several times faster. It is safe unless the text has control
+ * characters or lone surrogates, and no store accepts the latter.
+ */
+function quoted(text: string): string {
+  if (!special.test(text)) return `"${text}"`
+  return control.test(text) ? `"${text.replaceAll(allSpecial, '\\$&')}"` : JSON.stringify(text)
+}
+
+const special = /["\\]/
+const allSpecial = /["\\]/g
+const control = /[^\u0020-\uffff]/

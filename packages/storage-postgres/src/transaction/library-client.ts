@@ -1,0 +1,116 @@
+import { processWide } from '@litebus/core/internal'
+import { LibraryTransactionOver } from '../errors/internal-errors.ts'
+import type { PostgresQuery, PostgresResult, PostgresTransaction } from '../sql/postgres-client.ts'
+import { textArray } from '../sql/statement.ts'
+
+/** For the client of a library's handle in a transactional handler, the client that the store has lent to that library. */
+export const lentBehind: WeakMap<object, PostgresTransaction> = processWide(
+  'lentClients',
+  () => new WeakMap(),
+)
+
+/** Sends one statement in a library's transaction before returning. Resolves with rows as objects keyed by column. */
+export type RunInLibrary = (text: string, values: readonly unknown[]) => PromiseLike<readonly object[]>
+
+/** Tracks a transaction's savepoints during one call, for cases where the call's marker cannot reveal a rollback. */
+export interface SavepointWatch {
+  /** Whether a savepoint that was open when the call began has been rolled back. */
+  isRolledBack(): boolean
+  /** Has to be called at the end of the call. */
+  stop(): void
+}
+
+/**
+ * Adapts a library's open transaction for the storage. Every selected column must be text with a unique name, since
+ * libraries return rows as objects and parse the types they know.
+ */
+export class LibraryClient implements PostgresTransaction {
+  readonly #run: RunInLibrary
+  /** Whether a commit of the transaction proves that what this handle writes now was committed. */
+  readonly isCommittedWhole: () => boolean
+  /** Follows the savepoints for a call that begins now, where the library needs that. */
+  readonly watchSavepoints: () => SavepointWatch | undefined
+  /** Set if the library rejects all late statements: why a statement may run outside the open transaction. */
+  readonly escapeCause: string | undefined
+
+  /** `run` belongs to one transaction. */
+  constructor(
+    run: RunInLibrary,
+    traits: Pick<LibraryClient, 'isCommittedWhole' | 'watchSavepoints' | 'escapeCause'>,
+  ) {
+    this.#run = run
+    this.escapeCause = traits.escapeCause
+    this.isCommittedWhole = traits.isCommittedWhole
+    this.watchSavepoints = traits.watchSavepoints
+  }
+
+  /** The adapter of a library may come from another copy of this package than its storage, as with Citus. */
+  static [Symbol.hasInstance](value: unknown): boolean {
+    return 'isCommittedWhole' in Object(value)
+  }
+
+  query(
+    text: string,
+    values?: unknown[],
+  ): Promise<{ rows: Record<string, unknown>[]; rowCount: number | null }>
+  query(query: PostgresQuery): Promise<PostgresResult>
+  async query(
+    query: string | PostgresQuery,
+    values: readonly unknown[] = [],
+  ): Promise<PostgresResult | { rows: Record<string, unknown>[]; rowCount: number | null }> {
+    try {
+      if (typeof query === 'string') {
+        const rows = await this.#run(query, values)
+        return { rows: rows as Record<string, unknown>[], rowCount: rows.length }
+      }
+      const rows = await this.#run(query.text, query.values.map(valueOf))
+      return { rows: rows.map((row) => Object.values(row).map(textOf)), command: '' }
+    } catch (error) {
+      throw serverErrorOf(error)
+    }
+  }
+}
+
+/** Arrays are sent as text literals, since each library encodes them differently. */
+function valueOf(value: unknown): unknown {
+  if (value === undefined) return null
+  return Array.isArray(value) ? textArray(value as readonly (string | null)[]) : value
+}
+
+function textOf(value: unknown): unknown {
+  return typeof value === 'number' || typeof value === 'bigint' ? String(value) : value
+}
+
+const mostErrors = 20
+
+/** Extracts the server's error from a library's error; libraries nest it under different properties. */
+function serverErrorOf(error: unknown): unknown {
+  const errors = [error]
+  for (const found of errors) {
+    if (typeof found !== 'object' || found === null) continue
+    const { code, severity, originalCode, cause, original, parent, meta, driverAdapterError } =
+      found as Readonly<Record<string, unknown>>
+    if (typeof severity === 'string' && typeof code === 'string') return found
+    // Prisma keeps only the SQLSTATE: in `originalCode`, or in `meta.code` for errors of its engine.
+    const { code: engineCode } = (meta ?? {}) as { readonly code?: unknown }
+    const state = [originalCode, engineCode].find(
+      (one) => typeof one === 'string' && /^[0-9A-Z]{5}$/.test(one),
+    )
+    if (state !== undefined) {
+      const refusal = new Error('PostgreSQL refused the statement', { cause: error })
+      return Object.assign(refusal, { code: state, severity: 'ERROR' })
+    }
+    if (errors.length < mostErrors) errors.push(cause, original, parent, meta, driverAdapterError)
+  }
+  return refusesStatements(error) ? new LibraryTransactionOver(error) : error
+}
+
+/**
+ * Libraries refuse statements with their own errors; a lost connection has a system error code or says so in the
+ * message.
+ */
+function refusesStatements(error: unknown): boolean {
+  if (!(error instanceof Error)) return false
+  const { code, message } = error as Error & { readonly code?: unknown }
+  return !(typeof code === 'string' && /^E[A-Z]+$/.test(code)) && !/connection/i.test(message)
+}
