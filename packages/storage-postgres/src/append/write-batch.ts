@@ -217,7 +217,7 @@ async function insertUnlocked(
   const locked = new Set(
     positions === '' ? locking : positions.split(',').map((position) => slots[Number(position) - 1]),
   )
-  // All are looked up, or each attempt could compareWithStored the lock of another repeat.
+  // All are looked up, or each attempt could meet the lock of another repeat.
   const unstored = (await resolveTaken(progress, locking)).filter((slot) => locked.has(slot))
   if (unstored.length > 0 || locking.length === 0) throw inFlight(messages, unstored)
   const rest = slots.filter((slot) => results[slot] === undefined)
