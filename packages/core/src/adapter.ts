@@ -79,12 +79,14 @@ export { statusOf, type Axis, type MessageState, type MessageStatus } from './ap
 export { type MessageMetadata, type NewMessage } from './api/messages/new-message.ts'
 export {
   optional,
-  type DefaultedRule,
   portRules,
+  required,
+  checkOptions,
+  type DefaultedRule,
   type OptionRule,
   type OptionShape,
   type PortRule,
-  required,
+  type OptionChecks,
 } from './util/options/option-rules.ts'
 export {
   defaultsOf,
@@ -99,7 +101,6 @@ export {
 } from './util/options/read-options.ts'
 export { definedOptions } from './util/options/defined-options.ts'
 export { type Mutable } from './util/options/mutable.ts'
-export { checkOptions, type OptionChecks } from './util/options/option-checks.ts'
 export {
   backoffDefaults,
   backoffDelayMs,
@@ -282,9 +283,8 @@ export {
 export { createDeadline, type Deadline } from './util/time/deadline.ts'
 export { createCommonLimit, type CommonLimit } from './util/time/common-limit.ts'
 export { inTime, within, withinOr, type Patience, type TimeLimit } from './compat/timeout-aliases.ts'
-export { sleep } from './util/time/sleep.ts'
-export { untilAborted, whenAborted } from './util/time/until-aborted.ts'
-export { maxTimerMs, clampTimerMs } from './util/time/timer-limits.ts'
+export { sleep, untilAborted, whenAborted } from './util/time/waits.ts'
+export { maxTimerMs, clampTimerMs } from './util/time/system-clock.ts'
 export { headerBounds, checkHeaderBounds, type HeaderBounds } from './transport-kit/wire/header-bounds.ts'
 export {
   hopHeaders,

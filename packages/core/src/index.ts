@@ -4,7 +4,7 @@
  */
 import './node-version.ts'
 
-export { jsonSerializer } from './api/contracts/json-serializer.ts'
+export { jsonSerializer } from './api/contracts/json.ts'
 export { defineContract } from './api/contracts/define-contract.ts'
 export {
   type Upcaster,

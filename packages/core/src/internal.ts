@@ -44,7 +44,7 @@ export {
   type CompleteStore,
   type StoreCapabilities,
 } from './store-kit/stores/complete-store.ts'
-export { bodyBytes } from './store-kit/stores/body-bytes.ts'
+export { bodyBytes } from './api/messages/storable.ts'
 export {
   createPublishCall,
   PendingPublish,
@@ -52,7 +52,7 @@ export {
   type PublishCallOptions,
 } from './transport-kit/publishing/publish-call.ts'
 export { collectOutcomes } from './transport-kit/publishing/publish-in-key-order.ts'
-export { withTimeout, withTimeoutOr, type Timeout } from './util/time/with-timeout.ts'
+export { withTimeout, withTimeoutOr, type Timeout } from './util/time/waits.ts'
 export { ignoredNames, ignoreRule, type IgnoredContracts } from './api/contracts/ignored-contracts.ts'
 export {
   hasVersionOf,
@@ -60,7 +60,7 @@ export {
   versionListRule,
   type ContractVersion,
 } from './api/contracts/ignored-versions.ts'
-export { sourceInService } from './util/ids/deterministic-ids.ts'
+export { sourceInService, idOfGroupCopy } from './util/ids/deterministic-ids.ts'
 export { isPostponed, reasonOfResult } from './api/handlers/handler-result.ts'
 export { applicationHeaders, type ApplicationHeaders } from './transport-kit/wire/read-headers.ts'
 export { readForeign, type Recognized } from './api/foreign/foreign-message.ts'
@@ -73,19 +73,23 @@ export {
   type GroupsOf,
 } from './api/messages/group-copy.ts'
 export { copyHandler, handlerFaults } from './api/handlers/handler-faults.ts'
-export { leaseFeatureShape, leaseFeaturesOf } from './store-kit/stores/lease-request.ts'
 export {
+  leaseFeatureShape,
+  leaseFeaturesOf,
   allowedCount,
   burstOf,
   hasGroupLimit,
   limitedBatch,
+  nextTokenInMs,
+  matchesFilter,
+  maxPerKeyOf,
+  describeTenantLimits,
+  hasTenantRate,
+  limitOfTenant,
   type Allowance,
-} from './store-kit/stores/group-limits.ts'
-export { nextTokenInMs } from './store-kit/stores/group-limits.ts'
+} from './store-kit/stores/lease-request.ts'
 export { hasSqlState, isDeadlock } from './engine-kit/policies/classify-failure.ts'
-export { matchesFilter, maxPerKeyOf } from './store-kit/stores/lease-request.ts'
 export { PriorityTurns } from './store-kit/stores/priority-turns.ts'
-export { describeTenantLimits, hasTenantRate, limitOfTenant } from './store-kit/stores/tenant-limits.ts'
 export { priorities } from './api/messages/priority.ts'
 export { createKeyedQueue } from './store-kit/stores/keyed-queue.ts'
 export { appendTimers } from './store-kit/stores/append-timers.ts'
@@ -199,7 +203,7 @@ export {
   type ErasureKind,
 } from './store-kit/erasure/erasure-rules.ts'
 export { RecreatedSources } from './transport-kit/deliveries/recreated-sources.ts'
-export { jsonLosses, jsonLossesButDates, jsonRefusals } from './api/contracts/json-losses.ts'
+export { jsonLosses, jsonLossesButDates, jsonRefusals } from './api/contracts/json.ts'
 export { failureBody, failurePrefix } from './api/jobs/failure-of.ts'
 export {
   isUnfinished,
@@ -210,7 +214,6 @@ export {
 } from './api/jobs/read-jobs.ts'
 export { decodeResult, encodeJobValue, parseJobValue } from './api/jobs/job-result.ts'
 export { isJob, isRetryOrReject, leaseKey } from './api/jobs/job-rules.ts'
-export { idOfGroupCopy } from './util/ids/deterministic-ids.ts'
 export { keyedDigestBytes } from './engine-kit/encryption/body-digest.ts'
 export { andThen, cipherOf, type Cipher } from './engine-kit/encryption/cipher.ts'
 export { isStoreOutage, missingKeyOf, type DataKey } from './engine-kit/encryption/data-key.ts'

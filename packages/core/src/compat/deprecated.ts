@@ -134,7 +134,7 @@ export {
   checkOptions,
   /** @deprecated Import it from `@litebus/core/adapter`. */
   type OptionChecks,
-} from '../util/options/option-checks.ts'
+} from '../util/options/option-rules.ts'
 export {
   /** @deprecated Import it from `@litebus/core/adapter`. */
   backoffDefaults,
@@ -410,17 +410,17 @@ export {
 export {
   /** @deprecated Import it from `@litebus/core/adapter`. */
   sleep,
-} from '../util/time/sleep.ts'
+} from '../util/time/waits.ts'
 export {
   /** @deprecated Import it from `@litebus/core/adapter`. */
   untilAborted,
-} from '../util/time/until-aborted.ts'
+} from '../util/time/waits.ts'
 export {
   /** @deprecated Import it from `@litebus/core/adapter`. */
   maxTimerMs,
   /** @deprecated Import it from `@litebus/core/adapter`. */
   clampTimerMs,
-} from '../util/time/timer-limits.ts'
+} from '../util/time/system-clock.ts'
 export {
   /** @deprecated Import it from `@litebus/core/adapter`. */
   headerBounds,

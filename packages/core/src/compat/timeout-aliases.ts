@@ -1,6 +1,6 @@
 /* The forms of `withTimeout` that `@litebus/core/adapter` exports. The packages themselves call `withTimeout`. */
 import type { Clock } from '../ports/clock.ts'
-import { withTimeout, withTimeoutOr } from '../util/time/with-timeout.ts'
+import { withTimeout, withTimeoutOr } from '../util/time/waits.ts'
 
 /** Timeout options. */
 export interface TimeLimit {

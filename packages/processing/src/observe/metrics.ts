@@ -48,6 +48,7 @@ export function createProcessorMetrics(
   }
   return {
     passed(summary) {
+      if (telemetry === noTelemetry) return
       count(instruments.passes, 1)
       count(instruments.leasesAcquired, summary.leased)
       count(instruments.succeeded, summary.succeeded)
@@ -66,6 +67,7 @@ export function createProcessorMetrics(
       count(instruments.loopErrors, 1)
     },
     dispatched(durationMs, contract) {
+      if (telemetry === noTelemetry) return
       if (contracts.size < maxContracts) contracts.add(contract)
       telemetry.record(instruments.dispatchDuration, durationMs, {
         'litebus.contract': contracts.has(contract) ? contract : '_OTHER',

@@ -1,5 +1,4 @@
-import type { OptionChecks } from '../../util/options/option-checks.ts'
-import { optional, required, type OptionShape } from '../../util/options/option-rules.ts'
+import { optional, required, type OptionChecks, type OptionShape } from '../../util/options/option-rules.ts'
 import { optionFaults, optionsOf, rangeFaults } from '../../util/options/read-options.ts'
 import type { MessageContract } from './message-contract.ts'
 

@@ -1,5 +1,4 @@
-import { idOfSend } from '../../util/ids/deterministic-ids.ts'
-import { nextNumberedId, recordRepeat } from '../../util/ids/occurrences.ts'
+import { idOfSend, nextNumberedId, recordRepeat } from '../../util/ids/deterministic-ids.ts'
 import type { TimerCall, TimerKey } from '../../ports/timer-store.ts'
 import type { HandlerIdentity } from './handler-context.ts'
 

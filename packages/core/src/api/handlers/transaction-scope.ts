@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { TransactionEndedError } from '../errors/transaction-ended.ts'
-import { announceRollbacks } from '../../util/ids/occurrences.ts'
+import { announceRollbacks } from '../../util/ids/deterministic-ids.ts'
 import { createLogThrottle } from '../../util/logging/log-throttle.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { Logger } from '../../ports/logger.ts'

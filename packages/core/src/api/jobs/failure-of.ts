@@ -1,6 +1,6 @@
 import { validate } from '../contracts/contract-registry.ts'
 import { defineContract } from '../contracts/define-contract.ts'
-import { jsonSerializer } from '../contracts/json-serializer.ts'
+import { jsonSerializer } from '../contracts/json.ts'
 import type { MessageContract, Upcaster } from '../contracts/message-contract.ts'
 import { ArgumentError } from '../errors/errors.ts'
 import type { Failure } from '../../engine-kit/policies/failure.ts'

@@ -1,5 +1,5 @@
 import { upcast, validate } from '../contracts/contract-registry.ts'
-import { jsonRefusals, type jsonLosses } from '../contracts/json-losses.ts'
+import { jsonRefusals, type jsonLosses } from '../contracts/json.ts'
 import type { MessageContract } from '../contracts/message-contract.ts'
 import { PayloadError } from '../errors/errors.ts'
 import { isLiteBusError } from '../errors/litebus-error.ts'

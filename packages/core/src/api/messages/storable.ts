@@ -1,6 +1,6 @@
 import { InboxStorageError } from '../errors/errors.ts'
 import { isUuid } from '../../util/ids/uuid.ts'
-import type { NewMessage } from './new-message.ts'
+import type { NewMessage, StoredMessage } from './new-message.ts'
 
 /** Limits that every store enforces, so that a message accepted by a test store is also accepted in production. */
 export const storeLimits: {
@@ -88,6 +88,11 @@ function visibilityFault({ visibility }: NewMessage): string | undefined {
   return visibility.afterMs >= 0 && visibility.afterMs <= storeLimits.delayMs
     ? undefined
     : `expected visibility.afterMs between 0 and 100 years, found ${String(visibility.afterMs)}`
+}
+
+/** The size of a message's body. Prefers `text`, since a store that supplies it may create `body` on first access. */
+export function bodyBytes(message: StoredMessage): number {
+  return message.text === undefined ? message.body.byteLength : Buffer.byteLength(message.text)
 }
 
 /** The format of a group name, for error messages. */

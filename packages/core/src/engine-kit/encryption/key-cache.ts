@@ -4,7 +4,7 @@ import { inFreshContext } from '../../api/handlers/fresh-context.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { Logger } from '../../ports/logger.ts'
 import { createLogThrottle } from '../../util/logging/log-throttle.ts'
-import { withTimeout } from '../../util/time/with-timeout.ts'
+import { withTimeout } from '../../util/time/waits.ts'
 import { DataKey, keyUnavailable } from './data-key.ts'
 import { keyFault, type EncryptionOptions } from './encryption-options.ts'
 

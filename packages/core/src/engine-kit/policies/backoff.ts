@@ -1,7 +1,7 @@
 import { definedOptions } from '../../util/options/defined-options.ts'
 import { optional, type DefaultedRule, type OptionShape } from '../../util/options/option-rules.ts'
 import { defaultsOf, optionFaults, rangeFaults } from '../../util/options/read-options.ts'
-import { clampTimerMs } from '../../util/time/timer-limits.ts'
+import { clampTimerMs } from '../../util/time/system-clock.ts'
 
 /** How long to wait before the next attempt. */
 export interface BackoffOptions {

@@ -1,7 +1,6 @@
 /* Finds messages that their receiver would read differently: before they are serialized, and afterwards. */
 import { validateNow } from '../../api/contracts/contract-registry.ts'
-import { jsonLosses, jsonLossesButDates, placesOfDates } from '../../api/contracts/json-losses.ts'
-import { jsonSerializer } from '../../api/contracts/json-serializer.ts'
+import { jsonLosses, jsonLossesButDates, placesOfDates, jsonSerializer } from '../../api/contracts/json.ts'
 import type { MessageContract } from '../../api/contracts/message-contract.ts'
 import { pathPart } from '../../api/contracts/path-part.ts'
 import { PayloadError } from '../../api/errors/errors.ts'

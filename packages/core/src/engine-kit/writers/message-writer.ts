@@ -24,7 +24,7 @@ import type { BatchOptions, TransactionalWriteOptions, WriteItem } from '../../p
 import { completeAppender } from '../../store-kit/stores/complete-store.ts'
 import { storeRule } from '../../store-kit/stores/store-rule.ts'
 import { isTransactionEnded } from '../../api/errors/transaction-ended.ts'
-import { recordRepeat } from '../../util/ids/occurrences.ts'
+import { recordRepeat } from '../../util/ids/deterministic-ids.ts'
 import {
   batchNames,
   refuseMisshapen,

@@ -16,7 +16,7 @@ import type { HandlerIdentity } from '../../api/handlers/handler-context.ts'
 import { andThen, cipherOf } from '../encryption/cipher.ts'
 import type { EncryptionOptions } from '../encryption/encryption-options.ts'
 import { encryptedContentType, isEncrypted } from '../encryption/envelope.ts'
-import { jsonSerializer } from '../../api/contracts/json-serializer.ts'
+import { jsonSerializer } from '../../api/contracts/json.ts'
 import { inheritSagaCause } from '../../api/sagas/saga-cause.ts'
 
 /** A writer's settings for preparing messages. */

@@ -3,7 +3,7 @@ import type { MessageSummary } from '../../ports/message-summary.ts'
 import type { LiveInstance } from '../../ports/operations-store.ts'
 import type { WorkItem } from '../../ports/work-store.ts'
 import { pausedContractsOf, pauseOf } from '../stores/control-log.ts'
-import { describeTenantLimits, limitOfTenant } from '../stores/tenant-limits.ts'
+import { describeTenantLimits, limitOfTenant } from '../stores/lease-request.ts'
 import {
   canComplete,
   canHandle,

@@ -1,3 +1,4 @@
+/* What every store does with a lease request: its defaults, its validation, its filter and its limits. */
 import { ArgumentError } from '../../api/errors/errors.ts'
 import { defaultGroup } from '../../api/messages/group-copy.ts'
 import type { NewMessage } from '../../api/messages/new-message.ts'
@@ -11,6 +12,7 @@ import type {
   RateLimit,
   TenantLimit,
   TenantLimits,
+  LeaseBatch,
 } from '../../ports/lease.ts'
 import type { ProcessorLimits } from '../../ports/processor-report.ts'
 
@@ -171,4 +173,81 @@ export function assertLeaseRequest(request: LeaseRequest): void {
 export function claimantOf(axis: string, request: LeaseRequest): string {
   const { owner, group, tenants, contracts, handles, except } = request
   return JSON.stringify([axis, owner, group, tenants, contracts, handles, except])
+}
+
+/** What the limits of a group allow now. A limit that is not set allows `Infinity`. */
+export interface Allowance {
+  /** Free slots of `globalConcurrency`. */
+  readonly slots: number
+  /** Tokens of `rateLimit`, with fractions. */
+  readonly tokens: number
+}
+
+/** Without a burst, every message would take a lease call, and high rates could not be reached. */
+const defaultBurstMs = 100
+
+/** Whether a request or a processor has a limit across instances. */
+export function hasGroupLimit(options: Pick<ProcessorLimits, 'globalConcurrency' | 'rateLimit'>): boolean {
+  return options.globalConcurrency !== undefined || options.rateLimit !== undefined
+}
+
+/** The capacity of the token bucket. */
+export function burstOf({ max, perMs, burst }: RateLimit): number {
+  return burst ?? Math.min(max, Math.ceil((max * defaultBurstMs) / perMs))
+}
+
+/** The number of messages that a request may lease. */
+export function allowedCount({ limit }: LeaseRequest, { slots, tokens }: Allowance): number {
+  return Math.max(0, Math.min(limit, slots, Math.floor(tokens)))
+}
+
+/** The time until a bucket has a whole token. */
+export function nextTokenInMs({ max, perMs }: RateLimit, tokens: number): number {
+  return Math.ceil(((1 - tokens) * perMs) / max)
+}
+
+/** The result of a request that may lease nothing. */
+export function limitedBatch(
+  { rateLimit }: LeaseRequest,
+  { tokens }: Allowance,
+  mayBeDue: boolean,
+): LeaseBatch {
+  const lacksToken = rateLimit !== undefined && tokens < 1
+  return {
+    envelopes: [],
+    parked: 0,
+    more: false,
+    ...(mayBeDue ? { limitedBy: lacksToken ? 'rateLimit' : 'globalConcurrency' } : {}),
+    ...(lacksToken ? { nextDueInMs: nextTokenInMs(rateLimit, tokens) } : {}),
+  }
+}
+
+/** The limit of one tenant, if it has any. Messages without a tenant have none. */
+export function limitOfTenant(limits: TenantLimits | undefined, tenantId = ''): TenantLimit | undefined {
+  if (limits === undefined || tenantId === '') return undefined
+  const { overrides = {} } = limits
+  const own = Object.hasOwn(overrides, tenantId) ? overrides[tenantId] : undefined
+  const { concurrency = limits.concurrency, rateLimit = limits.rateLimit } = own ?? {}
+  return (concurrency ?? rateLimit) === undefined ? undefined : { concurrency, rateLimit }
+}
+
+/** Whether any tenant has a rate limit. */
+export function hasTenantRate(limits: TenantLimits = {}): boolean {
+  return [limits, ...Object.values(limits.overrides ?? {})].some(({ rateLimit }) => rateLimit !== undefined)
+}
+
+/** One phrase for each limit, for operators. */
+export function describeTenantLimits({
+  concurrency,
+  rateLimit,
+  overrides = {},
+}: TenantLimits = {}): string[] {
+  const named = Object.keys(overrides).length
+  return [
+    ...(concurrency === undefined ? [] : [`${String(concurrency)} at once per tenant`]),
+    ...(rateLimit === undefined
+      ? []
+      : [`${String(rateLimit.max)} in ${String(rateLimit.perMs / 1000)} s per tenant`]),
+    ...(named === 0 ? [] : [`${String(named)} tenant override${named === 1 ? '' : 's'}`]),
+  ]
 }

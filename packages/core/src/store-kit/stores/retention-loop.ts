@@ -2,7 +2,7 @@ import type { Clock } from '../../ports/clock.ts'
 import type { SharedChores } from '../../ports/shared-chores.ts'
 import type { Telemetry } from '../../ports/telemetry.ts'
 import { unrecordedWhile } from '../../util/telemetry/unrecorded.ts'
-import { sleep } from '../../util/time/sleep.ts'
+import { sleep } from '../../util/time/waits.ts'
 
 /** Options of {@link runRetentionLoop}; `TAges` holds the ages after which data is deleted. */
 export interface RetentionLoopOptions<TAges extends object = object> {

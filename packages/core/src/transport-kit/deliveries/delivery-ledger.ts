@@ -1,7 +1,7 @@
 import type { Mutable } from '../../util/options/mutable.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { Delivery, ReturnOptions, SettlementResult } from '../../ports/delivery.ts'
-import { sleep } from '../../util/time/sleep.ts'
+import { sleep } from '../../util/time/waits.ts'
 import { createLinkedList, type ListEntry } from '../../util/collections/linked-list.ts'
 import { createSettlementAuthority, type SettlementAuthority } from './settlement-authority.ts'
 import { optional, portRules, type OptionShape } from '../../util/options/option-rules.ts'

@@ -16,9 +16,7 @@ import { isolateSubscriber } from '../../util/logging/isolate-subscriber.ts'
 import type { LogFields, Logger } from '../../ports/logger.ts'
 import type { StopReport, SubscribeOptions, Subscription, SubscriptionState } from '../../ports/transport.ts'
 import { createDeadline } from '../../util/time/deadline.ts'
-import { sleep } from '../../util/time/sleep.ts'
-import { untilAborted } from '../../util/time/until-aborted.ts'
-import { withTimeout, withTimeoutOr } from '../../util/time/with-timeout.ts'
+import { sleep, untilAborted, withTimeout, withTimeoutOr } from '../../util/time/waits.ts'
 import {
   createDeliveryLedger,
   ledgerShape,

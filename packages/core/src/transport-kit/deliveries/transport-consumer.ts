@@ -1,7 +1,12 @@
 import { OptionsError } from '../../api/errors/errors.ts'
 import { transportClosed } from '../../api/errors/transport-errors.ts'
-import { checkOptions, type OptionChecks } from '../../util/options/option-checks.ts'
-import { optional, required, type OptionShape } from '../../util/options/option-rules.ts'
+import {
+  checkOptions,
+  optional,
+  required,
+  type OptionChecks,
+  type OptionShape,
+} from '../../util/options/option-rules.ts'
 import { rangeFaults, resolveOptions, withDefaults } from '../../util/options/read-options.ts'
 import type { Delivery } from '../../ports/delivery.ts'
 import type { SubscriberEvents } from '../../util/logging/isolate-subscriber.ts'

@@ -1,6 +1,6 @@
 import { errorFields } from '../../api/errors/error-type.ts'
 import { unrecorded } from '../telemetry/unrecorded.ts'
-import { untilAborted } from '../time/until-aborted.ts'
+import { untilAborted } from '../time/waits.ts'
 import { absenceOf } from './startup-outage.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { Logger } from '../../ports/logger.ts'

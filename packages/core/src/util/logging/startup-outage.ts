@@ -1,6 +1,6 @@
 import { errorFields } from '../../api/errors/error-type.ts'
 import { isLiteBusError } from '../../api/errors/litebus-error.ts'
-import { sleep } from '../time/sleep.ts'
+import { sleep } from '../time/waits.ts'
 import type { Clock, Timer } from '../../ports/clock.ts'
 import type { LogFields, Logger } from '../../ports/logger.ts'
 import { createLogThrottle, type LogThrottle } from './log-throttle.ts'

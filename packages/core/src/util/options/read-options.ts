@@ -1,9 +1,10 @@
 import { unknownName } from './likely-name.ts'
 import { OptionsError } from '../../api/errors/errors.ts'
 import { definedOptions } from './defined-options.ts'
-import { checkOptions, type OptionChecks } from './option-checks.ts'
 import {
+  checkOptions,
   optional,
+  type OptionChecks,
   type DefaultedRule,
   type OptionKind,
   type OptionRule,

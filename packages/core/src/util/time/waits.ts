@@ -1,5 +1,5 @@
+/* Waits that a timeout or a signal ends. */
 import type { Clock } from '../../ports/clock.ts'
-import { untilAborted } from './until-aborted.ts'
 
 /** Limits a wait. */
 export interface Timeout {
@@ -49,4 +49,38 @@ export function withTimeoutOr<T, const Fallback>(
   fallback: Fallback,
 ): Promise<T | Fallback> {
   return withTimeout(work, timeout).catch(() => fallback)
+}
+
+/** Stops waiting for work when the signal aborts; the work itself goes on, and its outcome stays unknown. */
+export function untilAborted<T>(work: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+  if (signal === undefined) return work
+  return new Promise((resolve, reject) => {
+    const onAbort = (): void => {
+      reject(signal.reason as Error)
+    }
+    if (signal.aborted) onAbort()
+    signal.addEventListener('abort', onAbort, { once: true })
+    work.then(resolve, reject).finally(() => {
+      signal.removeEventListener('abort', onAbort)
+    })
+  })
+}
+
+/** Resolves when the signal aborts. */
+export function whenAborted(signal: AbortSignal): Promise<void> {
+  return untilAborted(new Promise<never>(() => undefined), signal).catch(() => undefined)
+}
+
+/** Resolves after `delayMs`, or as soon as the signal aborts; it leaves no listener behind and never rejects. */
+export function sleep(clock: Clock, delayMs: number, signal?: AbortSignal): Promise<void> {
+  if (signal?.aborted === true) return Promise.resolve()
+  return new Promise((resolve) => {
+    const finish = (): void => {
+      timer.cancel()
+      signal?.removeEventListener('abort', finish)
+      resolve()
+    }
+    const timer = clock.schedule(delayMs, finish)
+    signal?.addEventListener('abort', finish, { once: true })
+  })
 }
