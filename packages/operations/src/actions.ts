@@ -153,7 +153,7 @@ async function planOf(context: ServiceContext, request: Action): Promise<Plan> {
       const { action, axis = 'inbox' } = request
       const id = request.id.toLowerCase()
       const { body, note } = await checkCorrection(context, { axis, id }, request.body)
-      const steps = (await context.storage[axis].steps?.read(id)) ?? []
+      const steps = await context.reads.steps(axis, id)
       const finished = steps.filter(({ endedAt }) => endedAt !== undefined)
       const { length } = finished
       const repeats =

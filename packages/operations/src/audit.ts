@@ -41,12 +41,10 @@ async function summarize(
 }
 
 /** The replays, newest first. */
-export function replayList({ store }: Context): List<ReplayEntry> {
+export function replayList({ reads }: Context): List<ReplayEntry> {
   return async (range) =>
-    ((await store.replays?.list(range)) ?? []).map(
-      ({ item: { id, at, actor, reason, queued }, position }) => ({
-        item: { action: 'replay', at, actor, reason, redriveId: id, count: queued },
-        position,
-      }),
-    )
+    (await reads.replays(range)).map(({ item: { id, at, actor, reason, queued }, position }) => ({
+      item: { action: 'replay', at, actor, reason, redriveId: id, count: queued },
+      position,
+    }))
 }

@@ -1,18 +1,12 @@
 import { ArgumentError, InvalidOperationError, uuidV7 } from '@litebus/core'
-import type {
-  ActionNote,
-  Erasure,
-  ErasureCounts,
-  ErasureTrail,
-  TracedErasure,
-  WorkStore,
-} from '@litebus/core/adapter'
+import type { ActionNote, Erasure, ErasureCounts, ErasureTrail, TracedErasure } from '@litebus/core/adapter'
 import { erasedSaga, erases, type ErasureKind } from '@litebus/core/internal'
 import { readRequest } from './arguments.ts'
 import { erasedFamilies, type ErasedFamilies } from './families/erasure.ts'
 import type { Context } from './options.ts'
 import { subjectOf } from './subject.ts'
 import type { Operations } from './types.ts'
+import type { CompleteWork } from './complete-storage.ts'
 
 /** The outcome of an erasure, or of its dry run. */
 export interface ErasureResult {
@@ -51,7 +45,7 @@ const maxNamedSagas = 20
 
 /** Creates the erasure. */
 export function createErasure(
-  context: Context & { readonly work: WorkStore },
+  context: Context & { readonly work: CompleteWork },
   operations: Pick<Operations, 'redriveRefusal'>,
 ): ErasureOperations {
   const { work } = context
@@ -108,14 +102,14 @@ function hasTrail({ orderingKey, correlationId, ids }: Erasure): boolean {
   return (orderingKey ?? correlationId ?? ids) !== undefined
 }
 
-async function trace(work: WorkStore, erasure: Erasure): Promise<ErasureTrail | undefined> {
-  return hasTrail(erasure) ? work.trailOf?.(erasure, maxTrailIds) : { ids: new Set(), published: [] }
+async function trace(work: CompleteWork, erasure: Erasure): Promise<ErasureTrail | undefined> {
+  return hasTrail(erasure) ? work.trailOf(erasure, maxTrailIds) : { ids: new Set(), published: [] }
 }
 
 /** The same, but refuses an erasure that the storage cannot carry out. An older one would ignore a field, and erase too much. */
-async function traceFor(work: WorkStore, erasure: Erasure): Promise<ErasureTrail | undefined> {
+async function traceFor(work: CompleteWork, erasure: Erasure): Promise<ErasureTrail | undefined> {
   const { ids, encryptionKey, followUps = false } = erasure
-  if (work.trailOf === undefined && (followUps || (ids ?? encryptionKey) !== undefined))
+  if (!work.tracesFollowUps && (followUps || (ids ?? encryptionKey) !== undefined))
     throw new InvalidOperationError(
       'expected a storage that erases by ids, encryptionKey and followUps, found one without trailOf: update it',
     )
@@ -128,7 +122,7 @@ async function traceFor(work: WorkStore, erasure: Erasure): Promise<ErasureTrail
 
 /** Counts what an erasure selects, and what only its trail leads to. */
 async function survey(
-  work: WorkStore,
+  work: CompleteWork,
   erasure: TracedErasure,
   trail: ErasureTrail | undefined,
 ): Promise<Record<'selected' | 'followUps', ErasureCounts>> {
@@ -186,13 +180,13 @@ function sum(one: ErasureCounts, other: ErasureCounts, sign: 1 | -1 = 1): Erasur
 
 /** Names the instances that the trail has changed, but not started. They may belong to others, so the operator decides. */
 async function sharedSagas(
-  work: WorkStore,
+  work: CompleteWork,
   erasure: Erasure,
   trail?: ReadonlySet<string>,
 ): Promise<string[]> {
   const names: string[] = []
   if (trail === undefined || trail.size === 0) return names
-  for await (const record of work.sagasChangedBy?.(trail) ?? []) {
+  for await (const record of work.sagasChangedBy(trail)) {
     if (erasedSaga({ ...erasure, followUps: true, trail }, record) !== undefined) continue
     if (names.length === maxNamedSagas) return [...names, 'and more']
     const { saga, key, tenantId } = record
@@ -202,7 +196,7 @@ async function sharedSagas(
 }
 
 async function resultOf(
-  work: WorkStore,
+  work: CompleteWork,
   erasure: Erasure,
   trail: ErasureTrail | undefined,
   {
@@ -214,21 +208,21 @@ async function resultOf(
   }: Record<'erased' | 'left' | 'followUps', ErasureCounts> & Pick<ErasedFamilies, 'relatives' | 'warnings'>,
 ): Promise<ErasureResult> {
   const remaining = sum(left, followUps)
-  const sampled = (await work.sampledColumns?.()) ?? []
+  const sampled = await work.sampledColumns()
   const shared = await sharedSagas(work, erasure, trail?.ids)
   const warnings = [
     ...ofFamilies,
     shared.length > 0 &&
       `The selection has changed sagas that it did not start. Check their states, and erase them by key if necessary: ${shared.join(', ')}.`,
     trail === undefined &&
-      `Follow-ups were not searched: ${work.trailOf === undefined ? 'update the storage' : `the trail has more than ${String(maxTrailIds)} ids`}.`,
+      `Follow-ups were not searched: ${work.tracesFollowUps ? `the trail has more than ${String(maxTrailIds)} ids` : 'update the storage'}.`,
     sampled.length > 0 &&
       `The statistics of the server have samples of ${sampled.join(', ')}: see litebus doctor.`,
   ].filter((warning) => warning !== false)
   return {
     erased,
     remaining,
-    isComplete: isEmpty(remaining) && (trail !== undefined || work.trailOf === undefined),
+    isComplete: isEmpty(remaining) && (trail !== undefined || !work.tracesFollowUps),
     ...(!isEmpty(followUps) && { followUps }),
     ...(trail !== undefined && trail.published.length > 0 && { published: trail.published }),
     ...(relatives > 0 && { relatives }),

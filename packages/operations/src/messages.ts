@@ -87,8 +87,8 @@ export async function explainMessage(
   })
 }
 
-async function courseOf({ storage }: Context, { axis, id }: MessageSummary): Promise<MessageDetails['job']> {
-  const { state, movedTo, progress, result } = (await storage[axis].jobs?.read([id]))?.[0] ?? {}
+async function courseOf({ reads }: Context, { axis, id }: MessageSummary): Promise<MessageDetails['job']> {
+  const { state, movedTo, progress, result } = (await reads.job(axis, id)) ?? {}
   const isCancelled = state === 'cancelled'
   return [isCancelled, movedTo, progress, result].some(Boolean) ? { isCancelled, movedTo } : undefined
 }

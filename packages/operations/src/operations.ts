@@ -41,7 +41,7 @@ export function operationsOf(context: Context): Operations {
       const record = isUuid(id) ? await storage[axis].get(id) : undefined
       if (record?.payload !== 'stored') return undefined
       const originalBody = await store.work?.originalBody(axis, id)
-      const { progress, result } = (await storage[axis].jobs?.read([id]))?.[0] ?? {}
+      const { progress, result } = (await context.reads.job(axis, id)) ?? {}
       return decryptPayload(context.cipher, record.message, {
         body: record.message.body,
         headers: record.message.headers ?? {},

@@ -12,15 +12,15 @@ import {
   type OperationsStore,
   type OptionShape,
   type RedriveAudit,
-  type WorkStore,
 } from '@litebus/core/adapter'
-import { cipherOf, encryptionRule, type Cipher, processWide } from '@litebus/core/internal'
+import { cipherOf, encryptionRule, processWide, type Cipher } from '@litebus/core/internal'
 import { memoryAudit, type Credentials, type DeadLetterPlace } from '@litebus/redrive'
 import { withReadableErrors } from './encryption/readable-errors.ts'
 import { withHiddenErrors } from './hidden-errors.ts'
 import { combine } from './partitions/combine.ts'
 import { fanOut, type FanOut, type Reach } from './partitions/fan-out.ts'
 import type { OperationsStorage } from './storage.ts'
+import { optionalReads, type CompleteWork, type OptionalReads } from './complete-storage.ts'
 
 /** Options of {@link createOperations}. */
 export interface OperationsOptions {
@@ -48,6 +48,7 @@ export interface Context extends OperationsOptions {
   readonly logger: Logger
   readonly clock: Clock
   readonly store: OperationsStore
+  readonly reads: OptionalReads
   readonly control: ControlLog
   readonly audit: RedriveAudit
   readonly cipher: Cipher
@@ -67,7 +68,7 @@ export interface Partitioned {
 
 /** The same for a storage that supports browsing and actions. */
 export interface ServiceContext extends Context {
-  readonly work: WorkStore
+  readonly work: CompleteWork
   readonly contracts: readonly MessageContract<unknown>[]
 }
 
@@ -100,7 +101,16 @@ export function readOptions(given: OperationsOptions): Context {
     const storage = options.hideErrorTexts ? withHiddenErrors(ports) : withReadableErrors(ports, cipher)
     const { operations: store, control } = storage as Required<OperationsStorage>
     const audit = ports.redriveAudit ?? auditInMemory(partitions ?? ports)
-    return { ...options, cipher, storage, store, control, timers: storage.timers, audit }
+    return {
+      ...options,
+      cipher,
+      storage,
+      store,
+      reads: optionalReads(storage, store),
+      control,
+      timers: storage.timers,
+      audit,
+    }
   }
   const across = (reach: Reach): ReturnType<Partitioned['with']> => ({
     ...contextOf(combine(reach)),

@@ -9,10 +9,7 @@ export async function overtakenCopyNotes(
 ): Promise<string[]> {
   const ids = letters.filter(({ orderingKey }) => orderingKey !== undefined).map(({ messageId }) => messageId)
   if (ids.length === 0) return []
-  const counts = await inEachStore(
-    context,
-    async ({ store }) => (await store.reruns?.countOvertakenCopies?.(ids)) ?? 0,
-  )
+  const counts = await inEachStore(context, ({ reads }) => reads.countOvertakenCopies(ids))
   const count = counts.reduce((sum, one) => sum + one, 0)
   return count === 0
     ? []

@@ -9,8 +9,8 @@ import {
   scheduleDigest,
   scheduleStateOf,
   skipsDeadLetters,
-  type Situation,
   contractOfScope,
+  type Situation,
 } from '@litebus/core/internal'
 import { axes, readRequest } from './arguments.ts'
 import { limitStatusOf } from './limits.ts'
@@ -66,7 +66,7 @@ export async function listGroups(
   const [loads, rates, timings, instances] = await Promise.all([
     work.loads(axis),
     work.throughput(axis),
-    work.timings?.(axis),
+    work.timings(axis),
     store.instances(),
   ])
   const pauses =
@@ -84,7 +84,7 @@ export async function listGroups(
   return [...names].sort().map((group) => {
     const processors = processorsOf(instances, { axis, group })
     const pause = pauseOf(pauses, group)
-    const sum = timings?.find(({ name }) => name === group)
+    const sum = timings.find(({ name }) => name === group)
     return {
       ...(loads.find((load) => load.group === group) ?? {
         group,

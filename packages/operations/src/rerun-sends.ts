@@ -23,10 +23,7 @@ export async function readFollowUps(
   copyIds: readonly string[],
 ): Promise<FollowUps> {
   const causes = sampleOf(selected).map(({ id, messageId = id }) => messageId)
-  const sent = await inEachStore(
-    context,
-    async ({ store }) => (await store.reruns?.countSent?.(causes)) ?? [],
-  )
+  const sent = await inEachStore(context, ({ reads }) => reads.countSent(causes))
   const terms = await readRerunTerms(context, sampleOf(copyIds))
   return {
     sent: sumByName(sent.flat()),
@@ -37,8 +34,8 @@ export async function readFollowUps(
 
 /** The terms of those rows that are copies of a rerun with `sends`. */
 export async function readRerunTerms(context: Context, ids: readonly string[]): Promise<RerunTerms[]> {
-  const found = await inEachStore(context, async ({ storage }) => storage.inbox.rerunCopies?.read(ids))
-  return found.flatMap((terms) => [...(terms?.values() ?? [])])
+  const found = await inEachStore(context, ({ reads }) => reads.rerunTerms(ids))
+  return found.flatMap((terms) => [...terms.values()])
 }
 
 /** The withheld sends of some copies, by contract. */

@@ -10,6 +10,7 @@ import { describeGaps } from './selection/search-payloads.ts'
 import { collect } from './selection/select-messages.ts'
 import type { ActionApproval, ActionResult, MessageSelection } from './service-types.ts'
 import { subjectOf } from './subject.ts'
+import { completeWork } from './complete-storage.ts'
 
 /** Selects succeeded messages of the inbox, and says how they run again. */
 export interface RerunRequest extends Omit<MessageSelection, 'error' | 'why' | 'step'> {
@@ -184,7 +185,12 @@ async function planOf(context: Context, request: RerunRequest, countedAt: Date):
         .add(pauses.find((one) => contractOfScope(one.group) === contractName))
     return !isInternal
   }
-  const found = await collect({ ...context, work, contracts: [] }, 'inbox', selection, isRepeatable)
+  const found = await collect(
+    { ...context, work: completeWork(work), contracts: [] },
+    'inbox',
+    selection,
+    isRepeatable,
+  )
   const runnable: RerunCandidate[][] = []
   const copyIds: string[] = []
   for (const batch of found.batches.toReversed()) {
@@ -224,10 +230,10 @@ async function planOf(context: Context, request: RerunRequest, countedAt: Date):
 }
 
 /** The workflows that have a `receive` among their steps. */
-async function withSignals({ store }: Context, candidates: readonly RerunCandidate[]): Promise<Set<string>> {
+async function withSignals({ reads }: Context, candidates: readonly RerunCandidate[]): Promise<Set<string>> {
   const ids = candidates.filter(({ hasSteps }) => hasSteps).map(({ id }) => id)
-  const workflows = ids.length === 0 ? [] : await store.families?.read(ids)
-  return new Set(workflows?.filter(({ steps }) => steps.some(({ signals }) => signals)).map(({ id }) => id))
+  const workflows = ids.length === 0 ? [] : await reads.families(ids)
+  return new Set(workflows.filter(({ steps }) => steps.some(({ signals }) => signals)).map(({ id }) => id))
 }
 
 function sumOf(plans: readonly Plan[], name: keyof Plan['counts']): number {

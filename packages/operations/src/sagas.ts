@@ -70,6 +70,7 @@ export interface SagaOperations {
 export function createSagaOperations({
   storage: { inbox },
   store,
+  reads,
   work,
   cipher,
 }: ServiceContext): SagaOperations {
@@ -101,10 +102,10 @@ export function createSagaOperations({
     tenantId: tenant = '',
   }: SagaRecord): Promise<Pick<SagaDetails, 'isStuck' | 'deadLetters' | 'awaits'>> => {
     const keyed = await browse({ tenant, orderingKey: key })
-    const jobIds = (await inbox.sagas?.jobIdsOf?.(id, shown)) ?? []
+    const jobIds = await reads.jobIdsOfSaga(id, shown)
     const ids = jobIds.filter((jobId) => !keyed.some((message) => message.id === jobId))
     return {
-      isStuck: (await inbox.sagas?.listStuck?.({ saga, key, tenant }, { limit: 1 }))?.length === 1,
+      isStuck: (await reads.stuckSagas({ saga, key, tenant }, { limit: 1 })).length === 1,
       deadLetters: await browse({ tenant, orderingKey: key, state: 'parked' }),
       awaits: ids.length === 0 ? keyed : [...keyed, ...(await browse({ ids }))],
     }
@@ -115,14 +116,10 @@ export function createSagaOperations({
       assertListsByKey(store, filter)
       const status =
         filter.status ?? ((filter.key ?? filter.encryptionKey) === undefined ? 'running' : undefined)
-      const pageOf = (list: 'list' | 'listStuck', more = {}): Promise<Page<Omit<SagaRecord, 'body'>>> =>
-        readPage(
-          [async (range) => inbox.sagas?.[list]?.({ ...filter, status, ...more }, range) ?? []],
-          { limit, after },
-          () => 0,
-        )
-      const page = await pageOf(stuck ? 'listStuck' : 'list')
-      const ofStuck = stuck ? page : await pageOf('listStuck', { ids: page.items.map(({ id }) => id) })
+      const pageOf = (list: 'sagas' | 'stuckSagas', more = {}): Promise<Page<Omit<SagaRecord, 'body'>>> =>
+        readPage([(range) => reads[list]({ ...filter, status, ...more }, range)], { limit, after }, () => 0)
+      const page = await pageOf(stuck ? 'stuckSagas' : 'sagas')
+      const ofStuck = stuck ? page : await pageOf('stuckSagas', { ids: page.items.map(({ id }) => id) })
       const stuckIds = new Set(ofStuck.items.map(({ id }) => id))
       return {
         ...page,

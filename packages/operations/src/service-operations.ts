@@ -23,6 +23,7 @@ import { countMessages, listMessages } from './selection/select-messages.ts'
 import type { ServiceOperations, ServiceOperationsOptions } from './service-types.ts'
 import type { AuditEntry, Page, PageRequest } from './types.ts'
 import { keysInUse } from './encryption/keys-in-use.ts'
+import { completeWork } from './complete-storage.ts'
 
 type Audited = AuditEntry | ReplayEntry | ActionRecord
 
@@ -51,7 +52,7 @@ export function createServiceOperations({
   // Refuses invalid contracts now, and not during an incident.
   createContractRegistry(contracts)
   return covering(base, (context) =>
-    serviceOperationsOf({ ...context, work: context.store.work ?? work, contracts }),
+    serviceOperationsOf({ ...context, work: completeWork(context.store.work ?? work), contracts }),
   )
 }
 
@@ -63,7 +64,7 @@ function serviceOperationsOf(
   const axisOf = (axis: Axis): Axis => readRequest('activity', { axis }).axis
   const audited: readonly List<Audited>[] = [...auditLists(context), replayList(context)]
   const batches: List<ActionRecord> = (range) => work.actions(undefined, range)
-  const actions: List<ActionRecord> = (range) => work.wholeActions?.(range) ?? batches(range)
+  const actions: List<ActionRecord> = (range) => work.wholeActions(range)
   return {
     ...operations,
     ...createActions(context, operations),

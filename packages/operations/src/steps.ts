@@ -14,18 +14,12 @@ const maxSignals = 20
  */
 export async function stepsOf(context: Context, message: MessageSummary): Promise<StepSummary[] | undefined> {
   const { axis, id } = message
-  const steps = ((await context.storage[axis].steps?.read(id)) ?? []).filter(
-    ({ kind }) => kind !== 'correction',
-  )
+  const steps = (await context.reads.steps(axis, id)).filter(({ kind }) => kind !== 'correction')
   const children = await readChildren(context, steps)
   const summaries = await Promise.all(
     steps.map(async (step) => summaryOf(step, message, children.get(step), await errorOf(context, step))),
   )
-  const signals = await inEachStore(
-    context,
-    async ({ storage }) =>
-      (await storage[axis].steps?.workflows?.readSignals(id, { limit: maxSignals })) ?? [],
-  )
+  const signals = await inEachStore(context, ({ reads }) => reads.signals(axis, id, { limit: maxSignals }))
   for (const { name, sentAt } of signals.flat())
     summaries.push({
       name,

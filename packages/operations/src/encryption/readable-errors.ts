@@ -3,6 +3,7 @@ import type { DeadLetterReader } from '@litebus/core/adapter'
 import { keyIdOf, type Cipher } from '@litebus/core/internal'
 import type { OperationsStorage } from '../storage.ts'
 import { searchingDecrypted } from './search-errors.ts'
+import { overriding } from '../complete-storage.ts'
 
 /** A view of a storage whose error texts are decrypted, or else replaced by the name of their key. */
 export function withReadableErrors(storage: OperationsStorage, cipher: Cipher): OperationsStorage {
@@ -65,15 +66,4 @@ function failuresIn(value: unknown, appliesTo: Replacement['appliesTo']): { text
   const { text } = value as { readonly text?: unknown }
   if (typeof text === 'string' && appliesTo(text)) return [value as { text: string }]
   return Object.values(value).flatMap((inner) => failuresIn(inner, appliesTo))
-}
-
-/** Unlike a copy, this works for an instance of a class. */
-function overriding<T extends object>(target: T, members: object): T {
-  return new Proxy(members as T, {
-    has: (_, name) => name in target,
-    get(own, name) {
-      const member: unknown = Reflect.get(Object.hasOwn(own, name) ? own : target, name)
-      return typeof member === 'function' ? (member.bind(target) as unknown) : member
-    },
-  })
 }

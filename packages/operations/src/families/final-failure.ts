@@ -6,13 +6,13 @@ import { isFinalFailure } from './later-steps.ts'
 
 /** Explains a dead letter whose failed step a redrive would not repeat. */
 export async function explainFinalFailure(
-  { storage }: Context,
+  { reads }: Context,
   { axis, id, state, failures, step: current }: MessageSummary,
   reason: WaitReason | undefined,
 ): Promise<Pick<MessageDetails, 'reason' | 'rerunFrom'>> {
   if (reason === undefined || state !== 'parked' || failures.at(-1)?.code === cancelledByOperator.code)
     return {}
-  const steps = (await storage[axis].steps?.read(id)) ?? []
+  const steps = await reads.steps(axis, id)
   const final = steps.findLast(
     (step) =>
       isFinalFailure({ ...step, hasValue: step.value !== undefined }) &&

@@ -8,6 +8,7 @@ import { combineQueries } from './queries.ts'
 import { combineReplays } from './replays.ts'
 import { combineControl, combineSubscriptions, listAt } from './service-state.ts'
 import { combineWork } from './work.ts'
+import { completeWork } from '../complete-storage.ts'
 
 /**
  * Shows a partitioned storage as one. `createOperations` and the console do so by themselves: call it to pass them options,
@@ -52,7 +53,7 @@ export function combine(reach: Reach): OperationsStorage {
     operations: {
       ...combineQueries(queries),
       work: combineWork(
-        queries.to(({ work }) => work),
+        queries.to(({ work }) => work && completeWork(work)),
         home,
       ),
       replays: combineReplays(

@@ -1,6 +1,7 @@
 import type { ErasureCounts, ErasureTrail, WorkStore } from '@litebus/core/adapter'
 import type { FanOut } from './fan-out.ts'
 import { added } from './merge.ts'
+import type { CompleteWork } from '../complete-storage.ts'
 
 type ErasureStore = Pick<
   WorkStore,
@@ -8,8 +9,8 @@ type ErasureStore = Pick<
 >
 
 /** What decides whether data is gone, or a key can be destroyed. A part of the answer would mislead, so each call needs all partitions. */
-export function combineErasure(stores: FanOut<WorkStore>): ErasureStore {
-  const each = (): Promise<WorkStore[]> => stores.all((store) => Promise.resolve(store))
+export function combineErasure(stores: FanOut<CompleteWork>): ErasureStore {
+  const each = (): Promise<CompleteWork[]> => stores.all((store) => Promise.resolve(store))
   return {
     countErasable: async (selection) => total(await stores.all((store) => store.countErasable(selection))),
     erase: async (erasure, note) => total(await stores.all((store) => store.erase(erasure, note))),
@@ -17,11 +18,11 @@ export function combineErasure(stores: FanOut<WorkStore>): ErasureStore {
     sampledColumns: async () =>
       (
         await stores.all(async (store, name) =>
-          ((await store.sampledColumns?.()) ?? []).map((column) => `${column} in partition ${name}`),
+          (await store.sampledColumns()).map((column) => `${column} in partition ${name}`),
         )
       ).flat(),
     async *sagasChangedBy(ids) {
-      for (const store of await each()) yield* store.sagasChangedBy?.(ids) ?? []
+      for (const store of await each()) yield* store.sagasChangedBy(ids)
     },
     async *keyUses() {
       for (const store of await each()) yield* store.keyUses()
@@ -35,7 +36,7 @@ function total(counts: readonly ErasureCounts[]): ErasureCounts {
 
 /** A handler can send to another tenant, so each partition continues from the ids that the others have found. */
 async function followAcross(
-  stores: FanOut<WorkStore>,
+  stores: FanOut<CompleteWork>,
   ...[selection, maxIds]: Parameters<Required<WorkStore>['trailOf']>
 ): Promise<ErasureTrail | undefined> {
   const ids = new Set<string>()
@@ -43,7 +44,7 @@ async function followAcross(
   let from: readonly string[] | undefined
   do {
     const found: string[] = []
-    for (const trail of await stores.all(async (store) => store.trailOf?.(selection, maxIds, from))) {
+    for (const trail of await stores.all((store) => store.trailOf(selection, maxIds, from))) {
       if (trail === undefined) return undefined
       for (const id of trail.ids) if (ids.size < ids.add(id).size) found.push(id)
       for (const id of trail.published) published.add(id)

@@ -4,6 +4,7 @@ import type { FanOut } from './fan-out.ts'
 import { readMerged } from './lists.ts'
 import { added, labelled, largestCounts, mergeBy } from './merge.ts'
 import { refuseSharedIds } from './shared-ids.ts'
+import type { CompleteWork } from '../complete-storage.ts'
 
 const newestFirst = ({ at }: { readonly at: Date }): number => -at.getTime()
 
@@ -18,8 +19,8 @@ function labelItem<T extends WorkItem>(item: T, partition: string): T {
 }
 
 /** The lists, changes and history of partitions as one. */
-export function combineWork(stores: FanOut<WorkStore>, home: string): WorkStore {
-  const targetsOf = ({ action }: MessageChange | ServiceChange): FanOut<WorkStore> => {
+export function combineWork(stores: FanOut<CompleteWork>, home: string): WorkStore {
+  const targetsOf = ({ action }: MessageChange | ServiceChange): FanOut<CompleteWork> => {
     if (action === 'runSchedule') return stores.within(home)
     return action === 'unsubscribe' ? stores.within(undefined) : stores
   }
@@ -91,7 +92,7 @@ export function combineWork(stores: FanOut<WorkStore>, home: string): WorkStore 
       readMerged(stores, range, { read: (store, part) => store.actions(id, part), rank: newestFirst }),
     wholeActions: (range) =>
       readMerged(stores, range, {
-        read: (store, part) => store.wholeActions?.(part) ?? store.actions(undefined, part),
+        read: (store, part) => store.wholeActions(part),
         rank: newestFirst,
       }),
     originalBody: async (axis, id) =>
@@ -106,7 +107,7 @@ export function combineWork(stores: FanOut<WorkStore>, home: string): WorkStore 
     throughput: async (axis) => largestCounts(await stores.read((store) => store.throughput(axis))),
     timings: async (axis, windowMs) =>
       mergeBy(
-        await stores.read(async (store) => store.timings?.(axis, windowMs) ?? []),
+        await stores.read((store) => store.timings(axis, windowMs)),
         ({ name }) => name,
         (a, b) => added(a, b, ['count', 'waitMs', 'runMs', 'attempts'], ['maxRunMs']),
       ),

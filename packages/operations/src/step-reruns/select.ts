@@ -6,6 +6,7 @@ import { describeGaps } from '../selection/search-payloads.ts'
 import { collect } from '../selection/select-messages.ts'
 import { planRewind, reconciled, repeatedBefore, type PlannedRewind, type Target } from './rewind.ts'
 import type { StepRerunRequest } from './types.ts'
+import { completeWork } from '../complete-storage.ts'
 
 /** A plan holds the steps of its workflows in memory. */
 const maxSteps = 500_000
@@ -60,7 +61,7 @@ export async function planIn(
   for (const state of states) {
     const selection = { ...request, state, handledFrom: undefined, handledBefore: undefined }
     const found = await collect(
-      { ...context, work, contracts: [] },
+      { ...context, work: completeWork(work), contracts: [] },
       'inbox',
       selection,
       ({ createdAt }) => createdAt <= countedAt,
@@ -126,12 +127,12 @@ async function addWorkflows(
 
 /** The positions of the signals that a repeated wait would get, although they came too late for it. */
 async function lateSignalsOf(
-  { storage }: Context,
+  { reads }: Context,
   { rewind, missedSignals: names }: PlannedRewind,
 ): Promise<number[]> {
   if (names.length === 0) return []
-  const signals = await storage.inbox.steps?.workflows?.readSignals(rewind.source.id, { names, limit: 1000 })
-  return signals?.map(({ position }) => position) ?? []
+  const signals = await reads.signals('inbox', rewind.source.id, { names, limit: 1000 })
+  return signals.map(({ position }) => position)
 }
 
 /** Undefined if the step has run outside the selected period. */

@@ -31,9 +31,7 @@ function stepRerunsOf(context: Context, guard: () => Promise<string | undefined>
     const { ids } = request
     const stores = context.partitioned?.each
     if (stores && ids)
-      await refuseSharedIds(stores, async ({ store }) =>
-        ((await store.families?.read(ids)) ?? []).map(({ id }) => id),
-      )
+      await refuseSharedIds(stores, async ({ reads }) => (await reads.families(ids)).map(({ id }) => id))
     const rerunId = uuidV7()
     const countedAt = storedBy ?? new Date((await context.timers?.state())?.now ?? context.clock.now())
     const planOf = (one: Context) => planIn(one, request, rerunId, countedAt)

@@ -120,12 +120,12 @@ function signalsOf(
 }
 
 async function findWait(
-  { storage: { inbox }, store: { work } }: Context,
+  { storage: { inbox }, store: { work }, reads }: Context,
   { id, signal, step }: SignalRequest,
 ) {
   const [job] = inbox.jobs ? (await readJobs(inbox.jobs, [id.toLowerCase()])).values() : []
   if (job === undefined || !isUnfinished(job)) return undefined
-  const wait = (await inbox.steps?.read(job.id))?.find(
+  const wait = (await reads.steps('inbox', job.id)).find(
     ({ name, endedAt, signals }) =>
       endedAt === undefined && name === (step ?? name) && signals?.includes(signal),
   )
