@@ -12,7 +12,7 @@ import { createGroupCommit } from './group-commit.ts'
 import type { DeliveredItem } from './map-delivery.ts'
 import type { ResolvedIngressOptions } from './ingress-options.ts'
 import { createPartitionedAcceptor } from './partitioned-acceptor.ts'
-import { withoutOwnKey } from './row-names.ts'
+import { acceptUnderAnyKey } from './compat/index.ts'
 
 /** Log events of batches. */
 const eventFlushFailed = 3003
@@ -81,17 +81,6 @@ export async function acceptOne(
       { source, contractName: item.contract.name, messageId: receipt.id },
     )
     return receipt
-  }
-}
-
-async function acceptUnderAnyKey(inbox: Inbox<never>, item: WriteItem): Promise<InboxReceipt> {
-  try {
-    return await inbox.accept(item.contract, item.message, item.options)
-  } catch (error) {
-    // An earlier version may have stored this message under another idempotency key: retry, deduplicating by id alone.
-    const byId = isLiteBusError(error, 'IDEMPOTENCY_CONFLICT') ? withoutOwnKey(item) : undefined
-    if (byId === undefined) throw error
-    return inbox.accept(byId.contract, byId.message, byId.options)
   }
 }
 

@@ -1,4 +1,3 @@
-import type { WriteItem } from '@litebus/core'
 import { idsOfDeliveries, storeLimits } from '@litebus/core/adapter'
 import { sourceInService } from '@litebus/core/internal'
 
@@ -13,13 +12,8 @@ export interface RowNames {
   readonly keyOf: (sourceId: string) => string
 }
 
-const keyPrefix = 'ingress:'
-
-/** The write without its idempotency key, if the ingress derived that key; otherwise undefined. */
-export function withoutOwnKey(item: WriteItem): WriteItem | undefined {
-  const { idempotency, ...options } = item.options ?? {}
-  return idempotency?.key.startsWith(keyPrefix) === true ? { ...item, options } : undefined
-}
+/** Starts every idempotency key that an ingress derives. */
+export const keyPrefix = 'ingress:'
 
 /** The names of the rows of one source. The key omits the service, so it also matches a row stored without one. */
 export function nameRows(source: string, service?: string): RowNames {

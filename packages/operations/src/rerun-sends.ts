@@ -3,6 +3,7 @@ import type { RerunCandidate, RerunTerms, WorkCount } from '@litebus/core/adapte
 import type { Context } from './options.ts'
 import { inEachStore } from './partitions/each-store.ts'
 import { largestCounts } from './partitions/merge.ts'
+import { refusalOfEarlierWorkers } from './compat/index.ts'
 
 /** A plan examines an even sample of larger selections. */
 const maxExamined = 10_000
@@ -48,13 +49,7 @@ export async function refusalOfSends(context: Context): Promise<string | undefin
   const stores = await inEachStore(context, ({ storage }) => Promise.resolve(storage.inbox.rerunCopies))
   if (stores.includes(undefined))
     return 'expected a storage that supports sends, found an older one: update its package'
-  const older = (await context.store.instances()).find(
-    ({ groups, withholdsSends }) => groups?.length !== 0 && withholdsSends !== true,
-  )
-  return (
-    older &&
-    `expected all instances to withhold the sends of a rerun, found an earlier release of LiteBus on ${older.host ?? older.id}: update or stop it`
-  )
+  return refusalOfEarlierWorkers(await context.store.instances())
 }
 
 /** The notes of a plan that has messages. */

@@ -46,6 +46,7 @@ import {
   type ProcessorWiring,
 } from '@litebus/core/internal'
 import type { Dispatcher, DispatchHooks, HookFailurePolicy } from './dispatcher.ts'
+import { deprecatedShape, withDeprecatedOptions } from './compat/index.ts'
 
 /** Options that every processor takes. */
 export interface ProcessorTuning {
@@ -227,9 +228,7 @@ export const processorTuningShape: OptionShape<ProcessorTuning> = {
   name: 'any?',
   batchSize: optional.integer(processorDefaults.batchSize, { min: 1, max: 10_000 }),
   maxHeldBytes: optional.integer(processorDefaults.maxHeldBytes, { min: 1 }),
-  sharedBudget: 'object?', // eslint-disable-line @typescript-eslint/no-deprecated
-  sharedConcurrency: 'object?', // eslint-disable-line @typescript-eslint/no-deprecated
-  sharedPolling: 'object?', // eslint-disable-line @typescript-eslint/no-deprecated
+  ...deprecatedShape,
   concurrency: optional.integer(processorDefaults.concurrency, { min: 1, max: 10_000 }),
   leaseMs: optional.duration(processorDefaults.leaseMs, { min: 10 }),
   heartbeatMs: optional.derived(
@@ -242,7 +241,6 @@ export const processorTuningShape: OptionShape<ProcessorTuning> = {
   maxAttempts: optional.integer(processorDefaults.maxAttempts, { min: 1, max: 1_000_000 }),
   backoff: backoffRule(),
   timeoutBudget: timeoutBudgetRule,
-  timeoutBudgetKey: 'object?', // eslint-disable-line @typescript-eslint/no-deprecated
   maxPerKey: optional.integer(processorDefaults.maxPerKey, maxPerKeyRange),
   onKeyDeadLetter: optional.oneOf(leaseRequestDefaults.onKeyDeadLetter, ['block', 'park', 'skip']),
   ...leaseFeatureShape,
@@ -333,12 +331,8 @@ export function resolveProcessorOptions<TTransaction>(
     given,
     { shape },
   )
-  const { timeoutBudgetKey, ...wiring } = wiringOf(given)
-  // The deprecated options override the wiring, except for the key by which `runOnce` joins its runs.
   const resolved: ResolvedProcessorOptions<TTransaction> = {
-    ...wiring,
-    ...options,
-    ...(timeoutBudgetKey && { timeoutBudgetKey }),
+    ...withDeprecatedOptions(wiringOf(given), options),
     store: completeStore(options.store),
     timeoutBudget: resolveTimeoutBudget(given.timeoutBudget),
   }

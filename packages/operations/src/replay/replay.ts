@@ -15,6 +15,7 @@ import { requireGroup } from '../workers.ts'
 import { filterShape, optionsShape, requestShape } from './arguments.ts'
 import type { RecoveryOperations, ReplayOperations, ReplayOptions } from './types.ts'
 import { relaysOf, replayWarnings } from './warnings.ts'
+import { assertAddressesReplays } from '../compat/index.ts'
 
 /** Together they bound the replayed messages that a live one can find ahead of it. */
 const largestStep = 1000
@@ -43,14 +44,7 @@ export function createReplayOperations(
     return filter
   }
   const checkRelays = async ({ to }: ReplayFilter): Promise<void> => {
-    if (to === undefined) return
-    const earlier = relaysOf(await store.instances()).find(
-      ({ addressesReplays }) => addressesReplays !== true,
-    )
-    if (earlier !== undefined)
-      throw new InvalidOperationError(
-        `expected relays that can replay to one service, found an earlier release on ${earlier.host ?? earlier.id}, which would publish to all subscribers: finish the deployment first`,
-      )
+    if (to !== undefined) assertAddressesReplays(relaysOf(await store.instances()))
   }
   /** A finished replay of a whole stream ends the report of a loss that came before it. */
   const finish = async (id: string, options: ReplayOptions): Promise<Replay> => {

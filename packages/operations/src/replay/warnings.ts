@@ -1,4 +1,5 @@
 import type { LiveInstance, ReplayFilter, ReplaySurvey } from '@litebus/core/adapter'
+import { warningOfUnmarkedReplays } from '../compat/index.ts'
 
 /** The instances that publish. */
 export function relaysOf(instances: readonly LiveInstance[]): readonly LiveInstance[] {
@@ -76,7 +77,6 @@ function deliveries({ to }: ReplayFilter, firstAt: Date, relays: readonly LiveIn
       ? 'In every subscriber, a handler group or saga that is younger than the events handles them. To prevent that, replay to one service (--to).'
       : `Only a service named ${to} handles the events, also in its new handler groups and sagas. It skips them if it runs a release of LiteBus without replay --to.`,
     relays.length === 0 && 'No running instance reports a relay. Nothing is published until one runs.',
-    relays.some(({ marksReplays }) => marksReplays !== true) &&
-      'An instance runs an earlier release of LiteBus. SQS FIFO and Service Bus drop the messages that it replays within their deduplication window: on these brokers, finish the deployment first.',
+    warningOfUnmarkedReplays(relays),
   ]
 }

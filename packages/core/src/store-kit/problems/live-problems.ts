@@ -4,6 +4,7 @@ import type { Stall } from '../stalls/find-stalls.ts'
 import type { Situation } from '../stalls/situation.ts'
 import { describeReach, describeScope, pausedContractsOf } from '../stores/control-log.ts'
 import type { ProblemSource } from './problem-source.ts'
+import { checkPublishing } from '../../compat/index.ts'
 
 /** The facts from which a bus derives alarms. */
 const causes = new Set(['lost', 'missing', 'diverted', 'subscribed'])
@@ -48,30 +49,6 @@ function checkContractPause(contract: string, instances: readonly LiveInstance[]
         'Update @litebus/bus and the storage package there, and let their role read the table control. Until then, pause the handler group or stop those instances.',
     },
   ]
-}
-
-/** The relays of version 1.1 follow every pause of a contract. */
-function checkPublishing(
-  pauses: Situation['pauses'],
-  instances: readonly LiveInstance[],
-): readonly Finding[] {
-  return pausedContractsOf(pauses.filter(({ publishing }) => publishing === 'continue')).flatMap(
-    (contract): Finding[] => {
-      const holder = instances.find(({ processors = [] }) =>
-        processors.some((one) => one.axis === 'outbox' && one.pausedContracts?.includes(contract)),
-      )
-      if (holder === undefined) return []
-      return [
-        {
-          check: 'workers',
-          severity: 'error',
-          problem: `Only the handling of ${contract} is paused, but ${holder.host ?? holder.id} has also stopped publishing it.`,
-          remedy:
-            'Update LiteBus there. Until then, resume the contract, and pause its handler group instead.',
-        },
-      ]
-    },
-  )
 }
 
 /** Only an instance knows its own connections and queues. Replicas report the same findings, which are merged. */
