@@ -45,11 +45,11 @@ interface Lane {
   running: Taken | undefined
   awaited: readonly Awaited[]
   /** Set while the head of the lane waits for a redelivery; aborted when the lane continues. */
-  patience: AbortController | undefined
+  redeliveryWait: AbortController | undefined
 }
 
 /** How long to wait for a redelivery. It takes one round trip, unless the message has left the source. */
-const patienceMs = 1000
+const redeliveryWaitMs = 1000
 /** Above this many lanes, each new lane evicts one that only awaits a redelivery. */
 const mostLanes = 10_000
 
@@ -71,7 +71,7 @@ export function createOrderedLanes({
   const laneOf = (key: string): Lane => {
     const known = lanes.get(key)
     if (known !== undefined) return known
-    const lane: Lane = { waiting: [], running: undefined, awaited: [], patience: undefined }
+    const lane: Lane = { waiting: [], running: undefined, awaited: [], redeliveryWait: undefined }
     lanes.set(key, lane)
     if (lanes.size > mostLanes) forgetOneAwaiting()
     return lane
@@ -139,12 +139,12 @@ export function createOrderedLanes({
   const isBlocked = ({ awaited }: Lane, { rank }: Taken): boolean => awaited.some((one) => one.rank < rank)
 
   const bePatient = async (key: string, lane: Lane): Promise<void> => {
-    if (lane.patience !== undefined) return
-    const patience = new AbortController()
-    lane.patience = patience
-    await sleep(clock, patienceMs, patience.signal)
-    if (patience.signal.aborted) return
-    lane.patience = undefined
+    if (lane.redeliveryWait !== undefined) return
+    const redeliveryWait = new AbortController()
+    lane.redeliveryWait = redeliveryWait
+    await sleep(clock, redeliveryWaitMs, redeliveryWait.signal)
+    if (redeliveryWait.signal.aborted) return
+    lane.redeliveryWait = undefined
     giveBackWaiting(lane)
     goOn(key, lane)
   }
@@ -181,8 +181,8 @@ export function createOrderedLanes({
       void bePatient(key, lane)
       return
     }
-    lane.patience?.abort()
-    lane.patience = undefined
+    lane.redeliveryWait?.abort()
+    lane.redeliveryWait = undefined
     if (first === undefined) {
       if (lane.awaited.length === 0 && lanes.get(key) === lane) lanes.delete(key)
       return

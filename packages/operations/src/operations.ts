@@ -9,7 +9,7 @@ import { readOptions, type Context, type OperationsOptions } from './options.ts'
 import { readOverview } from './status.ts'
 import { readPage, type List } from './pages.ts'
 import { checkPartitions } from './partitions/checks.ts'
-import { covering } from './partitions/coverage.ts'
+import { withPartitionFanOut } from './partitions/coverage.ts'
 import { factsOf, matches } from './selection/criteria.ts'
 import type { Operations } from './types.ts'
 import { listWorkers, setState } from './workers.ts'
@@ -22,7 +22,7 @@ import { decryptPayload } from './encryption/decrypt-payload.ts'
  * @throws OptionsError naming every fault.
  */
 export function createOperations(options: OperationsOptions): Operations {
-  return covering(readOptions(options), operationsOf)
+  return withPartitionFanOut(readOptions(options), operationsOf)
 }
 
 /** The operations that every storage supports. */

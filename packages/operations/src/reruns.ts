@@ -4,7 +4,7 @@ import { contractOfScope, describePause, failurePrefix, pauseOf, sagaPrefix } fr
 import { readRequest } from './arguments.ts'
 import { operationsOf } from './operations.ts'
 import { readOptions, type Context, type OperationsOptions } from './options.ts'
-import { covering } from './partitions/coverage.ts'
+import { withPartitionFanOut } from './partitions/coverage.ts'
 import { describeSends, readFollowUps, refusalOfSends, type FollowUps } from './rerun-sends.ts'
 import { describeGaps } from './selection/search-payloads.ts'
 import { collect } from './selection/select-messages.ts'
@@ -76,7 +76,7 @@ interface Plan {
  * @throws OptionsError naming every fault.
  */
 export function createReruns(options: OperationsOptions): Reruns {
-  const reruns = covering(readOptions(options), (context) => {
+  const reruns = withPartitionFanOut(readOptions(options), (context) => {
     const operations = operationsOf(context)
     return { ...operations, ...rerunsOf(context, () => operations.redriveRefusal()) }
   })

@@ -14,7 +14,7 @@ import { readOptions, type ServiceContext } from './options.ts'
 import { listGroups, listHeldKeys, listSchedules } from './overviews.ts'
 import { readPage, type List } from './pages.ts'
 import { stallsOf } from './partitions/checks.ts'
-import { covering } from './partitions/coverage.ts'
+import { withPartitionFanOut } from './partitions/coverage.ts'
 import { createReplayOperations } from './replay/replay.ts'
 import type { RecoveryOperations, ReplayEntry } from './replay/types.ts'
 import { createSagaOperations } from './sagas.ts'
@@ -51,7 +51,7 @@ export function createServiceOperations({
     ])
   // Refuses invalid contracts now, and not during an incident.
   createContractRegistry(contracts)
-  return covering(base, (context) =>
+  return withPartitionFanOut(base, (context) =>
     serviceOperationsOf({ ...context, work: completeWork(context.store.work ?? work), contracts }),
   )
 }

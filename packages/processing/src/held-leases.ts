@@ -111,7 +111,7 @@ export function withoutHeld(
   return envelopes.filter((envelope) => {
     const work = own.get(envelope.lease.id)
     if (work !== undefined && isContinuedBy(work.envelope, envelope) && keepsOrder(work)) {
-      work.goOnUnder(envelope.lease, deadline)
+      work.adoptLease(envelope.lease, deadline)
       adopted.add(work)
       return false
     }

@@ -109,7 +109,7 @@ export class HeldWork {
    * Adopts a newer lease of the same message, after the store ended the previous one. Mutates the lease object, since a
    * dispatcher that completes the message itself already holds a reference to it.
    */
-  goOnUnder(lease: Lease, deadline: number): void {
+  adoptLease(lease: Lease, deadline: number): void {
     Object.assign(this.envelope.lease, lease)
     this.deadline = deadline
     this.lostInStore = false
@@ -239,7 +239,7 @@ export class HeldWork {
   /** Abandons the dispatch: aborts both `signal` and `givenUp`. */
   giveUp(): void {
     this.#context.ending.abort()
-    this.#context.nobodyWaits.abort()
+    this.#context.abandonment.abort()
   }
 }
 
@@ -247,7 +247,7 @@ export class HeldWork {
 class WorkContext implements DispatchContext {
   readonly #work: HeldWork
   #ending: LazySignal | undefined
-  #nobodyWaits: LazySignal | undefined
+  #abandonment: LazySignal | undefined
 
   constructor(work: HeldWork) {
     this.#work = work
@@ -277,8 +277,8 @@ class WorkContext implements DispatchContext {
     return (this.#ending ??= new LazySignal())
   }
 
-  get nobodyWaits(): LazySignal {
-    return (this.#nobodyWaits ??= new LazySignal())
+  get abandonment(): LazySignal {
+    return (this.#abandonment ??= new LazySignal())
   }
 
   get signal(): AbortSignal {
@@ -286,7 +286,7 @@ class WorkContext implements DispatchContext {
   }
 
   get givenUp(): AbortSignal {
-    return this.nobodyWaits.signal
+    return this.abandonment.signal
   }
 }
 

@@ -52,7 +52,7 @@ export async function openBroker(
   let reading = await readPlace(
     held,
     { ...how, expected, probe: () => transport.probe(undefined, { onlyConsumes: true }) },
-    (patience) => held.size > limit || patience.isSpent() || file?.refusal !== undefined,
+    (idleTimer) => held.size > limit || idleTimer.isPastTotalLimit() || file?.refusal !== undefined,
   ).catch((error: unknown) => {
     file?.close()
     throw error
@@ -112,7 +112,7 @@ export async function openBroker(
       reading = await readPlace(
         held,
         { ...how, maxInFlight: room },
-        (patience) => held.awaited === 0 || patience.isSpent(),
+        (idleTimer) => held.awaited === 0 || idleTimer.isPastTotalLimit(),
       )
       // After a lost connection, missing dead letters do not prove that another consumer has them.
       if (reading.wasRevoked && held.awaited > 0) continue

@@ -1,7 +1,7 @@
 import { isLiteBusError, type Clock } from '@litebus/core'
 import type { Subscription, TransportConsumer } from '@litebus/core/adapter'
 import type { HeldLetters } from './held-letters.ts'
-import { Patience } from './patience.ts'
+import { IdleTimer } from './idle-timer.ts'
 
 /** Options of {@link readPlace}. */
 interface ReadingOptions {
@@ -34,9 +34,9 @@ export interface Reading {
 export async function readPlace(
   held: HeldLetters,
   { consumer, source, maxInFlight, quietMs, clock, probe, expected = 0 }: ReadingOptions,
-  isEnough: (patience: Patience) => boolean,
+  isEnough: (idleTimer: IdleTimer) => boolean,
 ): Promise<Reading> {
-  const patience = new Patience(quietMs, clock)
+  const idleTimer = new IdleTimer(quietMs, clock)
   let wasRevoked = false
   const onRevoked = (): void => {
     wasRevoked = true
@@ -49,25 +49,30 @@ export async function readPlace(
   const request = { source, maxInFlight, holdsMany: true, onRevoked, onFailure }
   const subscription = await consumer.subscribe(request, (delivery) => {
     const isKnown = held.add(delivery)
-    patience.came()
+    idleTimer.recordDelivery()
     // There is a finite number of known dead letters, so their redelivery does not count towards the time limit.
-    if (isKnown) patience.begin()
+    if (isKnown) idleTimer.begin()
   })
-  patience.begin()
-  while (failures.length === 0 && !patience.isOver() && !isEnough(patience)) {
-    await patience.wait()
+  idleTimer.begin()
+  while (failures.length === 0 && !idleTimer.hasExpired() && !isEnough(idleTimer)) {
+    await idleTimer.wait()
     // Reconnecting, or between two Service Bus links: this does not count as idle time.
-    if (subscription.state === 'recovering') patience.excuse()
-    if (!patience.isOver()) continue
+    if (subscription.state === 'recovering') idleTimer.restart()
+    if (!idleTimer.hasExpired()) continue
     await probe?.().catch((error: unknown) => {
       if (isLiteBusError(error, 'TRANSPORT_UNAVAILABLE')) onFailure(error)
     })
-    if (held.size < expected) patience.excuse()
+    if (held.size < expected) idleTimer.restart()
   }
   // Throw, or a failed subscription would look like the end of the queue.
   if (failures.length > 0) {
     await subscription.stop({ budgetMs: 0 })
     throw failures[0]
   }
-  return { subscription, maxInFlight, isComplete: patience.isOver() && held.size >= expected, wasRevoked }
+  return {
+    subscription,
+    maxInFlight,
+    isComplete: idleTimer.hasExpired() && held.size >= expected,
+    wasRevoked,
+  }
 }

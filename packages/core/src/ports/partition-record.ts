@@ -50,7 +50,7 @@ export interface PartitionRecord {
   tenants(range: TenantRange): Promise<readonly string[]>
   /** The number of waiting or leased `unplacedMessages` of each tenant that has any. @defaultValue they are listed and counted */
   countUnplaced?(): Promise<ReadonlyMap<string, number>>
-  /** Those of the tenants that have such a message. @defaultValue the same */
+  /** The given tenants that have deliveries waiting in the home partition. @defaultValue all such deliveries are listed */
   findUnplaced?(tenants: readonly string[]): Promise<readonly string[]>
   /** What `forget` would find. @defaultValue the store has no `forget` */
   stateOf?(tenantId: string): Promise<'idle' | 'notFound' | 'unfinished'>

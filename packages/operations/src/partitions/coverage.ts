@@ -26,8 +26,11 @@ const strict: ReadonlySet<string> = new Set<keyof ServiceOperations | `deadLette
   'deadLetters.purge',
 ])
 
-/** Builds the operations of a context. */
-export function covering<T extends Operations>(context: Context, build: (context: Context) => T): T {
+/** Builds operations whose calls reach all partitions, or refuse a store that is only one of several. */
+export function withPartitionFanOut<T extends Operations>(
+  context: Context,
+  build: (context: Context) => T,
+): T {
   const operations = build(context)
   const around = context.partitioned
     ? acrossPartitions(context, context.partitioned, build)

@@ -4,7 +4,7 @@ import { readRequest } from '../arguments.ts'
 import { relativesOf } from '../families/fallout.ts'
 import { operationsOf } from '../operations.ts'
 import { readOptions, type Context, type OperationsOptions } from '../options.ts'
-import { covering } from '../partitions/coverage.ts'
+import { withPartitionFanOut } from '../partitions/coverage.ts'
 import { refuseSharedIds } from '../partitions/shared-ids.ts'
 import { refusalOfSends } from '../rerun-sends.ts'
 import { subjectOf } from '../subject.ts'
@@ -18,7 +18,7 @@ import type { PlannedStep, StepRerunRequest, StepReruns } from './types.ts'
  * @throws OptionsError naming every fault.
  */
 export function createStepReruns(options: OperationsOptions): StepReruns {
-  const reruns = covering(readOptions(options), (context) => {
+  const reruns = withPartitionFanOut(readOptions(options), (context) => {
     const operations = operationsOf(context)
     return { ...operations, ...stepRerunsOf(context, () => operations.redriveRefusal()) }
   })

@@ -5,7 +5,7 @@ import { readRequest } from '../arguments.ts'
 import { jsonFault } from '../correction.ts'
 import { operationsOf } from '../operations.ts'
 import { readOptions, type Context } from '../options.ts'
-import { covering } from '../partitions/coverage.ts'
+import { withPartitionFanOut } from '../partitions/coverage.ts'
 import { inEachStore } from '../partitions/each-store.ts'
 import type { ActionApproval, ActionResult, ServiceOperationsOptions } from '../service-types.ts'
 import { subjectOf } from '../subject.ts'
@@ -46,7 +46,7 @@ export interface Signals {
  * @throws OptionsError naming every fault.
  */
 export function createSignals({ contracts = [], ...options }: ServiceOperationsOptions): Signals {
-  const signals = covering(readOptions(options), (context) => {
+  const signals = withPartitionFanOut(readOptions(options), (context) => {
     const operations = operationsOf(context)
     return { ...operations, ...signalsOf(context, contracts, () => operations.redriveRefusal()) }
   })

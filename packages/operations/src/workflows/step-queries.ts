@@ -4,7 +4,7 @@ import { keyIdOf, type ChildEnds } from '@litebus/core/internal'
 import { readRequest } from '../arguments.ts'
 import { operationsOf } from '../operations.ts'
 import { readOptions, type Context, type OperationsOptions } from '../options.ts'
-import { covering } from '../partitions/coverage.ts'
+import { withPartitionFanOut } from '../partitions/coverage.ts'
 import { countMessages } from '../selection/select-messages.ts'
 import type { MessageSelection } from '../service-types.ts'
 import { parseStored } from './stored-value.ts'
@@ -28,7 +28,7 @@ export interface StepQueries {
  * @throws OptionsError naming every fault.
  */
 export function createStepQueries(options: OperationsOptions): StepQueries {
-  const queries = covering(readOptions(options), (context) => ({
+  const queries = withPartitionFanOut(readOptions(options), (context) => ({
     ...operationsOf(context),
     ...queriesOf(context),
   }))

@@ -199,22 +199,22 @@ interface BlockedKeysLog {
 }
 
 /** Queue statistics may be 10 s stale: wait until they include the new dead letter. */
-const firstLookMs = 11_000
+const firstQueryMs = 11_000
 const repeatMs = 60_000
-const answerMs = 30_000
+const queryTimeoutMs = 30_000
 
 /** Creates the log, with no query scheduled. */
 function createBlockedKeysLog(options: ErrorLogOptions): BlockedKeysLog {
   const { store, logger, clock, name } = options
   let next: Timer | undefined
-  let lastLookMs = Number.NEGATIVE_INFINITY
+  let lastQueryMs = Number.NEGATIVE_INFINITY
   let isClosed = false
 
-  const look = async (): Promise<void> => {
+  const query = async (): Promise<void> => {
     next = undefined
-    lastLookMs = clock.monotonic()
+    lastQueryMs = clock.monotonic()
     try {
-      const counts = await withTimeout(store.queueStatistics(), { clock, limitMs: answerMs })
+      const counts = await withTimeout(store.queueStatistics(), { clock, limitMs: queryTimeoutMs })
       if (isClosed || counts === undefined || counts.keysBlocked === 0) return
       logger.warn('ordering keys are blocked by dead letters: requeue or purge the dead letters', {
         processor: name,
@@ -227,8 +227,8 @@ function createBlockedKeysLog(options: ErrorLogOptions): BlockedKeysLog {
   return {
     deadLettered() {
       if (isClosed || next !== undefined) return
-      const sinceLastMs = clock.monotonic() - lastLookMs
-      next = clock.schedule(Math.max(firstLookMs, repeatMs - sinceLastMs), () => void look())
+      const sinceLastMs = clock.monotonic() - lastQueryMs
+      next = clock.schedule(Math.max(firstQueryMs, repeatMs - sinceLastMs), () => void query())
     },
     close() {
       isClosed = true

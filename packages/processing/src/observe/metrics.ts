@@ -164,7 +164,7 @@ const freshMs = 10_000
 /** Counts older than this are not reported. */
 const knownMs = 60_000
 /** Query timeout. */
-const answerMs = 30_000
+const queryTimeoutMs = 30_000
 
 const shown = ['awaiting', 'leased', 'retryScheduled', 'parked'] as const satisfies readonly MessageState[]
 
@@ -179,7 +179,7 @@ function queryCounts(
   const ofStore = queries.get(store.given) ?? new Map<boolean, Promise<StatusCounts | undefined>>()
   const query =
     ofStore.get(includeBlocked) ??
-    withTimeout(store.queueStatistics({ includeBlocked }), { clock, limitMs: answerMs }).finally(() =>
+    withTimeout(store.queueStatistics({ includeBlocked }), { clock, limitMs: queryTimeoutMs }).finally(() =>
       ofStore.delete(includeBlocked),
     )
   queries.set(store.given, ofStore.set(includeBlocked, query))
@@ -197,12 +197,12 @@ export function createQueueGauges({
   const { axis } = store
   const instruments = axisInstruments[axis]
   let known: { readonly counts: StatusCounts; readonly atMs: number } | undefined
-  let askedMs = Number.NEGATIVE_INFINITY
+  let refreshedAtMs = Number.NEGATIVE_INFINITY
   let isFailing = false
   let closed = false
 
-  const ask = async (): Promise<void> => {
-    askedMs = clock.monotonic()
+  const refresh = async (): Promise<void> => {
+    refreshedAtMs = clock.monotonic()
     try {
       const counts = await queryCounts(store, onKeyDeadLetter === 'skip', clock)
       if (counts !== undefined) known = { counts, atMs: clock.monotonic() }
@@ -214,7 +214,7 @@ export function createQueueGauges({
   }
   const read = (value: (counts: StatusCounts) => number) => (): number | undefined => {
     const nowMs = clock.monotonic()
-    if (!closed && nowMs - askedMs >= freshMs) void ask()
+    if (!closed && nowMs - refreshedAtMs >= freshMs) void refresh()
     // Drop old counts only if queries fail: cached counts are normally as old as the collection interval.
     return known === undefined || (isFailing && nowMs - known.atMs > knownMs)
       ? undefined
@@ -239,7 +239,7 @@ export function createQueueGauges({
     telemetry.observe(instruments.workSignalDegraded, () => Number(store.isWorkSignalDegraded())),
   ]
   return {
-    start: () => void ask(),
+    start: () => void refresh(),
     close() {
       closed = true
       for (const stop of unregister) stop()

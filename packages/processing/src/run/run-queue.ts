@@ -29,7 +29,7 @@ export interface RunQueue {
   /** The next queued row of this row's key. */
   successorOf(work: HeldWork): HeldWork | undefined
   /** Makes the next row of this row's key startable. */
-  goOn(work: HeldWork): void
+  advanceKey(work: HeldWork): void
   /** Whether the row's key has no queued or running rows left, so that more of them can be leased. */
   hasFreed(work: HeldWork): boolean
   /** Removes and returns, in order, the rows queued behind a row that did not succeed. */
@@ -132,7 +132,7 @@ export function createRunQueue(): RunQueue {
       ready.prepend(works)
     },
     successorOf: (work) => behindOf(work)[0],
-    goOn(work) {
+    advanceKey(work) {
       const lane = laneOf(work.envelope.message)
       if (lane === undefined) return
       const following = lanes.get(lane)?.shift()

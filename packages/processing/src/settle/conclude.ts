@@ -98,7 +98,7 @@ export function createConcluder(options: ConcluderOptions): Concluder {
   /** The dispatcher has stored the success in the handler's transaction. */
   function forgetCompleted(work: HeldWork): void {
     failures.succeeded()
-    queue.goOn(work)
+    queue.advanceKey(work)
     done(work, 'succeeded')
   }
   function settle(work: HeldWork, outcome: DispatchOutcome, settled: SettleOutcome): void {
@@ -128,11 +128,11 @@ export function createConcluder(options: ConcluderOptions): Concluder {
     const successor = queue.successorOf(work)
     if (successor === undefined || plainContracts.has(successor)) {
       if (successor !== undefined) successor.predecessor = work
-      queue.goOn(work)
+      queue.advanceKey(work)
       return
     }
     void work.ended.then(() => {
-      if (work.result === 'succeeded') queue.goOn(work)
+      if (work.result === 'succeeded') queue.advanceKey(work)
       else releaseRestOfKey(work)
       options.onStartable()
     })
@@ -286,7 +286,7 @@ export function createConcluder(options: ConcluderOptions): Concluder {
     conclude,
     completeBatch(works, heads) {
       failures.succeeded()
-      for (const head of heads) queue.goOn(head)
+      for (const head of heads) queue.advanceKey(head)
       for (const work of works) done(work, 'succeeded')
     },
     release,

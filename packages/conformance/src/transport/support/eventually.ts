@@ -1,7 +1,7 @@
 /** How long a condition may take. Far beyond what a sound transport needs, so that slow machines do not matter. */
-const patienceMs = 15_000
+const timeoutMs = 15_000
 /** The longer timeout while a count is still growing, as with a slow server on a busy machine. */
-const growingPatienceMs = 100_000
+const longestTimeoutMs = 100_000
 const pollMs = 5
 
 /**
@@ -15,7 +15,7 @@ export async function eventually<T>(
   { until }: { readonly until: (value: T) => boolean },
 ): Promise<T> {
   const startedAt = performance.now()
-  let deadline = startedAt + patienceMs
+  let deadline = startedAt + timeoutMs
   let highest = 0
   for (;;) {
     const value = await read()
@@ -27,7 +27,7 @@ export async function eventually<T>(
       )
     if (typeof value === 'number' && value > highest) {
       highest = value
-      deadline = Math.min(now + patienceMs, startedAt + growingPatienceMs)
+      deadline = Math.min(now + timeoutMs, startedAt + longestTimeoutMs)
     }
     await new Promise((resolve) => setTimeout(resolve, pollMs))
   }

@@ -21,7 +21,7 @@ import {
   type Content,
   type MessageContent,
 } from './envelope.ts'
-import { createKeyCache, type KeyCache, type Patience } from './key-cache.ts'
+import { createKeyCache, type KeyCache, type KeyWait } from './key-cache.ts'
 import type { JobReport } from '../../api/sagas/saga-rules.ts'
 
 /** Continues synchronously if possible: a write has to reach its store before the caller can end the transaction. */
@@ -93,14 +93,14 @@ export class Cipher implements EncryptionOptions {
   }
 
   /** The key for new content of a tenant; undefined if this cipher only decrypts. */
-  keyFor(tenantId: string | undefined, patience: Patience = 'full'): DataKey | undefined | Promise<DataKey> {
+  keyFor(tenantId: string | undefined, wait: KeyWait = 'full'): DataKey | undefined | Promise<DataKey> {
     const { currentKey } = this.#options
     if (typeof currentKey !== 'function')
-      return currentKey === undefined ? undefined : this.#cache.get(currentKey, patience)
+      return currentKey === undefined ? undefined : this.#cache.get(currentKey, wait)
     const id = currentKey(tenantId === '' ? undefined : tenantId)
     const fault = keyIdFault('currentKey', id)
     if (fault !== undefined) throw new OptionsError('encryption', [fault])
-    return this.#cache.get(id, patience)
+    return this.#cache.get(id, wait)
   }
 
   /** A digest under the identity key. Requires {@link Cipher.encrypts}. */
@@ -109,9 +109,9 @@ export class Cipher implements EncryptionOptions {
   }
 
   /** Encrypts the body of a message that has its id. `brief` is for deliveries, which are stored even if their key is lost. */
-  encryptMessage(message: NewMessage, patience: Patience): NewMessage | Promise<NewMessage> {
-    let fetching = this.keyFor(message.tenantId, patience)
-    if (patience === 'brief' && fetching instanceof Promise)
+  encryptMessage(message: NewMessage, wait: KeyWait): NewMessage | Promise<NewMessage> {
+    let fetching = this.keyFor(message.tenantId, wait)
+    if (wait === 'brief' && fetching instanceof Promise)
       fetching = fetching.catch((error: unknown) => this.#substituteIfLost(error))
     return andThen(fetching, (key) =>
       key === undefined
@@ -139,14 +139,14 @@ export class Cipher implements EncryptionOptions {
   /** Returns undefined for a body in clear text. Throws or rejects as {@link DataKey.decrypt} does. */
   decryptMessage(
     message: MessageContent,
-    patience: Patience = 'full',
+    wait: KeyWait = 'full',
   ): Decrypted | undefined | Promise<Decrypted> {
     const reported = reportedIn(message)
-    if (reported !== undefined) return this.#decryptReport(message.body, reported, patience)
+    if (reported !== undefined) return this.#decryptReport(message.body, reported, wait)
     const content = payloadOf(message)
     if (!isEncrypted(content)) return undefined
-    return andThen(this.#keyOf(content, patience), (key) =>
-      andThen(this.#keyOrSubstitute(key, content, patience), (used) => ({
+    return andThen(this.#keyOf(content, wait), (key) =>
+      andThen(this.#keyOrSubstitute(key, content, wait), (used) => ({
         body: used.decrypt(purposeOf(message), content),
         key,
       })),
@@ -154,15 +154,15 @@ export class Cipher implements EncryptionOptions {
   }
 
   /** Decrypts a result, an error text or the like. Clear text is returned as it is. */
-  async decryptText(purpose: string, text: string, patience: Patience = 'full'): Promise<string> {
+  async decryptText(purpose: string, text: string, wait: KeyWait = 'full'): Promise<string> {
     return keyIdOf(text) === undefined
       ? text
-      : (await this.#keyOf(text, patience)).decrypt(purpose, text).toString()
+      : (await this.#keyOf(text, wait)).decrypt(purpose, text).toString()
   }
 
   /** The same for bytes. */
-  async decryptBytes(purpose: string, bytes: Uint8Array, patience: Patience = 'full'): Promise<Uint8Array> {
-    return isEncrypted(bytes) ? (await this.#keyOf(bytes, patience)).decrypt(purpose, bytes) : bytes
+  async decryptBytes(purpose: string, bytes: Uint8Array, wait: KeyWait = 'full'): Promise<Uint8Array> {
+    return isEncrypted(bytes) ? (await this.#keyOf(bytes, wait)).decrypt(purpose, bytes) : bytes
   }
 
   /** The error text to store, under the key of its message or else the current one. Undefined if that is not at hand. */
@@ -186,14 +186,14 @@ export class Cipher implements EncryptionOptions {
     )
   }
 
-  #keyOf(envelope: Content, patience: Patience): DataKey | Promise<DataKey> {
+  #keyOf(envelope: Content, wait: KeyWait): DataKey | Promise<DataKey> {
     const id = keyIdOf(envelope)
     if (id === undefined) throw altered()
-    return this.#cache.get(id, patience)
+    return this.#cache.get(id, wait)
   }
 
-  #identityKey(patience: Patience): DataKey | Promise<DataKey> {
-    return this.#cache.get(this.#options.identityKey ?? '', patience)
+  #identityKey(wait: KeyWait): DataKey | Promise<DataKey> {
+    return this.#cache.get(this.#options.identityKey ?? '', wait)
   }
 
   /** Held deliveries of one tenant would fill the window of their source, and stop the other tenants. */
@@ -203,25 +203,25 @@ export class Cipher implements EncryptionOptions {
     return (await this.#identityKey('brief')).substituteFor(id)
   }
 
-  #keyOrSubstitute(key: DataKey, envelope: Content, patience: Patience): DataKey | Promise<DataKey> {
+  #keyOrSubstitute(key: DataKey, envelope: Content, wait: KeyWait): DataKey | Promise<DataKey> {
     if (key.matches(envelope) || this.#options.identityKey === undefined) return key
-    return andThen(this.#identityKey(patience), (identity) => {
+    return andThen(this.#identityKey(wait), (identity) => {
       const substitute = identity.substituteFor(key.id)
       return substitute.matches(envelope) ? substitute : key
     })
   }
 
-  async #decryptReport(body: Uint8Array, reported: MessageContent, patience: Patience): Promise<Decrypted> {
+  async #decryptReport(body: Uint8Array, reported: MessageContent, wait: KeyWait): Promise<Decrypted> {
     const line = Buffer.from(body.subarray(0, body.length - reported.body.length)).toString()
     if (!isEncrypted(reported.body) && !line.includes(envelopePrefix)) return { body }
     const { failure, result, ...rest } = JSON.parse(line) as JobReport
-    const text = failure?.text && (await this.decryptText('error', failure.text, patience))
+    const text = failure?.text && (await this.decryptText('error', failure.text, wait))
     const facts = {
       ...rest,
       failure: failure && { ...failure, text },
-      result: result && (await this.decryptText('result', result, patience)),
+      result: result && (await this.decryptText('result', result, wait)),
     }
-    const decrypted = await this.decryptMessage(reported, patience)
+    const decrypted = await this.decryptMessage(reported, wait)
     return { body: failureBody(facts, (decrypted ?? reported).body), key: decrypted?.key }
   }
 }

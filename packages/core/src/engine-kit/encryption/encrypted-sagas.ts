@@ -11,11 +11,11 @@ export function encryptedSagas<TTransaction>(
 ): SagaStore<TTransaction> {
   const decrypted = async (
     record: SagaRecord | undefined,
-    patience?: 'brief',
+    wait?: 'brief',
   ): Promise<SagaRecord | undefined> =>
     record?.body === undefined
       ? record
-      : { ...record, body: await cipher.decryptBytes(purposeOf(record), record.body, patience) }
+      : { ...record, body: await cipher.decryptBytes(purposeOf(record), record.body, wait) }
   return {
     lock: async (key, transaction) => decrypted(await store.lock(key, transaction), 'brief'),
     read: async (key) => decrypted(await store.read(key)),

@@ -17,13 +17,13 @@ const maxKeys = 10_000
 /** While the provider is slow, processors start no more fetches than this. */
 const maxFetches = 100
 
-/** `brief` is for processors, which can release a message and run others meanwhile. */
-export type Patience = 'brief' | 'full'
+/** How long a caller waits for a key. `brief` is for processors, which can release a message and run others meanwhile. */
+export type KeyWait = 'brief' | 'full'
 
 /** The keys of a cipher. */
 export interface KeyCache {
   /** Returns a known key synchronously. Otherwise the promise rejects with `keyUnavailable`, unless the key arrives. */
-  readonly get: (id: string, patience: Patience) => DataKey | Promise<DataKey>
+  readonly get: (id: string, wait: KeyWait) => DataKey | Promise<DataKey>
   /** Whether the provider does not have a key, or has failed to return it for ten seconds. */
   readonly isLost: (id: string) => boolean
   /** Whether the latest refresh of some key has failed, within the last five minutes. */
@@ -66,7 +66,7 @@ export function createKeyCache(
   const known = new Map<string, CachedKey>()
   /** Apart from the keys, so that unknown ids from a broker evict none. */
   const failed = new Map<string, FailedFetch>()
-  const fetches = new Map<string, Record<Patience, Promise<DataKey>>>()
+  const fetches = new Map<string, Record<KeyWait, Promise<DataKey>>>()
   const slow = new Set<string>()
 
   const ask = async (id: string): Promise<DataKey> => {
@@ -119,7 +119,7 @@ export function createKeyCache(
       Math.max(retryMs, maxKeyAgeMs - ageMs),
     )
   }
-  const fetch = (id: string): Record<Patience, Promise<DataKey>> => {
+  const fetch = (id: string): Record<KeyWait, Promise<DataKey>> => {
     const since = failed.get(id)?.since ?? clock.monotonic()
     const full = ask(id)
       .catch((error: unknown) => {
@@ -139,7 +139,7 @@ export function createKeyCache(
     fetches.set(id, started)
     return started
   }
-  const get: KeyCache['get'] = (id, patience) => {
+  const get: KeyCache['get'] = (id, wait) => {
     const now = clock.monotonic()
     const cached = known.get(id)
     const ageMs = now - (cached?.fetchedAt ?? -Infinity)
@@ -147,12 +147,12 @@ export function createKeyCache(
     if (usable !== undefined && ageMs < freshMs) return usable
     const failure = failed.get(id)
     if (failure !== undefined && now < failure.until) return usable ?? Promise.reject(failure.error)
-    if (patience === 'brief' && slow.size > 0) {
+    if (wait === 'brief' && slow.size > 0) {
       if (!fetches.has(id) && fetches.size < maxFetches) fetch(id)
       return usable ?? Promise.reject(tooSlow(id))
     }
     const fetching = fetches.get(id) ?? fetch(id)
-    return usable ?? fetching[patience]
+    return usable ?? fetching[wait]
   }
   const cache: KeyCache = {
     get,

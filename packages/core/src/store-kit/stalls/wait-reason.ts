@@ -190,7 +190,7 @@ function missingKeyReason(item: WorkItem, instances: readonly LiveInstance[]): W
 }
 
 /** How long handlers may run before they seem to hang. A long timeout declares a long job. */
-function patienceWith(runs: readonly { readonly timeoutMs?: number | undefined }[]): number {
+function hangThresholdMs(runs: readonly { readonly timeoutMs?: number | undefined }[]): number {
   return runs.reduce((most, { timeoutMs = 0 }) => Math.max(most, timeoutMs / 2), standstillMs)
 }
 
@@ -218,7 +218,7 @@ function runningReason({ message, owner }: WorkItem, { instances }: Situation): 
     code: 'running',
     text: `It has been running on ${host} since ${since.toISOString()}${deadline === undefined ? '' : `, and times out at ${deadline.toISOString()}`}.`,
     runsOn: { instanceId, host, since, ...(deadline && { deadline }) },
-    ...(run.elapsedMs > patienceWith([run]) && { remedy: 'If its handler hangs, cancel the message.' }),
+    ...(run.elapsedMs > hangThresholdMs([run]) && { remedy: 'If its handler hangs, cancel the message.' }),
   }
 }
 
@@ -242,7 +242,8 @@ function readyReason(
           ? 'It is due, and waits while messages that may have crashed a process run one at a time.'
           : `It is due, and waits because its group has reached its ${String(limit.waitsFor)}.`,
       ...(idleMs >
-        patienceWith(processors.flatMap(({ running }) => running)) + (limit.limits.rateLimit?.perMs ?? 0) && {
+        hangThresholdMs(processors.flatMap(({ running }) => running)) +
+          (limit.limits.rateLimit?.perMs ?? 0) && {
         remedy:
           'The group has started nothing for over five minutes. Cancel the running messages that hang, or raise the limit.',
       }),
@@ -267,8 +268,8 @@ function readyReason(
         readyMs - (now - instance.seenAt.getTime()) - caughtUpAgoMs > overdueMs,
     )
   // Without reports, a long line cannot be told from one that stands still.
-  const patienceMs = processors.length > 0 ? overdueMs : standstillMs
-  if (!mayFollowRun && (isPassedOver || idleMs > patienceMs))
+  const idleLimitMs = processors.length > 0 ? overdueMs : standstillMs
+  if (!mayFollowRun && (isPassedOver || idleMs > idleLimitMs))
     return {
       code: 'queued',
       detail: 'unclaimed',

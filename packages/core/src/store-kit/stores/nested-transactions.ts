@@ -23,11 +23,11 @@ interface Level {
 const callers = new AsyncLocalStorage<ReadonlyMap<NestedTransactions, Level>>()
 
 /** How long one nested transaction may keep others waiting. It may itself be waiting for them. */
-const patienceMs = 5000
+const longestWaitMs = 5000
 
 /**
  * Runs the nested transactions of one transaction in savepoints. A rollback to a savepoint undoes every statement since,
- * so the statements of other levels wait while one is open. After `patienceMs` all levels run together instead, and the
+ * so the statements of other levels wait while one is open. After `longestWaitMs` all levels run together instead, and the
  * failure of one fails the whole transaction.
  */
 export class NestedTransactions {
@@ -154,7 +154,7 @@ export class NestedTransactions {
   }
 
   #limitWait(): void {
-    this.#timer ??= this.#clock.schedule(patienceMs, () => {
+    this.#timer ??= this.#clock.schedule(longestWaitMs, () => {
       this.#turn = undefined
       this.#wake()
     })

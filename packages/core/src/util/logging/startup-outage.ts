@@ -50,7 +50,7 @@ interface Shared {
 }
 
 const remindMs = 60_000
-const patienceMs = 3500
+const warnAfterMs = 3500
 const retryMs = 2000
 
 const known = processWide('startupOutages', () => new WeakMap<object, Shared>())
@@ -89,8 +89,8 @@ export function absenceOf(
       shared.reportedUntil = Number.NEGATIVE_INFINITY
     },
     warnOfSilence: (message, fields) =>
-      clock.schedule(patienceMs, () => {
-        if (claim(unreachable)) logger.warn(message, { ...fields, waitedMs: patienceMs })
+      clock.schedule(warnAfterMs, () => {
+        if (claim(unreachable)) logger.warn(message, { ...fields, waitedMs: warnAfterMs })
       }),
     async retry(attempt, { message, signal, onMissing }) {
       const isOver = (): boolean => signal.aborted

@@ -2,13 +2,13 @@ import type { Clock } from '@litebus/core'
 import { sleep } from '@litebus/core/adapter'
 
 /** Limit on the total reading time, as a multiple of `quietMs`: half a minute by default. */
-const mostQuiets = 30
+const totalLimitFactor = 30
 
 /**
  * Detects the end of a queue by an idle timeout, since brokers do not signal it. The timeout grows with the gaps
  * between deliveries, so that a slow broker does not look empty.
  */
-export class Patience {
+export class IdleTimer {
   readonly #quietMs: number
   readonly #clock: Clock
   /** Start of the current idle period; undefined until reading has begun. */
@@ -28,14 +28,14 @@ export class Patience {
   }
 
   /** Records a delivery. */
-  came(): void {
+  recordDelivery(): void {
     const nowMs = this.#clock.monotonic()
     this.#longestGapMs = Math.max(this.#longestGapMs ?? 0, nowMs - (this.#lastMs ?? nowMs))
     this.#lastMs = nowMs
   }
 
   /** Restarts the idle timer after a period in which nothing could be delivered. */
-  excuse(): void {
+  restart(): void {
     if (this.#lastMs !== undefined) this.#lastMs = this.#clock.monotonic()
   }
 
@@ -51,14 +51,17 @@ export class Patience {
   }
 
   /** Whether the idle timeout has passed, so that no more deliveries are expected. */
-  isOver(): boolean {
+  hasExpired(): boolean {
     const quietMs =
       this.#longestGapMs === undefined ? 5 * this.#quietMs : Math.max(this.#quietMs, 3 * this.#longestGapMs)
     return this.#lastMs !== undefined && this.#clock.monotonic() - this.#lastMs >= quietMs
   }
 
   /** Whether the total time limit has passed: dead letters presumably arrive as fast as they are read. */
-  isSpent(): boolean {
-    return this.#lastMs !== undefined && this.#clock.monotonic() - this.#beganMs >= mostQuiets * this.#quietMs
+  isPastTotalLimit(): boolean {
+    return (
+      this.#lastMs !== undefined &&
+      this.#clock.monotonic() - this.#beganMs >= totalLimitFactor * this.#quietMs
+    )
   }
 }
