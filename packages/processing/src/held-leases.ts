@@ -79,7 +79,6 @@ export function createLeaseCalls(): LeaseCalls {
   }
 }
 
-/** Options of {@link withoutHeld}. */
 interface HeldAgainOptions {
   readonly held: HeldLeases
   /** Local expiry of the new leases. */

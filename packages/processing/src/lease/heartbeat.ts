@@ -22,13 +22,9 @@ export interface Heartbeat {
   stop(): void
 }
 
-/** Options of {@link createHeartbeat}. */
-export interface HeartbeatOptions {
-  /** The store. */
+interface HeartbeatOptions {
   readonly store: Pick<CompleteStore, 'given' | 'renew' | 'checkLeases'>
-  /** Held leases. */
   readonly held: HeldLeases
-  /** Lease calls in flight. */
   readonly leaseCalls: LeaseCalls
   /** Interval in milliseconds. */
   readonly heartbeatMs: number
@@ -36,9 +32,7 @@ export interface HeartbeatOptions {
   readonly leaseCheckMs?: number | undefined
   /** Duration of a lease in milliseconds. */
   readonly leaseMs: number
-  /** Time source. */
   readonly clock: Clock
-  /** Logs store failures. */
   readonly errorLog: ErrorLog
   /** How long a dispatch may take to end after its lease is lost, in milliseconds. */
   readonly abortWaitMs: number

@@ -6,9 +6,7 @@ import type { ErrorLog } from '../observe/error-log.ts'
 import type { UnhandledPass } from './unhandled-pass.ts'
 import type { ProcessorMetrics } from '../observe/metrics.ts'
 
-/** Options of {@link runLoop}. */
-export interface ProcessorLoopOptions {
-  /** Leases each batch. */
+interface ProcessorLoopOptions {
   readonly leaser: Leaser
   /** Present if the store leases only what the dispatcher handles. */
   readonly unhandled: UnhandledPass | undefined
@@ -16,29 +14,22 @@ export interface ProcessorLoopOptions {
   readonly isIdle: () => boolean
   /** Present if other processors poll other stores for the same traffic. */
   readonly pollingShare: PollingShare | undefined
-  /** Interrupts the loop's waits. */
   readonly wakeUp: WakeUp
-  /** Logs store failures. */
   readonly errorLog: ErrorLog
   /** Signals when to poll. */
   readonly store: WorkSignal
-  /** The handler group. */
   readonly group: string
-  /** Time source. */
   readonly clock: Clock
   /** Longest wait between polls. */
   readonly pollMs: number
   /** Aborts as soon as a stop is requested. */
   readonly stopping: AbortSignal
-  /** Random number source, uniform in [0, 1). */
   readonly random: () => number
-  /** Counts faults. */
   readonly metrics: ProcessorMetrics
   /** Whether the processor is in the state `draining`. */
   readonly isDraining: () => boolean
   /** Whether nothing may be leased now. */
   readonly isPaused: () => boolean
-  /** Pending drain requests. */
   readonly drains: Pick<Drains, 'latest'>
   /** Called when a drain found nothing due and nothing held. */
   readonly onDrained: () => void

@@ -68,7 +68,6 @@ const unsettledCodes: Readonly<Record<UnsettledCause, string>> = {
   unfinished: 'UNFINISHED_AT_STOP',
 }
 
-/** Options of {@link createErrorLog}. */
 interface ErrorLogOptions {
   readonly logger: Logger
   readonly clock: Clock

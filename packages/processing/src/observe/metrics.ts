@@ -140,14 +140,12 @@ export function createBacklogGauge({
 }
 
 /** Options for the queue gauges of a store. */
-export interface QueueGaugesOptions {
-  /** The store. */
+interface QueueGaugesOptions {
   readonly store: Pick<CompleteStore, 'axis' | 'given' | 'queueStatistics' | 'isWorkSignalDegraded'>
   /** With `skip`, a dead letter does not block its key. */
   readonly onKeyDeadLetter?: string
   /** Receives the gauges. With `noTelemetry` the store is never queried. */
   readonly telemetry: Telemetry
-  /** Time source. */
   readonly clock: Clock
 }
 

@@ -28,22 +28,17 @@ export interface StopLimits {
 }
 
 /** The parts of a processor that a stop shuts down. */
-export interface EndWorkOptions {
-  /** Rows that this processor holds. */
+interface EndWorkOptions {
   readonly held: HeldLeases
   /** Rows whose settle or release has failed since the stop began. */
   readonly unpersisted: readonly HeldWork[]
   /** Resolves when nothing is held and nothing is being leased any more. */
   readonly finished: Promise<unknown>
-  /** Persists outcomes. */
   readonly settler: Settler
-  /** Renews held leases. */
   readonly heartbeat: Heartbeat
-  /** Enforces the execution budget. */
   readonly watch: ExecutionWatch
   /** Logs the messages that the stop leaves unsettled. */
   readonly errorLog: ErrorLog
-  /** Time source. */
   readonly clock: Clock
 }
 

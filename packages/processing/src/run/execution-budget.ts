@@ -12,9 +12,7 @@ export interface ExecutionWatch {
   stop(): void
 }
 
-/** Options of {@link createExecutionWatch}. */
-export interface ExecutionWatchOptions {
-  /** Held leases. */
+interface ExecutionWatchOptions {
   readonly held: HeldLeases
   /** The shortest timeout of any dispatch, in milliseconds. */
   readonly executionBudgetMs: number
@@ -22,7 +20,6 @@ export interface ExecutionWatchOptions {
   readonly abortWaitMs: number
   /** Longest interval between checks, in milliseconds. */
   readonly heartbeatMs: number
-  /** Time source. */
   readonly clock: Clock
   /** The limits in effect. */
   readonly limits: () => ProcessorLimits

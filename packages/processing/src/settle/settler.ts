@@ -41,13 +41,9 @@ export interface Settler {
   giveUp(): void
 }
 
-/** Options of {@link createSettler}. */
-export interface SettlerOptions {
-  /** The store. */
+interface SettlerOptions {
   readonly store: Pick<CompleteStore, 'settle' | 'release' | 'get' | 'countRefundedRuns'>
-  /** Time source. */
   readonly clock: Clock
-  /** Logs store failures. */
   readonly errorLog: ErrorLog
   /** Cancels settles on a stop; set if `honorShutdownTokenOnPersist` is true. */
   readonly signal?: AbortSignal
@@ -213,7 +209,6 @@ interface GroupCommit<T> {
   add(entry: T): void
 }
 
-/** Options of {@link createGroupCommit}. */
 interface GroupCommitOptions<T, A> {
   /** Its name in log lines and for health. */
   readonly operation: StoreOperation
@@ -226,9 +221,7 @@ interface GroupCommitOptions<T, A> {
    * got no answer, and may have been applied.
    */
   readonly onAnswer: (entry: T, answer: A | 'failed', isRepeated: boolean) => void
-  /** Time source. */
   readonly clock: Clock
-  /** Logs store failures. */
   readonly errorLog: ErrorLog
   /** Aborts when failed writes should no longer be retried. */
   readonly ending: AbortSignal
