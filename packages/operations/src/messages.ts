@@ -5,15 +5,16 @@ import {
   type MessageSummary,
   type RedriveRecord,
   type WorkItem,
+  type WaitReason,
 } from '@litebus/core/adapter'
-import { readSituation, reasonOf, streamTopic } from '@litebus/core/internal'
+import { readSituation, reasonOf, streamTopic, cancelledByOperator } from '@litebus/core/internal'
 import { axes, readRequest } from './arguments.ts'
-import { explainFinalFailure } from './families/final-failure.ts'
 import type { Context } from './options.ts'
 import { readPage, type List } from './pages.ts'
 import { readRerunTerms, withheldBy } from './rerun-sends.ts'
 import { stepsOf } from './steps.ts'
 import type { FindRequest, MessageDetails, Page } from './types.ts'
+import { isFinalFailure } from './families/later-steps.ts'
 
 const shown = { limit: 100 }
 
@@ -117,4 +118,23 @@ async function unroutedWarning(
     note &&
     `It may have reached no subscriber. Unrouted events of the stream ${note.stream}: ${String(note.value)}. Start its subscribers; if the name is wrong, give their contract movedFrom: '${note.stream}'. Then replay the stream.`
   )
+}
+
+/** Explains a dead letter whose failed step a redrive would not repeat. */
+async function explainFinalFailure(
+  { reads }: Context,
+  { axis, id, state, failures, step: current }: MessageSummary,
+  reason: WaitReason | undefined,
+): Promise<Pick<MessageDetails, 'reason' | 'rerunFrom'>> {
+  if (reason === undefined || state !== 'parked' || failures.at(-1)?.code === cancelledByOperator.code)
+    return {}
+  const steps = await reads.steps(axis, id)
+  const final = steps.findLast(
+    (step) =>
+      isFinalFailure({ ...step, hasValue: step.value !== undefined }) &&
+      (current?.activity !== 'failed' || current.name === step.name),
+  )
+  if (final === undefined || steps.some(({ hasFailures }) => hasFailures)) return {}
+  const text = `It is a dead letter. A redrive does not repeat its step ${JSON.stringify(final.name)}, since a later step may have compensated the failure. Check the later steps, then rerun it from that step or an earlier one.`
+  return { reason: { ...reason, text }, rerunFrom: final.name }
 }

@@ -1,20 +1,20 @@
-import { isUuid, type Axis, type BlockedKey } from '@litebus/core/adapter'
-import { findProblems, skipsDeadLetters } from '@litebus/core/internal'
+import { isUuid, type Axis, type BlockedKey, type LiveInstance } from '@litebus/core/adapter'
+import { findProblems, skipsDeadLetters, type Cipher } from '@litebus/core/internal'
+import type { StoredMessage, StatusCounts } from '@litebus/core'
 import { intervals, pointsOf } from './activity.ts'
 import { axes, readRequest } from './arguments.ts'
 import { auditLists } from './audit.ts'
 import { createDeadLetters } from './dead-letters.ts'
 import { explainMessage, findMessages } from './messages.ts'
 import { readOptions, type Context, type OperationsOptions } from './options.ts'
-import { readOverview } from './status.ts'
 import { readPage, type List } from './pages.ts'
 import { checkPartitions } from './partitions/checks.ts'
 import { withPartitionFanOut } from './partitions/coverage.ts'
 import { factsOf, matches } from './selection/criteria.ts'
-import type { Operations } from './types.ts'
+import type { Operations, MessagePayload, Overview } from './types.ts'
 import { listWorkers, setState } from './workers.ts'
 import { assertListsByKey } from './encryption/keys-in-use.ts'
-import { decryptPayload } from './encryption/decrypt-payload.ts'
+import { addStatusCounts } from './partitions/merge.ts'
 
 /**
  * Creates the operations API of one service. It opens no connections of its own, and does not close the storage.
@@ -96,4 +96,57 @@ export function operationsOf(context: Context): Operations {
     resume: (request) => setState(context, 'running', request),
     doctor: () => (context.partitioned ? checkPartitions(context.partitioned) : findProblems(context)),
   }
+}
+
+/** Decrypts the parts of a payload. A part that cannot be decrypted stays as it is stored. */
+async function decryptPayload(
+  cipher: Cipher,
+  { contractName, contractVersion }: StoredMessage,
+  stored: MessagePayload,
+): Promise<MessagePayload> {
+  const payload = { ...stored }
+  const decrypt = async (name: 'body' | 'originalBody' | 'progress' | 'result'): Promise<void> => {
+    const body = stored[name]
+    if (body === undefined) return
+    const clear =
+      typeof body === 'string'
+        ? await cipher.decryptText(name, body)
+        : (await cipher.decryptMessage({ contractName, contractVersion, body }))?.body
+    Object.assign(payload, { [name]: clear ?? body })
+  }
+  const parts = await Promise.allSettled(
+    (['body', 'originalBody', 'progress', 'result'] as const).map(decrypt),
+  )
+  const failed = parts.find((part) => part.status === 'rejected')
+  return failed === undefined ? payload : { ...payload, decryptionError: (failed.reason as Error).message }
+}
+
+/** Counts the messages and instances of a service. */
+async function readOverview(context: Context): Promise<Overview> {
+  const { store, control, partitioned } = context
+  const instances = await store.instances()
+  const service = { pauses: await control.pauses(), instances: instances.length }
+  if (partitioned === undefined) return { ...(await countMessages(context, instances)), ...service }
+  const partitions = await partitioned.each.read(async (one, name) => ({
+    name,
+    isHome: name === partitioned.reach.partitions.home,
+    ...(await countMessages(one, instances)),
+  }))
+  const total = (axis: Axis): StatusCounts => partitions.map((one) => one[axis]).reduce(addStatusCounts)
+  return { inbox: total('inbox'), outbox: total('outbox'), ...service, partitions }
+}
+
+/** A store does not know which groups pass their dead letters, as those of sagas do. */
+async function countMessages(
+  { storage, store }: Context,
+  instances: readonly LiveInstance[],
+): Promise<Pick<Overview, Axis>> {
+  const countsOf = async (axis: Axis): Promise<StatusCounts> => {
+    const counts = await storage[axis].statusCounts()
+    const keys = counts.keysBlocked === 0 ? [] : await store.blockedKeys(axis, { limit: 1000 })
+    const passed = keys.filter(({ item }) => skipsDeadLetters(instances, item.blockedBy))
+    return { ...counts, keysBlocked: Math.max(0, counts.keysBlocked - passed.length) }
+  }
+  const [inbox, outbox] = await Promise.all([countsOf('inbox'), countsOf('outbox')])
+  return { inbox, outbox }
 }

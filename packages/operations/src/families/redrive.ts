@@ -1,11 +1,11 @@
 import type { FamilyMember } from '@litebus/core/adapter'
 import type { DeadLetter, DeadLetterPlace, Relatives } from '@litebus/redrive'
 import type { Context } from '../options.ts'
-import { overtakenCopyNotes } from '../overtaken-copies.ts'
 import { falloutOf, relativesOf } from './fallout.ts'
 import { askFamilies, isDead, isQueued, portionsOf, type Family } from './family.ts'
 import { noteOnDenial } from './notes.ts'
 import { refusalsOf, reopenedParents, revivalNotes, revivalOf } from './revival.ts'
+import { inEachStore } from '../partitions/each-store.ts'
 
 /** Adds parents, children and steps to the place of the inbox. */
 export function withFamilies(context: Context, place: DeadLetterPlace): DeadLetterPlace {
@@ -106,4 +106,17 @@ function isSuspended({ state, steps }: FamilyMember): boolean {
     state === 'delayed' &&
     steps.some(({ kind, endedAt }) => (kind === 'sleep' || kind === 'children') && endedAt === undefined)
   )
+}
+
+/** The warning of a redrive plan that has copies of a rerun whose ordering keys have moved on. */
+async function overtakenCopyNotes(context: Context, letters: readonly DeadLetter[]): Promise<string[]> {
+  const ids = letters.filter(({ orderingKey }) => orderingKey !== undefined).map(({ messageId }) => messageId)
+  if (ids.length === 0) return []
+  const counts = await inEachStore(context, ({ reads }) => reads.countOvertakenCopies(ids))
+  const count = counts.reduce((sum, one) => sum + one, 0)
+  return count === 0
+    ? []
+    : [
+        `Copies of a rerun that would run after a newer message of their ordering key: ${String(count)}. If their handler overwrites data, purge them, and rerun the whole key with --again.`,
+      ]
 }

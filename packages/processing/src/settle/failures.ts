@@ -20,8 +20,8 @@ import type { ProcessorMetrics } from '../observe/metrics.ts'
 
 /** Applies `timeoutBudget` and `onError` to the failures of messages and of their steps. */
 export interface Failures {
-  /** Records a success, which adds to `timeoutBudget`. */
-  readonly succeeded: () => void
+  /** Each success adds to it. Undefined if there is no limit. */
+  readonly timeoutBudget: TimeoutBudget | undefined
   /** Whether a last attempt is followed by another run, because `timeoutBudget` allows no more final failures. */
   readonly keepsAlive: (work: HeldWork, failure: Failure) => boolean
   /** Passes an error to `onError`, and logs a retry. */
@@ -68,7 +68,7 @@ export function createFailures(options: FailureOptions): Failures {
     })
   }
   return {
-    succeeded: () => timeouts?.succeeded(),
+    timeoutBudget: timeouts,
     keepsAlive,
     report,
     decideStep(work, { step, attempt, maxAttempts, backoff = {}, result, error }) {
