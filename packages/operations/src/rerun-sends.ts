@@ -3,6 +3,7 @@ import type { RerunCandidate, RerunTerms, WorkCount } from '@litebus/core/adapte
 import type { Context } from './options.ts'
 import { inEachStore } from './partitions/each-store.ts'
 import { largestCounts } from './partitions/merge.ts'
+import { refusalOfEarlierWorkers } from './compat/index.ts'
 
 /** A plan examines an even sample of larger selections. */
 const maxExamined = 10_000
@@ -23,10 +24,7 @@ export async function readFollowUps(
   copyIds: readonly string[],
 ): Promise<FollowUps> {
   const causes = sampleOf(selected).map(({ id, messageId = id }) => messageId)
-  const sent = await inEachStore(
-    context,
-    async ({ store }) => (await store.reruns?.countSent?.(causes)) ?? [],
-  )
+  const sent = await inEachStore(context, ({ reads }) => reads.countSent(causes))
   const terms = await readRerunTerms(context, sampleOf(copyIds))
   return {
     sent: sumByName(sent.flat()),
@@ -37,8 +35,8 @@ export async function readFollowUps(
 
 /** The terms of those rows that are copies of a rerun with `sends`. */
 export async function readRerunTerms(context: Context, ids: readonly string[]): Promise<RerunTerms[]> {
-  const found = await inEachStore(context, async ({ storage }) => storage.inbox.rerunCopies?.read(ids))
-  return found.flatMap((terms) => [...(terms?.values() ?? [])])
+  const found = await inEachStore(context, ({ reads }) => reads.rerunTerms(ids))
+  return found.flatMap((terms) => [...terms.values()])
 }
 
 /** The withheld sends of some copies, by contract. */
@@ -51,13 +49,7 @@ export async function refusalOfSends(context: Context): Promise<string | undefin
   const stores = await inEachStore(context, ({ storage }) => Promise.resolve(storage.inbox.rerunCopies))
   if (stores.includes(undefined))
     return 'expected a storage that supports sends, found an older one: update its package'
-  const older = (await context.store.instances()).find(
-    ({ groups, withholdsSends }) => groups?.length !== 0 && withholdsSends !== true,
-  )
-  return (
-    older &&
-    `expected all instances to withhold the sends of a rerun, found an earlier release of LiteBus on ${older.host ?? older.id}: update or stop it`
-  )
+  return refusalOfEarlierWorkers(await context.store.instances())
 }
 
 /** The notes of a plan that has messages. */

@@ -79,7 +79,6 @@ export function createLeaseCalls(): LeaseCalls {
   }
 }
 
-/** Options of {@link withoutHeld}. */
 interface HeldAgainOptions {
   readonly held: HeldLeases
   /** Local expiry of the new leases. */
@@ -111,7 +110,7 @@ export function withoutHeld(
   return envelopes.filter((envelope) => {
     const work = own.get(envelope.lease.id)
     if (work !== undefined && isContinuedBy(work.envelope, envelope) && keepsOrder(work)) {
-      work.goOnUnder(envelope.lease, deadline)
+      work.adoptLease(envelope.lease, deadline)
       adopted.add(work)
       return false
     }

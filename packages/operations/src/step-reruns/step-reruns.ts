@@ -4,7 +4,7 @@ import { readRequest } from '../arguments.ts'
 import { relativesOf } from '../families/fallout.ts'
 import { operationsOf } from '../operations.ts'
 import { readOptions, type Context, type OperationsOptions } from '../options.ts'
-import { covering } from '../partitions/coverage.ts'
+import { withPartitionFanOut } from '../partitions/coverage.ts'
 import { refuseSharedIds } from '../partitions/shared-ids.ts'
 import { refusalOfSends } from '../rerun-sends.ts'
 import { subjectOf } from '../subject.ts'
@@ -18,7 +18,7 @@ import type { PlannedStep, StepRerunRequest, StepReruns } from './types.ts'
  * @throws OptionsError naming every fault.
  */
 export function createStepReruns(options: OperationsOptions): StepReruns {
-  const reruns = covering(readOptions(options), (context) => {
+  const reruns = withPartitionFanOut(readOptions(options), (context) => {
     const operations = operationsOf(context)
     return { ...operations, ...stepRerunsOf(context, () => operations.redriveRefusal()) }
   })
@@ -31,9 +31,7 @@ function stepRerunsOf(context: Context, guard: () => Promise<string | undefined>
     const { ids } = request
     const stores = context.partitioned?.each
     if (stores && ids)
-      await refuseSharedIds(stores, async ({ store }) =>
-        ((await store.families?.read(ids)) ?? []).map(({ id }) => id),
-      )
+      await refuseSharedIds(stores, async ({ reads }) => (await reads.families(ids)).map(({ id }) => id))
     const rerunId = uuidV7()
     const countedAt = storedBy ?? new Date((await context.timers?.state())?.now ?? context.clock.now())
     const planOf = (one: Context) => planIn(one, request, rerunId, countedAt)

@@ -1,6 +1,6 @@
 import { errorFields } from '../../api/errors/error-type.ts'
 import { isLiteBusError } from '../../api/errors/litebus-error.ts'
-import { sleep } from '../time/sleep.ts'
+import { sleep } from '../time/waits.ts'
 import type { Clock, Timer } from '../../ports/clock.ts'
 import type { LogFields, Logger } from '../../ports/logger.ts'
 import { createLogThrottle, type LogThrottle } from './log-throttle.ts'
@@ -50,7 +50,7 @@ interface Shared {
 }
 
 const remindMs = 60_000
-const patienceMs = 3500
+const warnAfterMs = 3500
 const retryMs = 2000
 
 const known = processWide('startupOutages', () => new WeakMap<object, Shared>())
@@ -89,8 +89,8 @@ export function absenceOf(
       shared.reportedUntil = Number.NEGATIVE_INFINITY
     },
     warnOfSilence: (message, fields) =>
-      clock.schedule(patienceMs, () => {
-        if (claim(unreachable)) logger.warn(message, { ...fields, waitedMs: patienceMs })
+      clock.schedule(warnAfterMs, () => {
+        if (claim(unreachable)) logger.warn(message, { ...fields, waitedMs: warnAfterMs })
       }),
     async retry(attempt, { message, signal, onMissing }) {
       const isOver = (): boolean => signal.aborted
