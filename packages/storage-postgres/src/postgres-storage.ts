@@ -24,29 +24,27 @@ import {
   type TimerStore,
 } from '@litebus/core/adapter'
 import { withTimeout, withTimeoutOr } from '@litebus/core/internal'
-import { createInstanceRegistry } from './service/instances.ts'
 import { createRedriveAudit } from './admin/redrive-audit.ts'
-import { hasConnected } from './database/check-out.ts'
-import { createDatabase, type Run } from './database/database.ts'
-import { hearIdleLosses, openClient, openPools } from './database/driver.ts'
+import { ownContext } from './append/append.ts'
+import { writeBatch } from './append/write-batch.ts'
+import { createDatabase } from './database/database.ts'
 import { createHousekeeping } from './database/housekeeping.ts'
-import { createLateCalls } from './database/late-calls.ts'
 import { createLifeline } from './database/lifeline.ts'
-import { PoolGate } from './database/pool-gate.ts'
-import type { PostgresTransaction } from './database/postgres-client.ts'
 import { createDedupStore } from './dedup/dedup-store.ts'
-import { connectionOf } from './connection.ts'
 import { createControlLog } from './operations/control-log.ts'
 import { createOperationsStore } from './operations/operations-store.ts'
 import { resolvePostgresOptions, type PostgresStorageOptions, type ResolvedOptions } from './options.ts'
 import { createPartitionBinding, UnboundPartitionError } from './partition/binding.ts'
 import { createPartitionRecord } from './partition/record.ts'
 import { createPartitionWatch } from './partition/watch.ts'
+import { connectionOf } from './pool/connection-config.ts'
+import { ignoreIdleErrors, openClient, openPools } from './pool/driver.ts'
+import { hasConnected } from './pool/own-connection.ts'
+import { PoolGate } from './pool/pool-gate.ts'
 import { createSagaStore } from './sagas/saga-store.ts'
 import { createCitusGuard, hasCitus } from './schema/citus.ts'
-import { readInstalled, versionFault } from './schema/installed.ts'
+import { readInstalled, versionFault, type SchemaCheck } from './schema/installed.ts'
 import { expectedVersion } from './schema/migrations.ts'
-import { literal, namesOf, type Relocations } from './schema/names.ts'
 import {
   createSchemaManager,
   resolveMigrateOptions,
@@ -55,20 +53,22 @@ import {
 } from './schema/schema-manager.ts'
 import { refuseSequenceBehind } from './schema/sequences.ts'
 import { refuseServer } from './schema/server.ts'
-import { runTransaction } from './database/run-transaction.ts'
-import { forwardTo } from './service/forward.ts'
+import { createInstanceRegistry } from './service/instances.ts'
 import { recordOwner, schemaOfService, usesUnnamed } from './service/ownership.ts'
 import { createSubscriptionStore } from './service/subscriptions.ts'
 import { Listener, type ListenerClient } from './signal/listener.ts'
 import { OwnerSession } from './signal/owner-session.ts'
 import { sharedClient } from './signal/shared-client.ts'
 import { createStorageSignals } from './signal/storage-signals.ts'
+import { literal, namesOf, type Relocations } from './sql/names.ts'
+import type { PostgresTransaction } from './sql/postgres-client.ts'
+import type { Run } from './sql/statement.ts'
 import { createStore } from './store.ts'
 import { advanceTime } from './timers/advance-time.ts'
 import { createTimerInbox } from './timers/timer-inbox.ts'
 import { createTimerStore } from './timers/timer-store.ts'
-import { append } from './append/append.ts'
-import { ownContext } from './append/append-in.ts'
+import { runTransaction } from './transaction/complete-with.ts'
+import { createLateCalls } from './transaction/late-calls.ts'
 
 /** Inbox and outbox on PostgreSQL. {@link postgresStorage} returns all members; a wrapper may omit the optional ones. */
 export interface PostgresStorage extends AsyncDisposable {
@@ -155,13 +155,13 @@ function openStorage(
   const names = namesOf(resolved.schema, resolved.tablePrefix, placement?.relocations)
   const { pool, ownPool } = openPools(resolved)
   const source = { ownsPool: ownPool !== undefined, ...resolved, pool }
-  hearIdleLosses(pool)
+  ignoreIdleErrors(pool)
   const database = createDatabase(source)
-  const patient = { ...source, statementTimeoutMs: resolved.maintenanceTimeoutMs }
-  const maintenance = createDatabase(patient)
+  const longTimeout = { ...source, statementTimeoutMs: resolved.maintenanceTimeoutMs }
+  const maintenance = createDatabase(longTimeout)
   const housekeeping = createHousekeeping(database, resolved.telemetry)
   const closed = new AbortController()
-  const manager = createSchemaManager(createDatabase({ ...patient, closed: closed.signal }), names)
+  const manager = createSchemaManager(createDatabase({ ...longTimeout, closed: closed.signal }), names)
   const waiting = { logger, limitMs: resolved.maintenanceTimeoutMs, signal: closed.signal }
   const citus = createCitusGuard(maintenance, names, logger)
   const migrate = async (): Promise<SchemaInfo> => {
@@ -259,10 +259,24 @@ function openStorage(
       throw error
     }
   }
-  const ready = async (run: Run): Promise<void> => {
-    if (!checked) await check(run)
+  /** Unlike `ready`, it uses no sequence, so it passes on a standby and with `select` on the tables alone. */
+  const migrated = async (run?: Run): Promise<void> => {
+    if (!isMigrated)
+      await checkVersion(
+        run ?? ((text, values) => housekeeping.database.read('read the schema', text, values)),
+      )
   }
-  const isReady = (): boolean => checked
+  const schemaCheck: SchemaCheck = {
+    check,
+    migrated,
+    async ready(run) {
+      if (!checked) await check(run)
+    },
+    isReady: () => checked,
+    distrust() {
+      checked = false
+    },
+  }
   const telemetry: Telemetry = {
     ...resolved.telemetry,
     count: (...counted) => {
@@ -293,16 +307,10 @@ function openStorage(
       ownerSession,
       schema,
       lateCalls: lateCalls[axis],
-      migrated: (run?: Run) => migrated(run),
       checkedServers,
       binding,
       watch,
-      distrust() {
-        checked = false
-      },
-      ready,
-      isReady,
-      check,
+      ...schemaCheck,
     })
   const end = async (): Promise<void> => {
     closed.abort()
@@ -347,29 +355,14 @@ function openStorage(
         names,
         binding,
         watch,
-        migrated: () => migrated(),
+        migrated,
       }),
       sagas: createSagaStore(database, names, () => migrated()),
     }),
     outbox: storeOf('outbox'),
-    dedup: createDedupStore({
-      database,
-      maintenance,
-      names,
-      lateCalls: lateCalls.inbox,
-      ready,
-      isReady,
-      check,
-    }),
+    dedup: createDedupStore({ database, maintenance, names, lateCalls: lateCalls.inbox, ...schemaCheck }),
   }
   shareAbsence(pool, [...Object.values(stores), schema])
-  /** Unlike `ready`, it uses no sequence, so it passes on a standby and with `select` on the tables alone. */
-  const migrated = async (run?: Run): Promise<void> => {
-    if (!isMigrated)
-      await checkVersion(
-        run ?? ((text, values) => housekeeping.database.read('read the schema', text, values)),
-      )
-  }
   const forService: Required<PostgresStorage>['forService'] = (profile) => {
     const ownNames = isPlaced ? names : namesOf(schemaOfService(profile.service), '')
     const own = isPlaced ? storage : openStorage({ ...source, schema: ownNames.schemaName }, true)
@@ -411,10 +404,9 @@ function openStorage(
       names,
       lateCalls: lateCalls.inbox,
       binding,
-      ready,
-      migrated,
+      ...schemaCheck,
       append: (run, messages) =>
-        append(ownContext({ axis: names.inbox, checkedServers, binding }, run, messages), messages),
+        writeBatch(ownContext({ axis: names.inbox, checkedServers, binding }, run, messages), messages),
       wake: () => {
         signals.inbox.raiseAll()
       },
@@ -436,3 +428,19 @@ function openStorage(
 
 /** Timeout for cleanup on close. It may be cut short: sleeper rows expire, and listening ends with the process. */
 const longestTidyingMs = 1000
+
+/** An object whose methods, also those of nested objects, call whichever object `current` returns at the time. */
+function forwardTo<T extends object>(current: () => T): T {
+  const members = (Object.entries(current()) as [keyof T, unknown][]).map(([name, value]) => {
+    if (typeof value === 'function')
+      return [
+        name,
+        (...values: unknown[]) => (current()[name] as (...values: unknown[]) => unknown)(...values),
+      ]
+    return [
+      name,
+      typeof value === 'object' && value !== null ? forwardTo(() => current()[name] as object) : value,
+    ]
+  })
+  return Object.fromEntries(members) as T
+}

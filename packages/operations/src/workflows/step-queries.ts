@@ -4,10 +4,11 @@ import { keyIdOf, type ChildEnds } from '@litebus/core/internal'
 import { readRequest } from '../arguments.ts'
 import { operationsOf } from '../operations.ts'
 import { readOptions, type Context, type OperationsOptions } from '../options.ts'
-import { covering } from '../partitions/coverage.ts'
+import { withPartitionFanOut } from '../partitions/coverage.ts'
 import { countMessages } from '../selection/select-messages.ts'
 import type { MessageSelection } from '../service-types.ts'
 import { parseStored } from './stored-value.ts'
+import { completeWork } from '../complete-storage.ts'
 
 /** Queries about the steps of workflows. */
 export interface StepQueries {
@@ -27,7 +28,7 @@ export interface StepQueries {
  * @throws OptionsError naming every fault.
  */
 export function createStepQueries(options: OperationsOptions): StepQueries {
-  const queries = covering(readOptions(options), (context) => ({
+  const queries = withPartitionFanOut(readOptions(options), (context) => ({
     ...operationsOf(context),
     ...queriesOf(context),
   }))
@@ -36,7 +37,7 @@ export function createStepQueries(options: OperationsOptions): StepQueries {
 
 function queriesOf(context: Context): StepQueries {
   const {
-    storage,
+    reads,
     store: { work },
     cipher,
     hideErrorTexts,
@@ -44,7 +45,9 @@ function queriesOf(context: Context): StepQueries {
   return {
     async counts(selection = {}) {
       const { axis, ...filter } = readRequest('selection', selection)
-      return work ? countMessages({ ...context, work, contracts: [] }, axis, filter, 'step') : []
+      return work
+        ? countMessages({ ...context, work: completeWork(work), contracts: [] }, axis, filter, 'step')
+        : []
     },
     async values(given) {
       if (hideErrorTexts === true)
@@ -52,7 +55,7 @@ function queriesOf(context: Context): StepQueries {
           'expected the permission for payloads to read the values of steps, found hideErrorTexts',
         )
       const id = readRequest('message', { axis: 'inbox', id: given }).id.toLowerCase()
-      const steps = (isUuid(id) ? await storage.inbox.steps?.read(id) : undefined) ?? []
+      const steps = isUuid(id) ? await reads.steps('inbox', id) : []
       const textOf = (step: StepRecord, value: string): Promise<string> =>
         cipher.decryptText('step', value, 'brief').then(
           (text) => unwrap(step, text),

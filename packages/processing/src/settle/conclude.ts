@@ -97,12 +97,12 @@ export function createConcluder(options: ConcluderOptions): Concluder {
 
   /** The dispatcher has stored the success in the handler's transaction. */
   function forgetCompleted(work: HeldWork): void {
-    failures.succeeded()
-    queue.goOn(work)
+    failures.timeoutBudget?.succeeded()
+    queue.advanceKey(work)
     done(work, 'succeeded')
   }
   function settle(work: HeldWork, outcome: DispatchOutcome, settled: SettleOutcome): void {
-    if (settled.kind === 'succeeded') failures.succeeded()
+    if (settled.kind === 'succeeded') failures.timeoutBudget?.succeeded()
     // Rejected messages bypass the timeout budget: a retry would not help.
     else if (
       settled.kind === 'deadLettered' &&
@@ -128,11 +128,11 @@ export function createConcluder(options: ConcluderOptions): Concluder {
     const successor = queue.successorOf(work)
     if (successor === undefined || plainContracts.has(successor)) {
       if (successor !== undefined) successor.predecessor = work
-      queue.goOn(work)
+      queue.advanceKey(work)
       return
     }
     void work.ended.then(() => {
-      if (work.result === 'succeeded') queue.goOn(work)
+      if (work.result === 'succeeded') queue.advanceKey(work)
       else releaseRestOfKey(work)
       options.onStartable()
     })
@@ -285,8 +285,8 @@ export function createConcluder(options: ConcluderOptions): Concluder {
     },
     conclude,
     completeBatch(works, heads) {
-      failures.succeeded()
-      for (const head of heads) queue.goOn(head)
+      failures.timeoutBudget?.succeeded()
+      for (const head of heads) queue.advanceKey(head)
       for (const work of works) done(work, 'succeeded')
     },
     release,

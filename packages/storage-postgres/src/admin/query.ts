@@ -6,10 +6,10 @@ import {
   type ResolvedMessageQuery,
 } from '@litebus/core/adapter'
 import { selectionOfFilter } from '@litebus/core/internal'
-import type { Database, Row } from '../database/database.ts'
-import { decodeMetadataIfAny } from '../database/metadata.ts'
-import { decodeMessage } from '../lease/decode-leased.ts'
-import type { AxisNames } from '../schema/names.ts'
+import type { Database } from '../database/database.ts'
+import type { AxisNames } from '../sql/names.ts'
+import type { Row } from '../sql/statement.ts'
+import { decodeMessage, decodeMetadataIfAny } from '../sql/stored-message.ts'
 import { isHeld, selectionSql, stateOfMessage } from './selection-sql.ts'
 
 /** SQL for a time as milliseconds since the epoch, in text. */

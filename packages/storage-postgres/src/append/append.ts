@@ -1,298 +1,287 @@
+/*
+ * Where a send is written. A message becomes one row in the table `message` and one in `queue`, of the inbox or outbox.
+ *
+ * 1. `appendInCallersTransaction` writes on the caller's client, so the message commits or rolls back with the caller's
+ *    other writes. Without a transaction, `appendInOwnTransaction` writes on a pooled connection, and commits.
+ * 2. Both call `writeBatch`, which runs the `insert` and resolves duplicates.
+ * 3. `wakeProcessors` wakes the workers and relays of this process.
+ */
 import {
-  DuplicateInFlightError,
-  IdempotencyConflictError,
-  StoreUnavailableError,
-  type ConflictingSlot,
-} from '@litebus/core'
-import {
-  assertStorable,
-  decideSlot,
+  untilAborted,
+  type AppendOptions,
   type AppendResult,
-  type Mutable,
+  type Axis,
   type NewMessage,
-  type StoredReceipt,
 } from '@litebus/core/adapter'
-import type { WriteHow } from '../database/callers-transaction.ts'
-import type { Run } from '../database/database.ts'
-import type { AxisNames } from '../schema/names.ts'
-import { refuseSequenceBehind, SequenceBehindError } from '../schema/sequences.ts'
-import { appendCall, appendOneCall, isLarge, locksOf, type AppendCall } from './append-arguments.ts'
-import { keyScopeOf, meet, readKnown, type KnownMessages } from './known-messages.ts'
-import { UndoableWrites } from './undoable-writes.ts'
+import { defaultGroup } from '@litebus/core/internal'
+import type { Database } from '../database/database.ts'
+import { SequenceBehindError } from '../errors/internal-errors.ts'
+import type { GroupLeasings } from '../lease/lease.ts'
+import type { PartitionBinding } from '../partition/binding.ts'
+import { claimedSetting } from '../schema/current/append-wake.ts'
+import type { SchemaCheck } from '../schema/installed.ts'
+import type { AxisSignals } from '../signal/storage-signals.ts'
+import type { AxisNames } from '../sql/names.ts'
+import type { PostgresTransaction } from '../sql/postgres-client.ts'
+import type { Run } from '../sql/statement.ts'
+import {
+  evaluate,
+  HeldTransactionEnded,
+  HeldTransactionUnknown,
+  holdTransaction,
+  type HeldTransaction,
+} from '../transaction/callers-transaction.ts'
+import { runWithClaims, WrittenMessages } from '../transaction/commit-claims.ts'
+import type { LateCalls } from '../transaction/late-calls.ts'
+import { lentBehind } from '../transaction/library-client.ts'
+import type { PendingLimit } from './pending-limit.ts'
+import {
+  inFlight,
+  planOf,
+  takesLock,
+  writeBatch,
+  writeIfAllNew,
+  type AppendContext,
+  type Write,
+} from './write-batch.ts'
 
-/** Evaluates a SQL expression that writes, and returns its value as text. */
-export type Write = (expression: string, values: readonly unknown[], how?: WriteHow) => Promise<string>
-
-/** Dependencies of an append. */
-export interface AppendContext {
-  readonly axis: AxisNames
-  /** Runs a read-only statement. */
-  readonly run: Run
-  /** Evaluates an expression that writes; see {@link WriteHow}. */
-  readonly write: Write
-  readonly inCommitOrder: boolean
-  /** True in a caller's transaction, where a write of unknown outcome is never retried. */
-  readonly trustsNewIds: boolean
-  /** Undoes what this append has written, without ending the transaction. */
-  readonly undo: (ids: readonly string[]) => Promise<void>
+/** Where messages are written. */
+export interface AppendTarget extends CheckedServer, SchemaCheck {
+  readonly database: Database
+  /** Absent: any number of rows may wait. */
+  readonly pending: PendingLimit | undefined
+  readonly lateCalls: LateCalls
+  readonly binding: PartitionBinding
+  readonly signals: AxisSignals
+  readonly groups: GroupLeasings
 }
 
-/** What the SQL functions return instead of the time of the write. */
-const answers = {
-  /** One statement is not enough, for example because a message conflicts with another. */
-  needsTransaction: '?',
-  /** Only the function that waits for locks can write them, for example beside a large batch. */
-  mustWait: '~',
-  /** Followed by the positions of the messages that other transactions are writing. */
-  lockedByOthers: '!',
-}
+const doing = 'append messages'
 
-/** Chooses how to write a batch that has its own transaction. */
-export function planOf(messages: readonly NewMessage[]): 'oneStatement' | 'oneStatementIfNew' | 'steps' {
-  if (messages.length <= 1) return 'oneStatement'
-  return isLarge(messages) ? 'steps' : 'oneStatementIfNew'
-}
-
-/**
- * Writes the messages in one statement if all are new, the usual case. Returns `undefined` and writes nothing if one
- * conflicts with a stored message or another in the batch, or is locked.
- */
-export async function appendNew(
-  { axis, write, inCommitOrder }: Pick<AppendContext, 'axis' | 'write' | 'inCommitOrder'>,
-  messages: readonly NewMessage[],
-): Promise<readonly AppendResult[] | undefined> {
-  assertStorable(messages)
-  const { values } = appendCall(messages, { inCommitOrder })
-  const answer = await write(...sqlOf(axis, { name: 'append_new', values }))
-  if (Object.values(answers).some((sign) => answer.startsWith(sign))) return undefined
-  const createdAt = new Date(Number(answer))
-  return messages.map((message) => ({ status: 'inserted', receipt: receiptOf(message, createdAt) }))
-}
-
-/**
- * Writes all messages or none. The first statement inserts the new ones; only slots skipped because their id or key is
- * taken are looked up, with a snapshot that sees the conflicting rows.
- */
+/** `MessageStore.append`. It awaits nothing before it has pinned the caller's transaction. */
 export async function append(
-  context: AppendContext,
-  messages: readonly NewMessage[],
+  target: AppendTarget,
+  messages: readonly NewMessage[] | Promise<readonly NewMessage[]>,
+  options: AppendOptions<PostgresTransaction> = {},
 ): Promise<readonly AppendResult[]> {
-  if (messages.length === 0) return []
-  assertStorable(messages)
-  const results = new Array<AppendResult | undefined>(messages.length).fill(undefined)
-  const written = new UndoableWrites(context.axis)
-  const progress = { context, messages, results, written }
+  options.signal?.throwIfAborted()
+  const results = await untilAborted(writeMessages(target, messages, options), options.signal)
+  wakeProcessors(target, await messages, options.transaction === undefined)
+  return results
+}
+
+/**
+ * Chooses the transaction. If the sequence is behind, forces a new schema check, so that later calls are refused before they
+ * write in their transactions, and succeed again once it is repaired.
+ */
+async function writeMessages(
+  target: AppendTarget,
+  messages: readonly NewMessage[] | Promise<readonly NewMessage[]>,
+  options: AppendOptions<PostgresTransaction>,
+): Promise<readonly AppendResult[]> {
+  const { transaction } = options
   try {
-    for (const slots of independentRuns(messages)) await writeSlots(progress, slots)
+    return await (transaction === undefined
+      ? appendInOwnTransaction(target, await messages, options)
+      : appendInCallersTransaction(target, messages, { ...options, transaction }))
   } catch (error) {
-    if (written.ids.length > 0 && isRefusal(error)) await context.undo(written.ids)
+    if (error instanceof SequenceBehindError) target.distrust()
     throw error
-  } finally {
-    written.end()
   }
-  return results.filter((result) => result !== undefined)
 }
 
-/** Inserts the given slots or resolves them as duplicates. */
-async function writeSlots(progress: Progress, slots: readonly number[]): Promise<void> {
-  const { context, messages, results, written } = progress
-  let open = slots
-  for (let round = 1, inVain = 0; open.length > 0; round += 1) {
-    const before = open.length
-    written.add(await insert(progress, firstOfEachIdentity(messages, open)))
-    open = open.filter((slot) => results[slot] === undefined)
-    if (open.length > 0) open = await resolveTaken(progress, open)
-    // A slot with no conflict is skipped a second time only if its sequence number is already in use.
-    if (open.length > 0 && round > 1) await refuseSequenceBehind(context.run, [context.axis])
-    inVain = open.length < before ? 0 : inVain + 1
-    if (inVain === mostRoundsInVain) {
-      throw new HiddenConflictError(
-        `expected to read what ${String(open.length)} messages conflict with, found nothing; nothing was written. Look for triggers or row security on the store's tables`,
+/**
+ * Appends in the caller's transaction. Nothing may be awaited before the first statement is sent: if the caller does
+ * not await this call, that statement must still precede the commit or rollback.
+ */
+async function appendInCallersTransaction(
+  target: AppendTarget,
+  messages: readonly NewMessage[] | Promise<readonly NewMessage[]>,
+  options: AppendOptions<PostgresTransaction> & { readonly transaction: PostgresTransaction },
+): Promise<readonly AppendResult[]> {
+  const { ready, isReady, pending } = target
+  const isPrepared = !(messages instanceof Promise)
+  const atOnce = isPrepared && isReady() && (pending === undefined || pending.isFresh())
+  const held = holdTransaction(options.transaction, { doing, atOnce })
+  try {
+    const batch = isPrepared ? messages : await messages
+    if (!atOnce) await ready(held.run)
+    const counting = pending?.admit(held.run, batch.length)
+    if (counting !== undefined) await counting
+    return await writeBatch(callersContext(target, held, batch, options), batch)
+  } catch (error) {
+    const batch = await messages
+    if (error instanceof HeldTransactionUnknown)
+      throw inFlight(
+        batch,
+        [...batch.keys()].filter((slot) => takesLock(batch[slot])),
       )
+    if (!(error instanceof HeldTransactionEnded)) throw error
+    return await target.lateCalls.finish(error, {
+      doing,
+      again: () => appendInOwnTransaction(target, batch, options),
+      dropped: { messageId: batch.at(-1)?.id, place: target.axis.axis, count: batch.length },
+    })
+  } finally {
+    held.release()
+  }
+}
+
+/** Appends in a transaction of the store's own: a single statement where that is enough. */
+async function appendInOwnTransaction(
+  target: AppendTarget,
+  messages: readonly NewMessage[],
+  { ordering }: AppendOptions<PostgresTransaction>,
+): Promise<readonly AppendResult[]> {
+  const { database, ready, pending } = target
+  const read: Run = (text, values) => database.read(doing, text, values)
+  await ready(read)
+  await pending?.admit(read, messages.length)
+  const inSteps = (run: Run): Promise<readonly AppendResult[]> =>
+    writeBatch(ownContext(target, run, messages, ordering === 'commit'), messages)
+  const ordered =
+    ordering === 'commit' ? messages.find(({ orderingKey }) => orderingKey !== undefined) : undefined
+  if (ordered !== undefined) {
+    const lock = JSON.stringify([target.axis.axis, ordered.group, ordered.tenantId, ordered.orderingKey])
+    return database.contended({ doing: `${doing} in commit order`, lock }, inSteps)
+  }
+  const single = autocommitContext(target, messages)
+  const plan = planOf(messages)
+  if (plan === 'oneStatement') return writeBatch(single, messages)
+  const written = plan === 'oneStatementIfNew' ? await writeIfAllNew(single, messages) : undefined
+  return written ?? database.transaction(doing, inSteps)
+}
+
+/** Tells the processors of this process about new rows. Other processes hear the notification that the SQL function sends. */
+function wakeProcessors(
+  { signals, groups }: AppendTarget,
+  messages: readonly NewMessage[],
+  isCommitted: boolean,
+): void {
+  for (const message of messages) {
+    const { group = defaultGroup, visibility } = message
+    const signal = signals.find(group)
+    if (signal === undefined) continue
+    if (visibility === undefined) {
+      if (isCommitted && signals.claims.get(group)?.covered.has(message) !== true) signal.notified()
+    }
+    // A delayed message notifies nobody, so a leading process would not learn when it is due.
+    else if (isCommitted) signals.raise(group)
+    else {
+      groups.of(group).usesDelays = true
+      signal.dispatch({ type: 'rowLeftBehind' })
     }
   }
 }
 
-/**
- * Splits a batch before each slot that has the id of an earlier one and another key. If the earlier one is a duplicate
- * by its key, that id is free, and the slot must be written before those behind it. Nearly every batch is one run.
- */
-function independentRuns(messages: readonly NewMessage[]): readonly (readonly number[])[] {
-  let run: number[] = []
-  const runs = [run]
-  const keyOfId = new Map<string, string>()
-  for (const [slot, { id, tenantId, idempotency }] of messages.entries()) {
-    const key = idempotency === undefined ? undefined : keyScopeOf(tenantId, idempotency.key)
-    if ((keyOfId.get(id) ?? key) !== key) {
-      runs.push((run = []))
-      keyOfId.clear()
-    }
-    if (key !== undefined) keyOfId.set(id, key)
-    run.push(slot)
+/** The context in which each statement commits on its own. A write also claims its rows, if it can. */
+function autocommitContext(target: AppendTarget, messages: readonly NewMessage[]): AppendContext {
+  const run: Run = (text, values) => target.database.run(doing, text, values)
+  const plain = ownContext(target, run, messages)
+  return {
+    ...plain,
+    async write(...given) {
+      const written = new WrittenMessages()
+      if (!written.add(messages, target.signals.claims)) return plain.write(...given)
+      const claiming: Run = (...statement) => runWithClaims(run, written.claim(), statement)
+      try {
+        return await withoutNotification(ownContext(target, claiming, messages).write, messages)(...given)
+      } finally {
+        written.end()
+      }
+    },
   }
-  return runs
 }
 
-/**
- * Rounds without progress before giving up. Retention may delete a conflicting row before its lookup, but not
- * repeatedly.
- */
-const mostRoundsInVain = 10
+/** Keeps the SQL function from notifying, because the commit claims these messages. */
+function withoutNotification(write: Write, [first]: readonly NewMessage[]): Write {
+  return (expression, values, how) => {
+    const setting = `set_config('${claimedSetting}', $${String(values.length + 1)}::text, true)`
+    return write(`left(${setting}, 0) || ${expression}`, [...values, first?.id], how)
+  }
+}
 
-/** Messages could be neither inserted nor found. They are not at fault, so an ingress holds them. */
-class HiddenConflictError extends StoreUnavailableError {}
-
-function isRefusal(error: unknown): boolean {
-  return (
-    error instanceof HiddenConflictError ||
-    error instanceof IdempotencyConflictError ||
-    error instanceof DuplicateInFlightError ||
-    error instanceof SequenceBehindError
+/** The context of an append in the caller's transaction. If the store has begun that one, its commit may claim the rows. */
+function callersContext(
+  target: AppendTarget,
+  held: HeldTransaction,
+  messages: readonly NewMessage[],
+  {
+    ordering,
+    transaction,
+  }: AppendOptions<PostgresTransaction> & { readonly transaction: PostgresTransaction },
+): AppendContext {
+  const { axis } = target
+  const write = guardOrder(target, messages, (expression, values, how) =>
+    held.write(...target.binding.guard([evaluate(expression), values], messages, 'callers'), how),
   )
-}
-
-/** Slots that share no id or key with an earlier slot. The rest are resolved after those have been written. */
-function firstOfEachIdentity(messages: readonly NewMessage[], slots: readonly number[]): readonly number[] {
-  if (slots.length === 1) return slots
-  const seen = new Set<string>()
-  return slots.filter((slot) => {
-    const identities = identitiesOf(messages[slot])
-    const isFirst = !identities.some((identity) => seen.has(identity))
-    for (const identity of identities) seen.add(identity)
-    return isFirst
-  })
-}
-
-function identitiesOf(message: NewMessage | undefined): readonly string[] {
-  if (message === undefined) return []
-  const { id, tenantId, idempotency } = message
-  return idempotency === undefined ? [id] : [id, `\0${keyScopeOf(tenantId, idempotency.key)}`]
-}
-
-/** What one append works on. */
-interface Progress {
-  readonly context: AppendContext
-  readonly messages: readonly NewMessage[]
-  readonly results: (AppendResult | undefined)[]
-  readonly written: UndoableWrites
-}
-
-/** Inserts the new messages among the given slots, and returns their ids. */
-async function insert(progress: Progress, slots: readonly number[]): Promise<string[]> {
-  const { context, messages, results } = progress
-  const { axis, write } = context
-  const batch = slots.map((slot) => messages[slot]).filter((message) => message !== undefined)
-  const [only] = batch
-  const first =
-    only !== undefined && batch.length === 1 ? appendOneCall(only, context) : appendCall(batch, context)
-  let answer = await write(...sqlOf(axis, first))
-  if (answer === answers.mustWait)
-    answer = await write(...sqlOf(axis, appendCall(batch, { ...context, waits: true })))
-  if (answer.startsWith(answers.lockedByOthers)) return insertBeside(progress, slots, answer.slice(1))
-  const [created, list] = answer.split(':')
-  const createdAt = new Date(Number(created))
-  const places = list === undefined ? undefined : new Set(list.split(',').filter(Boolean).map(Number))
-  const written: string[] = []
-  for (const [place, message] of batch.entries()) {
-    const slot = slots[place]
-    if (slot === undefined || places?.has(place) === false) continue
-    results[slot] = { status: 'inserted', receipt: receiptOf(message, createdAt) }
-    written.push(message.id)
+  const lent = target.database.lentAs(lentBehind.get(transaction) ?? transaction)
+  const isClaimed = lent?.written.add(messages, target.signals.claims) === true
+  return {
+    axis,
+    run: held.run,
+    write: isClaimed ? withoutNotification(write, messages) : write,
+    inCommitOrder: ordering === 'commit',
+    trustsNewIds: true,
+    undo: async (ids) => {
+      await held.write((condition, columns) => undoSql(axis, condition, columns), [ids])
+    },
   }
-  return written
+}
+
+/** SQL that deletes the rows of an append, if the condition holds. */
+function undoSql(axis: AxisNames, condition: string, furtherColumns = ''): string {
+  return `with m as (
+    delete from ${axis.message} m where m.id = any ($1::uuid[]) and ${condition} returning m.seq
+  ), q as (
+    delete from ${axis.queue} q using m where q.seq = m.seq
+  ) select case when ${condition} then '' end${furtherColumns}`
+}
+
+/** The context of an append on one of the store's own connections. */
+export function ownContext(
+  target: CheckedServer & Pick<AppendTarget, 'binding'>,
+  run: Run,
+  messages: readonly NewMessage[],
+  inCommitOrder = false,
+): AppendContext {
+  return {
+    axis: target.axis,
+    run,
+    write: guardOrder(target, messages, async (expression, given) => {
+      const [textOf, values] = target.binding.guard([evaluate(expression), given], messages, 'own')
+      return (await run(textOf('true', ''), values))[0]?.[0] ?? ''
+    }),
+    inCommitOrder,
+    trustsNewIds: false,
+    undo: async (ids) => {
+      await run(undoSql(target.axis, 'true'), [ids])
+    },
+  }
+}
+
+/** What is known about the server that is written to. */
+interface CheckedServer {
+  readonly axis: AxisNames
+  /** For each axis, the start time of the server on which its sequence was last verified. */
+  readonly checkedServers: Record<Axis, string>
 }
 
 /**
- * Continues after other transactions were found to hold locks. One that repeats a committed message holds its lock too,
- * so only a slot that is not stored is in flight. `positions` are 1-based; without any, each lock may be the one.
+ * Keeps messages with an ordering key from overtaking older ones after a switch-over, which leaves the sequence behind.
+ * The check is part of the write, so a caller who does not await it loses nothing when the server has only restarted.
  */
-async function insertBeside(
-  progress: Progress,
-  slots: readonly number[],
-  positions: string,
-): Promise<string[]> {
-  const { messages, results } = progress
-  const locking = slots.filter((slot) => takesLock(messages[slot]))
-  const locked = new Set(
-    positions === '' ? locking : positions.split(',').map((position) => slots[Number(position) - 1]),
-  )
-  // All are looked up, or each attempt could meet the lock of another repeat.
-  const unstored = (await resolveTaken(progress, locking)).filter((slot) => locked.has(slot))
-  if (unstored.length > 0 || locking.length === 0) throw inFlight(messages, unstored)
-  const rest = slots.filter((slot) => results[slot] === undefined)
-  return rest.length === 0 ? [] : insert(progress, rest)
-}
-
-/** Whether writing the message locks an id or a key. */
-export function takesLock(message: NewMessage | undefined): boolean {
-  return message !== undefined && locksOf(message) > 0
-}
-
-function sqlOf(axis: AxisNames, { name, values }: AppendCall): Parameters<Write> {
-  // What a batch has written may have to be undone.
-  const marks = !name.startsWith('append_one')
-  return [`${axis.fn(name)}(${placeholders[values.length] ?? ''})`, values, { marks }]
-}
-
-/** Placeholder lists (`$1, $2, …`) indexed by argument count; no function takes more. */
-const placeholders: readonly string[] = Array.from({ length: 24 }, (_, count) =>
-  Array.from({ length: count }, (_, index) => `$${String(index + 1)}`).join(', '),
-)
-
-/** Resolves the skipped slots in order; returns those that have to be inserted again. */
-async function resolveTaken(
-  { context, messages, results, written }: Progress,
-  open: readonly number[],
-): Promise<number[]> {
-  const batch = open.map((slot) => messages[slot]).filter((message) => message !== undefined)
-  const known = await readKnown(context.run, context.axis, batch)
-  const conflicts: ConflictingSlot[] = []
-  const free: number[] = []
-  for (const slot of open) {
-    const message = messages[slot]
-    if (message === undefined) continue
-    const decision = decideSlot(message, meet(known.byId.get(message.id), message), byKey(known, message))
-    if (decision.kind === 'existing') {
-      const dependency = written.dependencyOn(decision.receipt.id)
-      if (dependency === 'later') throw inFlight(messages, [slot])
-      if (dependency !== undefined)
-        return dependency.then(() => open.filter((one) => results[one] === undefined))
-      results[slot] = { status: 'existing', receipt: decision.receipt }
-    } else if (decision.kind === 'conflict') conflicts.push({ index: slot, id: message.id, on: decision.on })
-    else free.push(slot)
+function guardOrder(
+  { axis, checkedServers }: CheckedServer,
+  messages: readonly NewMessage[],
+  write: Write,
+): Write {
+  if (messages.every(({ orderingKey }) => orderingKey === undefined)) return write
+  return async (expression, values, how) => {
+    const check = `${axis.fn('check_server')}($${String(values.length + 1)})`
+    const answer = await write(`${check} || ${expression}`, [...values, checkedServers[axis.axis]], how)
+    const end = answer.indexOf('@')
+    if (end >= 0) checkedServers[axis.axis] = answer.slice(0, end)
+    return answer.slice(end + 1)
   }
-  if (conflicts.length > 0) {
-    throw new IdempotencyConflictError(
-      `${String(conflicts.length)} of ${String(messages.length)} messages have an id or a key that is taken, for example by a message with another body, contract or topic; nothing was written`,
-      conflicts,
-    )
-  }
-  return free
-}
-
-function byKey(known: KnownMessages, message: NewMessage): ReturnType<typeof meet> {
-  const { idempotency, tenantId } = message
-  if (idempotency === undefined) return undefined
-  return meet(known.byKey.get(keyScopeOf(tenantId, idempotency.key)), message)
-}
-
-/** The error for slots that another transaction may be writing. */
-export function inFlight(messages: readonly NewMessage[], slots: readonly number[]): DuplicateInFlightError {
-  const conflicting = slots.flatMap((index): ConflictingSlot[] => {
-    const message = messages[index]
-    if (message === undefined) return []
-    return [{ index, id: message.id, on: message.idempotency === undefined ? 'id' : 'key' }]
-  })
-  return new DuplicateInFlightError(
-    `${String(conflicting.length)} of ${String(messages.length)} messages are being written by another transaction; nothing was written`,
-    conflicting,
-  )
-}
-
-function receiptOf(message: NewMessage, createdAt: Date): StoredReceipt {
-  const { id, contractName, contractVersion, tenantId, trace } = message
-  const receipt: Mutable<StoredReceipt> = { id, contractName, contractVersion, createdAt }
-  if (tenantId !== undefined) receipt.tenantId = tenantId
-  if (trace !== undefined) receipt.trace = trace
-  return receipt
 }

@@ -1,10 +1,23 @@
+/*
+ * What commits with a transactional handler. One transaction holds all of these, or none:
+ *
+ * 1. The handler's own statements, and the messages that it sends in that transaction (`append/append.ts`).
+ * 2. The completion: the SQL function `complete` moves the message from `queue` to `done`. It raises an error if the
+ *    lease is lost, which rolls back the handler's work.
+ * 3. The result of a job, if it has one.
+ * 4. The claims of the messages that it has sent, if this process can run them at once (`lease/claim.ts`).
+ *
+ * `completeWith` begins the transaction and runs the handler; `completeAndCommit` sends 2 to 4 with the commit. A failure
+ * is recorded after the rollback by `settle.ts`, as is the outcome of a handler that is not transactional.
+ */
 import type { Lease, SettleResult } from '@litebus/core/adapter'
-import { completeWith, type Commit, type CompletedWork } from '../database/complete-with.ts'
-import { isMarked, type Database, type Run } from '../database/database.ts'
-import { inlineText } from '../database/statement.ts'
-import { sqlStateOf } from '../database/translate-error.ts'
-import type { AxisNames } from '../schema/names.ts'
-import { endingsOf, hasEnding, recordEndings, runTimesOf } from './endings.ts'
+import type { Database } from '../database/database.ts'
+import { sqlStateOf } from '../errors/translate-error.ts'
+import type { AxisNames } from '../sql/names.ts'
+import { inlineText, type Run } from '../sql/statement.ts'
+import { completeWith, type Commit, type CompletedWork } from '../transaction/complete-with.ts'
+import { isMarked } from '../transaction/lent-transaction.ts'
+import { endingsOf, hasEnding, recordEndings, runTimesOf } from './lease-arguments.ts'
 
 /** Runs work and the completion of its messages in one transaction. */
 export function completeInTransaction(
@@ -12,15 +25,14 @@ export function completeInTransaction(
   leases: readonly Lease[],
   work: Pick<CompletedWork, 'work' | 'signal' | 'group' | 'mark'>,
 ): Promise<SettleResult> {
-  const complete: CompletedWork['complete'] = async (run, commit, before) => {
-    const endings = leases.some(hasEnding) ? await sendEndings(run, axis, leases) : ''
-    return completeAndCommit(commit, axis, leases, { before, after: endings })
-  }
   return completeWith(database, {
     ...work,
     doing: 'complete a message',
-    complete,
     isShared: leases.length > 1,
+    async complete(run, commit, before) {
+      const after = leases.some(hasEnding) ? await sendEndings(run, axis, leases) : ''
+      return completeAndCommit(commit, axis, leases, { before, after })
+    },
   })
 }
 

@@ -1,22 +1,25 @@
+/* Completes a message in a transaction that the application has begun. For one of the store, see `complete-in-transaction.ts`. */
 import { TransactionEndedError, type Clock } from '@litebus/core'
 import type { Lease, OpenCompletion } from '@litebus/core/adapter'
 import { runTimeOf } from '@litebus/core/internal'
-import { HeldTransactionEnded, holdTransaction, type GuardedText } from '../database/callers-transaction.ts'
-import type { Database, Run } from '../database/database.ts'
-import type { LateCalls } from '../database/late-calls.ts'
-import type { PostgresTransaction } from '../database/postgres-client.ts'
-import { outcomeOfTransaction } from '../database/transaction-outcome.ts'
+import type { Database } from '../database/database.ts'
 import type { PartitionBinding } from '../partition/binding.ts'
-import type { AxisNames } from '../schema/names.ts'
+import type { SchemaCheck } from '../schema/installed.ts'
+import type { AxisNames } from '../sql/names.ts'
+import type { PostgresTransaction } from '../sql/postgres-client.ts'
+import {
+  HeldTransactionEnded,
+  holdTransaction,
+  type GuardedText,
+} from '../transaction/callers-transaction.ts'
+import { outcomeOfTransaction, type LateCalls } from '../transaction/late-calls.ts'
 import { settle } from './settle.ts'
 
 /** Dependencies of {@link completeIn}. */
-export interface CompletionParts {
+interface CompletionParts extends SchemaCheck {
   readonly database: Database
   readonly axis: AxisNames
   readonly clock: Clock
-  readonly ready: (run: Run) => Promise<void>
-  readonly isReady: () => boolean
   readonly lateCalls: LateCalls
   readonly binding: PartitionBinding
 }

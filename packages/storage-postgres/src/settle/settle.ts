@@ -5,10 +5,19 @@ import {
   type SettleOutcome,
   type SettleResult,
 } from '@litebus/core/adapter'
-import type { Database, Run } from '../database/database.ts'
-import type { AxisNames } from '../schema/names.ts'
-import { byOwner, leaseArrays, leaseKey } from './lease-arrays.ts'
-import { endingsOf, hasEnding, inPortions, recordEndings, runTimesOf } from './endings.ts'
+import type { Database } from '../database/database.ts'
+import type { AxisNames } from '../sql/names.ts'
+import type { Run } from '../sql/statement.ts'
+import {
+  byOwner,
+  endingsOf,
+  hasEnding,
+  inPortions,
+  leaseArrays,
+  leaseKey,
+  recordEndings,
+  runTimesOf,
+} from './lease-arguments.ts'
 
 type Failed = Exclude<SettleOutcome, { readonly kind: 'succeeded' }>
 

@@ -1,0 +1,151 @@
+/* The default serializer, and the values that it changes or refuses. */
+import type { PayloadSerializer } from './message-contract.ts'
+import { pathPart } from './path-part.ts'
+
+const encoder = new TextEncoder()
+const decoder = new TextDecoder('utf-8', { fatal: true })
+
+/** JSON in UTF-8: the default serializer. A message that JSON cannot carry (`undefined`, a `bigint`, a cycle) throws. */
+export const jsonSerializer: PayloadSerializer = Object.freeze({
+  contentType: 'application/json',
+  serialize(message: unknown): Uint8Array {
+    if (message instanceof Promise || message instanceof Map || message instanceof Set) {
+      throw new TypeError(`JSON would serialize a ${message.constructor.name} as {}`)
+    }
+    const text = JSON.stringify(message) as string | undefined
+    if (text === undefined) throw new TypeError(`JSON cannot carry a value of type ${typeof message}`)
+    return encoder.encode(text)
+  },
+  deserialize(body: Uint8Array): unknown {
+    // Strict UTF-8 decoding is several times slower, so use it only if the result has a replacement character.
+    const bytes = Buffer.isBuffer(body) ? body : Buffer.from(body.buffer, body.byteOffset, body.byteLength)
+    const text = bytes.toString('utf8')
+    return parse(text.includes('\ufffd') ? decoder.decode(body) : text)
+  },
+  deserializeText: parse,
+})
+
+/** Parses JSON, skipping a byte order mark. */
+function parse(text: string): unknown {
+  return JSON.parse(text.charCodeAt(0) === 0xfeff ? text.slice(1) : text) as unknown
+}
+
+/** Maximum number of paths in one report. */
+const mostNamed = 5
+
+/** Says what is wrong with one value, if anything. */
+type FaultOf = (value: unknown, inList: boolean) => string | undefined
+
+/**
+ * Lists the values that JSON would silently change, by path and never by content: a `Map` becomes `{}`, `NaN` becomes
+ * `null`, and a `Date` arrives as text.
+ */
+export function jsonLosses(message: unknown): readonly string[] {
+  return namePlaces(message, lossOf)
+}
+
+/** Like `jsonLosses`, but ignores valid dates, which a schema can restore. */
+export function jsonLossesButDates(message: unknown): readonly string[] {
+  return namePlaces(message, (value, inList) => (isValidDate(value) ? undefined : lossOf(value, inList)))
+}
+
+/** The paths of all valid dates in a message. */
+export function placesOfDates(message: unknown): readonly string[] {
+  return namePlaces(message, (value) => (isValidDate(value) ? 'a Date' : undefined), Infinity)
+}
+
+/** Lists the values that JSON cannot serialize, by path; `cause` is the error that the serializer threw. */
+export function jsonRefusals(message: unknown, cause: unknown): readonly string[] {
+  if (['undefined', 'function', 'symbol'].includes(typeof message))
+    return [`message: ${typeof message} has no JSON`]
+  const refused = namePlaces(message, (value) =>
+    typeof value === 'bigint' ? 'a bigint has no JSON' : undefined,
+  )
+  if (refused.length > 0) return refused
+  const isCircular = cause instanceof TypeError && /circular|cyclic/i.test(cause.message)
+  return isCircular ? ['a value that contains itself'] : jsonLosses(message)
+}
+
+/**
+ * Visits the values of a message in order, and lists those with a fault. This runs for every written message, so a path
+ * is formatted only for a fault.
+ */
+function namePlaces(message: unknown, faultOf: FaultOf, most = mostNamed): readonly string[] {
+  const faults: string[] = []
+  const parents: object[] = []
+  const keys: (string | number)[] = []
+  /** Returns whether to continue. */
+  const visit = (value: unknown, key: string | number): boolean => {
+    const fault = faultOf(value, typeof key === 'number')
+    if (fault !== undefined) return faults.push(`${placeOf([...keys, key])}: ${fault}`) < most
+    if (typeof value !== 'object' || value === null) return true
+    // An object with `toJSON` defines its own serialization.
+    if (typeof (value as { readonly toJSON?: unknown }).toJSON === 'function') return true
+    // A cycle: the serializer rejects the whole message.
+    if (parents.includes(value)) return false
+    parents.push(value)
+    keys.push(key)
+    const goesOn = visitMembers(value, visit)
+    parents.pop()
+    keys.pop()
+    return goesOn
+  }
+  try {
+    visit(message, 'message')
+  } catch {
+    // A throwing getter or a stack overflow: the serializer hits the same error and rejects the message.
+  }
+  return faults
+}
+
+function visitMembers(parent: object, visit: (value: unknown, key: string | number) => boolean): boolean {
+  if (Array.isArray(parent)) {
+    for (let index = 0; index < parent.length; index += 1) if (!visit(parent[index], index)) return false
+    return true
+  }
+  for (const name in parent) {
+    if (!Object.prototype.hasOwnProperty.call(parent, name)) continue
+    if (!visit((parent as Readonly<Record<string, unknown>>)[name], name)) return false
+  }
+  return true
+}
+
+function placeOf(keys: readonly (string | number)[]): string {
+  return keys
+    .map((key) => (typeof key === 'number' ? `[${String(key)}]` : `.${pathPart(key)}`))
+    .join('')
+    .slice(1)
+}
+
+function lossOf(value: unknown, inList: boolean): string | undefined {
+  switch (typeof value) {
+    case 'number':
+      return Number.isFinite(value) ? undefined : `${String(value)} becomes null`
+    case 'undefined':
+      return inList ? 'undefined becomes null' : undefined
+    case 'function':
+    case 'symbol':
+      return inList ? `a ${typeof value} becomes null` : `a ${typeof value} is left out`
+    case 'object':
+      return value === null ? undefined : lossOfObject(value)
+    default:
+      return undefined
+  }
+}
+
+function lossOfObject(value: object): string | undefined {
+  if (Array.isArray(value) || Object.getPrototypeOf(value) === Object.prototype) return undefined
+  if (value instanceof Date)
+    return isValidDate(value) ? 'a Date becomes text' : 'an invalid Date becomes null'
+  if (value instanceof Map) return 'a Map becomes {}'
+  if (value instanceof Set) return 'a Set becomes {}'
+  if (value instanceof Promise) return 'a Promise becomes {}'
+  if (value instanceof RegExp) return 'a RegExp becomes {}'
+  if (value instanceof Error) return 'an Error becomes {}'
+  // A Buffer has `toJSON`, but is not restored as bytes either.
+  return ArrayBuffer.isView(value) || value instanceof ArrayBuffer ? 'bytes become an object' : undefined
+}
+
+function isValidDate(value: unknown): boolean {
+  return value instanceof Date && !Number.isNaN(value.getTime())
+}

@@ -1,0 +1,126 @@
+import { StoreUnavailableError } from '@litebus/core'
+import { isLockTimeout } from '../errors/translate-error.ts'
+import type { Run } from '../sql/statement.ts'
+import { admitFirst, ConnectionBudget, waitIn, type Waiters } from './connection-budget.ts'
+import type { LockMonitor } from './lock-monitor.ts'
+import type { ConnectionSource, WaitLimit } from './own-connection.ts'
+
+/** A transaction of the store that can meet a lock of the application. */
+interface ContendedCall {
+  /** Description of the operation, for error messages. */
+  readonly doing: string
+  /** Equal for calls that need the same lock. It appears in no message. @defaultValue unknown */
+  readonly lock?: string | undefined
+  /** The longest wait for a lock. @defaultValue the statement timeout */
+  readonly limitMs?: number
+}
+
+/** Runs a {@link ContendedCall} in a transaction. The work may be rolled back and repeated. */
+export type RunContended = <T>(call: ContendedCall, work: (run: Run) => Promise<T>) => Promise<T>
+
+type RunTransaction = <T>(doing: string, work: (run: Run) => Promise<T>, lockTimeoutMs?: number) => Promise<T>
+
+/** The lock timeout of a try without a slot. Such a try is as short as the store's other statements. */
+const briefMs = 20
+/** How long a call first keeps a slot before others get their turn. It doubles, since the server's queue may be long. */
+const firstTurnMs = 1000
+const firstPauseMs = 25
+const longestPauseMs = 1000
+
+/** Calls `work` once, with the lock timeout that it may use: `waitMs` if a slot is free, and otherwise a brief one. */
+export async function withLockTimeout<T>(
+  { pool, clock }: ConnectionSource,
+  waitMs: number,
+  work: (lockTimeoutMs: number) => Promise<T>,
+): Promise<T> {
+  const slot = await ConnectionBudget.of(pool).forLockWait({ clock, limitMs: 0 })
+  return work(slot === undefined ? briefMs : waitMs).finally(() => slot?.release())
+}
+
+/**
+ * A call waits in the server only with a slot of the pool's budget. Without one it tries briefly, so that it passes blocked
+ * calls if its own lock is free, and then waits in this process.
+ */
+export function createContended(
+  { pool, clock, statementTimeoutMs }: ConnectionSource,
+  locks: LockMonitor,
+  transaction: RunTransaction,
+): RunContended {
+  const budget = ConnectionBudget.of(pool)
+  // Keeps the calls for a lock in their order, although the first may be between two tries.
+  const perLock = createNamedSemaphores(1)
+  // These bound what can queue in the pool ahead of a renewal, and keep repeated tries from delaying first ones.
+  const firstTries = createNamedSemaphores(8)
+  const laterTries = createNamedSemaphores(1)
+
+  return async <T>(call: ContendedCall, work: (run: Run) => Promise<T>): Promise<T> => {
+    const { doing, lock, limitMs = statementTimeoutMs } = call
+    const startedAt = clock.monotonic()
+    const remaining = (): WaitLimit => ({ clock, limitMs: startedAt + limitMs - clock.monotonic() })
+    let cause: unknown
+    const attempt = async (lockTimeoutMs: number): Promise<{ readonly result: T } | undefined> => {
+      try {
+        return { result: await transaction(doing, work, lockTimeoutMs) }
+      } catch (error) {
+        if (!isLockTimeout(error)) throw error
+        cause = error.cause
+        return undefined
+      }
+    }
+    const repeat = async (): ReturnType<typeof attempt> => {
+      let turnMs = firstTurnMs
+      for (let pauseMs = 0; ; pauseMs = Math.min(Math.max(2 * pauseMs, firstPauseMs), longestPauseMs)) {
+        const slot = await budget.forLockWait({ clock, limitMs: Math.min(pauseMs, remaining().limitMs) })
+        let done
+        if (slot === undefined)
+          done = await (pauseMs === 0 ? firstTries : laterTries)('', remaining(), () => attempt(briefMs))
+        else {
+          // The server's statement timeout must not come first, or the connection would be closed.
+          const waitMs = Math.min(turnMs, remaining().limitMs, 0.9 * statementTimeoutMs)
+          turnMs *= 2
+          done = await attempt(Math.max(briefMs, waitMs)).finally(() => {
+            slot.release()
+          })
+        }
+        if (done !== undefined || remaining().limitMs <= 0) return done
+      }
+    }
+    const slow = clock.schedule(0.6 * limitMs, locks.sample)
+    try {
+      const done = await (lock === undefined ? repeat() : perLock(lock, remaining(), repeat))
+      if (done !== undefined) return done.result
+    } finally {
+      slow.cancel()
+    }
+    const found =
+      cause === undefined ? 'earlier calls still waiting' : 'that a lock was not available (SQLSTATE 55P03)'
+    throw new StoreUnavailableError(
+      `expected to ${doing} within ${String(limitMs)} ms, found ${found}${locks.describe(limitMs) || locks.describeOldest(limitMs)}`,
+      { cause },
+    )
+  }
+}
+
+/** Runs work when it is its turn among that of the same name. Resolves with undefined if that does not come in time. */
+type NamedSemaphores = <T>(
+  name: string,
+  waitLimit: WaitLimit,
+  work: () => Promise<T>,
+) => Promise<T | undefined>
+
+/** Creates a semaphore of the given size for each name that is in use. */
+function createNamedSemaphores(size: number): NamedSemaphores {
+  const semaphores = new Map<string, { held: number; readonly waiters: Waiters }>()
+  return async (name, waitLimit, work) => {
+    const semaphore = semaphores.get(name) ?? { held: 0, waiters: new Set() }
+    semaphores.set(name, semaphore)
+    if (semaphore.held < size) semaphore.held += 1
+    else if (!(await waitIn(semaphore.waiters, waitLimit))) return undefined
+    try {
+      return await work()
+    } finally {
+      if (semaphore.waiters.size > 0) admitFirst(semaphore.waiters)
+      else if (--semaphore.held === 0) semaphores.delete(name)
+    }
+  }
+}

@@ -1,0 +1,323 @@
+/* Takes an idle connection from the pool, runs statements on it with a timeout, and returns or closes it. */
+import type pg from 'pg'
+import { StoreUnavailableError, type Clock, type Logger } from '@litebus/core'
+import { absenceOf, asStoreNotReached } from '@litebus/core/adapter'
+import { onNextTurn } from '@litebus/core/internal'
+import {
+  endsConnection,
+  fullPoolerRemedy,
+  fullServerRemedy,
+  isServerFull,
+  sqlStateOf,
+  translateError,
+} from '../errors/translate-error.ts'
+import type { PostgresPool, PostgresPoolClient, PostgresTransaction } from '../sql/postgres-client.ts'
+import { statement, type StatementResult } from '../sql/statement.ts'
+import { isBusy, serverErrorsOf, startTrackingStatus, trackedStatusOf } from './client-state.ts'
+import type { LockMonitor } from './lock-monitor.ts'
+import { PoolGate } from './pool-gate.ts'
+
+/** Where connections come from, and how long anything on them may take. */
+export interface ConnectionSource {
+  readonly pool: PostgresPool
+  /** Whether the storage has created it, so that the application does not share its sessions. */
+  readonly ownsPool?: boolean
+  readonly clock: Clock
+  /** Milliseconds to wait for a connection. */
+  readonly connectTimeoutMs: number
+  /** Milliseconds to wait for the answer to one statement of the store's own. */
+  readonly statementTimeoutMs: number
+  /** Logs slow connections, and connections that the application released in an unusable state. */
+  readonly logger: Logger
+  /** Whether the caller itself tries again if the server is full. */
+  readonly handlesRefusal?: boolean
+  /** Explains timeouts. */
+  readonly locks?: LockMonitor
+  /** Aborts when the storage is closed, and then closes the connections that are in use. */
+  readonly closed?: AbortSignal
+  /** Called when a read-only connection is closed. */
+  readonly onReadOnly?: () => void
+}
+
+/** One connection of the pool while the store uses it. */
+export interface OwnConnection {
+  /** The raw client, for application statements; they have no timeout. */
+  readonly client: PostgresTransaction
+  /** Runs one statement of the store's own, with a timeout. */
+  readonly run: (text: string, values?: readonly unknown[]) => Promise<StatementResult>
+  /** Closes the connection at once, whatever runs on it; the server rolls back what was open. */
+  breakOff(reason: Error): void
+  /** Whether it was lost or closed. */
+  isBroken(): boolean
+  /** Sets the callback that runs if it is closed instead of returned to the pool. */
+  onBroken(callback: () => void): void
+}
+
+const readOnly = 'the connection is read-only'
+
+/**
+ * Takes a connection for `work` and gives it back. One that broke, or did not answer in time, is closed instead: its
+ * statement may still run, and a network that drops packets would lose the next one too.
+ */
+export async function withConnection<T>(
+  source: ConnectionSource,
+  doing: string,
+  work: (connection: OwnConnection) => Promise<T>,
+): Promise<T> {
+  const { pool, clock, statementTimeoutMs, locks } = source
+  let broken: Error | undefined
+  let isOut = true
+  let statements = 0
+  let onBroken: (() => void) | undefined
+  // Only recorded here: a lost connection also rejects the running statement.
+  const onError = (error: Error): void => {
+    broken = error
+  }
+  const client = await checkOutIdle(source, doing, onError).catch((error: unknown) => {
+    throw asStoreNotReached(translateError(error, doing))
+  })
+  const errors = serverErrorsOf(client)
+  const lockWait = (): string =>
+    locks?.describe(statementTimeoutMs, (client as { readonly processID?: unknown }).processID) ?? ''
+  const end = (): void => {
+    if (!isOut) return
+    isOut = false
+    client.off('error', onError)
+    if (broken !== undefined) onBroken?.()
+    if (errors.isReadOnly) source.onReadOnly?.()
+    PoolGate.of(pool).giveBack(client, errors.isReadOnly ? new Error(readOnly) : broken)
+  }
+  const breakOff = (reason: Error): void => {
+    broken ??= reason
+    end()
+  }
+  const onLate = (): Error => {
+    // A pooler assigns a server connection at the first statement of a transaction.
+    const pooler = statements === 1 ? `; if a pooler has no free connection, ${fullPoolerRemedy}` : ''
+    const error = new StoreUnavailableError(
+      `expected to ${doing}, found no response from PostgreSQL within ${String(statementTimeoutMs)} ms; the connection was closed${lockWait() || pooler}`,
+    )
+    breakOff(error)
+    return error
+  }
+  const run: OwnConnection['run'] = async (text, values) => {
+    statements += 1
+    try {
+      return await awaitResponse(statement(client, text, values), {
+        clock,
+        limitMs: statementTimeoutMs,
+        onSlow: locks?.sample,
+        onLate,
+      })
+    } catch (error) {
+      // Any error that is not a server response means a broken connection, and so do some SQLSTATEs.
+      const state = sqlStateOf(error)
+      if (state === undefined || endsConnection(state)) broken ??= asError(error)
+      throw error
+    }
+  }
+  let interruption: Error | undefined
+  const onClosed = (): void => {
+    interruption = new StoreUnavailableError(`expected to ${doing}, found that the storage was closed`)
+    breakOff(interruption)
+  }
+  source.closed?.addEventListener('abort', onClosed)
+  try {
+    return await work({
+      client,
+      run,
+      breakOff,
+      isBroken: () => broken !== undefined,
+      onBroken(callback) {
+        onBroken = callback
+      },
+    })
+  } catch (error) {
+    throw interruption ?? translateError(error, doing, sqlStateOf(error) === '57014' ? lockWait() : '')
+  } finally {
+    source.closed?.removeEventListener('abort', onClosed)
+    end()
+  }
+}
+
+/**
+ * Checks out a client that is not in a transaction. A transaction the application left open would absorb the store's
+ * writes or be committed half done, so it is rolled back by closing its connection.
+ */
+async function checkOutIdle(
+  source: ConnectionSource,
+  doing: string,
+  onError: (error: Error) => void,
+): Promise<PostgresPoolClient> {
+  const { pool, clock, statementTimeoutMs, logger, onReadOnly } = source
+  for (;;) {
+    const client = await checkOut(source, doing, onError)
+    if (serverErrorsOf(client).isReadOnly) {
+      client.off('error', onError)
+      PoolGate.of(pool).giveBack(client, new Error(readOnly))
+      onReadOnly?.()
+      continue
+    }
+    let fault: unknown
+    try {
+      // The status arrives only with a response: get one if tracking has just begun, or an unawaited statement is
+      // running.
+      if (startTrackingStatus(client) || isBusy(client) === true) {
+        const onLate = (): Error =>
+          new StoreUnavailableError(
+            `expected to ${doing}, found a connection whose last statement was not awaited and did not end in time`,
+          )
+        await awaitResponse(statement(client, ''), { clock, limitMs: statementTimeoutMs, onLate })
+      }
+    } catch (error) {
+      fault = error
+    }
+    const status = trackedStatusOf(client)
+    if (fault === undefined && (status == null || status === 'I')) return client
+    client.off('error', onError)
+    PoolGate.of(pool).giveBack(client, asError(fault ?? new Error('released within a transaction')))
+    if (fault !== undefined) throw asError(fault)
+    logger.warn('connection closed: it was released to the pool within a transaction, which is rolled back', {
+      doing,
+    })
+  }
+}
+
+/**
+ * Checks a client out of the pool, with a timeout. The error listener is attached in the pool's callback, not after a
+ * promise: a connection lost in between would emit an unhandled error and crash the process.
+ *
+ * @throws StoreUnavailableError on timeout, or if the pool ends; a client that arrives later is released at once.
+ */
+function checkOut(
+  { pool, clock, logger, connectTimeoutMs: limitMs, handlesRefusal = false }: ConnectionSource,
+  doing: string,
+  onError: (error: Error) => void,
+): Promise<PostgresPoolClient> {
+  return new Promise((resolve, reject) => {
+    let late = false
+    const gate = PoolGate.of(pool)
+    const waits = waitsFor(pool)
+    const endWait = (): void => {
+      timer.cancel()
+      silence?.cancel()
+      waits.delete(giveUp)
+      gate.cancel(onAnswer)
+    }
+    const giveUp = (found: string, options?: ErrorOptions): void => {
+      late = true
+      endWait()
+      reject(new StoreUnavailableError(`expected to ${doing}, found ${found}`, options))
+    }
+    const timer = clock.schedule(limitMs, () => {
+      const { remedy, ...options } = shortageOf(pool)
+      giveUp(`no connection of the pool within ${String(limitMs)} ms${remedy}`, options)
+    })
+    const silence = connected.has(pool)
+      ? undefined
+      : absenceOf(pool, { logger, clock }).warnOfSilence(silent, { doing })
+    waits.add(giveUp)
+    const onAnswer = (error: Error | undefined, client: PostgresPoolClient | undefined): void => {
+      if (isServerFull(error) && !late && !handlesRefusal) {
+        gate.connect(onAnswer)
+        return
+      }
+      endWait()
+      if (client !== undefined) connected.add(pool)
+      if (client === undefined) reject(error ?? new Error('the pool returned no client'))
+      else if (late) gate.giveBack(client)
+      else {
+        client.on('error', onError)
+        resolve(client)
+      }
+    }
+    if ((pool as Partial<pg.Pool>).ending === true) giveUp('that the pool was closed')
+    else gate.connect(onAnswer)
+  })
+}
+
+/** Explains a wait for a connection that has timed out. */
+export function shortageOf(pool: PostgresPool): ErrorOptions & { readonly remedy: string } {
+  const { limit, refusal } = PoolGate.of(pool)
+  if (limit === Infinity)
+    return {
+      remedy: connected.has(pool)
+        ? '; if all its connections are in use, raise max of the pool; behind a pooler, raise its pool size first'
+        : '',
+    }
+  return {
+    remedy: `; the server allows no more connections (SQLSTATE ${String(sqlStateOf(refusal?.error))}): ${fullServerRemedy}`,
+    cause: refusal?.error,
+  }
+}
+
+type Waits = Set<(found: string) => void>
+const waitsByPool = new WeakMap<PostgresPool, Waits>()
+
+/** The pending check-outs. A pool of `pg` that ends never answers its queue, so they are ended with its last connection. */
+function waitsFor(pool: PostgresPool): Waits {
+  const known = waitsByPool.get(pool)
+  if (known !== undefined) return known
+  const waits: Waits = new Set()
+  waitsByPool.set(pool, waits)
+  const ofPg = pool as Partial<pg.Pool>
+  if (ofPg.ending === false)
+    ofPg.on?.('remove', () => {
+      if (ofPg.ending === true && ofPg.totalCount === 0)
+        for (const giveUp of waits) giveUp('that the pool was closed')
+    })
+  return waits
+}
+
+const silent = 'PostgreSQL does not answer yet: check its address, the network, and the size of the pool'
+/** Pools that have connected at least once. */
+const connected = new WeakSet<PostgresPool>()
+
+/** Whether the pool has ever supplied a connection. */
+export function hasConnected(pool: PostgresPool): boolean {
+  return connected.has(pool)
+}
+
+/** How long a caller waits. */
+export interface WaitLimit {
+  readonly clock: Clock
+  readonly limitMs: number
+  /** Called after half of `limitMs`. */
+  readonly onSlow?: (() => void) | undefined
+}
+
+/** Calls `onTimeout` at the limit, and returns the function that cancels this. A fast call costs one timer. */
+export function startTimeout({ clock, limitMs, onSlow }: WaitLimit, onTimeout: () => void): () => void {
+  let timer = clock.schedule(limitMs / 2, () => {
+    timer = clock.schedule(limitMs / 2, onTimeout)
+    onSlow?.()
+  })
+  return () => {
+    timer.cancel()
+  }
+}
+
+/** After a blocked event loop, timers run before sockets are read. The timeout waits one turn for a response that has arrived. */
+function awaitResponse(
+  response: Promise<StatementResult>,
+  waitLimit: WaitLimit & { readonly onLate: () => Error },
+): Promise<StatementResult> {
+  return new Promise((resolve, reject) => {
+    let isAnswered = false
+    const cancel = startTimeout(waitLimit, () => {
+      onNextTurn(() => {
+        if (!isAnswered) reject(waitLimit.onLate())
+      })
+    })
+    const onAnswer = (): void => {
+      isAnswered = true
+      cancel()
+    }
+    response.then(onAnswer, onAnswer)
+    response.then(resolve, reject)
+  })
+}
+
+function asError(error: unknown): Error {
+  return error instanceof Error ? error : new Error(String(error))
+}

@@ -1,0 +1,69 @@
+/* Formats leases, and the results that they carry, as the arguments of SQL statements. */
+import type { Lease } from '@litebus/core/adapter'
+import { runTimeOf } from '@litebus/core/internal'
+import type { AxisNames } from '../sql/names.ts'
+import { plainArray } from '../sql/statement.ts'
+
+/** Leases of one owner as the arrays that the functions take, in the text form of the server. */
+interface LeaseArrays {
+  readonly sequences: string
+  readonly generations: string
+  readonly owner: string
+}
+
+/** The arrays for leases of one owner. */
+export function leaseArrays(leases: readonly Lease[]): LeaseArrays {
+  return {
+    sequences: plainArray(leases.map((lease) => lease.sequence)),
+    generations: plainArray(leases.map((lease) => lease.generation)),
+    owner: leases[0]?.owner ?? '',
+  }
+}
+
+/** A unique key for a lease. */
+export function leaseKey({ sequence, generation, owner }: Lease): string {
+  return `${sequence}:${generation}:${owner}`
+}
+
+/** Groups by owner. A processor is a single owner, so it needs one statement. */
+export function byOwner<T>(items: readonly T[], leaseOf: (item: T) => Lease): readonly (readonly T[])[] {
+  return [...Map.groupBy(items, (item) => leaseOf(item).owner).values()]
+}
+
+/** Whether the completion has more to record than its time. */
+export function hasEnding({ result, movedTo }: Lease): boolean {
+  return (result ?? movedTo) !== undefined
+}
+
+/** A `jsonb` value has at most 256 MiB. */
+const lengthPerPortion = 16 * 2 ** 20
+
+/** Divides leases so that the results of each part fit into one statement. */
+export function inPortions(leases: readonly Lease[]): Iterable<readonly Lease[]> {
+  let length = 0
+  return Map.groupBy(leases, ({ result = '' }) =>
+    Math.floor((length += result.length) / lengthPerPortion),
+  ).values()
+}
+
+/** The argument of {@link recordEndings}. */
+export function endingsOf(leases: readonly Lease[]): string {
+  const endings = leases
+    .filter(hasEnding)
+    .map(({ sequence, result, resultVersion, movedTo }) => [sequence, { result, resultVersion, movedTo }])
+  return JSON.stringify(Object.fromEntries(endings))
+}
+
+/** The statement that follows the completion in its transaction. `endings` is an SQL expression of type text. */
+export function recordEndings({ done }: AxisNames, endings: string): string {
+  return `with e as materialized (select ${endings}::jsonb as by_seq)
+    update ${done} d set (result, moved_to, result_version) = (
+      select by_seq -> d.seq::text ->> 'result', (by_seq -> d.seq::text ->> 'movedTo')::uuid,
+        (by_seq -> d.seq::text ->> 'resultVersion')::integer from e)
+    where d.seq = any (array(select jsonb_object_keys(by_seq)::bigint from e))`
+}
+
+/** The run times as an array literal, which needs no escaping. */
+export function runTimesOf(leases: readonly Lease[]): string {
+  return `{${leases.map((lease) => runTimeOf(lease) ?? 'null').join(',')}}`
+}
