@@ -27,7 +27,7 @@ export interface ConsumerDedupOptions<TTransaction = unknown> {
   readonly leaseMs?: number
   /**
    * Deletes deduplication records in small background batches: after 30 days, or as configured. Use `false` if another
-   * service does this, or to keep everything.
+   * service does this. To keep the records, set a long time.
    * @defaultValue false, with a warning
    */
   readonly retention?: boolean | Pick<RetentionRequest, 'dedupRetentionMs'>

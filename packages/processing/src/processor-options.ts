@@ -159,7 +159,7 @@ export interface ProcessorTuning {
   readonly abortWaitMs?: number
   /**
    * Deletes succeeded messages in small background batches: payloads after 7 days, identities and keys after 30, or as
-   * `{ retentionMs, dedupRetentionMs }` says. Use `false` if another service does this, or to keep everything.
+   * `{ retentionMs, dedupRetentionMs }` says. With `false`, another process can still delete them; to keep them, set long times.
    * @defaultValue false, with a warning
    */
   readonly retention?: boolean | Pick<RetentionRequest, 'retentionMs' | 'dedupRetentionMs'>
