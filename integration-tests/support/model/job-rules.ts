@@ -1,4 +1,4 @@
-/* The rules of docs/guides/jobs.md. This file must import nothing from the packages. */
+/* The rules of docs/reference/rules/jobs.md. This file must import nothing from the packages. */
 import type { Facts } from './facts.ts'
 import type { Journal } from './journal.ts'
 

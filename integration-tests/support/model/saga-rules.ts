@@ -1,4 +1,4 @@
-/* The rules of docs/guides/sagas.md. This file must import nothing from the packages. */
+/* The rules of docs/reference/rules/sagas.md. This file must import nothing from the packages. */
 import type { Journal, SagaRun } from './journal.ts'
 
 /** State and rows commit together. After the start, each message and job has one step; messages keep their order. */

@@ -51,7 +51,7 @@ export async function examplesOf(list: readonly string[]): Promise<readonly Exam
 }
 
 /** `examples-with-services.test.ts` runs these. */
-const needServers = ['docs/guides/transactions.md', 'docs/guides/components.md']
+const needServers = ['docs/guides/transactions.md', 'docs/reference/orms.md', 'docs/guides/components.md']
 
 /** The runnable blocks of the current documentation that need no server. */
 export async function standaloneExamples(): Promise<readonly Example[]> {

@@ -3,13 +3,13 @@ import { postgresStorage } from '@litebus/storage-postgres'
 import pg from 'pg'
 import type { PostgresService } from '../services/services.ts'
 import { createExampleProject } from './example-project.ts'
-import { readExamples, type Example } from './read-examples.ts'
+import { examplesOf, type Example } from './read-examples.ts'
 
 const pathOf = (file: string): string => fileURLToPath(new URL(file, import.meta.url))
 
-/** The blocks of the guide. Each runnable one writes an order and its message to the database that it is given. */
+/** The blocks of the pages on ORMs. Each runnable one writes an order and its message to the database that it is given. */
 export function readTransactionExamples(): Promise<readonly Example[]> {
-  return readExamples(pathOf('../../../docs/guides/transactions.md'), 'your-transaction')
+  return examplesOf(['docs/guides/transactions.md', 'docs/reference/orms.md'])
 }
 
 /** Stands in for the client that Prisma generates in a user's project. */

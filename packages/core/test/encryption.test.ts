@@ -3,7 +3,7 @@ import { inspect } from 'node:util'
 import { expect, it } from '@jest/globals'
 import { cipherOf } from '../src/engine-kit/encryption/cipher.ts'
 
-const page = readFileSync(new URL('../../../docs/guides/personal-data.md', import.meta.url), 'utf8')
+const page = readFileSync(new URL('../../../docs/reference/rules/encryption.md', import.meta.url), 'utf8')
 const vector = /^litebus-enc1~\S+~k1~\S+$/mu.exec(page)?.[0] ?? ''
 const keys = { k1: Buffer.alloc(32, 1).toString('base64'), identity: Buffer.alloc(32, 2) }
 const cipher = cipherOf({ keys, currentKey: 'k1', identityKey: 'identity' })

@@ -1,4 +1,4 @@
-/* The rules of docs/guides/sagas.md for keys that recur, and for failures. This file must import nothing from the packages. */
+/* The rules of docs/reference/rules/sagas.md for keys that recur, and for failures. This file must import nothing from the packages. */
 import type { Journal } from '../journal.ts'
 
 /** How many steps and dead letters an instance shows. */

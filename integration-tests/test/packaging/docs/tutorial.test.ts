@@ -74,7 +74,14 @@ test.each(['README.md', 'docs/start/installation.md', 'docs/start/tutorial.md'])
 )
 
 await describeWithServices('the first programs', ['postgres'], ({ postgres }) => {
-  test.each(['readme/shop', 'tutorial/jobs', 'bullmq/search', 'pg-boss/sync', 'outbox/orders'])(
+  test.each([
+    'readme/shop',
+    'tutorial/jobs',
+    'tutorial/trial',
+    'bullmq/search',
+    'pg-boss/sync',
+    'outbox/orders',
+  ])(
     '%s prints what its page shows',
     async (name) => {
       await using project = await createExampleProject()

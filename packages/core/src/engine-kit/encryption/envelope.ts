@@ -1,6 +1,6 @@
 /*
  * The format of encrypted content: `litebus-enc1~digest~keyId~keyCheck~data`. It is ASCII, so that it fits text columns,
- * and so that PostgreSQL leases and SQS need no second encoding. docs/guides/personal-data.md specifies it.
+ * and so that PostgreSQL leases and SQS need no second encoding. docs/reference/rules/encryption.md specifies it.
  */
 import { failurePrefix } from '../../api/jobs/failure-of.ts'
 import type { StoredMessage } from '../../api/messages/new-message.ts'
