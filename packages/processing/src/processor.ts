@@ -1,11 +1,6 @@
 import { InvalidOperationError, StoreUnavailableError } from '@litebus/core'
-import {
-  isolateErrorListener,
-  runRetentionLoop,
-  warnOfProlongedRetention,
-  type ProcessorReport,
-  type ProcessorLimits,
-} from '@litebus/core/adapter'
+import { isolateErrorListener, runRetentionLoop, warnOfProlongedRetention } from '@litebus/core/adapter'
+import type { ProcessorLimits, ProcessorReport } from '@litebus/core/adapter'
 import { withTimeoutOr } from '@litebus/core/internal'
 import {
   createBacklogGauge,
