@@ -122,8 +122,8 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   const bytes = createByteShare(options, held, () => {
     if (leaser.awaitsRoom) wakeUp.wake()
   })
-  const handles = store.leaseFeatures.handles === true ? options.dispatcher.handles : undefined
-  const unhandled = handles && createUnhandledPass(options)
+  const handles = () => (store.leaseFeatures.handles === true ? options.dispatcher.handles : undefined)
+  const unhandled = handles() && createUnhandledPass(options)
 
   // Observe
   const errorLog = createErrorLog(options)

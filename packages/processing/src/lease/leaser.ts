@@ -63,8 +63,8 @@ export interface Leaser {
 interface LeaserParts {
   /** Owner written into the leases. */
   readonly owner: string
-  /** What the dispatcher handles, if the store can filter by it. Otherwise every message is leased. */
-  readonly handles: readonly ContractSelector[] | undefined
+  /** What the dispatcher handles now, if the store can filter by it. Otherwise every message is leased. */
+  readonly handles: () => readonly ContractSelector[] | undefined
   readonly terms: WorkTerms
   readonly operator: OperatorControl
   readonly held: HeldLeases
@@ -159,7 +159,7 @@ export function createLeaser<TTransaction>(
 
   async function leaseAndHold(size: BatchSize, settings: LeaseSettings): Promise<LeasedPass> {
     const isClaim = size.claim !== undefined
-    const handles = parts.handles?.filter(({ name }) => isTooLateFor?.(name) !== true)
+    const handles = parts.handles()?.filter(({ name }) => isTooLateFor?.(name) !== true)
     if (isTooLateFor !== undefined && size.except === undefined && handles?.length === 0) return emptyPass()
     // The store takes claimed rows as soon as this function yields, and none of them can be running.
     if (!isClaim) await heartbeat.renewExpired()
@@ -186,7 +186,7 @@ export function createLeaser<TTransaction>(
   function requestOf(
     { onePerKey = false, except, ...size }: BatchSize,
     { limits, paused, demand }: LeaseSettings,
-    handles: LeaserParts['handles'],
+    handles: readonly ContractSelector[] | undefined,
   ): LeaseRequest {
     const isLimited = hasGroupLimit(limits) || limits.tenantLimits !== undefined
     const hasShortRuns = onePerKey || isLimited || bytes.hasLargeQueue()
