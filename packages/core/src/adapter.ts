@@ -435,6 +435,13 @@ export {
   type StepRecord,
   type StepStore,
 } from './ports/step-store.ts'
+export type {
+  AcceptedPayload,
+  OpenedJob,
+  WorkflowLifetime,
+  WorkflowOpening,
+  WorkflowTerms,
+} from './ports/workflow-lifetime.ts'
 export type { NewSignal, SignalOutcome, SignalRecord, WorkflowStore } from './ports/workflow-store.ts'
 export { bodyDigest, isSameBody } from './engine-kit/encryption/body-digest.ts'
 export { readSagaInstance, type SagaInstance } from './api/sagas/saga-instance.ts'

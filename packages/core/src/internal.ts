@@ -212,7 +212,7 @@ export {
   type ChildEnds,
 } from './api/jobs/read-jobs.ts'
 export { decodeResult, encodeJobValue, parseJobValue } from './api/jobs/job-result.ts'
-export { isJob, isRetryOrReject } from './api/jobs/job-rules.ts'
+export { abortCodes, isAbortedStep, isJob, isRetryOrReject } from './api/jobs/job-rules.ts'
 export { keyedDigestBytes } from './engine-kit/encryption/body-digest.ts'
 export { andThen, cipherOf, type Cipher } from './engine-kit/encryption/cipher.ts'
 export { isStoreOutage, missingKeyOf, type DataKey } from './engine-kit/encryption/data-key.ts'

@@ -21,6 +21,8 @@ export interface JobRecord {
   readonly movedTo?: string | undefined
   /** Whether it has succeeded, and `movedTo` is the copy of a rerun. */
   readonly wasRerun?: boolean | undefined
+  /** For an unfinished job that a workflow has begun: its recorded `onCancel`, or `unchosen`. */
+  readonly onCancel?: 'throw' | 'stop' | 'unchosen' | undefined
 }
 
 /**
@@ -32,6 +34,6 @@ export interface JobStore {
   read(ids: readonly string[]): Promise<readonly JobRecord[]>
   /** Replaces the progress of a row, unless the lease is lost. */
   setProgress(lease: Lease, progress: string): Promise<void>
-  /** Ends a waiting or leased row, and lets its ordering key continue, or deletes a pending timer. Otherwise returns false. */
+  /** Ends a waiting or leased row, and lets its ordering key continue, or deletes a pending timer. Otherwise returns false. See also `WorkflowLifetime`. */
   cancel(id: string): Promise<boolean>
 }

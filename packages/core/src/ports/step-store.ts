@@ -32,7 +32,7 @@ export interface StepRecord {
   readonly rewind?: readonly RepeatedStep[] | undefined
   /** The attempts that its work has used. */
   readonly attempts?: number | undefined
-  /** The code of its last attempt, if that has failed. */
+  /** The code of its last attempt, if that has failed. With `endedAt`, one of `abortCodes` marks a call that was aborted. */
   readonly failureCode?: string | undefined
   /** The names of the signals that end this sleep early. */
   readonly signals?: readonly string[] | undefined
@@ -40,6 +40,8 @@ export interface StepRecord {
   readonly received?: number | undefined
   /** The last attempts of its work, unless the first has succeeded. */
   readonly attemptLog?: readonly StepAttempt[] | undefined
+  /** For children: whether they continue while their parent cleans up after a cancellation. */
+  readonly mustFinish?: boolean | undefined
 }
 
 /** The choices of an operator for a step that runs again. */

@@ -1,3 +1,6 @@
+import type { Lease } from './lease.ts'
+import type { WorkflowLifetime } from './workflow-lifetime.ts'
+
 /** A signal on its way to a job. */
 export interface NewSignal {
   /** A UUID. A job accepts each once. */
@@ -64,4 +67,11 @@ export interface WorkflowStore<TTransaction = unknown> {
   keepFailures(id: string, steps: readonly string[]): Promise<void>
   /** Stores a wake-up that makes a row due whatever its steps are. */
   wake(id: string): Promise<void>
+  /**
+   * Makes a row answer `alreadyEnded` to further signals with these names, until a rerun repeats `step`. It waits for no lock, and
+   * returns false if a sender has not committed yet or the lease is lost. After true, `readSignals` finds all that were `sent`.
+   */
+  closeSignals?(lease: Lease, step: string, names: readonly string[]): Promise<boolean>
+  /** What cancellations, revisions and released keys need. */
+  readonly lifetime?: WorkflowLifetime
 }

@@ -1,3 +1,4 @@
+import type { StepRecord } from '../../ports/step-store.ts'
 import { isStandardSchema } from '../contracts/contract-faults.ts'
 import type { MessageContract } from '../contracts/message-contract.ts'
 import type { RejectResult, RetryResult } from '../handlers/handler-result.ts'
@@ -11,4 +12,18 @@ export function isJob({ result }: Pick<MessageContract<unknown>, 'result'>): boo
 export function isRetryOrReject(returned: unknown): returned is RetryResult | RejectResult {
   const { kind, code } = Object(returned) as Partial<RetryResult | RejectResult>
   return (kind === 'retry' || kind === 'reject') && typeof code === 'string'
+}
+
+/** The failure codes of a workflow's call that its own `signal`, or the cancellation of its job, has aborted. */
+export const abortCodes = { bySignal: 'STEP_ABORTED', byCancellation: 'JOB_CANCELLED' } as const
+
+/** Whether a stored step is an aborted call. It has an end, but no value. */
+export function isAbortedStep({
+  endedAt,
+  failureCode,
+}: Pick<StepRecord, 'endedAt' | 'failureCode'>): boolean {
+  return (
+    endedAt !== undefined &&
+    (failureCode === abortCodes.bySignal || failureCode === abortCodes.byCancellation)
+  )
 }

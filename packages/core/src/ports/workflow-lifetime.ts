@@ -1,0 +1,70 @@
+import type { Lease, SettleResult } from './lease.ts'
+import type { StepRecord } from './step-store.ts'
+
+/** The options of a workflow that a store records for each of its jobs. An absent one was not chosen. */
+export interface WorkflowTerms {
+  /** A job keeps the revision of the workflow that first opened it. */
+  readonly revision?: number | undefined
+  /** With `throw`, a cancellation is stored, and the job runs again to clean up. Otherwise it ends the job at once. */
+  readonly onCancel?: 'throw' | 'stop' | undefined
+  /** What the job does if its function has changed. */
+  readonly onChange?: 'wait' | 'warn' | undefined
+  /** What happens to its ordering key when it first waits. */
+  readonly onWait?: 'releaseKey' | 'holdKey' | undefined
+}
+
+/** The payload of a job as its schema has returned it. */
+export interface AcceptedPayload {
+  /** The version of the contract whose schema has returned it. */
+  readonly version: number
+  /** It may be encrypted, like the value of a step. */
+  readonly value: string
+}
+
+/** What a workflow records before its first call. */
+export interface WorkflowOpening {
+  /** They replace the recorded ones, except for `revision`. A workflow with a lower revision than its job records nothing. */
+  readonly terms: WorkflowTerms
+  /** Stored unless the job has one of this version. A correction deletes it. */
+  readonly accepted?: AcceptedPayload | undefined
+}
+
+/** A job with steps, as a run finds it. */
+export interface OpenedJob {
+  /** As from `StepStore.read`. */
+  readonly steps: readonly StepRecord[]
+  /** Whether a workflow has opened it or has written one of its steps. It then has the rules of workflows for good. */
+  readonly isWorkflow: boolean
+  /** 1 for a job that had begun before any revision was recorded. */
+  readonly revision: number
+  /** When its cancellation was stored, by the store's clock, in milliseconds since the epoch. */
+  readonly cancelledAt?: number | undefined
+  /** Whether an operator has corrected it, or has rerun it from a step. Its function may then take another path. */
+  readonly isRepaired: boolean
+  /** The accepted payload, if one is stored. */
+  readonly accepted?: AcceptedPayload | undefined
+}
+
+/**
+ * The rules and the cancellation of a workflow's job. They follow the job as its steps do. A rerun removes the cancellation.
+ *
+ * A job with `onCancel: 'throw'` is not ended by `JobStore.cancel`, by its parent or, by default, by an operator. That transaction
+ * stores the time of its first cancellation, makes it due, and cancels the children of its steps without `mustFinish`.
+ *
+ * Packages up to 1.2 cannot lease a job that has a `revision`, `onCancel: 'throw'`, `onChange: 'wait'` or an aborted step.
+ */
+export interface WorkflowLifetime {
+  /**
+   * Reads a job in one statement. With `opening`, that also records it as a workflow. It waits for no transaction of the
+   * application: with `busy`, it has changed nothing, and the caller tries again later.
+   */
+  open(lease: Lease, opening?: WorkflowOpening): Promise<OpenedJob | 'busy' | 'leaseLost'>
+  /** The accepted payload of a row. */
+  readAccepted(id: string): Promise<AcceptedPayload | undefined>
+  /** The `cancelledAt` of those of the rows that have one. */
+  readCancellations(ids: readonly string[]): Promise<ReadonlyMap<string, number>>
+  /** Ends a row as cancelled, together with its unfinished children. */
+  endAsCancelled(lease: Lease): Promise<SettleResult>
+  /** Lets the later messages of a row's ordering key run, for good. The message keeps its `orderingKey`. */
+  releaseKey(lease: Lease): Promise<SettleResult>
+}
