@@ -1,11 +1,6 @@
 import { InvalidOperationError, StoreUnavailableError } from '@litebus/core'
-import {
-  isolateErrorListener,
-  runRetentionLoop,
-  warnOfProlongedRetention,
-  type ProcessorReport,
-  type ProcessorLimits,
-} from '@litebus/core/adapter'
+import { isolateErrorListener, runRetentionLoop, warnOfProlongedRetention } from '@litebus/core/adapter'
+import type { ProcessorLimits, ProcessorReport } from '@litebus/core/adapter'
 import { withTimeoutOr } from '@litebus/core/internal'
 import {
   createBacklogGauge,
@@ -127,8 +122,8 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   const bytes = createByteShare(options, held, () => {
     if (leaser.awaitsRoom) wakeUp.wake()
   })
-  const handles = store.leaseFeatures.handles === true ? options.dispatcher.handles : undefined
-  const unhandled = handles && createUnhandledPass(options)
+  const handles = () => (store.leaseFeatures.handles === true ? options.dispatcher.handles : undefined)
+  const unhandled = handles() && createUnhandledPass(options)
 
   // Observe
   const errorLog = createErrorLog(options)
