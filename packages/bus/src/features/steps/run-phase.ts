@@ -1,0 +1,71 @@
+/* The phases of a run, and the events that lead from one to the next. */
+import type { RunEnd } from './run-end.ts'
+
+/** How a run ends. */
+export interface RunOutcome {
+  readonly end: RunEnd
+  /**
+   * - `succeeded`: the function has returned a result.
+   * - `failed`: it has thrown, or has returned `retry`, `postpone` or `reject`.
+   * - `interrupted`: something other than the function has ended the run, such as a stop, a lost lease or an invalid call.
+   * - `waiting`: a later run has to continue.
+   */
+  readonly cause: 'succeeded' | 'failed' | 'interrupted' | 'waiting'
+}
+
+/**
+ * - `running`: the function has not ended. Its calls start.
+ * - `lingering`: it has ended, but other branches go on with their steps, such as a refund.
+ * - `ending`: the outcome is fixed. No call starts or settles, and the run waits for the steps that are running.
+ * - `suspended`: the run is over, while the function awaits a call that only a later run continues.
+ * - `ended`: the run is over.
+ */
+export type Phase =
+  | { readonly name: 'running'; readonly outcome?: undefined }
+  | { readonly name: 'lingering' | 'ending' | 'suspended' | 'ended'; readonly outcome: RunOutcome }
+
+/** What happens to a run. */
+export type RunEvent =
+  /** The function has returned or thrown. */
+  | { readonly type: 'functionEnded'; readonly outcome: RunOutcome; readonly lingers: boolean }
+  /** The function has made a call. */
+  | { readonly type: 'called' }
+  | { readonly type: 'interrupted'; readonly end: RunEnd }
+  /** The other branches must not go on, because the function has changed. */
+  | { readonly type: 'branchesStopped' }
+  /** No step is running, and a call has to wait. */
+  | { readonly type: 'waiting'; readonly end: RunEnd }
+  /** No step is running, and no call has to wait. */
+  | { readonly type: 'idle' }
+
+/** Whether calls start and settle in a phase. */
+export function isOpen({ name }: Phase): boolean {
+  return name === 'running' || name === 'lingering'
+}
+
+/** Whether a run is over. */
+export function isOver({ name }: Phase): boolean {
+  return name === 'suspended' || name === 'ended'
+}
+
+/** The phase after an event. While branches linger, the outcome of the function yields to a run in which they get to their end. */
+export function nextPhase(phase: Phase, event: RunEvent): Phase {
+  const { name, outcome } = phase
+  switch (event.type) {
+    case 'functionEnded':
+      if (name === 'running') return { name: event.lingers ? 'lingering' : 'ending', outcome: event.outcome }
+      return name === 'suspended' ? { name: 'ended', outcome } : phase
+    case 'called':
+      return name === 'suspended' ? { name: 'ended', outcome } : phase
+    case 'interrupted':
+      return isOpen(phase) ? { name: 'ending', outcome: { end: event.end, cause: 'interrupted' } } : phase
+    case 'branchesStopped':
+      return name === 'lingering' ? { name: 'ending', outcome } : phase
+    case 'waiting':
+      return isOpen(phase)
+        ? { name: name === 'running' ? 'suspended' : 'ended', outcome: { end: event.end, cause: 'waiting' } }
+        : phase
+    case 'idle':
+      return name === 'lingering' || name === 'ending' ? { name: 'ended', outcome } : phase
+  }
+}
