@@ -43,11 +43,17 @@ export {
   type StepContext,
   type StepValue,
 } from './features/steps/types.ts'
-export { defineWorkflow, type WorkflowOptions } from './features/steps/define-workflow.ts'
+export {
+  defineWorkflow,
+  type WorkflowDefinition,
+  type WorkflowOptions,
+} from './features/steps/define-workflow.ts'
 export type {
+  CallOptions,
   NoQueryResult,
   Received,
   ReceivedOneOf,
+  ReceiveOptions,
   StepOptions,
   WorkflowChildOptions,
   WorkflowContext,

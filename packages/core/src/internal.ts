@@ -212,6 +212,13 @@ export {
   type ChildEnds,
 } from './api/jobs/read-jobs.ts'
 export { decodeResult, encodeJobValue, parseJobValue } from './api/jobs/job-result.ts'
+export {
+  recordAccepted,
+  restoreAccepted,
+  withGenerated,
+  type Accepted,
+  type EncodedPayload,
+} from './api/contracts/accepted-payload.ts'
 export { abortCodes, isAbortedStep, isJob, isRetryOrReject } from './api/jobs/job-rules.ts'
 export { keyedDigestBytes } from './engine-kit/encryption/body-digest.ts'
 export { andThen, cipherOf, type Cipher } from './engine-kit/encryption/cipher.ts'

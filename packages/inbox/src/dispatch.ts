@@ -12,7 +12,6 @@ import {
   type HandlerContext,
   type HandlerResult,
   type Logger,
-  type StoredMessage,
   type Telemetry,
 } from '@litebus/core'
 import {
@@ -20,24 +19,15 @@ import {
   createBoundedLines,
   errorFields,
   isContractUnknownHere,
-  unplacedMessages,
-  type ContractRegistry,
   type GivenUpLog,
   type HandlerRegistry,
   type LeasedEnvelope,
 } from '@litebus/core/adapter'
-import {
-  andThen,
-  isJob,
-  missingKeyOf,
-  timerCallsOf,
-  unreadableContract,
-  type Cipher,
-  type CompleteStore,
-} from '@litebus/core/internal'
+import { isJob, missingKeyOf, timerCallsOf, type Cipher, type CompleteStore } from '@litebus/core/internal'
 import type { DispatchContext, Dispatcher, DispatchOutcome } from '@litebus/processing'
 import { createAdmission } from './admission.ts'
 import { createBatches } from './batches.ts'
+import { decodeAccepted, decodeStored, type DecodedRow, type HandlerCall } from './decode.ts'
 import {
   dispatchInTransaction,
   noTransactionReporter,
@@ -46,7 +36,7 @@ import {
 } from './dispatch-in-transaction.ts'
 import { createDuplicateWaits } from './duplicate-waits.ts'
 import type { IgnoredVersions } from './ignored-versions.ts'
-import { MessageContext, type DecodedRow, type HandlerCall } from './message-context.ts'
+import { MessageContext } from './message-context.ts'
 import { inSpan } from './spans.ts'
 import { createStepFence } from './step-host.ts'
 import type { UnknownContractPolicy } from './unknown-contracts.ts'
@@ -109,7 +99,7 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
     try {
       decoded = decodeStored(envelope.message, registry.contracts, cipher)
     } catch (error) {
-      return undecodable(envelope, error)
+      return refused(envelope, context, error)
     }
     if (!(decoded instanceof Promise)) return start(envelope, decoded, context)
     return decoded.then(
@@ -118,7 +108,7 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
         row.key === undefined || context.begin()
           ? start(envelope, row, context)
           : { kind: 'unavailable', delayMs: 0 },
-      (error: unknown) => undecodable(envelope, error),
+      (error: unknown) => refused(envelope, context, error),
     )
   }
 
@@ -223,7 +213,7 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
       dispatch,
       store,
       transaction,
-      key: row.key,
+      row,
       now,
       waitAfter,
     })
@@ -232,6 +222,20 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
   /** Decides on an error of work that has rolled back. Rejects if the error uses an attempt. */
   function waitAfter(messageId: string, error: unknown): Outcome {
     return waitForKey(error) ?? waitIfDuplicate(messageId, error)
+  }
+
+  /** A payload that a workflow has accepted stays accepted. */
+  function refused(envelope: LeasedEnvelope, context: DispatchContext, error: unknown): Outcome {
+    const lifetime = store.steps?.workflows?.lifetime
+    if (envelope.hasSteps !== true || lifetime === undefined || !isLiteBusError(error, 'PAYLOAD_INVALID'))
+      return undecodable(envelope, error)
+    return decodeAccepted(envelope.message, registry.contracts, cipher, lifetime).then(
+      (row) => (row === undefined ? undecodable(envelope, error) : start(envelope, row, context)),
+      (other: unknown) =>
+        isLiteBusError(other, 'STORE_UNAVAILABLE')
+          ? { kind: 'unavailable', delayMs: 1000 }
+          : undecodable(envelope, other),
+    )
   }
 
   /** A decoding failure may be transient, if the schema calls a service. */
@@ -263,46 +267,6 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
 /** A message whose encryption key is missing waits without using an attempt. Its handler must not have had any effect. */
 function waitForKey(keyError: unknown): DispatchOutcome | undefined {
   return missingKeyOf(keyError) === undefined ? undefined : { kind: 'unavailable', delayMs: 0, keyError }
-}
-
-/** Decrypts and decodes a row, which itself stays encrypted: it may yet be forwarded. */
-function decodeStored(
-  message: StoredMessage,
-  contracts: ContractRegistry,
-  cipher: Cipher,
-): DecodedRow | Promise<DecodedRow> {
-  const { contractName: name, contractVersion: version } = message
-  // A message without a handler needs no key.
-  contracts.resolve(name, version)
-  const decrypting =
-    name === unreadableContract.name
-      ? decryptUnreadable(message, cipher)
-      : cipher.decryptMessage(message, 'brief')
-  // A kept delivery is only passed on, also while its tenant has no key.
-  if (decrypting === undefined && (!cipher.encrypts || name === unplacedMessages.contract))
-    return contracts.decodeNow(name, version, message.text ?? message.body)
-  return andThen(decrypting, (decrypted) =>
-    // The error text and the result of a clear row need the current key.
-    andThen(decrypted?.key ?? cipher.keyFor(message.tenantId, 'brief'), () =>
-      andThen(contracts.decodeNow(name, version, (decrypted ?? message).body), (decoded): DecodedRow => ({
-        ...decoded,
-        key: decrypted?.key,
-      })),
-    ),
-  )
-}
-
-/** A delivery that arrived encrypted stays so, and is authenticated once it is stored under its own contract. */
-async function decryptUnreadable(
-  message: StoredMessage,
-  cipher: Cipher,
-): Promise<Awaited<ReturnType<Cipher['decryptMessage']>>> {
-  try {
-    return await cipher.decryptMessage(message, 'brief')
-  } catch (error) {
-    if (isLiteBusError(error, 'PAYLOAD_INVALID')) return undefined
-    throw error
-  }
 }
 
 /** Handlers may return promises of other libraries. */

@@ -1,30 +1,19 @@
 import type { ClockContext, HandlingContext, TraceContext } from '@litebus/core'
-import type { DecodedMessage, Lease, LeasedEnvelope, RegisteredHandler } from '@litebus/core/adapter'
-import { startExecution, type DataKey } from '@litebus/core/internal'
+import type { Lease, LeasedEnvelope, RegisteredHandler } from '@litebus/core/adapter'
+import { startExecution } from '@litebus/core/internal'
 import type { DispatchContext } from '@litebus/processing'
 import { addEarlierSymbols } from './compat/index.ts'
+import type { DecodedRow } from './decode.ts'
 import type { Outcome } from './dispatch-in-transaction.ts'
 import { HandlerCompletion, type CompletionTerms } from './open-completion.ts'
 import { stepHostOf } from './step-host.ts'
-
-/** A decoded message, with its key if it was encrypted. */
-export type DecodedRow = DecodedMessage & { readonly key?: DataKey | undefined }
-
-/** A message that is about to reach its handler. */
-export interface HandlerCall<TTransaction> {
-  readonly handler: RegisteredHandler<TTransaction>
-  readonly envelope: LeasedEnvelope
-  readonly row: DecodedRow
-  readonly dispatch: DispatchContext
-}
 
 /** The inputs of a handler context, besides handler and message. */
 export interface ContextParts<TTransaction>
   extends Omit<CompletionTerms<TTransaction>, 'lease'>, ClockContext {
   /** The transaction that completes the message, if any. */
   readonly transaction: TTransaction | undefined
-  /** The key with which the message was encrypted, if any. */
-  readonly key: DataKey | undefined
+  readonly row: DecodedRow
   /** Decides on an error of rolled-back work, and rejects if that uses an attempt. */
   readonly waitAfter: (messageId: string, error: unknown) => Outcome
 }
@@ -63,9 +52,10 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
   /** Copies the message's metadata. */
   constructor(
     handler: Pick<RegisteredHandler<TTransaction>, 'name' | 'acceptsSteps'>,
-    { message, attempt, lease }: LeasedEnvelope,
-    { dispatch, store, transaction, key, now, waitAfter }: ContextParts<TTransaction>,
+    envelope: LeasedEnvelope,
+    { dispatch, store, transaction, row, now, waitAfter }: ContextParts<TTransaction>,
   ) {
+    const { message, attempt, lease } = envelope
     this.messageId = message.originalId ?? message.id
     this.handler = handler.name
     this.contract = { name: message.contractName, version: message.contractVersion }
@@ -96,8 +86,9 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
             sagaRequests,
             sagaInstance: sagaInstance && { via: message.sourceId ?? this.messageId, ...sagaInstance },
           }
-    const stepHost = () => stepHostOf(handler, dispatch, (error) => waitAfter(message.id, error))
-    startExecution(this, { lease, message, key, sagaCause, stepHost })
+    const stepHost = () =>
+      stepHostOf({ handler, envelope, row, dispatch }, (error) => waitAfter(message.id, error))
+    startExecution(this, { lease, message, key: row.key, sagaCause, stepHost })
   }
 
   static {

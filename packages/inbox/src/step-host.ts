@@ -1,7 +1,8 @@
 import { postpone, type Clock } from '@litebus/core'
 import { deploymentDelayMs, type GivenUpLog, type Hold, type LeasedEnvelope } from '@litebus/core/adapter'
 import { stepHostKey, withWiring, type StepAttempts, type StepHost } from '@litebus/core/internal'
-import type { DispatchContext, DispatchOutcome } from '@litebus/processing'
+import type { DispatchOutcome } from '@litebus/processing'
+import type { HandlerCall } from './decode.ts'
 import type { Outcome } from './dispatch-in-transaction.ts'
 
 interface StepOption {
@@ -37,13 +38,24 @@ export function createStepFence(
 
 /** `waitAfter` is the error handler of a transactional dispatch, which rethrows the errors that use an attempt. */
 export function stepHostOf(
-  { acceptsSteps = false }: StepOption,
-  dispatch: DispatchContext & { readonly [stepHostKey]?: StepAttempts },
+  {
+    handler,
+    envelope,
+    row,
+    dispatch,
+  }: Omit<HandlerCall<never>, 'handler'> & { readonly handler: StepOption },
   waitAfter: (error: unknown) => Outcome,
 ): StepHost {
+  const { contractVersion: version, text, body } = envelope.message
   return {
-    attempts: dispatch[stepHostKey],
-    acceptsSteps,
+    attempts: (dispatch as { readonly [stepHostKey]?: StepAttempts })[stepHostKey],
+    acceptsSteps: handler.acceptsSteps === true,
+    hasBegun: envelope.hasSteps === true,
+    payload: {
+      contract: row.contract,
+      message: row.message,
+      encoded: { version, body: row.body ?? text ?? body },
+    },
     async waitAfter(error) {
       const outcome = await Promise.resolve(waitAfter(error)).catch(() => undefined)
       if (outcome?.kind !== 'unavailable') return undefined

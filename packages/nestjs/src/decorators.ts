@@ -1,4 +1,4 @@
-import type { GroupOptions, Schedule, WorkflowOptions } from '@litebus/bus'
+import type { GroupOptions, Schedule, WorkflowDefinition, WorkflowOptions } from '@litebus/bus'
 import type {
   BatchHandlerOptions,
   BatchItem,
@@ -13,7 +13,12 @@ import { declareGroup, declareHandler, type Declaration } from './metadata.ts'
 export type OnMessageOptions = Omit<MessageHandler<unknown>, 'contract' | 'handle' | 'batch'>
 
 /** The options of `defineWorkflow`. The module's `transactionHost` opens the transactions of steps. */
-export type OnWorkflowOptions = OnResumableOptions & Pick<WorkflowOptions<unknown>, 'errors'>
+export type OnWorkflowOptions = OnResumableOptions &
+  Pick<WorkflowOptions<unknown>, 'errors' | 'revision' | 'onCancel' | 'onChange' | 'onWait'>
+
+/** {@link OnWorkflowOptions}, with either form of `errors`. */
+export type OnWorkflowDefinition = Omit<OnWorkflowOptions, 'errors'> &
+  Pick<WorkflowDefinition<unknown>, 'errors'>
 
 /** The options of `defineResumableHandler`. */
 export type OnResumableOptions = Omit<OnMessageOptions, 'transactional' | 'maxPerCommit' | 'acceptsSteps'>
@@ -60,13 +65,16 @@ export function OnMessage<T>(contract: MessageContract<T>, options?: OnMessageOp
 /** Makes a method the workflow of a job. It returns the result. */
 export function OnWorkflow<T, TReturned>(
   contract: JobContract<T, unknown, unknown, TReturned>,
-  options?: OnWorkflowOptions,
+  options?: OnWorkflowDefinition,
 ): HandlerDecorator<T, TReturned>
 /** Makes a method a workflow. It is called with the payload and a `WorkflowContext`. */
-export function OnWorkflow<T>(contract: MessageContract<T>, options?: OnWorkflowOptions): HandlerDecorator<T>
 export function OnWorkflow<T>(
   contract: MessageContract<T>,
-  options?: OnWorkflowOptions,
+  options?: OnWorkflowDefinition,
+): HandlerDecorator<T>
+export function OnWorkflow<T>(
+  contract: MessageContract<T>,
+  options?: OnWorkflowDefinition,
 ): HandlerDecorator<T> {
   return decorator({ isBatch: false, steps: 'workflow', options: { ...options, contract } })
 }

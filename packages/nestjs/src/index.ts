@@ -13,6 +13,7 @@ export {
   type OnMessageOptions,
   type OnResumableOptions,
   type OnScheduleOptions,
+  type OnWorkflowDefinition,
   type OnWorkflowOptions,
 } from './decorators.ts'
 export { LiteBusHealthIndicator, type LiteBusHealth } from './health.ts'

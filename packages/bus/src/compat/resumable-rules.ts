@@ -24,7 +24,7 @@ export function resumableRules<TTransaction>(parts: RunParts<TTransaction>): Ste
     [...failures.names(), ...returned].map((name) => entered.get(name) ?? contextOf(name))
   return {
     resolve: (name) => ({ name, failure: failures.replay(log.find(name)) }),
-    beforeStep: () => failures.store((error) => run.hasReceived(error)),
+    beforeStep: () => failures.store((error) => run.outcomes.hasReceived(error)),
     runStep: (step, { work, isTransactional }) =>
       tryWork(parts, step, isTransactional ? {} : undefined, (transaction) => {
         const own = contextOf(step.name, transaction)
@@ -45,7 +45,7 @@ export function resumableRules<TTransaction>(parts: RunParts<TTransaction>): Ste
     readsNewerResults: true,
     async conclude(running) {
       const result = await running.catch(async (error: unknown) => {
-        const name = run.isEndedByHandler && !run.isInterrupted ? await failures.reopen(error) : undefined
+        const name = run.cause === 'failed' && !run.isInterrupted ? await failures.reopen(error) : undefined
         if (name === undefined) throw failures.originalOf(error)
         // The later steps may have compensated it, so only the handler or an operator may repeat it.
         return reject({
@@ -53,7 +53,7 @@ export function resumableRules<TTransaction>(parts: RunParts<TTransaction>): Ste
           reason: `the handler went on after its step "${name}" had failed, and then threw; a redrive or retry repeats that step, even after a compensation; defineWorkflow retries a step before its error is thrown: ${String(error)}`,
         })
       })
-      if (run.isEndedByHandler && isRetryOrReject(result) && result.kind === 'retry') {
+      if (run.cause === 'failed' && isRetryOrReject(result) && result.kind === 'retry') {
         // Only `retry` repeats a step that may have had a fallback.
         if (result.isPostponed !== true) await failures.reopen()
         else if (failures.areAllReplayed())

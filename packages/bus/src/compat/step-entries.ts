@@ -1,7 +1,5 @@
 /* Resumable handlers, and the workflows of packages up to 1.2, reach their bus through a function on their context. */
-import type { HandlerContext } from '@litebus/core'
-import { runFunction } from '../features/steps/methods.ts'
-import { RunEnd } from '../features/steps/run-end.ts'
+import { InvalidOperationError, type HandlerContext } from '@litebus/core'
 import type { Steps, WorkflowCall } from '../features/steps/run-parts.ts'
 import { resumableRules } from './resumable-rules.ts'
 
@@ -12,7 +10,7 @@ const keys: Readonly<Record<'resumable' | 'workflow', symbol>> = {
 
 type Entry<TTransaction> = (
   context: HandlerContext,
-  handle: WorkflowCall<TTransaction>['handle'],
+  handle: (context: object) => unknown,
   open: WorkflowCall<TTransaction>['open'],
   hasBusSends?: boolean,
   errors?: WorkflowCall<TTransaction>['errors'],
@@ -22,13 +20,16 @@ type Entry<TTransaction> = (
 export function earlierStepEntries<TTransaction>(
   steps: Steps<TTransaction>,
 ): Record<symbol, Entry<TTransaction>> {
+  const callOf = (
+    ...[, handle, open, hasBusSends, errors]: Parameters<Entry<TTransaction>>
+  ): WorkflowCall<TTransaction> => ({
+    ...{ message: undefined, open, hasBusSends, errors, terms: {} },
+    handle: (_, own) => handle(own),
+  })
   return {
-    [keys.workflow]: (context, handle, open, hasBusSends, errors) =>
-      steps.runWorkflow(context, { handle, open, hasBusSends, errors }),
-    async [keys.resumable](context, handle, open, hasBusSends = true) {
-      const parts = await steps.startRun(context, { writer: 'resumable', open, hasBusSends })
-      return parts instanceof RunEnd ? parts.outcome() : runFunction(parts, resumableRules(parts), handle)
-    },
+    [keys.workflow]: (...given) => steps.runWorkflow(given[0], callOf(...given)),
+    [keys.resumable]: (context, handle, open, hasBusSends = true) =>
+      steps.runWorkflow(context, callOf(context, handle, open, hasBusSends), resumableRules),
   }
 }
 
@@ -38,7 +39,13 @@ export function earlierRunnerOf<TTransaction>(
   kind: keyof typeof keys,
 ): Steps<TTransaction>['runWorkflow'] | undefined {
   const entry = Reflect.get(context, keys[kind]) as Entry<TTransaction> | undefined
-  return (
-    entry && ((own, { handle, open, hasBusSends, errors }) => entry(own, handle, open, hasBusSends, errors))
-  )
+  if (entry === undefined) return undefined
+  return async (own, { message, handle, open, hasBusSends, errors, terms }) => {
+    const [option] = Object.keys(terms)
+    if (option !== undefined)
+      throw new InvalidOperationError(
+        `expected a bus that supports the option ${option} of a workflow, found an older one; update its @litebus/bus`,
+      )
+    return entry(own, handle.bind(undefined, message), open, hasBusSends, errors)
+  }
 }

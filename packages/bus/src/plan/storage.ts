@@ -14,6 +14,8 @@ import type {
   StreamNotes,
   SubscriptionStore,
   TimerStore,
+  WorkflowLifetime,
+  WorkflowStore,
 } from '@litebus/core/adapter'
 import {
   completeAppender,
@@ -29,6 +31,10 @@ export interface CompleteSteps<TTransaction> extends Required<
 > {
   /** Undefined in a store on which only resumable handlers run. */
   readonly workflows: StepStore<TTransaction>['workflows']
+  /** These two are undefined in a store of release 1.2. */
+  readonly lifetime: WorkflowLifetime | undefined
+  readonly closeSignals: WorkflowStore['closeSignals']
+  readonly open: WorkflowLifetime['open']
   readonly forgetTimerCalls: CompleteStore['forgetTimerCalls']
 }
 
@@ -184,8 +190,17 @@ function completeSteps<TTransaction>(
   store: StepStore<TTransaction>,
   inbox: CompleteStore<TTransaction>,
 ): CompleteSteps<TTransaction> {
+  const { workflows } = store
   return {
-    workflows: store.workflows,
+    workflows,
+    lifetime: workflows?.lifetime,
+    closeSignals: workflows?.closeSignals?.bind(workflows),
+    async open(lease, opening) {
+      if (workflows?.lifetime !== undefined) return workflows.lifetime.open(lease, opening)
+      const steps = await store.read(lease.id)
+      const isWorkflow = steps.some(({ writer }) => writer === 'workflow')
+      return { steps, isWorkflow, revision: 1, isRepaired: steps.some(({ kind }) => kind === 'correction') }
+    },
     read: (id) => store.read(id),
     save: (...given) => store.save(...given),
     saveInTransaction: (...given) => store.saveInTransaction(...given),

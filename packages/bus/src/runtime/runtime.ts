@@ -128,7 +128,10 @@ export function createRuntime<TTransaction>(
   const logger = isolateLogger(options.logger)
   const subscriptions = createSubscriptions(plan)
 
-  const jobs = createJobs(plan, subscriptions, runHandlers)
+  const jobs = createJobs(plan, subscriptions, {
+    runHandlers,
+    onCancelled: (): Promise<void> => steps.checkCancellations(),
+  })
   const { inbox, readSaga, ...sagas } = createSagas(plan)
   const { watch, ...streams } = siblings?.streams ?? createStreams(plan, findPeers, logger)
   const timerWriter = createTimerWriter(plan)

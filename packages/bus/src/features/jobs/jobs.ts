@@ -38,11 +38,18 @@ export interface Jobs<TTransaction> extends Feature<TTransaction> {
   stop(limitMs: number): Promise<void>
 }
 
-/** With `runHandlers`, a wait runs the handlers of a bus that has no background work. */
+interface JobHooks {
+  /** For a bus without background work: runs the handlers while a caller waits. */
+  readonly runHandlers: (() => Promise<void>) | undefined
+  /** Tells the running workflows of this process. */
+  readonly onCancelled: () => Promise<void>
+}
+
+/** Creates the jobs of one store. */
 export function createJobs<TTransaction>(
   plan: BusPlan<TTransaction>,
   subscriptions: Subscriptions,
-  runHandlers?: () => Promise<void>,
+  { runHandlers, onCancelled }: JobHooks,
 ): Jobs<TTransaction> {
   const { storage, options, local, transactions } = plan
   const warnOfOwnGroup = createOwnGroupWarning(plan)
@@ -83,7 +90,7 @@ export function createJobs<TTransaction>(
     }
     return {
       status: async () => (await statusOf(contract, await read(), cipher)) as JobStatus<TResult>,
-      cancel: () => cancel(),
+      cancel: () => cancel().finally(onCancelled),
       async wait(limits: WaitOptions) {
         checkLimits(limits)
         if (transactions.current() !== undefined) throw beforeCommit('one inside a transaction')

@@ -7,6 +7,7 @@ import {
   type OptionShape,
 } from '@litebus/core/adapter'
 import { invalidStep } from './run-end.ts'
+import type { CallOptions } from './workflow-types.ts'
 
 const maxNameLength = 200
 
@@ -34,4 +35,20 @@ export function checkTimeout(step: string, timeoutMs: unknown): number {
   if (typeof timeoutMs === 'number' && !Number.isNaN(timeoutMs)) return Math.ceil(boundedDelayMs(timeoutMs))
   const found = typeof timeoutMs === 'number' ? 'NaN' : typeof timeoutMs
   throw invalidStep(`expected milliseconds as the timeoutMs of "${step}", found ${found}; pass { timeoutMs }`)
+}
+
+/** The options that all calls of a workflow have. */
+export const callShape: OptionShape<CallOptions> = { mustFinish: 'boolean?', signal: 'any?' }
+
+/** The option `signal`, if it is valid. */
+export function asSignal(signal: unknown): AbortSignal | undefined {
+  return signal instanceof AbortSignal ? signal : undefined
+}
+
+export function checkCallOptions(step: string, options: CallOptions): void {
+  checkOptions(step, options, callShape)
+  if (options.signal !== asSignal(options.signal))
+    throw invalidStep(
+      `expected an AbortSignal as the signal of "${step}", found another value; pass controller.signal`,
+    )
 }

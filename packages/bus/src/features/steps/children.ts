@@ -1,10 +1,11 @@
-import type { MessageContract } from '@litebus/core'
+import { isLiteBusError, type MessageContract } from '@litebus/core'
 import { optionFaults, type StepRecord } from '@litebus/core/adapter'
 import { decodeResult, type ChildEnd, type ChildEnds } from '@litebus/core/internal'
+import { isAborted, rejectionOf, type Call } from './call.ts'
 import { formerChildren } from './reruns.ts'
-import { invalidStep } from './run-end.ts'
+import { invalidStep, RunEnd } from './run-end.ts'
 import type { ChildrenCall, RunParts, StepRules } from './run-parts.ts'
-import type { WaitFor } from './run.ts'
+import { causesOf } from './step-error.ts'
 import type { NewStep } from './step-log.ts'
 import type { ChildOutcome } from './types.ts'
 
@@ -22,19 +23,19 @@ const childShape = {
 
 interface Parts<TTransaction> extends RunParts<TTransaction> {
   readonly rules: StepRules<TTransaction>
+  readonly call: Call
 }
 
 /** Sends children, unless an earlier run has done that, and waits for their ends. */
 export async function runChildren<TTransaction>(
   parts: Parts<TTransaction>,
   step: NewStep,
-  call: ChildrenCall,
-  waitFor: WaitFor,
+  given: ChildrenCall,
 ): Promise<{ readonly position: number; readonly value: ChildOutcome<unknown>[] }> {
-  const { log, clock, rules, reach } = parts
-  const { job } = call
+  const { log, clock, rules, reach, call, checkCancellation } = parts
+  const { job } = given
   const stored = log.find(step.name)
-  let record = stored ?? (await sendChildren(parts, step, call))
+  let record = stored ?? (await sendChildren(parts, step, given))
   const { children: ids = [] } = record
   const family = JSON.parse(String(record.value)) as ChildEnds
   const { contract, ends } = family
@@ -42,19 +43,30 @@ export async function runChildren<TTransaction>(
     throw invalidStep(
       `expected the job ${contract} in the step "${step.name}", as stored, found ${job.name}; give the step a new name`,
     )
-  if (stored === undefined && record.endedAt === undefined) await awaitChange(parts, record, ids, waitFor)
+  let areCancelled = false
+  if (stored === undefined && record.endedAt === undefined)
+    areCancelled = await awaitChange(parts, record, ids)
   while (record.endedAt === undefined) {
     const { unfinished, happenedAt } = await reach(readEnds(parts, job, record, ends))
     const value = JSON.stringify(family)
     if (unfinished.length > 0) {
       // The former deadline would cancel redriven children at once.
-      const { timeoutMs } = record.hasFailures === true ? rules.planChildren(step.name, call, undefined) : {}
+      const { timeoutMs } = record.hasFailures === true ? rules.planChildren(step.name, given, undefined) : {}
       const dueAt = timeoutMs === undefined ? record.dueAt : clock.now() + timeoutMs
       if (value !== record.value) record = await log.save({ ...record, value, dueAt, hasFailures: false })
-      await awaitChange(parts, record, unfinished, waitFor)
+      if (areCancelled) await awaitCleanup(parts, unfinished)
+      else areCancelled = await awaitChange(parts, record, unfinished)
     } else {
       // Children that a redrive reads again already have their place.
-      if (record.hasFailures !== true) await waitFor({ dueAt: 0, happenedAt })
+      if (record.hasFailures !== true) {
+        await checkCancellation()
+        await call.waitFor({ dueAt: 0, happenedAt, onAbort: 'ignore' })
+        if (
+          isAborted(call) &&
+          ends.every((end) => end != null && 'state' in end && end.state === 'cancelled')
+        )
+          await rejectionOf(call)
+      }
       record = await log.save({ ...record, value, endedAt: clock.now(), hasFailures: !ends.every(hasResult) })
     }
   }
@@ -65,10 +77,10 @@ export async function runChildren<TTransaction>(
 async function sendChildren<TTransaction>(
   parts: Parts<TTransaction>,
   step: NewStep,
-  call: ChildrenCall,
+  given: ChildrenCall,
 ): Promise<StepRecord> {
   const { log, jobs, rules, context, contextOf, enter } = parts
-  const { job, messages } = call
+  const { job, messages } = given
   jobs.expectJob(job)
   const count = Array.isArray(messages) ? messages.length : undefined
   if (count === undefined || count > maxChildren)
@@ -79,7 +91,7 @@ async function sendChildren<TTransaction>(
   const former = reading && (await reading)
   const { sender, sendKeys, timeoutMs, options } = rules.planChildren(
     step.name,
-    call,
+    given,
     former ? undefined : (log.repeated.get(step.name)?.rerunId ?? context.rerunId),
   )
   const faults = [...optionFaults('', options, { shape: childShape })]
@@ -95,7 +107,11 @@ async function sendChildren<TTransaction>(
   return log.saveAfter(async (transaction) => {
     const receipts = await enter('children', contextOf(sender, transaction), ({ sendBatch }) =>
       sendBatch<unknown>(job, entries, options),
-    )
+    ).catch((error: unknown) => {
+      throw isOversized(error)
+        ? RunEnd.rejected('STEP_VALUE_INVALID', `a child of the step "${step.name}": ${error.message}`)
+        : error
+    })
     if (former) return former(receipts.map(({ id }) => id))
     const family: ChildEnds = { contract: job.name, ends: receipts.map(() => null) }
     return {
@@ -104,29 +120,84 @@ async function sendChildren<TTransaction>(
       endedAt: count === 0 ? step.startedAt : undefined,
       children: receipts.map(({ id }) => id),
       value: JSON.stringify(family),
+      ...(parts.call.mustFinish === true && { mustFinish: true }),
     }
   })
 }
 
-/** Waits until these rows may have ended. At the deadline, it cancels them. */
+/** Whether a writer has refused a payload as too large or too deep. A retry would not change that. */
+function isOversized(error: unknown): error is Error {
+  return isLiteBusError(error) && causesOf(error).some((one) => (one as Partial<Error>).name === 'RangeError')
+}
+
+/** Waits until these rows may have ended. At the deadline, or if the call is aborted, it cancels them and returns true. */
 async function awaitChange<TTransaction>(
-  { id, rules, workflows, jobs, clock, holdsTimeout, reach }: Parts<TTransaction>,
+  parts: Parts<TTransaction>,
   { name, dueAt: deadline = Infinity }: StepRecord,
   unfinished: readonly string[],
-  waitFor: WaitFor,
-): Promise<void> {
-  const areWatched = await reach(workflows?.watchChildren(id, unfinished))
-  const delayMs =
-    areWatched === undefined ? checkMs.withoutWakeUps : areWatched ? checkMs.watched : checkMs.missed
-  const dueAt = Math.min(deadline, clock.now() + delayMs)
-  while (!(await waitFor({ dueAt, polls: true }))) {
-    // Children start in their order, so the last one tends to end last.
-    const [last] = (await reach(jobs.read(unfinished.slice(-1)))).values()
-    if (last === undefined || !rules.waitsFor(last)) return
+): Promise<boolean> {
+  const { id, call, clock, holdsTimeout, reach } = parts
+  const dueAt = Math.min(deadline, await watch(parts, unfinished))
+  let isDue = false
+  while (!isDue && !isAborted(call)) {
+    isDue = await call.waitFor({ dueAt, polls: true, onAbort: 'poll' })
+    if (!isDue && !isAborted(call) && (await mayHaveEnded(parts, unfinished))) return false
   }
-  if (dueAt !== deadline) return
-  if (await reach(holdsTimeout(id, deadline))) await waitFor({ dueAt: clock.now() + checkMs.missed })
-  else await reach(workflows?.cancelChildren(id, name))
+  if (!isAborted(call)) {
+    if (dueAt !== deadline) return false
+    if (await reach(holdsTimeout(id, deadline))) {
+      await call.waitFor({ dueAt: clock.now() + checkMs.missed, onAbort: 'poll' })
+      return false
+    }
+  }
+  await warnOfSkippedCleanup(parts, name, unfinished)
+  await parts.cancelChildren(name)
+  return true
+}
+
+/** Children with `onCancel: 'throw'` outlast their cancellation, and so their deadline. */
+async function awaitCleanup<TTransaction>(
+  parts: Parts<TTransaction>,
+  unfinished: readonly string[],
+): Promise<void> {
+  const dueAt = await watch(parts, unfinished)
+  while (!(await parts.call.waitFor({ dueAt, polls: true, onAbort: 'ignore' })))
+    if (await mayHaveEnded(parts, unfinished)) return
+}
+
+/** Makes the ends of children wake their parent. Returns when it has to look for them itself. */
+async function watch<TTransaction>(
+  { id, workflows, clock, reach }: Parts<TTransaction>,
+  children: readonly string[],
+): Promise<number> {
+  const areWatched = await reach(workflows?.watchChildren(id, children))
+  return (
+    clock.now() +
+    (areWatched === undefined ? checkMs.withoutWakeUps : areWatched ? checkMs.watched : checkMs.missed)
+  )
+}
+
+/** Children start in their order, so the last one tends to end last. */
+async function mayHaveEnded<TTransaction>(
+  { rules, jobs, reach }: Parts<TTransaction>,
+  children: readonly string[],
+): Promise<boolean> {
+  const [last] = (await reach(jobs.read(children.slice(-1)))).values()
+  return last === undefined || !rules.waitsFor(last)
+}
+
+/** For the same reason, the first one is the most likely to have begun. */
+async function warnOfSkippedCleanup<TTransaction>(
+  { jobs, reach, warnOnce }: Parts<TTransaction>,
+  step: string,
+  children: readonly string[],
+): Promise<void> {
+  const [first] = (await reach(jobs.read(children.slice(0, 1)))).values()
+  if (first?.onCancel === 'unchosen')
+    warnOnce(
+      "a child workflow is cancelled without running its function again, so its catch and finally are skipped: set its option onCancel to 'throw' or 'stop'",
+      { step, child: first.contractName },
+    )
 }
 
 /** Updates the ends of the children without a result, since a failed one may have been redriven. Returns the unfinished rows. */

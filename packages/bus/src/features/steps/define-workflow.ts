@@ -20,15 +20,50 @@ export interface WorkflowOptions<T, TTransaction = unknown, TReturned = never> e
    */
   readonly transaction?: OpenTransaction<TTransaction>
   /**
-   * The classes for which `instanceof` works on the failure of a step, as in `[CardDeclined]`. They are stored by name.
+   * The classes for which `instanceof` works on the failure of a step, as in `[CardDeclined]`. They are stored by name, which a minifier
+   * changes. So `defineWorkflow` also takes an object, as in `{ CardDeclined }`, and stores its keys.
    * @defaultValue none besides built-in ones such as `TypeError`, with a warning if a step fails with another
    */
   readonly errors?: readonly { readonly name: string; readonly prototype: Error }[]
+  /**
+   * The revision of the function. A job keeps that of the workflow that first ran it, as `context.revision`. Raise it with a change,
+   * and keep the former path for earlier jobs. An instance with a lower revision lets a job wait.
+   * @defaultValue 1
+   */
+  readonly revision?: number
+  /**
+   * With `throw`, a cancellation aborts each call without `mustFinish: true`, so that `catch` and `finally` run. With `stop`, it ends
+   * the job without running the function again.
+   * @defaultValue 'stop', with a warning at the first such cancellation
+   */
+  readonly onCancel?: 'throw' | 'stop'
+  /**
+   * What a job does if the function no longer calls one of its stored steps. With `wait`, it waits for a release that does.
+   * Do not choose that if an `await` outside a step decides the order of calls, as at a limiter.
+   * @defaultValue 'warn'
+   */
+  readonly onChange?: 'wait' | 'warn'
+  /**
+   * With `releaseKey`, the later messages of a job's ordering key run once it waits for a sleep, a signal or a child.
+   * @defaultValue 'holdKey', with a warning if a message waits behind it
+   */
+  readonly onWait?: 'releaseKey' | 'holdKey'
   /** Runs from its start after each wait or failure, so its effects belong in steps. */
   readonly handle: (
     message: T,
     context: WorkflowContext<TTransaction>,
   ) => Returning<NoInfer<TReturned>> | JobReturn<NoInfer<TReturned>>
+}
+
+/** {@link WorkflowOptions}, with either form of `errors`. */
+export interface WorkflowDefinition<T, TTransaction = unknown, TReturned = never> extends Omit<
+  WorkflowOptions<T, TTransaction, TReturned>,
+  'errors'
+> {
+  /** The classes for which `instanceof` works on the failure of a step, as in `{ CardDeclined }`, or a list of them. */
+  readonly errors?:
+    | Readonly<Record<string, { readonly name: string; readonly prototype: Error }>>
+    | readonly { readonly name: string; readonly prototype: Error }[]
 }
 
 /**
@@ -54,7 +89,7 @@ export interface WorkflowOptions<T, TTransaction = unknown, TReturned = never> e
  * ```
  */
 export function defineWorkflow<T, TTransaction = unknown, TReturned = never>(
-  options: WorkflowOptions<T, TTransaction, TReturned>,
+  options: WorkflowDefinition<T, TTransaction, TReturned>,
 ): MessageHandler<T, TTransaction> {
   return withSteps(
     'workflow',

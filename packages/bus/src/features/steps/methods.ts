@@ -1,27 +1,27 @@
 /* The methods of a context with steps. */
 import { boundedDelayMs, type StepRecord } from '@litebus/core/adapter'
 import { parseJobValue } from '@litebus/core/internal'
-import { checkName } from './arguments.ts'
+import { isInStep } from '../../send/step-sends.ts'
+import { asSignal, checkCallOptions, checkName } from './arguments.ts'
+import { isAborted, rejectionOf, type Call, type StepOutcome } from './call.ts'
 import { runChildren } from './children.ts'
 import { recordingCurrentStep } from './current-step.ts'
-import { invalidStep } from './run-end.ts'
+import { Aborted, invalidStep } from './run-end.ts'
 import type { ChildrenCall, RunParts, StepRules, Work } from './run-parts.ts'
-import type { StepOutcome, WaitFor } from './run.ts'
 import type { NewStep } from './step-log.ts'
-import { isInStep } from '../../send/step-sends.ts'
-import type { StepOptions } from './workflow-types.ts'
+import type { CallOptions } from './workflow-types.ts'
 
 /** Runs a call under its name. `work` gets the step as it is stored, or a new one. */
 export type Named = <T>(
   name: string,
   kind: StepRecord['kind'],
-  work: (step: NewStep, waitFor: WaitFor) => Promise<StepOutcome<T>>,
+  work: (step: NewStep, call: Call) => Promise<StepOutcome<T>>,
   options?: unknown,
 ) => Promise<T>
 
 /** Creates the start of each method for one run. */
 export function namedCalls<TTransaction>(
-  { run, log, clock, context }: RunParts<TTransaction>,
+  { run, log, clock, context, checkCancellation }: RunParts<TTransaction>,
   rules: StepRules<TTransaction>,
 ): Named {
   return (given, kind, work, options) => {
@@ -32,20 +32,39 @@ export function namedCalls<TTransaction>(
       )
     const { name, failure } = rules.resolve(given)
     const stored = log.find(name)
-    const follows = run.lastDelivered
+    const follows = run.outcomes.lastDelivered
     const isReplay =
       failure !== undefined ||
       stored?.endedAt !== undefined ||
       (kind === 'children' && stored?.hasFailures === true)
-    const { mustFinish } = Object(options) as StepOptions
-    const call = { name, isReplay, mustFinish, isWork: kind === 'step', hasChildren: kind === 'children' }
-    return run.step(call, async (waitFor) => {
+    const { mustFinish, signal } = Object(rules.abort && options) as CallOptions
+    const terms = { name, kind, isReplay, isNew: stored === undefined, mustFinish, signal: asSignal(signal) }
+    const claim = (): void => {
       checkName(given)
+      checkCallOptions(given, { mustFinish, signal })
       log.claim(name, kind)
-      const prepared = isReplay ? undefined : rules.beforeStep()
-      if (prepared !== undefined) await prepared
-      const outcome =
-        failure ?? (await work(stored ?? { name, kind, follows, startedAt: clock.now() }, waitFor))
+    }
+    const perform = async (call: Call): ReturnType<typeof work> => {
+      if (call.isDropped) await rejectionOf(call).finally(claim)
+      claim()
+      if (!isReplay)
+        for (const precede of [() => rules.beforeStep(), () => run.holdForReplay(call), checkCancellation]) {
+          // Most calls start without a promise.
+          const waiting = precede()
+          if (waiting !== undefined) await waiting
+        }
+      if (call.isNew && isAborted(call)) await rejectionOf(call)
+      return failure ?? work(stored ?? { name, kind, follows, startedAt: clock.now() }, call)
+    }
+    return run.start(terms, async (call) => {
+      const outcome = await perform(call).catch((error: unknown) => {
+        if (!(error instanceof Aborted) || rules.abort === undefined) throw error
+        return rules.abort(
+          log.latest(name) ?? { name, kind, follows, startedAt: clock.now() },
+          call,
+          error.code,
+        )
+      })
       if ('error' in outcome) log.release(name)
       return outcome
     })
@@ -77,33 +96,33 @@ function stepMethods<TTransaction>(parts: RunParts<TTransaction>, rules: StepRul
       named(
         name,
         'step',
-        async (step, waitFor) => {
+        async (step, call) => {
           if (typeof work !== 'function')
             throw invalidStep(
               `expected a function for the step "${name}", found ${typeof work}; pass () => work()`,
             )
           const stored = parts.log.find(step.name)
           return stored?.endedAt === undefined
-            ? rules.runStep(step, { work, isTransactional, options }, waitFor)
+            ? rules.runStep(step, { work, isTransactional, options }, call)
             : { position: stored.position, value: parseJobValue(stored.value ?? '') }
         },
         options,
       )
-  const children = (name: string, call: ChildrenCall, pick: (all: unknown[]) => unknown) =>
+  const children = (name: string, given: ChildrenCall, pick: (all: unknown[]) => unknown) =>
     named(
       name,
       'children',
-      async (step, waitFor) => {
-        const { position, value } = await runChildren({ ...parts, rules }, step, call, waitFor)
+      async (step, call) => {
+        const { position, value } = await runChildren({ ...parts, rules, call }, step, given)
         return { position, value: pick(value) }
       },
-      call.options,
+      given.options,
     )
   return {
     step: stepMethod(false),
     transactionalStep: stepMethod(true),
-    sleep: (name: string, until: number | Date) =>
-      named(name, 'sleep', (step, waitFor) => sleep(parts, step, until, waitFor)),
+    sleep: (name: string, until: number | Date, options?: unknown) =>
+      named(name, 'sleep', (step, call) => sleep(parts, step, until, call), options),
     run: (name: string, job: ChildrenCall['job'], message: unknown, options: object = {}) =>
       children(name, { job, messages: [message], options }, ([outcome]) => outcome),
     runAll: (name: string, job: ChildrenCall['job'], messages: readonly unknown[], options: object = {}) =>
@@ -115,7 +134,7 @@ async function sleep<TTransaction>(
   { log, clock }: RunParts<TTransaction>,
   step: NewStep,
   until: number | Date,
-  waitFor: WaitFor,
+  { waitFor }: Call,
 ): Promise<StepOutcome<undefined>> {
   const now = clock.now()
   const delayMs = typeof until === 'object' ? Number(Object(until)) - now : until

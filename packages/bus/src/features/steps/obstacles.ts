@@ -3,6 +3,7 @@ import { postpone, type HandlerContext, type LogFields } from '@litebus/core'
 import { deploymentDelayMs, errorFields, isolateLogger, type Hold } from '@litebus/core/adapter'
 import { createLogThrottle, missingKeyOf, withWiring } from '@litebus/core/internal'
 import type { BusPlan } from '../../plan/plan.ts'
+import type { Change } from './replay.ts'
 import { RunEnd } from './run-end.ts'
 import type { RunParts } from './run-parts.ts'
 import type { Grace } from './run.ts'
@@ -10,7 +11,11 @@ import type { Grace } from './run.ts'
 const unavailableMs = 1000
 const maxLateMessages = 10_000
 
-interface Obstacles extends Pick<RunParts<unknown>, 'reach' | 'needsVersion' | 'warn' | 'warnOfLoss'> {
+/** The ways in which a run can end or warn without a failed step. */
+export interface Obstacles extends Pick<
+  RunParts<unknown>,
+  'reach' | 'needsVersion' | 'warn' | 'warnOnce' | 'warnOfLoss'
+> {
   /** Logs an error that is not the fault of the message, and postpones that. */
   readonly unavailable: (error: unknown) => RunEnd
   /**
@@ -19,6 +24,13 @@ interface Obstacles extends Pick<RunParts<unknown>, 'reach' | 'needsVersion' | '
    */
   readonly onLate: (grace: Grace) => void
   readonly grace: Grace | undefined
+  /** Postpones a job that an open transaction has locked. */
+  readonly locked: () => RunEnd
+  /** Postpones a job for an instance with a later revision of its workflow. */
+  readonly needsRevision: (revision: number) => RunEnd
+  /** Postpones a job for a function that calls its stored steps. */
+  readonly holdChanged: (change: Change) => RunEnd
+  readonly warnOfChange: (change: Change) => void
 }
 
 /** Returns the function that creates them for the run of a row. */
@@ -27,6 +39,7 @@ export function createObstacles<TTransaction>({
   storage,
 }: BusPlan<TTransaction>): (id: string, context: HandlerContext<TTransaction>) => Obstacles {
   const throttle = createLogThrottle(clock)
+  const once = createLogThrottle(clock, Number.POSITIVE_INFINITY)
   const late = new Map<string, Grace>()
   return (id, { contract: { name: contractName }, createdAt = new Date(0) }) => {
     const warn = (text: string, fields?: LogFields): void => {
@@ -43,25 +56,53 @@ export function createObstacles<TTransaction>({
       const text = 'Its handler cannot reach its steps or open a transaction.'
       return hold(
         unavailableMs,
-        {
-          text,
-          remedy: 'Check the database, the pool size, and open transactions that have sent it a signal.',
-        },
+        { text, remedy: 'Check the database and the pool size.' },
         errorFields(error),
       )
     }
+    const untilDeployment = (reason: Hold): RunEnd => hold(deploymentDelayMs(createdAt, clock.now()), reason)
     return {
       warn,
+      warnOnce(text, fields) {
+        if (once(contractName + text) > 0) isolateLogger(logger).warn(text, { contractName, ...fields })
+      },
       warnOfLoss(text, fields) {
         isolateLogger(logger).warn(text, { contractName, messageId: id, ...fields })
       },
       unavailable,
       reach: (call) => Promise.resolve(call).catch((error: unknown) => Promise.reject(unavailable(error))),
       needsVersion: (name, version) =>
-        hold(deploymentDelayMs(createdAt, clock.now()), {
+        untilDeployment({
           text: `Its workflow cannot read version ${String(version)} of ${name}.`,
           remedy: 'Deploy the workflow with that version.',
         }),
+      locked: () =>
+        hold(unavailableMs, {
+          text: 'An open transaction has sent it a signal.',
+          remedy: 'It continues when that transaction ends.',
+        }),
+      needsRevision: (revision) =>
+        untilDeployment({
+          text: `It has begun with revision ${String(revision)} of its workflow, and this instance has an earlier one.`,
+          remedy: 'Deploy the workflow with that revision.',
+        }),
+      holdChanged: ({ step, instead }) =>
+        untilDeployment({
+          text: `Its workflow has changed: it does not call the stored step "${step}"${instead === undefined ? '' : `, but "${instead}"`}.`,
+          remedy:
+            'Deploy a function that keeps its former path for this context.revision, or rerun the job from a step.',
+        }),
+      warnOfChange({ step, instead }) {
+        isolateLogger(logger).warn(
+          "a workflow has changed while this job was in flight, and goes on without calling a stored step, so an effect may repeat or come too late: raise revision and keep the former path for earlier jobs, and set onChange: 'wait' to hold such jobs",
+          {
+            contractName,
+            messageId: id,
+            storedStep: step,
+            ...(instead !== undefined && { newStep: instead }),
+          },
+        )
+      },
       grace: late.get(id),
       onLate(grace) {
         warn(

@@ -1,16 +1,19 @@
 import type { MessageContract } from '@litebus/core'
-import { createContractRegistry, type SignalRecord, type StepRecord } from '@litebus/core/adapter'
-import { checkOptions, checkTimeout } from './arguments.ts'
+import { createContractRegistry, type OptionShape, type SignalRecord } from '@litebus/core/adapter'
+import { recordAccepted, restoreAccepted, withGenerated, type Accepted } from '@litebus/core/internal'
+import { callShape, checkOptions, checkTimeout } from './arguments.ts'
+import { isAborted, type Call } from './call.ts'
 import type { Named } from './methods.ts'
 import { invalidStep } from './run-end.ts'
-import type { WaitFor } from './run.ts'
+import type { WorkflowParts } from './run-parts.ts'
 import type { StoredSignal } from './send-signal.ts'
 import type { NewStep } from './step-log.ts'
-import type { WorkflowParts } from './workflow-rules.ts'
-import type { Received } from './workflow-types.ts'
+import type { Received, ReceiveOptions } from './workflow-types.ts'
 
 /** A timeout is put off by this time while a sender has not committed, or may be in the backlog of an outage. */
 const senderWaitMs = 1000
+
+const shape: OptionShape<ReceiveOptions> = { ...callShape, timeoutMs: 'any?', last: 'boolean?' }
 
 /** The contracts of a wait, each with the key under which it was given. */
 type Choices = readonly (readonly [key: string | undefined, contract: MessageContract<unknown>])[]
@@ -21,30 +24,40 @@ export function receiveMethod<TTransaction>(
   named: Named,
 ): (name: string, signals: unknown, options: unknown) => Promise<Received<unknown>> {
   /** The latest wait for each signal. */
-  const waits = new Map<string, string>()
+  const waits = new Map<string, Call>()
   return (name, given, options) =>
-    named(name, 'sleep', async (step, waitFor) => {
-      const choices = choicesOf(name, given)
-      const signals = choices.map(([, contract]) => contract.name)
-      const timeoutMs = checkTimeout(
-        name,
-        checkOptions<{ timeoutMs?: number }>(name, options, { timeoutMs: 'any?' }).timeoutMs,
-      )
-      for (const signal of new Set(signals)) {
-        const other = waits.get(signal)
-        // The earlier wait would take the signal, even if it has lost a race and nothing reads it.
-        if (other !== undefined && !parts.run.hasDelivered(other))
-          throw invalidStep(
-            `expected one wait for ${signal} at a time, found "${name}" while "${other}" still waits; instead of a race, pass timeoutMs or several signals to one receive`,
-          )
-        waits.set(signal, step.name)
-      }
-      const stored = parts.log.find(step.name)
-      const wait = { ...step, signals, dueAt: step.dueAt ?? step.startedAt + timeoutMs }
-      const { position, value } =
-        stored?.endedAt === undefined ? await awaitSignal(parts, wait, waitFor) : stored
-      return { position, value: await decode(parts, choices, value) }
-    })
+    named(
+      name,
+      'sleep',
+      async (step, call) => {
+        const choices = choicesOf(name, given)
+        const signals = choices.map(([, contract]) => contract.name)
+        const { timeoutMs, last = false } = checkOptions(name, options, shape)
+        const dueAt = step.startedAt + checkTimeout(name, timeoutMs)
+        for (const signal of new Set(signals)) {
+          const other = waits.get(signal)
+          // The earlier wait would take the signal, even if it has lost a race and nothing reads it.
+          if (other !== undefined && !parts.run.outcomes.hasDelivered(other.name) && !isAborted(other))
+            throw invalidStep(
+              `expected one wait for ${signal} at a time, found "${name}" while "${other.name}" still waits; instead of a race, pass timeoutMs or several signals to one receive`,
+            )
+          waits.set(signal, call)
+        }
+        const stored = parts.log.find(step.name)
+        if (stored?.endedAt !== undefined)
+          return { position: stored.position, value: await decode(parts, choices, stored.value) }
+        const wait = { ...step, signals, dueAt: step.dueAt ?? dueAt }
+        const signal = await awaitSignal(parts, wait, call, last)
+        const text = signal && (await withAccepted(choices, signal.text))
+        const { position, value } = await parts.log.save({
+          ...wait,
+          endedAt: parts.clock.now(),
+          ...(signal && { received: signal.position, value: text }),
+        })
+        return { position, value: await decode(parts, choices, value) }
+      },
+      options,
+    )
 }
 
 function choicesOf(step: string, given: unknown): Choices {
@@ -57,29 +70,63 @@ function choicesOf(step: string, given: unknown): Choices {
   )
 }
 
-/** Ends the step with the oldest signal that no other has received, or else at its timeout. */
+/** Waits for the oldest signal that no other call has received. Returns undefined at the timeout. */
 async function awaitSignal<TTransaction>(
-  { id, log, clock, cipher, workflows, holdsTimeout, reach }: WorkflowParts<TTransaction>,
+  {
+    id,
+    log,
+    clock,
+    cipher,
+    workflows,
+    holdsTimeout,
+    reach,
+    checkCancellation,
+    closeSignals,
+  }: WorkflowParts<TTransaction>,
   step: NewStep & { readonly signals: readonly string[]; readonly dueAt: number },
-  waitFor: WaitFor,
-): Promise<StepRecord> {
+  { waitFor }: Call,
+  isLast: boolean,
+): Promise<{ readonly position: number; readonly text: string } | undefined> {
   const read = async (): Promise<SignalRecord | undefined> =>
     (await reach(workflows.readSignals(id, { names: step.signals, limit: 1 })))[0]
+  /** The last wait also keeps further senders out, so that it cannot miss one. */
+  const awaitsSender = async (): Promise<boolean> =>
+    isLast ? !(await closeSignals(step.name, step.signals)) : reach(workflows.hasSender(id))
   let signal = await read()
   // A release may have changed the signals, by which the store decides on wake-ups.
   if (signal === undefined && log.find(step.name)?.signals?.join() !== step.signals.join())
     await log.save(step)
   for (let { dueAt } = step; signal === undefined;) {
     const isDue = await waitFor({ dueAt, polls: true })
-    const isOver =
-      isDue && !(await reach(holdsTimeout(id, step.dueAt))) && !(await reach(workflows.hasSender(id)))
+    const isOver = isDue && !(await reach(holdsTimeout(id, step.dueAt))) && !(await awaitsSender())
     signal = await read()
-    if (isOver && signal === undefined) return log.save({ ...step, endedAt: clock.now() })
+    if (isOver && signal === undefined) return undefined
     if (isDue) dueAt = clock.now() + senderWaitMs
   }
-  const value = await reach(cipher.decryptText('step', signal.value, 'brief'))
+  const text = await reach(cipher.decryptText('step', signal.value, 'brief'))
+  await checkCancellation()
   await waitFor({ dueAt: 0, happenedAt: signal.sentAt })
-  return log.save({ ...step, endedAt: clock.now(), received: signal.position, value })
+  while (isLast && (await awaitsSender()))
+    await waitFor({ dueAt: clock.now() + senderWaitMs, happenedAt: signal.sentAt })
+  return { position: signal.position, text }
+}
+
+/** A received signal, with what its schema has made of it in that version of its contract. */
+interface ReceivedSignal extends StoredSignal {
+  readonly accepted?: Accepted & { readonly version: number }
+}
+
+/** The signal is received even if it cannot be decoded, so that an operator can replace it. */
+async function withAccepted(choices: Choices, text: string): Promise<string> {
+  const signal = JSON.parse(text) as StoredSignal
+  const [, contract] = choices.find(([, one]) => one.name === signal.name) ?? []
+  if (contract?.schema === undefined) return text
+  try {
+    const accepted = await recordAccepted(contract, encodedOf(signal), await decodeAnew(contract, signal))
+    return JSON.stringify({ ...signal, accepted: { ...accepted, version: contract.version } })
+  } catch {
+    return text
+  }
 }
 
 async function decode<TTransaction>(
@@ -88,13 +135,28 @@ async function decode<TTransaction>(
   value: string | undefined,
 ): Promise<Received<unknown>> {
   if (value === undefined) return { state: 'timedOut' }
-  const { name, version, body } = JSON.parse(value) as StoredSignal
+  const signal = JSON.parse(value) as ReceivedSignal
+  const { name, version } = signal
   const [key, contract] = choices.find(([, one]) => one.name === name) ?? []
   if (contract === undefined || version > contract.version) throw needsVersion(name, version)
-  const { message } = await createContractRegistry([contract]).decode(
-    name,
-    version,
-    Buffer.from(body, 'base64'),
+  const accepted = signal.accepted?.version === contract.version ? signal.accepted : undefined
+  const payload = await decodeAnew(contract, signal).then(
+    (message) => withGenerated(message, accepted ?? {}),
+    async (error: unknown) => {
+      const restored = accepted && (await restoreAccepted(contract, encodedOf(signal), accepted))
+      if (restored === undefined) throw error
+      return restored.message
+    },
   )
-  return { state: 'received', ...(key !== undefined && { signal: key }), payload: message }
+  return { state: 'received', ...(key !== undefined && { signal: key }), payload }
+}
+
+async function decodeAnew(contract: MessageContract<unknown>, signal: StoredSignal): Promise<unknown> {
+  return (
+    await createContractRegistry([contract]).decode(signal.name, signal.version, encodedOf(signal).body)
+  ).message
+}
+
+function encodedOf({ version, body }: StoredSignal): { readonly version: number; readonly body: Uint8Array } {
+  return { version, body: Buffer.from(body, 'base64') }
 }

@@ -42,3 +42,12 @@ export class StepResult extends RunEnd {
 export function invalidStep(reason: string): RunEnd {
   return RunEnd.rejected('STEP_INVALID', reason)
 }
+
+/** Ends the wait of a call that its signal or a cancellation has aborted. The function gets a `StepError` instead. */
+export class Aborted extends Error {
+  readonly code: string
+  constructor(code: string) {
+    super('a call of a workflow was aborted')
+    this.code = code
+  }
+}

@@ -1,34 +1,37 @@
 import type { Clock, HandlerContext, LogFields, MessageBusContext, MessageContract } from '@litebus/core'
-import type { CurrentStep, JobRecord, StepRecord, WorkflowStore } from '@litebus/core/adapter'
-import type { Cipher, StepHost } from '@litebus/core/internal'
+import type { CurrentStep, JobRecord, StepRecord, WorkflowStore, WorkflowTerms } from '@litebus/core/adapter'
+import type { Cipher, StepAttempts, StepHost } from '@litebus/core/internal'
+import type { Call, StepOutcome } from './call.ts'
 import type { ErrorClass } from './error-classes.ts'
 import type { RunEnd } from './run-end.ts'
-import type { Run, StepOutcome, WaitFor } from './run.ts'
+import type { Run } from './run.ts'
 import type { NewStep, StepLog } from './step-log.ts'
 import type { OpenTransaction, StepContext } from './types.ts'
 
-/** A workflow, as its handler passes it to the bus for one message. */
+/** A handler with steps, as it passes itself to the bus for one message. */
 export interface WorkflowCall<TTransaction> {
-  /** Calls its function with the payload. */
-  readonly handle: (context: object) => unknown
+  /** The payload. */
+  readonly message: unknown
+  /** Its function. */
+  readonly handle: (message: unknown, context: object) => unknown
   readonly open: OpenTransaction<TTransaction> | undefined
   /** Whether a send on the bus itself counts as one of the running step. */
   readonly hasBusSends: boolean | undefined
   readonly errors: readonly ErrorClass[] | undefined
+  readonly terms: WorkflowTerms
 }
 
-/** The handlers with steps of one bus. `context` may be a copy that a wrapper of the handler has made. */
+/** The handlers with steps of one bus. */
 export interface Steps<TTransaction> {
-  /** Runs a workflow on the stored steps of its message. */
-  readonly runWorkflow: (context: HandlerContext, workflow: WorkflowCall<TTransaction>) => Promise<unknown>
-  /** Loads those steps. Returns the end of the run if they cannot be read now. */
-  readonly startRun: (
+  /**
+   * Runs a function on the stored steps of its message. `context` may be a copy that a wrapper of the handler has made.
+   * `earlierRules` apply instead of those of workflows, unless a workflow has begun the job.
+   */
+  readonly runWorkflow: (
     context: HandlerContext,
-    terms: Pick<WorkflowCall<TTransaction>, 'open'> & {
-      readonly writer: 'workflow' | 'resumable'
-      readonly hasBusSends: boolean
-    },
-  ) => Promise<RunParts<TTransaction> | RunEnd>
+    workflow: WorkflowCall<TTransaction>,
+    earlierRules?: (parts: RunParts<TTransaction>) => StepRules<TTransaction>,
+  ) => Promise<unknown>
 }
 
 /** What steps need of the jobs of their bus. */
@@ -61,6 +64,10 @@ export interface RunParts<TTransaction> {
   readonly host: StepHost | undefined
   /** Awaits a call of the store. If that fails, the message waits without using an attempt. */
   readonly reach: <T>(call: T) => Promise<Awaited<T>>
+  /** Tells the run of a cancellation that is stored by now. It asks the store only for a job that cleans up. */
+  readonly checkCancellation: () => Promise<void> | undefined
+  /** Cancels the unfinished children of one step, or else of all. */
+  readonly cancelChildren: (step?: string) => Promise<void>
   /** Whether a timeout that is due has to wait for the work that an outage has delayed. */
   readonly holdsTimeout: (id: string, dueAt: number) => Promise<boolean>
   /** Records for operators where the message stands. */
@@ -72,6 +79,8 @@ export interface RunParts<TTransaction> {
   /** Postpones the message for an instance that knows a later version of a contract. */
   readonly needsVersion: (contractName: string, version: number) => RunEnd
   readonly warn: (text: string, fields?: LogFields) => void
+  /** Logs each text once per contract. */
+  readonly warnOnce: (text: string, fields?: LogFields) => void
   /** Unlike `warn`, it is not throttled, so that the log names each message that may need a repair. */
   readonly warnOfLoss: (text: string, fields: LogFields) => void
   /** A new context for a step, without its methods. */
@@ -82,6 +91,19 @@ export interface RunParts<TTransaction> {
     step: StepContext<TTransaction>,
     work: Work<TTransaction, T>,
   ) => Promise<Awaited<T>>
+}
+
+/** What the run of a workflow has besides. */
+export interface WorkflowParts<TTransaction> extends RunParts<TTransaction> {
+  readonly workflows: WorkflowStore<TTransaction>
+  readonly attempts: StepAttempts
+  readonly errors: readonly ErrorClass[] | undefined
+  /** Makes the job refuse further signals with these names. Returns false while a sender has not committed. */
+  readonly closeSignals: (step: string, names: readonly string[]) => Promise<boolean>
+  /** Lets the later messages of its ordering key run, if the workflow has chosen that. */
+  readonly releaseKey: () => Promise<void>
+  /** Ends the job as cancelled, and returns the result for the processor. */
+  readonly endAsCancelled: () => Promise<unknown>
 }
 
 /** The arguments of `step` or `transactionalStep`. */
@@ -115,7 +137,9 @@ export interface StepRules<TTransaction> {
   /** Precedes each step that has no stored outcome, since it may be a compensation. */
   beforeStep(): Promise<void> | undefined
   /** Runs a step that has no stored outcome. */
-  runStep(step: NewStep, call: StepCall<TTransaction>, waitFor: WaitFor): Promise<StepOutcome<unknown>>
+  runStep(step: NewStep, given: StepCall<TTransaction>, call: Call): Promise<StepOutcome<unknown>>
+  /** Stores that a call was aborted. Without it, calls have no option `signal`. */
+  abort?(step: NewStep, call: Call, code: string): Promise<StepOutcome<never>>
   /** With `rerunId`, the children differ from those of the first run. */
   planChildren(name: string, call: ChildrenCall, rerunId: string | undefined): ChildrenPlan
   /** Whether a child has no outcome yet. */

@@ -1,131 +1,83 @@
-/* The event loop of one call of a handler with steps. */
+/* The event loop of one call of a handler with steps. `run-phase.ts` has its phases. */
 import type { Clock, HandlerContext } from '@litebus/core'
-import type { Timer } from '@litebus/core/adapter'
+import type { StepRecord, Timer } from '@litebus/core/adapter'
 import { isRetryOrReject, onNextTurn } from '@litebus/core/internal'
-import { RunEnd } from './run-end.ts'
-import { causesOf } from './step-error.ts'
+import { CallPromise, isAborted, type Call, type CallTerms, type StepOutcome, type Wait } from './call.ts'
+import { Outcomes } from './outcomes.ts'
+import { Replay, type Change } from './replay.ts'
+import { RunEnd, type Aborted } from './run-end.ts'
+import { isOpen, isOver, nextPhase, type Phase, type RunEvent, type RunOutcome } from './run-phase.ts'
+import { keepHeadStart, nextAborted, nextPollAt, pendingWaits, type Waiting } from './waits.ts'
 
-/** A wake-up does not reach a message that has a lease, so a run that continues looks for signals and children itself. */
-const pollMs = { min: 250, perWait: 25 }
+/** With `onChange: 'wait'`, how long a replay waits for the call of a stored step. */
+const changeGraceMs = 1000
 
-/** The longest head start that a branch keeps over another, if both have become due during an outage. */
-const maxHeadStartMs = 60_000
-
-/** A step has finished or failed, with its place among the others. */
-export type StepOutcome<T> = { readonly position: number } & (
-  { readonly value: T } | { readonly error: Error }
-)
-
-/** What a step waits for. */
-interface Wait {
-  /** When it continues. */
-  readonly dueAt: number
-  /** When its signal or the end of its children came. Such events are due in this order, and before any time. */
-  readonly happenedAt?: number
-  /** Whether it also continues at intervals while other steps keep the run going. */
-  readonly polls?: boolean
-  /** Whether it leaves the slot even if it is due, so that limits apply to each attempt. */
-  readonly yields?: boolean
-  /** Whether it is the backoff of a step. Unlike other waits, that goes on after the handler has ended. */
-  readonly isRetry?: boolean
-}
-
-/** Resolves with true when the wait is due, and with false for a poll. It never settles if the run ends first. */
-export type WaitFor = (wait: Wait) => Promise<boolean>
-
-/** A call of a step. */
-interface Call {
-  readonly name: string
-  /** Whether it runs code of the application, which may take any time. */
-  readonly isWork: boolean
-  /** Whether an earlier run has stored its outcome. */
-  isReplay: boolean
-  /** The user's choice of whether it goes on after the handler has ended. */
-  readonly mustFinish: boolean | undefined
-  /** Whether it waits for child jobs. */
-  readonly hasChildren: boolean
-}
-
-interface Waiting extends Wait {
-  readonly call: Call
-  readonly promise: StepPromise<unknown>
-  readonly since: number
-  /** Replaces `dueAt` while a step runs. */
-  laterDueAt?: number
-  readonly resolve: (isDue: boolean) => void
-}
-
-/** Keeps a run from being suspended while its handler awaits something outside a step. */
+/** Keeps a run from being suspended while its function awaits something outside a step. */
 export interface Grace {
-  /** The number of steps that the handler calls before that. */
+  /** The number of calls that the function makes before that. */
   readonly calls: number
   readonly forMs: number
+}
+
+/** What a run does about a function that has changed. */
+export interface ChangeCheck {
+  /** The stored steps that the function has to call again. */
+  readonly steps: readonly StepRecord[]
+  /** Logs a change, after which the run goes on. */
+  readonly warn: (change: Change) => void
+  /** With `onChange: 'wait'`: ends the run instead. */
+  readonly hold: ((change: Change) => RunEnd) | undefined
 }
 
 interface RunOptions {
   readonly clock: Clock
   readonly context: Pick<HandlerContext, 'signal' | 'stopping'>
-  /** Whether waits end while other steps run, and other branches go on with their steps after the handler has ended. */
+  /** Whether waits end while other steps run, and other branches go on with their steps after the function has ended. */
   readonly isConcurrent: boolean
+  /** Whether earlier runs have stored steps. */
+  readonly hasSteps: boolean
+  readonly changes: ChangeCheck
   readonly grace: Grace | undefined
-  /** Called once if the handler continues although its run was suspended. */
+  /** Called once if the function continues although its run was suspended. */
   readonly onLate: (grace: Grace) => void
   /** Called when the first step starts, and when the last one has ended. */
   readonly onBusy: (isBusy: boolean) => void
 }
 
-/** Notes whether the handler has asked for its outcome. `await` calls the `then` of a subclass. */
-class StepPromise<T> extends Promise<T> {
-  isAwaited = false
-  onAwait: (() => void) | undefined
-  override then<A = T, B = never>(
-    onValue?: ((value: T) => A | PromiseLike<A>) | null,
-    onError?: ((error: unknown) => B | PromiseLike<B>) | null,
-  ): Promise<A | B> {
-    this.isAwaited = true
-    this.onAwait?.()
-    return super.then(onValue, onError)
-  }
-}
-
-/** A run ends when no step is running, and the handler has ended or awaits a step that waits. */
+/** A run ends when no step is running, and the function has ended or awaits a call that waits. */
 export class Run {
+  readonly outcomes: Outcomes = new Outcomes()
   readonly #options: RunOptions
-  readonly #idle: PromiseWithResolvers<RunEnd> = Promise.withResolvers()
+  readonly #replay: Replay
+  readonly #over: PromiseWithResolvers<RunOutcome> = Promise.withResolvers()
   readonly #running = new Set<Call>()
   readonly #waiting = new Set<Waiting>()
-  /** The positions of the outcomes that are being stored, by name. */
-  readonly #storing = new Map<string, number>()
-  readonly #finished: { readonly position: number; readonly deliver: () => void }[] = []
-  readonly #delivered = new Set<string>()
-  readonly #errors = new Map<StepPromise<unknown>, unknown>()
-  readonly #rejected = new Map<Error, StepPromise<unknown>>()
-  readonly #stepsByError = new Map<unknown, string>()
-  #calls = 0
-  #calledAt: number
-  #isSuspended = false
-  #end: RunEnd | undefined
+  /** The user's signals, to which it listens. */
+  readonly #signals = new Set<AbortSignal>()
+  readonly #cancellation = { controller: new AbortController(), at: Infinity }
+  /** The number of the function's calls, the time of the last, and the time of the last outcome that it has got. */
+  readonly #activity: { calls: number; calledAt: number; deliveredAt: number }
+  #phase: Phase = { name: 'running' }
+  #isPlanned = false
   #timer: Timer | undefined
   #afterReplay: (() => void) | undefined
-  #isPlanned = false
-  /** Whether the handler has ended, but another branch may still have to run a step, such as a refund. */
-  #lingers = false
-  /** Whether its outcome is the handler's own. */
-  isEndedByHandler = false
-  /** Whether the handler has returned a result. */
-  hasSucceeded = false
-  /** The step whose outcome the handler has got last. */
-  lastDelivered: string | undefined
-  /** The steps for which it was suspended. */
+  /** The calls for which it has ended to wait. */
   waitingSteps: readonly string[] = []
-  /** A call of another branch that stays unfinished because the handler has ended, unless the user has allowed that. */
+  /** A call of another branch that stays unfinished because the function has ended, unless the user has allowed that. */
   droppedStep: string | undefined
-  /** The step whose error has ended it. */
+  /** The call whose error has ended it. */
   failedStep: string | undefined
 
   constructor(options: RunOptions) {
+    const now = options.clock.now()
     this.#options = options
-    this.#calledAt = options.clock.now()
+    this.#replay = new Replay(this.outcomes, options.isConcurrent && options.hasSteps, options.changes.steps)
+    this.#activity = { calls: 0, calledAt: now, deliveredAt: now }
+  }
+
+  /** Why it ends. Undefined while the function is running. */
+  get cause(): RunOutcome['cause'] | undefined {
+    return this.#phase.outcome?.cause
   }
 
   /** Whether the bus is stopping, or the dispatch was aborted. An error then says nothing about its step. */
@@ -136,130 +88,140 @@ export class Run {
 
   /** The step whose work has started last, among those that are running. */
   get runningStep(): string | undefined {
-    return [...this.#running].findLast(({ isWork, isReplay }) => isWork && !isReplay)?.name
+    return [...this.#running].findLast(({ kind, isReplay }) => kind === 'step' && !isReplay)?.name
   }
 
-  /** Calls the handler, and returns or throws what the processor gets. */
+  /** Calls the function, and returns or throws what the processor gets. */
   async handle(handle: () => unknown): Promise<unknown> {
-    const { isConcurrent } = this.#options
-    const call = async (): Promise<void> => {
-      try {
-        const returned = await handle()
-        this.isEndedByHandler = this.#end === undefined
-        this.hasSucceeded = this.isEndedByHandler && !isRetryOrReject(returned)
-        this.#lingers =
-          this.isEndedByHandler && isConcurrent && !(isRetryOrReject(returned) && returned.kind === 'retry')
-        this.#end ??= new RunEnd(() => {
-          // A missing `await` must not drop the effect of a step.
-          for (const [{ isAwaited }, error] of this.#errors)
-            if (!isAwaited) return RunEnd.failed(error).outcome()
-          return returned
-        })
-      } catch (error) {
-        this.failedStep ??= causesOf(error).flatMap((one) => this.#stepsByError.get(one) ?? [])[0]
-        this.isEndedByHandler = this.#end === undefined
-        this.#lingers = this.isEndedByHandler && isConcurrent
-        this.#end ??= RunEnd.failed(error)
-      }
-      this.#noteCall()
-      this.#plan()
-    }
     this.#options.onBusy(false)
     this.#plan()
-    void call()
-    return (await this.#idle.promise).outcome()
+    void this.#callFunction(handle)
+    const { end } = await this.#over.promise
+    for (const signal of this.#signals) signal.removeEventListener('abort', this.#plan)
+    return end.outcome()
   }
 
-  /** Whether the error of a step has reached the handler. */
-  hasReceived(error: Error): boolean {
-    return this.#rejected.get(error)?.isAwaited === true
-  }
-
-  /** Whether the promise of a step has settled. */
-  hasDelivered(name: string): boolean {
-    return this.#delivered.has(name)
-  }
-
-  /** Runs an action once the handler has got all outcomes that are known. A later call replaces it. */
+  /** Runs an action once the function has got all outcomes that are known. A later call replaces it. */
   afterReplay(action: () => void): void {
     this.#afterReplay = action
     this.#plan()
   }
 
-  /** Holds back later outcomes until this one is stored. */
-  expect(name: string, position: number): void {
-    this.#storing.set(name, position)
+  /** Aborts the calls without `mustFinish`, now and later. Each wait first looks for an event that came before that time. */
+  cancel(at: number): void {
+    if (this.#cancellation.controller.signal.aborted || isOver(this.#phase)) return
+    this.#cancellation.at = at
+    this.#cancellation.controller.abort()
+    for (const wait of [...this.#waiting])
+      if (wait.polls === true && isOpen(this.#phase)) this.#resume(wait, false)
+    this.#plan()
   }
 
-  /** Runs a step, unless the run is ending. */
-  step<T>(call: Call, work: (waitFor: WaitFor) => Promise<StepOutcome<T>>): Promise<T> {
+  /** Runs the work of a call, unless the run is ending. */
+  start<T>(terms: CallTerms, work: (call: Call) => Promise<StepOutcome<T>>): Promise<T> {
     const { signal, stopping } = this.#options.context
-    this.#noteCall()
+    this.#noteCall({ type: 'called' })
+    this.#replay.noteCall(terms.name)
     if (signal.aborted) this.#interrupt(RunEnd.failed(signal.reason))
-    if (stopping.aborted && !call.isReplay) this.#interrupt(RunEnd.postponed(0))
+    if (stopping.aborted && !terms.isReplay) this.#interrupt(RunEnd.postponed(0))
     const result = Promise.withResolvers<T>()
-    const promise = new StepPromise<T>((resolve) => {
-      resolve(result.promise)
-    })
-    // The handler may await it after another step, or not in this run.
-    promise.catch(() => undefined)
-    promise.isAwaited = false
-    const waitFor: WaitFor = (wait) =>
-      new Promise((resolve) => {
-        call.isReplay = false
-        promise.onAwait = this.#plan.bind(this)
-        this.#waiting.add({ ...wait, call, promise, resolve, since: this.#options.clock.now() })
-        this.#leave(call)
-      })
+    const call = this.#callOf(terms, result.promise)
     const finish = (outcome: StepOutcome<T>): void => {
-      if ('error' in outcome) this.#errors.set(promise, outcome.error)
-      const deliver = (): void => {
-        this.#delivered.add(call.name)
-        this.lastDelivered = call.name
-        if ('value' in outcome) result.resolve(outcome.value)
-        else {
-          this.#stepsByError.set(outcome.error, call.name)
-          this.#rejected.set(outcome.error, promise)
-          result.reject(outcome.error)
-        }
-      }
-      this.#finished.push({ position: outcome.position, deliver })
+      this.outcomes.add(call, outcome, result)
       this.#leave(call)
     }
     const interrupt = (error: unknown): void => {
-      // A stop has kept the error from the handler, so it must not use an attempt either.
+      // A stop has kept the error from the function, so it must not use an attempt either.
       const end = RunEnd.failed(stopping.aborted && !(error instanceof RunEnd) ? stopping.reason : error)
-      this.#errors.set(promise, end)
+      this.outcomes.noteError(call, end)
       this.failedStep ??= call.name
       this.#interrupt(end)
       this.#leave(call)
     }
-    if (
-      this.#end === undefined ||
-      (this.#lingers && (call.isWork || call.isReplay || call.mustFinish === true))
-    ) {
+    if (isOpen(this.#phase)) {
+      if (terms.signal !== undefined) this.#signals.add(terms.signal)
+      terms.signal?.addEventListener('abort', this.#plan)
       this.#enter(call)
-      work(waitFor).then(finish, interrupt)
-    } else {
-      if (this.#lingers && call.mustFinish === undefined) this.droppedStep ??= call.name
-      this.#plan()
+      work(call).then(finish, interrupt)
+    } else this.#plan()
+    return call.promise as Promise<T>
+  }
+
+  /** Holds a call without a stored outcome until the replay is over. Returns a promise only then. */
+  holdForReplay(call: Call): Promise<void> | undefined {
+    if (!this.#replay.isActive) return undefined
+    this.#leave(call)
+    return new Promise((resolve) => {
+      this.#replay.hold(call, () => {
+        this.#enter(call)
+        resolve()
+      })
+    })
+  }
+
+  async #callFunction(handle: () => unknown): Promise<void> {
+    let outcome: RunOutcome
+    let lingers = this.#options.isConcurrent
+    try {
+      const returned = await handle()
+      const end = new RunEnd(() => {
+        // A missing `await` must not drop the effect of a step.
+        for (const error of this.outcomes.unawaitedErrors()) return RunEnd.failed(error).outcome()
+        return returned
+      })
+      outcome = { end, cause: isRetryOrReject(returned) ? 'failed' : 'succeeded' }
+      if (isRetryOrReject(returned) && returned.kind === 'retry') lingers = false
+    } catch (error) {
+      this.failedStep ??= this.outcomes.callOf(error)
+      outcome = { end: RunEnd.failed(error), cause: 'failed' }
     }
-    return promise
+    this.#noteCall({ type: 'functionEnded', outcome, lingers })
+    this.#plan()
   }
 
-  /** The outcome of the handler has to wait for a run in which all branches get to their end. */
+  #callOf(terms: CallTerms, result: Promise<unknown>): Call {
+    const { kind, isReplay, mustFinish, signal } = terms
+    const promise = new CallPromise((resolve) => {
+      resolve(result)
+    })
+    // The function may await it after another call, or not in this run.
+    promise.markHandled()
+    const waitFor = (wait: Wait): Promise<boolean> =>
+      new Promise((resolve, reject) => {
+        call.isReplay = false
+        promise.onAwait = this.#plan
+        this.#waiting.add({ ...wait, call, resolve, reject, since: this.#options.clock.now() })
+        this.#leave(call)
+      })
+    const call: Call = {
+      ...terms,
+      isDropped: this.#phase.name === 'lingering' && !(kind === 'step' || isReplay || mustFinish === true),
+      abortedBy: [
+        ...(signal ? [signal] : []),
+        ...(mustFinish === true ? [] : [this.#cancellation.controller.signal]),
+      ],
+      promise,
+      waitFor,
+    }
+    return call
+  }
+
+  #dispatch(event: RunEvent): void {
+    this.#phase = nextPhase(this.#phase, event)
+    if (isOver(this.#phase) && this.#phase.outcome) this.#over.resolve(this.#phase.outcome)
+  }
+
   #interrupt(end: RunEnd): void {
-    if (this.#lingers) [this.#end, this.#lingers, this.hasSucceeded] = [end, false, false]
-    this.#end ??= end
+    this.#dispatch({ type: 'interrupted', end })
   }
 
-  #noteCall(): void {
-    const { clock, onLate } = this.#options
-    const now = clock.now()
-    if (this.#isSuspended) onLate({ calls: this.#calls, forMs: 1000 + 2 * (now - this.#calledAt) })
-    this.#isSuspended = false
-    this.#calls += 1
-    this.#calledAt = now
+  /** The function has made a call, or has ended. */
+  #noteCall(event: RunEvent): void {
+    const { calls, calledAt } = this.#activity
+    const now = this.#options.clock.now()
+    if (this.#phase.name === 'suspended') this.#options.onLate({ calls, forMs: 1000 + 2 * (now - calledAt) })
+    Object.assign(this.#activity, { calls: calls + 1, calledAt: now })
+    this.#dispatch(event)
   }
 
   #enter(call: Call): void {
@@ -268,69 +230,117 @@ export class Run {
 
   #leave(call: Call): void {
     this.#running.delete(call)
-    this.#storing.delete(call.name)
+    this.outcomes.forget(call.name)
     if (this.#running.size === 0) this.#options.onBusy(false)
     this.#plan()
   }
 
-  /** In the meantime, the handler reaches its next steps. */
-  #plan(): void {
+  /** Takes a turn soon. In the meantime, the function reaches its next calls. */
+  readonly #plan = (): void => {
     if (this.#isPlanned) return
     this.#isPlanned = true
     onNextTurn(() => {
       this.#isPlanned = false
       this.#timer?.cancel()
-      this.#continue()
+      this.#takeTurn()
     })
   }
 
-  /** Steps resolve one by one in the order of their positions, so that each run has the same winner of a race. */
-  #continue(): void {
+  /** Does the first thing that applies: deliver an outcome, start the calls that the replay has held, or serve a wait. */
+  #takeTurn(): void {
     const running = [...this.#running]
-    if (running.some(({ isReplay }) => isReplay)) return
-    const next =
-      this.#end && !this.#lingers ? undefined : this.#finished.sort((a, b) => b.position - a.position).at(-1)
-    if (next === undefined) {
-      this.#afterReplay?.()
-      this.#afterReplay = undefined
-      // The other calls only use the store, and may find an earlier event there.
-      if (running.every(({ isWork }) => isWork)) this.#serveWaits()
-    } else if (next.position < Math.min(...this.#storing.values())) {
-      this.#finished.pop()?.deliver()
+    if (running.some(({ isReplay }) => isReplay) || this.#awaitsStoredCall()) return
+    if (isOpen(this.#phase) && this.outcomes.hasUndelivered) {
+      if (!this.outcomes.deliverNext()) return
+      this.#activity.deliveredAt = this.#options.clock.now()
       this.#plan()
+      return
     }
+    this.#afterReplay?.()
+    this.#afterReplay = undefined
+    if (isOver(this.#phase)) return
+    if (this.#endReplay()) this.#plan()
+    // The other calls only use the store, and may find an earlier event there.
+    else if (running.every(({ kind }) => kind === 'step') && !this.#serveAbort()) this.#serveWaits()
+  }
+
+  /** With `onChange: 'wait'`, nothing goes on while a stored step is not called. The function may only be awaiting something else. */
+  #awaitsStoredCall(): boolean {
+    const { clock, changes, grace } = this.#options
+    const change = isOpen(this.#phase) && changes.hold ? this.#replay.findChange() : undefined
+    if (change === undefined || changes.hold === undefined) return false
+    if (this.cause === 'failed') {
+      this.#dispatch({ type: 'branchesStopped' })
+      return false
+    }
+    if (this.cause === undefined && this.#replay.held.length === 0 && !this.outcomes.hasUndelivered)
+      return true
+    const { calledAt, deliveredAt } = this.#activity
+    const leftMs = Math.max(calledAt, deliveredAt) + (grace?.forMs ?? changeGraceMs) - clock.now()
+    if (leftMs > 0) this.#timer = clock.schedule(leftMs, this.#plan)
+    else if (this.#running.size === 0) this.#dispatch({ type: 'waiting', end: changes.hold(change) })
+    return true
+  }
+
+  /** Starts the calls that the replay has held. Returns whether there were any. */
+  #endReplay(): boolean {
+    const { held } = this.#replay
+    if (held.length > 0 && this.#options.context.stopping.aborted) this.#interrupt(RunEnd.postponed(0))
+    if (!isOpen(this.#phase)) return false
+    const change =
+      held.some(({ isNew }) => isNew) || this.cause === 'succeeded' ? this.#replay.findChange() : undefined
+    if (change !== undefined) {
+      this.#options.changes.warn(change)
+      this.#replay.acceptChange()
+    }
+    return this.#replay.release()
+  }
+
+  /** Ends one wait of an aborted call, also after the function has ended. Returns whether there was one. */
+  #serveAbort(): boolean {
+    if (this.isInterrupted || !isOpen(this.#phase)) return false
+    const next = nextAborted(this.#waiting, this.#running, this.#cancellation.at)
+    if (next !== undefined) this.#resume(next.wait, next.error ?? false)
+    return next !== undefined
   }
 
   /** Continues the first wait that is due, or else ends the run if nothing is left to do. */
   #serveWaits(): void {
     const { clock, isConcurrent, grace } = this.#options
+    const { name: phase } = this.#phase
     const now = clock.now()
-    const waits = [...this.#waiting]
-      .filter((wait) => this.#end === undefined || (this.#lingers && outlastsHandler(wait)))
-      .sort((a, b) => (a.happenedAt ?? Infinity) - (b.happenedAt ?? Infinity) || a.dueAt - b.dueAt)
+    const waits = isOpen(this.#phase)
+      ? pendingWaits(this.#waiting, this.#cancellation.at, phase === 'lingering')
+      : []
     const [first] = waits
-    const hasGrace = grace !== undefined && this.#calls <= grace.calls && !this.#end && !this.isInterrupted
-    const graceMs = hasGrace ? this.#calledAt + grace.forMs - now : 0
+    const hasGrace =
+      grace !== undefined && this.#activity.calls <= grace.calls && phase === 'running' && !this.isInterrupted
+    const graceMs = hasGrace ? this.#activity.calledAt + grace.forMs - now : 0
     const staysAlive = this.#running.size > 0 || graceMs > 0
     const isDue = first !== undefined && this.#dueAtOf(first) <= (isConcurrent ? now : first.since)
     if (isDue && !this.isInterrupted && (staysAlive || first.yields !== true)) {
       if (isConcurrent) keepHeadStart(first, waits, now)
       this.#resume(first, true)
     } else if (staysAlive) this.#watch(isConcurrent && !this.isInterrupted ? waits : [], graceMs)
-    else if (this.#end !== undefined || waits.some(({ promise }) => promise.isAwaited)) {
-      this.#isSuspended ||= this.#end === undefined
-      if (first !== undefined) {
-        this.#end = RunEnd.postponed(first.dueAt - now)
-        this.hasSucceeded = false
-        this.waitingSteps = waits.map(({ call }) => call.name)
-      } else if (this.#lingers)
-        this.droppedStep ??= [...this.#waiting].find(
-          ({ call }) => (call.isWork || call.hasChildren) && call.mustFinish === undefined,
-        )?.call.name
-      this.#waiting.clear()
-      this.#lingers = false
-      if (this.#end !== undefined) this.#idle.resolve(this.#end)
-    }
+    else if (phase !== 'running' || [...this.#waiting].some(({ call }) => call.promise.isAwaited))
+      this.#end(waits)
+  }
+
+  /** Ends a run in which no step is running. */
+  #end(waits: readonly Waiting[]): void {
+    const calls = [...this.#waiting].map(({ call }) => call)
+    const [first] = waits
+    this.waitingSteps = waits.map(({ call }) => call.name)
+    // A stop stores no rejection, so it leaves that to the next run.
+    if (this.isInterrupted && calls.some(isAborted))
+      this.#dispatch({ type: 'waiting', end: RunEnd.postponed(0) })
+    else if (first !== undefined)
+      this.#dispatch({ type: 'waiting', end: RunEnd.postponed(first.dueAt - this.#options.clock.now()) })
+    else if (this.#phase.name === 'lingering')
+      this.droppedStep = calls.find(
+        ({ kind, isDropped, mustFinish }) => (kind !== 'sleep' || isDropped) && mustFinish === undefined,
+      )?.name
+    this.#dispatch({ type: 'idle' })
   }
 
   /** Polls, or sets a timer for the next thing to do. */
@@ -338,8 +348,7 @@ export class Run {
     const { clock } = this.#options
     const now = clock.now()
     const polling = waits.filter(({ polls }) => polls)
-    const pollAt =
-      Math.min(...polling.map(({ since }) => since)) + pollMs.min + polling.length * pollMs.perWait
+    const pollAt = nextPollAt(polling)
     const delayMs = Math.min(
       pollAt - now,
       (waits[0] ? this.#dueAtOf(waits[0]) : Infinity) - now,
@@ -347,28 +356,19 @@ export class Run {
     )
     if (pollAt <= now) for (const wait of polling) this.#resume(wait, false)
     // It is short, so that a step which hangs through a stop leaves no timer behind.
-    else if (delayMs < Infinity) this.#timer = clock.schedule(Math.min(delayMs, 1000), this.#plan.bind(this))
+    else if (delayMs < Infinity) this.#timer = clock.schedule(Math.min(delayMs, 1000), this.#plan)
   }
 
   #dueAtOf({ dueAt, laterDueAt = dueAt }: Waiting): number {
     return this.#running.size > 0 ? laterDueAt : dueAt
   }
 
-  #resume(wait: Waiting, isDue: boolean): void {
+  /** Continues a call with whether its wait is due, or with its abort. */
+  #resume(wait: Waiting, answer: boolean | Aborted): void {
     this.#waiting.delete(wait)
     this.#enter(wait.call)
-    wait.resolve(isDue)
+    if (typeof answer === 'boolean') wait.resolve(answer)
+    else wait.reject(answer)
     this.#plan()
   }
-}
-
-/** Any other wait may have lost a race, and may never end. */
-function outlastsHandler({ call, promise, isRetry }: Waiting): boolean {
-  return call.mustFinish === true || (call.isWork && (isRetry === true || !promise.isAwaited))
-}
-
-/** Overdue waits continue at their original intervals. Otherwise a deadline would win its race against any step that the first one starts. */
-function keepHeadStart({ dueAt, happenedAt = dueAt }: Wait, waits: readonly Waiting[], now: number): void {
-  for (const wait of waits)
-    if (wait.dueAt <= now) wait.laterDueAt ??= now + Math.min(wait.dueAt - happenedAt, maxHeadStartMs)
 }

@@ -1,4 +1,5 @@
 import type { StepRecord } from '@litebus/core/adapter'
+import { abortCodes } from '@litebus/core/internal'
 import { classNamesOf, findClass, type ErrorClass } from './error-classes.ts'
 
 const maxFields = 20
@@ -15,7 +16,7 @@ export interface StepError extends Error {
   readonly name: string
   /** The name of the step. */
   readonly step: string
-  /** The `code` of the original error, or that of `reject` or `retry`. */
+  /** The `code` of the original error, or that of `reject` or `retry`. An aborted call has `STEP_ABORTED` or `JOB_CANCELLED`. */
   readonly code?: string | number
   /** Its `status`, or else its `statusCode` or the status of its `response`. */
   readonly status?: string | number
@@ -27,6 +28,13 @@ export interface StepError extends Error {
 export function isStepError(error: unknown, code?: string | number): error is StepError {
   if (!(marker in Object(error))) return false
   return code === undefined || causesOf(error).some((one) => (one as StepError).code === code)
+}
+
+/** Whether an error is that of an aborted call. */
+export function isAbortError(error: unknown): boolean {
+  return (
+    isStepError(error) && (error.code === abortCodes.bySignal || error.code === abortCodes.byCancellation)
+  )
 }
 
 /** A failed call of a step. */
@@ -103,7 +111,7 @@ export function identifyingFieldsOf(
   return {
     ...plainFieldsOf(thrown),
     ...plainFieldsOf({ status: error.status ?? error.statusCode ?? status }),
-    ...(name === 'Error' && { name: classNamesOf(thrown)[0] ?? name }),
+    ...(name === 'Error' && { name: classNamesOf(thrown, classes)[0] ?? name }),
     classNames: classNamesOf(thrown, classes),
     ...(status !== undefined && { response: { status } }),
     ...(cause != null && causesLeft > 0 && { cause: identifyingFieldsOf(cause, classes, causesLeft - 1) }),

@@ -2,7 +2,7 @@ import { isLiteBusError } from '@litebus/core'
 import { encodeJobValue, isRetryOrReject, jsonLossesButDates, parseJobValue } from '@litebus/core/internal'
 import { RunEnd, StepResult } from './run-end.ts'
 import type { RunParts } from './run-parts.ts'
-import type { StepOutcome } from './run.ts'
+import type { StepOutcome } from './call.ts'
 import type { NewStep, TransactionTerms } from './step-log.ts'
 
 /**

@@ -1,83 +1,152 @@
-/* Loads the steps of a message, and assembles the run of its workflow. */
+/* Assembles the run of a workflow: it opens the job, chooses the rules, and calls the function. */
 import {
   InvalidOperationError,
+  postpone,
   type HandlerContext,
   type HandlerReturn,
   type MessageBusContext,
   type MessageSender,
 } from '@litebus/core'
-import { idOfSend, type Lease, type WorkflowStore } from '@litebus/core/adapter'
-import { cipherOf, defaultGroup, executionOf, startExecution, type StepHost } from '@litebus/core/internal'
+import { idOfSend, type Lease, type WorkflowLifetime, type WorkflowTerms } from '@litebus/core/adapter'
+import {
+  cipherOf,
+  defaultGroup,
+  executionOf,
+  startExecution,
+  withGenerated,
+  type StepHost,
+} from '@litebus/core/internal'
 import { progressKey } from '../../compat/index.ts'
 import type { BusPlan } from '../../plan/plan.ts'
 import type { CompleteSteps } from '../../plan/storage.ts'
 import { inStep } from '../../send/step-sends.ts'
 import { encodeProgress, valueLimits } from '../job-values.ts'
+import { createCancellations } from './cancellations.ts'
 import { namedCalls, runFunction } from './methods.ts'
-import { createObstacles } from './obstacles.ts'
+import { createObstacles, type Obstacles } from './obstacles.ts'
+import { decryptSteps, openJob, type Job } from './open-job.ts'
 import { receiveMethod } from './receive.ts'
 import { closeSends, limitSends } from './reruns.ts'
 import { RunEnd } from './run-end.ts'
-import type { RunParts, Steps } from './run-parts.ts'
+import type { RunParts, Steps, WorkflowCall, WorkflowParts } from './run-parts.ts'
 import { Run } from './run.ts'
 import { StepLog } from './step-log.ts'
 import type { StepContext } from './types.ts'
 import { workflowRules } from './workflow-rules.ts'
 
-/** `methodsOf` creates the send methods of a context. */
+/** A leased message that a handler with steps runs for. */
+interface Leased<TTransaction> {
+  readonly store: CompleteSteps<TTransaction>
+  readonly lease: Lease
+  readonly group: string
+  readonly host: StepHost | undefined
+  readonly context: MessageBusContext<TTransaction>
+  readonly obstacles: Obstacles
+}
+
+/** `methodsOf` creates the send methods of a context. `checkCancellations` is to be called after this process has cancelled a job. */
 export function createSteps<TTransaction>(
   plan: BusPlan<TTransaction>,
   { jobs, holdsTimeout }: Pick<RunParts<TTransaction>, 'jobs' | 'holdsTimeout'>,
   methodsOf: (from: HandlerContext<TTransaction>) => MessageSender<TTransaction>,
-): Steps<TTransaction> {
+): Steps<TTransaction> & { readonly checkCancellations: () => Promise<void> } {
   const { storage, options, transactions } = plan
   const { clock } = options
   const cipher = cipherOf(options.encryption)
   const limits = valueLimits(options)
   const obstaclesOf = createObstacles(plan)
-  const readSteps = async (store: CompleteSteps<TTransaction>, id: string) =>
-    Promise.all(
-      (await store.read(id)).map(async (step) => ({
-        ...step,
-        value: step.value && (await cipher.decryptText('step', step.value, 'brief')),
-      })),
+  const cancellations = storage.steps?.lifetime && createCancellations(storage.steps.lifetime, clock)
+
+  const runWorkflow: Steps<TTransaction>['runWorkflow'] = async (given, workflow, earlierRules) => {
+    const leased = leasedOf(given)
+    const { store, lease, context, obstacles } = leased
+    const { terms } = workflow
+    const opening =
+      earlierRules === undefined ? { terms, host: requireWorkflows(leased, terms).host } : undefined
+    opening?.host.attempts?.setTimed(false)
+    const job = await openJob({ store, cipher, lease, context, workflow: opening }).catch(
+      obstacles.unavailable,
     )
-  /** The key is taken first: a missing one must not fail a step that has had its effects. */
-  const load = async (store: CompleteSteps<TTransaction>, { id }: Lease, context: HandlerContext) => ({
-    key: executionOf(context).key ?? (await cipher.keyFor(context.tenantId, 'brief')),
-    records: await readSteps(store, id),
-  })
-  const startRun: Steps<TTransaction>['startRun'] = async (given, { writer, open, hasBusSends }) => {
+    if (job instanceof RunEnd) return job.outcome()
+    if (job === 'leaseLost') return postpone({ afterMs: 0 })
+    if (job === 'busy') return obstacles.locked().outcome()
+    if (job.revision > (terms.revision ?? 1)) return obstacles.needsRevision(job.revision).outcome()
+
+    const handle = (own: object): unknown =>
+      workflow.handle(withGenerated(workflow.message, job.accepted), own)
+    if (earlierRules !== undefined && !job.isWorkflow) {
+      const parts = partsOf(leased, job, workflow, 'resumable')
+      return runFunction(parts, earlierRules(parts), handle)
+    }
+    const parts = withWorkflowParts(partsOf(leased, job, workflow, 'workflow'), leased, workflow)
+    const rules = workflowRules(parts)
+    if (job.cancelledAt !== undefined) parts.run.cancel(job.cancelledAt)
+    const stopWatching =
+      terms.onCancel === 'throw'
+        ? cancellations?.watch(lease.id, parts.run.cancel.bind(parts.run))
+        : undefined
+    const methods = {
+      receive: receiveMethod(parts, namedCalls(parts, rules)),
+      revision: job.revision,
+      ...latestProgress(parts),
+    }
+    return runFunction(parts, rules, handle, methods).finally(stopWatching)
+  }
+
+  function leasedOf(given: HandlerContext): Leased<TTransaction> {
     const { lease, stepHost, message: { group = defaultGroup } = {} } = executionOf(given)
-    const host = stepHost?.()
     const { steps: store } = storage
     if (store === undefined || lease === undefined) throw outdated()
-    const ofWorkflow = writer === 'workflow' ? requireWorkflows(store, host) : undefined
     const context = given as MessageBusContext<TTransaction>
-    const { unavailable, grace, onLate, ...obstacles } = obstaclesOf(lease.id, context)
-    const onBusy = (isBusy: boolean): void => ofWorkflow?.attempts.setTimed(!isBusy)
-    onBusy(true)
-    const loaded = await load(store, lease, context).catch(unavailable)
-    if (loaded instanceof RunEnd) return loaded
-    const run = new Run({ clock, context, isConcurrent: writer === 'workflow', grace, onLate, onBusy })
+    return { store, lease, group, context, host: stepHost?.(), obstacles: obstaclesOf(lease.id, context) }
+  }
+
+  function partsOf(
+    { store, lease, group, host, context, obstacles }: Leased<TTransaction>,
+    job: Job,
+    { open, hasBusSends = false, terms }: WorkflowCall<TTransaction>,
+    writer: 'workflow' | 'resumable',
+  ): RunParts<TTransaction> {
+    const { unavailable, grace, onLate, reach } = obstacles
+    const attempts = writer === 'workflow' ? host?.attempts : undefined
+    const run = new Run({
+      ...{ clock, context, grace, onLate },
+      isConcurrent: writer === 'workflow',
+      hasSteps: job.steps.some(({ kind }) => kind !== 'correction'),
+      changes: {
+        // An operator's repair may change the path.
+        steps: job.steps.filter(
+          (step) => step.writer === 'workflow' && writer === 'workflow' && !job.isRepaired,
+        ),
+        warn: obstacles.warnOfChange,
+        hold: terms.onChange === 'wait' ? obstacles.holdChanged : undefined,
+      },
+      onBusy: (isBusy) => attempts?.setTimed(!isBusy),
+    })
     const log = new StepLog(
       {
-        ...{ store, lease, clock, group, context, key: loaded.key, open, unavailable },
+        ...{ store, lease, clock, group, context, key: job.key, open, unavailable },
         lendsTransactions: storage.supports.lentTransactions,
         // A wrapper that drops the option would be kept from its own messages.
         writer: host?.acceptsSteps === true ? writer : undefined,
         maxBytes: limits.total,
-        onOutcome: run.expect.bind(run),
-        onFinished: () => ofWorkflow?.attempts.restart(),
+        onOutcome: run.outcomes.expect.bind(run.outcomes),
+        onFinished: () => attempts?.restart(),
       },
-      loaded.records,
+      job.steps,
     )
+    const mayBeCancelled = terms.onCancel === 'throw' && job.cancelledAt === undefined
     const parts: RunParts<TTransaction> = {
       ...{ id: lease.id, context, run, log, clock, jobs, holdsTimeout, cipher, host, ...obstacles },
       workflows: store.workflows,
       setCurrent: (step) => store.setCurrent(lease, step),
       forgetTimerCalls: store.forgetTimerCalls,
-      stepsOf: (id) => readSteps(store, id),
+      checkCancellation: () => (mayBeCancelled ? reach(cancellations?.check(lease.id)) : undefined),
+      async cancelChildren(step) {
+        await reach(store.workflows?.cancelChildren(lease.id, step))
+        await cancellations?.checkAll()
+      },
+      stepsOf: async (id) => decryptSteps(await store.read(id), cipher),
       maxValueBytes: limits.each,
       contextOf: (name, transaction) => {
         const repeated = log.repeated.get(name)
@@ -110,22 +179,32 @@ export function createSteps<TTransaction>(
     }
     return parts
   }
-  const runWorkflow: Steps<TTransaction>['runWorkflow'] = async (context, workflow) => {
-    const { handle, open, hasBusSends = false, errors } = workflow
-    const started = await startRun(context, { writer: 'workflow', open, hasBusSends })
-    if (started instanceof RunEnd) return started.outcome()
-    const parts = {
-      ...started,
-      ...requireWorkflows(started, started.host),
-      errors,
-    }
-    const rules = workflowRules(parts)
-    return runFunction(parts, rules, handle, {
-      receive: receiveMethod(parts, namedCalls(parts, rules)),
-      ...latestProgress(parts),
-    })
+
+  return { runWorkflow, checkCancellations: async () => cancellations?.checkAll() }
+}
+
+function withWorkflowParts<TTransaction>(
+  parts: RunParts<TTransaction>,
+  leased: Leased<TTransaction>,
+  { errors, terms }: WorkflowCall<TTransaction>,
+): WorkflowParts<TTransaction> {
+  const { store, lease, context } = leased
+  const { workflows, attempts } = requireWorkflows(leased, terms)
+  const lifetime = (): WorkflowLifetime => store.lifetime ?? refuseOutdated()
+  return {
+    ...parts,
+    ...{ workflows, attempts, errors },
+    closeSignals: (step, names) => parts.reach((store.closeSignals ?? refuseOutdated)(lease, step, names)),
+    async releaseKey() {
+      if (terms.onWait === 'releaseKey' && context.orderingKey !== undefined)
+        await parts.reach(lifetime().releaseKey(lease))
+    },
+    async endAsCancelled() {
+      await parts.reach(lifetime().endAsCancelled(lease))
+      // The processor's release of an ended row changes nothing.
+      return postpone({ afterMs: 0 })
+    },
   }
-  return { startRun, runWorkflow }
 }
 
 function outdated(): Error {
@@ -134,16 +213,23 @@ function outdated(): Error {
   )
 }
 
+function refuseOutdated(): never {
+  throw outdated()
+}
+
 function requireWorkflows<TTransaction>(
-  { workflows }: { readonly workflows?: WorkflowStore<TTransaction> | undefined },
-  host: StepHost | undefined,
+  { store, host }: Leased<TTransaction>,
+  { revision, onCancel, onWait }: WorkflowTerms,
 ) {
-  if (workflows === undefined || host?.attempts === undefined) throw outdated()
+  const { workflows, lifetime } = store
+  const needsLifetime = revision !== undefined || onCancel === 'throw' || onWait === 'releaseKey'
+  if (workflows === undefined || host?.attempts === undefined || (needsLifetime && lifetime === undefined))
+    throw outdated()
   if (!host.acceptsSteps)
     throw new InvalidOperationError(
       'expected acceptsSteps on the handler that calls a workflow, found none; wrap it as { ...workflow, handle }',
     )
-  return { workflows, attempts: host.attempts }
+  return { workflows, host, attempts: host.attempts }
 }
 
 /** Each run repeats the calls of `reportProgress`. Only the last is written, so that progress does not move backwards. */

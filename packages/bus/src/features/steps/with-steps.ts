@@ -6,15 +6,29 @@ import {
   type HandlerResult,
   type MessageHandler,
 } from '@litebus/core'
-import { optionFaults } from '@litebus/core/adapter'
+import {
+  definedOptions,
+  optional,
+  optionFaults,
+  rangeFaults,
+  type OptionShape,
+  type WorkflowTerms,
+} from '@litebus/core/adapter'
 import { wiringKey, wiringOf } from '@litebus/core/internal'
-import { errorClassFaults, type ErrorClass } from './error-classes.ts'
+import { errorClassFaults, listedClasses, type ErrorClasses } from './error-classes.ts'
 import type { WorkflowCall } from './run-parts.ts'
 import type { OpenTransaction } from './types.ts'
 
-interface Options<T, TTransaction> extends Omit<MessageHandler<T, TTransaction>, 'handle'> {
+const termsShape: OptionShape<WorkflowTerms> = {
+  revision: optional.integer(undefined, { min: 1, max: 2 ** 31 - 1 }),
+  onCancel: optional.oneOf(undefined, ['throw', 'stop']),
+  onChange: optional.oneOf(undefined, ['wait', 'warn']),
+  onWait: optional.oneOf(undefined, ['releaseKey', 'holdKey']),
+}
+
+interface Options<T, TTransaction> extends Omit<MessageHandler<T, TTransaction>, 'handle'>, WorkflowTerms {
   readonly storage?: object
-  readonly errors?: readonly ErrorClass[]
+  readonly errors?: ErrorClasses
   readonly transaction?: OpenTransaction<TTransaction>
   readonly handle: (message: T, context: never) => unknown
 }
@@ -31,19 +45,30 @@ export function withSteps<T, TTransaction>(
   options: Options<T, TTransaction>,
   runnerOf: (context: HandlerContext) => RunSteps<TTransaction> | undefined,
 ): MessageHandler<T, TTransaction> {
-  const { storage, transaction, handle, errors, ...rest } = Object(options) as typeof options
+  const { storage, transaction, handle, errors, revision, onCancel, onChange, onWait, ...rest } = Object(
+    options,
+  ) as typeof options
+  const terms = definedOptions<WorkflowTerms>({ revision, onCancel, onChange, onWait })
   const { busSendsAsStep } = wiringOf(rest)
   Reflect.deleteProperty(rest, wiringKey)
   const shape = { storage: 'object?', transaction: 'function?', handle: 'function' } as const
   const faults = [
     ...optionFaults('handler.', { storage, transaction, handle }, { shape }),
     ...errorClassFaults(errors),
+    ...rangeFaults('handler.', terms, termsShape),
   ]
-  if (errors !== undefined && label !== 'workflow')
-    faults.push(`expected no errors on a ${label}, found it; use defineWorkflow`)
+  for (const name of label === 'workflow' ? [] : Object.keys({ ...terms, ...(errors && { errors }) }))
+    faults.push(`expected no ${name} on a ${label}, found it; use defineWorkflow`)
   for (const name of ['transactional', 'maxPerCommit', 'batch'].filter((one) => one in rest))
     faults.push(`expected no ${name} on a ${label}, found it; use context.transactionalStep`)
   if (faults.length > 0) throw new ArgumentError(faults.join('; '))
+  const workflow = {
+    handle: (message: unknown, own: object): unknown => handle.call(options, message as T, own as never),
+    open: transaction,
+    hasBusSends: busSendsAsStep,
+    errors: errors && listedClasses(errors),
+    terms,
+  }
   return defineHandler<T, TTransaction>({
     ...rest,
     acceptsSteps: true,
@@ -53,13 +78,7 @@ export function withSteps<T, TTransaction>(
         throw new InvalidOperationError(
           `expected the ${label} of ${rest.contract.name} in a bus and outside a transaction, found it elsewhere; pass it to createBus as it is`,
         )
-      const call = (own: object): unknown => handle.call(options, message, own as never)
-      return run(context, {
-        handle: call,
-        open: transaction,
-        hasBusSends: busSendsAsStep,
-        errors,
-      }) as Promise<HandlerResult>
+      return run(context, { ...workflow, message }) as Promise<HandlerResult>
     },
   })
 }

@@ -1,50 +1,19 @@
 /* A workflow ends as its function would in one process that never fails, where each step is a retry loop. */
-import { reject, type HandlerContext } from '@litebus/core'
-import {
-  backoffRule,
-  boundedDelayMs,
-  clampTimerMs,
-  optional,
-  untilAborted,
-  type OptionShape,
-  type WorkflowStore,
-} from '@litebus/core/adapter'
-import {
-  keepsWorkflowWaiting,
-  reasonOfResult,
-  timerCallsOf,
-  type FailedAttempt,
-  type StepAttempts,
-} from '@litebus/core/internal'
-import { checkOptions, checkTimeout } from './arguments.ts'
-import { classNamesOf, findClass, type ErrorClass } from './error-classes.ts'
-import { invalidStep, RunEnd, StepResult } from './run-end.ts'
-import type { ChildrenCall, ChildrenPlan, RunParts, StepCall, StepRules } from './run-parts.ts'
-import type { StepOutcome } from './run.ts'
-import { causesOf, failuresOf, identifyingFieldsOf, stepError, type StoredFailure } from './step-error.ts'
+import { reject } from '@litebus/core'
+import type { StepRecord } from '@litebus/core/adapter'
+import { abortCodes, isAbortedStep, keepsWorkflowWaiting } from '@litebus/core/internal'
+import { checkTimeout } from './arguments.ts'
+import { runAttempts } from './attempts.ts'
+import type { StepOutcome } from './call.ts'
+import { invalidStep, RunEnd } from './run-end.ts'
+import type { ChildrenCall, ChildrenPlan, StepRules, WorkflowParts } from './run-parts.ts'
+import { causesOf, failuresOf, stepError, type StoredFailure } from './step-error.ts'
 import type { NewStep } from './step-log.ts'
-import { tryWork } from './step-work.ts'
-import type { StepOptions, WorkflowChildOptions } from './workflow-types.ts'
-
-const loggedAttempts = 10
-const finishShape: OptionShape<Pick<StepOptions, 'mustFinish'>> = { mustFinish: 'boolean?' }
-const stepShape: OptionShape<StepOptions> = {
-  ...finishShape,
-  maxAttempts: optional.integer(undefined, { min: 1, max: 1_000_000 }),
-  backoff: backoffRule(),
-  timeoutMs: optional.duration(undefined, { min: 1 }),
-}
-
-/** What the run of a workflow has besides. */
-export interface WorkflowParts<TTransaction> extends RunParts<TTransaction> {
-  readonly workflows: WorkflowStore<TTransaction>
-  readonly attempts: StepAttempts
-  readonly errors: readonly ErrorClass[] | undefined
-}
+import type { WorkflowChildOptions } from './workflow-types.ts'
 
 /** Creates the rules for one run. */
 export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>): StepRules<TTransaction> {
-  const { id, run, log, clock, workflows, attempts, reach } = parts
+  const { id, run, log, workflows, reach } = parts
   /** A name can be used again after a final failure. These count such failures, and lead from a stored name to the given one. */
   const [failedCalls, givenNames] = [new Map<string, number>(), new Map<string, string>()]
   const failed = new Map<unknown, NewStep>()
@@ -57,6 +26,16 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
     failed.set(error, step)
     return { position, error }
   }
+  const abortOf = (step: StepRecord): StepOutcome<never> => {
+    const { name, position, failureCode: code } = step
+    const reason = code === abortCodes.byCancellation ? 'its job is cancelled' : 'its signal has aborted'
+    return fail(step, {
+      position,
+      fields: { name: 'AbortError', code, message: `the call "${name}" has ended, because ${reason}` },
+    })
+  }
+  const isCancellation = (step: NewStep): boolean =>
+    isAbortedStep(step) && step.failureCode === abortCodes.byCancellation
   return {
     resolve(given) {
       const calls = failedCalls.get(given) ?? 0
@@ -65,59 +44,40 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
       const name = isFirst ? given : `${given} #${String(calls + 1)}`
       givenNames.set(name, given)
       const stored = log.find(name)
+      if (stored !== undefined && isAbortedStep(stored)) return { name, failure: abortOf(stored) }
       const failure = failuresOf(stored)[isFirst ? calls : 0]
       return { name, failure: stored && failure && fail(stored, failure) }
     },
     beforeStep() {
       const seen = log.namesOf(
-        ({ name, hasFailures }) => hasFailures === true && !kept.has(name) && run.hasDelivered(name),
+        ({ name, hasFailures }) => hasFailures === true && !kept.has(name) && run.outcomes.hasDelivered(name),
       )
       for (const name of seen) kept.add(name)
       if (seen.length > 0)
         keeping = Promise.resolve(keeping).then(() => reach(workflows.keepFailures(id, seen)))
       return keeping
     },
-    async runStep(first, call, waitFor) {
-      const { timeoutMs = attempts.timeoutMs, ...policy } = checkOptions(first.name, call.options, stepShape)
-      for (let step = first; ;) {
-        if (step.dueAt !== undefined)
-          await waitFor({
-            dueAt: step.dueAt,
-            yields: step !== first,
-            isRetry: step.failureCode !== undefined,
-          })
-        const attempt = (step.attempts ?? 0) + 1
-        const [startedAt, earlier] = [clock.now(), step.attemptLog?.slice(1 - loggedAttempts)]
-        const outcome = await tryAttempt(
-          parts,
-          { ...step, attempts: attempt, attemptLog: earlier && [...earlier, { startedAt }] },
-          call,
-          timeoutMs,
+    async runStep(step, given, call) {
+      const end = await runAttempts(parts, step, given, call)
+      return 'failure' in end ? fail(end.step, end.failure) : end
+    },
+    async abort(step, { isNew }, code) {
+      const follows = step.follows === undefined ? undefined : log.latest(step.follows)
+      if (isNew && code === abortCodes.byCancellation && follows !== undefined && isCancellation(follows))
+        parts.warnOfLoss(
+          'a cancelled workflow has made a call after it got JOB_CANCELLED, and that call is aborted too: if it cleans up, set mustFinish: true on it',
+          { step: step.name },
         )
-        if ('position' in outcome) return outcome
-        const { failure, delayMs } = attempts.decide({ ...policy, ...outcome, step: step.name, attempt })
-        const attemptLog = [
-          ...(earlier ?? []),
-          { startedAt, endedAt: clock.now(), failureCode: failure?.code },
-        ]
-        const used = {
-          ...step,
-          attemptLog,
-          failureCode: failure?.code,
-          ...(failure && { attempts: attempt }),
-        }
-        if (delayMs === undefined) {
-          warnOfLostClass(parts, step.name, outcome.error)
-          const stored = {
-            position: log.expectOutcome(step.name),
-            fields: fieldsOf(step.name, outcome, parts.errors),
-          }
-          const value = JSON.stringify([stored])
-          return fail(await log.save({ ...used, dueAt: undefined, hasFailures: true, value }), stored)
-        }
-        const value = failure && JSON.stringify({ lastError: fieldsOf(step.name, outcome) })
-        step = await log.save({ ...used, value, dueAt: clock.now() + Math.ceil(boundedDelayMs(delayMs)) })
+      // It has an end and no `hasFailures`, so no redrive reopens it.
+      const value = step.kind === 'children' ? step.value : undefined
+      const end = {
+        endedAt: parts.clock.now(),
+        failureCode: code,
+        hasFailures: undefined,
+        dueAt: undefined,
+        value,
       }
+      return abortOf(await log.save({ ...step, ...end }))
     },
     planChildren,
     waitsFor: keepsWorkflowWaiting,
@@ -128,28 +88,32 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
     async conclude(running) {
       try {
         const result = await running
-        if (
-          run.hasSucceeded &&
-          log.namesOf(({ kind, endedAt }) => kind === 'children' && endedAt === undefined).length > 0
+        if (run.cause === 'succeeded') await afterSuccess(parts)
+        else if (
+          run.cause === 'waiting' &&
+          run.waitingSteps.some((name) => log.latest(name)?.kind !== 'step')
         )
-          await reach(workflows.cancelChildren(id))
-        if (run.hasSucceeded) await warnOfUnreceived(parts)
+          await parts.releaseKey()
         return result
       } catch (error) {
         const step = failed.get(causesOf(error).find((one) => failed.has(one)))
-        if (step === undefined) return RunEnd.failed(error).outcome()
+        if (step === undefined) return await RunEnd.failed(error).outcome()
+        if (isCancellation(step)) return await endAsCancelled(parts, step)
         const redrive =
           step.hasFailures === true && !kept.has(step.name)
             ? 'a redrive tries it again'
-            : 'a later step may have compensated it, so only a rerun from that step repeats it'
+            : `${isAbortedStep(step) ? 'that is final' : 'a later step may have compensated it'}, so only a rerun from that step repeats it`
         const dropped =
           run.droppedStep === undefined ? '' : `, and "${run.droppedStep}" of another branch is unfinished`
-        const reason = `the step "${step.name}" has failed at attempt ${String(step.attempts ?? 1)}${dropped}; ${redrive}: ${String(error)}`
+        const end = isAbortedStep(step)
+          ? 'was aborted'
+          : `has failed at attempt ${String(step.attempts ?? 1)}`
+        const reason = `the step "${step.name}" ${end}${dropped}; ${redrive}: ${String(error)}`
         return reject({ code: step.failureCode ?? 'STEP_FAILED', reason })
       } finally {
         if (run.droppedStep !== undefined)
           parts.warnOfLoss(
-            'a workflow has ended while another branch had a step left, which will not run: set mustFinish to true or false on that step or child, or await its branch',
+            'a workflow has ended while another branch had a step left, which will not run: set mustFinish to true or false on that call, or await its branch',
             { step: run.droppedStep },
           )
       }
@@ -157,26 +121,16 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
   }
 }
 
-function warnOfLostClass<TTransaction>(
-  { errors, warn }: WorkflowParts<TTransaction>,
-  step: string,
-  error: unknown,
-): void {
-  const [className] = classNamesOf(error)
-  if (errors?.length !== 0 && className !== undefined && findClass([className], errors) === undefined)
-    warn(
-      'a workflow gets the error of a step without its class: list the class in its option errors, or set errors: [] if it never uses instanceof',
-      { step, className },
-    )
-}
-
-/** Their senders were told `sent`. */
-async function warnOfUnreceived<TTransaction>({
+/** Cancels the children that the function has left, and names a signal that it has not received: its sender was told `sent`. */
+async function afterSuccess<TTransaction>({
   id,
   log,
   workflows,
+  cancelChildren,
   warnOfLoss,
 }: WorkflowParts<TTransaction>): Promise<void> {
+  if (log.namesOf(({ kind, endedAt }) => kind === 'children' && endedAt === undefined).length > 0)
+    await cancelChildren()
   if (log.namesOf(({ signals }) => signals !== undefined).length === 0) return
   const [signal] = await workflows.readSignals(id, { limit: 1 }).catch(() => [])
   if (signal !== undefined)
@@ -185,53 +139,19 @@ async function warnOfUnreceived<TTransaction>({
     })
 }
 
-type NoValue = Pick<FailedAttempt, 'result' | 'error'>
-
-/** The timeout starts with the work, and not with the wait for a connection. After it, the value of the work is ignored. */
-async function tryAttempt<TTransaction>(
+/** `Promise.all` rejects with the first error, so that of a cleanup in another branch would go unnoticed. */
+function endAsCancelled<TTransaction>(
   parts: WorkflowParts<TTransaction>,
-  step: NewStep & { readonly attempts: number },
-  { work, isTransactional }: StepCall<TTransaction>,
-  timeoutMs: number,
-): Promise<StepOutcome<unknown> | NoValue> {
-  const { run, clock, context, contextOf, enter } = parts
-  const timeout = new AbortController()
-  const signal = AbortSignal.any([context.signal, timeout.signal])
-  const entered: HandlerContext<TTransaction>[] = []
-  const timed = async (transaction: TTransaction | undefined): Promise<unknown> => {
-    const own = { ...contextOf(step.name, transaction), attempt: step.attempts, signal }
-    entered.push(own)
-    const timer = clock.schedule(clampTimerMs(timeoutMs), () => {
-      const text = `expected the step "${step.name}" to end within ${String(timeoutMs)} ms, found it running`
-      timeout.abort(new DOMException(text, 'TimeoutError'))
-    })
-    const cancel = (): void => {
-      timer.cancel()
-      signal.removeEventListener('abort', cancel)
-    }
-    signal.addEventListener('abort', cancel)
-    return untilAborted(enter('step', own, work), timeout.signal).finally(cancel)
-  }
-  try {
-    return await tryWork(parts, step, isTransactional ? { signal, failsWithCommit: true } : undefined, timed)
-  } catch (error) {
-    if (error instanceof StepResult) {
-      // The next attempt continues the work instead of repeating it, so its calls for timers count as new.
-      const calls = 'isPostponed' in error.result ? entered.flatMap(timerCallsOf) : []
-      if (calls.length > 0) await parts.reach(parts.forgetTimerCalls(calls))
-      return { result: error.result }
-    }
-    if (timeout.signal.aborted) return { error: timeout.signal.reason }
-    if (error instanceof RunEnd || run.isInterrupted) throw error
-    return { error }
-  }
-}
-
-function fieldsOf(name: string, { result, error }: NoValue, classes?: readonly ErrorClass[]): object {
-  if (result === undefined) return identifyingFieldsOf(error, classes)
-  const message =
-    reasonOfResult(result) ?? `the step "${name}" has returned ${result.kind} with ${result.code}`
-  return identifyingFieldsOf({ message, code: result.code })
+  cancelled: NewStep,
+): Promise<unknown> {
+  const { log, warnOfLoss } = parts
+  const { position: cancelledAt = 0 } = log.latest(cancelled.name) ?? {}
+  for (const step of log.namesOf((one) => failuresOf(one).some(({ position }) => position > cancelledAt)))
+    warnOfLoss(
+      'a step has failed after a cancellation, but its job ends as cancelled: if it is a cleanup, repeat it by hand, and await the branches with Promise.allSettled',
+      { step },
+    )
+  return parts.endAsCancelled()
 }
 
 /** Without a key, the send derives the id from the payload. A rerun can keep the id of its message, but has its own children. */
@@ -240,8 +160,10 @@ function planChildren(
   { messages, options: given }: ChildrenCall,
   rerunId: string | undefined,
 ): ChildrenPlan {
-  const { key, timeoutMs, mustFinish, ...options } = Object(given) as WorkflowChildOptions
-  checkOptions(name, { mustFinish }, finishShape)
+  const { key, timeoutMs, ...options } = { ...(given as WorkflowChildOptions) }
+  // These are for the call itself.
+  delete options.mustFinish
+  delete options.signal
   const sendKeys = messages.map((message) => (typeof key === 'function' ? key(message) : key))
   if (key !== undefined && new Set(sendKeys.filter((one) => typeof one === 'string')).size < messages.length)
     throw invalidStep(

@@ -2,8 +2,34 @@ import type { BackoffOptions, JobContract, MessageContract } from '@litebus/core
 import type { RejectResult, RetryResult } from '@litebus/core/adapter'
 import type { ChildOptions, ChildOutcome, ResumableContext, StepContext, StepValue } from './types.ts'
 
+/** The options of each call of a workflow. */
+export interface CallOptions {
+  /**
+   * Aborts the call, which then rejects with `STEP_ABORTED`. It first waits for a running attempt or for its cancelled children, and
+   * returns their outcome if they have one. @defaultValue none
+   */
+  readonly signal?: AbortSignal | undefined
+  /**
+   * With `true`, the call continues after a cancellation, and after the workflow's function has ended, as when `Promise.all` has
+   * rejected. With `false`, it makes no further attempt after that end.
+   * @defaultValue a step still retries after that end; any other call is dropped, with a warning for each job
+   */
+  readonly mustFinish?: boolean | undefined
+}
+
+/** Options of `receive`. */
+export interface ReceiveOptions extends CallOptions {
+  /** Milliseconds until it ends without a signal. */
+  readonly timeoutMs: number
+  /**
+   * Once this call has ended, the senders of its signals get `alreadyEnded`. Later calls still receive those that were `sent` before.
+   * @defaultValue false
+   */
+  readonly last?: boolean
+}
+
 /** Options of one step of a workflow. */
-export interface StepOptions {
+export interface StepOptions extends Pick<CallOptions, 'signal'> {
   /** Attempts before its failure is final, including the first. `timeoutBudget` does not extend them. @defaultValue the workflow's */
   readonly maxAttempts?: number
   /** Delay between attempts; each member overrides the workflow's. */
@@ -11,20 +37,27 @@ export interface StepOptions {
   /** Milliseconds until an attempt fails, and its `signal` aborts. @defaultValue the workflow's */
   readonly timeoutMs?: number
   /**
-   * Whether it continues after a `postpone` if the workflow's function has ended without it, as when `Promise.all` has rejected.
-   * @defaultValue false, with a warning for each job that drops it
+   * Stores each attempt before its work starts, which takes one more commit. A crash or stop then uses that attempt, so that
+   * `maxAttempts: 1` means at most once.
+   * @defaultValue false
+   */
+  readonly storeAttemptFirst?: boolean
+  /**
+   * With `true`, it continues after a cancellation, and after the workflow's function has ended, as when `Promise.all` has rejected.
+   * With `false`, it makes no further attempt after that end.
+   * @defaultValue after that end it still retries, but a `postpone` drops it, with a warning for each job
    */
   readonly mustFinish?: boolean
 }
 
 /** Options of the child jobs of a workflow. */
-export interface WorkflowChildOptions<TInput = unknown> extends ChildOptions {
+export interface WorkflowChildOptions<TInput = unknown> extends ChildOptions, Pick<CallOptions, 'signal'> {
   /** Identifies a child within its step, also if the step runs again after a restore. @defaultValue its payload */
   readonly key?: string | ((message: TInput) => string)
   /** Milliseconds until the unfinished children are cancelled. @defaultValue none */
   readonly timeoutMs?: number
   /**
-   * Whether the workflow starts and awaits these children even if its function has ended, as when `Promise.all` has rejected.
+   * Whether the workflow starts and awaits these children even after a cancellation, or after its function has ended.
    * @defaultValue false, with a warning for each job that drops them
    */
   readonly mustFinish?: boolean
@@ -60,10 +93,14 @@ declare const madeByLiteBus: unique symbol
  */
 export interface WorkflowContext<TTransaction = unknown> extends Omit<
   ResumableContext<TTransaction>,
-  'step' | 'transactionalStep' | 'run' | 'runAll'
+  'step' | 'transactionalStep' | 'sleep' | 'run' | 'runAll'
 > {
   /** Exists only in the type. */
   readonly [madeByLiteBus]: true
+  /** The `revision` of the workflow that first ran this job. */
+  readonly revision: number
+  /** Continues after some milliseconds, or at a date. The first run that reaches it fixes the time. */
+  readonly sleep: (name: string, until: number | Date, options?: CallOptions) => Promise<void>
   /**
    * Runs `work` until it succeeds, and stores its value as JSON. It may return `retry`, `postpone` or `reject`, like a handler.
    * Only its final failure is thrown, as a `StepError`.
@@ -96,15 +133,11 @@ export interface WorkflowContext<TTransaction = unknown> extends Omit<
   ) => Promise<ChildOutcome<TResult>[]>
   /** Continues with the oldest signal from `sendSignal` that no other call has received, or after `timeoutMs`. */
   readonly receive: {
-    <T>(
-      name: string,
-      signal: MessageContract<T>,
-      options: { readonly timeoutMs: number },
-    ): Promise<Received<T>>
+    <T>(name: string, signal: MessageContract<T>, options: ReceiveOptions): Promise<Received<T>>
     <TSignals extends Readonly<Record<string, MessageContract<unknown>>>>(
       name: string,
       signals: TSignals,
-      options: { readonly timeoutMs: number },
+      options: ReceiveOptions,
     ): Promise<ReceivedOneOf<TSignals>>
   }
 }

@@ -62,6 +62,8 @@ export function jsonRefusals(message: unknown, cause: unknown): readonly string[
     typeof value === 'bigint' ? 'a bigint has no JSON' : undefined,
   )
   if (refused.length > 0) return refused
+  if ((Object(cause) as Partial<Error>).name === 'RangeError')
+    return ['a value that is nested too deeply, or too long']
   const isCircular = cause instanceof TypeError && /circular|cyclic/i.test(cause.message)
   return isCircular ? ['a value that contains itself'] : jsonLosses(message)
 }

@@ -1,5 +1,7 @@
 import type { BackoffOptions } from '../../engine-kit/policies/backoff.ts'
 import type { Failure } from '../../engine-kit/policies/failure.ts'
+import type { EncodedPayload } from '../contracts/accepted-payload.ts'
+import type { MessageContract } from '../contracts/message-contract.ts'
 import type { RejectResult, RetryResult } from '../handlers/handler-result.ts'
 
 /** The key under which the context of a dispatch has {@link StepAttempts}. */
@@ -44,6 +46,14 @@ export interface StepHost {
   readonly attempts: StepAttempts | undefined
   /** The handler's option, which a wrapper may have dropped. */
   readonly acceptsSteps: boolean
+  /** Whether an earlier run has begun the message. */
+  readonly hasBegun: boolean
+  /** The payload of the message, with its contract and the result of decoding it. */
+  readonly payload: {
+    readonly contract: MessageContract<unknown>
+    readonly encoded: EncodedPayload
+    readonly message: unknown
+  }
   /** The postponement for an error of rolled-back work that is not the fault of the message. */
   waitAfter(error: unknown): Promise<RetryResult | undefined>
 }

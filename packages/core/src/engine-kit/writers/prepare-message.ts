@@ -128,6 +128,7 @@ function refuseTooLarge(body: Uint8Array, { maxMessageBytes }: WriterSettings): 
   if (maxMessageBytes === 0 || body.byteLength <= maxMessageBytes) return
   throw new ArgumentError(
     `expected a body of at most ${String(maxMessageBytes)} bytes, found ${String(body.byteLength)}${isEncrypted(body) ? ' after encryption' : ''}; raise maxMessageBytes if the broker allows it, in every receiver first, or send a reference`,
+    { cause: new RangeError('the body is too large') },
   )
 }
 

@@ -1,0 +1,189 @@
+/* The retry loop of a workflow's step. */
+import type { HandlerContext } from '@litebus/core'
+import {
+  backoffRule,
+  boundedDelayMs,
+  clampTimerMs,
+  optional,
+  untilAborted,
+  type OptionShape,
+} from '@litebus/core/adapter'
+import { reasonOfResult, timerCallsOf, type FailedAttempt } from '@litebus/core/internal'
+import { callShape, checkOptions } from './arguments.ts'
+import { isAborted, rejectionOf, type Call, type StepOutcome } from './call.ts'
+import { classNamesOf, findClass, type ErrorClass } from './error-classes.ts'
+import { RunEnd, StepResult } from './run-end.ts'
+import type { StepCall, WorkflowParts } from './run-parts.ts'
+import { identifyingFieldsOf, type StoredFailure } from './step-error.ts'
+import type { NewStep } from './step-log.ts'
+import { tryWork } from './step-work.ts'
+import type { StepOptions } from './workflow-types.ts'
+
+const loggedAttempts = 10
+const shape: OptionShape<StepOptions> = {
+  ...callShape,
+  maxAttempts: optional.integer(undefined, { min: 1, max: 1_000_000 }),
+  backoff: backoffRule(),
+  timeoutMs: optional.duration(undefined, { min: 1 }),
+  storeAttemptFirst: 'boolean?',
+}
+
+type NoValue = Pick<FailedAttempt, 'result' | 'error'>
+
+/** A step has no attempt left. */
+export interface FinalFailure {
+  readonly step: NewStep
+  readonly failure: StoredFailure
+}
+
+/** Calls the work of a step until it returns a value, or its failure is final. Each attempt is stored. */
+export async function runAttempts<TTransaction>(
+  parts: WorkflowParts<TTransaction>,
+  first: NewStep,
+  given: StepCall<TTransaction>,
+  call: Call,
+): Promise<StepOutcome<unknown> | FinalFailure> {
+  const { log, clock, attempts } = parts
+  const {
+    timeoutMs = attempts.timeoutMs,
+    storeAttemptFirst = false,
+    maxAttempts,
+    backoff,
+  } = checkOptions(first.name, given.options, shape)
+  const policy = { ...(maxAttempts !== undefined && { maxAttempts }), ...(backoff && { backoff }) }
+  for (let step = first; ;) {
+    if (step.dueAt !== undefined) {
+      await call.waitFor({
+        dueAt: step.dueAt,
+        yields: step !== first,
+        isRetry: step.failureCode !== undefined,
+      })
+      await parts.checkCancellation()
+    }
+    if (isAborted(call)) await rejectionOf(call)
+    // An attempt that was stored first has no end if its run was cut short.
+    const last = step.attemptLog?.at(-1)
+    const lost = last?.endedAt === undefined ? last : undefined
+    const attempt = (step.attempts ?? 0) + (lost ? 0 : 1)
+    const { startedAt = clock.now() } = lost ?? {}
+    const earlier = (lost ? step.attemptLog?.slice(0, -1) : step.attemptLog)?.slice(1 - loggedAttempts)
+    const begun = { ...step, attempts: attempt, attemptLog: earlier && [...earlier, { startedAt }] }
+    const tryOnce = (onStart?: () => void) => tryAttempt(parts, begun, { ...given, call, timeoutMs, onStart })
+    const outcome = lost
+      ? { error: interruption(step.name) }
+      : await (storeAttemptFirst
+          ? storingFirst(parts, step, { ...begun, attemptLog: [...(earlier ?? []), { startedAt }] }, tryOnce)
+          : tryOnce())
+    if ('position' in outcome) return outcome
+    if (isAborted(call)) await rejectionOf(call)
+    const { failure, delayMs } = attempts.decide({ ...policy, ...outcome, step: step.name, attempt })
+    const attemptLog = [...(earlier ?? []), { startedAt, endedAt: clock.now(), failureCode: failure?.code }]
+    const used = { ...step, attemptLog, failureCode: failure?.code, ...(failure && { attempts: attempt }) }
+    const fields = fieldsOf(step.name, outcome, parts.errors)
+    if (delayMs === undefined) {
+      warnOfLostClass(parts, step.name, outcome.error)
+      const stored = { position: log.expectOutcome(step.name), fields }
+      const value = JSON.stringify([stored])
+      return {
+        step: await log.save({ ...used, dueAt: undefined, hasFailures: true, value }),
+        failure: stored,
+      }
+    }
+    const value = failure && JSON.stringify({ lastError: fields })
+    step = await log.save({ ...used, value, dueAt: clock.now() + Math.ceil(boundedDelayMs(delayMs)) })
+  }
+}
+
+/** Stores an attempt before its work starts. If the work cannot start, as without a connection, it takes the attempt back. */
+async function storingFirst<TTransaction, T>(
+  { log }: WorkflowParts<TTransaction>,
+  before: NewStep,
+  begun: NewStep,
+  attempt: (onStart: () => void) => Promise<T>,
+): Promise<T> {
+  const work = { hasStarted: false }
+  await log.save({ ...begun, dueAt: undefined })
+  try {
+    return await attempt(() => (work.hasStarted = true))
+  } catch (error) {
+    if (!work.hasStarted) await log.save(before).catch(() => undefined)
+    throw error
+  }
+}
+
+function interruption(step: string): Error {
+  const text = `an attempt of the step "${step}" was cut short by a crash, a stop or a lost lease, so its effect may have happened`
+  return Object.assign(new Error(text), { code: 'ATTEMPT_INTERRUPTED' })
+}
+
+/** The timeout starts with the work, and not with the wait for a connection. After it, the value of the work is ignored. */
+async function tryAttempt<TTransaction>(
+  parts: WorkflowParts<TTransaction>,
+  step: NewStep & { readonly attempts: number },
+  {
+    work,
+    isTransactional,
+    call,
+    timeoutMs,
+    onStart,
+  }: StepCall<TTransaction> & {
+    readonly call: Call
+    readonly timeoutMs: number
+    readonly onStart: (() => void) | undefined
+  },
+): Promise<StepOutcome<unknown> | NoValue> {
+  const { run, clock, context, contextOf, enter } = parts
+  const timeout = new AbortController()
+  const signal = AbortSignal.any([context.signal, timeout.signal])
+  const entered: HandlerContext<TTransaction>[] = []
+  const timed = async (transaction: TTransaction | undefined): Promise<unknown> => {
+    // An abort only asks the work to end. It neither stops the timeout nor rolls back a value.
+    const asked = AbortSignal.any([signal, ...call.abortedBy])
+    const own = { ...contextOf(step.name, transaction), attempt: step.attempts, signal: asked }
+    onStart?.()
+    entered.push(own)
+    const timer = clock.schedule(clampTimerMs(timeoutMs), () => {
+      const text = `expected the step "${step.name}" to end within ${String(timeoutMs)} ms, found it running`
+      timeout.abort(new DOMException(text, 'TimeoutError'))
+    })
+    const cancel = (): void => {
+      timer.cancel()
+      signal.removeEventListener('abort', cancel)
+    }
+    signal.addEventListener('abort', cancel)
+    return untilAborted(enter('step', own, work), timeout.signal).finally(cancel)
+  }
+  try {
+    return await tryWork(parts, step, isTransactional ? { signal, failsWithCommit: true } : undefined, timed)
+  } catch (error) {
+    if (error instanceof StepResult) {
+      // The next attempt continues the work instead of repeating it, so its calls for timers count as new.
+      const calls = 'isPostponed' in error.result ? entered.flatMap(timerCallsOf) : []
+      if (calls.length > 0) await parts.reach(parts.forgetTimerCalls(calls))
+      return { result: error.result }
+    }
+    if (timeout.signal.aborted) return { error: timeout.signal.reason }
+    if (error instanceof RunEnd || run.isInterrupted) throw error
+    return { error }
+  }
+}
+
+function fieldsOf(name: string, { result, error }: NoValue, classes?: readonly ErrorClass[]): object {
+  if (result === undefined) return identifyingFieldsOf(error, classes)
+  const message =
+    reasonOfResult(result) ?? `the step "${name}" has returned ${result.kind} with ${result.code}`
+  return identifyingFieldsOf({ message, code: result.code })
+}
+
+function warnOfLostClass<TTransaction>(
+  { errors, warn }: WorkflowParts<TTransaction>,
+  step: string,
+  error: unknown,
+): void {
+  const [className] = classNamesOf(error, errors)
+  if (errors?.length !== 0 && className !== undefined && findClass([className], errors) === undefined)
+    warn(
+      'a workflow gets the error of a step without its class: list the class in its option errors, or set errors: [] if it never uses instanceof',
+      { step, className },
+    )
+}
