@@ -142,6 +142,7 @@ export function stripPayload(row: Row): void {
   row.result = undefined
   row.steps = undefined
   row.signals = undefined
+  row.workflow = undefined
   const { id, contractName, contractVersion, createdAt, tenantId, idempotencyKey, trace } = row.message
   row.message = {
     id,

@@ -1,13 +1,16 @@
 import type { Failure, StoredMessage } from '@litebus/core'
 import type { Axis } from '@litebus/core/adapter'
 import { failureHistoryLength, timerOrderingKey } from '@litebus/core/adapter'
-import { defaultGroup } from '@litebus/core/internal'
+import { defaultGroup, isAbortedStep } from '@litebus/core/internal'
 import { GroupQueue } from './group-queue.ts'
 import { blocksKey, insertInOrder, laneIdOf, type Lane } from './lane.ts'
 import type { Row } from './row.ts'
 import { History } from './history.ts'
 
 const untried = { hasFailures: undefined, value: undefined, attempts: undefined, failureCode: undefined }
+
+/** Separates events within one millisecond. */
+export const tickMs = 0.001
 
 /** Everything one axis holds. The operations work on it synchronously, so each of them is atomic. */
 export class AxisState {
@@ -27,6 +30,8 @@ export class AxisState {
   #sequence = 0
   #generation = 0
   #ticket = 0
+  #lastInstant = 0
+  #lastCancellation = 0
 
   /** Builds an empty axis. */
   constructor(axis: Axis) {
@@ -41,6 +46,19 @@ export class AxisState {
   /** The next generation; never used before. */
   nextGeneration(): string {
     return String(++this.#generation)
+  }
+
+  /** The time of a signal, or of the end of a row. The clock has only milliseconds, so a fraction puts it after every earlier cancellation. */
+  instant(now: number): number {
+    const instant = Math.max(now, this.#lastCancellation + tickMs)
+    this.#lastInstant = Math.max(this.#lastInstant, instant)
+    return instant
+  }
+
+  /** The time of a cancellation, which is after every earlier {@link instant}. */
+  cancellationInstant(now: number): number {
+    this.#lastCancellation = Math.max(now, this.#lastInstant + tickMs)
+    return this.#lastCancellation
   }
 
   /** Puts a row behind all that are ready by then. It must not be in a heap. */
@@ -71,10 +89,16 @@ export class AxisState {
     row.lostLease = undefined
     this.queued += 1
     this.sendToBack(row, row.createdAt)
-    const lane = this.laneOf(row)
-    if (lane !== undefined) insertInOrder(lane.rows, row)
-    else if (row.losses > 0) this.queueOf(row.message).lost.add(row)
-    else this.queueOf(row.message).due.push(row)
+    this.lineUp(row)
+  }
+
+  /** Takes a waiting or leased row out of the lane of its ordering key for good. */
+  releaseKey(row: Row): void {
+    if (this.laneOf(row) === undefined) return
+    this.leaveLane(row)
+    row.isKeyReleased = true
+    if (row.lease === undefined) this.lineUp(row)
+    else this.queueOf(row.message).leased.add(row)
   }
 
   /** Stores a wake-up, which a later lease call applies. */
@@ -93,12 +117,7 @@ export class AxisState {
     row.lostLease = undefined
     this.queueOf(row.message).leased.delete(row)
     this.queueOf(row.message).lost.delete(row)
-    const lane = this.laneOf(row)
-    if (lane === undefined) return
-    lane.leased.delete(row)
-    const index = lane.rows.indexOf(row)
-    if (index >= 0) lane.rows.splice(index, 1)
-    this.dropIfEmpty(row, lane)
+    this.leaveLane(row)
   }
 
   /** Parks a waiting or leased row. */
@@ -111,6 +130,7 @@ export class AxisState {
   bury(row: Row, now: number): void {
     this.dequeue(row, 'dead')
     row.endedAt = now
+    row.leftAt = this.instant(now)
     if (row.isSetAside !== true) this.history.countsAt(now, row.message.group).deadLettered += 1
     if (blocksKey(row)) this.laneOf(row)?.letters.add(row)
     const { contractName, topic, orderingKey } = row.message
@@ -125,6 +145,7 @@ export class AxisState {
     row.place = 'done'
     row.isCancelled = true
     row.endedAt = now
+    row.leftAt = this.instant(now)
     this.onSuccess?.(row, now)
   }
 
@@ -146,8 +167,9 @@ export class AxisState {
     this.wakeParent(row)
     this.history.keep(row)
     row.isSetAside = false
+    row.skipsCleanup = undefined
     for (const [name, step] of row.steps ?? [])
-      if (step.hasFailures)
+      if (step.hasFailures && !isAbortedStep(step))
         row.steps?.set(name, { ...step, endedAt: undefined, ...(step.kind === 'step' && untried) })
     this.unblock(row)
   }
@@ -168,15 +190,31 @@ export class AxisState {
     this.dropIfEmpty(row, lane)
   }
 
-  /** The lane of a row, made when there is none; absent without an ordering key. */
+  /** The lane of a row, made when there is none; absent without an ordering key, or after its release. */
   laneOf(row: Row): Lane | undefined {
     const id = laneIdOf(row.message)
-    if (id === undefined) return undefined
+    if (id === undefined || row.isKeyReleased === true) return undefined
     const known = this.queueOf(row.message).lanes.get(id)
     if (known !== undefined) return known
     const lane: Lane = { id, rows: [], leased: new Set(), letters: new Set() }
     this.queueOf(row.message).lanes.set(id, lane)
     return lane
+  }
+
+  private lineUp(row: Row): void {
+    const lane = this.laneOf(row)
+    if (lane !== undefined) insertInOrder(lane.rows, row)
+    else if (row.losses > 0) this.queueOf(row.message).lost.add(row)
+    else this.queueOf(row.message).due.push(row)
+  }
+
+  private leaveLane(row: Row): void {
+    const lane = this.laneOf(row)
+    if (lane === undefined) return
+    lane.leased.delete(row)
+    const index = lane.rows.indexOf(row)
+    if (index >= 0) lane.rows.splice(index, 1)
+    this.dropIfEmpty(row, lane)
   }
 
   private wakeParent(row: Row): void {

@@ -5,7 +5,7 @@ import { selectWork } from './browse.ts'
 import { blocksKey } from './lane.ts'
 import { isHeld, type Row } from './row.ts'
 import { wait } from './settle.ts'
-import { resetSteps } from './step-cascades.ts'
+import { resetSteps, storeCancellation } from './step-cascades.ts'
 
 const isWaiting = (row: Row): boolean => row.place === 'queue' && row.lease === undefined
 
@@ -26,11 +26,16 @@ export function changedRows(state: AxisState, change: MessageChange, now: number
 
 /** Applies a change to some of its {@link changedRows}. */
 export function changeRows(state: AxisState, change: MessageChange, rows: readonly Row[], now: number): void {
+  const { skipsCleanup = false } = change
+  const others =
+    change.action === 'cancel' && !skipsCleanup
+      ? rows.filter((row) => !storeCancellation(state, row, now))
+      : rows
   // These rows get a new place, now or when they are redriven.
   if (change.action === 'runNow' || change.action === 'cancel')
-    for (const [{ due }, ofGroup] of Map.groupBy(rows, (row) => state.queueOf(row.message)))
+    for (const [{ due }, ofGroup] of Map.groupBy(others, (row) => state.queueOf(row.message)))
       due.remove(ofGroup)
-  for (const row of rows)
+  for (const row of others)
     switch (change.action) {
       case 'runNow':
         wait(state, row, now, 0)
@@ -38,7 +43,7 @@ export function changeRows(state: AxisState, change: MessageChange, rows: readon
       case 'cancel':
         // Its parent may have been cancelled first.
         if (row.place !== 'queue') break
-        row.isSetAside = true
+        Object.assign(row, { isSetAside: true, skipsCleanup })
         state.park(row, cancelledByOperator, now)
         break
       case 'skip':

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { FamilyMember, FamilyStore } from '@litebus/core/adapter'
+import { isAbortedStep } from '@litebus/core/internal'
 import { changedRows } from './change-messages.ts'
 import { rewind, type FamilyParts } from './rewind.ts'
 import { isCancelledByOperator, isHeld, type Row } from './row.ts'
@@ -32,7 +33,7 @@ export function createMemoryFamilies(parts: FamilyParts): FamilyStore {
       const row = state.byId.get(id)
       if (row?.place === 'queue' && (row.lease ?? row.lostLease) === undefined) {
         for (const [name, step] of row.steps ?? [])
-          if (step.hasFailures) row.steps?.set(name, { ...step, endedAt: undefined })
+          if (step.hasFailures && !isAbortedStep(step)) row.steps?.set(name, { ...step, endedAt: undefined })
         state.wake(row, true)
       }
       return Promise.resolve()

@@ -1,7 +1,8 @@
 import type { JobRecord, JobStore } from '@litebus/core/adapter'
 import type { StoreParts } from './memory-store.ts'
 import { stateOf } from './row.ts'
-import { fenced, succeed } from './settle.ts'
+import { fenced } from './settle.ts'
+import { endAsCancelled, storeCancellation } from './step-cascades.ts'
 
 /** Builds the jobs of an inbox. */
 export function createMemoryJobs(
@@ -24,6 +25,8 @@ export function createMemoryJobs(
           failure: row.place === 'dead' ? row.failures.at(-1) : undefined,
           movedTo: row.movedTo,
           ...(row.wasRerun === true && { wasRerun: true }),
+          ...(row.place === 'queue' &&
+            row.workflow && { onCancel: row.workflow.terms.onCancel ?? 'unchosen' }),
         }))
       return rows.length === ids.length ? rows : [...rows, ...(await timers.read(ids))]
     },
@@ -37,9 +40,7 @@ export function createMemoryJobs(
       const row = state.byId.get(id)
       while (row?.completing !== undefined) await row.completing
       if (row?.place !== 'queue') return false
-      state.queueOf(row.message).due.remove([row])
-      row.isCancelled = true
-      succeed(state, row, clock.now(), {})
+      if (!storeCancellation(state, row, clock.now())) endAsCancelled(state, row, clock.now())
       signal.raise()
       return true
     },

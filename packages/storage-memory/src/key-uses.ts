@@ -27,7 +27,8 @@ export function keyUsesOf({ byId, history }: AxisState): KeyUse[] {
     ),
     ...usesOf(
       'retained',
-      rows.flatMap(({ result, progress, steps, signals }) => [
+      rows.flatMap(({ result, progress, steps, signals, workflow }) => [
+        workflow?.accepted?.value,
         result,
         progress,
         ...[...(steps?.values() ?? []), ...(signals?.values() ?? [])].map(({ value }) => value),

@@ -32,7 +32,7 @@ export function insertInOrder(rows: Row[], row: Row): void {
 
 /** Whether a dead letter blocks its key, as opposed to being set aside, or parked because of another one. */
 export function blocksKey(row: Row): boolean {
-  return row.isSetAside !== true && row.failures.at(-1)?.code !== keyParked.code
+  return row.isSetAside !== true && row.isKeyReleased !== true && row.failures.at(-1)?.code !== keyParked.code
 }
 
 /** The row that was stored first. */

@@ -99,7 +99,7 @@ function take({ state, queue, request, now }: Pass, row: Row): LeasedEnvelope {
     message: { ...row.message, body: Uint8Array.from(row.message.body) },
     attempt: row.attempts,
     ...(row.refundedRuns?.aborted !== undefined && { abortedRuns: row.refundedRuns.aborted }),
-    ...(row.stepWriter !== undefined && { hasSteps: true }),
+    ...((row.hasWriter === true || row.workflow !== undefined) && { hasSteps: true }),
     suspect,
     ...(row.firstFailureAt === undefined ? {} : { firstFailureAt: new Date(row.firstFailureAt) }),
   }

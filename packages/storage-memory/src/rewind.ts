@@ -40,7 +40,7 @@ export function rewind(parts: FamilyParts, source: Row, change: Rewind, note: Ac
 
 function queueCopy(
   { state, reruns }: FamilyParts,
-  { steps, stepWriter, signals }: Row,
+  { steps, hasWriter, signals, workflow, isKeyReleased }: Row,
   { id, rerun }: Rewind,
   note: ActionNote,
 ): Row | undefined {
@@ -49,9 +49,9 @@ function queueCopy(
   // It stores the copy at once. After an `await`, a worker could have leased that without its steps.
   void reruns.queue([id], rerun, note)
   const copy = copyOf()
-  return copy && copy !== former
-    ? Object.assign(copy, structuredClone({ steps, stepWriter, signals }))
-    : undefined
+  if (copy === undefined || copy === former) return undefined
+  if (isKeyReleased === true) state.releaseKey(copy)
+  return Object.assign(copy, structuredClone({ steps, hasWriter, signals, workflow }))
 }
 
 function changeSteps(
@@ -60,16 +60,18 @@ function changeSteps(
   { removed, reopened, usedSignals, repeated }: Rewind,
   now: number,
 ): void {
-  const { steps = new Map<string, StepRecord>(), signals } = row
+  const { steps = new Map<string, StepRecord>(), signals, workflow } = row
   cancelChildren(
     state,
     removed.flatMap((name) => steps.get(name) ?? []),
     now,
-    false,
   )
   for (const name of removed) steps.delete(name)
   const step = reopened === undefined ? undefined : steps.get(reopened)
-  if (step !== undefined) steps.set(step.name, { ...step, endedAt: undefined, hasFailures: true })
+  if (step !== undefined)
+    steps.set(step.name, { ...step, endedAt: undefined, failureCode: undefined, hasFailures: true })
+  if (workflow !== undefined) Object.assign(workflow, { isRepaired: true, cancelledAt: undefined })
+  for (const name of removed) workflow?.closedSignals?.delete(name)
   for (const one of signals?.values() ?? []) one.isDiscarded ||= usedSignals.includes(one.position)
   steps.set('', {
     name: '',

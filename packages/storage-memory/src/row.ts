@@ -1,5 +1,6 @@
 import type { Priority, StoredMessage } from '@litebus/core'
 import type {
+  AcceptedPayload,
   CurrentStep,
   RerunTerms,
   Timing,
@@ -8,6 +9,7 @@ import type {
   RefundedRun,
   SignalRecord,
   StepRecord,
+  WorkflowTerms,
 } from '@litebus/core/adapter'
 import { cancelledByOperator } from '@litebus/core/internal'
 
@@ -41,8 +43,16 @@ export interface Row {
   timing?: Timing
   movedTo?: string | undefined
   steps?: Map<string, StepRecord> | undefined
-  /** The `writer` of its last step. */
-  stepWriter?: StepRecord['writer']
+  /** Whether a step with a `writer` was saved. */
+  hasWriter?: boolean | undefined
+  /** Present once a workflow has opened it, or has written one of its steps. */
+  workflow?: WorkflowRecord | undefined
+  /** Whether it has left the lane of its ordering key for good. */
+  isKeyReleased?: boolean | undefined
+  /** Whether the operator who has set it aside has chosen that its descendants do not clean up. */
+  skipsCleanup?: boolean | undefined
+  /** When it last left the queue, by `AxisState.instant`. */
+  leftAt?: number
   /** By their id. One whose transaction is open has `isPending`. */
   signals?: Map<string, SignalRecord & { isPending: boolean; isDiscarded?: boolean }> | undefined
   /** The job that its end wakes, or its redrive or purge if it is set aside. */
@@ -68,6 +78,16 @@ export interface Row {
   endedAt: number | undefined
 }
 
+/** What is recorded for the job of a workflow. */
+export interface WorkflowRecord {
+  terms: WorkflowTerms
+  cancelledAt?: number | undefined
+  isRepaired?: boolean
+  accepted?: AcceptedPayload | undefined
+  /** The names of the signals that it refuses, by the step that has closed them. */
+  closedSignals?: Map<string, readonly string[]>
+}
+
 /** One owner's lease on a row. */
 interface RowLease {
   readonly owner: string
@@ -83,6 +103,11 @@ export function tenantOf(row: Row): string {
 /** The current step of a row that has not succeeded. */
 export function currentStepOf({ place, currentStep }: Row): CurrentStep | undefined {
   return place === 'done' ? undefined : currentStep
+}
+
+/** The steps of a row, by position. */
+export function stepsOf(row: Row | undefined): StepRecord[] {
+  return [...(row?.steps?.values() ?? [])].sort((a, b) => a.position - b.position)
 }
 
 /** Priority of a row. */

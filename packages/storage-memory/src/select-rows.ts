@@ -22,9 +22,16 @@ export function keyOf({ contractName, group, category, code }: DeadLetterCause):
   return JSON.stringify([contractName, group, category, code])
 }
 
-/** The encryption keys of a row. Until it has succeeded, that includes those of its steps and signals. */
-export function keysNeededBy({ message, place, steps, signals }: Row): (string | undefined)[] {
-  const stored = place === 'done' ? [] : [...(steps?.values() ?? []), ...(signals?.values() ?? [])]
+/** The encryption keys of a row. Until it has succeeded, that includes those of its steps, signals and accepted payload. */
+export function keysNeededBy({ message, place, steps, signals, workflow }: Row): (string | undefined)[] {
+  const stored =
+    place === 'done'
+      ? []
+      : [
+          ...(steps?.values() ?? []),
+          ...(signals?.values() ?? []),
+          ...(workflow?.accepted ? [workflow.accepted] : []),
+        ]
   return [...keyIdsOf(message), ...stored.map(({ value = '' }) => keyIdOf(value))]
 }
 

@@ -56,6 +56,7 @@ export function succeed(
   row.resultVersion = resultVersion
   row.movedTo = movedTo
   row.endedAt = now
+  row.leftAt = state.instant(now)
   state.history.countsAt(now, row.message.group).succeeded += 1
   state.onSuccess?.(row, now)
 }
@@ -100,7 +101,7 @@ export function wait(state: AxisState, row: Row, now: number, delayMs?: number):
   row.dueAt = now + boundedDelayMs(delayMs ?? 0)
   if (delayMs !== undefined) state.sendToBack(row, now)
   leasedLike(state, row).delete(row)
-  if (row.message.orderingKey !== undefined) return
+  if (state.laneOf(row) !== undefined) return
   state.queueOf(row.message).lost.delete(row)
   if (row.losses > 0) state.queueOf(row.message).lost.add(row)
   else state.queueOf(row.message).due.push(row)

@@ -7,26 +7,54 @@ import { succeed } from './settle.ts'
 
 /** Passes a move, a cancellation or a purge on, after a row has ended. */
 export function cascadeEnd(state: AxisState, row: Row, now: number): void {
-  if ((row.steps ?? row.signals) === undefined) return
+  if ((row.steps ?? row.signals ?? row.workflow) === undefined) return
   const byOperator = isCancelledByOperator(row)
   if (byOperator || row.isCancelled === true || row.place === 'gone')
-    cancelChildren(state, row.steps?.values(), now, byOperator)
+    cancelChildren(state, row.steps?.values(), now, byOperator ? row : undefined)
   const successor = state.byId.get(row.movedTo ?? '')
   if (successor?.payload !== 'stored' || successor.steps !== undefined) return
-  const { steps, stepWriter, signals } = row
-  Object.assign(successor, { steps, stepWriter, signals })
+  const { steps, hasWriter, signals, workflow } = row
+  Object.assign(successor, { steps, hasWriter, signals, workflow })
+  if (row.isKeyReleased === true) state.releaseKey(successor)
+  if (workflow?.cancelledAt !== undefined) state.wake(successor, true)
   row.steps = undefined
   row.signals = undefined
+  row.workflow = undefined
+}
+
+/** Stores the cancellation of an unfinished job with `onCancel: 'throw'`. Returns false for any other row. */
+export function storeCancellation(state: AxisState, row: Row, now: number): boolean {
+  const { workflow, steps } = row
+  if (row.place !== 'queue' || workflow?.terms.onCancel !== 'throw') return false
+  if (workflow.cancelledAt !== undefined) return true
+  workflow.cancelledAt = state.cancellationInstant(now)
+  cancelChildren(
+    state,
+    [...(steps?.values() ?? [])].filter(({ mustFinish }) => mustFinish !== true),
+    now,
+  )
+  state.wake(row, true)
+  return true
+}
+
+/** Ends a waiting or leased row as cancelled. */
+export function endAsCancelled(state: AxisState, row: Row, now: number): void {
+  state.queueOf(row.message).due.remove([row])
+  row.isCancelled = true
+  succeed(state, row, now, {})
 }
 
 /** Makes a corrected row start afresh, unless it is a workflow. */
 export function resetSteps(state: AxisState, row: Row, now: number): void {
   row.lostLease = undefined
-  if (row.stepWriter === 'workflow') return
+  if (row.workflow !== undefined) {
+    Object.assign(row.workflow, { isRepaired: true, accepted: undefined })
+    return
+  }
   const steps = [...(row.steps?.values() ?? [])]
-  cancelChildren(state, steps, now, false)
+  cancelChildren(state, steps, now)
   if (steps.some(({ children, endedAt }) => children && endedAt === undefined)) state.wake(row, true)
-  row.stepWriter = undefined
+  row.hasWriter = undefined
   const position = (row.steps?.get('')?.position ?? 0) + 1
   row.steps = new Map([['', { name: '', kind: 'correction', position, startedAt: now }]])
 }
@@ -37,24 +65,28 @@ export function copyCorrections(state: AxisState, { steps, movedTo = '' }: Row):
   if (correction && copy) copy.steps = new Map([['', correction]])
 }
 
-/** Cancels the unfinished children of some steps. */
+/** Cancels the unfinished children of some steps. Those of a parent that an operator has set aside are set aside too. */
 export function cancelChildren(
   state: AxisState,
   steps: Iterable<StepRecord> | undefined,
   now: number,
-  byOperator: boolean,
+  setAsideParent?: Row,
 ): void {
+  const byOperator = setAsideParent !== undefined
+  const skipsCleanup = setAsideParent?.skipsCleanup === true
   const ids = new Set([...(steps ?? [])].flatMap(({ children = [] }) => children))
   const rows: Row[] = []
   for (const id of ids) {
     const row = state.byId.get(id)
     if (row?.movedTo !== undefined) ids.add(row.movedTo)
+    if (row !== undefined && !skipsCleanup && storeCancellation(state, row, now)) continue
     if (row?.place === 'queue' && row.completing === undefined) rows.push(row)
     else if (row && !byOperator && isCancelledByOperator(row)) state.cancel(row, now)
   }
   for (const [{ due }, ofGroup] of Map.groupBy(rows, (row) => state.queueOf(row.message))) due.remove(ofGroup)
   for (const row of rows) {
     row[byOperator ? 'isSetAside' : 'isCancelled'] = true
+    row.skipsCleanup = skipsCleanup
     if (byOperator) state.park(row, cancelledByOperator, now)
     else succeed(state, row, now, {})
   }

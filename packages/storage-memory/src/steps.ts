@@ -5,6 +5,7 @@ import {
   type StepRecord,
   type StepStore,
 } from '@litebus/core/adapter'
+import { stepsOf } from './row.ts'
 import { fenced, wait } from './settle.ts'
 import type { MemoryTransaction, OpenTransaction } from './transaction.ts'
 import { createMemoryWorkflows, watchChildren, type WorkflowParts } from './workflows.ts'
@@ -20,11 +21,12 @@ export function createMemorySteps(parts: WorkflowParts): StepStore<MemoryTransac
     const end = (isCommitted: boolean): void => {
       if (!isCommitted) return
       const isNew = former === undefined
-      if (step.endedAt === undefined ? isNew && step.kind !== 'step' : step.writer === 'workflow')
+      if (step.writer === 'workflow') row.workflow ??= { terms: {} }
+      if (step.endedAt === undefined ? isNew && step.kind !== 'step' : row.workflow !== undefined)
         Object.assign(row, { attempts: 1, losses: 0 })
       if (isNew) watchChildren(state, row, step.children ?? [])
       if (step.endedAt !== undefined && row.currentStep?.name === step.name) row.currentStep = undefined
-      row.stepWriter = step.writer
+      row.hasWriter = step.writer !== undefined
       row.steps = (row.steps ?? new Map<string, StepRecord>()).set(step.name, step)
     }
     if (transaction === undefined) end(true)
@@ -33,10 +35,7 @@ export function createMemorySteps(parts: WorkflowParts): StepStore<MemoryTransac
   }
   return {
     workflows: createMemoryWorkflows(parts),
-    read: (id) =>
-      Promise.resolve(
-        [...(state.byId.get(id)?.steps?.values() ?? [])].sort((a, b) => a.position - b.position),
-      ),
+    read: (id) => Promise.resolve(stepsOf(state.byId.get(id))),
     save: (lease, step, transaction) =>
       Promise.resolve().then(() => save(lease, step, transaction && transactions.use(transaction))),
     async saveInTransaction(lease, work, options) {

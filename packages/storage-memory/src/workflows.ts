@@ -1,10 +1,12 @@
 import type { NewSignal, SignalOutcome, WorkflowStore } from '@litebus/core/adapter'
-import type { AxisState } from './axis-state.ts'
+import { tickMs, type AxisState } from './axis-state.ts'
 import type { StoreParts } from './memory-store.ts'
 import { isCancelledByOperator, tenantOf, type Row } from './row.ts'
+import { fenced } from './settle.ts'
 import { cancelChildren } from './step-cascades.ts'
 import type { MemoryTransaction, OpenTransaction } from './transaction.ts'
 import { unreceivedSignals } from './wake-ups.ts'
+import { createMemoryLifetime } from './workflow-lifetime.ts'
 
 /** What steps and signals need of an inbox. */
 export type WorkflowParts = Pick<StoreParts, 'state' | 'signal' | 'transactions' | 'options'>
@@ -33,6 +35,14 @@ export function createMemoryWorkflows(parts: WorkflowParts): WorkflowStore<Memor
     readSignals: async (id, { names, limit }) =>
       (await withRow(id, (row) => unreceivedSignals(row, names).slice(0, limit))) ?? [],
     hasSender: (id) => Promise.resolve(transactions.isLocked(lockOf(id))),
+    closeSignals(lease, step, names) {
+      const row = fenced(state, lease)
+      if (row === undefined || transactions.isLocked(lockOf(lease.id))) return Promise.resolve(false)
+      row.workflow ??= { terms: {} }
+      row.workflow.closedSignals = new Map(row.workflow.closedSignals).set(step, names)
+      return Promise.resolve(true)
+    },
+    lifetime: createMemoryLifetime(parts),
     hasBacklog(ageMs, exceptIds) {
       const now = options.clock.now()
       const isOfBacklog = (row: Row): boolean =>
@@ -49,13 +59,16 @@ export function createMemoryWorkflows(parts: WorkflowParts): WorkflowStore<Memor
       const rows = children.flatMap((id) => state.byId.get(id) ?? [])
       return Promise.resolve({
         bytes: rows.reduce((sum, { result = '' }) => sum + Buffer.byteLength(result), 0),
-        endedAt: rows.reduce((last, { endedAt = 0 }) => Math.max(last, endedAt), 0),
+        endedAt: rows.reduce(
+          (last, { place, leftAt = 0 }) => (place === 'queue' ? last : Math.max(last, leftAt)),
+          0,
+        ),
       })
     },
     cancelChildren: (id, step) =>
       withRow(id, ({ steps }) => {
         const chosen = [...(steps?.values() ?? [])].filter(({ name }) => name === (step ?? name))
-        cancelChildren(state, chosen, options.clock.now(), false)
+        cancelChildren(state, chosen, options.clock.now())
       }),
     keepFailures: (id, names) =>
       withRow(id, ({ steps }) => {
@@ -73,9 +86,7 @@ export function createMemoryWorkflows(parts: WorkflowParts): WorkflowStore<Memor
 export function watchChildren(state: AxisState, parent: Row, children: readonly string[]): boolean {
   const rows = children
     .flatMap((id) => state.byId.get(id) ?? [])
-    .filter(
-      (row) => row.place === 'queue' || (parent.stepWriter === 'workflow' && isCancelledByOperator(row)),
-    )
+    .filter((row) => row.place === 'queue' || (parent.workflow !== undefined && isCancelledByOperator(row)))
   for (const row of rows) row.parent = parent
   return rows.length === children.length
 }
@@ -94,14 +105,16 @@ async function storeSignal(
   if (row?.message.contractName !== jobName || tenantOf(row) !== tenantId) return 'notFound'
   if (row.signals?.has(id) === true) return 'alreadySent'
   if (row.movedTo !== undefined) return storeSignal(parts, { ...given, jobId: row.movedTo }, transaction)
-  if (row.place !== 'queue') return 'alreadyEnded'
+  const isOpen = row.place === 'queue' || (row.place === 'dead' && given.keepIfFailed === true)
+  if (!isOpen || [...(row.workflow?.closedSignals?.values() ?? [])].flat().includes(name))
+    return 'alreadyEnded'
   row.signals ??= new Map()
   const { signals } = row
   const earlier = [...signals.values()]
   const bytes = [...earlier, given].reduce((sum, one) => sum + Buffer.byteLength(one.value), 0)
   if (earlier.length >= limits.count || bytes > limits.bytes) return 'full'
   // The clock has only milliseconds.
-  const sentAt = Math.max(options.clock.now(), (earlier.at(-1)?.sentAt ?? 0) + 0.001)
+  const sentAt = state.instant(Math.max(options.clock.now(), (earlier.at(-1)?.sentAt ?? 0) + tickMs))
   const signal = { position: earlier.length + 1, name, sentAt, value, isPending: true }
   signals.set(id, signal)
   transaction.ends.push((isCommitted) => {

@@ -153,6 +153,8 @@ export type MessageChange = {
   readonly storedBy?: Date
   /** The descendants that end with each message. They are audited with it. */
   readonly descendants?: ReadonlyMap<string, readonly string[]>
+  /** Makes `cancel` set aside also the jobs and descendants with `onCancel: 'throw'`, instead of storing their cancellation. */
+  readonly skipsCleanup?: boolean | undefined
 } & (
   | { readonly action: 'runNow' | 'cancel' | 'skip' | 'purge' }
   | { readonly action: 'correct'; readonly body: Uint8Array }

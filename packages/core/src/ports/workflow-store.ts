@@ -17,6 +17,8 @@ export interface NewSignal {
   readonly value: string
   /** The most signals that the job may have with this one, and the most bytes in their values. */
   readonly limits: { readonly count: number; readonly bytes: number }
+  /** Whether a dead letter stores it too, for its redrive. */
+  readonly keepIfFailed?: boolean | undefined
 }
 
 /** A stored signal. It follows its job, and is deleted with the job's payload. */
@@ -31,7 +33,7 @@ export interface SignalRecord {
   readonly value: string
 }
 
-/** What became of a signal. Only `sent` has stored it. A dead letter counts as ended. */
+/** What became of a signal. Only `sent` has stored it. A dead letter counts as ended, except with `keepIfFailed`. */
 export type SignalOutcome = 'sent' | 'alreadySent' | 'alreadyEnded' | 'notFound'
 
 /**

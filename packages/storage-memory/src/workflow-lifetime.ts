@@ -1,0 +1,63 @@
+import type { Lease, SettleResult, WorkflowLifetime, WorkflowOpening } from '@litebus/core/adapter'
+import type { StoreParts } from './memory-store.ts'
+import { stepsOf, type Row } from './row.ts'
+import { fenced } from './settle.ts'
+import { endAsCancelled } from './step-cascades.ts'
+
+/** Builds the records of the workflows of an inbox. */
+export function createMemoryLifetime({
+  state,
+  signal,
+  options: { clock },
+}: Pick<StoreParts, 'state' | 'signal' | 'options'>): WorkflowLifetime {
+  const change = (lease: Lease, apply: (row: Row) => void): Promise<SettleResult> => {
+    const row = fenced(state, lease)
+    if (row === undefined) return Promise.resolve('leaseLost')
+    apply(row)
+    signal.raise()
+    return Promise.resolve('applied')
+  }
+  return {
+    open(lease, opening) {
+      const row = fenced(state, lease)
+      if (row === undefined) return Promise.resolve('leaseLost')
+      if (opening !== undefined) record(row, opening)
+      const { terms, cancelledAt, isRepaired = false, accepted } = row.workflow ?? {}
+      return Promise.resolve({
+        steps: stepsOf(row),
+        isWorkflow: row.workflow !== undefined,
+        revision: terms?.revision ?? 1,
+        cancelledAt,
+        isRepaired,
+        accepted,
+      })
+    },
+    readAccepted: (id) => Promise.resolve(state.byId.get(id)?.workflow?.accepted),
+    readCancellations: (ids) =>
+      Promise.resolve(
+        new Map(
+          ids.flatMap((id) => {
+            const cancelledAt = state.byId.get(id)?.workflow?.cancelledAt
+            return cancelledAt === undefined ? [] : [[id, cancelledAt]]
+          }),
+        ),
+      ),
+    endAsCancelled: (lease) =>
+      change(lease, (row) => {
+        endAsCancelled(state, row, clock.now())
+      }),
+    releaseKey: (lease) =>
+      change(lease, (row) => {
+        state.releaseKey(row)
+      }),
+  }
+}
+
+function record(row: Row, { terms, accepted }: WorkflowOpening): void {
+  const hasBegun = row.workflow !== undefined || stepsOf(row).some(({ kind }) => kind !== 'correction')
+  const revision = hasBegun ? row.workflow?.terms.revision : terms.revision
+  if ((terms.revision ?? 1) < (revision ?? 1)) return
+  row.workflow = { ...row.workflow, terms: { ...terms, revision } }
+  if (accepted !== undefined && accepted.version !== row.workflow.accepted?.version)
+    row.workflow.accepted = accepted
+}
