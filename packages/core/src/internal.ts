@@ -112,7 +112,6 @@ export {
   stalledInstrument,
   unroutedInstrument,
 } from './util/telemetry/instruments.ts'
-export { isTransactionEndedByHandler } from './api/errors/transaction-ended.ts'
 export {
   completeControlLog,
   contractOfScope,
@@ -219,6 +218,11 @@ export {
   type Accepted,
   type EncodedPayload,
 } from './api/contracts/accepted-payload.ts'
+export {
+  idleTransactionError,
+  isIdleTransaction,
+  isTransactionEndedByHandler,
+} from './api/errors/transaction-ended.ts'
 export { abortCodes, isAbortedStep, isJob, isRetryOrReject } from './api/jobs/job-rules.ts'
 export { keyedDigestBytes } from './engine-kit/encryption/body-digest.ts'
 export { andThen, cipherOf, type Cipher } from './engine-kit/encryption/cipher.ts'

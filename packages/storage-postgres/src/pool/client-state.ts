@@ -58,6 +58,8 @@ interface ServerErrors {
   isReadOnly: boolean
   /** The last deadlock or lock timeout. */
   lockConflict: Error | undefined
+  /** Whether it has ended the session because of `idle_in_transaction_session_timeout`. */
+  wasIdleTooLong: boolean
   /** Records an error. Needed only for clients that do not expose their protocol connection, such as that of `pg-native`. */
   readonly record: (error: unknown) => void
 }
@@ -73,9 +75,11 @@ export function serverErrorsOf(client: PostgresTransaction): ServerErrors {
   const errors: ServerErrors = {
     isReadOnly: false,
     lockConflict: undefined,
+    wasIdleTooLong: false,
     record(error) {
       const state = sqlStateOf(error)
       if (state === '25006') errors.isReadOnly = true
+      else if (state === '25P03') errors.wasIdleTooLong = true
       else if (state === '40P01' || state === '55P03') errors.lockConflict = error as Error
     },
   }

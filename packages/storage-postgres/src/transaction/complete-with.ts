@@ -3,9 +3,10 @@
  * `completeWith` lends the client, runs the work, takes the client back, and sends the completion with the commit.
  */
 import { TransactionEndedByHandlerError } from '@litebus/core'
-import { callingGroup } from '@litebus/core/internal'
+import { callingGroup, idleTransactionError } from '@litebus/core/internal'
 import type { CommitSql, Database, WorkOptions } from '../database/database.ts'
 import { sqlStateOf } from '../errors/translate-error.ts'
+import { serverErrorsOf } from '../pool/client-state.ts'
 import { requestsGroup } from '../pool/connection-budget.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
 import { statement, type Run } from '../sql/statement.ts'
@@ -43,6 +44,7 @@ export async function completeWith(
 ): Promise<'applied' | 'leaseLost'> {
   // Errors of the work are rethrown as the handler's own; only the store's errors are translated.
   const handler: { failed: boolean; error: unknown } = { failed: false, error: undefined }
+  let wasLeftIdle = (): boolean => false
   let firstErrorOf = (error: unknown): unknown => error
   try {
     await database.transactionOf(
@@ -50,6 +52,8 @@ export async function completeWith(
       async (run, lent, commitSql) => {
         firstErrorOf = (error) =>
           isInFailedTransaction(error) ? (lent.failure() ?? causeOf(error) ?? error) : error
+        // A request gets the error of its own statement. A message has a mark, and its dead letter has to name the cause.
+        if (options.mark !== undefined) wasLeftIdle = () => serverErrorsOf(lent.client).wasIdleTooLong
         const shared = isShared ? new SharedTransaction(lent) : undefined
         try {
           await work(lent.client, shared?.beforeNext)
@@ -63,8 +67,11 @@ export async function completeWith(
           handler.error = (await isOpen(run)) ? cause : new TransactionEndedByHandlerError()
           throw error
         }
-        const commit: Commit = (before, how) =>
-          commitWithClaims(run, lent.written.claim(), { before, commit: commitSql(how) })
+        const commit: Commit = (before, how) => {
+          // From here on, only the store can leave the transaction idle.
+          if (!wasLeftIdle()) wasLeftIdle = () => false
+          return commitWithClaims(run, lent.written.claim(), { before, commit: commitSql(how) })
+        }
         const answer = await complete(run, commit, shared?.resetSql ?? '')
         if (answer === 'ended') throw new TransactionEndedByHandlerError()
         if (answer === 'lost') throw new LeaseLost()
@@ -73,6 +80,7 @@ export async function completeWith(
     )
     return 'applied'
   } catch (error) {
+    if (wasLeftIdle()) throw idleTransactionError()
     if (handler.failed) throw handler.error
     if (error instanceof LeaseLost || causeOf(error) instanceof LeaseLost) return 'leaseLost'
     throw commitFailure(firstErrorOf(error))

@@ -7,7 +7,13 @@ import {
   type SettleResult,
   type StepRecord,
 } from '@litebus/core/adapter'
-import { announceCommit, type DataKey } from '@litebus/core/internal'
+import {
+  announceCommit,
+  hasSqlState,
+  idleTransactionError,
+  isIdleTransaction,
+  type DataKey,
+} from '@litebus/core/internal'
 import type { CompleteSteps } from '../../plan/storage.ts'
 import { invalidStep, RunEnd } from './run-end.ts'
 import type { OpenTransaction } from './types.ts'
@@ -23,7 +29,7 @@ export type NewStep = Omit<StepRecord, 'position'>
 export interface TransactionTerms {
   /** Rolls it back. @defaultValue the handler's */
   readonly signal?: AbortSignal
-  /** Whether a refused commit is an error of the work. If it did commit, the store refuses to save that error. */
+  /** Whether a refused commit, or a transaction that was idle for too long, is an error of the work. If it did commit, the store refuses to save that error. */
   readonly failsWithCommit?: boolean
 }
 
@@ -202,6 +208,8 @@ export class StepLog<TTransaction> {
       committed.resolve(false)
       // The handler only learns of work that has failed in a live transaction. The error cannot tell: an ORM may replace it.
       if (error instanceof RunEnd || reached.hasFailed === true) throw error
+      if (failsWithCommit && isIdleTransaction(error)) throw error
+      if (failsWithCommit && hasSqlState(error, ['25P03'])) throw idleTransactionError()
       if (failsWithCommit && reached.record !== undefined && classifyFailure(error).category !== 'DEPENDENCY')
         throw error
       throw reached.isOpen ? RunEnd.failed(error) : unavailable(error)

@@ -50,3 +50,17 @@ export function isTransactionEndedByHandler(error: unknown): boolean {
 export function isTransactionEnded(error: unknown): boolean {
   return isLiteBusError(error, 'INVALID_OPERATION') && error.name === name
 }
+
+const idleCode = 'TRANSACTION_LEFT_IDLE'
+
+/** The error of a handler or step whose transaction the server has ended, because its work did something else for too long. */
+export function idleTransactionError(): Error {
+  const text =
+    'expected a statement within idle_in_transaction_session_timeout, found the transaction idle until the server ended it (25P03); move slow calls out of the transaction, or raise that setting'
+  return Object.assign(new Error(text), { code: idleCode })
+}
+
+/** Whether an error is from {@link idleTransactionError}. */
+export function isIdleTransaction(error: unknown): boolean {
+  return (Object(error) as { readonly code?: unknown }).code === idleCode
+}

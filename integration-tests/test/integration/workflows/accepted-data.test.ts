@@ -1,0 +1,86 @@
+import { randomBytes, randomUUID } from 'node:crypto'
+import { describe, expect, it } from '@jest/globals'
+import { defineWorkflow, sendSignal, type WorkflowContext } from '@litebus/bus'
+import { createTestBus } from '@litebus/bus/testing'
+import { defineContract, defineJob, silentLogger as logger } from '@litebus/core'
+import { z } from 'zod'
+import { hour, succeeded } from '../../../support/storages/resumable-service.ts'
+import { storageKinds, testStorage, type StorageKind } from '../../../support/storages/tested-storages.ts'
+
+const encryption = { keys: { one: randomBytes(32) }, currentKey: 'one', identityKey: 'one' }
+
+/** A booking must be in the future, until `world.isPast`. Its schema generates an id for each guest. */
+async function hotel(
+  kind: StorageKind,
+  flow: (booking: unknown, context: WorkflowContext, signal: typeof confirmed) => Promise<unknown>,
+  options: object = {},
+) {
+  const scope = new AsyncDisposableStack()
+  const data = scope.use(await testStorage(kind))
+  Object.assign(world, { isPast: false, hasCurrency: false })
+  const handlers = [
+    defineWorkflow({ contract: book, handle: (booking, context) => flow(booking, context, confirmed) }),
+  ]
+  const bus = scope.use(await createTestBus({ ...data.forTestBus(), handlers, logger, ...options }))
+  const { id } = await bus.deliver(book, booking)
+  return Object.assign(scope, { bus, id, job: bus.jobOf(book, id) })
+}
+
+const world = { isPast: false, hasCurrency: false }
+const schema = z
+  .object({
+    from: z.coerce.date<string>().refine(() => !world.isPast),
+    guests: z.array(z.object({ name: z.string(), id: z.string().default(randomUUID) })),
+  })
+  .transform((value) => ({ ...value, ...(world.hasCurrency && { currency: 'EUR' }) }))
+const book = defineJob({ name: 'book', version: 1, schema, result: true })
+const confirmed = defineContract({ name: 'confirmed', version: 1, schema })
+const booking = { from: '2030-01-01T00:00:00.000Z', guests: [{ name: 'Ann' }] }
+
+/** Returns the value of the first run and that of the second. */
+async function twice(value: unknown, { step, sleep }: WorkflowContext) {
+  const describe = () => ({ ...(value as { from: Date }), from: (value as { from: Date }).from.getTime() })
+  const first = await step('deposit', describe)
+  await sleep('until arrival', hour)
+  return { first, second: describe() }
+}
+
+describe.each(storageKinds)('in %s', (kind) => {
+  describe.each([
+    ['payload', (value: unknown, context: WorkflowContext) => twice(value, context)],
+    [
+      'signal',
+      async (_: unknown, context: WorkflowContext, signal: typeof confirmed) =>
+        twice(Reflect.get(await context.receive('answer', signal, { timeoutMs: hour }), 'payload'), context),
+    ],
+  ])('the %s of a workflow', (_, flow) => {
+    it.each([
+      ['keeps its generated defaults', {}, {}, {}],
+      ['is not refused at a wake-up', { isPast: true }, {}, {}],
+      ['is not refused with encryption', { isPast: true }, {}, { encryption }],
+      ['gets the defaults that a release adds', { hasCurrency: true }, { currency: 'EUR' }, {}],
+    ])('%s', async (__, change, added, options) => {
+      await using service = await hotel(kind, flow, options)
+      const { bus, id, job } = service
+      await sendSignal(bus, confirmed, booking, { job: book, id })
+      await bus.runUntilIdle()
+      Object.assign(world, change)
+      await bus.advance(2 * hour)
+      const status = await job.status()
+      const { first } = Reflect.get(status, 'result') ?? {}
+      expect(first).toEqual({
+        from: Date.parse(booking.from),
+        guests: [{ name: 'Ann', id: expect.any(String) }],
+      })
+      expect(status).toEqual(succeeded({ first, second: { ...first, ...added } }))
+    })
+  })
+
+  it('a payload that no workflow has accepted is still refused', async () => {
+    await using service = await hotel(kind, () => Promise.resolve())
+    const { id } = await service.bus.send(book, booking)
+    world.isPast = true
+    await service.bus.runUntilIdle()
+    expect(await service.bus.jobOf(book, id).status()).toMatchObject({ failure: { code: 'PAYLOAD_INVALID' } })
+  })
+})

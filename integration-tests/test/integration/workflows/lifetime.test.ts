@@ -1,0 +1,412 @@
+import { describe, expect, it, jest } from '@jest/globals'
+import { defineWorkflow, isStepError, sendSignal, type WorkflowOptions } from '@litebus/bus'
+import { createTestBus } from '@litebus/bus/testing'
+import { defineHandler, defineJob, reject, retry, silentLogger as logger } from '@litebus/core'
+import { memoryStorage } from '@litebus/storage-memory'
+import {
+  child,
+  hour,
+  note,
+  open,
+  parent as job,
+  succeeded,
+  workflow,
+  type Flow,
+} from '../../../support/storages/resumable-service.ts'
+import { storageKinds } from '../../../support/storages/tested-storages.ts'
+
+const cleansUp = { onCancel: 'throw' } as const
+const mustFinish = { mustFinish: true }
+const codeOf = (error: unknown) => (isStepError(error) ? error.code : String(error))
+
+/** A rental: it books, waits, and always releases. */
+const rental =
+  (effects: string[], releaseOptions: object = mustFinish): Flow =>
+  async ({ step, sleep }) => {
+    try {
+      await step('book', () => void effects.push('book'))
+      await sleep('use', hour)
+      await step('bill', () => void effects.push('bill'))
+    } finally {
+      await step('release', () => void effects.push('release'), releaseOptions)
+    }
+  }
+
+describe.each(storageKinds)('an aborted call in %s', (kind) => {
+  it('makes no further attempt, and stays aborted after a redrive', async () => {
+    let charges = 0
+    await using service = await open(
+      kind,
+      workflow(async ({ step, sleep }) => {
+        const deadline = new AbortController()
+        void sleep('deadline', hour).then(() => {
+          deadline.abort()
+        })
+        await step('charge', () => ((charges += 1), retry({ code: 'DOWN', afterMs: 2 * hour })), {
+          signal: deadline.signal,
+        })
+      }),
+    )
+    const sent = await service.start()
+    await service.bus.advance(5 * hour)
+    await service.redrive('parent')
+    expect([charges, await sent.status()]).toMatchObject([
+      1,
+      { state: 'failed', failure: { code: 'STEP_ABORTED' } },
+    ])
+  })
+
+  it('leaves its signal to the next receive', async () => {
+    await using service = await open(
+      kind,
+      workflow(async ({ receive, sleep }) => {
+        const race = new AbortController()
+        const first = receive('first', note, { timeoutMs: 9 * hour, signal: race.signal }).catch(codeOf)
+        await sleep('patience', hour)
+        race.abort()
+        return [await first, await receive('second', note, { timeoutMs: 9 * hour })]
+      }),
+    )
+    const sent = await service.start()
+    await service.bus.advance(2 * hour)
+    await sendSignal(service.bus, note, 'yes', { job, id: sent.id })
+    await service.bus.runUntilIdle()
+    expect(await sent.status()).toEqual(succeeded(['STEP_ABORTED', { state: 'received', payload: 'yes' }]))
+  })
+
+  it('cancels its children, and returns the outcomes if one has ended before', async () => {
+    await using service = await open(
+      kind,
+      workflow(async ({ runAll, sleep }) => {
+        const { signal, abort } = ((all) => ({ signal: all.signal, abort: all.abort.bind(all) }))(
+          new AbortController(),
+        )
+        const calls = [
+          [0, 0],
+          [0, 4],
+        ].map((numbers) =>
+          runAll(String(numbers), child, numbers, { signal }).then(
+            (ends) => ends.map(({ state }) => state),
+            codeOf,
+          ),
+        )
+        await sleep('patience', hour)
+        abort()
+        return Promise.all(calls)
+      }),
+    )
+    const sent = await service.start()
+    await service.bus.advance(2 * hour)
+    expect(await sent.status()).toEqual(succeeded(['STEP_ABORTED', ['cancelled', 'succeeded']]))
+    expect(await service.unfinished()).toBe(0)
+  })
+
+  it('is what mustFinish: false makes of a retry after the function has ended', async () => {
+    let charges = 0
+    await using service = await open(
+      kind,
+      workflow(({ step, sleep }) =>
+        Promise.race([
+          step('charge', () => ((charges += 1), retry({ code: 'DOWN', afterMs: 2 * hour })), {
+            mustFinish: false,
+          }),
+          sleep('customer', hour).then(() => 'cancelled'),
+        ]),
+      ),
+    )
+    const sent = await service.start()
+    await service.bus.advance(5 * hour)
+    expect([charges, await sent.status()]).toEqual([1, succeeded('cancelled')])
+  })
+
+  it('needs an AbortSignal', async () => {
+    const signal = new AbortController() as unknown as AbortSignal
+    await using service = await open(
+      kind,
+      workflow(({ sleep }) => sleep('nap', hour, { signal })),
+    )
+    expect(await (await service.start()).status()).toMatchObject({
+      failure: { code: 'STEP_INVALID', text: expect.stringContaining('pass controller.signal') },
+    })
+  })
+})
+
+describe.each(storageKinds)('a cancelled workflow in %s', (kind) => {
+  it('cleans up, and then ends as cancelled', async () => {
+    const effects: string[] = []
+    await using service = await open(kind, workflow(rental(effects), cleansUp))
+    const sent = await service.start()
+    expect([await sent.cancel(), await sent.cancel()]).toEqual(['cancelled', 'cancelled'])
+    await service.bus.advance(2 * hour)
+    expect([effects, await sent.status()]).toEqual([['book', 'release'], { state: 'cancelled' }])
+  })
+
+  it('starts no step once cancel has returned, and keeps the value of the running one', async () => {
+    const effects: unknown[] = []
+    await using service = await open(
+      kind,
+      workflow(async ({ step, messageId }) => {
+        // The store is called directly, as by another process.
+        const cancel = () => service.bus.storage.inbox.jobs?.cancel(messageId)
+        effects.push(await step('book', async () => (await cancel(), 'booked')))
+        await step('charge', () => void effects.push('charged'))
+      }, cleansUp),
+    )
+    const sent = await service.start()
+    await service.bus.runUntilIdle()
+    expect([effects, await sent.status()]).toEqual([['booked'], { state: 'cancelled' }])
+  })
+
+  it('aborts the signal of a running attempt, if another process cancels it', async () => {
+    await using service = await open(
+      kind,
+      workflow(
+        ({ step, messageId }) =>
+          step('stream', async ({ signal }) => {
+            const aborted = new Promise((resolve) => {
+              signal.addEventListener('abort', resolve)
+            })
+            await service.bus.storage.inbox.jobs?.cancel(messageId)
+            await aborted
+            signal.throwIfAborted()
+          }),
+        cleansUp,
+      ),
+    )
+    expect(await (await service.start()).status()).toEqual({ state: 'cancelled' })
+  })
+
+  it('has succeeded if its function returns', async () => {
+    await using service = await open(
+      kind,
+      workflow(({ sleep }) => sleep('nap', hour).catch(codeOf), cleansUp),
+    )
+    const sent = await service.start()
+    await sent.cancel()
+    await service.bus.runUntilIdle()
+    expect(await sent.status()).toEqual(succeeded('JOB_CANCELLED'))
+  })
+
+  it('is a dead letter if its cleanup fails, and continues that after a redrive', async () => {
+    const machine = { isReachable: false, isReleased: false }
+    await using service = await open(
+      kind,
+      workflow(
+        ({ step, sleep }) =>
+          sleep('use', hour).finally(() =>
+            step(
+              'release',
+              () => (machine.isReachable ? void (machine.isReleased = true) : reject({ code: 'GONE' })),
+              mustFinish,
+            ),
+          ),
+        cleansUp,
+      ),
+    )
+    const sent = await service.start()
+    await sent.cancel()
+    await service.bus.runUntilIdle()
+    expect(await sent.status()).toMatchObject({ state: 'failed', failure: { code: 'GONE' } })
+    machine.isReachable = true
+    await service.redrive('parent')
+    expect([machine.isReleased, await sent.status()]).toEqual([true, { state: 'cancelled' }])
+  })
+
+  it('names a cleanup without mustFinish, and one whose failure Promise.all hides', async () => {
+    const warn = jest.fn()
+    await using service = await open(
+      kind,
+      workflow(
+        (context, n) =>
+          Promise.all([
+            rental([], {})(context, n),
+            context
+              .sleep('other', hour)
+              .finally(() =>
+                context.step('refund', () => reject({ code: 'NO' }), mustFinish).catch(() => undefined),
+              ),
+          ]),
+        cleansUp,
+      ),
+      { logger: { ...logger, warn } },
+    )
+    const sent = await service.start()
+    await sent.cancel()
+    await service.bus.runUntilIdle()
+    expect(await sent.status()).toEqual({ state: 'cancelled' })
+    for (const [text, step] of [
+      ['set mustFinish: true', 'release'],
+      ['has failed after a cancellation', 'refund'],
+    ])
+      expect(warn).toHaveBeenCalledWith(
+        expect.stringContaining(String(text)),
+        expect.objectContaining({ step, messageId: sent.id }),
+      )
+  })
+
+  it.each(['throw', undefined] as const)('is a child at its deadline, with onCancel %s', async (onCancel) => {
+    const [effects, warn] = [[] as string[], jest.fn()]
+    const rent = defineJob<number, unknown>({ name: 'rent', version: 1 })
+    const handlers = [
+      workflow(async ({ run }) => {
+        const { state } = await run('rent', rent, 1, { timeoutMs: hour / 2 })
+        return [state, ...effects]
+      }),
+      defineWorkflow({
+        contract: rent,
+        ...(onCancel && { onCancel }),
+        handle: (n, context) =>
+          rental(effects)(context, n).finally(() => context.sleep('cool down', hour, mustFinish)),
+      }),
+    ]
+    await using service = await open(kind, workflow(rental([])), { handlers, logger: { ...logger, warn } })
+    const sent = await service.start()
+    await service.bus.advance(3 * hour)
+    expect(await sent.status()).toEqual(
+      succeeded(onCancel ? ['cancelled', 'book', 'release'] : ['cancelled', 'book']),
+    )
+    expect(warn.mock.calls.filter(([text]) => String(text).includes('onCancel'))).toHaveLength(
+      onCancel ? 0 : 1,
+    )
+  })
+})
+
+describe.each(storageKinds)('a changed workflow in %s', (kind) => {
+  /** `deploy` replaces the handler, as a release does. */
+  async function shop(first: Flow, options: Partial<WorkflowOptions<number>> = {}) {
+    const warn = jest.fn()
+    let current = workflow(first, options)
+    const handler: typeof current = { ...current, handle: (n, context) => current.handle(n, context) }
+    const service = await open(kind, handler, { logger: { ...logger, warn } })
+    const deploy = (flow: Flow, more: Partial<WorkflowOptions<number>> = {}) =>
+      void (current = workflow(flow, more))
+    return Object.assign(service, { warn, deploy })
+  }
+  const checkout =
+    (effects: string[], hasReview: (revision: number) => boolean): Flow =>
+    async ({ step, sleep, revision }, n) => {
+      const effect = (name: string) => step(name, () => void effects.push(`${name} ${String(n)}`))
+      await effect('charge')
+      if (hasReview(revision)) await effect('review')
+      await effect('ship')
+      await sleep('returns', hour)
+      return revision
+    }
+
+  it('keeps the revision of each job, and lets it wait for an instance that has it', async () => {
+    const effects: string[] = []
+    const [before, after] = [checkout(effects, () => false), checkout(effects, (revision) => revision >= 2)]
+    await using service = await shop(before)
+    const earlier = await service.start(1)
+    service.deploy(after, { revision: 2 })
+    const later = await service.start(2)
+    service.deploy(before)
+    await service.bus.advance(2 * hour)
+    expect([await earlier.status(), (await later.status()).state]).toEqual([succeeded(1), 'waiting'])
+    service.deploy(after, { revision: 3 })
+    await service.bus.advance(2 * hour)
+    expect(await later.status()).toEqual(succeeded(2))
+    expect(effects).toEqual(['charge 1', 'ship 1', 'charge 2', 'review 2', 'ship 2'])
+    expect(service.warn).not.toHaveBeenCalledWith(expect.stringContaining('has changed'), expect.anything())
+  })
+
+  it('warns of an unguarded change, and names both steps', async () => {
+    await using service = await shop(checkout([], () => false))
+    const { id } = await service.start()
+    service.deploy(checkout([], () => true))
+    await service.bus.advance(2 * hour)
+    expect(service.warn.mock.calls).toEqual([
+      [
+        expect.stringContaining('has changed'),
+        { contractName: 'parent', messageId: id, storedStep: 'ship', newStep: 'review' },
+      ],
+    ])
+  })
+
+  it('holds such a job with onChange: wait, until a release fits', async () => {
+    const effects: string[] = []
+    await using service = await shop(checkout(effects, () => false))
+    const sent = await service.start()
+    service.deploy(
+      checkout(effects, () => true),
+      { onChange: 'wait' },
+    )
+    await service.bus.advance(hour)
+    expect((await sent.status()).state).toBe('waiting')
+    expect(service.warn).toHaveBeenCalledWith(
+      expect.stringContaining('stored step "ship", but "review"'),
+      expect.anything(),
+    )
+    service.deploy(
+      checkout(effects, (revision) => revision >= 2),
+      { onChange: 'wait', revision: 2 },
+    )
+    await service.bus.advance(hour)
+    expect([effects, await sent.status()]).toEqual([['charge 1', 'ship 1'], succeeded(1)])
+  })
+})
+
+describe.each(storageKinds)('a waiting workflow in %s', (kind) => {
+  it.each([
+    ['releaseKey', ['cancel']],
+    ['holdKey', []],
+  ] as const)('with onWait %s lets %j of its ordering key run', async (onWait, expected) => {
+    await using service = await open(
+      kind,
+      workflow(({ sleep }) => sleep('cooling off', hour), { onWait }),
+    )
+    await service.start(1, { orderingKey: 'order' })
+    await service.bus.deliver(note, 'cancel', { orderingKey: 'order' })
+    expect(service.notes).toEqual(expected)
+    await service.bus.advance(2 * hour)
+    expect([service.notes, await service.unfinished()]).toEqual([['cancel'], 0])
+  })
+
+  it('receives each signal that was sent before its last receive, and refuses later ones', async () => {
+    await using service = await open(
+      kind,
+      workflow(async ({ receive, sleep }) => {
+        const got = []
+        await sleep('collect', hour)
+        for (;;) {
+          const answer = await receive(`drain ${String(got.length)}`, note, { timeoutMs: 0, last: true })
+          if (answer.state === 'timedOut') return sleep('hand over', hour).then(() => got)
+          got.push(answer.payload)
+        }
+      }),
+    )
+    const sent = await service.start()
+    const send = (text: string) => sendSignal(service.bus, note, text, { job, id: sent.id })
+    const answers = [await send('a'), await send('b')]
+    await service.bus.advance(1.5 * hour)
+    answers.push(await send('c'))
+    await service.bus.advance(hour)
+    expect([answers, await sent.status()]).toEqual([['sent', 'sent', 'alreadyEnded'], succeeded(['a', 'b'])])
+  })
+})
+
+it.each([
+  [{ revision: 0 }, 'revision'],
+  [{ revision: 1.5 }, 'revision'],
+  [{ onCancel: 'cleanup' }, 'onCancel'],
+  [{ onChange: true }, 'onChange'],
+  [{ onWait: 'free' }, 'onWait'],
+  [{ errors: { Declined: 'Declined' } }, 'errors'],
+])('a workflow refuses %j', (options, name) => {
+  expect(() => workflow(() => Promise.resolve(), options as object)).toThrow(`handler.${name}`)
+})
+
+it('a storage of release 1.2 runs workflows, and refuses the options that it cannot record', async () => {
+  const other = defineJob<number>({ name: 'other', version: 1 })
+  const storage = memoryStorage()
+  Reflect.deleteProperty(storage.inbox.steps?.workflows ?? {}, 'lifetime')
+  const handlers = [
+    workflow(({ step }) => step('one', () => 1)),
+    defineWorkflow({ contract: other, maxAttempts: 1, ...cleansUp, handle: () => undefined }),
+    defineHandler({ contract: note, handle: () => undefined }),
+  ]
+  await using bus = await createTestBus({ storage, handlers, logger })
+  expect(await bus.jobOf(job, (await bus.deliver(job, 1)).id).status()).toEqual(succeeded(1))
+  await bus.deliver(other, 1)
+  expect(String(bus.handlerErrors()[0]?.error)).toContain('update the storage package')
+})
