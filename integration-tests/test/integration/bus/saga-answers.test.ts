@@ -98,6 +98,7 @@ describe.each(storageKinds)('answers for a recurring key, in %s', (kind) => {
   ])('follow the choice %j of their step', async (choice, expected, warns) => {
     await using f = await arrange('remote', { choice })
     expect(await f.run('May', 'expired', 'June')).toEqual(['June got June', expected])
+    expect(f.warnings[0]?.includes('after a restart') ?? false).toBe(warns)
     expect(f.warnings.join().includes('set instance to')).toBe(warns)
   })
 
