@@ -206,9 +206,24 @@ it('a short outage after the work of a step does not repeat it', async () => {
 })
 
 it.each([
+  ['its own storage', true, 'live price'],
+  ['another database', false, 'list price'],
+])('an outage of %s in a step is the fault of the storage: %s', async (_, isOwn, price) => {
+  let calls = 0
+  const outage = Object.assign(new Error('too many connections'), { code: '53300', severity: 'FATAL' })
+  await using service = await open('memory', ({ step }) =>
+    step('price', () => (++calls === 1 ? Promise.reject(outage) : 'live price')).catch(() => 'list price'),
+  )
+  if (isOwn)
+    jest.spyOn(service.bus.storage.inbox, 'probe').mockRejectedValueOnce(new StoreUnavailableError('down'))
+  const job = await service.start()
+  await service.bus.advance(hour)
+  expect(await job.status()).toEqual(succeeded(price))
+})
+
+it.each([
   ['step', new StoreUnavailableError('down')],
   ['transactionalStep', Object.assign(new Error('deadlock'), { code: '40P01', severity: 'ERROR' })],
-  ['step', Object.assign(new Error('restart'), { code: '57P01', severity: 'FATAL' })],
   ['transactionalStep', new DuplicateInFlightError('open', [])],
   ['run', new Error('from middleware')],
 ] as const)('a %s that is interrupted runs again, and is not compensated', async (method, error) => {

@@ -30,9 +30,11 @@ export function resumableRules<TTransaction>(parts: RunParts<TTransaction>): Ste
         const own = contextOf(step.name, transaction)
         entered.set(step.name, own)
         return enter('step', own, work)
-      }).catch((error: unknown) => {
+      }).catch(async (error: unknown) => {
         if (error instanceof StepResult) returned.push(step.name)
         if (error instanceof RunEnd || run.isInterrupted || isOfStorage(error)) throw error
+        // A step may use the storage's own pool, or another database. Only the storage can say whether it is the one that is down.
+        if (isDatabaseOutage(error) && (await parts.isStorageDown())) throw error
         return failures.note(step, error)
       }),
     // A rerun can keep the id of its message, but must not take the former children for its own.
@@ -68,14 +70,17 @@ export function resumableRules<TTransaction>(parts: RunParts<TTransaction>): Ste
 
 /** Whether an error says nothing about the work of its step, so that the handler must not compensate it. */
 function isOfStorage(error: unknown): boolean {
-  const { category, code } = classifyFailure(error)
   return (
     isLiteBusError(error, 'STORE_UNAVAILABLE') ||
     isLiteBusError(error, 'DUPLICATE_IN_FLIGHT') ||
     missingKeyOf(error) !== undefined ||
-    hasSqlState(error, conflicts) ||
-    (category === 'DEPENDENCY' && code.startsWith('SQLSTATE_'))
+    hasSqlState(error, conflicts)
   )
+}
+
+function isDatabaseOutage(error: unknown): boolean {
+  const { category, code } = classifyFailure(error)
+  return category === 'DEPENDENCY' && code.startsWith('SQLSTATE_')
 }
 
 interface Failure extends StoredFailure {

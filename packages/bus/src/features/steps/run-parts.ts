@@ -68,6 +68,8 @@ export interface RunParts<TTransaction> {
   readonly checkCancellation: () => Promise<void> | undefined
   /** Cancels the unfinished children of one step, or else of all. */
   readonly cancelChildren: (step?: string) => Promise<void>
+  /** Whether the storage fails to answer now. */
+  readonly isStorageDown: () => Promise<boolean>
   /** Whether a timeout that is due has to wait for the work that an outage has delayed. */
   readonly holdsTimeout: (id: string, dueAt: number) => Promise<boolean>
   /** Records for operators where the message stands. */

@@ -146,6 +146,11 @@ export function createSteps<TTransaction>(
         await reach(store.workflows?.cancelChildren(lease.id, step))
         await cancellations?.checkAll()
       },
+      isStorageDown: () =>
+        storage.inbox.probe().then(
+          () => false,
+          () => true,
+        ),
       stepsOf: async (id) => decryptSteps(await store.read(id), cipher),
       maxValueBytes: limits.each,
       contextOf: (name, transaction) => {
