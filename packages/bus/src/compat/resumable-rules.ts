@@ -24,15 +24,17 @@ export function resumableRules<TTransaction>(parts: RunParts<TTransaction>): Ste
     [...failures.names(), ...returned].map((name) => entered.get(name) ?? contextOf(name))
   return {
     resolve: (name) => ({ name, failure: failures.replay(log.find(name)) }),
-    beforeStep: () => failures.store((error) => run.hasReceived(error)),
+    beforeStep: () => failures.store((error) => run.outcomes.hasReceived(error)),
     runStep: (step, { work, isTransactional }) =>
       tryWork(parts, step, isTransactional ? {} : undefined, (transaction) => {
         const own = contextOf(step.name, transaction)
         entered.set(step.name, own)
         return enter('step', own, work)
-      }).catch((error: unknown) => {
+      }).catch(async (error: unknown) => {
         if (error instanceof StepResult) returned.push(step.name)
         if (error instanceof RunEnd || run.isInterrupted || isOfStorage(error)) throw error
+        // A step may use the storage's own pool, or another database. Only the storage can say whether it is the one that is down.
+        if (isDatabaseOutage(error) && (await parts.isStorageDown())) throw error
         return failures.note(step, error)
       }),
     // A rerun can keep the id of its message, but must not take the former children for its own.
@@ -45,7 +47,7 @@ export function resumableRules<TTransaction>(parts: RunParts<TTransaction>): Ste
     readsNewerResults: true,
     async conclude(running) {
       const result = await running.catch(async (error: unknown) => {
-        const name = run.isEndedByHandler && !run.isInterrupted ? await failures.reopen(error) : undefined
+        const name = run.cause === 'failed' && !run.isInterrupted ? await failures.reopen(error) : undefined
         if (name === undefined) throw failures.originalOf(error)
         // The later steps may have compensated it, so only the handler or an operator may repeat it.
         return reject({
@@ -53,7 +55,7 @@ export function resumableRules<TTransaction>(parts: RunParts<TTransaction>): Ste
           reason: `the handler went on after its step "${name}" had failed, and then threw; a redrive or retry repeats that step, even after a compensation; defineWorkflow retries a step before its error is thrown: ${String(error)}`,
         })
       })
-      if (run.isEndedByHandler && isRetryOrReject(result) && result.kind === 'retry') {
+      if (run.cause === 'failed' && isRetryOrReject(result) && result.kind === 'retry') {
         // Only `retry` repeats a step that may have had a fallback.
         if (result.isPostponed !== true) await failures.reopen()
         else if (failures.areAllReplayed())
@@ -68,14 +70,17 @@ export function resumableRules<TTransaction>(parts: RunParts<TTransaction>): Ste
 
 /** Whether an error says nothing about the work of its step, so that the handler must not compensate it. */
 function isOfStorage(error: unknown): boolean {
-  const { category, code } = classifyFailure(error)
   return (
     isLiteBusError(error, 'STORE_UNAVAILABLE') ||
     isLiteBusError(error, 'DUPLICATE_IN_FLIGHT') ||
     missingKeyOf(error) !== undefined ||
-    hasSqlState(error, conflicts) ||
-    (category === 'DEPENDENCY' && code.startsWith('SQLSTATE_'))
+    hasSqlState(error, conflicts)
   )
+}
+
+function isDatabaseOutage(error: unknown): boolean {
+  const { category, code } = classifyFailure(error)
+  return category === 'DEPENDENCY' && code.startsWith('SQLSTATE_')
 }
 
 interface Failure extends StoredFailure {
