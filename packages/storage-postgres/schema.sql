@@ -6,7 +6,7 @@
 --
 -- Generated: run test/integration/schema-file.test.ts with LITEBUS_UPDATE_SCHEMA=1. The comments are in test/schema-comments.
 
--- Version 7, checksum a682450d2f70d094a95c0f54a449782e905ca101f16a259cdd019651cc27dcc4
+-- Version 8, checksum b89280c38d755a3d99926d5eaf279b22c968393d58fd623fde82e8fdd57e4308
 
 -- ======== 1. Sequences ========
 
@@ -48,13 +48,14 @@ CREATE TABLE litebus.inbox_message (
   priority smallint,                         -- As in inbox_queue; null means normal
   original_body bytea,                       -- The payload before an operator corrected it
   has_steps boolean,                         -- Whether it may have rows in inbox_step
-  step_writer text,                          -- The writer of its last step
+  step_writer text,                          -- The writer of its last step. Once a workflow has opened it, workflow for good
   step_name text,                            -- Its current step, as its last run has recorded it
   step_activity text,                        -- What that step does: running, retry, sleep, signal, children, failed or failedFinally
   step_until timestamp with time zone,       -- When that wait ends at the latest
   rerun_of uuid,                             -- With rerun_sends, the message of which it is a copy
   rerun_sends text[],                        -- For the copy of a rerun, the only contracts that its handler may send
   rerun_withheld jsonb,                      -- The numbers of its other sends, by handler or step and by contract
+  closed_signals jsonb,                      -- The names of the signals that it refuses, by the step that has closed them
   PRIMARY KEY (seq)
 ) WITH (autovacuum_vacuum_insert_scale_factor=0.05);
 
@@ -115,6 +116,7 @@ CREATE TABLE litebus.inbox_queue (
   aborted_runs integer,                      -- Runs that a stop has aborted
   is_awaited boolean,                        -- A saga waits for the report of this job
   parent_id uuid,                            -- The job that its end wakes
+  lifetime jsonb,                            -- For a workflow: its revision, onCancel, onChange and onWait, cancelledAt in microseconds, and isKeyReleased, isRepaired and hasAborts
   PRIMARY KEY (seq)
 ) WITH (fillfactor=34, autovacuum_vacuum_scale_factor=0.01, autovacuum_vacuum_threshold=1000, autovacuum_analyze_scale_factor=0.05, autovacuum_vacuum_cost_delay=0);
 
@@ -143,6 +145,9 @@ CASE
     WHEN (NOT keeps_turn) THEN due_at
     ELSE NULL::timestamp with time zone
 END), to_timestamp(((seq)::double precision / (1000000)::double precision))), seq) WHERE ((NOT is_asleep) AND (COALESCE(tenant, line_tenant) IS NOT NULL));
+
+-- Copies the lifetime of a job to inbox_step, passes its cancellation on, and releases its ordering key.
+CREATE TRIGGER keep_lifetime AFTER UPDATE OF lifetime ON litebus.inbox_queue FOR EACH ROW WHEN ((new.lifetime IS DISTINCT FROM old.lifetime)) EXECUTE FUNCTION litebus.inbox_keep_lifetime();
 
 -- Returns the first remaining row of a key to the line.
 CREATE TRIGGER wake_key AFTER DELETE ON litebus.inbox_queue FOR EACH ROW WHEN (old.is_anchor) EXECUTE FUNCTION litebus.inbox_wake_key();
@@ -505,7 +510,7 @@ CREATE TABLE litebus.inbox_step (
   position integer NOT NULL,                 -- Orders the steps by their last write, and the signals by their commit. For a correction, the number of corrections
   has_failures boolean,                      -- Whether a redrive reopens it
   kind text NOT NULL,                        -- step, sleep, children, signal or correction
-  name text COLLATE "C" NOT NULL,            -- Given by the handler; empty for a correction, and a UUID for a signal
+  name text COLLATE "C" NOT NULL,            -- Given by the handler; empty for the row of the job itself, which is of kind correction, and a UUID for a signal
   children uuid[],                           -- Ids of its child jobs
   value text,                                -- Its value, its error or the ends of its children, as JSON that may be encrypted
   writer text,                               -- The kind of handler that wrote it: workflow or resumable
@@ -516,6 +521,9 @@ CREATE TABLE litebus.inbox_step (
   attempt_log jsonb,                         -- The times and failure codes of its last attempts, unless the first has succeeded
   follows text,                              -- The step whose outcome the handler had got last when it began
   rewind text,                               -- For a correction: the steps that an operator has made run again, with the choices for each, as JSON
+  must_finish boolean,                       -- Whether its children continue while their parent cleans up
+  lifetime jsonb,                            -- For the row with the empty name: a copy of inbox_queue.lifetime, for a redrive, move or rerun
+  value_version integer,                     -- For the row with the empty name: the contract version of the accepted payload, which is its value
   PRIMARY KEY (id, name)
 );
 
@@ -1169,7 +1177,9 @@ begin
     from "litebus"."inbox_queue" q cross join lateral (
           select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
             (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-            and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
+            and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
+              and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+              or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
             and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
           from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
         where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between (timestamptz 'epoch' + p_from * interval '1 microsecond') and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false
@@ -1227,7 +1237,9 @@ begin
         from "litebus"."inbox_queue" q cross join lateral (
               select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
                 (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-                and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
+                and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
+                  and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+                  or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
                 and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
               from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
             where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between v_front and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and q.seq not in (select unnest(v_seqs)) and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
@@ -1253,7 +1265,9 @@ begin
             and not exists (select from "litebus"."inbox_dead" d where d.lane = q.lane and d.blocks offset 0))) as is_single from "litebus"."inbox_queue" q cross join lateral (
           select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
             (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-            and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
+            and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
+              and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+              or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
             and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
           from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
           where q.seq = u.seq and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
@@ -1300,7 +1314,9 @@ begin
                     from "litebus"."inbox_queue" q cross join lateral (
                           select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
                             (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-                            and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
+                            and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
+                              and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+                              or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
                             and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
                           from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
                                   where (q.lane, q.seq) >= (v_row.lane, least(coalesce(t.safe_from, 0), v_row.seq)) and q.lane <= v_row.lane order by q.lane, q.seq limit 1)
@@ -1319,7 +1335,9 @@ begin
                     from "litebus"."inbox_queue" q cross join lateral (
                           select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
                             (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-                            and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
+                            and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
+                              and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+                              or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
                             and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
                           from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
                                   where (q.lane, q.seq) >= (v_row.lane, least(coalesce(t.safe_from, 0), v_row.seq)) and q.lane <= v_row.lane order by q.lane, q.seq limit v_window + 1) r) k;
@@ -1372,7 +1390,9 @@ begin
                           select q.seq from "litebus"."inbox_queue" q cross join lateral (
                             select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
                               (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-                              and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
+                              and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
+                                and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+                                or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
                               and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
                             from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
                           where (q.lane, q.seq) >= (v_row.lane, v_key.seqs[1]) and q.lane <= v_row.lane and q.lease_expires_at is null and (select coalesce((case when (case when strpos(m.metadata, '"sagaInstance":') > 0 then strpos(regexp_replace(m.metadata, replace('"headers":[{]("([^"~~]|~~.)*"|[^"}])*[}]', '~', chr(92)), ''), '"sagaInstance":') > 0 else false end) then ("litebus"."inbox_json_members"(m.metadata) ->> 'sagaInstance')::jsonb end),
@@ -1420,7 +1440,9 @@ begin
                               select q.seq from "litebus"."inbox_queue" q cross join lateral (
                                 select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
                                   (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-                                  and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
+                                  and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
+                                    and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+                                    or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
                                   and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
                                 from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
                               where (q.lane, q.seq) >= (v_row.lane, v_key.seqs[1]) and q.lane <= v_row.lane and q.lease_expires_at is null and m.is_wanted
@@ -1701,7 +1723,9 @@ begin
   o_seqs := array(select q.seq from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
+          and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+          or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
     where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
@@ -1717,7 +1741,9 @@ begin
           select coalesce(q.tenant, q.line_tenant) as tenant from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
+          and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+          or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
         where q.group_name || '' = p_group and q.priority = p_priority and not q.is_asleep and coalesce(q.tenant, q.line_tenant) > t.tenant and true and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now
@@ -1733,7 +1759,9 @@ begin
           select coalesce(q.tenant, q.line_tenant) as tenant from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
+          and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+          or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
         where q.group_name || '' = p_group and q.priority = p_priority and not q.is_asleep and coalesce(q.tenant, q.line_tenant) > t.tenant and coalesce(q.tenant, q.line_tenant) <= p_last_tenant and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now
@@ -1746,7 +1774,9 @@ begin
         cross join lateral (select from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
+          and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+          or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
         where q.group_name || '' = p_group and q.priority = p_priority and not q.is_asleep and coalesce(q.tenant, q.line_tenant) = u.tenant and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now
@@ -1758,7 +1788,9 @@ begin
     select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) into o_unscoped from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
+          and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+          or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
     where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between greatest(p_front, p_unscoped_from) and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and coalesce(q.tenant, q.line_tenant) is null and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false
@@ -1767,7 +1799,9 @@ begin
     o_seqs := array(select q.seq from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
+          and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+          or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
     where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between o_unscoped and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and coalesce(q.tenant, q.line_tenant) is null and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
@@ -1776,7 +1810,9 @@ begin
         cross join lateral (select q.seq from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
+          and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+          or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
         where q.group_name || '' = p_group and q.priority = p_priority and not q.is_asleep and coalesce(q.tenant, q.line_tenant) = u.tenant and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now
@@ -1813,7 +1849,9 @@ begin
     from (select q.seq, m.tenant from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
+          and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+          or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
     where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0)) and (q.due_at > v_now) is not true
@@ -1825,7 +1863,9 @@ begin
       where q.seq = any (array(select q.seq from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
+          and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+          or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
     where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between p_front and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0)) and (q.due_at > v_now) is not true
@@ -1854,7 +1894,9 @@ begin
       case when u.tenant = '' then p_front else (select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) as place from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
+          and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+          or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
         where q.group_name || '' = p_group and q.priority = p_priority and not q.is_asleep and coalesce(q.tenant, q.line_tenant) = u.tenant and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between (timestamptz 'epoch' + u.start * interval '1 microsecond') and v_now
@@ -1872,7 +1914,9 @@ begin
       select q.seq from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
+          and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+          or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
         where q.group_name || '' = p_group and q.priority = p_priority and not q.is_asleep and coalesce(q.tenant, q.line_tenant) = a.tenant and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between a.place and v_now
@@ -1917,7 +1961,9 @@ begin
     cross join lateral (select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) as place from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
+          and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+          or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
         where q.group_name || '' = p_group and q.priority = p_priority and not q.is_asleep and coalesce(q.tenant, q.line_tenant) = u.tenant and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between v_from and v_now
@@ -2234,7 +2280,9 @@ begin
   for v_row in select q.seq, q.lane from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
+          and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+          or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
     where q.seq = any (p_seqs) and q.lease_expires_at is null and (q.group_name = p_group and q.attempts = 0 and q.due_at is null and q.priority = 0 and not q.is_asleep
@@ -2268,7 +2316,9 @@ begin
     v_has_declined := exists (select from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
+          and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+          or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
     where q.seq = any (p_seqs) and q.lease_expires_at is null and (q.group_name = p_group and q.attempts = 0 and q.due_at is null and q.priority = 0 and not q.is_asleep
@@ -2369,7 +2419,9 @@ begin
   select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) into v_low from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
+          and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+          or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
     where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between (timestamptz 'epoch' + p_low * interval '1 microsecond') and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and true
@@ -2380,7 +2432,9 @@ begin
     select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) into v_front from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
+          and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+          or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
     where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between greatest(v_low, v_start) and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and q.lease_expires_at is null and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false and not (q.behind_seq is not null and exists (select from "litebus"."inbox_queue" b where b.seq = q.behind_seq and not b.lease_expires_at <= case when b.owner = any (v_gone) then 'infinity' else v_now end offset 0))
@@ -2389,7 +2443,9 @@ begin
       select q.seq from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
+          and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+          or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
     where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between v_low and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) < coalesce(v_front, v_now) and q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end
@@ -2400,7 +2456,9 @@ begin
       select q.seq from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
+          and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+          or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
     where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between v_low and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and q.lease_expires_at is null and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) < coalesce(v_front, v_now)
@@ -2447,7 +2505,9 @@ begin
       select from "litebus"."inbox_queue" q cross join lateral (
       select coalesce(octet_length(m.body), 0) as bytes, m.tenant,
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
-        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null))
+        and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
+          and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+          or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
       where q.seq = h.seq and (q.is_asleep or coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) < p_low and q.priority = p_priority and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null))
@@ -3383,7 +3443,7 @@ begin
 end $function$;
 
 -- Writes a step, unless the lease is lost.
-CREATE OR REPLACE FUNCTION litebus.inbox_save_step(p_seq bigint, p_generation bigint, p_owner text, p_id uuid, p_name text, p_kind text, p_position integer, p_started_at timestamp with time zone, p_ended_at timestamp with time zone, p_due_at timestamp with time zone, p_children uuid[], p_has_failures boolean, p_value text, p_writer text DEFAULT NULL::text, p_attempts integer DEFAULT NULL::integer, p_failure_code text DEFAULT NULL::text, p_signals text[] DEFAULT NULL::text[], p_received integer DEFAULT NULL::integer, p_attempt_log jsonb DEFAULT NULL::jsonb, p_follows text DEFAULT NULL::text)
+CREATE OR REPLACE FUNCTION litebus.inbox_save_step(p_seq bigint, p_generation bigint, p_owner text, p_id uuid, p_name text, p_kind text, p_position integer, p_started_at timestamp with time zone, p_ended_at timestamp with time zone, p_due_at timestamp with time zone, p_children uuid[], p_has_failures boolean, p_value text, p_writer text DEFAULT NULL::text, p_attempts integer DEFAULT NULL::integer, p_failure_code text DEFAULT NULL::text, p_signals text[] DEFAULT NULL::text[], p_received integer DEFAULT NULL::integer, p_attempt_log jsonb DEFAULT NULL::jsonb, p_follows text DEFAULT NULL::text, p_must_finish boolean DEFAULT NULL::boolean)
  RETURNS text
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
@@ -3393,40 +3453,55 @@ AS $function$
 declare
   v_is_new boolean;
   v_attempts integer;
+  v_lifetime jsonb;
+  v_message record;
 begin
-  select q.attempts into v_attempts from "litebus"."inbox_queue" q
+  select q.attempts, q.lifetime into v_attempts, v_lifetime from "litebus"."inbox_queue" q
   where q.seq = p_seq and (q.generation = p_generation and q.owner = p_owner) is true for update;
   if not found then return 'lost'; end if;
-  update "litebus"."inbox_message" m set has_steps = true, step_writer = p_writer
-  where m.seq = p_seq and (m.has_steps is null or m.step_writer is distinct from p_writer);
+  select m.has_steps, m.step_writer as writer into v_message from "litebus"."inbox_message" m where m.seq = p_seq;
+  if v_message.writer = 'workflow' then
+    null;
+  elsif v_message.has_steps is null or p_writer = 'workflow' then
+    -- Only a run that has not called open_job gets here.
+    update "litebus"."inbox_message" m set has_steps = true, step_writer = p_writer where m.seq = p_seq;
+  elsif v_message.writer is distinct from p_writer then
+    update "litebus"."inbox_message" set step_writer = p_writer
+    where seq = (select m.seq from "litebus"."inbox_message" m where m.seq = p_seq for no key update skip locked);
+  end if;
   insert into "litebus"."inbox_step" (id, started_at, ended_at, due_at, position, has_failures, kind, name, children, value,
-    writer, attempts, failure_code, signals, received, attempt_log, follows)
+    writer, attempts, failure_code, signals, received, attempt_log, follows, must_finish)
   values (p_id, p_started_at, p_ended_at, p_due_at, p_position, p_has_failures, p_kind, p_name, p_children, p_value,
-    p_writer, p_attempts, p_failure_code, p_signals, p_received, p_attempt_log, p_follows)
+    p_writer, p_attempts, p_failure_code, p_signals, p_received, p_attempt_log, p_follows, p_must_finish)
   on conflict do nothing;
   v_is_new := found;
   if not v_is_new then
     update "litebus"."inbox_step" s set ended_at = p_ended_at, due_at = p_due_at, position = p_position, has_failures = p_has_failures, value = p_value,
       writer = p_writer, attempts = p_attempts, failure_code = p_failure_code, signals = p_signals, received = p_received,
-      attempt_log = p_attempt_log
+      attempt_log = p_attempt_log, must_finish = p_must_finish
     where s.id = p_id and s.name = p_name and s.ended_at is null;
     if not found then return 'lost'; end if;
   elsif p_children is not null then
     perform "litebus"."inbox_watch_children"(p_id, p_children);
+    -- The run may not have seen the cancellation yet.
+    if v_lifetime -> 'cancelledAt' is not null then perform "litebus"."inbox_cancel_children"(p_id, false, p_name, true); end if;
+  end if;
+  if (p_ended_at is not null and p_failure_code in ('STEP_ABORTED', 'JOB_CANCELLED')) is true then
+    update "litebus"."inbox_queue" q set lifetime = coalesce(q.lifetime, '{}') || '{"hasAborts": true}' where q.seq = p_seq;
   end if;
   if p_ended_at is not null then
     -- The sender of a signal may hold the message for long.
     update "litebus"."inbox_message" set step_name = null, step_activity = null, step_until = null
     where seq = (select m.seq from "litebus"."inbox_message" m where m.seq = p_seq and m.step_name = p_name for no key update skip locked);
   end if;
-  if v_attempts > 1 and (p_ended_at is null and v_is_new and p_kind <> 'step' or p_ended_at is not null and p_writer = 'workflow') then
+  if v_attempts > 1 and (p_ended_at is null and v_is_new and p_kind <> 'step' or p_ended_at is not null and 'workflow' in (p_writer, v_message.writer)) then
     update "litebus"."inbox_queue" q set attempts = 1, losses = 0 where q.seq = p_seq;
   end if;
   return 'applied';
 end $function$;
 
 -- Cancels the unfinished child jobs of a message.
-CREATE OR REPLACE FUNCTION litebus.inbox_cancel_children(p_id uuid, p_by_operator boolean, p_step text DEFAULT NULL::text)
+CREATE OR REPLACE FUNCTION litebus.inbox_cancel_children(p_id uuid, p_by_operator boolean, p_step text DEFAULT NULL::text, p_is_cleanup boolean DEFAULT false)
  RETURNS void
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
@@ -3436,8 +3511,10 @@ CREATE OR REPLACE FUNCTION litebus.inbox_cancel_children(p_id uuid, p_by_operato
  SET work_mem TO '32MB'
 AS $function$
 declare
-  v_ids uuid[] := array(select unnest(s.children) from "litebus"."inbox_step" s where s.id = p_id and (s.name = p_step) is not false);
+  v_ids uuid[] := array(select unnest(s.children) from "litebus"."inbox_step" s where s.id = p_id and (s.name = p_step) is not false
+    and (p_is_cleanup and s.must_finish) is not true);
   v_seqs bigint[];
+  v_ending bigint[];
 begin
   -- Each round follows the children that have moved to another group.
   for v_round in 1..100 loop
@@ -3445,14 +3522,20 @@ begin
     v_seqs := array(select m.seq from "litebus"."inbox_message" m where m.id = any (v_ids));
     perform from "litebus"."inbox_dead" x where x.seq = any (v_seqs) order by x.seq for update;
     perform from "litebus"."inbox_queue" q where q.seq = any (v_seqs) order by q.seq for update;
+    v_ending := v_seqs;
+    if (p_by_operator and current_setting('litebus.skips_cleanup', true) = 'on') is not true then
+      update "litebus"."inbox_queue" q set lifetime = q.lifetime || jsonb_build_object('cancelledAt', (date_part('epoch', clock_timestamp()) * 1000000)::bigint)
+      where q.seq = any (v_seqs) and (q.lifetime ->> 'onCancel' = 'throw') is true and q.lifetime -> 'cancelledAt' is null;
+      v_ending := array(select q.seq from "litebus"."inbox_queue" q where q.seq = any (v_seqs) and not (q.lifetime ->> 'onCancel' = 'throw') is true);
+    end if;
     if p_by_operator then
-      with q as (delete from "litebus"."inbox_queue" where seq = any (v_seqs) returning *)
+      with q as (delete from "litebus"."inbox_queue" where seq = any (v_ending) returning *)
     insert into "litebus"."inbox_dead" (seq, ended_at, attempts, blocks, lane, category, code, first_failure_at, failures)
     select q.seq, now(), q.attempts, false, q.lane, 'CANCELLED', 'CANCELLED_BY_OPERATOR', coalesce(q.first_failure_at, now()), case when jsonb_array_length(coalesce(q.failures, '[]')) >= 20
       then q.failures - 0 else coalesce(q.failures, '[]') end || jsonb_build_object('n', q.attempts, 'c', 'CANCELLED', 'k', 'CANCELLED_BY_OPERATOR',
       't', (date_part('epoch', now()) * 1000)::bigint) from q;
     else
-      with q as (delete from "litebus"."inbox_queue" where seq = any (v_seqs) returning seq),
+      with q as (delete from "litebus"."inbox_queue" where seq = any (v_ending) returning seq),
         x as (delete from "litebus"."inbox_dead" where seq = any (v_seqs) and code = 'CANCELLED_BY_OPERATOR' returning seq)
       insert into "litebus"."inbox_done" (seq, ended_at, is_cancelled) select g.seq, clock_timestamp(), true from (table q union all table x) g;
     end if;
@@ -3497,15 +3580,22 @@ begin
   if new.body is not null then
     -- A run whose lease has expired must not store a step for the former payload.
     update "litebus"."inbox_queue" q set generation = null, owner = null where q.seq = old.seq and q.lease_expires_at is null;
-    if old.step_writer = 'workflow' then return null; end if;
+    if old.step_writer = 'workflow' then
+      -- The number of corrections stays, since the ids of its steps and sends depend on it.
+      insert into "litebus"."inbox_step" as s (id, started_at, position, kind, name, lifetime) values (old.id, now(), 0, 'correction', '', '{"isRepaired": true}')
+      on conflict (id, name) do update set lifetime = coalesce(s.lifetime, '{}') || '{"isRepaired": true}', value = null, value_version = null;
+      update "litebus"."inbox_queue" q set lifetime = s.lifetime from "litebus"."inbox_step" s
+    where s.id = old.id and s.name = '' and s.lifetime is not null and q.seq = (select m.seq from "litebus"."inbox_message" m where m.id = old.id);
+      return null;
+    end if;
     update "litebus"."inbox_message" m set has_steps = true, step_writer = null where m.seq = old.seq;
     perform "litebus"."inbox_cancel_children"(old.id, false);
     perform "litebus"."inbox_wake_job"(old.id, true) from "litebus"."inbox_step" s where s.id = old.id and s.children is not null and s.ended_at is null;
     insert into "litebus"."inbox_step" as s (id, started_at, position, kind, name) values (old.id, now(), 1, 'correction', '')
     on conflict (id, name) do update set position = s.position + 1, rewind = null;
-  elsif new.step_name is not null or new.rerun_withheld is not null then
+  elsif new.step_name is not null or new.rerun_withheld is not null or new.closed_signals is not null then
     -- The names of steps end with the payload.
-    update "litebus"."inbox_message" m set step_name = null, rerun_withheld = null where m.seq = old.seq;
+    update "litebus"."inbox_message" m set step_name = null, rerun_withheld = null, closed_signals = null where m.seq = old.seq;
   end if;
   delete from "litebus"."inbox_step" s where s.id = old.id and (s.kind not in ('correction', 'signal') or new.body is null);
   return null;
@@ -3531,10 +3621,12 @@ begin
   v_id := (select m.id from "litebus"."inbox_message" m where m.seq = new.seq and m.has_steps);
   if v_id is null then return null; end if;
   update "litebus"."inbox_message" m set has_steps = true,
-    step_writer = (select o.step_writer from "litebus"."inbox_message" o where o.seq = new.seq and new.rerun_id is null)
+    (step_writer, closed_signals) = (select o.step_writer, o.closed_signals from "litebus"."inbox_message" o where o.seq = new.seq and new.rerun_id is null)
   where m.id = new.moved_to and m.has_steps is null and m.body is not null;
   if found and new.rerun_id is null then
     update "litebus"."inbox_step" s set id = new.moved_to where s.id = v_id;
+    update "litebus"."inbox_queue" q set lifetime = s.lifetime from "litebus"."inbox_step" s
+    where s.id = new.moved_to and s.name = '' and s.lifetime is not null and q.seq = (select m.seq from "litebus"."inbox_message" m where m.id = new.moved_to);
   elsif found then
     -- A rerun starts afresh, but the ids of its steps and sends depend on the number of corrections.
     insert into "litebus"."inbox_step" (id, started_at, position, kind, name)
@@ -3582,8 +3674,10 @@ begin
   v_id := (select m.id from "litebus"."inbox_message" m where m.seq = old.seq and m.has_steps);
   if v_id is null then return null; end if;
   update "litebus"."inbox_step" s set has_failures = null, value = null, attempts = null, failure_code = null
-  where s.id = v_id and s.has_failures and s.kind = 'step';
-  update "litebus"."inbox_step" s set ended_at = null where s.id = v_id and s.has_failures;
+  where s.id = v_id and s.has_failures and s.kind = 'step' and not (s.ended_at is not null and s.failure_code in ('STEP_ABORTED', 'JOB_CANCELLED')) is true;
+  update "litebus"."inbox_step" s set ended_at = null where s.id = v_id and s.has_failures and not (s.ended_at is not null and s.failure_code in ('STEP_ABORTED', 'JOB_CANCELLED')) is true;
+  update "litebus"."inbox_queue" q set lifetime = s.lifetime from "litebus"."inbox_step" s
+    where s.id = v_id and s.name = '' and s.lifetime is not null and q.seq = (select m.seq from "litebus"."inbox_message" m where m.id = v_id);
   if old.code = 'CANCELLED_BY_OPERATOR' then
     -- Its children were cancelled with it, so that time does not count towards their timeout.
     update "litebus"."inbox_step" s set due_at = s.due_at + (clock_timestamp() - old.ended_at)
@@ -3593,7 +3687,7 @@ begin
 end $function$;
 
 -- Stores a signal for an unfinished job.
-CREATE OR REPLACE FUNCTION litebus.inbox_signal(p_id uuid, p_contract text, p_tenant text, p_signal_id text, p_name text, p_value text, p_max_count integer, p_max_bytes bigint)
+CREATE OR REPLACE FUNCTION litebus.inbox_signal(p_id uuid, p_contract text, p_tenant text, p_signal_id text, p_name text, p_value text, p_max_count integer, p_max_bytes bigint, p_keep_if_failed boolean DEFAULT false)
  RETURNS text
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
@@ -3604,6 +3698,7 @@ CREATE OR REPLACE FUNCTION litebus.inbox_signal(p_id uuid, p_contract text, p_te
 AS $function$
 declare
   v_seq bigint;
+  v_closed jsonb;
   v_moved_to uuid;
   v_count integer;
   v_bytes bigint;
@@ -3611,14 +3706,19 @@ begin
   for v_round in 1..100 loop
     -- Unlike a lock, an update also keeps senders apart under repeatable read.
     update "litebus"."inbox_message" m set has_steps = true
-    where m.id = p_id and (m.contract_name = p_contract and m.tenant = p_tenant) is true returning m.seq into v_seq;
+    where m.id = p_id and (m.contract_name = p_contract and m.tenant = p_tenant) is true returning m.seq, m.closed_signals into v_seq, v_closed;
     if not found then return 'notFound'; end if;
     if exists (select from "litebus"."inbox_step" s where s.id = p_id and s.name = p_signal_id) then return 'alreadySent'; end if;
     exit when exists (select from "litebus"."inbox_queue" q where q.seq = v_seq);
+    if p_keep_if_failed then
+      -- One snapshot, since a redrive may have come in between.
+      exit when exists (select from "litebus"."inbox_dead" x where x.seq = v_seq union all select from "litebus"."inbox_queue" q where q.seq = v_seq);
+    end if;
     v_moved_to := (select d.moved_to from "litebus"."inbox_done" d where d.seq = v_seq);
     if v_moved_to is null then return 'alreadyEnded'; end if;
     p_id := v_moved_to;
   end loop;
+  if exists (select from jsonb_each(v_closed) c where c.value @> to_jsonb(p_name)) then return 'alreadyEnded'; end if;
   select count(*) + 1, coalesce(sum(octet_length(s.value)), 0) + octet_length(p_value) into v_count, v_bytes
   from "litebus"."inbox_step" s where s.id = p_id and s.kind = 'signal';
   if v_count > p_max_count or v_bytes > p_max_bytes then return 'full'; end if;
@@ -3757,6 +3857,109 @@ begin
     v_has_changed := v_has_changed or found;
   end loop;
   return v_has_changed;
+end $function$;
+
+-- Records a job as a workflow with its options, and returns its steps. Waits for no sender of a signal.
+CREATE OR REPLACE FUNCTION litebus.inbox_open_job(p_seq bigint, p_generation bigint, p_owner text, p_id uuid, p_terms jsonb, p_version integer, p_accepted text)
+ RETURNS TABLE(o_json text, o_value text)
+ LANGUAGE plpgsql
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET plan_cache_mode TO 'force_generic_plan'
+AS $function$
+declare
+  v_job record;
+  v_lifetime jsonb;
+  v_is_recorded boolean;
+  v_marks boolean;
+  v_accepts boolean;
+begin
+  -- The second round decides again under the lock, after a concurrent cancellation.
+  for v_round in 1..2 loop
+    select coalesce(q.lifetime, '{}') as lifetime, m.has_steps, (m.step_writer = 'workflow') is true as is_workflow into v_job
+    from "litebus"."inbox_queue" q, "litebus"."inbox_message" m where q.seq = p_seq and (q.generation = p_generation and q.owner = p_owner) is true and m.seq = p_seq;
+    if not found then return query select 'lost', null; return; end if;
+    v_lifetime := v_job.lifetime;
+    v_is_recorded := p_terms is not null
+      and coalesce((p_terms ->> 'revision')::bigint, 1) >= coalesce((v_lifetime ->> 'revision')::bigint, 1);
+    if v_is_recorded then
+      v_lifetime := (v_lifetime - '{onCancel,onChange,onWait}'::text[]) || (p_terms - 'revision');
+      if p_terms -> 'revision' is not null and not v_job.is_workflow then
+        perform from "litebus"."inbox_step" s where s.id = p_id and s.kind not in ('correction', 'signal');
+        if not found then v_lifetime := v_lifetime || p_terms; end if;
+      end if;
+    end if;
+    v_marks := v_job.has_steps is null or v_is_recorded and not v_job.is_workflow;
+    v_accepts := v_is_recorded and p_version is not null;
+    if v_accepts then
+      v_accepts := not exists (select from "litebus"."inbox_step" s where s.id = p_id and s.name = '' and s.value_version = p_version);
+    end if;
+    exit when v_round = 2 or not (v_marks or v_accepts or v_lifetime <> v_job.lifetime);
+    perform from "litebus"."inbox_queue" q where q.seq = p_seq and (q.generation = p_generation and q.owner = p_owner) is true for update;
+  end loop;
+  if v_marks then
+    update "litebus"."inbox_message" set has_steps = true, step_writer = case when v_is_recorded then 'workflow' else step_writer end
+    where seq = (select m.seq from "litebus"."inbox_message" m where m.seq = p_seq for no key update skip locked);
+    if not found then return query select 'busy', null; return; end if;
+  end if;
+  if v_lifetime = v_job.lifetime then
+    -- The first step flushes the other writes.
+    perform set_config('synchronous_commit', 'off', true);
+  else
+    update "litebus"."inbox_queue" q set lifetime = v_lifetime where q.seq = p_seq;
+  end if;
+  if v_accepts then
+    insert into "litebus"."inbox_step" (id, started_at, position, kind, name, value, value_version)
+    values (p_id, now(), 0, 'correction', '', p_accepted, p_version)
+    on conflict (id, name) do update set value = excluded.value, value_version = excluded.value_version;
+  end if;
+  return query select (v_lifetime || jsonb_build_object('isWorkflow', v_job.is_workflow or v_is_recorded,
+    'isRewound', s.rewind is not null, 'version', s.value_version))::text, s.value
+  from (select) one left join "litebus"."inbox_step" s on s.id = p_id and s.name = '';
+  return query select json_strip_nulls(json_build_object('name', name, 'kind', kind, 'position', position,
+  'startedAt', (date_part('epoch', started_at) * 1000)::bigint::text::bigint, 'endedAt', (date_part('epoch', ended_at) * 1000)::bigint::text::bigint,
+  'dueAt', (date_part('epoch', due_at) * 1000)::bigint::text::bigint,
+  'children', children, 'hasFailures', has_failures, 'writer', writer, 'attempts', attempts,
+  'failureCode', failure_code, 'signals', signals, 'received', received,
+  'attemptLog', attempt_log, 'follows', follows, 'rewind', rewind::json, 'mustFinish', must_finish))::text, case when name <> '' then value end
+  from "litebus"."inbox_step" where id = p_id and kind <> 'signal' and (name <> '' or position > 0 or rewind is not null) order by position;
+end $function$;
+
+-- Copies the lifetime of a job to inbox_step, passes its cancellation on, and releases its ordering key.
+CREATE OR REPLACE FUNCTION litebus.inbox_keep_lifetime()
+ RETURNS trigger
+ LANGUAGE plpgsql
+ SECURITY DEFINER
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET search_path TO 'pg_catalog', 'pg_temp'
+AS $function$
+declare
+  v_id uuid := (select m.id from "litebus"."inbox_message" m where m.seq = new.seq);
+begin
+  insert into "litebus"."inbox_step" as s (id, started_at, position, kind, name, lifetime) values (v_id, now(), 0, 'correction', '', new.lifetime)
+  on conflict (id, name) do update set lifetime = excluded.lifetime where s.lifetime is distinct from excluded.lifetime;
+  if new.lifetime -> 'cancelledAt' is not null and old.lifetime -> 'cancelledAt' is null then
+    perform "litebus"."inbox_cancel_children"(v_id, false, null, true);
+    perform "litebus"."inbox_wake_job"(v_id, true);
+  end if;
+  if new.lifetime -> 'isKeyReleased' is not null and new.lane is not null then
+    update "litebus"."inbox_queue" q set lane = null, tenant = q.line_tenant, line_tenant = null, contract = '', is_anchor = false,
+      behind_seq = null, turn_runs = null, is_asleep = false, queued_at = case when q.is_asleep then clock_timestamp() else q.queued_at end
+    where q.seq = new.seq;
+    -- A row without a lease has just been inserted, so no other waits behind it.
+    if new.generation is not null then
+      update "litebus"."inbox_queue" q set is_anchor = true, behind_seq = nullif(q.behind_seq, new.seq), is_asleep = false, queued_at = case when q.is_asleep then clock_timestamp() else q.queued_at end
+      where q.seq = (select q.seq from "litebus"."inbox_queue" q where (q.lane, q.seq) >= (new.lane, 0) and q.lane <= new.lane order by q.lane, q.seq limit 1 for update);
+    end if;
+  end if;
+  return null;
 end $function$;
 
 -- Makes Citus use two-phase commit. Its triggers are disabled on other servers.

@@ -3,7 +3,7 @@ import type { FamilyMember, FamilyStore } from '@litebus/core/adapter'
 import { isAbortedStep } from '@litebus/core/internal'
 import { changedRows } from './change-messages.ts'
 import { rewind, type FamilyParts } from './rewind.ts'
-import { isCancelledByOperator, isHeld, type Row } from './row.ts'
+import { cleansUp, isCancelledByOperator, isHeld, type Row } from './row.ts'
 
 const idOf = ({ message }: Row): string => message.id
 const childrenOf = ({ steps }: Row): string[] =>
@@ -60,6 +60,8 @@ function memberOf(row: Row, now: number): FamilyMember {
     state: stateOf(row, now),
     movedTo: row.movedTo,
     isErased: row.bodyDigest === '',
+    isWorkflow: row.workflow !== undefined,
+    cleansUp: cleansUp(row),
     steps: [...(row.steps?.values() ?? [])]
       .map(({ value, ...step }) => ({ ...step, hasValue: value !== undefined }))
       .sort((a, b) => a.position - b.position),

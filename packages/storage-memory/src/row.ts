@@ -110,6 +110,11 @@ export function stepsOf(row: Row | undefined): StepRecord[] {
   return [...(row?.steps?.values() ?? [])].sort((a, b) => a.position - b.position)
 }
 
+/** Whether a cancellation is stored for a row, instead of ending it. */
+export function cleansUp({ place, workflow }: Row): boolean {
+  return place === 'queue' && workflow?.terms.onCancel === 'throw'
+}
+
 /** Priority of a row. */
 export function priorityOf(row: Row): Priority {
   return row.message.priority ?? 'normal'

@@ -2,7 +2,7 @@
 import type { StepRecord } from '@litebus/core/adapter'
 import { cancelledByOperator } from '@litebus/core/internal'
 import type { AxisState } from './axis-state.ts'
-import { isCancelledByOperator, type Row } from './row.ts'
+import { cleansUp, isCancelledByOperator, type Row } from './row.ts'
 import { succeed } from './settle.ts'
 
 /** Passes a move, a cancellation or a purge on, after a row has ended. */
@@ -25,7 +25,7 @@ export function cascadeEnd(state: AxisState, row: Row, now: number): void {
 /** Stores the cancellation of an unfinished job with `onCancel: 'throw'`. Returns false for any other row. */
 export function storeCancellation(state: AxisState, row: Row, now: number): boolean {
   const { workflow, steps } = row
-  if (row.place !== 'queue' || workflow?.terms.onCancel !== 'throw') return false
+  if (workflow === undefined || !cleansUp(row)) return false
   if (workflow.cancelledAt !== undefined) return true
   workflow.cancelledAt = state.cancellationInstant(now)
   cancelChildren(

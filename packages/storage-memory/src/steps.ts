@@ -7,6 +7,7 @@ import {
 } from '@litebus/core/adapter'
 import { stepsOf } from './row.ts'
 import { fenced, wait } from './settle.ts'
+import { cancelChildren } from './step-cascades.ts'
 import type { MemoryTransaction, OpenTransaction } from './transaction.ts'
 import { createMemoryWorkflows, watchChildren, type WorkflowParts } from './workflows.ts'
 
@@ -25,6 +26,9 @@ export function createMemorySteps(parts: WorkflowParts): StepStore<MemoryTransac
       if (step.endedAt === undefined ? isNew && step.kind !== 'step' : row.workflow !== undefined)
         Object.assign(row, { attempts: 1, losses: 0 })
       if (isNew) watchChildren(state, row, step.children ?? [])
+      // The run may not have seen the cancellation yet.
+      if (isNew && row.workflow?.cancelledAt !== undefined && step.mustFinish !== true)
+        cancelChildren(state, [step], clock.now())
       if (step.endedAt !== undefined && row.currentStep?.name === step.name) row.currentStep = undefined
       row.hasWriter = step.writer !== undefined
       row.steps = (row.steps ?? new Map<string, StepRecord>()).set(step.name, step)

@@ -20,7 +20,7 @@ import { createMemoryErasure } from './erasure.ts'
 import { createMemoryFamilies } from './families.ts'
 import { inRange } from './list-range.ts'
 import { createMemoryReruns } from './reruns.ts'
-import type { Row } from './row.ts'
+import { cleansUp, type Row } from './row.ts'
 import type { Transactions } from './transaction.ts'
 import type { MemorySagas } from './sagas.ts'
 import type { MemoryTimers } from './timers.ts'
@@ -153,7 +153,12 @@ export function createMemoryWork({
       const ids = rows.toSorted((a, b) => a.sequence - b.sequence).map(({ message }) => message.id)
       if (ids.length > 0) audit({ ...note, action, axis, messageIds: auditedIds(change, ids) })
       signal.raise()
-      return Promise.resolve({ ids, next: rows.length < limit ? undefined : [String(rows.at(-1)?.sequence)] })
+      const cleaningUp = action === 'cancel' ? rows.filter(cleansUp).map(({ message }) => message.id) : []
+      return Promise.resolve({
+        ids,
+        ...(cleaningUp.length > 0 && { cleaningUp }),
+        next: rows.length < limit ? undefined : [String(rows.at(-1)?.sequence)],
+      })
     },
     async changeService(change, note) {
       const messageIds = await changeService(change, false)

@@ -114,6 +114,7 @@ export const memoryBusBinding: BusStorageBinding = {
     jobs: true,
     steps: true,
     workflows: true,
+    workflowLifetime: true,
     sagas: true,
     streamNotes: true,
     chores: true,

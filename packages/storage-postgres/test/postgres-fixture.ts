@@ -247,6 +247,7 @@ export const postgresBusBinding: BusStorageBinding = {
     jobs: true,
     steps: true,
     workflows: true,
+    workflowLifetime: true,
     sagas: true,
     streamNotes: true,
     chores: true,

@@ -224,9 +224,9 @@ await describeWithServices('the switch from one store to citusStorage', ['startC
     for (const [change, undo, fault] of [
       [`create table ${schema}.orders ()`, `drop table ${schema}.orders`, 'found also orders'],
       [
-        `insert into ${schema}.migration (version, name) values (8, '')`,
-        `delete from ${schema}.migration where version = 8`,
-        'of version 7, found 8',
+        `insert into ${schema}.migration (version, name) values (9, '')`,
+        `delete from ${schema}.migration where version = 9`,
+        'of version 8, found 9',
       ],
       [
         `insert into ${schema}.partition values (true, 'eu', 'eu', '{eu}')`,

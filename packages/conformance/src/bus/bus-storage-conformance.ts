@@ -15,6 +15,7 @@ import { timerRuleCases } from './cases/timer-rules.ts'
 import { timerTriggerCases } from './cases/timer-triggers.ts'
 import { timerCases } from './cases/timers.ts'
 import { transactionCases } from './cases/transactions.ts'
+import { lifetimeCases } from './cases/workflow-lifetime.ts'
 
 /** Options for running the suite against the storage of a bus. */
 export type BusStorageBinding = SuiteBinding<BusStorageFixture, BusStorageCapabilities>
@@ -26,6 +27,7 @@ export function busStorageConformance(binding: BusStorageBinding): BoundSuite {
     ...busCompletionCases,
     ...jobCases,
     ...stepCases,
+    ...lifetimeCases,
     ...sagaCases,
     ...busServiceCases,
     ...choreCases,

@@ -64,6 +64,8 @@ export interface BusStorageCapabilities {
   readonly steps?: boolean
   /** Those have `workflows`. @defaultValue false */
   readonly workflows?: boolean
+  /** Those have `lifetime` and `closeSignals`, and apply `keepIfFailed`. @defaultValue false */
+  readonly workflowLifetime?: boolean
   /** The inbox has `sagas`. @defaultValue false */
   readonly sagas?: boolean
   /** The inbox has groups and `runGroupRetention`. @defaultValue false */

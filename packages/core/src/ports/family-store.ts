@@ -28,6 +28,10 @@ export interface FamilyMember {
   readonly movedTo?: string | undefined
   /** Whether an erasure has removed its payload. */
   readonly isErased: boolean
+  /** Whether it has the rules of a workflow. @defaultValue whether a workflow has written its last step */
+  readonly isWorkflow?: boolean | undefined
+  /** Whether it is unfinished and has `onCancel: 'throw'`. @defaultValue false */
+  readonly cleansUp?: boolean | undefined
   /** Its steps, by position. */
   readonly steps: readonly StepOutline[]
 }

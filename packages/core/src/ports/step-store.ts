@@ -78,7 +78,7 @@ export interface CurrentStep {
 
 /**
  * The steps of messages. They follow a message that is forwarded, and are deleted with its payload. A cancellation of the message
- * cancels its unfinished children. So does a correction, which also deletes the steps, unless a workflow wrote the last one.
+ * cancels its unfinished children. So does a correction, which also deletes the steps, unless the message is a workflow.
  */
 export interface StepStore<TTransaction = unknown> {
   /** The steps of a row, by position. */

@@ -267,7 +267,12 @@ export interface WorkStore {
     change: MessageChange,
     note: ActionNote,
     range: ListRange,
-  ): Promise<{ readonly ids: readonly string[]; readonly next?: ListPosition | undefined }>
+  ): Promise<{
+    readonly ids: readonly string[]
+    readonly next?: ListPosition | undefined
+    /** Those of `ids` whose cancellation is stored. They run again to clean up. */
+    readonly cleaningUp?: readonly string[]
+  }>
   /** Atomically makes and audits a change. Returns false if its object does not exist. */
   changeService(change: ServiceChange, note: ActionNote): Promise<boolean>
   /** Counts the selected rows that have content. */

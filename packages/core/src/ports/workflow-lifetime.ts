@@ -56,7 +56,8 @@ export interface OpenedJob {
 export interface WorkflowLifetime {
   /**
    * Reads a job in one statement. With `opening`, that also records it as a workflow. It waits for no transaction of the
-   * application: with `busy`, it has changed nothing, and the caller tries again later.
+   * application. Only until it has first succeeded for a job can an open sender of a signal make it `busy`: it has then changed
+   * nothing, and the caller tries again later. After it, no call of the run waits for a sender.
    */
   open(lease: Lease, opening?: WorkflowOpening): Promise<OpenedJob | 'busy' | 'leaseLost'>
   /** The accepted payload of a row. */

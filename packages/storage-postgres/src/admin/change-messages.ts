@@ -1,6 +1,7 @@
 import type { ListRange, MessageChange, WorkStore } from '@litebus/core/adapter'
 import { filterOfChange, isNewestFirst, selectionOfWork } from '@litebus/core/internal'
 import { cancelAsOperator, rowsOfLane } from '../schema/current/function-parts.ts'
+import { cleansUp, skipsCleanupSetting, storeCancellations } from '../schema/current/lifetime-parts.ts'
 import { wakeUp } from '../schema/current/line.ts'
 import { storedDigest } from '../schema/encrypted-sql.ts'
 import type { AxisNames } from '../sql/names.ts'
@@ -78,6 +79,22 @@ export async function lockChangedRows(
   return { rows, lanes, next: chosen.length < limit ? undefined : [String(chosen.at(-1)?.[0])] }
 }
 
+/** Stores the cancellations of the jobs that clean up among some locked rows, which start with their sequence. Returns those rows. */
+export async function cancelWithCleanup(
+  run: Run,
+  names: AxisNames,
+  rows: readonly Row[],
+): Promise<readonly Row[]> {
+  if (names.axis === 'outbox') return []
+  const found = await run(
+    `with c as (${storeCancellations(names, '$1::bigint[]')})
+    select q.seq::text from ${names.queue} q where q.seq = any ($1::bigint[]) and ${cleansUp}`,
+    [rows.map(([seq]) => seq)],
+  )
+  const seqs = new Set(found.flat())
+  return rows.filter(([seq = null]) => seqs.has(seq))
+}
+
 /** Changes a range of messages in the transaction of `run`. */
 export async function changeMessages(
   run: Run,
@@ -87,6 +104,7 @@ export async function changeMessages(
 ): ReturnType<WorkStore['changeMessages']> {
   const { rows, lanes, next } = await lockChangedRows(run, names, change, range)
   const seqs = rows.map(([seq]) => seq)
+  let cleaningUp: readonly Row[] = []
   switch (change.action) {
     case 'runNow':
       await run(
@@ -95,7 +113,11 @@ export async function changeMessages(
       )
       break
     case 'cancel':
-      await run(cancelAsOperator(names, '$1::bigint[]'), [seqs])
+      if (change.skipsCleanup === true) await run(`select set_config(${skipsCleanupSetting}, 'on', true)`, [])
+      else cleaningUp = await cancelWithCleanup(run, names, rows)
+      await run(cancelAsOperator(names, '$1::bigint[]'), [
+        rows.filter((row) => !cleaningUp.includes(row)).map(([seq]) => seq),
+      ])
       break
     case 'skip':
       await run(`update ${names.dead} set blocks = false where seq = any ($1::bigint[])`, [seqs])
@@ -112,7 +134,8 @@ export async function changeMessages(
         [seqs, Buffer.from(change.body).toString('base64')],
       )
   }
-  return { ids: rows.map(([, , id]) => String(id)), next }
+  const idsOf = (some: readonly Row[]): string[] => some.map(([, , id]) => String(id))
+  return { ids: idsOf(rows), next, ...(cleaningUp.length > 0 && { cleaningUp: idsOf(cleaningUp) }) }
 }
 
 /** A skipped dead letter stops being the anchor without being deleted, so no trigger wakes its key. */

@@ -1,5 +1,5 @@
 import type { JobRecord, JobStore } from '@litebus/core/adapter'
-import { lockChangedRows } from '../admin/change-messages.ts'
+import { cancelWithCleanup, lockChangedRows } from '../admin/change-messages.ts'
 import { failuresOf } from '../admin/query.ts'
 import { selectionSql } from '../admin/selection-sql.ts'
 import type { Database } from '../database/database.ts'
@@ -34,16 +34,28 @@ export function createJobStore({ database, axis, installation, ready, wake }: Jo
         // The retention of schema version 3 leaves the result until it deletes the row.
         `select m.id::text, m.contract_name, case when d.is_cancelled then 'cancelled' else ${columns.state} end,
           q.progress, case when not d.payload_deleted then d.result end, x.failures::text, d.moved_to::text,
-          coalesce(d.result_version, m.contract_version)::text, d.rerun_id::text ${rows}
-        union all select t.message_id::text, t.contract_name, 'awaiting', null, null, null, null, null, null from ${timer} t
+          coalesce(d.result_version, m.contract_version)::text, d.rerun_id::text,
+          case when q.seq is not null and m.step_writer = 'workflow' then coalesce(q.lifetime ->> 'onCancel', 'unchosen') end ${rows}
+        union all select t.message_id::text, t.contract_name, 'awaiting', null, null, null, null, null, null, null from ${timer} t
         where t.message_id = ${wanted} and t.fired_at is null
         union all select c.id::text, substr(c.outcome, ${String(cancelledSend.length + 1)}) collate "C",
-          case when c.outcome = 'joined' then 'succeeded' else 'cancelled' end, null, null, null, c.message_id::text, null, null from ${timerCall} c
+          case when c.outcome = 'joined' then 'succeeded' else 'cancelled' end, null, null, null, c.message_id::text, null, null, null from ${timerCall} c
         where c.id = ${wanted} and (c.outcome = 'joined' or starts_with(c.outcome, '${cancelledSend}'))`,
         [...values, ids],
       )
       return found.map(
-        ([id, contractName, state, progress, result, failures, movedTo, resultVersion, rerunId]) => ({
+        ([
+          id,
+          contractName,
+          state,
+          progress,
+          result,
+          failures,
+          movedTo,
+          resultVersion,
+          rerunId,
+          onCancel,
+        ]) => ({
           id: String(id),
           contractName: String(contractName),
           state: state as JobRecord['state'],
@@ -53,6 +65,7 @@ export function createJobStore({ database, axis, installation, ready, wake }: Jo
           failure: failuresOf(failures).at(-1),
           movedTo: movedTo ?? undefined,
           ...(rerunId != null && { wasRerun: true }),
+          ...(onCancel != null && { onCancel: onCancel as JobRecord['onCancel'] }),
         }),
       )
     },
@@ -90,6 +103,7 @@ export function createJobStore({ database, axis, installation, ready, wake }: Jo
         if (timers.length > 0) return timers
         const change = { axis: axis.axis, action: 'cancel', filter: { ids: [id] } } as const
         const { rows } = await lockChangedRows(run, axis, change, { limit: 1 })
+        if ((await cancelWithCleanup(run, axis, rows)).length > 0) return rows
         return run(
           `with q as (delete from ${axis.queue} where seq = any ($1::bigint[]) returning seq)
           insert into ${axis.done} (seq, ended_at, is_cancelled) select seq, clock_timestamp(), true from q returning null`,

@@ -1,26 +1,19 @@
 import { TransactionEndedError } from '@litebus/core'
 import type { Lease, StepRecord, StepStore } from '@litebus/core/adapter'
-import { milliseconds } from '../admin/query.ts'
 import { sqlStateOf } from '../errors/translate-error.ts'
 import type { LeaseContext } from '../lease/lease-context.ts'
 import { writeTime } from '../schema/current/function-parts.ts'
+import { selectSteps } from '../schema/current/step-rows.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
 import { plainArray, statement, textArray } from '../sql/statement.ts'
 import { evaluate, HeldTransactionEnded, holdTransaction } from '../transaction/callers-transaction.ts'
 import { completeWith } from '../transaction/complete-with.ts'
 import { isMarked } from '../transaction/lent-transaction.ts'
 import type { JobParts } from './job-store.ts'
+import { stepsOf } from './workflow-lifetime.ts'
 import { createWorkflowStore } from './workflow-store.ts'
 
 const doing = 'save a step'
-
-/** The arguments of `json_build_object` for a step without its value. */
-export const stepFields: string = `'name', name, 'kind', kind, 'position', position,
-  'startedAt', ${milliseconds('started_at')}::bigint, 'endedAt', ${milliseconds('ended_at')}::bigint,
-  'dueAt', ${milliseconds('due_at')}::bigint,
-  'children', children, 'hasFailures', has_failures, 'writer', writer, 'attempts', attempts,
-  'failureCode', failure_code, 'signals', signals, 'received', received,
-  'attemptLog', attempt_log, 'follows', follows, 'rewind', rewind::json`
 
 /** Builds the steps of an inbox. */
 export function createStepStore(
@@ -29,7 +22,8 @@ export function createStepStore(
   const { database, axis, installation, ready, wake } = parts
   const save = `${axis.fn('save_step')}($1::text::bigint, $2::text::bigint, $3::text, $4::text::uuid, $5::text, $6::text,
     $7::text::integer, $8::text::timestamptz, $9::text::timestamptz, $10::text::timestamptz, $11::text::uuid[],
-    $12::text::boolean, $13::text, $14::text, $15::text::integer, $16::text, $17::text::text[], $18::text::integer, $19::text::jsonb, $20::text)`
+    $12::text::boolean, $13::text, $14::text, $15::text::integer, $16::text, $17::text::text[], $18::text::integer, $19::text::jsonb, $20::text,
+    $21::text::boolean)`
   const saveIn = async (transaction: PostgresTransaction, values: readonly unknown[]): Promise<string> => {
     const held = holdTransaction(transaction, { doing, atOnce: true })
     try {
@@ -47,14 +41,10 @@ export function createStepStore(
       const rows = await database.read(
         'read steps',
         // Without a join, this also works on Citus for a process that was opened before the table had a shard.
-        `select json_strip_nulls(json_build_object(${stepFields}))::text, value
-        from ${installation.step} where id = $1::uuid and kind <> 'signal' order by position`,
+        selectSteps(installation, '$1::uuid'),
         [id],
       )
-      return rows.map(([json, value]) => ({
-        ...(JSON.parse(String(json)) as StepRecord),
-        value: value ?? undefined,
-      }))
+      return stepsOf(rows)
     },
     async save(lease, step, transaction) {
       const values = valuesOf(lease, step)
@@ -141,6 +131,7 @@ function valuesOf({ sequence, generation, owner, id }: Lease, step: StepRecord):
     received,
     attemptLog && JSON.stringify(attemptLog),
     step.follows,
+    step.mustFinish,
   ]
   return [
     sequence,

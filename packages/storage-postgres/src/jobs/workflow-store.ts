@@ -9,6 +9,7 @@ import { textArray } from '../sql/statement.ts'
 import { eachPriority } from '../sql/stored-message.ts'
 import { evaluate, HeldTransactionEnded, holdTransaction } from '../transaction/callers-transaction.ts'
 import type { JobParts } from './job-store.ts'
+import { createWorkflowLifetime, isLeased, leaseValues } from './workflow-lifetime.ts'
 
 /** Builds the signals and wake-ups of an inbox. */
 export function createWorkflowStore(parts: JobParts): WorkflowStore<PostgresTransaction> {
@@ -43,6 +44,18 @@ export function createWorkflowStore(parts: JobParts): WorkflowStore<PostgresTran
       )
       return unlocked.length === 0
     },
+    async closeSignals(lease, step, names) {
+      // It updates the row that senders update, so one with an older snapshot fails under repeatable read.
+      const closed = await database.run(
+        'close signals',
+        `update ${axis.message} set closed_signals = coalesce(closed_signals, '{}') || $4::text::jsonb
+        where seq = (select m.seq from ${axis.message} m where m.seq = $1::bigint for no key update skip locked)
+          and exists (select from ${axis.queue} q where ${isLeased}) returning null`,
+        [...leaseValues(lease), JSON.stringify({ [step]: names })],
+      )
+      return closed.length > 0
+    },
+    lifetime: createWorkflowLifetime(parts),
     hasBacklog: async (ageMs, exceptIds) =>
       (await readInOrder(backlogSql(axis), [ageMs, exceptIds])).length > 0,
     async watchChildren(id, children) {
@@ -95,7 +108,7 @@ function backlogSql(axis: JobParts['axis']): string {
 
 /** The expression that stores a signal. */
 export function signalCall(axis: JobParts['axis']): string {
-  return `${axis.fn('signal')}($1::text::uuid, $2::text, $3::text, $4::text, $5::text, $6::text, $7::text::integer, $8::text::bigint)`
+  return `${axis.fn('signal')}($1::text::uuid, $2::text, $3::text, $4::text, $5::text, $6::text, $7::text::integer, $8::text::bigint, $9::text::boolean)`
 }
 
 /** Its parameters. */
@@ -107,8 +120,19 @@ export function signalValues({
   name,
   value,
   limits,
+  keepIfFailed = false,
 }: NewSignal): string[] {
-  return [jobId, jobName, tenantId, id, name, value, String(limits.count), String(limits.bytes)]
+  return [
+    jobId,
+    jobName,
+    tenantId,
+    id,
+    name,
+    value,
+    String(limits.count),
+    String(limits.bytes),
+    String(keepIfFailed),
+  ]
 }
 
 async function sendSignal(

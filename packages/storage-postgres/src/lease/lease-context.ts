@@ -3,7 +3,7 @@ import type { Priority, TenantLimit, TenantLimits } from '@litebus/core'
 import { leaseRequestDefaults, type ContractSelector, type LeaseRequest } from '@litebus/core/adapter'
 import { burstOf, limitOfTenant } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
-import { knowsWorkflows } from '../schema/current/line.ts'
+import { knowsLifetime, knowsWorkflows } from '../schema/current/line.ts'
 import { release } from '../settle/held-leases.ts'
 import type { AxisNames } from '../sql/names.ts'
 import type { Row } from '../sql/statement.ts'
@@ -72,7 +72,7 @@ export function filterArguments(request: LeaseRequest): readonly unknown[] {
     storedGroup(request.group),
     request.tenants ?? null,
     request.contracts ?? null,
-    selectorSet(request.handles, knowsWorkflows),
+    selectorSet(request.handles, knowsWorkflows, knowsLifetime),
     selectorSet(
       request.paused?.map((name): ContractSelector => ({ name })).concat(request.except ?? []) ??
         request.except,

@@ -1,5 +1,6 @@
 import type { FamilyStore } from '@litebus/core/adapter'
 import { changedRows } from '../admin/change-messages.ts'
+import { isAborted } from '../schema/current/step-rows.ts'
 import type { Names } from '../sql/names.ts'
 import type { Run } from '../sql/statement.ts'
 import type { Write } from './actions.ts'
@@ -34,7 +35,10 @@ export function createFamilies(read: Run, write: Write, names: Names): FamilySto
           [id],
         )
         if (woken.length > 0)
-          await run(`update ${step} set ended_at = null where id = $1::uuid and has_failures`, [id])
+          await run(
+            `update ${step} set ended_at = null where id = $1::uuid and has_failures and not ${isAborted()}`,
+            [id],
+          )
       }),
     rewind: (...given) => write((run) => rewind(run, names, ...given)),
     replaceValue: (id, name, former, value) =>

@@ -1,7 +1,8 @@
 import type { FamilyMember, StepOutline } from '@litebus/core/adapter'
 import { cancelledByOperator } from '@litebus/core/internal'
 import { isHeld, joinsOf } from '../admin/selection-sql.ts'
-import { stepFields } from '../jobs/step-store.ts'
+import { cleansUp } from '../schema/current/lifetime-parts.ts'
+import { isListedStep, stepFields, stepValue } from '../schema/current/step-rows.ts'
 import { literal, type Names } from '../sql/names.ts'
 import type { Run } from '../sql/statement.ts'
 
@@ -18,7 +19,8 @@ export async function readMembers(
   const rows = await run(
     `select case when m.has_steps then m.id::text end, json_strip_nulls(json_build_object('id', m.id, 'sourceId', m.source_id,
       'contractName', m.contract_name, 'tenantId', nullif(m.tenant, ''), 'orderingKey', m.ordering_key, 'correlationId', m.correlation_id,
-      'state', ${state}, 'movedTo', d.moved_to, 'isErased', (m.body_digest = '') is true))::text
+      'state', ${state}, 'movedTo', d.moved_to, 'isErased', (m.body_digest = '') is true,
+      'isWorkflow', (m.step_writer = 'workflow') is true, 'cleansUp', ${cleansUp}))::text
     from ${joinsOf(inbox)} where m.id = any ($1::uuid[]) order by m.seq`,
     [ids],
   )
@@ -27,8 +29,8 @@ export async function readMembers(
     withSteps.length === 0
       ? []
       : await run(
-          `select id::text, json_strip_nulls(json_build_object(${stepFields}, 'hasValue', value is not null))::text
-          from ${step} where id = any ($1::uuid[]) and kind <> 'signal' order by position`,
+          `select id::text, json_strip_nulls(json_build_object(${stepFields}, 'hasValue', ${stepValue} is not null))::text
+          from ${step} where id = any ($1::uuid[]) and ${isListedStep} order by position`,
           [withSteps],
         )
   const steps = Map.groupBy(found, ([id]) => id)

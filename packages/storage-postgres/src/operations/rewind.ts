@@ -4,13 +4,14 @@ import { audit } from '../admin/action-log.ts'
 import { lockRows } from '../admin/change-messages.ts'
 import { requeueLocked } from '../admin/requeue.ts'
 import { joinsOf } from '../admin/selection-sql.ts'
+import { restoreLifetime } from '../schema/current/lifetime-parts.ts'
 import type { Names } from '../sql/names.ts'
 import { textArray, type Run } from '../sql/statement.ts'
 import { readMembers } from './family-members.ts'
 import { createReruns } from './reruns.ts'
 
 const copiedColumns = `started_at, ended_at, due_at, position, has_failures, kind, name, children, value, writer, attempts,
-  failure_code, signals, received, attempt_log, follows`
+  failure_code, signals, received, attempt_log, follows, must_finish, lifetime, value_version`
 
 /** See `FamilyStore.rewind`. */
 export async function rewind(run: Run, names: Names, change: Rewind, note: ActionNote): Promise<boolean> {
@@ -45,11 +46,12 @@ async function queueCopy(
   if ((await createReruns(run, (work) => work(run), names).queue([id], rerun, note)) === 0) return undefined
   const copyId = (await readMembers(run, names, [id]))[0]?.movedTo
   await run(
-    `insert into ${step} (id, ${copiedColumns}) select $1::uuid, ${copiedColumns} from ${step} where id = $2::uuid on conflict do nothing`,
+    `insert into ${step} (id, ${copiedColumns}) select $1::uuid, ${copiedColumns} from ${step} where id = $2::uuid
+    on conflict (id, name) do update set lifetime = excluded.lifetime, value = excluded.value, value_version = excluded.value_version`,
     [copyId, source.id],
   )
   await run(
-    `update ${inbox.message} set has_steps = true, step_writer = (select o.step_writer from ${inbox.message} o where o.id = $2::uuid)
+    `update ${inbox.message} set has_steps = true, (step_writer, closed_signals) = (select o.step_writer, o.closed_signals from ${inbox.message} o where o.id = $2::uuid)
     where id = $1::uuid`,
     [copyId, source.id],
   )
@@ -66,20 +68,23 @@ async function makeDue(run: Run, { inbox }: Names, { id, source }: Rewind): Prom
   return changed.length > 0 || source.state === 'failed' || source.state === 'setAside' ? id : undefined
 }
 
-async function changeSteps(run: Run, { inbox, step }: Names, id: string, change: Rewind): Promise<void> {
+async function changeSteps(run: Run, names: Names, id: string, change: Rewind): Promise<void> {
+  const { inbox, step } = names
   const { source, removed, reopened = null, usedSignals, repeated } = change
   for (const { name } of source.steps.filter((one) => one.children && removed.includes(one.name)))
     await run(`select ${inbox.fn('cancel_children')}($1::uuid, false, $2::text)::text`, [id, name])
   await run(
     `with removed as (delete from ${step} where id = $1::uuid and name = any ($2::text::text[])),
-      reopened as (update ${step} set ended_at = null, has_failures = true where id = $1::uuid and name = $3::text),
+      reopened as (update ${step} set ended_at = null, failure_code = null, has_failures = true where id = $1::uuid and name = $3::text),
       used as (update ${step} set received = position where id = $1::uuid and kind = 'signal' and position = any ($4::integer[]))
-    insert into ${step} (id, started_at, position, kind, name, rewind) values ($1::uuid, now(), 0, 'correction', '', $5::text)
-    on conflict (id, name) do update set rewind = excluded.rewind`,
+    insert into ${step} as s (id, started_at, position, kind, name, rewind) values ($1::uuid, now(), 0, 'correction', '', $5::text)
+    on conflict (id, name) do update set rewind = excluded.rewind, lifetime = s.lifetime - 'cancelledAt'`,
     [id, textArray(removed), reopened, usedSignals, JSON.stringify(repeated)],
   )
   await run(
-    `update ${inbox.message} set step_name = null, step_activity = null, step_until = null where id = $1::uuid`,
-    [id],
+    `update ${inbox.message} set step_name = null, step_activity = null, step_until = null,
+      closed_signals = closed_signals - $2::text::text[] where id = $1::uuid`,
+    [id, textArray(removed)],
   )
+  await run(restoreLifetime(names, '$1::uuid'), [id])
 }

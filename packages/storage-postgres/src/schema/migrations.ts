@@ -5,6 +5,7 @@ import { version4 } from './upgrades/v4.ts'
 import { version5 } from './upgrades/v5.ts'
 import { version6 } from './upgrades/v6.ts'
 import { version7 } from './upgrades/v7.ts'
+import { version8 } from './upgrades/v8.ts'
 
 /** All versions, oldest first. The first has no statements, since a new installation gets the current schema. */
 export const migrations: readonly Migration[] = [
@@ -23,6 +24,7 @@ export const migrations: readonly Migration[] = [
   version5,
   version6,
   version7,
+  version8,
 ]
 
 /** The version that this package works with. */

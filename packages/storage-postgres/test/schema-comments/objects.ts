@@ -116,6 +116,10 @@ export const objectComments: Record<string, string> = {
   inbox_wake_parent: 'Stores a wake-up for the parent of a job that has ended',
   inbox_has_wake_ups: 'Whether a group has wake-ups',
   inbox_apply_wake_ups: 'Makes the woken jobs of a group due if they can continue',
+  inbox_open_job:
+    'Records a job as a workflow with its options, and returns its steps. Waits for no sender of a signal',
+  inbox_keep_lifetime:
+    'Copies the lifetime of a job to inbox_step, passes its cancellation on, and releases its ordering key',
   citus_mark: 'Makes Citus use two-phase commit. Its triggers are disabled on other servers',
   citus_prepare: 'Hands citus_marker to Citus, and enables one trigger per call',
 }

@@ -11,7 +11,7 @@ export const stepTables: Record<string, [table: string, columns: Record<string, 
         'Orders the steps by their last write, and the signals by their commit. For a correction, the number of corrections',
       has_failures: 'Whether a redrive reopens it',
       kind: 'step, sleep, children, signal or correction',
-      name: 'Given by the handler; empty for a correction, and a UUID for a signal',
+      name: 'Given by the handler; empty for the row of the job itself, which is of kind correction, and a UUID for a signal',
       children: 'Ids of its child jobs',
       value: 'Its value, its error or the ends of its children, as JSON that may be encrypted',
       writer: 'The kind of handler that wrote it: workflow or resumable',
@@ -24,6 +24,11 @@ export const stepTables: Record<string, [table: string, columns: Record<string, 
       follows: 'The step whose outcome the handler had got last when it began',
       rewind:
         'For a correction: the steps that an operator has made run again, with the choices for each, as JSON',
+      must_finish: 'Whether its children continue while their parent cleans up',
+      lifetime:
+        'For the row with the empty name: a copy of inbox_queue.lifetime, for a redrive, move or rerun',
+      value_version:
+        'For the row with the empty name: the contract version of the accepted payload, which is its value',
     },
   ],
   inbox_wake_up: [
@@ -42,5 +47,6 @@ export const stepColumns: Record<string, string> = {
   step_name: 'Its current step, as its last run has recorded it',
   step_activity: 'What that step does: running, retry, sleep, signal, children, failed or failedFinally',
   step_until: 'When that wait ends at the latest',
-  step_writer: 'The writer of its last step',
+  step_writer: 'The writer of its last step. Once a workflow has opened it, workflow for good',
+  closed_signals: 'The names of the signals that it refuses, by the step that has closed them',
 }

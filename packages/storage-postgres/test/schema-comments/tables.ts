@@ -77,6 +77,8 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
       progress: 'The progress of a job',
       was_released: 'Tells a postponed row from a delayed one',
       parent_id: 'The job that its end wakes',
+      lifetime:
+        'For a workflow: its revision, onCancel, onChange and onWait, cancelledAt in microseconds, and isKeyReleased, isRepaired and hasAborts',
       is_awaited: 'A saga waits for the report of this job',
       turn_runs: 'Runs that its key has had in its current turn',
       extra_runs: 'Runs that used no attempt, and continue the backoff',

@@ -14,6 +14,7 @@ import { stepFunctions } from './job-steps.ts'
 import { announceFailureFunction } from './jobs.ts'
 import { jsonMembersFunction } from './json-members.ts'
 import { leaseFunction } from './lease.ts'
+import { lifetimeFunctions } from './lifetime.ts'
 import { wakeKeyFunction } from './line.ts'
 import { endLeasesFunction } from './lost-leases.ts'
 import { enterPartitionFunction } from './partition.ts'
@@ -45,6 +46,7 @@ export function currentFunctions(names: Names): readonly string[] {
     ...sagaFunctions(names),
     ...stepFunctions(names),
     ...wakeUpFunctions(names),
+    ...lifetimeFunctions(names),
     enterPartitionFunction(names),
     // A movable store has a fence of its own, and no package before version 5 opens one.
     ...(names.isMovable

@@ -2,6 +2,14 @@
 import { cancelledByOperator } from '@litebus/core/internal'
 import { literal, type Names } from '../../sql/names.ts'
 import { cancelAsOperator, leasingSettings, onePlan } from './function-parts.ts'
+import {
+  cleansUp,
+  restoreLifetime,
+  skipsCleanupSetting,
+  storeCancellations,
+  withFlag,
+} from './lifetime-parts.ts'
+import { isAborted } from './step-rows.ts'
 
 /** The functions of the table `inbox_step`. */
 export function stepFunctions(names: Names): readonly string[] {
@@ -17,15 +25,21 @@ export function stepFunctions(names: Names): readonly string[] {
     reset_steps: `if new.body is not null then
     -- A run whose lease has expired must not store a step for the former payload.
     update ${queue} q set generation = null, owner = null where q.seq = old.seq and q.lease_expires_at is null;
-    if old.step_writer = 'workflow' then return null; end if;
+    if old.step_writer = 'workflow' then
+      -- The number of corrections stays, since the ids of its steps and sends depend on it.
+      insert into ${step} as s (id, started_at, position, kind, name, lifetime) values (old.id, now(), 0, 'correction', '', '{"isRepaired": true}')
+      on conflict (id, name) do update set lifetime = ${withFlag('s', 'isRepaired')}, value = null, value_version = null;
+      ${restoreLifetime(names, 'old.id')};
+      return null;
+    end if;
     update ${message} m set has_steps = true, step_writer = null where m.seq = old.seq;
     perform ${cancelChildren}(old.id, false);
     perform ${inbox.fn('wake_job')}(old.id, true) from ${step} s where s.id = old.id and s.children is not null and s.ended_at is null;
     insert into ${step} as s (id, started_at, position, kind, name) values (old.id, now(), 1, 'correction', '')
     on conflict (id, name) do update set position = s.position + 1, rewind = null;
-  elsif new.step_name is not null or new.rerun_withheld is not null then
+  elsif new.step_name is not null or new.rerun_withheld is not null or new.closed_signals is not null then
     -- The names of steps end with the payload.
-    update ${message} m set step_name = null, rerun_withheld = null where m.seq = old.seq;
+    update ${message} m set step_name = null, rerun_withheld = null, closed_signals = null where m.seq = old.seq;
   end if;
   delete from ${step} s where s.id = old.id and (s.kind not in ('correction', 'signal') or new.body is null);
   return null;`,
@@ -33,10 +47,11 @@ export function stepFunctions(names: Names): readonly string[] {
   perform from ${message} m where m.seq = new.seq for share;
   ${idOf('new')}
   update ${message} m set has_steps = true,
-    step_writer = (select o.step_writer from ${message} o where o.seq = new.seq and new.rerun_id is null)
+    (step_writer, closed_signals) = (select o.step_writer, o.closed_signals from ${message} o where o.seq = new.seq and new.rerun_id is null)
   where m.id = new.moved_to and m.has_steps is null and m.body is not null;
   if found and new.rerun_id is null then
     update ${step} s set id = new.moved_to where s.id = v_id;
+    ${restoreLifetime(names, 'new.moved_to')};
   elsif found then
     -- A rerun starts afresh, but the ids of its steps and sends depend on the number of corrections.
     insert into ${step} (id, started_at, position, kind, name)
@@ -48,8 +63,9 @@ export function stepFunctions(names: Names): readonly string[] {
   return null;`,
     reopen_steps: `${idOf('old')}
   update ${step} s set has_failures = null, value = null, attempts = null, failure_code = null
-  where s.id = v_id and s.has_failures and s.kind = 'step';
-  update ${step} s set ended_at = null where s.id = v_id and s.has_failures;
+  where s.id = v_id and s.has_failures and s.kind = 'step' and not ${isAborted('s.')};
+  update ${step} s set ended_at = null where s.id = v_id and s.has_failures and not ${isAborted('s.')};
+  ${restoreLifetime(names, 'v_id')};
   if old.code = ${literal(cancelledByOperator.code)} then
     -- Its children were cancelled with it, so that time does not count towards their timeout.
     update ${step} s set due_at = s.due_at + (clock_timestamp() - old.ended_at)
@@ -108,7 +124,8 @@ function saveFunction({ inbox, step }: Names): string {
   p_seq bigint, p_generation bigint, p_owner text, p_id uuid, p_name text, p_kind text, p_position integer,
   p_started_at timestamptz, p_ended_at timestamptz, p_due_at timestamptz, p_children uuid[], p_has_failures boolean, p_value text,
   p_writer text default null, p_attempts integer default null, p_failure_code text default null, p_signals text[] default null,
-  p_received integer default null, p_attempt_log jsonb default null, p_follows text default null
+  p_received integer default null, p_attempt_log jsonb default null, p_follows text default null,
+  p_must_finish boolean default null
 ) returns text
 language plpgsql volatile
 set enable_seqscan = off set jit = off ${onePlan}
@@ -116,48 +133,67 @@ as $litebus$
 declare
   v_is_new boolean;
   v_attempts integer;
+  v_lifetime jsonb;
+  v_message record;
 begin
-  select q.attempts into v_attempts from ${inbox.queue} q
+  select q.attempts, q.lifetime into v_attempts, v_lifetime from ${inbox.queue} q
   where q.seq = p_seq and (q.generation = p_generation and q.owner = p_owner) is true for update;
   if not found then return 'lost'; end if;
-  update ${inbox.message} m set has_steps = true, step_writer = p_writer
-  where m.seq = p_seq and (m.has_steps is null or m.step_writer is distinct from p_writer);
+  select m.has_steps, m.step_writer as writer into v_message from ${inbox.message} m where m.seq = p_seq;
+  if v_message.writer = 'workflow' then
+    null;
+  elsif v_message.has_steps is null or p_writer = 'workflow' then
+    -- Only a run that has not called open_job gets here.
+    update ${inbox.message} m set has_steps = true, step_writer = p_writer where m.seq = p_seq;
+  elsif v_message.writer is distinct from p_writer then
+    update ${inbox.message} set step_writer = p_writer
+    where seq = (select m.seq from ${inbox.message} m where m.seq = p_seq for no key update skip locked);
+  end if;
   insert into ${step} (id, started_at, ended_at, due_at, position, has_failures, kind, name, children, value,
-    writer, attempts, failure_code, signals, received, attempt_log, follows)
+    writer, attempts, failure_code, signals, received, attempt_log, follows, must_finish)
   values (p_id, p_started_at, p_ended_at, p_due_at, p_position, p_has_failures, p_kind, p_name, p_children, p_value,
-    p_writer, p_attempts, p_failure_code, p_signals, p_received, p_attempt_log, p_follows)
+    p_writer, p_attempts, p_failure_code, p_signals, p_received, p_attempt_log, p_follows, p_must_finish)
   on conflict do nothing;
   v_is_new := found;
   if not v_is_new then
     update ${step} s set ended_at = p_ended_at, due_at = p_due_at, position = p_position, has_failures = p_has_failures, value = p_value,
       writer = p_writer, attempts = p_attempts, failure_code = p_failure_code, signals = p_signals, received = p_received,
-      attempt_log = p_attempt_log
+      attempt_log = p_attempt_log, must_finish = p_must_finish
     where s.id = p_id and s.name = p_name and s.ended_at is null;
     if not found then return 'lost'; end if;
   elsif p_children is not null then
     perform ${inbox.fn('watch_children')}(p_id, p_children);
+    -- The run may not have seen the cancellation yet.
+    if v_lifetime -> 'cancelledAt' is not null then perform ${inbox.fn('cancel_children')}(p_id, false, p_name, true); end if;
+  end if;
+  if ${isAborted('p_')} then
+    update ${inbox.queue} q set lifetime = ${withFlag('q', 'hasAborts')} where q.seq = p_seq;
   end if;
   if p_ended_at is not null then
     -- The sender of a signal may hold the message for long.
     update ${inbox.message} set step_name = null, step_activity = null, step_until = null
     where seq = (select m.seq from ${inbox.message} m where m.seq = p_seq and m.step_name = p_name for no key update skip locked);
   end if;
-  if v_attempts > 1 and (p_ended_at is null and v_is_new and p_kind <> 'step' or p_ended_at is not null and p_writer = 'workflow') then
+  if v_attempts > 1 and (p_ended_at is null and v_is_new and p_kind <> 'step' or p_ended_at is not null and 'workflow' in (p_writer, v_message.writer)) then
     update ${inbox.queue} q set attempts = 1, losses = 0 where q.seq = p_seq;
   end if;
   return 'applied';
 end $litebus$`
 }
 
-/** The triggers of the cancelled rows continue with the grandchildren. */
+/** The triggers of the cancelled rows continue with the grandchildren. `p_is_cleanup` spares the steps with `must_finish`. */
 function cancelChildrenFunction({ inbox, step }: Names): string {
   const { message, queue, done, dead } = inbox
-  return `create or replace function ${inbox.fn('cancel_children')}(p_id uuid, p_by_operator boolean, p_step text default null) returns void
+  return `create or replace function ${inbox.fn('cancel_children')}(
+  p_id uuid, p_by_operator boolean, p_step text default null, p_is_cleanup boolean default false
+) returns void
 ${leasingSettings}
 as $litebus$
 declare
-  v_ids uuid[] := array(select unnest(s.children) from ${step} s where s.id = p_id and (s.name = p_step) is not false);
+  v_ids uuid[] := array(select unnest(s.children) from ${step} s where s.id = p_id and (s.name = p_step) is not false
+    and (p_is_cleanup and s.must_finish) is not true);
   v_seqs bigint[];
+  v_ending bigint[];
 begin
   -- Each round follows the children that have moved to another group.
   for v_round in 1..100 loop
@@ -165,10 +201,15 @@ begin
     v_seqs := array(select m.seq from ${message} m where m.id = any (v_ids));
     perform from ${dead} x where x.seq = any (v_seqs) order by x.seq for update;
     perform from ${queue} q where q.seq = any (v_seqs) order by q.seq for update;
+    v_ending := v_seqs;
+    if (p_by_operator and current_setting(${skipsCleanupSetting}, true) = 'on') is not true then
+      ${storeCancellations(inbox, 'v_seqs')};
+      v_ending := array(select q.seq from ${queue} q where q.seq = any (v_seqs) and not ${cleansUp});
+    end if;
     if p_by_operator then
-      ${cancelAsOperator(inbox, 'v_seqs')};
+      ${cancelAsOperator(inbox, 'v_ending')};
     else
-      with q as (delete from ${queue} where seq = any (v_seqs) returning seq),
+      with q as (delete from ${queue} where seq = any (v_ending) returning seq),
         x as (delete from ${dead} where seq = any (v_seqs) and code = ${literal(cancelledByOperator.code)} returning seq)
       insert into ${done} (seq, ended_at, is_cancelled) select g.seq, clock_timestamp(), true from (table q union all table x) g;
     end if;

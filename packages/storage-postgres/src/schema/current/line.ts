@@ -1,5 +1,6 @@
 import type { AxisNames } from '../../sql/names.ts'
 import { leasingSettings, onePlan, rowsOfLane } from './function-parts.ts'
+import { needsLifetime } from './lifetime-parts.ts'
 
 /**
  * The place of a row `q` in the line: the time at which it became, or will become, ready. Rows from before version 4 may
@@ -50,11 +51,15 @@ export const isScanned: string = `(p_limits is null or ${tenantOfRow} is null)`
 /** The key in `p_handles` of a caller that knows workflows. Packages from before version 7 would repeat their steps. */
 export const knowsWorkflows = 'workflows'
 
+/** The same for the lifetime of workflows. Packages from before version 8 would ignore a cancellation, an abort or a revision. */
+export const knowsLifetime = 'lifetime'
+
 /** Queue rows `q` with `m.is_wanted` by the filter, `m.tenant`, and `m.bytes`, which is read without loading a large body. */
 export function rowsWithMessages({ axis, queue, message }: AxisNames): string {
   const isKnown =
     axis === 'inbox'
-      ? ` and (m.step_writer is distinct from 'workflow' or p_handles -> '${knowsWorkflows}' is not null)`
+      ? ` and (m.step_writer is distinct from 'workflow' or p_handles -> '${knowsWorkflows}' is not null)
+          and (q.lifetime is null or p_handles -> '${knowsLifetime}' is not null or not ${needsLifetime})`
       : ''
   const selected = (set: string): string =>
     `coalesce(${set} -> (m.contract_version || ':' || m.contract_name), ${set} -> ('*:' || m.contract_name))`

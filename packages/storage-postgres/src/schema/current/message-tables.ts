@@ -3,13 +3,14 @@ import { hasLane } from './function-parts.ts'
 import { place, tenantOfRow } from './line.ts'
 import { searchIndexes } from './search-indexes.ts'
 
-const displayAndRerunColumns = [
+const jobColumns = [
   'step_name text',
   'step_activity text',
   'step_until timestamptz',
   'rerun_of uuid',
   'rerun_sends text[]',
   'rerun_withheld jsonb',
+  'closed_signals jsonb',
 ]
 
 /**
@@ -40,7 +41,7 @@ export function messageTables(names: AxisNames): readonly string[] {
   causation_id text,
   source_id text,
   priority smallint,
-  original_body bytea${ofInbox('has_steps boolean')}${ofInbox('step_writer text')}${displayAndRerunColumns.map(ofInbox).join('')}
+  original_body bytea${ofInbox('has_steps boolean')}${ofInbox('step_writer text')}${jobColumns.map(ofInbox).join('')}
 ) with (autovacuum_vacuum_insert_scale_factor = 0.05)`,
     // Cheaper to write and to read than the default; servers can be built without it.
     `do $litebus$ begin
@@ -77,7 +78,7 @@ end $litebus$`,
   was_released boolean,
   turn_runs smallint,
   extra_runs integer,
-  aborted_runs integer${ofInbox('is_awaited boolean')}${ofInbox('parent_id uuid')}
+  aborted_runs integer${ofInbox('is_awaited boolean')}${ofInbox('parent_id uuid')}${ofInbox('lifetime jsonb')}
 ) with (
   fillfactor = 34,
   autovacuum_vacuum_scale_factor = 0.01,

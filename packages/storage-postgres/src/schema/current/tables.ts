@@ -255,6 +255,9 @@ function stepTable({ step }: Names): string {
   attempt_log jsonb,
   follows text,
   rewind text,
+  must_finish boolean,
+  lifetime jsonb,
+  value_version integer,
   primary key (id, name)
 )`
 }

@@ -60,6 +60,11 @@ function jobTriggers(names: Names): readonly Trigger[] {
   when (old.parent_id is not null) execute function ${inbox.fn('wake_parent')}()`,
       ),
     ],
+    [
+      8,
+      `create or replace trigger keep_lifetime after update of lifetime on ${inbox.queue} for each row
+  when (new.lifetime is distinct from old.lifetime) execute function ${inbox.fn('keep_lifetime')}()`,
+    ],
   ]
 }
 

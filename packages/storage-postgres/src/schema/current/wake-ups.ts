@@ -69,14 +69,16 @@ end $litebus$`
 
 /** Senders lock the message, which leases and settlements do not need. */
 function signal({ inbox, step }: Names): string {
-  const { message, queue, done } = inbox
+  const { message, queue, done, dead } = inbox
   return `create or replace function ${inbox.fn('signal')}(
-  p_id uuid, p_contract text, p_tenant text, p_signal_id text, p_name text, p_value text, p_max_count integer, p_max_bytes bigint
+  p_id uuid, p_contract text, p_tenant text, p_signal_id text, p_name text, p_value text, p_max_count integer, p_max_bytes bigint,
+  p_keep_if_failed boolean default false
 ) returns text
 ${leasingSettings}
 as $litebus$
 declare
   v_seq bigint;
+  v_closed jsonb;
   v_moved_to uuid;
   v_count integer;
   v_bytes bigint;
@@ -84,14 +86,19 @@ begin
   for v_round in 1..100 loop
     -- Unlike a lock, an update also keeps senders apart under repeatable read.
     update ${message} m set has_steps = true
-    where m.id = p_id and (m.contract_name = p_contract and m.tenant = p_tenant) is true returning m.seq into v_seq;
+    where m.id = p_id and (m.contract_name = p_contract and m.tenant = p_tenant) is true returning m.seq, m.closed_signals into v_seq, v_closed;
     if not found then return 'notFound'; end if;
     if exists (select from ${step} s where s.id = p_id and s.name = p_signal_id) then return 'alreadySent'; end if;
     exit when exists (select from ${queue} q where q.seq = v_seq);
+    if p_keep_if_failed then
+      -- One snapshot, since a redrive may have come in between.
+      exit when exists (select from ${dead} x where x.seq = v_seq union all select from ${queue} q where q.seq = v_seq);
+    end if;
     v_moved_to := (select d.moved_to from ${done} d where d.seq = v_seq);
     if v_moved_to is null then return 'alreadyEnded'; end if;
     p_id := v_moved_to;
   end loop;
+  if exists (select from jsonb_each(v_closed) c where c.value @> to_jsonb(p_name)) then return 'alreadyEnded'; end if;
   select count(*) + 1, coalesce(sum(octet_length(s.value)), 0) + octet_length(p_value) into v_count, v_bytes
   from ${step} s where s.id = p_id and s.kind = 'signal';
   if v_count > p_max_count or v_bytes > p_max_bytes then return 'full'; end if;

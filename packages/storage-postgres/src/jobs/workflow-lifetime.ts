@@ -1,0 +1,120 @@
+import type { Lease, StepRecord, WorkflowLifetime } from '@litebus/core/adapter'
+import { lockLanes } from '../admin/rewind-lanes.ts'
+import { withFlag } from '../schema/current/lifetime-parts.ts'
+import { textArray, type Row } from '../sql/statement.ts'
+import type { JobParts } from './job-store.ts'
+
+/** The first row of `open_job`. */
+interface JobHeader {
+  readonly isWorkflow: boolean
+  readonly revision?: number
+  /** In microseconds. */
+  readonly cancelledAt?: number
+  readonly isRepaired?: boolean
+  readonly isRewound: boolean
+  /** The version of the accepted payload. */
+  readonly version: number | null
+}
+
+/** True for the queue row `q` of the lease in {@link leaseValues}. */
+export const isLeased = 'q.seq = $1::bigint and (q.generation = $2::bigint and q.owner = $3::text) is true'
+
+/** The first three parameters of a statement under a lease. */
+export function leaseValues({ sequence, generation, owner }: Lease): string[] {
+  return [sequence, generation, owner]
+}
+
+/** Decodes the rows of `selectSteps`. */
+export function stepsOf(rows: readonly Row[]): StepRecord[] {
+  return rows.map(([json, value]) => ({
+    ...(JSON.parse(String(json)) as StepRecord),
+    value: value ?? undefined,
+  }))
+}
+
+/** Builds the records of the workflows of an inbox. */
+export function createWorkflowLifetime({
+  database,
+  axis,
+  installation,
+  ready,
+  wake,
+}: JobParts): WorkflowLifetime {
+  return {
+    async open(lease, opening) {
+      const { terms, accepted } = opening ?? {}
+      const { revision, onCancel, onChange, onWait } = terms ?? {}
+      const recorded = terms && JSON.stringify({ revision, onCancel, onChange, onWait })
+      const [[header, value] = [], ...steps] = await database.run(
+        'read steps',
+        `select * from ${axis.fn('open_job')}($1::bigint, $2::bigint, $3::text, $4::uuid, $5::text::jsonb, $6::integer, $7::text)`,
+        [
+          ...leaseValues(lease),
+          lease.id,
+          recorded ?? null,
+          accepted?.version ?? null,
+          accepted?.value ?? null,
+        ],
+      )
+      if (header === 'lost') return 'leaseLost'
+      if (header === 'busy') return header
+      const job = JSON.parse(String(header)) as JobHeader
+      return {
+        steps: stepsOf(steps),
+        isWorkflow: job.isWorkflow,
+        revision: job.revision ?? 1,
+        cancelledAt: job.cancelledAt && job.cancelledAt / 1000,
+        isRepaired: job.isRepaired ?? (job.isWorkflow && job.isRewound),
+        accepted: job.version === null ? undefined : { version: job.version, value: String(value) },
+      }
+    },
+    async readAccepted(id) {
+      await ready()
+      const [row] = await database.read(
+        'read steps',
+        `select value_version::text, value from ${installation.step} where id = $1::uuid and name = '' and value_version is not null`,
+        [id],
+      )
+      return row && { version: Number(row[0]), value: String(row[1]) }
+    },
+    async readCancellations(ids) {
+      await ready()
+      const rows = await database.read(
+        'read jobs',
+        `select id::text, lifetime ->> 'cancelledAt' from ${installation.step}
+        where id = any ($1::uuid[]) and name = '' and lifetime -> 'cancelledAt' is not null`,
+        [ids],
+      )
+      return new Map(rows.map(([id, at]) => [String(id), Number(at) / 1000]))
+    },
+    async endAsCancelled(lease) {
+      const ended = await database.contended({ doing: 'cancel a job', lock: lease.id }, (run) =>
+        run(
+          `with q as (delete from ${axis.queue} q where ${isLeased} returning q.seq)
+          insert into ${axis.done} (seq, ended_at, is_cancelled) select seq, clock_timestamp(), true from q returning null`,
+          leaseValues(lease),
+        ),
+      )
+      wake()
+      return ended.length > 0 ? 'applied' : 'leaseLost'
+    },
+    async releaseKey(lease) {
+      const rows = await database.contended(
+        { doing: 'release an ordering key', lock: lease.id },
+        async (run) => {
+          const found = await run(`select q.lane from ${axis.queue} q where ${isLeased}`, leaseValues(lease))
+          const lane = found[0]?.[0]
+          if (lane == null) return found
+          // Otherwise a concurrent lease could put rows to sleep behind this one.
+          await lockLanes(run, axis, textArray([lane]))
+          return run(
+            `update ${axis.queue} q set lifetime = ${withFlag('q', 'isKeyReleased')} where ${isLeased} returning null`,
+            leaseValues(lease),
+          )
+        },
+      )
+      wake()
+      return rows.length > 0 ? 'applied' : 'leaseLost'
+    },
+  }
+}

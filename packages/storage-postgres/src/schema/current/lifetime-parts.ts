@@ -1,0 +1,34 @@
+/*
+ * The `lifetime` of a workflow's job is a JSON object with its recorded options, `cancelledAt` in microseconds, and the flags
+ * `isKeyReleased`, `isRepaired` and `hasAborts`. It is on the queue row, which leases and cancellations lock anyway, and which no
+ * sender of a signal holds. A trigger copies it to the job's own row in `inbox_step`, which has the empty name and outlasts the queue row.
+ */
+import type { AxisNames, Names } from '../../sql/names.ts'
+import { micros } from './function-parts.ts'
+
+/** True for a queue row `q` that packages from before version 8 would run wrongly. */
+export const needsLifetime = `(q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+          or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true`
+
+/** True for a queue row `q` that a cancellation does not end. */
+export const cleansUp = `(q.lifetime ->> 'onCancel' = 'throw') is true`
+
+/** The setting with which an operator's transaction also sets aside the descendants that would clean up. */
+export const skipsCleanupSetting = `'litebus.skips_cleanup'`
+
+/** The `lifetime` of a row with one more flag. */
+export function withFlag(row: string, flag: 'isKeyReleased' | 'isRepaired' | 'hasAborts'): string {
+  return `coalesce(${row}.lifetime, '{}') || '{"${flag}": true}'`
+}
+
+/** Stores the first cancellation of those locked rows that clean up. */
+export function storeCancellations({ queue }: AxisNames, seqs: string): string {
+  return `update ${queue} q set lifetime = q.lifetime || jsonb_build_object('cancelledAt', ${micros('clock_timestamp()')})
+      where q.seq = any (${seqs}) and ${cleansUp} and q.lifetime -> 'cancelledAt' is null`
+}
+
+/** Gives the queue row of a job, if it has one, the `lifetime` of its row in `inbox_step`. */
+export function restoreLifetime({ inbox, step }: Names, id: string): string {
+  return `update ${inbox.queue} q set lifetime = s.lifetime from ${step} s
+    where s.id = ${id} and s.name = '' and s.lifetime is not null and q.seq = (select m.seq from ${inbox.message} m where m.id = ${id})`
+}
