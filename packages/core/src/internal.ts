@@ -112,7 +112,6 @@ export {
   stalledInstrument,
   unroutedInstrument,
 } from './util/telemetry/instruments.ts'
-export { isTransactionEndedByHandler } from './api/errors/transaction-ended.ts'
 export {
   completeControlLog,
   contractOfScope,
@@ -212,6 +211,18 @@ export {
   type ChildEnds,
 } from './api/jobs/read-jobs.ts'
 export { decodeResult, encodeJobValue, parseJobValue } from './api/jobs/job-result.ts'
+export {
+  recordAccepted,
+  restoreAccepted,
+  withGenerated,
+  type Accepted,
+  type EncodedPayload,
+} from './api/contracts/accepted-payload.ts'
+export {
+  idleTransactionError,
+  isIdleTransaction,
+  isTransactionEndedByHandler,
+} from './api/errors/transaction-ended.ts'
 export { abortCodes, isAbortedStep, isJob, isRetryOrReject } from './api/jobs/job-rules.ts'
 export { keyedDigestBytes } from './engine-kit/encryption/body-digest.ts'
 export { andThen, cipherOf, type Cipher } from './engine-kit/encryption/cipher.ts'
