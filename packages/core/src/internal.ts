@@ -135,6 +135,7 @@ export {
 export { messageStates } from './api/messages/message-state.ts'
 export { stackFrames } from './api/errors/stack-frames.ts'
 export { loggableText } from './api/errors/error-type.ts'
+export { onWaitRemedy } from './store-kit/problems/held-keys.ts'
 export { findProblems } from './store-kit/problems/find-problems.ts'
 export { liveProblems } from './store-kit/problems/live-problems.ts'
 export { summarizeVersions, versionUsesOf } from './store-kit/problems/stored-versions.ts'

@@ -1,8 +1,9 @@
 import { ArgumentError, InvalidOperationError, uuidV7 } from '@litebus/core'
 import type { ListPosition, MessageChange, ServiceChange } from '@litebus/core/adapter'
-import { canHandle, readSituation, scheduleDigest } from '@litebus/core/internal'
+import { canHandle, isAbortedStep, readSituation, scheduleDigest } from '@litebus/core/internal'
 import { checkCorrection } from './correction.ts'
 import { falloutOf, relativesOf } from './families/fallout.ts'
+import { isWorkflow } from './families/family.ts'
 import { noteOnSteps } from './families/notes.ts'
 import type { ServiceContext } from './options.ts'
 import { filtersOf } from './selection/select-messages.ts'
@@ -72,9 +73,9 @@ export function createActions(
     if (count === 0 && plan.service !== undefined && (await work.preview(plan.service)) === 0)
       throw notFound(subject)
     const hasEffect = count > 0 || plan.service !== undefined
-    const { descendants, notes: ofFamilies } = await falloutOf(context, plan.messages)
+    const { descendants, notes: ofFamilies, cleaningUp } = await falloutOf(context, plan.messages)
     const notes = [
-      hasEffect ? consequences[request.action] : undefined,
+      hasEffect && (cleaningUp === 0 || cleaningUp < count) ? consequences[request.action] : undefined,
       plan.note,
       ...(plan.warnings ?? []),
       ...ofFamilies,
@@ -88,6 +89,7 @@ export function createActions(
       ...plan,
       subject,
       descendants,
+      cleaningUp,
       notes,
       refusal,
       countedAt,
@@ -96,10 +98,11 @@ export function createActions(
   }
   return {
     async preview(action) {
-      const { count, countedAt, descendants, notes, refusal } = await prepare(action)
+      const { count, countedAt, descendants, cleaningUp, notes, refusal } = await prepare(action)
       return {
         count,
         ...relativesOf([...descendants.values()]),
+        ...(cleaningUp > 0 && { cleaningUp }),
         countedAt,
         notes: refusal === undefined ? notes : [...notes, `It would be refused: ${refusal}.`],
       }
@@ -125,11 +128,11 @@ export function createActions(
       }
       // Without a bound, an action could follow a flood of new messages for ever.
       const most = limit ?? matching
-      let count = 0
+      let [count, cleaningUp] = [0, 0]
       const ended: (readonly string[])[] = []
       for (const change of messages)
         for (let after: ListPosition | undefined; count < most;) {
-          const { ids, next } = await work.changeMessages(
+          const { ids, next, ...more } = await work.changeMessages(
             { ...change, descendants, storedBy: storedBy ?? countedAt },
             note,
             {
@@ -138,11 +141,12 @@ export function createActions(
             },
           )
           count += ids.length
+          cleaningUp += more.cleaningUp?.length ?? 0
           ended.push(ids.flatMap((id) => descendants.get(id) ?? []))
           if (next === undefined) break
           after = next
         }
-      return { count, ...relativesOf(ended), notes }
+      return { count, ...relativesOf(ended), ...(cleaningUp > 0 && { cleaningUp }), notes }
     },
   }
 }
@@ -154,12 +158,12 @@ async function planOf(context: ServiceContext, request: Action): Promise<Plan> {
       const id = request.id.toLowerCase()
       const { body, note } = await checkCorrection(context, { axis, id }, request.body)
       const steps = await context.reads.steps(axis, id)
-      const finished = steps.filter(({ endedAt }) => endedAt !== undefined)
+      const finished = steps.filter((step) => step.endedAt !== undefined && !isAbortedStep(step))
       const { length } = finished
-      const repeats =
-        steps.findLast(({ kind }) => kind !== 'correction')?.writer === 'workflow'
-          ? `Finished steps that stay as they are: ${String(length)}. Their effects, values and signals belong to the former payload. Only a rerun from a step (--from-step) repeats them.`
-          : `Finished steps that run again: ${String(length)}. Each gets a new stepId, so undo their effects first.`
+      const [found] = await context.work.browse(axis, { ids: [id] }, { limit: 1 })
+      const repeats = isWorkflow({ steps, isWorkflow: found?.item.workflow && true })
+        ? `Finished steps that stay as they are: ${String(length)}. Their effects, values and signals belong to the former payload. Only a rerun from a step (--from-step) repeats them.`
+        : `Finished steps that run again: ${String(length)}. Each gets a new stepId, so undo their effects first.`
       return {
         messages: [{ action, axis, filter: { ids: [id] }, body }],
         note,
@@ -199,6 +203,8 @@ async function planOf(context: ServiceContext, request: Action): Promise<Plan> {
           action,
           axis: 'inbox',
           filter: { contract, group },
+          // No handler is left that could clean up.
+          skipsCleanup: true,
         })),
       }
     }
@@ -206,7 +212,7 @@ async function planOf(context: ServiceContext, request: Action): Promise<Plan> {
     case 'cancel':
     case 'skip':
     case 'purge': {
-      const { action, axis = 'inbox', ...filter } = request
+      const { action, axis = 'inbox', cleanup, ...filter } = request
       if (Object.values(filter).every((value) => value === undefined))
         throw new ArgumentError(
           `expected a selection for ${action}, found none: pass ids, state, group, contract, tenant, orderingKey, from, before, error, why or encryptionKey`,
@@ -219,7 +225,15 @@ async function planOf(context: ServiceContext, request: Action): Promise<Plan> {
             : undefined
       const change = { action, axis, filter }
       const { filters, gaps } = await filtersOf(context, change)
-      return { messages: filters.map((one) => ({ ...change, filter: one })), note, warnings: gaps }
+      return {
+        messages: filters.map((one) => ({
+          ...change,
+          filter: one,
+          ...(cleanup === false && { skipsCleanup: true }),
+        })),
+        note,
+        warnings: gaps,
+      }
     }
   }
 }

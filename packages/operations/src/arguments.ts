@@ -185,6 +185,7 @@ const shapes: Readonly<
     step: someText,
     version: optional.integer(undefined, { min: 1 }),
     body: 'any?',
+    keepIfFailed: 'boolean?',
   },
   messages: { ...selection, ...page },
   heldKeys: { ...criteria, why, ...page },
@@ -229,7 +230,7 @@ const shapes: Readonly<
     followUps: 'boolean?',
   },
   runNow: onMessages,
-  cancel: onMessages,
+  cancel: { ...onMessages, cleanup: 'boolean?' },
   skip: onMessages,
   purge: onMessages,
   // A rule for the body would quote it in its fault.

@@ -4,6 +4,7 @@ import {
   type Axis,
   type MessageSummary,
   type RedriveRecord,
+  type StepRecord,
   type WorkItem,
   type WaitReason,
 } from '@litebus/core/adapter'
@@ -14,6 +15,7 @@ import { readPage, type List } from './pages.ts'
 import { readRerunTerms, withheldBy } from './rerun-sends.ts'
 import { stepsOf } from './steps.ts'
 import type { FindRequest, MessageDetails, Page } from './types.ts'
+import { isWorkflow } from './families/family.ts'
 import { isFinalFailure } from './families/later-steps.ts'
 
 const shown = { limit: 100 }
@@ -71,11 +73,14 @@ export async function explainMessage(
   const current = await itemOf(context, message)
   const [terms] = message.rerunId === undefined ? [] : await readRerunTerms(context, [id])
   const reason = await reasonOf(current, await readSituation(context))
+  const steps = await context.reads.steps(axis, id)
+  const isOfWorkflow = isWorkflow({ steps, isWorkflow: current.workflow && true })
   return definedOptions<MessageDetails>({
     message: current.message,
     timing: current.timing,
     reason,
-    ...(await explainFinalFailure(context, current.message, reason)),
+    ...(isOfWorkflow && { isWorkflow: true, ...explainFinalFailure(steps, current.message, reason) }),
+    ...(current.workflow?.isCleaningUp === true && { isCleaningUp: true }),
     actions: (await work?.actions(id, shown))?.map(({ item }) => item).filter((one) => one.axis === axis),
     pastFailures: (await work?.pastFailures(axis, id, shown))?.map(({ item }) => item),
     warning: await unroutedWarning(context, current.message),
@@ -83,7 +88,7 @@ export async function explainMessage(
     caused: await findMessages(context, id, { by: ['causationId'] }),
     redrives,
     job: await courseOf(context, message),
-    steps: await stepsOf(context, current.message),
+    steps: await stepsOf(context, current.message, steps),
     rerun: terms && { sends: terms.sends, withheld: withheldBy([terms]) },
   })
 }
@@ -121,17 +126,16 @@ async function unroutedWarning(
 }
 
 /** Explains a dead letter whose failed step a redrive would not repeat. */
-async function explainFinalFailure(
-  { reads }: Context,
-  { axis, id, state, failures, step: current }: MessageSummary,
+function explainFinalFailure(
+  steps: readonly StepRecord[],
+  { state, failures, step: current }: MessageSummary,
   reason: WaitReason | undefined,
-): Promise<Pick<MessageDetails, 'reason' | 'rerunFrom'>> {
+): Pick<MessageDetails, 'reason' | 'rerunFrom'> {
   if (reason === undefined || state !== 'parked' || failures.at(-1)?.code === cancelledByOperator.code)
     return {}
-  const steps = await reads.steps(axis, id)
   const final = steps.findLast(
     (step) =>
-      isFinalFailure({ ...step, hasValue: step.value !== undefined }) &&
+      isFinalFailure({ ...step, hasValue: step.value !== undefined }, true) &&
       (current?.activity !== 'failed' || current.name === step.name),
   )
   if (final === undefined || steps.some(({ hasFailures }) => hasFailures)) return {}

@@ -79,7 +79,11 @@ export interface ScheduleOverview extends Schedule {
 
 /** What an operator can do. */
 export type Action =
-  | ({ readonly action: 'runNow' | 'cancel' | 'skip' | 'purge' } & MessageSelection)
+  | ({
+      readonly action: 'runNow' | 'cancel' | 'skip' | 'purge'
+      /** Only for `cancel`. With false, workflows with `onCancel: 'throw'` are set aside like other messages. @defaultValue true */
+      readonly cleanup?: boolean | undefined
+    } & MessageSelection)
   | {
       readonly action: 'correct'
       readonly axis?: Axis | undefined
@@ -115,6 +119,8 @@ export interface ActionResult {
   readonly count: number
   /** The child jobs that change with them; absent if there are none. */
   readonly relatives?: number
+  /** Those of `count` whose cancellation is stored, and that run again to clean up; absent if there are none. */
+  readonly cleaningUp?: number
   /** Consequences that the operator should know. */
   readonly notes: readonly string[]
 }

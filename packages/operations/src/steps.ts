@@ -1,5 +1,5 @@
 import { definedOptions, type MessageSummary, type StepRecord } from '@litebus/core/adapter'
-import { keyIdOf } from '@litebus/core/internal'
+import { abortCodes, isAbortedStep, keyIdOf } from '@litebus/core/internal'
 import type { Context } from './options.ts'
 import { inEachStore } from './partitions/each-store.ts'
 import { readChildren, type Children } from './workflows/children.ts'
@@ -12,9 +12,13 @@ const maxSignals = 20
  * The steps of a message, and its oldest signals that no step has received, in the order of their start and without their values.
  * Undefined if it has none.
  */
-export async function stepsOf(context: Context, message: MessageSummary): Promise<StepSummary[] | undefined> {
+export async function stepsOf(
+  context: Context,
+  message: MessageSummary,
+  stored: readonly StepRecord[],
+): Promise<StepSummary[] | undefined> {
   const { axis, id } = message
-  const steps = (await context.reads.steps(axis, id)).filter(({ kind }) => kind !== 'correction')
+  const steps = stored.filter(({ kind }) => kind !== 'correction')
   const children = await readChildren(context, steps)
   const summaries = await Promise.all(
     steps.map(async (step) => summaryOf(step, message, children.get(step), await errorOf(context, step))),
@@ -68,6 +72,11 @@ function endOf(step: StepRecord, children: Children | undefined): Status | undef
   const { kind, endedAt, dueAt, signals, received, attempts = 1 } = step
   if (endedAt === undefined)
     return kind === 'step' && dueAt === undefined ? ['failed', failureOf(step) ?? 'failed'] : undefined
+  if (isAbortedStep(step))
+    return [
+      'abandoned',
+      `aborted by ${step.failureCode === abortCodes.bySignal ? 'its signal' : 'the cancellation of its job'}`,
+    ]
   if (children?.losses) return ['failed', `finished; ${children.losses}`]
   if (signals !== undefined) return ['finished', received === undefined ? 'timed out' : 'received its signal']
   return ['finished', attempts > 1 ? `finished at attempt ${String(attempts)}` : 'finished']

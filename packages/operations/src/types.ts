@@ -117,6 +117,10 @@ export interface MessageDetails {
   }
   /** The steps of a workflow or resumable handler, in the order of their start. */
   readonly steps?: readonly StepSummary[]
+  /** Present if it has the rules of a workflow. */
+  readonly isWorkflow?: boolean
+  /** Present if it is an unfinished workflow whose cancellation is stored. */
+  readonly isCleaningUp?: boolean
   /** For a dead letter: a failed step that only a rerun from it repeats. */
   readonly rerunFrom?: string
 }
@@ -135,7 +139,7 @@ export interface StepSummary {
   readonly text: string
   /** The id of one unfinished child job. */
   readonly waitsFor?: string
-  /** Its state. A step with a failed child is `failed`. `unreceived` is a signal that no step has taken. */
+  /** Its state. A step with a failed child is `failed`, and an aborted one `abandoned`. `unreceived` is a signal that no step has taken. */
   readonly state?: 'finished' | 'running' | 'waiting' | 'failed' | 'abandoned' | 'unreceived'
   /** The signals for which it still waits. */
   readonly signals?: readonly string[]

@@ -53,6 +53,13 @@ export function itemOf(state: AxisState, row: Row, now: number): WorkItem {
   return {
     message: summarize(row),
     ...(child && { setAsideChild: summarize(child) }),
+    ...(row.workflow && {
+      workflow: {
+        // Only packages of one version open a store in memory.
+        needsLifetime: false,
+        isCleaningUp: row.place === 'queue' && row.workflow.cancelledAt !== undefined,
+      },
+    }),
     letter: letter && summarize(letter),
     predecessor: first === row ? undefined : summarize(first),
     owner: isHeld(row, now) ? row.lease?.owner : undefined,
@@ -114,6 +121,20 @@ export function frontOf(state: AxisState, now: number): (WorkItem & { count: num
     ),
     count: rows.length,
   }))
+}
+
+/** See `WorkStore.behindWorkflows`. */
+export function behindWorkflows(state: AxisState, now: number): WorkItem[] {
+  const waiting = new Map<string, Row>()
+  for (const {
+    rows: [job, ...later],
+  } of [...state.groups.values()].flatMap(({ lanes }) => [...lanes.values()])) {
+    if (job?.workflow === undefined || job.workflow.terms.onWait !== undefined || job.dueAt <= now) continue
+    const [next] = later
+    if (next && isDue(next, now) && ['sleep', 'signal', 'children'].includes(job.currentStep?.activity ?? ''))
+      waiting.set(job.message.contractName, next)
+  }
+  return [...waiting.values()].map((row) => itemOf(state, row, now))
 }
 
 /** See `WorkStore.timings`. */

@@ -14,7 +14,16 @@ import type {
 import { auditedIds, cancelledByOperator, isNewestFirst, timerOfSaga } from '@litebus/core/internal'
 import { createActionLog } from './action-log.ts'
 import type { AxisState } from './axis-state.ts'
-import { fieldsOf, frontOf, itemOf, loadsOf, selectWork, tally, timingsOf } from './browse.ts'
+import {
+  behindWorkflows,
+  fieldsOf,
+  frontOf,
+  itemOf,
+  loadsOf,
+  selectWork,
+  tally,
+  timingsOf,
+} from './browse.ts'
 import { changedRows, changeRows } from './change-messages.ts'
 import { createMemoryErasure } from './erasure.ts'
 import { createMemoryFamilies } from './families.ts'
@@ -136,6 +145,7 @@ export function createMemoryWork({
       return inRange(held, range)
     },
     front: (axis) => Promise.resolve(frontOf(axes[axis].state, clock.now())),
+    behindWorkflows: () => Promise.resolve(behindWorkflows(axes.inbox.state, clock.now())),
     firedTimers: (key) => Promise.resolve(timers.fired(key).slice(0, 100)),
     preview: async (change) =>
       'filter' in change

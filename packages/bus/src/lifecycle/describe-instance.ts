@@ -39,6 +39,7 @@ export function describeInstance<TTransaction>(
     addressesReplays: true,
     startsTimers: plan.storage.supports.timerStarts,
     mergesTriggers: plan.storage.supports.timerTriggers,
+    keepsWorkflowLifetime: plan.storage.inbox.steps?.workflows?.lifetime !== undefined,
     schedules: [],
     holdsTimers: false,
     sources: sendOnly ? [] : plan.sources.map((source) => transport?.readerOf?.(source) ?? source),

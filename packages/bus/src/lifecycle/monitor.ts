@@ -1,5 +1,6 @@
 import { noTelemetry } from '@litebus/core'
 import {
+  isolateLogger,
   isolateTelemetry,
   type ControlLog,
   type Finding,
@@ -13,6 +14,7 @@ import {
   findStalls,
   groupTimingInstruments,
   liveProblems,
+  onWaitRemedy,
   problemsInstrument,
   readSituation,
   stallCauses,
@@ -76,6 +78,7 @@ export function createMonitor<TTransaction>(
   let latest: Survey = { causes: [] }
   let inspected: Tally = {}
   let gauges: (() => void)[] = []
+  const holdingContracts = new Set<string>()
 
   const checkHealth = async (): Promise<void> => {
     const { parts } = await health()
@@ -84,11 +87,27 @@ export function createMonitor<TTransaction>(
       .filter(({ status }) => status === 'down')
       .map(({ name, status, error }) => ({ name, status, ...(error !== undefined && { error }) }))
   }
+  const warnOfHeldKeys = async (): Promise<void> => {
+    for (const { message, predecessor: job } of (await store?.work?.behindWorkflows?.()) ?? []) {
+      if (job === undefined || holdingContracts.has(job.contractName)) continue
+      holdingContracts.add(job.contractName)
+      isolateLogger(options.logger).warn(
+        `a message waits behind a workflow that holds their ordering key while it waits. ${onWaitRemedy}`,
+        {
+          contractName: job.contractName,
+          messageId: job.id,
+          waitingContractName: message.contractName,
+          waitingMessageId: message.id,
+        },
+      )
+    }
+  }
   const readSurvey = async (): Promise<Survey> => {
     if (source === undefined) return { causes: [] }
     const { work } = source.store
     const situation = await readSituation(source)
     const stalls = work ? await findStalls(work, situation) : []
+    await warnOfHeldKeys()
     return {
       causes: [...new Set(stalls.map(({ cause }) => cause))],
       ...(hasGauges && {

@@ -20,7 +20,9 @@ const appliesTo = {
 }
 
 /** The command that applies an action to the selected messages. */
-export function changeMessages(action: keyof typeof appliesTo): (invocation: Acting) => Promise<boolean> {
+export function changeMessages(
+  action: keyof typeof appliesTo,
+): (invocation: Acting<{ readonly cleanup?: boolean }>) => Promise<boolean> {
   return async (invocation) => {
     const { terminal } = invocation
     const { axis, ...filter } = await selectionOf(invocation)
@@ -28,7 +30,12 @@ export function changeMessages(action: keyof typeof appliesTo): (invocation: Act
       throw new UsageError(
         'expected message ids, --state, --group, --contract, --tenant, --key or another filter, found none: select the messages',
       )
-    const { count, isComplete } = await perform(invocation, { action, axis, ...filter })
+    const { count, isComplete } = await perform(invocation, {
+      action,
+      axis,
+      ...filter,
+      ...(invocation.options.cleanup === false && { cleanup: false }),
+    })
     // Not an error, since a script may repeat a command that has finished.
     if (count === 0) {
       terminal.err(

@@ -179,7 +179,11 @@ function addActions(add: Add): void {
       .option('--tenant <id>', "its tenant, if several timers have the key; '' for none")
 
   onMessages('run-now [ids...]', 'end the delay or backoff of messages', changeMessages('runNow'))
-  onMessages('cancel [ids...]', 'stop waiting or running messages, and keep them', changeMessages('cancel'))
+  onMessages(
+    'cancel [ids...]',
+    'stop waiting or running messages, and keep them',
+    changeMessages('cancel'),
+  ).option('--no-cleanup', "also set aside workflows with onCancel: 'throw', without running their cleanup")
   onMessages(
     'skip [ids...]',
     'keep dead letters, and let their ordering keys continue',
@@ -237,6 +241,7 @@ function addActions(add: Add): void {
     .requiredOption('--file <path>', 'its payload')
     .option('--contracts <module>', 'validate it with the contract that this module exports')
     .addOption(atLeast(1, '--signal-version <n>', 'its version, unless --contracts has it'))
+    .option('--keep-if-failed', 'let a dead letter keep it for its redrive')
   onTimer('move-timer <key>', 'change the due time of a pending timer', moveTimer).requiredOption(
     '--to <time>',
     'a time, a delay such as 2h, or "now"',

@@ -127,6 +127,7 @@ function describe(
   {
     message,
     job,
+    isCleaningUp,
     steps,
     values,
     rerun,
@@ -150,7 +151,7 @@ function describe(
     id: message.id,
     place: placeOf(message),
     contract: `${message.contractName} version ${String(message.contractVersion)}`,
-    state,
+    state: isCleaningUp === true ? `cancelled, and cleaning up (${state})` : state,
     waited: timing && ageOf(timing.waitMs),
     'run time': timing && ageOf(timing.runMs),
     attempts: timing && String(timing.attempts),

@@ -73,8 +73,9 @@ export async function performWith(
   const { settings, terminal, json, options } = invocation
   const [noun, participle] = effects[name]
   const counted = (count: number): string => `${String(count)} ${noun}${count === 1 ? '' : 's'}`
-  const also = ({ relatives }: ActionResult): string =>
-    relatives === undefined ? '' : ` Child jobs that change too: ${String(relatives)}.`
+  const also = ({ relatives, cleaningUp }: ActionResult): string =>
+    (cleaningUp === undefined ? '' : ` Workflows among them that now clean up: ${String(cleaningUp)}.`) +
+    (relatives === undefined ? '' : ` Child jobs that change too: ${String(relatives)}.`)
   const print = (result: ActionResult, text: string): void => {
     terminal.out(json ? toJson(result) : text)
   }

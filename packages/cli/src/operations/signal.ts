@@ -10,17 +10,18 @@ interface SignalOptions extends ActionOptions, SelectionOptions {
   readonly signalVersion?: number
   readonly file: string
   readonly contracts?: string
+  readonly keepIfFailed?: boolean
 }
 
 /** Sends a signal to a workflow that waits for it. Returns false if that wait already has one from an operator. */
 export async function sendSignal(invocation: Invocation<SignalOptions>): Promise<boolean> {
-  const { signal, signalVersion: version } = invocation.options
+  const { signal, signalVersion: version, keepIfFailed } = invocation.options
   const { body, contracts } = await readPayloadFiles(invocation.options, signal)
   const signals = createSignals({ ...(await operationsOptionsOf(invocation)), contracts })
-  const request = { id: (await messageOf(invocation)).message.id, signal, version, body }
+  const request = { id: (await messageOf(invocation)).message.id, signal, version, body, keepIfFailed }
   const preview = signals.preview(request)
   const { count } = await performWith(invocation, 'signal', preview, async (approval) =>
-    signals.act({ ...request, step: (await preview).step }, approval),
+    signals.act({ ...request, step: (await preview).step || undefined }, approval),
   )
   return count > 0
 }

@@ -64,9 +64,9 @@ export async function planAfterCorrection(
   id: string,
   given: StepRerunRequest,
 ): Promise<() => Promise<boolean>> {
-  const { storage, terminal } = invocation
-  const steps = (await storage.inbox.steps?.read(id)) ?? []
-  if (steps.findLast(({ kind }) => kind !== 'correction')?.writer !== 'workflow')
+  const { operations, terminal } = invocation
+  const details = await operations.message('inbox', id)
+  if (details?.isWorkflow !== true || details.steps === undefined)
     throw new UsageError(
       'expected a workflow with steps for --from-step, found another message: leave it out, since a correction starts that afresh',
     )

@@ -39,7 +39,7 @@ export async function previewPage(name: Name, visit: Visit): Promise<View> {
       : ofStep
         ? visit.stepReruns.preview(ofStep)
         : visit.reruns.preview(rerunOf(query))
-  const [{ count, countedAt, notes, sent = [], steps = [], refusal }, audit] = await read(
+  const [{ count, countedAt, notes, sent = [], steps = [], refusal, cleaningUp }, audit] = await read(
     Promise.all([preview, work.auditLog({ limit: 1 })]),
   )
   const isEmpty = count === 0 && appliesTo !== undefined
@@ -55,6 +55,7 @@ export async function previewPage(name: Name, visit: Visit): Promise<View> {
         `${counted(count, noun)} would be ${effect}`,
         ofStep ? await stepSubject(visit, ofStep) : subjectOf(request),
         name === 'rerun' && rerunChoices(visit, sent),
+        name === 'cancel' && cleanupChoice(query, cleaningUp),
         isEmpty && !ofStep && notice('info', `This action applies only to ${appliesTo}.`),
         notes.length > 0 &&
           notice(
@@ -119,17 +120,28 @@ export async function confirmAction(name: Name, visit: Visit, form: URLSearchPar
     storedBy: countedAt === undefined ? undefined : new Date(Number(countedAt)),
   }
   const ofStep = stepRerunOf(query)
-  const { count } = await (request.action !== 'rerun'
+  const { count, cleaningUp } = await (request.action !== 'rerun'
     ? work.act(request, approval)
     : ofStep
       ? visit.stepReruns.act(ofStep, approval)
       : visit.reruns.act(rerunOf(query), approval))
   if (count === 0 && catalog[name].appliesTo !== undefined)
     throw new HttpError(409, 'The action no longer applies to any of these messages. Nothing was changed.')
-  const result = { done: name, changed: String(count) }
+  const result = { done: name, changed: String(count), 'cleaning-up': cleaningUp?.toString() }
   return ids?.length === 1 && name !== 'purge'
     ? urlOf('message', { axis, id: ids[0], ...result })
     : urlOf('audit', result)
+}
+
+/** Offered if the plan has a workflow that cleans up, or after the choice. */
+function cleanupChoice(query: URLSearchParams, cleaningUp: number | undefined): Content {
+  const other = new URLSearchParams(query)
+  if (query.has('no-cleanup')) {
+    other.delete('no-cleanup')
+    return tag('p', 'No workflow cleans up. ', link(`?${other.toString()}`, 'Let them clean up'))
+  }
+  other.set('no-cleanup', 'on')
+  return cleaningUp !== undefined && tag('p', link(`?${other.toString()}`, 'Cancel without cleanup'))
 }
 
 function needsCount(name: Name, count: number): boolean {
@@ -143,6 +155,8 @@ function requestOf(action: Name, query: URLSearchParams, time: () => Date): Requ
   if (action === 'endSaga') return { action, saga, key, tenant }
   if (action === 'runSchedule') return { action, name }
   if (action === 'unsubscribe') return { action, contract, group }
+  if (action === 'cancel' && query.has('no-cleanup'))
+    return { action, ...readSelection(query), cleanup: false }
   return { action, ...readSelection(query) }
 }
 
@@ -153,7 +167,8 @@ function subjectOf(request: Request): Content {
   if ('key' in request)
     return facts({ Timer: searchLink(request.key), Contract: request.contract, Tenant: request.tenant })
   if (request.action === 'unsubscribe') return facts({ Contract: request.contract, Group: request.group })
-  const { action, ...selection } = request
+  const { action, ...rest } = request
+  const selection = { ...rest, cleanup: undefined }
   const { ids, state = action === 'skip' ? 'parked' : action === 'rerun' ? 'succeeded' : undefined } =
     selection
   return [

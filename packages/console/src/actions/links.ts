@@ -86,5 +86,10 @@ export function resultNotice({ query }: Visit): Content {
   const name = actionNames.find((one) => one === query.get('done'))
   if (name === undefined || query.has('after')) return undefined
   const { noun, effect } = catalog[name]
-  return notice('good', tag('strong', `Done: ${counted(Number(query.get('changed')), noun)} ${effect}.`))
+  const cleaningUp = Number(query.get('cleaning-up'))
+  const more = cleaningUp > 0 ? ` Workflows among them that now clean up: ${String(cleaningUp)}.` : ''
+  return notice(
+    'good',
+    tag('strong', `Done: ${counted(Number(query.get('changed')), noun)} ${effect}.${more}`),
+  )
 }

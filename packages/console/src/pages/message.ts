@@ -100,12 +100,14 @@ function properties({
   reason,
   causedBy,
   job,
+  isCleaningUp,
   timing,
   rerun,
   actions = [],
 }: MessageDetails): Content {
   return facts({
     State: job?.isCancelled === true ? badge('info', 'Cancelled') : stateBadge(message, reason),
+    Cancellation: isCleaningUp === true ? 'It is cancelled, and cleaning up.' : undefined,
     Waited: timing && formatElapsed(timing.waitMs),
     'Run time': timing && formatElapsed(timing.runMs),
     Attempts: timing?.attempts.toString(),

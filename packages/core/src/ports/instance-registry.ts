@@ -73,6 +73,8 @@ export interface ServiceInstance {
   readonly addressesReplays?: boolean
   /** Whether its handlers obey the `sends` of a rerun. @defaultValue false */
   readonly withholdsSends?: boolean
+  /** Whether it knows the cancellations, aborts and revisions of workflows. @defaultValue false */
+  readonly keepsWorkflowLifetime?: boolean
   /** The sources that it consumes, as `Transport.readerOf` names them. */
   readonly sources: readonly string[]
   /** Names of the contracts that it handles. */

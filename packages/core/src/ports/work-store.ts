@@ -60,6 +60,13 @@ export interface WorkItem {
   readonly letter?: MessageSummary | undefined
   /** A child job for which it waits, and that an operator has set aside. */
   readonly setAsideChild?: MessageSummary | undefined
+  /** Present if it is the job of a workflow. A store that does not record this leaves it out. */
+  readonly workflow?: {
+    /** Whether only instances with `keepsWorkflowLifetime` lease it. */
+    readonly needsLifetime: boolean
+    /** Whether it is unfinished, and its cancellation is stored. */
+    readonly isCleaningUp: boolean
+  }
   /** The first waiting or leased message of its ordering key, if that is another one. */
   readonly predecessor?: MessageSummary | undefined
   /** Present if it has succeeded under a release that records it. */
@@ -255,6 +262,11 @@ export interface WorkStore {
    * A message with a `setAsideChild` counts as due.
    */
   front(axis: Axis): Promise<readonly (WorkItem & { readonly count: number })[]>
+  /**
+   * For each contract, one due message whose `predecessor` is a workflow without `onWait` that waits for a sleep, a signal or children.
+   * A store may examine only some of the waiting workflows. @defaultValue none
+   */
+  behindWorkflows?(): Promise<readonly WorkItem[]>
   /** The message ids of up to 100 fired timers of a business key, latest first. */
   firedTimers(key: string): Promise<readonly string[]>
   /** The number of messages, timers, schedules or subscriptions to which a change applies. */

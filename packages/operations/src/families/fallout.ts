@@ -11,6 +11,8 @@ interface Fallout {
   /** The descendants that end with each message, unless they are selected themselves. */
   readonly descendants: ReadonlyMap<string, readonly string[]>
   readonly notes: readonly string[]
+  /** The selected workflows whose cancellation would be stored. */
+  readonly cleaningUp: number
 }
 
 /** Examines the changes of one action. */
@@ -20,7 +22,10 @@ export async function falloutOf(context: Context, all: readonly MessageChange[])
   )
   const action = changes[0]?.action
   const descendants = new Map<string, string[]>()
-  if (action === undefined) return { descendants, notes: [] }
+  if (action === undefined) return { descendants, notes: [], cleaningUp: 0 }
+  let cleaningUp = 0
+  const cleansUp = (member: FamilyMember): boolean =>
+    member.cleansUp === true && changes[0]?.skipsCleanup !== true
   const examine = async (family: Family) => {
     const ids = new Set<string>()
     for (const change of changes)
@@ -35,7 +40,14 @@ export async function falloutOf(context: Context, all: readonly MessageChange[])
     for (const root of roots) {
       const own = await family.descendants(
         [root],
-        (link) => isOther(link.child) && (action === 'cancel' ? isQueued(link.child) : endsWithParent(link)),
+        (link) =>
+          isOther(link.child) &&
+          (action === 'cancel' ? isQueued(link.child) : endsWithParent(link)) &&
+          !(
+            link.step.mustFinish === true &&
+            cleansUp(link.parent) &&
+            (action === 'cancel' || link.parent !== root)
+          ),
       )
       descendants.set(
         root.id,
@@ -43,18 +55,32 @@ export async function falloutOf(context: Context, all: readonly MessageChange[])
       )
       for (const one of own) ended.add(one)
     }
-    const parents = (action === 'correct' ? [] : await family.above(selected))
+    const parents = (
+      action === 'correct'
+        ? []
+        : await family.above(action === 'cancel' ? selected.filter((one) => !cleansUp(one)) : selected)
+    )
       .filter(
         ({ parent, step }) =>
           step.endedAt === undefined && isQueued(parent) && isOther(parent) && !ended.has(parent),
       )
       .map(({ parent }) => parent)
     const failed = children.filter(({ state }) => state === 'failed')
-    return { ended: [...ended], parents, failed, isCutOff: ids.size === maxMembers }
+    if (action === 'cancel') cleaningUp += roots.filter(cleansUp).length
+    const cleaning = [...(action === 'cancel' ? roots : []), ...ended].filter(cleansUp)
+    const final = await family.descendants(cleaning, ({ child }) => ended.has(child))
+    for (const one of cleaning) ended.delete(one)
+    if (action === 'cancel') for (const one of final) ended.delete(one)
+    return { cleaning, ended: [...ended], parents, failed, isCutOff: ids.size === maxMembers }
   }
   const notes = await askFamilies(context, examine).then((found) => {
     const [ended, parents] = [found.flatMap((one) => one.ended), found.flatMap((one) => one.parents)]
     return [
+      ...noteOn(
+        'Workflows that clean up',
+        found.flatMap(({ cleaning }) => cleaning),
+        `Their cancellation is stored, also for their child jobs without mustFinish, and no redrive undoes it. They run again, and end as their functions do.${action === 'cancel' ? ' To set them aside at once, pass cleanup: false (--no-cleanup).' : ''}`,
+      ),
       ...(action === 'cancel' ? cancellationNotes(ended, parents) : endNotes(ended, parents)),
       ...noteOn(
         'Child jobs that have failed, and stay dead letters',
@@ -65,7 +91,7 @@ export async function falloutOf(context: Context, all: readonly MessageChange[])
         : []),
     ]
   }, noteOnDenial)
-  return { descendants, notes }
+  return { descendants, notes, cleaningUp }
 }
 
 /** Counts lists of descendants for a result. */

@@ -122,6 +122,11 @@ export function endsWithParent({ child }: Link): boolean {
 }
 
 /** Whether a row has the rules of a workflow, and not those of a resumable handler. */
-export function isWorkflow({ steps }: FamilyMember): boolean {
-  return steps.findLast(({ kind }) => kind !== 'correction')?.writer === 'workflow'
+export function isWorkflow({
+  steps,
+  isWorkflow: isRecorded,
+}: Pick<FamilyMember, 'isWorkflow'> & {
+  readonly steps: readonly Pick<StepOutline, 'kind' | 'writer'>[]
+}): boolean {
+  return isRecorded ?? steps.findLast(({ kind }) => kind !== 'correction')?.writer === 'workflow'
 }

@@ -1,4 +1,5 @@
 import type { StepOutline } from '@litebus/core/adapter'
+import { isAbortedStep } from '@litebus/core/internal'
 
 /** Whether a step has failed, and has no further attempt. */
 export function hasFailed({ kind, endedAt, dueAt, hasValue }: StepOutline): boolean {
@@ -6,10 +7,11 @@ export function hasFailed({ kind, endedAt, dueAt, hasValue }: StepOutline): bool
 }
 
 /** Whether a step of a workflow, or one of its children, has failed before another step began. No redrive reopens it. */
-export function isFinalFailure(step: StepOutline): boolean {
-  const { writer, hasFailures, endedAt, children = [] } = step
+export function isFinalFailure(step: StepOutline, isOfWorkflow: boolean): boolean {
+  const { hasFailures, endedAt, children = [] } = step
   return (
-    writer === 'workflow' &&
+    isOfWorkflow &&
+    !isAbortedStep(step) &&
     hasFailures === undefined &&
     (hasFailed(step) || (endedAt !== undefined && children.length > 0))
   )

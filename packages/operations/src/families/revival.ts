@@ -83,7 +83,7 @@ export async function refusalsOf(
   return selected.flatMap((member): [string, string][] => {
     const chain = new Set([links.get(member)])
     for (const link of chain) {
-      if (link && isFinalFailure(link.step)) return [[member.id, refusalFor(link)]]
+      if (link && isFinalFailure(link.step, isWorkflow(link.parent))) return [[member.id, refusalFor(link)]]
       chain.add(link && links.get(link.parent))
     }
     return []
@@ -102,12 +102,17 @@ export function revivalNotes({ members, links }: Revival, relatives: readonly Fa
   const parents = (some: readonly Link[]): FamilyMember[] => some.map(({ parent }) => parent)
   const isListening = (link: Link): boolean =>
     isUndecided(link) && (isQueued(link.parent) || isDead(link.parent))
-  const failures = members.flatMap(({ steps }) =>
-    steps
-      .filter((step) => hasFailed(step) || isFinalFailure(step))
-      .map((step) => ({ ...step, later: laterSteps(steps, step) })),
+  const failures = members.flatMap((member) =>
+    member.steps
+      .map((step) => ({
+        ...step,
+        isOfWorkflow: isWorkflow(member),
+        isFinal: isFinalFailure(step, isWorkflow(member)),
+      }))
+      .filter((step) => hasFailed(step) || step.isFinal)
+      .map((step) => ({ ...step, later: laterSteps(member.steps, step) })),
   )
-  const final = failures.filter(isFinalFailure)
+  const final = failures.filter(({ isFinal }) => isFinal)
   return [
     ...noteOn('Parents and child jobs that are redriven too', relatives),
     ...noteOn(
@@ -135,7 +140,7 @@ export function revivalNotes({ members, links }: Revival, relatives: readonly Fa
     ),
     ...noteOnSteps(
       'Steps of resumable handlers that began after a failure',
-      failures.flatMap(({ writer, later }) => (writer === 'workflow' ? [] : later)),
+      failures.flatMap(({ isOfWorkflow, later }) => (isOfWorkflow ? [] : later)),
       'The failed step can run again even if they have compensated it.',
     ),
   ]

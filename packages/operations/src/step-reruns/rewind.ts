@@ -1,6 +1,7 @@
 /* Decides what a rerun from a step changes in one workflow. */
 import type { FamilyMember, RepeatedStep, Rewind, StepOutline } from '@litebus/core/adapter'
-import { endsWithParent, isDead, type Family } from '../families/family.ts'
+import { isAbortedStep } from '@litebus/core/internal'
+import { endsWithParent, isDead, isWorkflow, type Family } from '../families/family.ts'
 import { hasFailed, isFinalFailure, laterSteps } from '../families/later-steps.ts'
 import { returnsWithParent } from '../families/revival.ts'
 import type { PlannedStep, StepRerunRequest } from './types.ts'
@@ -48,7 +49,7 @@ export async function planRewind(
   const removed = new Set([...fates.keys()].filter((step) => fates.get(step) === 'repeats'))
   // A dead letter is redriven, which reopens its other failures too.
   for (const step of isDead(source) ? source.steps : [])
-    if (step.hasFailures === true && !removed.has(step))
+    if (step.hasFailures === true && !isAbortedStep(step) && !removed.has(step))
       fates.set(step, step.children ? 'rereads' : 'repeats')
   const cancelled = await family.descendants(
     [source],
@@ -59,9 +60,10 @@ export async function planRewind(
     if (removed.has(link.step)) return false
     return link.step === first ? isDead(link.child) : isDead(source) && returnsWithParent(link)
   })
-  const failure = source.steps.find((step) => hasFailed(step) || isFinalFailure(step))
+  const failure = source.steps.find((step) => hasFailed(step) || isFinalFailure(step, isWorkflow(source)))
   const lacksResults = (step: StepOutline): boolean =>
     step.children !== undefined &&
+    !isAbortedStep(step) &&
     (!step.hasValue || (children.get(step) ?? []).some(({ child }) => child.isErased))
   return {
     rewind: {

@@ -26,11 +26,13 @@ export interface SignalRequest {
   readonly body: Uint8Array | string
   /** The step that must still be waiting, such as that of a preview. @defaultValue any */
   readonly step?: string | undefined
+  /** Also sends it to a dead letter, which keeps it for its redrive. No step has to wait for it then. @defaultValue false */
+  readonly keepIfFailed?: boolean | undefined
 }
 
 /** Sends signals by hand. A user interface must require a permission of its own for this. */
 export interface Signals {
-  /** Validates a signal, and names the step that would receive it. */
+  /** Validates a signal, and names the step that would receive it. That is empty if a dead letter keeps it for a later one. */
   preview(request: SignalRequest): Promise<ActionResult & { readonly countedAt: Date; readonly step: string }>
   /**
    * Stores the signal, and audits it without its payload. A repeat for the same wait has the count 0.
@@ -66,9 +68,9 @@ function signalsOf(
     )
     if (target === undefined || other !== undefined)
       throw new InvalidOperationError(
-        `expected one job ${id} that waits for the signal ${name}, found ${other ? 'several: select a partition' : 'none: litebus show lists what it waits for'}`,
+        `expected one job ${id} that waits for the signal ${name}, found ${other ? 'several: select a partition' : 'none: litebus show lists what it waits for. For a dead letter, pass keepIfFailed (--keep-if-failed)'}`,
       )
-    const { message, wait, work } = target
+    const { message, wait, work, isDead } = target
     const known = contracts.filter((one) => one.name === name)
     const text = await encode(request, known)
     const key = await context.cipher.keyFor(message.tenantId)
@@ -77,16 +79,19 @@ function signalsOf(
         'expected a current encryption key, since the job is encrypted, found none: pass encryption (--encryption)',
       )
     const signal: NewSignal = {
-      id: uuidV5(liteBusNamespace, JSON.stringify(['operator', wait.name, wait.startedAt])),
+      id: uuidV5(liteBusNamespace, JSON.stringify(['operator', wait.name || name, wait.startedAt])),
       jobId: message.id,
       jobName: message.contractName,
       tenantId: message.tenantId,
       name,
       value: key?.encrypt('step', text) ?? text,
       limits,
+      keepIfFailed: request.keepIfFailed,
     }
     const notes = [
-      `The step "${wait.name}" of ${message.contractName} receives ${name}, and the workflow continues. This cannot be undone.`,
+      isDead
+        ? `The dead letter of ${message.contractName} keeps ${name}, and can receive it after a redrive. This cannot be undone.`
+        : `The step "${wait.name}" of ${message.contractName} receives ${name}, and the workflow continues. This cannot be undone.`,
       ...(known.length > 0
         ? []
         : [
@@ -121,16 +126,18 @@ function signalsOf(
 
 async function findWait(
   { storage: { inbox }, store: { work }, reads }: Context,
-  { id, signal, step }: SignalRequest,
+  { id, signal, step, keepIfFailed }: SignalRequest,
 ) {
   const [job] = inbox.jobs ? (await readJobs(inbox.jobs, [id.toLowerCase()])).values() : []
-  if (job === undefined || !isUnfinished(job)) return undefined
-  const wait = (await reads.steps('inbox', job.id)).find(
-    ({ name, endedAt, signals }) =>
-      endedAt === undefined && name === (step ?? name) && signals?.includes(signal),
-  )
+  const isDead = keepIfFailed === true && job?.state === 'parked'
+  if (job === undefined || !(isDead || isUnfinished(job))) return undefined
+  const wait =
+    (await reads.steps('inbox', job.id)).find(
+      ({ name, endedAt, signals }) =>
+        endedAt === undefined && name === (step ?? name) && signals?.includes(signal),
+    ) ?? (isDead && !step ? { name: '', startedAt: job.failure?.at.getTime() } : undefined)
   const record = await inbox.get(job.id)
-  return wait && record && { message: record.message, wait, work }
+  return wait && record && { message: record.message, wait, work, isDead }
 }
 
 /** The value of a signal, as a workflow reads it. */

@@ -9,7 +9,8 @@ import {
 import { defaultGroup, selectionOfWork } from '@litebus/core/internal'
 import { milliseconds } from '../admin/query.ts'
 import { currentStepOf, isBacklog, isHeld, joinsOf, selectionSql, waitMsOf } from '../admin/selection-sql.ts'
-import { blockingLetters } from '../schema/current/function-parts.ts'
+import { blockingLetters, hasLane, rowsOfLane } from '../schema/current/function-parts.ts'
+import { needsLifetime } from '../schema/current/lifetime-parts.ts'
 import { groupsInLine, lineOrder, place, tenantOfRow } from '../schema/current/line.ts'
 import { keyOfMessage, keyOfOutcome } from '../schema/encrypted-sql.ts'
 import { literal, type AxisNames, type Names } from '../sql/names.ts'
@@ -35,7 +36,7 @@ export function createBrowsing(
   read: Run,
   aggregate: Run,
   names: Names,
-): Pick<WorkStore, 'browse' | 'count' | 'countBySteps' | 'loads' | 'heldKeys' | 'front'> {
+): Pick<WorkStore, 'browse' | 'count' | 'countBySteps' | 'loads' | 'heldKeys' | 'front' | 'behindWorkflows'> {
   const countBy = async (
     column: string,
     { rows, values }: ReturnType<typeof selectionSql>,
@@ -103,6 +104,12 @@ export function createBrowsing(
         position: ['0', ...(lane.match(/.{1,500}/gsu) ?? [])],
       }))
     },
+    async behindWorkflows() {
+      const chosen = behindWorkflowsSql(names.inbox)
+      return (await readItems(read, names.inbox, { chosen, values: [], order: 'c.seq' })).map(
+        ({ item }) => item,
+      )
+    },
     async front(axis) {
       const found = await readItems(read, names[axis], {
         chosen: frontSql(names[axis]),
@@ -135,6 +142,26 @@ function frontSql(names: AxisNames): string {
     order by 1 limit 1000`
 }
 
+/** Starts from the delayed rows with a key, since no index has the rows that sleep behind another. */
+function behindWorkflowsSql(names: AxisNames): string {
+  const { queue, message } = names
+  return `select min(b.seq) as seq, 1 as n
+    from (select w.seq, w.lane, w.lifetime from ${queue} w where w.due_at > now() and ${hasLane} limit 5000) w,
+      lateral (select q.seq, q.due_at from ${queue} q where ${rowsOfLane('w.lane', 'w.seq + 1')} order by q.lane, q.seq limit 1) b,
+      lateral (select m.contract_name from ${message} m
+        where m.seq = w.seq and m.step_writer = 'workflow' and m.step_activity in ('sleep', 'signal', 'children') offset 0) m
+    where w.lifetime -> 'onWait' is null and (b.due_at > now()) is not true and w.seq = ${firstOfLane(names, 'w.lane')}
+    group by m.contract_name order by 1 limit 100`
+}
+
+/** The `workflow` of a message `m` with its queue row `q`, as JSON. */
+function workflowOf({ axis }: AxisNames): string {
+  return axis === 'inbox'
+    ? `case when m.step_writer = 'workflow' then json_build_object(
+        'needsLifetime', ${needsLifetime}, 'isCleaningUp', q.lifetime -> 'cancelledAt' is not null)::text end`
+    : 'null::text'
+}
+
 /** Reads the rows (`seq`, `n`) of a query with the messages that they wait for, in one snapshot. */
 async function readItems(
   read: Run,
@@ -153,11 +180,12 @@ async function readItems(
   const rows = await read(
     `with c as materialized (${chosen})
     select c.seq::text, c.n::text, q.lane, q.owner, q.ready_ms, q.is_set_aside::text,
-      ${summary('c.seq')}, ${summary('k.letter')}, ${summary('k.predecessor')}, q.key_id, q.outcome_key_id, q.timing, ${summary('k.child')}
+      ${summary('c.seq')}, ${summary('k.letter')}, ${summary('k.predecessor')}, q.key_id, q.outcome_key_id, q.timing, ${summary('k.child')},
+      q.workflow
     from c, lateral (
       select q.lane, case when ${isHeld} then q.owner end as owner, not x.blocks and x.code <> ${literal(keyParked.code)} as is_set_aside,
         case when q.seq is not null then ${milliseconds(`clock_timestamp() - ${readyAt}`)} end as ready_ms, ${keyOfMessage} as key_id,
-        ${keyOfOutcome(names)} as outcome_key_id, ${setAsideChild(names)} as child, case when d.run_ms is not null
+        ${keyOfOutcome(names)} as outcome_key_id, ${setAsideChild(names)} as child, ${workflowOf(names)} as workflow, case when d.run_ms is not null
           then json_build_object('waitMs', ${waitMsOf('d', 'm.created_at')}, 'runMs', d.run_ms, 'attempts', d.attempts)::text end as timing
       from ${joinsOf(names)} where m.seq = c.seq offset 0) q,
     lateral (select (select min(b.seq + 0) from ${names.dead} b where b.lane = q.lane and b.blocks) as letter,
@@ -193,6 +221,7 @@ async function readItems(
       outcomeKeyId,
       timing,
       child,
+      workflow,
     ]) => ({
       seq: String(seq),
       count: Number(count),
@@ -202,6 +231,7 @@ async function readItems(
         letter: letter == null ? undefined : parse(letter),
         predecessor: predecessor == null ? undefined : parse(predecessor),
         ...(child != null && { setAsideChild: parse(child) }),
+        ...(workflow != null && { workflow: JSON.parse(workflow) as NonNullable<WorkItem['workflow']> }),
         owner: owner ?? undefined,
         readyMs: readyMs == null ? undefined : Number(readyMs),
         isSetAside: isSetAside === 'true',

@@ -2,6 +2,7 @@
 import type { Finding } from '../../ports/instance-registry.ts'
 import { findStalls } from '../stalls/find-stalls.ts'
 import { readSituation } from '../stalls/situation.ts'
+import { heldKeyProblems } from './held-keys.ts'
 import { liveProblems } from './live-problems.ts'
 import type { ProblemSource } from './problem-source.ts'
 import { storedProblems } from './stored-problems.ts'
@@ -21,7 +22,10 @@ export async function findProblems(
       findings.push(
         ...(await liveProblems(source, situation, store.work ? await findStalls(store.work, situation) : [])),
       )
-    findings.push(...(await storedProblems(source, situation.instances)))
+    findings.push(
+      ...(await heldKeyProblems(store.work)),
+      ...(await storedProblems(source, situation.instances)),
+    )
   } catch (error) {
     if (!findings.some(({ severity }) => severity === 'error')) throw error
     findings.push({
