@@ -14,13 +14,22 @@ import type {
 import { auditedIds, cancelledByOperator, isNewestFirst, timerOfSaga } from '@litebus/core/internal'
 import { createActionLog } from './action-log.ts'
 import type { AxisState } from './axis-state.ts'
-import { fieldsOf, frontOf, itemOf, loadsOf, selectWork, tally, timingsOf } from './browse.ts'
+import {
+  behindWorkflows,
+  fieldsOf,
+  frontOf,
+  itemOf,
+  loadsOf,
+  selectWork,
+  tally,
+  timingsOf,
+} from './browse.ts'
 import { changedRows, changeRows } from './change-messages.ts'
 import { createMemoryErasure } from './erasure.ts'
 import { createMemoryFamilies } from './families.ts'
 import { inRange } from './list-range.ts'
 import { createMemoryReruns } from './reruns.ts'
-import type { Row } from './row.ts'
+import { cleansUp, type Row } from './row.ts'
 import type { Transactions } from './transaction.ts'
 import type { MemorySagas } from './sagas.ts'
 import type { MemoryTimers } from './timers.ts'
@@ -136,6 +145,7 @@ export function createMemoryWork({
       return inRange(held, range)
     },
     front: (axis) => Promise.resolve(frontOf(axes[axis].state, clock.now())),
+    behindWorkflows: () => Promise.resolve(behindWorkflows(axes.inbox.state, clock.now())),
     firedTimers: (key) => Promise.resolve(timers.fired(key).slice(0, 100)),
     preview: async (change) =>
       'filter' in change
@@ -153,7 +163,12 @@ export function createMemoryWork({
       const ids = rows.toSorted((a, b) => a.sequence - b.sequence).map(({ message }) => message.id)
       if (ids.length > 0) audit({ ...note, action, axis, messageIds: auditedIds(change, ids) })
       signal.raise()
-      return Promise.resolve({ ids, next: rows.length < limit ? undefined : [String(rows.at(-1)?.sequence)] })
+      const cleaningUp = action === 'cancel' ? rows.filter(cleansUp).map(({ message }) => message.id) : []
+      return Promise.resolve({
+        ids,
+        ...(cleaningUp.length > 0 && { cleaningUp }),
+        next: rows.length < limit ? undefined : [String(rows.at(-1)?.sequence)],
+      })
     },
     async changeService(change, note) {
       const messageIds = await changeService(change, false)
