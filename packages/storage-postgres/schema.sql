@@ -6,7 +6,7 @@
 --
 -- Generated: run test/integration/schema-file.test.ts with LITEBUS_UPDATE_SCHEMA=1. The comments are in test/schema-comments.
 
--- Version 8, checksum b89280c38d755a3d99926d5eaf279b22c968393d58fd623fde82e8fdd57e4308
+-- Version 8, checksum 1d1aea42dc3b94261a1d0db76b4a380d8a94ac47f08c3139a4e01938c68e33d1
 
 -- ======== 1. Sequences ========
 
@@ -3687,7 +3687,7 @@ begin
 end $function$;
 
 -- Stores a signal for an unfinished job.
-CREATE OR REPLACE FUNCTION litebus.inbox_signal(p_id uuid, p_contract text, p_tenant text, p_signal_id text, p_name text, p_value text, p_max_count integer, p_max_bytes bigint, p_keep_if_failed boolean DEFAULT false)
+CREATE OR REPLACE FUNCTION litebus.inbox_signal(p_id uuid, p_contract text, p_tenant text, p_signal_id text, p_name text, p_value text, p_max_count integer, p_max_bytes bigint, p_keep_if_failed boolean DEFAULT false, p_keys text[] DEFAULT NULL::text[])
  RETURNS text
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
@@ -3703,6 +3703,8 @@ declare
   v_count integer;
   v_bytes bigint;
 begin
+  if p_keys is not null then p_id := (select m.id from "litebus"."inbox_message" m
+    where m.tenant = p_tenant and m.idempotency_key = any (p_keys) and (m.contract_name = p_contract) is true order by m.seq + 0 limit 1); end if;
   for v_round in 1..100 loop
     -- Unlike a lock, an update also keeps senders apart under repeatable read.
     update "litebus"."inbox_message" m set has_steps = true

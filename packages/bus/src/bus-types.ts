@@ -13,7 +13,7 @@ import type {
 import type { TopologyResource } from '@litebus/core/adapter'
 import type { Host, ShutdownReport } from '@litebus/host'
 import type { BusStorage } from './plan/bus-options.ts'
-import type { Job } from './features/jobs/job.ts'
+import type { Job, JobKey } from './features/jobs/job.ts'
 import type { TransactionOptions } from './plan/transactions.ts'
 import type { Backlog } from './lifecycle/backlog.ts'
 
@@ -98,14 +98,14 @@ export interface MessageBus<TTransaction = any>
    */
   readonly runOnce: (options?: RunOnceOptions) => Promise<RunOnceReport>
   /**
-   * The job with the `id` that `send` or `schedule` returned, on any bus of this service.
+   * The job with the `id` that `send` or `schedule` returned, or with an idempotency key, on any bus of this service.
    *
    * @throws ArgumentError unless the contract comes from `defineJob`, and the bus sends it to its own service.
    */
-  readonly jobOf: <TResult>(
-    contract: JobContract<unknown, TResult, unknown, never>,
-    id: string,
-  ) => Job<TResult>
+  // The type of a method also accepts an implementation that takes only an id.
+  readonly jobOf: {
+    find<TResult>(contract: JobContract<unknown, TResult, unknown, never>, id: string | JobKey): Job<TResult>
+  }['find']
   /**
    * Reads an instance of one of this service's sagas. Returns undefined before its start, and once its state is deleted.
    *

@@ -22,7 +22,7 @@ export { type Schedule } from './features/timers/schedules.ts'
 export { type TransactionOptions } from './plan/transactions.ts'
 export { scheduleRecurring } from './compat/schedule-recurring.ts'
 export { jobOf } from './compat/job-of.ts'
-export { type Job, type JobOutcome, type JobStatus } from './features/jobs/job.ts'
+export { type Job, type JobKey, type JobOutcome, type JobStatus } from './features/jobs/job.ts'
 export { reportProgress } from './compat/report-progress.ts'
 export {
   partitionedStorage,
@@ -59,6 +59,6 @@ export type {
   WorkflowContext,
 } from './features/steps/workflow-types.ts'
 export { isStepError, type StepError } from './features/steps/step-error.ts'
-export { sendSignal, type SignalOptions } from './features/steps/send-signal.ts'
+export { sendSignal, type SignalByKeyOptions, type SignalOptions } from './features/steps/send-signal.ts'
 export { type SignalOutcome } from '@litebus/core/adapter'
 export { waitForProgress } from './features/jobs/wait-for-progress.ts'

@@ -66,6 +66,7 @@ export { applicationHeaders, type ApplicationHeaders } from './transport-kit/wir
 export { readForeign, type Recognized } from './api/foreign/foreign-message.ts'
 export {
   copyForGroup,
+  keyOfGroupCopy,
   defaultGroup,
   forwardedCopy,
   rerunCopy,

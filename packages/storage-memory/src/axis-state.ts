@@ -228,7 +228,9 @@ export class AxisState {
 }
 
 /** Names the idempotency key of a message within its tenant. */
-export function idempotencyScopeOf(message: StoredMessage): string | undefined {
+export function idempotencyScopeOf(
+  message: Pick<StoredMessage, 'tenantId' | 'idempotencyKey'>,
+): string | undefined {
   return message.idempotencyKey === undefined
     ? undefined
     : `${message.tenantId ?? ''}\0${message.idempotencyKey}`

@@ -1,8 +1,24 @@
 import type { JobRecord, JobStore } from '@litebus/core/adapter'
+import { idempotencyScopeOf, type AxisState } from './axis-state.ts'
+import { earliest } from './lane.ts'
 import type { StoreParts } from './memory-store.ts'
-import { stateOf } from './row.ts'
+import { stateOf, type Row } from './row.ts'
 import { fenced } from './settle.ts'
 import { endAsCancelled, storeCancellation } from './step-cascades.ts'
+
+/** See `JobStore.findByKey`. `pending` are the rows of a transaction. */
+export function rowOfKey(
+  state: AxisState,
+  pending: readonly Row[],
+  ...[contractName, tenantId = '', keys]: Parameters<Required<JobStore>['findByKey']>
+): Row | undefined {
+  const scopes = keys.map((idempotencyKey) => idempotencyScopeOf({ tenantId, idempotencyKey }))
+  const rows = [
+    ...scopes.flatMap((scope = '') => state.byKey.get(scope) ?? []),
+    ...pending.filter(({ message }) => scopes.includes(idempotencyScopeOf(message))),
+  ]
+  return earliest(rows.filter(({ message }) => message.contractName === contractName))
+}
 
 /** Builds the jobs of an inbox. */
 export function createMemoryJobs(
@@ -30,6 +46,7 @@ export function createMemoryJobs(
         }))
       return rows.length === ids.length ? rows : [...rows, ...(await timers.read(ids))]
     },
+    findByKey: (...key) => Promise.resolve(rowOfKey(state, [], ...key)?.message.id),
     setProgress(lease, progress) {
       const row = fenced(state, lease)
       if (row !== undefined) row.progress = progress

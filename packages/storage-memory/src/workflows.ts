@@ -1,5 +1,6 @@
 import type { NewSignal, SignalOutcome, WorkflowStore } from '@litebus/core/adapter'
 import { tickMs, type AxisState } from './axis-state.ts'
+import { rowOfKey } from './jobs.ts'
 import type { StoreParts } from './memory-store.ts'
 import { isCancelledByOperator, tenantOf, type Row } from './row.ts'
 import { fenced } from './settle.ts'
@@ -97,14 +98,18 @@ async function storeSignal(
   transaction: OpenTransaction,
 ): Promise<SignalOutcome | 'full'> {
   const { state, transactions, options } = parts
-  const { id, jobId, jobName, tenantId = '', name, value, limits } = given
+  const { id, jobKeys, jobName, tenantId = '', name, value, limits } = given
+  const ownRows = (): Row[] =>
+    transactions.use(transaction).pending.flatMap((one) => (one.state === state ? one.row : []))
+  const jobId = jobKeys ? rowOfKey(state, ownRows(), jobName, tenantId, jobKeys)?.message.id : given.jobId
+  if (jobId === undefined) return 'notFound'
   await transactions.takeTurn(lockOf(jobId), transaction)
-  const { pending } = transactions.use(transaction)
-  const row =
-    state.byId.get(jobId) ?? pending.find((one) => one.state === state && one.row.message.id === jobId)?.row
+  const pending = ownRows()
+  const row = state.byId.get(jobId) ?? pending.find(({ message }) => message.id === jobId)
   if (row?.message.contractName !== jobName || tenantOf(row) !== tenantId) return 'notFound'
   if (row.signals?.has(id) === true) return 'alreadySent'
-  if (row.movedTo !== undefined) return storeSignal(parts, { ...given, jobId: row.movedTo }, transaction)
+  if (row.movedTo !== undefined)
+    return storeSignal(parts, { ...given, jobId: row.movedTo, jobKeys: undefined }, transaction)
   const isOpen = row.place === 'queue' || (row.place === 'dead' && given.keepIfFailed === true)
   if (!isOpen || [...(row.workflow?.closedSignals?.values() ?? [])].flat().includes(name))
     return 'alreadyEnded'

@@ -1,6 +1,7 @@
 import { expect, it } from '@jest/globals'
 import { createBus, sendSignal } from '@litebus/bus'
 import { defineHandler, silentLogger as logger } from '@litebus/core'
+import { createServiceOperations } from '@litebus/operations'
 import { postgresStorage } from '@litebus/storage-postgres'
 import pg from 'pg'
 import { withReleasedStorage } from '../../../support/compatibility/released-schema.ts'
@@ -59,4 +60,64 @@ it('a job of release 1.1 continues as a workflow, which a plain handler of that 
   expect(await second.jobOf(parent, id).wait({ timeoutMs: 60_000 })).toMatchObject(
     succeeded(['old', succeeded(4)]),
   )
+}, 300_000)
+
+it('release 1.2 continues a workflow on the new schema, unless it needs the lifetime, and show says why', async () => {
+  await using scope = new AsyncDisposableStack()
+  const { url } = scope.use(await (await postgres()).createDatabase())
+  const pool = scope.adopt(new pg.Pool({ connectionString: url }), (own) => own.end())
+  await withReleasedStorage(7, { pool }, 'await storage.schema.migrate()')
+  const storage = scope.use(postgresStorage({ pool, listen: false }))
+  await storage.schema.migrate()
+  const { inbox } = storage
+  const aborted = {
+    name: 'b',
+    kind: 'sleep',
+    position: 1,
+    startedAt: 1,
+    endedAt: 2,
+    failureCode: 'STEP_ABORTED',
+  } as const
+  const cases = [
+    { terms: {} },
+    { terms: { onCancel: 'stop', onChange: 'warn', onWait: 'holdKey' } },
+    { terms: { revision: 2 } },
+    { terms: { onCancel: 'throw' } },
+    { terms: { onChange: 'wait' } },
+    { terms: {}, step: aborted },
+  ] as const
+  const ids: string[] = []
+  const leases = []
+  for (const one of cases) {
+    await inbox.append([
+      { id: crypto.randomUUID(), contractName: 'parent', contractVersion: 1, body: Buffer.from('1') },
+    ])
+    for (const { lease } of (await inbox.lease({ owner: 'w', limit: 1, leaseMs: hour, maxAttempts: 3 }))
+      .envelopes) {
+      await inbox.steps?.workflows?.lifetime?.open(lease, {
+        terms: one.terms,
+        accepted: { version: 1, value: '{}' },
+      })
+      if ('step' in one) await inbox.steps?.save(lease, one.step)
+      ids.push(lease.id)
+      leases.push(lease)
+    }
+  }
+  await inbox.release(leases)
+  const ofRelease = `(await import('@litebus/bus')).defineWorkflow({ contract, handle: (n, { step }) => step('a', () => n) })`
+  await withReleasedStorage(7, { pool }, released(ofRelease))
+  const states = await Promise.all(ids.map(async (one) => (await inbox.get(one))?.state))
+  expect(states).toEqual(['succeeded', 'succeeded', 'awaiting', 'awaiting', 'awaiting', 'awaiting'])
+
+  const operations = createServiceOperations({ storage, logger })
+  const instance = { id, groups: ['default'], handles: ['parent'], sends: [], sources: [] }
+  const reasonWith = async (abilities: object) => {
+    await storage.instances?.announce({ ...instance, ...abilities }, hour)
+    return (await operations.message('inbox', ids[2] ?? ''))?.reason?.remedy
+  }
+  expect(await reasonWith({ withholdsSends: true })).toContain('LiteBus 1.3 or later')
+  expect(await operations.doctor()).toContainEqual(
+    expect.objectContaining({ remedy: expect.stringContaining('LiteBus 1.3') }),
+  )
+  expect((await reasonWith({ keepsWorkflowLifetime: true })) ?? '').not.toContain('LiteBus 1.3')
 }, 300_000)

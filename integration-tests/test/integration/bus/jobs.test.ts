@@ -224,7 +224,7 @@ it.each([
   [{ at: 'x'.repeat(4_200_000) }, 1, refused('a result of dated of at most 4194304 bytes')],
   [{ at: 1n }, 1, refused('a bigint')],
   [{ at: new Map() }, 1, refused('that JSON can carry')],
-  [{ at: 5 }, 'x'.repeat(2000), refused('progress of at most 1024 bytes', 'PAYLOAD_INVALID')],
+  [{ at: 5 }, 'x'.repeat(70_000), succeeded({ at: new Date(5) })],
   [{ at: 5 }, Number.NaN, refused('progress that JSON can carry', 'PAYLOAD_INVALID')],
 ])('results and progress are checked (%#)', async (result, progress, outcome) => {
   const handler = defineHandler({

@@ -1,13 +1,13 @@
 import { ArgumentError, type JobContract } from '@litebus/core'
 import type { Bus, MessageBus } from '../bus-types.ts'
-import type { Job } from '../features/jobs/job.ts'
+import type { Job, JobKey } from '../features/jobs/job.ts'
 import { jobKey } from './symbols.ts'
 
 /** `bus.jobOf` as a function, for a `Bus`, `LiteBus` or `LiteBusService`. */
 export function jobOf<TResult, TTransaction>(
   bus: Bus<TTransaction> | { readonly unwrap: () => Bus<TTransaction> },
   contract: JobContract<unknown, TResult, unknown, never>,
-  id: string,
+  id: string | JobKey,
 ): Job<TResult> {
   const source = ('unwrap' in bus ? bus.unwrap() : bus) as Partial<
     Record<typeof jobKey | 'jobOf', MessageBus['jobOf']>

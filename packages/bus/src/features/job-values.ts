@@ -8,7 +8,8 @@ import {
   jsonLossesButDates,
 } from '@litebus/core/internal'
 
-const maxProgressBytes = 1024
+/** Larger progress is skipped. */
+export const maxProgressBytes = 65_536
 
 /** The most bytes in a result or the value of a step, and in all steps or all signals of a message. */
 export function valueLimits({
@@ -36,7 +37,7 @@ export async function encodeResult(
   return text
 }
 
-/** @throws PayloadError if it is too large, or JSON would change it. */
+/** @throws PayloadError if JSON would change it. */
 export function encodeProgress(value: unknown): string {
-  return encodeJobValue(value, 'progress', maxProgressBytes, jsonLosses)
+  return encodeJobValue(value, 'progress', Infinity, jsonLosses)
 }

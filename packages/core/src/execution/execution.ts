@@ -23,7 +23,7 @@ export interface Execution {
   rerun?: RerunScope | undefined
   /** The failed steps of a resumable handler. They can run again, so a `cancel` or `postpone` also applies to their timer calls. */
   failedSteps?: (() => HandlerIdentity[]) | undefined
-  /** Stores the progress of a job, given as JSON text. */
+  /** Stores the progress of a job, given as JSON text. It skips a text that is too large, with a warning. */
   writeProgress?: ((text: string) => void) | undefined
   /** Runs a workflow on the stored steps of the message. The bus sets it, and defines the type of `workflow`. */
   runWorkflow?: ((context: never, workflow: never) => Promise<unknown>) | undefined

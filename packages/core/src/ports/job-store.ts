@@ -32,6 +32,12 @@ export interface JobRecord {
 export interface JobStore {
   /** Reads the rows that exist, in one statement. A pending timer counts as `awaiting`. */
   read(ids: readonly string[]): Promise<readonly JobRecord[]>
+  /** The id of the earliest row of a contract and tenant that has one of these idempotency keys. With it, a store applies `NewSignal.jobKeys`. */
+  findByKey?(
+    contractName: string,
+    tenantId: string | undefined,
+    keys: readonly string[],
+  ): Promise<string | undefined>
   /** Replaces the progress of a row, unless the lease is lost. */
   setProgress(lease: Lease, progress: string): Promise<void>
   /** Ends a waiting or leased row, and lets its ordering key continue, or deletes a pending timer. Otherwise returns false. See also `WorkflowLifetime`. */

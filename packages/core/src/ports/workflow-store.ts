@@ -7,6 +7,8 @@ export interface NewSignal {
   readonly id: string
   /** The row of the job. The store follows it if it has moved. */
   readonly jobId: string
+  /** Selects the row instead of `jobId`, as `JobStore.findByKey` does, but within the transaction. */
+  readonly jobKeys?: readonly string[] | undefined
   /** The contract that the job must have. */
   readonly jobName: string
   /** The tenant that the job must have. */

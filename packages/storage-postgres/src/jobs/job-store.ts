@@ -6,8 +6,9 @@ import type { Database } from '../database/database.ts'
 import { isLockTimeout } from '../errors/translate-error.ts'
 import type { PartitionBinding } from '../partition/binding.ts'
 import { cancelledSend, isTrigger, withDeleted } from '../schema/current/timer-tables.ts'
+import { selectByKey } from '../schema/current/wake-ups.ts'
 import type { AxisNames, Names } from '../sql/names.ts'
-import type { Run } from '../sql/statement.ts'
+import { textArray, type Run } from '../sql/statement.ts'
 
 /** Dependencies of the stores of jobs and steps. */
 export interface JobParts {
@@ -68,6 +69,15 @@ export function createJobStore({ database, axis, installation, ready, wake }: Jo
           ...(onCancel != null && { onCancel: onCancel as JobRecord['onCancel'] }),
         }),
       )
+    },
+    async findByKey(contractName, tenantId = '', keys) {
+      await ready()
+      const [row] = await database.read(
+        'read jobs',
+        `select (${selectByKey(axis, '$1::text', '$2::text', '$3::text::text[]')})::text`,
+        [contractName, tenantId, textArray(keys)],
+      )
+      return row?.[0] ?? undefined
     },
     async setProgress({ sequence, generation, owner }, progress) {
       // A longer lock is that of `completeIn`, after which the progress no longer matters.

@@ -108,30 +108,23 @@ function backlogSql(axis: JobParts['axis']): string {
 
 /** The expression that stores a signal. */
 export function signalCall(axis: JobParts['axis']): string {
-  return `${axis.fn('signal')}($1::text::uuid, $2::text, $3::text, $4::text, $5::text, $6::text, $7::text::integer, $8::text::bigint, $9::text::boolean)`
+  return `${axis.fn('signal')}($1::text::uuid, $2::text, $3::text, $4::text, $5::text, $6::text, $7::text::integer, $8::text::bigint, $9::text::boolean,
+    $10::text::text[])`
 }
 
 /** Its parameters. */
-export function signalValues({
-  jobId,
-  jobName,
-  tenantId = '',
-  id,
-  name,
-  value,
-  limits,
-  keepIfFailed = false,
-}: NewSignal): string[] {
+export function signalValues(signal: NewSignal): (string | null)[] {
+  const { jobId, jobKeys, jobName, tenantId = '', id, name, value, limits, keepIfFailed = false } = signal
+  const terms = [limits.count, limits.bytes, keepIfFailed].map(String)
   return [
-    jobId,
+    jobKeys ? null : jobId,
     jobName,
     tenantId,
     id,
     name,
     value,
-    String(limits.count),
-    String(limits.bytes),
-    String(keepIfFailed),
+    ...terms,
+    jobKeys ? textArray(jobKeys) : null,
   ]
 }
 

@@ -12,7 +12,7 @@ import type { ResolvedBusOptions } from '../../plan/bus-options.ts'
 import { progressKey } from '../../compat/index.ts'
 import type { HandlerGroup } from '../../plan/groups.ts'
 import { progressWriter } from './progress.ts'
-import { encodeProgress, encodeResult, valueLimits } from '../job-values.ts'
+import { encodeProgress, encodeResult, maxProgressBytes, valueLimits } from '../job-values.ts'
 
 /** A running handler learns of a cancellation by losing its lease, so groups with jobs check their leases. */
 export function jobTuning<TTransaction>({
@@ -34,13 +34,10 @@ export function asJobHandler<TTransaction>(
   const { contract } = handler
   if (store === undefined || !isJob(contract)) return handler
   const throttle = createLogThrottle(clock)
-  const warnOf =
-    (text: string) =>
-    (error: unknown): undefined => {
-      const count = throttle(text)
-      if (count > 0)
-        isolateLogger(logger).warn(text, { contractName: contract.name, count, ...errorFields(error) })
-    }
+  const warn = (text: string, fields: object): void => {
+    const count = throttle(text)
+    if (count > 0) isolateLogger(logger).warn(text, { contractName: contract.name, count, ...fields })
+  }
   const handle: typeof handler.handle = async (message, given): Promise<HandlerResult> => {
     const context = given as HandlingContext<TTransaction>
     const execution = executionOf(context)
@@ -70,11 +67,20 @@ export function asJobHandler<TTransaction>(
       lease.resultVersion = contract.version
     }
     const writer = progressWriter(clock, (text) =>
-      store
-        .setProgress(lease, stored('progress', text))
-        .catch(warnOf('the progress of a job could not be stored')),
+      store.setProgress(lease, stored('progress', text)).catch((error: unknown) => {
+        warn('the progress of a job could not be stored', errorFields(error))
+      }),
     )
-    execution.writeProgress = writer.report
+    const writeProgress = (text: string): void => {
+      const bytes = Buffer.byteLength(text)
+      if (bytes <= maxProgressBytes) writer.report(text)
+      else
+        warn(
+          `the progress of a job was skipped, since it has more than ${String(maxProgressBytes)} bytes: store the data elsewhere, and report its address`,
+          { messageId: context.messageId, bytes },
+        )
+    }
+    execution.writeProgress = writeProgress
     const added = {
       completeIn(transaction: TTransaction, result?: unknown) {
         run.result = result
@@ -84,9 +90,9 @@ export function asJobHandler<TTransaction>(
         return run.completed
       },
       reportProgress(progress: unknown) {
-        writer.report(encodeProgress(progress))
+        writeProgress(encodeProgress(progress))
       },
-      [progressKey]: writer.report,
+      [progressKey]: writeProgress,
     }
     Object.defineProperties(context, Object.getOwnPropertyDescriptors(added))
     try {

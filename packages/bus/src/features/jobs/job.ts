@@ -15,6 +15,14 @@ export type JobOutcome<TResult> =
   | Exclude<JobStatus<TResult>, { readonly state: 'waiting' | 'running' }>
   | { readonly state: 'timedOut' | 'stopped' }
 
+/** Names a job by the idempotency key with which it was sent. */
+export interface JobKey {
+  /** The `idempotency.key` of its `send`. */
+  readonly idempotencyKey: string
+  /** Its tenant. @defaultValue none */
+  readonly tenantId?: string | undefined
+}
+
 /** One job. Its methods join no transaction. */
 export interface Job<TResult> {
   /** Reads its state. */
@@ -25,6 +33,9 @@ export interface Job<TResult> {
    * @throws InvalidOperationError inside a transaction.
    */
   wait(options: { readonly timeoutMs: number; readonly signal?: AbortSignal }): Promise<JobOutcome<TResult>>
-  /** Ends it for good. If its handler is running, the signal aborts, and the transaction cannot commit. */
+  /**
+   * Ends it for good. If its handler is running, the signal aborts, and the transaction cannot commit. For a workflow with
+   * `onCancel: 'throw'`, `cancelled` means that the cancellation is stored, and only `wait` tells its end.
+   */
   cancel(): Promise<'cancelled' | 'alreadyEnded' | 'notFound'>
 }

@@ -4,7 +4,7 @@ import {
   type AnyMessageHandler,
   type MessageContract,
 } from '@litebus/core'
-import { optionFaults, type JobRecord, type JobStore } from '@litebus/core/adapter'
+import { isolateLogger, optionFaults, type JobRecord, type JobStore } from '@litebus/core/adapter'
 import { cipherOf, coalesce, isJob, isUnfinished, parseJobValue, readJobs } from '@litebus/core/internal'
 import type { Feature } from '../../background/feature.ts'
 import type { MessageBus } from '../../bus-types.ts'
@@ -12,7 +12,8 @@ import type { BusPlan } from '../../plan/plan.ts'
 import type { Subscriptions } from '../../subscriptions/subscriptions.ts'
 import { createForeignSends, createOwnGroupWarning, type ForeignSends } from './futile-waits.ts'
 import { asJobHandler, jobTuning } from './job-handler.ts'
-import type { Job, JobOutcome, JobStatus } from './job.ts'
+import { checkJobKey, createJobKeys, type JobKeys } from './job-keys.ts'
+import type { Job, JobKey, JobOutcome, JobStatus } from './job.ts'
 import { statusOf, withKeptJobs, withTimerCopies } from './records.ts'
 import { untilKey, type WaitOptions } from './wait-for-progress.ts'
 import { createWaiters, type Waiters } from './waiters.ts'
@@ -28,6 +29,7 @@ export interface Jobs<TTransaction> extends Feature<TTransaction> {
   readonly noteSend: ForeignSends<TTransaction>['record'] | undefined
   /** @throws ArgumentError unless the contract is a job of this service. */
   expectJob(contract: MessageContract<unknown>): void
+  readonly keys: JobKeys
   /** The current row of each job that exists. */
   read(ids: readonly string[]): Promise<ReadonlyMap<string, JobRecord | undefined>>
   /** Decodes such a row. */
@@ -58,6 +60,16 @@ export function createJobs<TTransaction>(
   const waiters = store && createWaiters(store, options.clock)
   const cipher = cipherOf(options.encryption)
   const foreignSends = createForeignSends(options.clock, transactions.current)
+  const keys = createJobKeys(jobs, subscriptions)
+  const skippedContracts = new Set<string>()
+  const warnOfSkippedCleanup = ({ id, contractName, onCancel }: JobRecord): void => {
+    if (onCancel !== 'unchosen' || skippedContracts.has(contractName)) return
+    skippedContracts.add(contractName)
+    isolateLogger(options.logger).warn(
+      "a cancellation has ended a workflow without running its function again, so its finally blocks do not run: set onCancel to 'throw' to let it clean up, or to 'stop' if it needs no cleanup",
+      { contractName, messageId: id },
+    )
+  }
   const run = runHandlers && coalesce(() => runHandlers().then(() => waiters?.poll()))
 
   const expectJob = (contract: MessageContract<unknown>): { store: JobStore; waiters: Waiters } => {
@@ -72,13 +84,16 @@ export function createJobs<TTransaction>(
       )
     return { store, waiters }
   }
-  const jobOf = <TResult>(contract: MessageContract<unknown>, given: string): Job<TResult> => {
+  const jobOf = <TResult>(contract: MessageContract<unknown>, given: string | JobKey): Job<TResult> => {
     const { name: contractName } = contract
     const own = expectJob(contract)
-    if (typeof given !== 'string')
-      throw new ArgumentError(`expected the id from the receipt of send, found ${typeof given}`)
-    const id = given.toLowerCase()
-    const read = async (): Promise<JobRecord | undefined> => (await readJobs(own.store, [id])).get(id)
+    if (typeof given !== 'string') checkJobKey(given)
+    /** Each call looks a key up anew, since its job may be sent later. No row has the empty id. */
+    const findId = async (key: JobKey): Promise<string> => (await keys.find(contractName, key)) ?? ''
+    const read = async (): Promise<JobRecord | undefined> => {
+      const id = typeof given === 'string' ? given.toLowerCase() : await findId(given)
+      return (await readJobs(own.store, [id])).get(id)
+    }
     /** The row can end or move between the read and the cancellation. */
     const cancel = async (tried?: string): ReturnType<Job<unknown>['cancel']> => {
       const record = await read()
@@ -86,7 +101,9 @@ export function createJobs<TTransaction>(
       if (record.wasRerun === true) return 'alreadyEnded'
       if (record.state === 'cancelled') return 'cancelled'
       if (!isUnfinished(record) || record.id === tried) return 'alreadyEnded'
-      return (await own.store.cancel(record.id)) ? 'cancelled' : cancel(record.id)
+      if (!(await own.store.cancel(record.id))) return cancel(record.id)
+      warnOfSkippedCleanup(record)
+      return 'cancelled'
     }
     return {
       status: async () => (await statusOf(contract, await read(), cipher)) as JobStatus<TResult>,
@@ -98,6 +115,7 @@ export function createJobs<TTransaction>(
         const { [untilKey]: until } = limits
         const accepts =
           until && (async (text: string) => until(parseJobValue(await cipher.decryptText('progress', text))))
+        const id = typeof given === 'string' ? given.toLowerCase() : await findId(given)
         const waiting = own.waiters.wait({ id, contractName, accepts }, limits)
         const running = run?.()
         const answer = await Promise.race([waiting, running?.then(() => waiting) ?? waiting])
@@ -116,6 +134,7 @@ export function createJobs<TTransaction>(
     flush: async (budgetMs) => waiters?.stop(Math.min(1000, budgetMs / 6)),
     jobOf,
     expectJob,
+    keys,
     read: async (ids) => (store ? readJobs(store, ids) : new Map()),
     statusOf: (contract, record) => statusOf(contract, record, cipher),
     poll: async () => waiters?.poll(),

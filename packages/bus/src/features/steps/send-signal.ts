@@ -28,10 +28,19 @@ import { signalKey } from '../../send/methods.ts'
 import type { Outgoing } from '../../send/outgoing.ts'
 import type { Send } from '../../send/send.ts'
 import { valueLimits } from '../job-values.ts'
+import type { JobKeys } from '../jobs/job-keys.ts'
 import type { ChildJobs } from './run-parts.ts'
 
 const maxSignals = 1000
-const shape = { job: 'object', id: 'text', key: 'text?', tenantId: 'text?', transaction: 'any?' } as const
+const shape = {
+  job: 'object',
+  id: 'text?',
+  idempotencyKey: 'text?',
+  key: 'text?',
+  tenantId: 'text?',
+  transaction: 'any?',
+  keepIfFailed: 'boolean?',
+} as const
 
 /** Options of {@link sendSignal}. */
 export interface SignalOptions<TTransaction = unknown> {
@@ -45,7 +54,19 @@ export interface SignalOptions<TTransaction = unknown> {
   readonly tenantId?: string | undefined
   /** The transaction with which it commits. @defaultValue as for `send` */
   readonly transaction?: TTransaction
+  /** Lets a dead letter keep it for its redrive, and answer `sent` instead of `alreadyEnded`. @defaultValue false */
+  readonly keepIfFailed?: boolean | undefined
 }
+
+/** Options of {@link sendSignal} for a job that is named by its idempotency key. */
+export interface SignalByKeyOptions<TTransaction = unknown> extends Omit<SignalOptions<TTransaction>, 'id'> {
+  /** The `idempotency.key` of its `send`. If no job has it, none is started, and the answer is `notFound`. */
+  readonly idempotencyKey: string
+  /** Excluded by `idempotencyKey`. */
+  readonly id?: undefined
+}
+
+type Address<TTransaction> = SignalOptions<TTransaction> | SignalByKeyOptions<TTransaction>
 
 /** The value of a signal in the store. `body` is in base64. */
 export interface StoredSignal {
@@ -57,7 +78,7 @@ export interface StoredSignal {
 type SendSignal<TTransaction> = (
   signal: MessageContract<unknown>,
   payload: unknown,
-  options: SignalOptions<TTransaction>,
+  options: Address<TTransaction>,
 ) => Promise<SignalOutcome>
 
 /**
@@ -70,7 +91,7 @@ export async function sendSignal<TTransaction, T, TInput = T>(
   sender: Pick<BusContext<TTransaction>, 'send'>,
   signal: MessageContract<T> | ContractWithInput<unknown, TInput>,
   payload: Payload<TInput>,
-  options: SignalOptions<NoInfer<TTransaction>>,
+  options: SignalOptions<NoInfer<TTransaction>> | SignalByKeyOptions<NoInfer<TTransaction>>,
 ): Promise<SignalOutcome> {
   const source = (Object(sender) as { unwrap?: () => object }).unwrap?.() ?? sender
   const { [signalKey]: send } = Object(source) as { readonly [signalKey]?: SendSignal<TTransaction> }
@@ -84,7 +105,7 @@ export async function sendSignal<TTransaction, T, TInput = T>(
 /** The store of a partition, or the only one. */
 interface Site<TTransaction> {
   readonly plan: BusPlan<TTransaction>
-  readonly jobs: ChildJobs
+  readonly jobs: ChildJobs & { readonly keys: JobKeys }
 }
 
 /** Creates the method that {@link sendSignal} calls on the bus or, with `from`, on a context. `sites` lists all stores of the bus. */
@@ -99,9 +120,9 @@ export function createSignalSender<TTransaction>(
   const encode = signalEncoder(own.plan)
   const write = async (
     outgoing: Outgoing<TTransaction>,
-    address: SignalOptions<TTransaction>,
+    address: Address<TTransaction>,
   ): Promise<SignalOutcome> => {
-    const { plan } = sites().find((site) => site.plan.partition === outgoing.partition) ?? own
+    const { plan, jobs } = sites().find((site) => site.plan.partition === outgoing.partition) ?? own
     const store = plan.storage.steps?.workflows
     const transaction = plan.storage.transactionOf(outgoing.options)
     if (store === undefined)
@@ -113,11 +134,22 @@ export function createSignalSender<TTransaction>(
       throw new InvalidOperationError(
         'expected a transaction of this storage for the signal, found none; pass { transaction }. Nothing was written',
       )
-    const signal = encode(outgoing, address, transaction)
+    if (address.keepIfFailed === true && store.lifetime === undefined)
+      throw new InvalidOperationError(
+        'expected a storage that supports keepIfFailed, found an older one; update the storage package. Nothing was written',
+      )
+    const encoded = encode(outgoing, address, transaction)
+    const signal =
+      address.id === undefined
+        ? Promise.all([
+            encoded,
+            jobs.keys.storedKeys(address.job.name, address.idempotencyKey, transaction),
+          ]).then(([one, jobKeys]) => ({ ...one, jobKeys }))
+        : encoded
     // The store does not await it if it refuses the transaction.
     signal.catch(() => undefined)
     let outcome = await store.signal(signal, transaction)
-    if (outcome === 'notFound') {
+    if (outcome === 'notFound' && address.id !== undefined) {
       // The id of a timer or a unique send leads to a row with another id.
       const job = await findJob(sites(), address)
       if (job === undefined) return outcome
@@ -132,16 +164,21 @@ export function createSignalSender<TTransaction>(
     if (outcome !== 'full') return outcome
     const { count, bytes } = (await signal).limits
     throw new InvalidOperationError(
-      `expected at most ${String(count)} signals with ${String(bytes)} bytes for the job ${address.id}, found more; send a new job for the rest, or use a saga. Nothing was written`,
+      `expected at most ${String(count)} signals with ${String(bytes)} bytes for the job ${address.id ?? address.job.name}, found more; send a new job for the rest, or use a saga. Nothing was written`,
     )
   }
   return async (from, contract, message, given) => {
     const address = definedOptions<typeof given>(Object(given) as typeof given)
     const faults = optionFaults('', address, { shape })
     if (faults.length > 0) throw new ArgumentError(faults.join('; '))
+    const names = ['id', 'idempotencyKey'].filter((name) => name in address)
+    if (names.length !== 1)
+      throw new ArgumentError(
+        `expected id or idempotencyKey, found ${names.length > 1 ? 'both' : 'neither'}; name the job by one of them`,
+      )
     own.jobs.expectJob(address.job)
-    const id = address.id.toLowerCase()
-    if (!isUuid(id)) return 'notFound'
+    if (address.id !== undefined && !isUuid(address.id.toLowerCase())) return 'notFound'
+    const id = address.id === undefined ? address.idempotencyKey : address.id.toLowerCase()
     const options = definedOptions<Outgoing<TTransaction>['options']>({
       from,
       tenantId: address.tenantId,
@@ -149,7 +186,7 @@ export function createSignalSender<TTransaction>(
     })
     let outcome: SignalOutcome | undefined
     const receipt = await send.signal({ kind: 'send', contract, message, options }, async (outgoing) => {
-      outcome = await write(outgoing, { ...address, id })
+      outcome = await write(outgoing, address.id === undefined ? address : { ...address, id })
       return { id, outcome: outcome === 'sent' ? outcome : 'alreadySent' }
     })
     return outcome ?? receipt.outcome
@@ -187,9 +224,11 @@ function signalEncoder<TTransaction>({ options, storage }: BusPlan<TTransaction>
   const writers = new WeakMap<object, ReturnType<typeof createMessageWriter<TTransaction>>>()
   return async (
     { contract, message, options: { from, tenantId = from?.tenantId } }: Outgoing<TTransaction>,
-    { job, id: jobId, key }: SignalOptions<TTransaction>,
+    address: Address<TTransaction>,
     transaction: unknown,
   ): Promise<NewSignal> => {
+    const { job, id: jobId = '', key, keepIfFailed } = address
+    const target = address.id === undefined ? [tenantId, address.idempotencyKey] : [jobId]
     const writer =
       writers.get(contract) ??
       createMessageWriter('inbox', {
@@ -202,11 +241,11 @@ function signalEncoder<TTransaction>({ options, storage }: BusPlan<TTransaction>
     const { body } = await writer.prepare({ contract, message })
     const id =
       key === undefined
-        ? from && idOfSend({ from, contractName: name, body, address: [jobId], transaction })
+        ? from && idOfSend({ from, contractName: name, body, address: target, transaction })
         : uuidV5(liteBusNamespace, JSON.stringify(['signal', name, key]))
     const stored: StoredSignal = { name, version, body: Buffer.from(body).toString('base64') }
     const text = JSON.stringify(stored)
     const value = (await cipher.keyFor(tenantId))?.encrypt('step', text) ?? text
-    return { id: id ?? randomUUID(), jobId, jobName: job.name, tenantId, name, value, limits }
+    return { id: id ?? randomUUID(), jobId, jobName: job.name, tenantId, name, value, limits, keepIfFailed }
   }
 }

@@ -24,10 +24,13 @@ export function copyForGroup(message: NewMessage, group: string, lineage: string
     ...(lineage !== group && { lineage }),
   }
   if (idempotency === undefined) return copy
-  const key = keyPrefixOf(lineage) + idempotency.key
-  const fitting =
-    key.length <= storeLimits.keyLength ? key : `group:${createHash('sha256').update(key).digest('hex')}`
-  return { ...copy, idempotency: { ...idempotency, key: fitting } }
+  return { ...copy, idempotency: { ...idempotency, key: keyOfGroupCopy(idempotency.key, lineage) } }
+}
+
+/** The idempotency key of a handler group's row. */
+export function keyOfGroupCopy(given: string, lineage: string): string {
+  const key = keyPrefixOf(lineage) + given
+  return key.length <= storeLimits.keyLength ? key : `group:${createHash('sha256').update(key).digest('hex')}`
 }
 
 function keyPrefixOf(lineage: string): string {

@@ -3,7 +3,7 @@
  * job's queue row would deadlock with batches, fail under repeatable read, and be overwritten by the release of a running job.
  */
 import { cancelledByOperator } from '@litebus/core/internal'
-import { literal, type Names } from '../../sql/names.ts'
+import { literal, type AxisNames, type Names } from '../../sql/names.ts'
 import { notifyGroup } from './append-wake.ts'
 import { leasingSettings } from './function-parts.ts'
 import { lineSettings } from './line.ts'
@@ -20,6 +20,12 @@ export function wakeUpFunctions(names: Names): readonly string[] {
 export function unreceivedSignals({ step }: Names, id: string): string {
   return `from ${step} g where g.id = ${id} and g.kind = 'signal'
       and g.position <> all (array(select r.received from ${step} r where r.id = ${id} and r.received is not null))`
+}
+
+/** Selects the id for `JobStore.findByKey`. */
+export function selectByKey({ message }: AxisNames, contract: string, tenant: string, keys: string): string {
+  return `select m.id from ${message} m
+    where m.tenant = ${tenant} and m.idempotency_key = any (${keys}) and (m.contract_name = ${contract}) is true order by m.seq + 0 limit 1`
 }
 
 function wakeJob(names: Names): string {
@@ -72,7 +78,7 @@ function signal({ inbox, step }: Names): string {
   const { message, queue, done, dead } = inbox
   return `create or replace function ${inbox.fn('signal')}(
   p_id uuid, p_contract text, p_tenant text, p_signal_id text, p_name text, p_value text, p_max_count integer, p_max_bytes bigint,
-  p_keep_if_failed boolean default false
+  p_keep_if_failed boolean default false, p_keys text[] default null
 ) returns text
 ${leasingSettings}
 as $litebus$
@@ -83,6 +89,7 @@ declare
   v_count integer;
   v_bytes bigint;
 begin
+  if p_keys is not null then p_id := (${selectByKey(inbox, 'p_contract', 'p_tenant', 'p_keys')}); end if;
   for v_round in 1..100 loop
     -- Unlike a lock, an update also keeps senders apart under repeatable read.
     update ${message} m set has_steps = true

@@ -1,0 +1,135 @@
+import { describe, expect, it, jest } from '@jest/globals'
+import { partitionedStorage, sendSignal } from '@litebus/bus'
+import { createTestBus } from '@litebus/bus/testing'
+import { reject, silentLogger as logger } from '@litebus/core'
+import { createSignals } from '@litebus/operations'
+import {
+  by,
+  child,
+  hour,
+  note,
+  open,
+  parent as job,
+  succeeded,
+  workflow,
+  type Flow,
+} from '../../../support/storages/resumable-service.ts'
+import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
+
+const waits: Flow = ({ receive }) => receive('answer', note, { timeoutMs: hour })
+const got = (payload: unknown) => succeeded({ state: 'received', payload })
+
+describe.each(storageKinds)('a job in %s', (kind) => {
+  it.each([
+    ['default', 'order 1'],
+    ['orders', 'order 1'],
+    ['orders', 'k'.repeat(250)],
+  ])(
+    'is found by its idempotency key in the group %s, also in the transaction that sends it (%#)',
+    async (group, idempotencyKey) => {
+      await using service = await open(kind, workflow(waits, { group }))
+      const { bus } = service
+      const found = bus.jobOf(job, { idempotencyKey })
+      const send = (more = {}) => sendSignal(bus, note, 'paid', { job, idempotencyKey, ...more })
+      expect([
+        await send(),
+        await found.status(),
+        await found.cancel(),
+        await found.wait({ timeoutMs: hour }),
+      ]).toEqual(['notFound', { state: 'unknown' }, 'notFound', { state: 'unknown' }])
+      await bus.transaction(async () => {
+        await bus.send(job, 1, { idempotency: { key: idempotencyKey } })
+        expect(await send()).toBe('sent')
+      })
+      expect([
+        await send({ tenantId: 'other' }),
+        await send({ job: child }),
+        await send({ idempotencyKey: '\0' }),
+      ]).toEqual(['notFound', 'notFound', 'notFound'])
+      expect([await found.wait({ timeoutMs: hour }), await send()]).toEqual([got('paid'), 'alreadyEnded'])
+      await expect(send({ id: crypto.randomUUID() })).rejects.toThrow('found both')
+    },
+  )
+
+  it('is found by its key in the partition of its tenant', async () => {
+    await using home = await testStorage(kind)
+    await using east = await testStorage(kind)
+    const partitions = { home: home.open(), east: east.open() }
+    const storage = partitionedStorage({ partitions, home: 'home', partitionOf: () => 'east' })
+    await using bus = await createTestBus({ storage, handlers: [workflow(waits)] })
+    const key = { idempotencyKey: 'order 1', tenantId: 'acme' }
+    await bus.deliver(job, 1, { tenantId: 'acme', idempotency: { key: 'order 1' } })
+    expect(await sendSignal(bus, note, 'paid', { job, ...key })).toBe('sent')
+    await bus.runUntilIdle()
+    expect(await bus.jobOf(job, key).status()).toEqual(got('paid'))
+    expect(await bus.jobOf(job, { ...key, tenantId: 'other' }).status()).toEqual({ state: 'unknown' })
+  })
+
+  it.each(['application', 'operator'])(
+    'keeps a signal of the %s as a dead letter, on request',
+    async (sender) => {
+      let isBroken = true
+      await using service = await open(
+        kind,
+        workflow(async (context, n) => {
+          await context.step('issue', () => (isBroken ? reject({ code: 'BROKEN' }) : undefined))
+          return waits(context, n)
+        }),
+      )
+      const { bus } = service
+      const { id, status } = await service.start()
+      if (sender === 'application') {
+        expect(await sendSignal(bus, note, 'lost', { job, id })).toBe('alreadyEnded')
+        expect(await sendSignal(bus, note, 'paid', { job, id, keepIfFailed: true })).toBe('sent')
+      } else {
+        const signals = createSignals({
+          storage: bus.storage,
+          logger,
+          principal: 'on-call',
+          credentials: { application: ['app'] },
+        })
+        const request = { id, signal: note.name, version: 1, body: '"paid"' }
+        await expect(signals.act(request, by)).rejects.toThrow('pass keepIfFailed')
+        for (const count of [1, 0])
+          expect(await signals.act({ ...request, keepIfFailed: true }, by)).toMatchObject({ count })
+      }
+      isBroken = false
+      await service.redrive(job.name)
+      expect(await status()).toEqual(got('paid'))
+    },
+  )
+
+  it.each([
+    [undefined, 1],
+    ['stop', 0],
+  ] as const)(
+    'with onCancel %s is cancelled with %i warnings for its contract',
+    async (onCancel, warnings) => {
+      const warn = jest.fn<(text: string) => void>()
+      await using service = await open(kind, workflow(waits, onCancel && { onCancel }), {
+        logger: { ...logger, warn },
+      })
+      for (const n of [1, 2]) expect(await (await service.start(n)).cancel()).toBe('cancelled')
+      expect(warn.mock.calls.filter(([text]) => text.includes('set onCancel'))).toHaveLength(warnings)
+    },
+  )
+
+  it('stores progress of 64 KiB, and skips more with a warning', async () => {
+    const warn = jest.fn()
+    await using service = await open(
+      kind,
+      workflow((context, length) => {
+        context.reportProgress('x'.repeat(length))
+        return waits(context, length)
+      }),
+      { logger: { ...logger, warn } },
+    )
+    const [fits, exceeds] = [await service.start(65_534), await service.start(65_535)]
+    expect(await fits.status()).toEqual({ state: 'waiting', progress: 'x'.repeat(65_534) })
+    expect(await exceeds.status()).toEqual({ state: 'waiting' })
+    expect(warn).toHaveBeenCalledWith(
+      expect.stringContaining('skipped'),
+      expect.objectContaining({ messageId: exceeds.id }),
+    )
+  })
+})

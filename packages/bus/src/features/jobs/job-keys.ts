@@ -1,0 +1,48 @@
+/* Finds a job by the idempotency key with which it was sent. */
+import { ArgumentError, InvalidOperationError } from '@litebus/core'
+import { isStorableText, optionFaults, type JobStore } from '@litebus/core/adapter'
+import { defaultGroup, keyOfGroupCopy } from '@litebus/core/internal'
+import type { Subscriptions } from '../../subscriptions/subscriptions.ts'
+import type { JobKey } from './job.ts'
+
+/** The idempotency keys of the jobs in one store. */
+export interface JobKeys {
+  /** The keys that the row of a job can have. A caller that is in a transaction passes it. */
+  storedKeys(contractName: string, key: string, transaction?: unknown): Promise<readonly string[]>
+  /** The id of the job, if it exists. */
+  find(contractName: string, key: JobKey): Promise<string | undefined>
+}
+
+/** The row of a handler group has a key of its own. One that was stored before any group had subscribed has the given key. */
+export function createJobKeys(
+  store: JobStore | undefined,
+  { groupsOf, lineageOf, refresh }: Subscriptions,
+): JobKeys {
+  const storedKeys: JobKeys['storedKeys'] = async (contractName, key, transaction) => {
+    if (store?.findByKey === undefined)
+      throw new InvalidOperationError(
+        'expected a storage that finds jobs by their idempotency key, found an older one; update the storage package',
+      )
+    if (!isStorableText(key)) return []
+    await refresh(transaction)
+    const lineages = [defaultGroup, ...groupsOf(contractName).map((group) => lineageOf(contractName, group))]
+    return [...new Set(lineages)].map((lineage) => keyOfGroupCopy(key, lineage))
+  }
+  return {
+    storedKeys,
+    async find(contractName, { idempotencyKey, tenantId }) {
+      const keys = await storedKeys(contractName, idempotencyKey)
+      return isStorableText(tenantId ?? '') ? store?.findByKey?.(contractName, tenantId, keys) : undefined
+    },
+  }
+}
+
+/** @throws ArgumentError unless the value is a {@link JobKey}. */
+export function checkJobKey(given: unknown): void {
+  if (typeof given !== 'object' || given === null || !('idempotencyKey' in given))
+    throw new ArgumentError(
+      `expected the id from the receipt of send, or { idempotencyKey }, found ${typeof given}`,
+    )
+  const faults = optionFaults('', given as JobKey, { shape: { idempotencyKey: 'text', tenantId: 'text?' } })
+  if (faults.length > 0) throw new ArgumentError(faults.join('; '))
+}
