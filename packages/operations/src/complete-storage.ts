@@ -25,7 +25,9 @@ export interface CompleteWork extends Omit<WorkStore, WithFallback>, Required<Pi
 /** Completes a work store. Each call looks its method up on the given store. */
 export function completeWork(work: WorkStore): CompleteWork {
   const members: Pick<CompleteWork, WithFallback | 'tracesFollowUps'> = {
-    tracesFollowUps: work.trailOf !== undefined,
+    get tracesFollowUps() {
+      return work.trailOf !== undefined
+    },
     wholeActions: (range) => work.wholeActions?.(range) ?? work.actions(undefined, range),
     timings: async (...given) => work.timings?.(...given) ?? [],
     trailOf: async (...given) => work.trailOf?.(...given),
