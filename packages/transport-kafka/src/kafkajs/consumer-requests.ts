@@ -3,7 +3,7 @@ import { warnOfMissingInternal } from '@litebus/core/internal'
 import { hideAborted, type FetchedPartition } from './aborted-records.ts'
 import type { ClientSettings } from './client-settings.ts'
 import type { KafkaJsConsumer } from './client-shape.ts'
-import { clusterFactoryOf } from './idle-timers.ts'
+import { clusterFactoryOf } from './request-queues.ts'
 import type { ClientInUse } from './own-clients.ts'
 
 type ByTopic<Partition> = readonly { partitions: readonly Partition[] }[]

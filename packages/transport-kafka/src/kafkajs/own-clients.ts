@@ -3,7 +3,7 @@ import type { KafkaConfig } from 'kafkajs'
 import type { ResolvedKafkaOptions } from '../options.ts'
 import type { KafkaJsClient } from './client-shape.ts'
 import { clientSettings } from './client-settings.ts'
-import { stopIdleTimers } from './idle-timers.ts'
+import { correctRequestQueues } from './request-queues.ts'
 import type { KafkaJs } from './load-kafkajs.ts'
 import {
   openSocket,
@@ -43,7 +43,7 @@ export interface KafkaJsClients {
 
 /** Uses the application's client for everything. */
 export function borrowClient(client: KafkaJsClient): KafkaJsClients {
-  stopIdleTimers(client)
+  correctRequestQueues(client)
   const nothing = (): void => undefined
   return { open: () => ({ client, raw: client, release: nothing, destroy: nothing }), destroy: nothing }
 }
@@ -64,7 +64,7 @@ export function createClients(options: ResolvedKafkaOptions, { Kafka, logLevel }
     const sockets = watchSockets(make, { onLost, onSilent: silenceLogger(options.logger) })
     const settings = clientSettings(options, { socketFactory: sockets.factory, requestTimeoutMs })
     const raw = new Kafka({ logLevel: logLevel.NOTHING, ...settings } as KafkaConfig)
-    stopIdleTimers(raw)
+    correctRequestQueues(raw)
     const used: ClientInUse = {
       client: reportingSilence(raw, dropSilent),
       raw,

@@ -1,7 +1,7 @@
 import type { Logger } from '@litebus/core'
 import { warnOfMissingInternal } from '@litebus/core/internal'
 import type { KafkaJsClient } from './client-shape.ts'
-import { clusterFactoryOf } from './idle-timers.ts'
+import { clusterFactoryOf } from './request-queues.ts'
 
 /** Looks up topic ids. KafkaJS has no API for this, so a raw protocol request is sent over its connection. */
 export interface TopicIdAdmin {
