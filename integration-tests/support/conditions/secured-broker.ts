@@ -1,4 +1,5 @@
 import type { Logger, Transport } from '@litebus/core'
+import type { TokenIssuer } from '../services/kafka/token-issuer.ts'
 
 /** Ends a condition on the side of the broker. */
 export type Repair = () => unknown
@@ -19,6 +20,8 @@ export interface Account {
   revoke(permission: 'read' | 'write'): Repair | Promise<Repair>
   /** For brokers on which lookups and groups need permissions too. */
   revokeAll?(): Promise<Repair>
+  /** For an account that logs in with tokens instead of its password. */
+  readonly issuer?: TokenIssuer
 }
 
 /** A broker that one test file owns. */

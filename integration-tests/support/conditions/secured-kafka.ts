@@ -4,6 +4,7 @@ import { writeCertificate } from '../services/certificate.ts'
 import { freePort } from '../services/free-port.ts'
 import { withKafkaAdmin } from '../services/kafka/kafka-client.ts'
 import { startKafkaNode } from '../services/kafka/start-kafka-cluster.ts'
+import { createTokenIssuer, tokenListener, type TokenIssuer } from '../services/kafka/token-issuer.ts'
 import type { Login, Repair } from './secured-broker.ts'
 import type { StartBroker } from './table.ts'
 
@@ -11,18 +12,29 @@ const { AclOperationTypes: operations, AclResourceTypes: resourceTypes } = kafka
 
 interface KafkaLogin extends Omit<Login, 'password'> {
   readonly brokers: string[]
-  readonly sasl: { readonly mechanism: 'scram-sha-256'; readonly username: string; readonly password: string }
+  readonly sasl:
+    | { readonly mechanism: 'scram-sha-256'; readonly username: string; readonly password: string }
+    | TokenIssuer['sasl']
 }
 
-/** Kafka with SCRAM over TLS, and ACLs. The test administers it through its plain listener. */
-export function securedKafka(connect: (login: KafkaLogin) => Transport): StartBroker {
+const scramListener = {
+  'sasl.enabled.mechanisms': 'SCRAM-SHA-256',
+  'listener.name.proxied.scram-sha-256.sasl.jaas.config':
+    'org.apache.kafka.common.security.scram.ScramLoginModule required;',
+}
+
+const tokenLifetimeMs = 15_000
+
+/** Kafka with SCRAM or OAUTHBEARER over TLS, and ACLs. The test administers it through its plain listener. */
+export function securedKafka(
+  connect: (login: KafkaLogin) => Transport,
+  secret: 'password' | 'token' = 'password',
+): StartBroker {
   return async (resources, certificate) => {
     const port = await freePort()
     const settings = {
       'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,PROXIED:SASL_SSL,CONTROLLER:PLAINTEXT',
-      'sasl.enabled.mechanisms': 'SCRAM-SHA-256',
-      'listener.name.proxied.scram-sha-256.sasl.jaas.config':
-        'org.apache.kafka.common.security.scram.ScramLoginModule required;',
+      ...(secret === 'token' ? tokenListener : scramListener),
       'ssl.keystore.type': 'PEM',
       'ssl.keystore.location': await writeCertificate(resources, certificate),
       'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
@@ -62,8 +74,10 @@ export function securedKafka(connect: (login: KafkaLogin) => Transport): StartBr
           allow(operations.READ, resourceTypes.GROUP),
         ]
         await grant(...all)
-        await setPassword(first)
+        const issuer = secret === 'token' ? createTokenIssuer(username, tokenLifetimeMs) : undefined
+        if (issuer === undefined) await setPassword(first)
         return {
+          ...(issuer && { issuer }),
           async setPassword(password) {
             await setPassword(password)
             // Kafka has no command that ends a connection.
@@ -73,7 +87,7 @@ export function securedKafka(connect: (login: KafkaLogin) => Transport): StartBr
             connect({
               ...login,
               brokers: [`127.0.0.1:${String(port)}`],
-              sasl: { mechanism: 'scram-sha-256', username, password },
+              sasl: issuer?.sasl ?? { mechanism: 'scram-sha-256', username, password },
             }),
           revoke: (permission) => revoke(acls[permission]),
           revokeAll: () => revoke(...all),

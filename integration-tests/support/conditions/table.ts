@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { selfSigned, type Certificate } from '../services/certificate.ts'
-import { eventually, type PostgresService } from '../services/index.ts'
+import { eventually, until, type PostgresService } from '../services/index.ts'
+import type { TokenIssuer } from '../services/kafka/token-issuer.ts'
 import { createDeployment, serviceNames, type Deployment, type ServiceName } from './deployment.ts'
 import type { Account, Login, Repair, SecuredBroker } from './secured-broker.ts'
 
@@ -65,9 +66,41 @@ const conditions = {
       return () => shop.deploy(login)
     },
   },
+  expiry: {
+    title: 'the expiry of their tokens',
+    affects: [],
+    async begin({ account }) {
+      const { validUntilMs } = issuerOf(account)
+      await until(() => Date.now() > validUntilMs, patience)
+      return () => undefined
+    },
+  },
+  failingIssuer: {
+    title: 'a token provider that fails while they run',
+    affects: serviceNames,
+    begin: ({ account }) => issuerOf(account).fail(),
+  },
+  silentIssuer: {
+    title: 'a token provider that answers only after they have recovered',
+    affects: serviceNames,
+    begin({ account, shop }) {
+      const issuer = issuerOf(account)
+      const resume = issuer.hold()
+      return async () => {
+        resume()
+        await expectWorking(shop)
+        issuer.answerHeld()
+      }
+    },
+  },
 } satisfies Record<string, Condition>
 
-/** The conditions that a broker can produce, with the words that name each cause. */
+function issuerOf({ issuer }: Account): TokenIssuer {
+  if (issuer === undefined) throw new Error('expected an account that logs in with tokens')
+  return issuer
+}
+
+/** The conditions that a broker can produce, with the words that name each cause. One that affects no service ignores them. */
 export type Causes = { readonly [Name in keyof typeof conditions]?: RegExp }
 
 /** Starts a broker that presents the certificate. */

@@ -5,7 +5,7 @@ const questions = [
   'createTopic',
   'remove',
   'describeTopic',
-  'topicId',
+  'identifyTopic',
   'topicSetting',
   'countMembers',
   'committedOffsets',

@@ -2,6 +2,7 @@
  * The client-independent interface that the transport uses for Kafka. It is implemented for KafkaJS in `kafkajs/`, and
  * for `@confluentinc/kafka-javascript` in `confluent/`.
  */
+import type { TopicIdentity } from './topic-identity.ts'
 
 /** A record to be written. */
 export interface ProducedRecord {
@@ -186,11 +187,8 @@ export interface KafkaDriver {
   protocolErrorOf(error: unknown): string | undefined
   /** Partitions of a topic; undefined where it does not exist. */
   describeTopic(topic: string): Promise<readonly DescribedPartition[] | undefined>
-  /**
-   * The topic id, which changes when a topic is deleted and recreated. Undefined if the topic does not exist, or the
-   * client or broker does not report ids.
-   */
-  topicId(topic: string): Promise<string | undefined>
+  /** The ids of a topic and its cluster. Undefined if the topic does not exist, or the client or broker reports no topic ids. */
+  identifyTopic(topic: string): Promise<TopicIdentity | undefined>
   /** A setting of a topic; undefined if the client cannot read it. */
   topicSetting(topic: string, name: string): Promise<string | undefined>
   /** The number of members of a group; undefined if the client cannot read it. */

@@ -2,9 +2,15 @@ import { TopologyMismatchError } from '@litebus/core'
 import { withoutSecrets } from '@litebus/core/adapter'
 import type { ResolvedKafkaOptions } from './options.ts'
 
+/** Both clients wrap the broker's refusal of a new topic in an error that only says "Topic creation errors". */
+export function innerErrorOf(error: unknown): unknown {
+  return (error as { readonly errors?: readonly unknown[] } | null | undefined)?.errors?.[0]
+}
+
 /** The text of a client or broker error, without credentials. */
 export function safeText(error: unknown, options: Pick<ResolvedKafkaOptions, 'clientOptions'>): string {
-  const text = error instanceof Error ? error.message : String(error)
+  const reason = innerErrorOf(error) ?? error
+  const text = reason instanceof Error ? reason.message : String(reason)
   const { sasl } = options.clientOptions as { readonly sasl?: Readonly<Record<string, unknown>> }
   const secrets = Object.values(sasl ?? {}).filter((value) => value !== sasl?.['mechanism'])
   return withoutSecrets(

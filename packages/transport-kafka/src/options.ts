@@ -71,7 +71,8 @@ export interface KafkaTransportOptions {
   /** Timeout for each connection attempt. @defaultValue 10 000 */
   readonly connectTimeoutMs?: number
   /**
-   * Timeout for joining a group, up to the first assignment, and for each commit or other request of a consumer.
+   * Timeout for joining a group, up to the first assignment, for each commit or other request of a consumer, and for
+   * each call of an OAUTHBEARER token provider.
    * @defaultValue 60 000
    */
   readonly joinTimeoutMs?: number

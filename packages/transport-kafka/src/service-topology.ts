@@ -8,7 +8,7 @@ import {
 } from '@litebus/core/adapter'
 import { missingPermission, missingResource, serviceLayout, serviceNames } from '@litebus/core/internal'
 import type { DescribedPartition, KafkaDriver, NewTopic } from './driver.ts'
-import { safeText } from './errors.ts'
+import { innerErrorOf, safeText } from './errors.ts'
 import type { ResolvedKafkaOptions } from './options.ts'
 import { topicFindings } from './topic-findings.ts'
 
@@ -63,7 +63,12 @@ export function kafkaServiceTopology(
         throw new TopologyMismatchError(
           `expected Kafka to create the topic ${topic}, found ${code}; create the topics that bus.topology() lists, with settings that the cluster accepts`,
         )
-      throw brokerUnavailable('Kafka does not answer', safeText(error, options), error)
+      const isRefused = permission === 'Create' && innerErrorOf(error) !== undefined
+      throw brokerUnavailable(
+        isRefused ? `Kafka did not create the topic ${topic}` : 'Kafka does not answer',
+        safeText(error, options),
+        error,
+      )
     }
   const describe = (topic: string): Promise<readonly DescribedPartition[] | undefined> =>
     driver.describeTopic(topic).catch(explain('Describe', topic))

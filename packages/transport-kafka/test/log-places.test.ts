@@ -120,6 +120,64 @@ describe('the log position of a Kafka subscription', () => {
     ])
   })
 
+  describe('that was committed for another topic id', () => {
+    const resume = async (ids: string, cluster: string | undefined, end = 20n) => {
+      const lines: string[] = []
+      const keep = (line: string): unknown => lines.push(line)
+      const arranged = await arrange({ logger: { ...silentLogger, warn: keep, error: keep } })
+      const { kafka, clock } = arranged
+      Object.assign(kafka, { log: 'copy', cluster })
+      kafka.bounds.set(0, { first: 0n, end })
+      const metadata = `{"litebus":1,"retries":[["5",3,0]],"formerUntil":"9",${ids}}`
+      kafka.committed.set(0, { offset: 5n, metadata })
+      kafka.assign(0)
+      await clock.advance(1)
+      return { ...arranged, lines, committed: kafka.committed.get(0) }
+    }
+    const moved = {
+      offset: 5n,
+      metadata: '{"litebus":1,"retries":[],"formerUntil":"0","log":"copy","cluster":"west"}',
+    }
+
+    it('is kept on another cluster, without the facts about the former offsets', async () => {
+      expect(await resume('"log":"first","cluster":"east"', 'west')).toMatchObject({
+        committed: moved,
+        lines: [],
+      })
+    })
+
+    it('is kept with a warning if the commit names no cluster', async () => {
+      const lines = [expect.stringContaining('reset the offsets of the group')]
+      expect(await resume('"log":"first"', 'west')).toMatchObject({ committed: moved, lines })
+    })
+
+    it.each([
+      ['the cluster is the same', '"log":"first","cluster":"west"', 'west', 20n],
+      ['the client reports no cluster', '"log":"first","cluster":"east"', undefined, 20n],
+      ['it names no cluster and is out of range', '"log":"first"', 'west', 4n],
+    ])('is reset if %s', async (_, ids, cluster, end) => {
+      const lines = [expect.stringContaining('deleted and recreated')]
+      expect(await resume(ids, cluster, end)).toMatchObject({ committed: { offset: 0n }, lines })
+    })
+
+    it('fails the subscription if it is out of range on another cluster', async () => {
+      const { failures } = await resume('"log":"first","cluster":"east"', 'west', 4n)
+      expect(failures).toMatchObject([{ code: 'TOPOLOGY_MISMATCH' }])
+    })
+  })
+
+  it('is committed again for an idle partition, if its commit names no cluster', async () => {
+    const { kafka, clock } = await arrange()
+    kafka.log = 'first'
+    kafka.committed.set(0, {
+      offset: 0n,
+      metadata: '{"litebus":1,"retries":[],"formerUntil":"0","log":"first"}',
+    })
+    kafka.assign(0)
+    await clock.advance(1)
+    expect(kafka.committed.get(0)?.metadata).toContain('"log":"first","cluster":"east"')
+  })
+
   it('is reset for a recreated topic even if the topic id could not be read at assignment', async () => {
     const warnings: string[] = []
     const { kafka, clock, nth } = await arrange({

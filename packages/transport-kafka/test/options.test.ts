@@ -139,7 +139,7 @@ describe('the start offset of a partition', () => {
   const driver = (committed: bigint | undefined) => ({
     committedOffsets: () =>
       Promise.resolve(new Map(committed === undefined ? [] : [[0, { offset: committed, metadata: '' }]])),
-    topicId: () => Promise.resolve(undefined),
+    identifyTopic: () => Promise.resolve(undefined),
     offsetBounds: () => Promise.resolve(new Map([[0, { first: 5n, end: 9n }]])),
   })
   const fail = { onOffsetOutOfRange: 'fail', logger: silentLogger } as const

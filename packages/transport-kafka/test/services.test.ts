@@ -1,8 +1,9 @@
 import { createRequire } from 'node:module'
 import { describe, expect, test } from '@jest/globals'
-import { kafkaTransport } from '@litebus/transport-kafka'
+import { confluentClient, kafkaTransport } from '@litebus/transport-kafka'
 import { subscriber, topologyOf } from '../../../integration-tests/support/transports/service-topology.ts'
 import type { KafkaJsClient } from '../src/kafkajs/client-shape.ts'
+import { fakeConfluent } from './support/fake-confluent.ts'
 
 const createTopicsResponse = createRequire(import.meta.url)(
   'kafkajs/src/protocol/requests/createTopics/v3/response',
@@ -27,13 +28,26 @@ describe('the topology of a service on Kafka', () => {
   test.each([
     [29, 'TOPOLOGY_MISMATCH', /permission Create.*orders.events.*bus.topology.*'verify'.*'assume'/u],
     [44, 'TOPOLOGY_MISMATCH', /POLICY_VIOLATION.*bus.topology/u],
-    [7, 'TRANSPORT_UNAVAILABLE', /Kafka does not answer/u],
+    [7, 'TRANSPORT_UNAVAILABLE', /did not create the topic orders.events: The request timed out/u],
   ])('reports the error code %i as %s', async (errorCode, code, message) => {
     await using transport = answering(errorCode)
     await expect(topologyOf(transport, subscriber).apply()).rejects.toMatchObject({
       code,
       message: expect.stringMatching(message),
     })
+  })
+
+  test("shows the broker's reason for refusing a topic to Confluent's client", async () => {
+    const { kafka } = fakeConfluent()
+    const refusal = Object.assign(new Error('The quota of event hubs is used up'), { code: 42 })
+    const admin: typeof kafka.admin = (config) => ({
+      ...kafka.admin(config),
+      createTopics: () => Promise.reject(new AggregateError([refusal], 'Topic creation errors')),
+    })
+    await using transport = kafkaTransport({ client: confluentClient({ ...kafka, admin }) })
+    await expect(topologyOf(transport, subscriber).apply()).rejects.toThrow(
+      'Kafka did not create the topic orders.events: The quota of event hubs is used up',
+    )
   })
 
   test('asks for three replicas even while a broker is down, and for fewer if the cluster refuses', async () => {

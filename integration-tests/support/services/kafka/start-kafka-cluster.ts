@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { freePort } from '../free-port.ts'
@@ -55,8 +56,10 @@ export async function startKafkaCluster({
     const addresses: NodeAddress[] = []
     for (let id = 1; id <= nodes; id++)
       addresses.push({ id, port: await freePort(), controllerPort: await freePort() })
+    // Kafka's tools would read an id that begins with a hyphen as an option.
+    const clusterId = Buffer.concat([Buffer.alloc(1), randomBytes(15)]).toString('base64url')
     const started = await Promise.all(
-      addresses.map((own) => startNode({ home, distribution, own, addresses, settings, proxied })),
+      addresses.map((own) => startNode({ home, distribution, clusterId, own, addresses, settings, proxied })),
     )
     return {
       url: `kafka://${addresses.map(({ port }) => `127.0.0.1:${String(port)}`).join(',')}`,
@@ -72,6 +75,7 @@ export async function startKafkaCluster({
 interface NodeSetup {
   readonly home: OwnedHome
   readonly distribution: JavaDistribution
+  readonly clusterId: string
   readonly own: NodeAddress
   readonly addresses: readonly NodeAddress[]
   readonly settings: Readonly<Record<string, string>>
@@ -90,6 +94,7 @@ const javaOptions = [
 async function startNode({
   home,
   distribution,
+  clusterId,
   own,
   addresses,
   settings,
@@ -103,7 +108,7 @@ async function startNode({
     runCommand(java, ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-cp', classPath, ...args], { cwd: folder })
   await mkdir(folder)
   await writeFile(properties, propertiesOf({ folder, own, addresses, settings, proxied }))
-  await run(['kafka.tools.StorageTool', 'format', '-t', 'bGl0ZWJ1cy10ZXN0cy0xMQ', '-c', properties])
+  await run(['kafka.tools.StorageTool', 'format', '-t', clusterId, '-c', properties])
   const url = `kafka://127.0.0.1:${String(own.port)}`
   const server = await startOwnedServer({
     launch: () =>
@@ -132,7 +137,7 @@ function propertiesOf({
   addresses,
   settings,
   proxied,
-}: Omit<NodeSetup, 'home' | 'distribution'> & { readonly folder: string }): string {
+}: Omit<NodeSetup, 'home' | 'distribution' | 'clusterId'> & { readonly folder: string }): string {
   const copies = String(addresses.length)
   const agreeing = String(Math.min(2, addresses.length))
   const lines = {

@@ -1,8 +1,9 @@
-import { transportClosed } from '@litebus/core/adapter'
+import { transportClosed, withoutSecrets } from '@litebus/core/adapter'
 import { withTimeout, type Timeout } from '@litebus/core/internal'
 import type { ConfluentAdmin } from './client-shape.ts'
 import { isAnswer } from './confluent-errors.ts'
 import { createSemaphore, type Semaphore } from './thread-share.ts'
+import type { TokenLogin } from './token-login.ts'
 
 type Use<T> = (admin: ConfluentAdmin) => Promise<T>
 
@@ -19,75 +20,117 @@ interface AdminQueue {
 
 interface AdminQueueSetup {
   /** Creates an admin client that reports the error lines of its log. */
-  readonly make: (onError: (line: string) => void) => ConfluentAdmin
+  readonly make: (onError: (line: string) => void, login: TokenLogin) => ConfluentAdmin
+  readonly newLogin: () => Promise<TokenLogin>
   readonly inThread: Semaphore
   /** Timeout of a call, including its time in the queue. */
   readonly limits: Timeout
+}
+
+interface OpenAdmin {
+  readonly admin: ConfluentAdmin
+  readonly login: TokenLogin
+  /** Whether a broker has answered its last call; undefined before the first answer. */
+  isAnswered?: boolean
+  hadOutage?: true
 }
 
 /**
  * Runs calls one at a time. Each holds a native lock of the admin client: a second call would wait for it in another
  * thread, and `disconnect` would wait for it on the event loop.
  *
+ * A call that waits for the login would also keep out the token that the login needs. Only `listTopics` shares the lock,
+ * so it goes first on a new client, and after a call without an answer.
+ *
  * The client reconnects by itself, but librdkafka 2.16 keeps asking a coordinator that is gone, and can crash on a
  * request to it that has timed out. So the client is replaced after such a call, and after an outage. It is kept during
  * the outage, when `disconnect` could wait for a host name lookup.
  */
-export function createAdminQueue({ make, inThread, limits }: AdminQueueSetup): AdminQueue {
+export function createAdminQueue({ make, newLogin, inThread, limits }: AdminQueueSetup): AdminQueue {
   const inTurn = createSemaphore(1)
-  let admin: ConfluentAdmin | undefined
+  let current: OpenAdmin | undefined
   let pinging: Promise<unknown> | undefined
-  let hadOutage = false
   let closed = false
   /** A call only times out after a refused login or certificate. The cause is in the client's log. */
   let lastError: string | undefined
 
-  const connected = async (): Promise<ConfluentAdmin> => {
+  const connected = async (): Promise<OpenAdmin> => {
     if (closed) throw transportClosed('Kafka')
-    if (admin !== undefined) return admin
-    const made = make((line) => (lastError = line))
-    await made.connect()
-    return (admin = made)
+    if (current !== undefined) return current
+    const login = await newLogin()
+    const admin = make((line) => (lastError = line), login)
+    await admin.connect()
+    return (current = { admin, login })
   }
   const disconnect = async (): Promise<void> => {
-    const last = admin
-    admin = undefined
-    hadOutage = false
-    await last?.disconnect()
+    const last = current
+    current = undefined
+    await last?.admin.disconnect()
   }
-  const run = async <T>(use: Use<T>, toCoordinator: boolean): Promise<T> => {
-    try {
-      const result = await use(await connected())
+  const observe = async <T>(open: OpenAdmin, request: Promise<T>): Promise<T> => {
+    const onAnswer = (): void => {
+      open.isAnswered = true
       lastError = undefined
-      if (hadOutage) await disconnect()
+    }
+    try {
+      const result = await request
+      onAnswer()
       return result
     } catch (error) {
-      if (isAnswer(error)) lastError = undefined
-      else hadOutage = true
-      if (toCoordinator) await disconnect()
+      if (isAnswer(error)) onAnswer()
+      // A client that has never been answered knows no coordinator, and may be about to get its first token.
+      else if (open.isAnswered !== undefined) [open.isAnswered, open.hadOutage] = [false, true]
       throw error
     }
   }
-  const call = async <T>(use: Use<T>, toCoordinator = false): Promise<T> => {
+  const listTopics = (open: OpenAdmin): Promise<unknown> =>
+    observe(open, open.admin.listTopics({ timeout: limits.limitMs }))
+  const exclusively = async <T>(open: OpenAdmin, use: Use<T>, signal: AbortSignal): Promise<T> => {
+    if (open.isAnswered !== true) await listTopics(open)
+    signal.throwIfAborted()
+    return observe(
+      open,
+      open.login.exclusively(() => use(open.admin)),
+    )
+  }
+  const enqueue = async <T>(work: (open: OpenAdmin, signal: AbortSignal) => Promise<T>): Promise<T> => {
     const abandoned = new AbortController()
     const { signal } = abandoned
+    const run = async (): Promise<T> => {
+      const open = await connected()
+      const result = await work(open, signal)
+      if (open.hadOutage) await disconnect()
+      return result
+    }
     try {
       return await withTimeout(
-        inTurn(() => inThread(() => run(use, toCoordinator), signal), signal),
+        inTurn(() => inThread(run, signal), signal),
         limits,
       )
     } catch (error) {
       abandoned.abort()
-      throw closed || lastError === undefined ? error : new Error(lastError, { cause: error })
+      if (closed || lastError === undefined) throw error
+      // The client keeps sending its expired token, so its log blames that.
+      const failure = current?.login.failure
+      const reason =
+        failure === undefined ? lastError : `the token provider failed: ${withoutSecrets(failure, [])}`
+      throw new Error(reason, { cause: error })
     }
   }
   const ping = async (): Promise<undefined> => {
-    pinging ??= call((to) => to.listTopics({ timeout: limits.limitMs })).finally(() => (pinging = undefined))
-    await pinging
+    await (pinging ??= enqueue(listTopics).finally(() => (pinging = undefined)))
   }
   return {
-    call,
-    callCoordinator: (use) => ping().then(() => call(use, true)),
+    call: (use) => enqueue((open, signal) => exclusively(open, use, signal)),
+    async callCoordinator(use) {
+      await ping()
+      return enqueue((open, signal) =>
+        exclusively(open, use, signal).catch(async (error: unknown) => {
+          await disconnect()
+          throw error
+        }),
+      )
+    },
     ping,
     async close() {
       closed = true

@@ -90,6 +90,8 @@ export interface ConfluentAdmin {
     groups: string[],
     options?: { timeout?: number },
   ): Promise<{ readonly groups: readonly { readonly members: readonly unknown[] }[] }>
+  /** The id of the cluster, from version 1.11. @defaultValue a mirrored topic is taken for a recreated one */
+  clusterId?(options?: { timeout?: number }): Promise<string>
   /** Names of all topics. */
   listTopics(options?: { timeout?: number }): Promise<string[]>
   /** Partitions of topics. */

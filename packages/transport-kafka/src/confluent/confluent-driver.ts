@@ -1,4 +1,4 @@
-import { WriteFailures, type KafkaDriver, type KafkaDriverProducer } from '../driver.ts'
+import { WriteFailures, type KafkaDriver, type ProducedRecord } from '../driver.ts'
 import { deleteWith } from '../deletion.ts'
 import { missingTopic } from '../errors.ts'
 import type { KafkaJsMessage } from '../kafkajs/client-shape.ts'
@@ -10,7 +10,8 @@ import { adminSettings, consumerSettings, producerSettings } from './client-sett
 import type { ConfluentKafka, ConfluentProducer } from './client-shape.ts'
 import { isMissingTopic, protocolErrorOf, refusalOf } from './confluent-errors.ts'
 import { joinGroup } from './membership.ts'
-import { createThreadShare, type Semaphore } from './thread-share.ts'
+import { createThreadShare } from './thread-share.ts'
+import { createTokenLogins } from './token-login.ts'
 
 /** `@confluentinc/kafka-javascript`. */
 export function createConfluentDriver(options: ResolvedKafkaOptions, kafka: ConfluentKafka): KafkaDriver {
@@ -18,8 +19,14 @@ export function createConfluentDriver(options: ResolvedKafkaOptions, kafka: Conf
   const { clock, logger } = options
   const clientLogger = createClientLog(options)
   const inThread = createThreadShare()
+  const closing = new AbortController()
+  const logins = { kafka, options, closed: closing.signal }
+  const producerLogin = createTokenLogins(logins, options.producerOptions)
+  const consumerLogin = createTokenLogins(logins, options.consumerOptions)
   const admin = createAdminQueue({
-    make: (onError) => kafka.admin(adminSettings(options, clientLogger(onError))),
+    make: (onError, login) =>
+      kafka.admin({ ...adminSettings(options, clientLogger(onError)), ...login.settings }),
+    newLogin: createTokenLogins(logins),
     inThread,
     limits: { clock, limitMs: timeout },
   })
@@ -27,22 +34,28 @@ export function createConfluentDriver(options: ResolvedKafkaOptions, kafka: Conf
     async openProducer() {
       // In an outage, a connect would take another thread, and fail without the cause.
       await admin.ping()
-      const producer = kafka.producer(producerSettings(options, clientLogger()))
+      const login = await producerLogin()
+      const producer = kafka.producer({ ...producerSettings(options, clientLogger()), ...login.settings })
       await inThread(() => producer.connect())
-      return producerOf(producer, inThread)
+      return {
+        write: (topic, records) => write(producer, topic, records),
+        close: () => inThread(() => login.exclusively(() => producer.disconnect())),
+      }
     },
     async join(request, events) {
       await admin.ping()
+      const login = await consumerLogin()
       return joinGroup({
         request,
         events,
         inThread,
         logger,
         joining: { clock, limitMs: options.joinTimeoutMs },
-        patienceMs: options.closeTimeoutMs,
+        commitTimeoutMs: options.closeTimeoutMs,
         makeConsumer: ({ onRebalance, onStatistics, onError }) =>
           kafka.consumer({
             ...consumerSettings(options, request.group, clientLogger(onError)),
+            ...login.settings,
             rebalance_cb: onRebalance,
             stats_cb: ({ message }: { readonly message: string }) => {
               onStatistics(message)
@@ -75,10 +88,14 @@ export function createConfluentDriver(options: ResolvedKafkaOptions, kafka: Conf
     topicSetting: () => Promise.resolve(undefined),
     // In 1.11.1, `describeGroups` ends the process with a segmentation fault if the broker reports an error for the group.
     countMembers: () => Promise.resolve(undefined),
-    async topicId(topic) {
-      const topics = await admin.call((to) => to.fetchTopicMetadata({ topics: [topic], timeout }))
-      return topics.find(({ name }) => name === topic)?.topicId?.base64
-    },
+    identifyTopic: (topic) =>
+      admin.call(async (to) => {
+        const topics = await to.fetchTopicMetadata({ topics: [topic], timeout })
+        const id = topics.find(({ name }) => name === topic)?.topicId?.base64
+        // Reads the client's cache, and fails if the broker has sent no id.
+        const cluster = await to.clusterId?.({ timeout: 0 }).catch(() => undefined)
+        return id === undefined ? undefined : { id, cluster }
+      }),
     async committedOffsets({ group, topic }) {
       const found = await admin.callCoordinator((to) =>
         to.fetchOffsets({ groupId: group, topics: [topic], timeout }),
@@ -105,28 +122,28 @@ export function createConfluentDriver(options: ResolvedKafkaOptions, kafka: Conf
     },
     refusalOf,
     ping: admin.ping,
-    close: () => admin.close(),
+    close() {
+      closing.abort()
+      return admin.close()
+    },
   }
 }
 
 /** Sends each record in its own call: a failed call with several records does not report which were stored. */
-function producerOf(producer: ConfluentProducer, inThread: Semaphore): KafkaDriverProducer {
-  return {
-    async write(topic, records) {
-      const writes = await Promise.allSettled(
-        records.map((record) => producer.send({ topic, messages: [withBytes(messageOf(record))] })),
-      )
-      if (writes.every(({ status }) => status === 'fulfilled')) return
-      throw new WriteFailures(
-        writes.map((write) =>
-          write.status === 'fulfilled'
-            ? undefined
-            : ((write.reason as unknown) ?? new Error('no reason given')),
-        ),
-      )
-    },
-    close: () => inThread(() => producer.disconnect()),
-  }
+async function write(
+  producer: ConfluentProducer,
+  topic: string,
+  records: readonly ProducedRecord[],
+): Promise<void> {
+  const writes = await Promise.allSettled(
+    records.map((record) => producer.send({ topic, messages: [withBytes(messageOf(record))] })),
+  )
+  if (writes.every(({ status }) => status === 'fulfilled')) return
+  throw new WriteFailures(
+    writes.map((one) =>
+      one.status === 'fulfilled' ? undefined : ((one.reason as unknown) ?? new Error('no reason given')),
+    ),
+  )
 }
 
 /** Works around this client's header handling: it truncates strings at the first NUL and treats empty buffers as null. */

@@ -1,4 +1,5 @@
 import type { BrokerRefusal } from '../driver.ts'
+import { innerErrorOf } from '../errors.ts'
 import { isRefusal } from '../publishing/refusals.ts'
 
 /** Errors of the protocol by number, as this client passes them on. */
@@ -55,8 +56,6 @@ export function endsMembership(text: string): boolean {
 }
 
 function codeOf(error: unknown): number | undefined {
-  // A request to create topics fails with one error per topic.
-  const { errors } = (error ?? {}) as { readonly errors?: readonly unknown[] }
-  const { code } = (errors?.[0] ?? error ?? {}) as { readonly code?: unknown }
+  const { code } = (innerErrorOf(error) ?? error ?? {}) as { readonly code?: unknown }
   return typeof code === 'number' ? code : undefined
 }

@@ -48,7 +48,7 @@ export interface MembershipSetup {
   /** A new consumer. */
   readonly makeConsumer: (listeners: ConsumerListeners) => ConfluentConsumer
   /** Longest time for which a rebalance waits for commits. */
-  readonly patienceMs: number
+  readonly commitTimeoutMs: number
   /** Timeout for connecting and subscribing. */
   readonly joining: Timeout
   /** Runs a call that occupies a thread. */
@@ -61,14 +61,14 @@ export async function joinGroup({
   request: { group, topic },
   events,
   makeConsumer,
-  patienceMs,
+  commitTimeoutMs,
   joining,
   inThread,
   logger,
 }: MembershipSetup): Promise<KafkaMembership> {
   const assigned = new Set<number>()
   const paused = new Set<number>()
-  const limits = { ...joining, limitMs: patienceMs }
+  const limits = { ...joining, limitMs: commitTimeoutMs }
   const inTurn = createSemaphore(1)
   /** The latest commit of each partition in the present assignment. */
   const commits = new Map<number, OffsetToCommit>()
@@ -98,7 +98,7 @@ export async function joinGroup({
   const rewind = async (kept: readonly number[]): Promise<void> => {
     if (kept.length === 0) return
     const committed = await withTimeout(
-      call(() => consumer.committed(places(kept), patienceMs), generation.signal),
+      call(() => consumer.committed(places(kept), commitTimeoutMs), generation.signal),
       limits,
     )
     for (const { partition, offset } of committed) {

@@ -23,7 +23,8 @@ export function nativeConsumerOf(consumer: ConfluentConsumer, logger: Logger): N
     warnOfMissingInternal(logger, {
       sdk: '@confluentinc/kafka-javascript',
       internal: '_getInternalClient',
-      effect: 'offsets are not committed past transaction markers, and failed commits are not repeated',
+      effect:
+        'offsets are not committed past transaction markers, failed commits are not repeated, and a late OAUTHBEARER token can end the process',
     })
   return native
 }

@@ -2,6 +2,7 @@ import { backoffDelayMs, type SubscribeOptions } from '@litebus/core/adapter'
 import type { GroupTopic, KafkaDriver, KafkaMembership } from '../driver.ts'
 import { offsetOutOfRange, safeText } from '../errors.ts'
 import type { ResolvedKafkaOptions } from '../options.ts'
+import { changeOf } from '../topic-identity.ts'
 import { createAssignment, type Assignment } from './assignment.ts'
 import { readCommitMetadata } from './commit-metadata.ts'
 import { createCommitter } from './committer.ts'
@@ -60,7 +61,7 @@ export async function assignPartitions(
  * @throws TopologyMismatchError when records are gone and the options say `fail`.
  */
 export async function findStarts(
-  driver: Pick<KafkaDriver, 'committedOffsets' | 'offsetBounds' | 'topicId'>,
+  driver: Pick<KafkaDriver, 'committedOffsets' | 'offsetBounds' | 'identifyTopic'>,
   request: GroupTopic & { readonly partitions: readonly number[] },
   { onOffsetOutOfRange, logger }: Pick<ResolvedKafkaOptions, 'onOffsetOutOfRange' | 'logger'>,
 ): Promise<ReadonlyMap<number, ProgressStart>> {
@@ -68,7 +69,7 @@ export async function findStarts(
   const [committed, bounds, log] = await Promise.all([
     driver.committedOffsets(request),
     driver.offsetBounds(topic),
-    driver.topicId(topic).catch(() => {
+    driver.identifyTopic(topic).catch(() => {
       logger.warn('the topic id could not be read: until it can be, a recreated topic is not detected', {
         topic,
         group,
@@ -96,19 +97,33 @@ export async function findStarts(
       if (found === undefined) return [partition, { offset: first, isCommitted: false, log }]
       // Metadata without `formerUntil` was committed by an earlier version, which may have stored any record now in the
       // log.
-      const { retries, formerUntil = end, log: logThen = log } = readCommitMetadata(found.metadata)
-      if (log !== undefined && logThen !== log) {
-        logger.error('a topic was deleted and recreated: it is read from its first record', {
-          topic,
-          group,
-          partition,
-          committed: String(found.offset),
-        })
+      const { retries, formerUntil = end, log: logThen } = readCommitMetadata(found.metadata)
+      const { offset } = found
+      const isInRange = offset >= first && offset <= end
+      const change = changeOf(logThen, log)
+      const place = { topic, group, partition, committed: String(offset) }
+      if (change === 'recreated' || (change === 'recreatedOrMoved' && !isInRange)) {
+        logger.error('a topic was deleted and recreated: it is read from its first record', place)
         return [partition, { offset: first, isCommitted: false, log }]
       }
-      if (found.offset >= first && found.offset <= end)
-        return [partition, { offset: found.offset, isCommitted: true, retries, formerUntil, log: logThen }]
-      const error = offsetOutOfRange({ ...request, partition, expected: found.offset, first, end })
+      if (isInRange && change === 'none') {
+        // An idle partition needs a commit too, so that its metadata names the cluster before a move.
+        const isCommitted = logThen?.cluster !== undefined || log?.cluster === undefined
+        return [partition, { offset, isCommitted, retries, formerUntil, log: log ?? logThen }]
+      }
+      if (isInRange) {
+        // Kafka deletes a group's offsets with their topic, so one that names another topic was most likely mirrored.
+        if (change === 'moved')
+          logger.info('the group resumes at an offset that was copied from another cluster', place)
+        else
+          logger.warn(
+            'the group resumes at an offset that was committed for another topic id: this is right after a move to another cluster; if the topic was deleted and recreated, reset the offsets of the group',
+            place,
+          )
+        // `retries` and `formerUntil` refer to the offsets of the other topic.
+        return [partition, { offset, isCommitted: false, log }]
+      }
+      const error = offsetOutOfRange({ ...request, partition, expected: offset, first, end })
       if (onOffsetOutOfRange === 'fail') throw error
       logger.error(error.message, { code: error.code, partition })
       return [partition, { offset: first, isCommitted: false, log }]

@@ -1,3 +1,4 @@
+import type { TopicIdentity } from '../topic-identity.ts'
 import type { RecordRetry } from './partition-progress.ts'
 
 /** Most retries that one commit carries: the broker takes 4096 bytes of metadata by default. */
@@ -9,8 +10,8 @@ export interface CommitFacts {
   readonly retries: ReadonlyMap<bigint, RecordRetry>
   /** Records before this offset may be stored under their delivery ids, which earlier versions used as identity. */
   readonly formerUntil: bigint
-  /** Id of the topic that the offset belongs to; undefined if unknown. */
-  readonly log?: string | undefined
+  /** The topic that the offset belongs to; undefined if unknown. */
+  readonly log?: TopicIdentity | undefined
 }
 
 /** Serializes commit metadata. Retries with the lowest offsets take priority. */
@@ -19,7 +20,13 @@ export function writeCommitMetadata({ retries, formerUntil, log }: CommitFacts):
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .slice(0, maxRetries)
     .map(([offset, { attempt, firstFailureAtMs }]) => [String(offset), attempt, firstFailureAtMs ?? 0])
-  return JSON.stringify({ litebus: 1, retries: entries, formerUntil: String(formerUntil), log })
+  return JSON.stringify({
+    litebus: 1,
+    retries: entries,
+    formerUntil: String(formerUntil),
+    log: log?.id,
+    cluster: log?.cluster,
+  })
 }
 
 /** Parses commit metadata and never throws. Metadata from another program or an earlier version yields no retries. */
@@ -36,18 +43,21 @@ export function readCommitMetadata(text: string | null | undefined): Partial<Com
       ...(isCount(firstFailureAtMs) && firstFailureAtMs > 0 ? { firstFailureAtMs } : {}),
     })
   }
-  const { formerUntil, log } = written
+  const { formerUntil, log, cluster } = written
   return {
     retries,
     ...(isOffset(formerUntil) ? { formerUntil: BigInt(formerUntil) } : {}),
-    ...(typeof log === 'string' ? { log } : {}),
+    ...(typeof log === 'string'
+      ? { log: { id: log, cluster: typeof cluster === 'string' ? cluster : undefined } }
+      : {}),
   }
 }
 
 function contentOf(text: string | null | undefined): Readonly<Record<string, unknown>> {
   if (text === null || text === undefined || !text.startsWith('{"litebus":1,')) return {}
   try {
-    return JSON.parse(text) as Readonly<Record<string, unknown>>
+    // Confluent's client appends a NUL, and reads past the end of metadata without one. No value contains a brace.
+    return JSON.parse(text.slice(0, text.indexOf('}') + 1)) as Readonly<Record<string, unknown>>
   } catch {
     return {}
   }

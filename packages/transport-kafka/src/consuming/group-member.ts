@@ -4,6 +4,7 @@ import { withTimeout, withTimeoutOr } from '@litebus/core/internal'
 import type { GroupTopic, KafkaDriver } from '../driver.ts'
 import { membershipFault, missingTopic } from '../errors.ts'
 import type { ResolvedKafkaOptions } from '../options.ts'
+import { changeOf, type TopicIdentity } from '../topic-identity.ts'
 import { openGroupSession, type GroupSession, type GroupSessionEvents } from './group-session.ts'
 
 /** A member of a consumer group that joins again, however often its session ends. */
@@ -60,8 +61,8 @@ export function createGroupMember({
   let shortSessions = 0
   /** Ends the session that is being opened. */
   let opening = new AbortController()
-  /** Topic id seen at the last assignment. */
-  let lastLog: string | undefined
+  /** The topic as of the last assignment. */
+  let lastLog: TopicIdentity | undefined
   let fault: string | undefined
 
   const isOver = (): boolean => over.signal.aborted
@@ -72,7 +73,7 @@ export function createGroupMember({
   const onReady: GroupSessionEvents['onReady'] = (assignment) => {
     const [known] = assignment.partitions.values()
     const log = known?.progress.log ?? lastLog
-    if (lastLog !== undefined && log !== lastLog)
+    if (changeOf(lastLog, log) === 'recreated')
       logger.error('a topic was deleted and recreated while it was consumed: unread records are lost', {
         ...request,
       })

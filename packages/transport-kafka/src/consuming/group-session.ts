@@ -3,6 +3,7 @@ import { backoffDelayMs, sleep, type SubscribeOptions } from '@litebus/core/adap
 import type { EmptyRange, FetchedBatch, GroupTopic, KafkaDriver, KafkaMembership } from '../driver.ts'
 import { offsetOutOfRange, safeText } from '../errors.ts'
 import type { ResolvedKafkaOptions } from '../options.ts'
+import { changeOf } from '../topic-identity.ts'
 import { assignPartitions } from './assign-partitions.ts'
 import type { Assignment } from './assignment.ts'
 import { writeCommitMetadata } from './commit-metadata.ts'
@@ -224,10 +225,10 @@ export async function openGroupSession(setup: GroupSessionSetup): Promise<GroupS
   const lookAtLog = async (): Promise<void> => {
     const mine = assignment
     if (mine === undefined || mine.partitions.size === 0) return
-    const log = await driver.topicId(request.topic)
+    const log = await driver.identifyTopic(request.topic)
     if (mine !== assignment || log === undefined) return
     const progresses = [...mine.partitions.values()].map(({ progress }) => progress)
-    if (progresses.every((progress) => (progress.log ?? log) === log)) {
+    if (progresses.every((progress) => changeOf(progress.log, log) === 'none')) {
       // The topic id could not be read at assignment; use this one for later comparisons.
       const unnamed = progresses.filter((progress) => progress.log === undefined)
       for (const progress of unnamed) progress.nameLog(log)

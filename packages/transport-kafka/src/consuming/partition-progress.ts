@@ -1,3 +1,5 @@
+import type { TopicIdentity } from '../topic-identity.ts'
+
 /** Retry state that a requeued record carries to its next delivery, even after a crash. */
 export interface RecordRetry {
   /** Attempts made so far. */
@@ -16,8 +18,8 @@ export interface CommitPoint {
   readonly version: number
   /** Records before this offset may be stored under their delivery ids, which earlier versions used as identity. */
   readonly formerUntil: bigint
-  /** Topic id; undefined if unknown. */
-  readonly log: string | undefined
+  /** The topic of the offsets; undefined if unknown. */
+  readonly log: TopicIdentity | undefined
 }
 
 /**
@@ -30,8 +32,8 @@ export interface PartitionProgress {
   readonly position: bigint
   /** Records before this offset may be stored under their delivery ids, which earlier versions used as identity. */
   readonly formerUntil: bigint
-  /** Topic id; undefined if unknown. */
-  readonly log: string | undefined
+  /** The topic of the offsets; undefined if unknown. */
+  readonly log: TopicIdentity | undefined
   /** First offset that is not finished. */
   readonly committable: bigint
   /** Last offset that the broker confirmed as committed; undefined while it has none. */
@@ -50,7 +52,7 @@ export interface PartitionProgress {
   /** A record's retry state from its last requeue. */
   retryOf(offset: bigint): RecordRetry | undefined
   /** Sets a previously unknown topic id, which is stored with the next commit. */
-  nameLog(log: string): void
+  nameLog(log: TopicIdentity): void
   /** What to commit now. */
   commitPoint(): CommitPoint
   /** The broker confirmed a commit of this point. */
@@ -61,7 +63,7 @@ export interface PartitionProgress {
 export interface ProgressStart {
   /** First offset to fetch. */
   readonly offset: bigint
-  /** False when the broker has no committed offset for it yet. */
+  /** False if the broker has no committed offset for it yet, or one with outdated metadata. */
   readonly isCommitted: boolean
   /** Retries that the metadata of the committed offset carries. */
   readonly retries?: ReadonlyMap<bigint, RecordRetry>
@@ -70,8 +72,8 @@ export interface ProgressStart {
    * @defaultValue 0, none
    */
   readonly formerUntil?: bigint
-  /** Topic id. */
-  readonly log?: string | undefined
+  /** The topic of the offset. */
+  readonly log?: TopicIdentity | undefined
 }
 
 /** Maximum finished entries at the front of `open` before it is compacted. */

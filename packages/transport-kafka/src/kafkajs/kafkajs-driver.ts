@@ -51,7 +51,7 @@ export function createKafkaJsDriver(
     describeTopic: async (topic) => (await loaded()).describeTopic(topic),
     topicSetting: async (...args) => (await loaded()).topicSetting(...args),
     countMembers: async (group) => (await loaded()).countMembers(group),
-    topicId: async (topic) => (await loaded()).topicId(topic),
+    identifyTopic: async (topic) => (await loaded()).identifyTopic(topic),
     committedOffsets: async (request) => (await loaded()).committedOffsets(request),
     offsetBounds: async (topic) => (await loaded()).offsetBounds(topic),
     refusalOf,
@@ -161,7 +161,7 @@ function driverOf(options: ResolvedKafkaOptions, clients: KafkaJsClients): Kafka
       )
       return resources[0]?.configEntries[0]?.configValue
     },
-    topicId: (topic) => logs.call((to) => to.topicId(topic)),
+    identifyTopic: (topic) => logs.call((to) => to.identifyTopic(topic)),
     async committedOffsets({ group, topic }) {
       const found = await admin.call((to) => to.fetchOffsets({ groupId: group, topics: [topic] }))
       const partitions = found.find(({ topic: name }) => name === topic)?.partitions ?? []

@@ -1,6 +1,7 @@
 import type { Logger } from '@litebus/core'
 import type { KafkaConfig } from 'kafkajs'
 import type { ResolvedKafkaOptions } from '../options.ts'
+import { requestToken } from '../token-request.ts'
 import type { KafkaJsClient } from './client-shape.ts'
 import { clientSettings } from './client-settings.ts'
 import { correctRequestQueues } from './request-queues.ts'
@@ -52,6 +53,8 @@ export function borrowClient(client: KafkaJsClient): KafkaJsClients {
 export function createClients(options: ResolvedKafkaOptions, { Kafka, logLevel }: KafkaJs): KafkaJsClients {
   const inUse = new Map<ClientInUse, WatchedSockets>()
   const make = (options.clientOptions['socketFactory'] as SocketFactory | undefined) ?? openSocket
+  const closing = new AbortController()
+  const login = boundedLogin(options, closing.signal)
 
   /**
    * A broker that is unresponsive for one client is so for all; the others would otherwise find out one timeout at a
@@ -63,7 +66,7 @@ export function createClients(options: ResolvedKafkaOptions, { Kafka, logLevel }
   const openOwn = ({ requestTimeoutMs, onLost = () => undefined }: ClientUse): ClientInUse => {
     const sockets = watchSockets(make, { onLost, onSilent: silenceLogger(options.logger) })
     const settings = clientSettings(options, { socketFactory: sockets.factory, requestTimeoutMs })
-    const raw = new Kafka({ logLevel: logLevel.NOTHING, ...settings } as KafkaConfig)
+    const raw = new Kafka({ logLevel: logLevel.NOTHING, ...settings, ...login } as KafkaConfig)
     correctRequestQueues(raw)
     const used: ClientInUse = {
       client: reportingSilence(raw, dropSilent),
@@ -83,9 +86,18 @@ export function createClients(options: ResolvedKafkaOptions, { Kafka, logLevel }
   return {
     open: openOwn,
     destroy() {
+      closing.abort()
       for (const used of inUse.keys()) used.destroy()
     },
   }
+}
+
+/** The `sasl` setting with a timeout on its token provider; nothing for other logins. */
+function boundedLogin(options: ResolvedKafkaOptions, closed: AbortSignal): { readonly sasl?: object } {
+  const sasl = options.clientOptions['sasl'] as { readonly oauthBearerProvider?: () => unknown } | undefined
+  const provider = sasl?.oauthBearerProvider
+  if (provider === undefined) return {}
+  return { sasl: { ...sasl, oauthBearerProvider: () => requestToken(provider, options, closed) } }
 }
 
 /** Wraps a client so that its producers, consumers and admins report request timeouts. */

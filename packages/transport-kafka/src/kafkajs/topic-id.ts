@@ -1,5 +1,6 @@
 import type { Logger } from '@litebus/core'
 import { warnOfMissingInternal } from '@litebus/core/internal'
+import type { TopicIdentity } from '../topic-identity.ts'
 import type { KafkaJsClient } from './client-shape.ts'
 import { clusterFactoryOf } from './request-queues.ts'
 
@@ -9,8 +10,8 @@ export interface TopicIdAdmin {
   connect(): Promise<void>
   /** Disconnects. */
   disconnect(): Promise<void>
-  /** The topic id; undefined if the topic does not exist, or the client or broker does not report ids. */
-  topicId(topic: string): Promise<string | undefined>
+  /** Undefined if the topic does not exist, or the client or broker does not report topic ids. */
+  identifyTopic(topic: string): Promise<TopicIdentity | undefined>
 }
 
 /** The part of a cluster of KafkaJS that is used here. */
@@ -20,7 +21,7 @@ interface Cluster {
   refreshMetadata(): Promise<void>
   findControllerBroker(): Promise<{
     readonly versions?: Readonly<Record<number, { readonly maxVersion: number } | undefined>>
-    readonly connectionPool: { send(request: ProtocolRequest): Promise<string | undefined> }
+    readonly connectionPool: { send(request: ProtocolRequest): Promise<TopicIdentity | undefined> }
   }>
 }
 
@@ -32,8 +33,10 @@ interface ProtocolRequest {
     readonly encode: () => Promise<{ readonly buf: Buffer; readonly buffer: Buffer }>
   }
   readonly response: {
-    readonly decode: (bytes: Buffer) => Promise<{ readonly id: string | undefined }>
-    readonly parse: (decoded: { readonly id: string | undefined }) => Promise<string | undefined>
+    readonly decode: (bytes: Buffer) => Promise<{ readonly found: TopicIdentity | undefined }>
+    readonly parse: (decoded: {
+      readonly found: TopicIdentity | undefined
+    }) => Promise<TopicIdentity | undefined>
   }
 }
 
@@ -55,15 +58,15 @@ export function topicIdAdmin(client: KafkaJsClient, logger: Logger): TopicIdAdmi
     async disconnect() {
       await cluster?.disconnect()
     },
-    async topicId(topic) {
+    async identifyTopic(topic) {
       const broker = await cluster?.findControllerBroker()
       if ((broker?.versions?.[metadata.apiKey]?.maxVersion ?? 0) < metadata.apiVersion) return undefined
       const bytes = requestFor(topic)
       return broker?.connectionPool.send({
         request: { ...metadata, encode: () => Promise.resolve({ buf: bytes, buffer: bytes }) },
         response: {
-          decode: (answer) => Promise.resolve({ id: idIn(answer) }),
-          parse: ({ id }) => Promise.resolve(id),
+          decode: (answer) => Promise.resolve({ found: identityIn(answer) }),
+          parse: ({ found }) => Promise.resolve(found),
         },
       })
     },
@@ -99,8 +102,8 @@ function lengthOf(count: number): Buffer {
   return Buffer.from([...bytes, rest])
 }
 
-/** Id of the first topic in an answer. */
-function idIn(answer: Buffer): string | undefined {
+/** The identity of the first topic in an answer. */
+function identityIn(answer: Buffer): TopicIdentity | undefined {
   let at = 0
   const readNumber = (): number => {
     let value = 0
@@ -112,9 +115,10 @@ function idIn(answer: Buffer): string | undefined {
     }
   }
   const readLength = (): number => Math.max(0, readNumber() - 1)
-  const skipText = (): void => {
+  const readText = (): string => {
     const length = readLength()
     at += length
+    return answer.toString('utf8', at - length, at)
   }
   const skipTags = (): void => {
     for (let left = readNumber(); left > 0; left -= 1) {
@@ -128,17 +132,18 @@ function idIn(answer: Buffer): string | undefined {
   at += int32
   for (let left = readLength(); left > 0; left -= 1) {
     at += int32
-    skipText()
+    readText()
     at += int32
-    skipText()
+    readText()
     skipTags()
   }
-  skipText()
+  const cluster = readText()
   at += int32
   if (readLength() === 0) return undefined
   const error = answer.readInt16BE(at)
   at += 2
-  skipText()
+  readText()
   const id = answer.subarray(at, at + anyId.byteLength)
-  return error !== 0 || id.equals(anyId) ? undefined : id.toString('base64url')
+  if (error !== 0 || id.equals(anyId)) return undefined
+  return { id: id.toString('base64url'), cluster: cluster === '' ? undefined : cluster }
 }

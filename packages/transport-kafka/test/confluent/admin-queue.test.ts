@@ -2,21 +2,26 @@ import { describe, expect, it } from '@jest/globals'
 import { manualClock } from '@litebus/conformance'
 import { createAdminQueue } from '../../src/confluent/admin-queue.ts'
 import { createThreadShare } from '../../src/confluent/thread-share.ts'
+import type { TokenLogin } from '../../src/confluent/token-login.ts'
 import { fakeConfluent } from '../support/fake-confluent.ts'
+
+const newLogin = (): Promise<TokenLogin> => Promise.resolve({ settings: {}, exclusively: (call) => call() })
 
 describe("calls of Confluent's client that get no answer", () => {
   it('fail with the logged cause, never overlap, and end before the disconnect', async () => {
     const clock = manualClock()
     const log: string[] = []
     const answer = Promise.withResolvers<undefined>()
+    let logError: (line: string) => void = () => undefined
     const queue = createAdminQueue({
       make(onError) {
-        onError('SASL authentication error')
+        logError = onError
         return {
           ...fakeConfluent().kafka.admin({}),
           disconnect: () => Promise.resolve(void log.push('disconnect')),
         }
       },
+      newLogin,
       inThread: (work) => work(),
       limits: { clock, limitMs: 1000 },
     })
@@ -24,6 +29,7 @@ describe("calls of Confluent's client that get no answer", () => {
       queue
         .call(() => {
           log.push(name)
+          logError('SASL authentication error')
           return answer.promise
         })
         .catch(String),
@@ -45,6 +51,7 @@ describe("calls of Confluent's client that get no answer", () => {
         ...fakeConfluent().kafka.admin({}),
         disconnect: () => Promise.resolve(void (disconnects += 1)),
       }),
+      newLogin,
       inThread: (work) => work(),
       limits: { clock: manualClock(), limitMs: 1000 },
     })
@@ -56,6 +63,43 @@ describe("calls of Confluent's client that get no answer", () => {
     expect(disconnects).toBe(1)
     await expect(queue.callCoordinator(timeOut)).rejects.toThrow('Timed out')
     expect(disconnects).toBe(2)
+  })
+
+  it('are followed by a call that shares the lock, which also goes first on a new client', async () => {
+    const log: string[] = []
+    const answers = [false, true, true]
+    const queue = createAdminQueue({
+      make: () => ({
+        ...fakeConfluent().kafka.admin({}),
+        disconnect: () => Promise.resolve(void log.push('disconnect')),
+        listTopics() {
+          log.push('listTopics')
+          return answers.shift() === true
+            ? Promise.resolve([])
+            : Promise.reject(new Error('Local: Timed out'))
+        },
+      }),
+      newLogin,
+      inThread: (work) => work(),
+      limits: { clock: manualClock(), limitMs: 1000 },
+    })
+    for (const name of ['unsent', 'answered', 'unanswered', 'last'])
+      await queue
+        .call(() => {
+          log.push(name)
+          return name === 'unanswered' ? Promise.reject(new Error('Local: Timed out')) : Promise.resolve()
+        })
+        .catch(() => undefined)
+    // The client is kept while it waits for its first token.
+    expect(log).toEqual([
+      'listTopics',
+      'listTopics',
+      'answered',
+      'unanswered',
+      'listTopics',
+      'last',
+      'disconnect',
+    ])
   })
 
   it('take two of four threads per transport, and three per process', async () => {

@@ -60,7 +60,7 @@ async function arrange(
   const membership = await joinGroup({
     request: { group: 'g', topic: 't' },
     joining: { clock, limitMs: 60_000 },
-    patienceMs: 5000,
+    commitTimeoutMs: 5000,
     inThread: (work) => work(),
     logger: silentLogger,
     makeConsumer(given) {

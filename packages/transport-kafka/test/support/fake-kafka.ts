@@ -34,6 +34,8 @@ export interface FakeKafka extends KafkaDriver {
   isSilent: boolean
   /** The topic id; an error makes each lookup fail. */
   log: string | Error | undefined
+  /** The id of its cluster. */
+  cluster: string | undefined
   /** False: the topic does not exist. */
   exists: boolean
   /** The last member is given partitions. */
@@ -68,6 +70,7 @@ export function fakeKafka(): FakeKafka {
     holdWrites: false,
     isSilent: false,
     log: undefined,
+    cluster: 'east',
     exists: true,
     assign(...partitions) {
       last().onAssigned(partitions)
@@ -121,7 +124,10 @@ export function fakeKafka(): FakeKafka {
     protocolErrorOf: () => undefined,
     topicSetting: () => Promise.resolve(undefined),
     countMembers: () => Promise.resolve(undefined),
-    topicId: () => (fake.log instanceof Error ? Promise.reject(fake.log) : Promise.resolve(fake.log)),
+    identifyTopic: () =>
+      fake.log instanceof Error
+        ? Promise.reject(fake.log)
+        : Promise.resolve(fake.log === undefined ? undefined : { id: fake.log, cluster: fake.cluster }),
     committedOffsets: () => answer(new Map(committed)),
     offsetBounds: () => Promise.resolve(new Map(bounds)),
     refusalOf: () => undefined,
