@@ -92,7 +92,12 @@ const brokers: readonly (readonly [name: string, needs: readonly ServiceName[], 
         const TopicArn = `arn:aws:sns:us-east-1:000000000000:${stream}_events.fifo`
         return askSns(server.url, new URLSearchParams({ Action: 'DeleteTopic', TopicArn }))
       }
-      return remote({ system: 'aws_sqs', url: proxy.url }, deleteStream, proxy, server)
+      return remote(
+        { system: 'aws_sqs', url: proxy.hosts.sqs, snsUrl: proxy.hosts.sns },
+        deleteStream,
+        proxy,
+        server,
+      )
     },
   ],
   [

@@ -3,11 +3,13 @@ import type { Logger, Transport } from '@litebus/core'
 export interface ServiceBrokerAddress {
   readonly system: 'rabbitmq' | 'kafka' | 'aws_sqs' | 'servicebus' | 'postgresql'
   readonly url: string
+  /** On AWS, the endpoint of SNS. @defaultValue `url` */
+  readonly snsUrl?: string
 }
 
 /** The transport line of a service: connection options, and shorter timeouts for the takeover from an ended process. */
 export async function connectTo(
-  { system, url }: ServiceBrokerAddress,
+  { system, url, snsUrl = url }: ServiceBrokerAddress,
   logger: Logger,
   kafkaSession: object = { sessionTimeoutMs: 10_000, heartbeatIntervalMs: 500 },
 ): Promise<Transport> {
@@ -29,6 +31,7 @@ export async function connectTo(
       const { sqsSettings } = await import('../services/sqs/sqs-client.ts')
       return sqsTransport({
         clientOptions: sqsSettings(url),
+        snsClientOptions: { endpoint: snsUrl },
         logger,
         visibilityTimeoutMs: 8000,
         receiveWaitMs: 2000,

@@ -43,8 +43,8 @@ const sourceSettings = Object.freeze({
 /** The most that Microsoft's emulator accepts. */
 const emulatorDeliveryCount = 10
 
-/** Service Bus answers 409 while another instance is creating the entity. */
-const conflictRetries = { attempts: 20, intervalMs: 250 }
+/** For an entity that another request is creating or deleting, or that was just created and is not visible yet. */
+const polls = { attempts: 20, intervalMs: 250 }
 
 /** A topic per stream with a session subscription per service, and a session queue per receiver of commands. */
 export function serviceBusServiceTopology(
@@ -103,7 +103,7 @@ export function serviceBusServiceTopology(
     findings: () => [...findings.values()].flat(),
     async inspect(stream) {
       const name = serviceNames.stream(stream)
-      const found = await ask({ kind: 'topic', name }, namespace(), (client, how) =>
+      const found = await read({ kind: 'topic', name }, namespace(), (client, how) =>
         client.getTopicRuntimeProperties(name, how).catch((error: unknown) => {
           // The SDK cannot parse an answer that lacks the counts.
           if (
@@ -165,12 +165,15 @@ interface Namespace {
 
 type Named = Pick<TopologyResource, 'kind' | 'name'>
 
-/** Undefined if the entity is missing, or another request is creating it. */
+/** The answer 409: the entity exists already, or another request is changing it. */
+const conflict = Symbol('conflict')
+
+/** Undefined if the entity is missing. */
 async function ask<T>(
   entity: Named,
   { admin, options }: Namespace,
   request: Request<T>,
-): Promise<T | undefined> {
+): Promise<T | typeof conflict | undefined> {
   const { clock, answerTimeoutMs: limitMs } = options
   const abort = new AbortController()
   try {
@@ -178,27 +181,43 @@ async function ask<T>(
   } catch (error) {
     abort.abort()
     const { statusCode, message = '' } = error as { readonly statusCode?: number; readonly message?: string }
-    if (statusCode === 404 || statusCode === 409 || codeOf(error) === 'MessageEntityNotFoundError')
-      return undefined
+    if (statusCode === 409) return conflict
+    if (statusCode === 404 || codeOf(error) === 'MessageEntityNotFoundError') return undefined
     throw explain(entity, statusCode, message) ?? unusable(entity.name, error)
   }
 }
 
-async function ensure(entity: ManagedEntity, namespace: Namespace, creates: boolean): Promise<Properties> {
-  for (let attempt = 0; attempt < conflictRetries.attempts; attempt += 1) {
-    const found =
-      (await ask(entity, namespace, entity.get)) ??
-      (creates ? await ask(entity, namespace, entity.create) : undefined)
-    if (found !== undefined) return found
-    if (!creates) throw missingResource(entity)
-    await sleep(namespace.options.clock, conflictRetries.intervalMs)
+/** Like {@link ask}, but waits for the end of a conflict, which does not mean that the entity is missing. */
+async function read<T>(entity: Named, namespace: Namespace, request: Request<T>): Promise<T | undefined> {
+  for (let attempt = 0; attempt < polls.attempts; attempt += 1) {
+    const found = await ask(entity, namespace, request)
+    if (found !== conflict) return found
+    await sleep(namespace.options.clock, polls.intervalMs)
   }
   throw unusable(entity.name, { code: 'a conflicting operation' })
 }
 
+/** Waits until a new entity can be read, so that no later check takes it for lost. */
+async function ensure(entity: ManagedEntity, namespace: Namespace, creates: boolean): Promise<Properties> {
+  let isCreated = false
+  for (let attempt = 0; attempt < polls.attempts; attempt += 1) {
+    const found = await read(entity, namespace, entity.get)
+    if (found !== undefined) return found
+    if (!creates) throw missingResource(entity)
+    if (!isCreated) {
+      isCreated = typeof (await ask(entity, namespace, entity.create)) === 'object'
+      if (isCreated) continue
+    }
+    await sleep(namespace.options.clock, polls.intervalMs)
+  }
+  throw unusable(entity.name, {
+    code: isCreated ? 'that the new entity is not visible yet' : 'a conflicting operation',
+  })
+}
+
 async function remove(entity: ManagedEntity, namespace: Namespace): Promise<void> {
-  if ((await ask(entity, namespace, entity.remove)) !== undefined) return
-  if ((await ask(entity, namespace, entity.get)) !== undefined)
+  if ((await ask(entity, namespace, entity.remove)) !== conflict) return
+  if ((await read(entity, namespace, entity.get)) !== undefined)
     throw unusable(entity.name, { code: 'a conflicting operation' })
 }
 

@@ -13,13 +13,13 @@ import {
   required,
   resolveGroup,
   resolveOptions,
-  sleep,
   withDefaults,
   type OptionChecks,
   type OptionShape,
 } from '@litebus/core/adapter'
 import { abortableRequest } from './abortable-request.ts'
 import { isMissingQueue, missingQueue, readFault, unavailable } from './errors.ts'
+import { readConsistently, rereadMs, rereadMsOf } from './eventual-consistency.ts'
 import { isFifo } from './queues.ts'
 
 /** The desired configuration of a queue. A name that ends with `.fifo` declares a FIFO queue. */
@@ -82,9 +82,6 @@ const queueShape: OptionShape<SqsQueue> = {
 
 /** The maximum of 14 days: on a standard queue, the age of a dead letter counts from its original send. */
 const deadLetterDefaults = { MessageRetentionPeriod: String(14 * 24 * 3600) }
-
-/** AWS documents that a new queue may be unusable for a second. */
-export const newQueuePolls = { attempts: 40, intervalMs: 250 }
 
 type Attributes = Readonly<Partial<Record<string, string>>>
 
@@ -173,19 +170,41 @@ async function declareQueue(
   const wanted: Record<string, string> = { ...attributes }
   if (isFifo(name)) wanted['FifoQueue'] = 'true'
   if (deadLetter !== undefined) {
-    const target = await attributesOf(account, deadLetter.queue)
+    const target = await readConsistently(
+      systemClock,
+      () => attributesOf(account, deadLetter.queue),
+      (answer) => (answer === undefined ? rereadMs.anyObject : 0),
+    )
     if (target === undefined) throw missingQueue(deadLetter.queue)
     wanted['RedrivePolicy'] = JSON.stringify({
       deadLetterTargetArn: target['QueueArn'],
       maxReceiveCount: withDefaults(deadLetter, deadLetterShape).maxReceiveCount,
     })
   }
-  const found = await attributesOf(account, name)
+  const lacksAttribute = (answer: Attributes): boolean =>
+    Object.keys(wanted).some((attribute) => answer[attribute] === undefined)
+  const found = await readConsistently(
+    systemClock,
+    () => attributesOf(account, name),
+    (answer) => {
+      if (answer === undefined) return mode === 'verify' ? rereadMs.anyObject : 0
+      return lacksAttribute(answer) ? rereadMsOf(answer, systemClock) : 0
+    },
+  )
   if (found === undefined) {
     if (mode === 'verify') throw missingQueue(name)
     const command = new CreateQueueCommand({ QueueName: name, Attributes: { ...defaults, ...wanted } })
     await account.ask((abortSignal) => account.client.send(command, { abortSignal }))
-    await untilVisible(account, name)
+    await readConsistently(
+      systemClock,
+      // Creating a queue does not require permission to read its attributes.
+      () => attributesOf(account, name).catch(() => wanted),
+      (answer) => {
+        if (answer === undefined) return rereadMs.ownObject
+        // SQS may never list an attribute that has its default value.
+        return lacksAttribute(answer) ? rereadMs.recentObject : 0
+      },
+    )
     return []
   }
   return Object.entries(wanted).flatMap(([attribute, value]) =>
@@ -195,14 +214,6 @@ async function declareQueue(
           `expected ${attribute} of ${name} to be ${value}, found ${found[attribute] ?? 'none'}; change the queue or its declaration`,
         ],
   )
-}
-
-async function untilVisible(account: Account, name: string): Promise<void> {
-  for (let attempt = 1; attempt <= newQueuePolls.attempts; attempt += 1) {
-    // Creating a queue does not require permission to read its attributes.
-    if ((await attributesOf(account, name).catch(() => ({}))) !== undefined) return
-    await sleep(systemClock, newQueuePolls.intervalMs)
-  }
 }
 
 async function attributesOf({ client, ask }: Account, name: string): Promise<Attributes | undefined> {

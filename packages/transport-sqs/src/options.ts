@@ -31,7 +31,7 @@ export interface SqsTransportOptions {
   readonly client?: SQSClient
   /**
    * Options of the SNS client that streams use, if they differ from those for SQS, such as a VPC `endpoint`.
-   * @defaultValue `clientOptions`, or the region, credentials and endpoint of `client`
+   * @defaultValue `clientOptions`, or the region, credentials and endpoint of `client`; an SQS endpoint of AWS is not used
    */
   readonly snsClientOptions?: Readonly<Record<string, unknown>>
   /**

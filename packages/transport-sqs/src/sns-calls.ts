@@ -7,6 +7,7 @@ import type { BatchAnswer } from './batch-answer.ts'
 import { setBounded } from './bounded-map.ts'
 import { isDenied, isMissingQueue, readFault } from './errors.ts'
 import type { ResolvedSqsOptions } from './options.ts'
+import { snsSettings } from './sns-settings.ts'
 
 /** Marks a destination as an SNS topic. No queue name contains a colon. */
 export const topicPrefix = 'sns:'
@@ -34,8 +35,7 @@ type Attributes = Readonly<Record<string, string>>
 export interface SnsCalls {
   /** The ARN of a topic, which is cached; undefined if there is none. */
   arnOf(name: string): Promise<string | undefined>
-  /** Creates a topic and returns its ARN. */
-  createTopic(name: string, attributes: Attributes): Promise<string>
+  createTopic(name: string, attributes: Attributes): Promise<unknown>
   /** Deletes a topic with its subscriptions. */
   deleteTopic(arn: string): Promise<void>
   /** The active subscriptions of a topic; undefined if it does not exist. */
@@ -59,8 +59,9 @@ export function createSnsCalls(options: ResolvedSqsOptions): SnsCalls {
     send: (sns: Sns.SNS, how: { abortSignal: AbortSignal }) => Promise<T>,
   ): Promise<T> => {
     const { SNS } = await (sdk ??= loadSns())
+    const settings = client === undefined ? await snsSettings(options) : {}
     if (isClosed) throw transportClosed('SQS')
-    const sns = (client ??= new SNS(snsSettings(options)))
+    const sns = (client ??= new SNS(settings))
     return abortableRequest((abortSignal) => send(sns, { abortSignal }), {
       clock: options.clock,
       limitMs: options.requestTimeoutMs,
@@ -134,12 +135,7 @@ export function createSnsCalls(options: ResolvedSqsOptions): SnsCalls {
       }
       return arns.get(name)
     },
-    async createTopic(Name, Attributes) {
-      const { TopicArn } = await ask((sns, how) => sns.createTopic({ Name, Attributes }, how))
-      if (TopicArn === undefined) throw new Error('expected the ARN of a topic, found none')
-      setBounded(arns, Name, TopicArn)
-      return TopicArn
-    },
+    createTopic: (Name, Attributes) => ask((sns, how) => sns.createTopic({ Name, Attributes }, how)),
     async deleteTopic(TopicArn) {
       await ask((sns, how) => sns.deleteTopic({ TopicArn }, how))
       arns.delete(nameOf(TopicArn))
@@ -173,18 +169,6 @@ export function createSnsCalls(options: ResolvedSqsOptions): SnsCalls {
 
 function nameOf(arn: string): string {
   return arn.slice(arn.lastIndexOf(':') + 1)
-}
-
-/** The settings of the SNS client: those of SQS, unless `snsClientOptions` overrides them. */
-export function snsSettings({
-  client,
-  clientOptions,
-  snsClientOptions,
-}: ResolvedSqsOptions): Sns.SNSClientConfig {
-  const { region, credentials, endpoint, useFipsEndpoint } = client?.config ?? {}
-  const shared: object =
-    client === undefined ? clientOptions : { region, credentials, endpoint, useFipsEndpoint }
-  return { maxAttempts: 1, ...shared, ...snsClientOptions }
 }
 
 async function loadSns(): Promise<typeof Sns> {

@@ -1,11 +1,18 @@
 import { once } from 'node:events'
-import { createServer, request as httpRequest, type IncomingMessage, type ServerResponse } from 'node:http'
+import {
+  createServer,
+  request as httpRequest,
+  type IncomingMessage,
+  type Server,
+  type ServerResponse,
+} from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { ChangeMessageVisibilityCommand } from '@aws-sdk/client-sqs'
 import { withSqs } from './sqs-client.ts'
 import { createSqsRules, refuse, type JsonObject, type SqsAnswer } from './sqs-rules.ts'
 import { hideAstral, showAstral } from './astral-text.ts'
+import { createLateReads } from './late-reads.ts'
 import { askSns, refuseSns } from './sns-rules.ts'
 
 /** What becomes of one request. */
@@ -33,7 +40,10 @@ interface SeenRequest {
  * on demand. It also serves SNS, with the faults `refuse`, `stall` and `lose`.
  */
 export interface SqsProxy extends AsyncDisposable {
+  /** Serves both services, as an emulator does. */
   readonly url: string
+  /** Each serves only its own service, as on AWS. */
+  readonly hosts: { readonly sqs: string; readonly sns: string }
   /** Every request that came. */
   readonly requests: readonly SeenRequest[]
   /** Resets every open connection; new ones work. */
@@ -50,13 +60,14 @@ export interface SqsProxy extends AsyncDisposable {
   leastHiddenMs(): number
 }
 
-/** Starts it on a port of its own. */
-export async function startSqsProxy(target: string): Promise<SqsProxy> {
+/** Starts it on ports of its own. New objects appear after `lateMs`, and their attributes after twice that. */
+export async function startSqsProxy(target: string, { lateMs = 0 } = {}): Promise<SqsProxy> {
   const { hostname, port } = new URL(target)
   const requests: SeenRequest[] = []
   const next = new Map<string, SqsFault[]>()
   const lasting = new Map<string, SqsFault>()
   const rules = createSqsRules()
+  const late = createLateReads(lateMs)
   let token: string | undefined
 
   const faultOf = ({ headers }: IncomingMessage, action: string): SqsFault | undefined =>
@@ -87,7 +98,9 @@ export async function startSqsProxy(target: string): Promise<SqsProxy> {
       return
     }
     const body = fault?.kind === 'alter' ? fault.request(given) : given
-    const answer = await rules.apply({ action, body }, (allowed) => passOn(request, allowed))
+    const answer = await late.sqs(action, body, () =>
+      rules.apply({ action, body }, (allowed) => passOn(request, allowed)),
+    )
     if (fault?.kind === 'lose') {
       if (fault.after === 'half') answerHalf(response, answer)
       else response.destroy()
@@ -102,29 +115,32 @@ export async function startSqsProxy(target: string): Promise<SqsProxy> {
     const fault = faultOf(request, action)
     if (fault?.kind === 'stall') return
     const { status, xml } =
-      fault?.kind === 'refuse' ? refuseSns(fault.code, fault.status) : await askSns(target, fields)
+      fault?.kind === 'refuse'
+        ? refuseSns(fault.code, fault.status)
+        : await late.sns(fields, () => askSns(target, fields))
     if (fault?.kind === 'lose') response.destroy()
     else response.writeHead(status, { 'content-type': 'text/xml' }).end(xml)
   }
-  const server = createServer((request, response) => {
-    const serve = 'x-amz-target' in request.headers ? handle : handleSns
-    serve(request, response).catch(() => response.destroy())
-  })
-  server.listen(0, '127.0.0.1')
-  await once(server, 'listening')
-  let closing: Promise<unknown> | undefined
-  const close = async (): Promise<void> => {
-    const closed = once(server, 'close')
-    server.close()
-    server.closeAllConnections()
-    await closed
+  const servers: Server[] = []
+  const listen = async (...services: readonly ('sqs' | 'sns')[]): Promise<string> => {
+    const server = createServer((request, response) => {
+      const service = 'x-amz-target' in request.headers ? 'sqs' : 'sns'
+      if (services.includes(service))
+        (service === 'sqs' ? handle : handleSns)(request, response).catch(() => response.destroy())
+      else response.writeHead(400, { 'content-type': 'text/xml' }).end(refuseSns('InvalidAction').xml)
+    })
+    servers.push(server.listen(0, '127.0.0.1'))
+    await once(server, 'listening')
+    return `http://127.0.0.1:${String((server.address() as AddressInfo).port)}`
   }
-  const url = `http://127.0.0.1:${String((server.address() as AddressInfo).port)}`
+  const [url, sqs, sns] = await Promise.all([listen('sqs', 'sns'), listen('sqs'), listen('sns')])
+  let closing: Promise<unknown> | undefined
   return {
     url,
+    hosts: { sqs, sns },
     requests,
     cut() {
-      server.closeAllConnections()
+      for (const server of servers) server.closeAllConnections()
     },
     meet(action, ...faults) {
       next.set(action, [...(next.get(action) ?? []), ...faults])
@@ -144,9 +160,16 @@ export async function startSqsProxy(target: string): Promise<SqsProxy> {
     },
     leastHiddenMs: () => rules.leastHiddenMs(),
     async [Symbol.asyncDispose]() {
-      await (closing ??= close())
+      await (closing ??= Promise.all(servers.map(close)))
     },
   }
+}
+
+async function close(server: Server): Promise<void> {
+  const closed = once(server, 'close')
+  server.close()
+  server.closeAllConnections()
+  await closed
 }
 
 function parse(json: string): JsonObject {

@@ -55,6 +55,33 @@ describe('the topology of a service on Service Bus', () => {
     await expect(topologyOf(transport, { receivesCommands: true }).apply()).rejects.toThrow(refusal.message)
   })
 
+  test('is complete for the next reader, although new entities appear late', async () => {
+    await using server = await startServiceBus()
+    const connectionString = server.connectionString()
+    const administrationClient = new ServiceBusAdministrationClient(connectionString)
+    const notFound = Object.assign(new Error('Entity was not found.'), { statusCode: 404 })
+    const get = jest.spyOn(administrationClient, 'getSubscription')
+    for (let read = 0; read < 5; read += 1) get.mockRejectedValueOnce(notFound)
+    await using transport = azureServiceBusTransport({ connectionString, administrationClient })
+    const topology = topologyOf(transport, subscriber)
+    await topology.apply()
+    await expect(topology.verify()).resolves.toBeUndefined()
+  })
+
+  test('does not take an entity that another request is changing for a missing one', async () => {
+    await using server = await startServiceBus()
+    const connectionString = server.connectionString()
+    const administrationClient = new ServiceBusAdministrationClient(connectionString)
+    await using transport = azureServiceBusTransport({ connectionString, administrationClient })
+    const topology = topologyOf(transport, subscriber)
+    await topology.apply()
+    const conflict = Object.assign(new Error('Resource Conflict Occurred.'), { statusCode: 409 })
+    jest.spyOn(administrationClient, 'getSubscription').mockRejectedValueOnce(conflict)
+    jest.spyOn(administrationClient, 'getTopicRuntimeProperties').mockRejectedValueOnce(conflict)
+    await topology.verify()
+    expect(await topology.inspect?.('orders')).toEqual({ exists: true, subscribers: 1 })
+  })
+
   test('reports an outage as one', async () => {
     const server = await startServiceBus()
     await using transport = azureServiceBusTransport({ connectionString: server.connectionString() })

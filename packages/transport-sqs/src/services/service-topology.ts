@@ -1,15 +1,21 @@
 import { isLiteBusError, OptionsError, TopologyMismatchError, type Clock } from '@litebus/core'
 import {
   brokerUnavailable,
-  sleep,
   type Finding,
   type ServiceDescription,
   type ServiceTopology,
+  type StreamState,
 } from '@litebus/core/adapter'
-import { missingPermission, missingResource, serviceLayout, unsafeResource } from '@litebus/core/internal'
+import {
+  isMissingPermission,
+  missingPermission,
+  missingResource,
+  serviceLayout,
+  unsafeResource,
+} from '@litebus/core/internal'
 import type { SqsCalls } from '../calls.ts'
-import { newQueuePolls } from '../declare-queues.ts'
 import { isDenied, isMissingQueue, readFault, unavailable } from '../errors.ts'
+import { readConsistently, rereadMs, rereadMsOf } from '../eventual-consistency.ts'
 import { topicPrefix } from '../sns-calls.ts'
 import { mayAllowTopic } from './queue-policy.ts'
 import {
@@ -27,6 +33,14 @@ interface Account {
   readonly clock: Clock
   /** Whether a missing object is created, or is an error. */
   readonly creates: boolean
+}
+
+/** An object that exists. */
+interface Found {
+  /** Its ARN or URL. */
+  readonly address: string
+  /** Whether it was just created here. */
+  readonly isNew: boolean
 }
 
 const maxQueueNameLength = 80
@@ -58,10 +72,26 @@ export function sqsServiceTopology(
       // A sender needs no access to the attributes or dead letters of an existing queue.
       if (name !== layout.paths.commandSource && (await urlOf(account, name)) !== undefined) continue
       await ensureQueue(account, name, {
-        deadLetterArn: await ensureQueue(account, deadLetterQueueOf(name), {}),
+        deadLetterArn: (await ensureQueue(account, deadLetterQueueOf(name), {})).arn,
       })
     }
   }
+  const readStream = async (stream: string): Promise<StreamState> => {
+    const arn = await arnOf(calls, awsNames.stream(stream))
+    if (arn === undefined) return { exists: false, subscribers: 0 }
+    if (denied.has(arn)) return { exists: true }
+    try {
+      const found = await calls.sns.subscriptionsOf(arn)
+      return { exists: found !== undefined, subscribers: found?.length ?? 0 }
+    } catch (error) {
+      const fault = readFault(error)
+      if (isDenied(fault)) denied.add(arn)
+      // The quota is that of the whole account, and a publisher can do without the count.
+      else if (fault.kind !== 'throttled') explain('sns:ListSubscriptionsByTopic', arn)(error)
+      return { exists: true }
+    }
+  }
+  const lastStates = new Map<string, StreamState>()
   return {
     ...layout.paths,
     resources: resourcesOf(layout),
@@ -78,19 +108,15 @@ export function sqsServiceTopology(
     },
     findings: () => [...findings.values()].flat(),
     async inspect(stream) {
-      const arn = await arnOf(calls, awsNames.stream(stream))
-      if (arn === undefined) return { exists: false, subscribers: 0 }
-      if (denied.has(arn)) return { exists: true }
-      try {
-        const found = await calls.sns.subscriptionsOf(arn)
-        return { exists: found !== undefined, subscribers: found?.length ?? 0 }
-      } catch (error) {
-        const fault = readFault(error)
-        if (isDenied(fault)) denied.add(arn)
-        // The quota is that of the whole account, and a publisher can do without the count.
-        else if (fault.kind !== 'throttled') explain('sns:ListSubscriptionsByTopic', arn)(error)
-        return { exists: true }
-      }
+      const { exists: existed = false, subscribers: before = 0 } = lastStates.get(stream) ?? {}
+      const state = await readConsistently(
+        clock,
+        () => readStream(stream),
+        ({ exists, subscribers = before }) =>
+          (existed && !exists) || subscribers < before ? rereadMs.anyObject : 0,
+      )
+      lastStates.set(stream, state)
+      return state
     },
   }
 }
@@ -99,31 +125,73 @@ function arnOf({ sns }: SqsCalls, name: string): Promise<string | undefined> {
   return sns.arnOf(name).catch(explain('sns:ListTopics (publishers need it in every mode)', name))
 }
 
-async function ensureTopic({ calls, creates }: Account, name: string): Promise<string> {
-  const arn = await arnOf(calls, name)
-  if (arn !== undefined) return arn
-  if (!creates) throw missingResource({ kind: 'topic', name })
-  return calls.sns.createTopic(name, topicAttributes).catch(explain('sns:CreateTopic', name))
+/** Finds an object, or creates it and waits until it can be found, so that no later check takes it for lost. */
+async function ensure(
+  { clock, creates }: Account,
+  resource: { readonly kind: string; readonly name: string },
+  {
+    find,
+    create,
+  }: { readonly find: () => Promise<string | undefined>; readonly create: () => Promise<unknown> },
+): Promise<Found> {
+  const findWithin = (limitMs: number): Promise<string | undefined> =>
+    readConsistently(clock, find, (address) => (address === undefined ? limitMs : 0))
+  const existing = await findWithin(creates ? 0 : rereadMs.anyObject)
+  if (existing !== undefined) return { address: existing, isNew: false }
+  if (!creates) throw missingResource(resource)
+  await create()
+  const address = await findWithin(rereadMs.ownObject)
+  if (address === undefined) throw notVisible(resource.kind, resource.name)
+  return { address, isNew: true }
 }
 
-/** Returns the faults of an existing subscription. */
+function notVisible(kind: string, name: string): Error {
+  const hint = kind === 'queue' ? ', or sqs:GetQueueUrl is not granted' : ''
+  return brokerUnavailable(`the new ${kind} ${name} cannot be found`, `it is not visible yet${hint}`)
+}
+
+async function ensureTopic(account: Account, name: string): Promise<string> {
+  const { calls } = account
+  const { address } = await ensure(
+    account,
+    { kind: 'topic', name },
+    {
+      find: () => arnOf(calls, name),
+      create: () => calls.sns.createTopic(name, topicAttributes).catch(explain('sns:CreateTopic', name)),
+    },
+  )
+  return address
+}
+
+/** Returns the faults of the subscription. */
 async function ensureSubscription(account: Account, name: string, topicArn: string): Promise<Finding[]> {
   const { sns } = account.calls
-  const deadLetterArn = await ensureQueue(account, deadLetterQueueOf(name), { topicArn })
-  const queueArn = await ensureQueue(account, name, { topicArn, deadLetterArn })
+  const { arn: deadLetterArn } = await ensureQueue(account, deadLetterQueueOf(name), { topicArn })
+  const queue = await ensureQueue(account, name, { topicArn, deadLetterArn })
   const subscription = { kind: 'subscription', name }
-  const all = await sns.subscriptionsOf(topicArn).catch(explain('sns:ListSubscriptionsByTopic', topicArn))
-  const arn = all?.find(({ Endpoint }) => Endpoint === queueArn)?.SubscriptionArn
-  if (arn === undefined) {
-    if (!account.creates) throw missingResource(subscription)
-    await sns
-      .subscribe(topicArn, queueArn, subscriptionAttributes(deadLetterArn))
-      .catch(explain('sns:Subscribe', topicArn))
-    return []
-  }
-  const found = await sns
-    .subscriptionAttributes(arn)
-    .catch(explain('sns:GetSubscriptionAttributes', topicArn))
+  const wanted = subscriptionAttributes(deadLetterArn)
+  const { address: arn, isNew } = await ensure(account, subscription, {
+    async find() {
+      const all = await sns.subscriptionsOf(topicArn).catch(explain('sns:ListSubscriptionsByTopic', topicArn))
+      return all?.find(({ Endpoint }) => Endpoint === queue.arn)?.SubscriptionArn
+    },
+    create: () => sns.subscribe(topicArn, queue.arn, wanted).catch(explain('sns:Subscribe', topicArn)),
+  })
+  const found = await readConsistently(
+    account.clock,
+    () =>
+      sns
+        .subscriptionAttributes(arn)
+        .catch(unlessMissing('sns:GetSubscriptionAttributes', topicArn))
+        .catch((error: unknown) => {
+          // Subscribing does not require permission to read the attributes.
+          if (isNew && isLiteBusError(error) && isMissingPermission(error)) return wanted
+          throw error
+        }),
+    (answer) => (answer?.['RawMessageDelivery'] === 'true' ? 0 : isNew ? rereadMs.ownObject : queue.rereadMs),
+  )
+  if (found === undefined || (isNew && found['RawMessageDelivery'] !== 'true'))
+    throw notVisible('subscription', name)
   if (found['RawMessageDelivery'] !== 'true')
     throw new TopologyMismatchError(
       `expected raw message delivery to ${name}, found it disabled; set RawMessageDelivery to true on ${arn}`,
@@ -149,31 +217,39 @@ async function ensureSubscription(account: Account, name: string, topicArn: stri
   return findings
 }
 
-/** Returns the ARN of the queue. */
-async function ensureQueue(account: Account, name: string, links: QueueLinks): Promise<string> {
-  const url = (await urlOf(account, name)) ?? (await createQueue(account, name, links))
-  const { QueueArn = '', Policy } = await account.calls
-    .attributesOf(url, ['QueueArn', 'Policy'])
-    .catch(explain('sqs:GetQueueAttributes', name))
-  if (links.topicArn !== undefined && !mayAllowTopic(Policy, links.topicArn))
-    throw new TopologyMismatchError(
-      `expected the policy of ${name} to grant sqs:SendMessage to ${links.topicArn}, found no such statement, so SNS would drop events; add the one that bus.topology() lists`,
-    )
-  return QueueArn
-}
-
-async function createQueue(account: Account, name: string, links: QueueLinks): Promise<string> {
-  if (!account.creates) throw missingResource({ kind: 'queue', name })
-  await account.calls.createQueue(name, queueAttributes(name, links)).catch(explain('sqs:CreateQueue', name))
-  for (let attempt = 0; attempt < newQueuePolls.attempts; attempt += 1) {
-    const url = await urlOf(account, name)
-    if (url !== undefined) return url
-    await sleep(account.clock, newQueuePolls.intervalMs)
-  }
-  throw brokerUnavailable(
-    `the new queue ${name} cannot be found`,
-    'it is not visible yet, or sqs:GetQueueUrl is not granted',
+/** Returns the ARN of the queue, and how long an unexpected answer about it or its subscription is read again. */
+async function ensureQueue(
+  account: Account,
+  name: string,
+  links: QueueLinks,
+): Promise<{ readonly arn: string; readonly rereadMs: number }> {
+  const { calls, clock } = account
+  const { topicArn } = links
+  const { address: url, isNew } = await ensure(
+    account,
+    { kind: 'queue', name },
+    {
+      find: () => urlOf(account, name),
+      create: () =>
+        calls.createQueue(name, queueAttributes(name, links)).catch(explain('sqs:CreateQueue', name)),
+    },
   )
+  const isUsable = (attributes: Readonly<Record<string, string>> | undefined): boolean =>
+    attributes !== undefined && (topicArn === undefined || mayAllowTopic(attributes['Policy'], topicArn))
+  const found = await readConsistently(
+    clock,
+    () =>
+      calls
+        .attributesOf(url, ['QueueArn', 'Policy', 'CreatedTimestamp'])
+        .catch(unlessMissing('sqs:GetQueueAttributes', name)),
+    (answer) => (isUsable(answer) ? 0 : isNew ? rereadMs.ownObject : rereadMsOf(answer, clock)),
+  )
+  if (found === undefined || (isNew && !isUsable(found))) throw notVisible('queue', name)
+  if (!isUsable(found))
+    throw new TopologyMismatchError(
+      `expected the policy of ${name} to grant sqs:SendMessage to ${String(topicArn)}, found no such statement, so SNS would drop events; add the one that bus.topology() lists`,
+    )
+  return { arn: found['QueueArn'] ?? '', rereadMs: rereadMsOf(found, clock) }
 }
 
 async function removeQueue(calls: SqsCalls, name: string): Promise<void> {
@@ -195,11 +271,12 @@ async function unsubscribe(calls: SqsCalls, queue: string, topic: string): Promi
 }
 
 function urlOf({ calls }: Pick<Account, 'calls'>, name: string): Promise<string | undefined> {
-  return calls
-    .urlOf(name)
-    .catch((error: unknown) =>
-      isMissingQueue(readFault(error)) ? undefined : explain('sqs:GetQueueUrl', name)(error),
-    )
+  return calls.urlOf(name).catch(unlessMissing('sqs:GetQueueUrl', name))
+}
+
+/** Like {@link explain}, but returns undefined for a missing object. */
+function unlessMissing(action: string, name: string): (error: unknown) => undefined {
+  return (error) => (isMissingQueue(readFault(error)) ? undefined : explain(action, name)(error))
 }
 
 function explain(action: string, name: string): (error: unknown) => never {

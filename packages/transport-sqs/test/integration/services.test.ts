@@ -12,13 +12,14 @@ import {
 } from '../../../../integration-tests/support/services/sqs/sqs-client.ts'
 import { startSqsProxy } from '../../../../integration-tests/support/services/sqs/sqs-proxy.ts'
 import { startFauxqs } from '../../../../integration-tests/support/services/sqs/start-fauxqs.ts'
+import { skippingClock } from '../../../../integration-tests/support/time/skipping-clock.ts'
 import {
   receiveMessages,
   subscriber,
   topologyOf,
 } from '../../../../integration-tests/support/transports/service-topology.ts'
 import { resolveSqsOptions } from '../../src/options.ts'
-import { snsSettings } from '../../src/sns-calls.ts'
+import { snsSettings } from '../../src/sns-settings.ts'
 import { mayAllowTopic } from '../../src/services/queue-policy.ts'
 
 const queue = 'billing_from_orders.fifo'
@@ -169,8 +170,10 @@ describe('the topology of a service on AWS', () => {
   })
 
   test('refuses a subscription without raw delivery, and a queue to which SNS may not send', async () => {
-    await using aws = await arrange()
+    const clock = skippingClock()
+    await using aws = await arrange({ clock })
     await aws.topology.apply()
+    await clock.skip(3_600_000)
     await aws.sns.setSubscriptionAttributes({
       SubscriptionArn: await aws.subscriptionArn(),
       AttributeName: 'RawMessageDelivery',
@@ -244,6 +247,27 @@ describe('the topology of a service on AWS', () => {
     expect(await topology.inspect?.('orders')).toMatchObject({ exists: false })
   })
 
+  test('does not take one stale answer for a loss', async () => {
+    await using aws = await arrange()
+    await aws.topology.apply()
+    await aws.topology.inspect?.('orders')
+    aws.proxy.meet('GetQueueUrl', { kind: 'refuse', status: 400, code: 'QueueDoesNotExist' })
+    aws.proxy.meet('ListSubscriptionsByTopic', { kind: 'refuse', status: 404, code: 'NotFound' })
+    await aws.topology.verify()
+    aws.proxy.meet('ListSubscriptionsByTopic', { kind: 'refuse', status: 404, code: 'NotFound' })
+    expect(await aws.topology.inspect?.('orders')).toEqual({ exists: true, subscribers: 1 })
+    await aws.sns.unsubscribe({ SubscriptionArn: await aws.subscriptionArn() })
+    await expect(aws.topology.verify()).rejects.toThrow('expected the subscription')
+    expect(await aws.topology.inspect?.('orders')).toEqual({ exists: true, subscribers: 0 })
+  })
+
+  test('is created without the permission to read the attributes of its subscription', async () => {
+    await using aws = await arrange()
+    aws.proxy.always('GetSubscriptionAttributes', { kind: 'refuse', status: 403, code: 'AuthorizationError' })
+    await aws.topology.apply()
+    expect(await aws.subscriptionArn()).toBeDefined()
+  })
+
   test('refuses names that are too long for a queue', async () => {
     await using aws = await arrange()
     const subscribes = [{ stream: 's'.repeat(25), contracts: [] }]
@@ -256,7 +280,7 @@ describe('the topology of a service on AWS', () => {
     await using aws = await arrange()
     const { region, credentials, endpoint } = aws.sqs.config
     expect(await endpoint?.()).toMatchObject({ hostname: '127.0.0.1' })
-    expect(snsSettings(resolveSqsOptions({ client: aws.sqs }))).toMatchObject({
+    expect(await snsSettings(resolveSqsOptions({ client: aws.sqs }))).toMatchObject({
       region,
       credentials,
       endpoint,
