@@ -88,6 +88,24 @@ export function sqsRegionOf(hostname: string, env: Terminal['env']): string {
   return [named?.[1], env['AWS_REGION'], env['AWS_DEFAULT_REGION']].find(Boolean) ?? 'us-east-1'
 }
 
+/** The transport options for `--sqs`. The transport sends SNS requests to that endpoint only if it is not one of AWS. */
+export function sqsOptionsOf(url: string, env: Terminal['env']): object {
+  if (!URL.canParse(url)) {
+    throw new UsageError('expected --sqs to be https://sqs.REGION.amazonaws.com, found something else')
+  }
+  const { origin, hostname, username, password } = new URL(url)
+  const region = sqsRegionOf(hostname, env)
+  const credentials = {
+    accessKeyId: decodeURIComponent(username),
+    secretAccessKey: decodeURIComponent(password),
+  }
+  const { AWS_ENDPOINT_URL_SNS: sns = '' } = env
+  return {
+    clientOptions: { endpoint: origin, region, ...(username === '' ? {} : { credentials }) },
+    ...(sns === '' ? {} : { snsClientOptions: { endpoint: sns } }),
+  }
+}
+
 /** Reads a connection string, or the host of a namespace, which is used with the default Azure credential. */
 export async function serviceBusAddressOf(
   text: string,
@@ -171,19 +189,9 @@ export async function openBrokers(
   }
   if (sqs !== undefined) {
     const { sqsTransport } = await loadSqs()
-    if (!URL.canParse(sqs)) {
-      throw new UsageError('expected --sqs to be https://sqs.REGION.amazonaws.com, found something else')
-    }
-    const { origin, hostname, username, password } = new URL(sqs)
-    const region = sqsRegionOf(hostname, env)
-    const credentials = {
-      accessKeyId: decodeURIComponent(username),
-      secretAccessKey: decodeURIComponent(password),
-    }
-    const clientOptions = { endpoint: origin, region, ...(username === '' ? {} : { credentials }) }
     brokers.push({
       name: 'sqs',
-      transport: sqsTransport({ clientOptions, logger }),
+      transport: sqsTransport({ ...sqsOptionsOf(sqs, env), logger }),
       user: userOf(sqs),
     })
   }

@@ -2,6 +2,7 @@ import { ListQueuesCommand } from '@aws-sdk/client-sqs'
 import { describe, expect, it } from '@jest/globals'
 import { silentLogger } from '@litebus/core'
 import { confluentClient, kafkaTransport } from '@litebus/transport-kafka'
+import { sqsTransport } from '@litebus/transport-sqs'
 import kafkajs, { type AclEntry } from 'kafkajs'
 import pg from 'pg'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
@@ -17,6 +18,7 @@ import { startSqsProxy } from '../../../support/services/sqs/sqs-proxy.ts'
 import { startFauxqs } from '../../../support/services/sqs/start-fauxqs.ts'
 import { describeServiceBrokers } from '../../../support/transports/service-brokers.ts'
 import { connectTo } from '../../../support/transports/service-transport.ts'
+import { sqsOptionsOf } from '../../../../packages/cli/src/connections.ts'
 import { litebus } from '../../../../packages/cli/test/run-litebus.ts'
 import { verified, withModule } from '../../../../packages/cli/test/transport-module.ts'
 
@@ -164,6 +166,20 @@ await describeWithServices('litebus verify on PostgreSQL', ['postgres'], ({ post
   )
 })
 
+it(
+  'litebus verify passes with the options of --sqs where SNS has its own host, and objects appear late',
+  async () => {
+    await using server = await startFauxqs()
+    await using proxy = await startSqsProxy(server.url, { lateMs: 1000 })
+    const url = proxy.hosts.sqs.replace('//', '//test:test@')
+    const options = sqsOptionsOf(url, { AWS_ENDPOINT_URL_SNS: proxy.hosts.sns })
+    const transport = sqsTransport({ ...options, receiveWaitMs: 2000, logger: silentLogger })
+    const { code, failed, left } = verified(await withModule(transport, command))
+    expect([code, failed, left]).toEqual([0, {}, []])
+  },
+  limitMs,
+)
+
 describe('litebus verify names a missing permission', () => {
   it.each([
     ['CreateQueue', 'topology', /sqs:CreateQueue/u, 0],
@@ -176,7 +192,10 @@ describe('litebus verify names a missing permission', () => {
       await using server = await startFauxqs()
       await using proxy = await startSqsProxy(server.url)
       proxy.always(action, { kind: 'refuse', status: 403, code: 'AccessDenied' })
-      const transport = await connectTo({ system: 'aws_sqs', url: proxy.url }, silentLogger)
+      const transport = await connectTo(
+        { system: 'aws_sqs', url: proxy.hosts.sqs, snsUrl: proxy.hosts.sns },
+        silentLogger,
+      )
       const { out, failed, left } = verified(
         await withModule(transport, [...command, '--timeout', action === 'ReceiveMessage' ? '15' : '60']),
       )

@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { text } from 'node:stream/consumers'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from '@jest/globals'
-import type { Transport } from '@litebus/core'
+import { TransportUnavailableError, type Transport } from '@litebus/core'
 import type { OutboundMessage, ServiceTopology } from '@litebus/core/adapter'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import { postgresTransport } from '@litebus/transport-postgres'
@@ -99,6 +99,37 @@ describe('litebus verify', () => {
   it('passes a broker that delivers at least once', async () => {
     const twice = replacing((message, body) => (body.includes('-order-') ? [message, message] : [message]))
     expect(await verifyInMemory(twice)).toMatchObject({ code: 0, ok: true, remaining: [] })
+  })
+
+  it('fails if a service starts only on a transport that was probed before', async () => {
+    const { failed, remaining } = await verifyInMemory((transport) => {
+      let isProbed = false
+      const afterProbe = (call: () => Promise<void>) => () =>
+        isProbed ? call() : Promise.reject(new TransportUnavailableError('the login never ends'))
+      return withTopology((topology) => ({
+        apply: afterProbe(() => topology.apply()),
+        verify: afterProbe(() => topology.verify()),
+      }))({
+        ...transport,
+        probe(destination) {
+          isProbed = true
+          return transport.probe(destination)
+        },
+      })
+    })
+    expect([failed, remaining]).toEqual([{ connection: expect.stringContaining('the login never ends') }, []])
+  })
+
+  it('leaves it to the services to create their objects', async () => {
+    let applied = 0
+    const counting = withTopology((topology) => ({
+      apply() {
+        applied += 1
+        return topology.apply()
+      },
+    }))
+    // The receiver, the sender, and the receiver after its restart.
+    expect([(await verifyInMemory(counting)).code, applied]).toEqual([0, 3])
   })
 
   it('lists what the transport cannot remove', async () => {

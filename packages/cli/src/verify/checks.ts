@@ -1,5 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { setTimeout } from 'node:timers/promises'
+import { isLiteBusError } from '@litebus/core'
+import { isMissingResource } from '@litebus/core/internal'
 import { isPostgresTransport } from '../load-transport.ts'
 import type { Kind, Sample, Services } from './services.ts'
 
@@ -22,6 +24,7 @@ export interface Check {
 }
 
 const kinds: readonly Kind[] = ['event', 'command']
+const roles = ['receiver', 'sender'] as const
 const pollMs = 20
 /** Room for the headers, and for the other fields of a sample. */
 const overheadBytes = 2048
@@ -47,8 +50,12 @@ export const checks: readonly Check[] = [
   { name: 'restart', run: restart },
 ]
 
-async function connect({ services: { transport } }: Attempt): Promise<string> {
-  await transport.loadClient?.()
+/**
+ * The first request is the one with which a service starts: the lookup of its objects. A probe before it could open a
+ * connection that a service fails to open, so the probe only explains a failure.
+ */
+async function connect({ services }: Attempt): Promise<string> {
+  const { transport } = services
   if (isPostgresTransport(transport)) {
     // The temporary services would migrate the schema, which belongs to all services.
     const { installed, expected } = await transport.schema.version().catch(async (error: unknown) => {
@@ -61,25 +68,33 @@ async function connect({ services: { transport } }: Attempt): Promise<string> {
         `expected version ${String(expected)} of the transport's schema, found ${installed === 0 ? 'none' : String(installed)}; run litebus transport migrate with the same connection options`,
       )
   }
-  await transport.probe()
+  const { topology } = await services.begin('receiver')
+  await topology.verify().catch(async (error: unknown) => {
+    const isMismatch = isLiteBusError(error, 'TOPOLOGY_MISMATCH')
+    if (isMismatch && isMissingResource(error)) return
+    await transport.probe()
+    // The next check reports a missing permission.
+    if (!isMismatch) throw error
+  })
   return 'the broker answers'
 }
 
 async function createTopology({ services, signal }: Attempt): Promise<string> {
-  for (const topology of services.topologies) {
+  for (const role of roles) {
+    const start = await services.begin(role)
     signal.throwIfAborted()
-    await topology.apply()
-    await topology.verify()
+    await start.create()
+    await start.topology.verify()
   }
   return 'all objects were created'
 }
 
 async function start(attempt: Attempt): Promise<string> {
-  const { receiver, sender } = attempt.services
-  for (const bus of [receiver, sender]) {
-    await bus.start()
+  const { services } = attempt
+  for (const role of roles) {
+    await (await services.begin(role)).finish()
     await until(attempt, 'a healthy service', async () => {
-      const { status, parts } = await bus.health()
+      const { status, parts } = await services[role].health()
       if (status === 'up') return undefined
       // Each probe is a request to the broker.
       await setTimeout(500)

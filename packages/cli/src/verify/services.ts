@@ -9,6 +9,7 @@ import {
 } from '@litebus/core'
 import type { ServiceTopology } from '@litebus/core/adapter'
 import { memoryStorage } from '@litebus/storage-memory'
+import { FirstStart } from './first-start.ts'
 import { sharedTransport } from './shared-transport.ts'
 
 /** The two ways from the sender to the receiver. */
@@ -40,6 +41,8 @@ export class Services {
   readonly sender: MessageBus
   receiver: MessageBus
   readonly #name: string
+  /** By the name of the service. */
+  readonly #starts = new Map<string, FirstStart>()
   readonly #contracts: Readonly<Record<Kind, MessageContract<Sample>>>
   readonly #createReceiver: () => MessageBus
 
@@ -51,7 +54,13 @@ export class Services {
       defineHandler({ contract, handle: (sample) => void this.handled.push(sample) }),
     )
     const shared = sharedTransport(transport, {
-      onTopology: (topology) => void this.topologies.push(topology),
+      onTopology: (service, topology) => {
+        this.topologies.push(topology)
+        if (this.#starts.has(service)) return {}
+        const start = new FirstStart(topology)
+        this.#starts.set(service, start)
+        return { apply: () => start.apply() }
+      },
       onConfirmed: (count) => void (this.confirmed += count),
       requeues: ({ message }) =>
         [...this.keysToRequeue].some(
@@ -75,6 +84,20 @@ export class Services {
       sends: [command],
     })
     this.receiver = this.#createReceiver()
+  }
+
+  /** Begins the first start of a service, unless it has begun, and resolves before that creates anything. */
+  async begin(role: 'receiver' | 'sender'): Promise<FirstStart> {
+    const start = this.#starts.get(`${this.#name}-${role === 'sender' ? 'a' : 'b'}`)
+    if (start === undefined) throw new Error('unreachable: a bus with a service name asks for its topology')
+    await start.begin(this[role])
+    return start
+  }
+
+  /** Stops both, wherever they are in their start. */
+  async stop(): Promise<void> {
+    for (const start of this.#starts.values()) start.cancel()
+    await Promise.allSettled([this.sender.stop(), this.receiver.stop()])
   }
 
   /** Writes to the sender's outbox. */

@@ -3,7 +3,8 @@ import type { Delivery, PublishOutcome, ServiceTopology } from '@litebus/core/ad
 
 /** Sees what the buses do with a transport. */
 interface TransportObserver {
-  onTopology(topology: ServiceTopology): void
+  /** Returns the members that the bus gets instead of those of the topology. */
+  onTopology(service: string, topology: ServiceTopology): Partial<ServiceTopology>
   onConfirmed(count: number): void
   /** Whether to requeue a delivery instead of passing it to the bus. */
   requeues(delivery: Delivery): boolean
@@ -15,14 +16,13 @@ interface TransportObserver {
 export function sharedTransport(transport: Transport, observer: TransportObserver): Transport {
   const close = (): Promise<void> => Promise.resolve()
   const topologyOf = transport.topologyOf?.bind(transport)
-  const own: Partial<Transport> = {
+  return withOverrides(transport, {
     close,
     [Symbol.asyncDispose]: close,
     ...(topologyOf && {
-      topologyOf(service) {
-        const topology = topologyOf(service)
-        observer.onTopology(topology)
-        return topology
+      topologyOf(description) {
+        const topology = topologyOf(description)
+        return withOverrides(topology, observer.onTopology(description.service, topology))
       },
     }),
     publisher: {
@@ -59,13 +59,16 @@ export function sharedTransport(transport: Transport, observer: TransportObserve
           })
       },
     },
-  }
-  // A copy would lose the methods of a transport that is an instance of a class.
-  return new Proxy(own as Transport, {
-    has: (_, name) => name in own || name in transport,
+  })
+}
+
+/** A copy would lose the methods of an instance of a class. */
+function withOverrides<T extends object>(original: T, own: Partial<T>): T {
+  return new Proxy(own as T, {
+    has: (_, name) => name in own || name in original,
     get(_, name): unknown {
-      const member: unknown = Reflect.get(Object.hasOwn(own, name) ? own : transport, name)
-      return typeof member === 'function' ? member.bind(transport) : member
+      const member: unknown = Reflect.get(Object.hasOwn(own, name) ? own : original, name)
+      return typeof member === 'function' ? member.bind(original) : member
     },
   })
 }

@@ -81,7 +81,10 @@ async function verifyTransport(
   await runChecks(run)
   report.mute()
   const hasCreated = run.begun.length > 1
-  if (!hasCreated) return report.finish()
+  if (!hasCreated) {
+    await services.stop()
+    return report.finish()
+  }
 
   const startedAt = Date.now()
   const progress = setInterval(() => {
@@ -92,7 +95,7 @@ async function verifyTransport(
     () => true,
     () => false,
   )
-  await Promise.allSettled([services.sender.stop(), services.receiver.stop()])
+  await services.stop()
   const left = await removeAll(planned, id)
   clearInterval(progress)
   const doubt = isQuiet ? undefined : 'a request got no answer, and may still create one of the objects'
