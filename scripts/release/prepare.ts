@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs'
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { readChannel } from './channels.ts'
-import { refuse, tagOf, unfrozenMigrations, unreleasedChanges } from './guards.ts'
+import { pendingChangesets, refuse, tagOf, unfrozenMigrations, unreleasedChanges } from './guards.ts'
 import { readReleasedPackages, type ReleasedPackage } from './packages.ts'
 import { runOrExit } from './run-or-exit.ts'
 
@@ -51,7 +51,9 @@ const snapshot = channel === 'canary' ? ['--snapshot', 'canary'] : []
 const newChangelogs = (await readReleasedPackages(root))
   .map(({ folder }) => join(root, folder, 'CHANGELOG.md'))
   .filter((file) => !existsSync(file))
-await runOrExit(['changeset', ['version', ...snapshot]], { cwd: root })
+// Without a changeset, the versions are already written, and `changeset version` would fail.
+if (pendingChangesets(root).length > 0)
+  await runOrExit(['changeset', ['version', ...snapshot]], { cwd: root })
 // `git checkout .` would leave these, and the next train would go on from the canary.
 if (channel === 'canary') for (const file of newChangelogs) await rm(file, { force: true })
 const packages = await readReleasedPackages(root)
