@@ -1,3 +1,5 @@
+import { setTimeout } from 'node:timers/promises'
+
 /** A token as Confluent's client takes it. KafkaJS reads only its value. */
 interface Token {
   readonly value: string
@@ -30,6 +32,9 @@ export const tokenListener = {
   'connections.max.reauth.ms': '3600000',
 }
 
+/** As over a network, the answer comes after the client has begun its first request. */
+const latencyMs = 20
+
 export function createTokenIssuer(principal: string, lifetimeMs: number): TokenIssuer {
   const held: (() => void)[] = []
   let state: 'up' | 'failing' | 'holding' = 'up'
@@ -39,6 +44,7 @@ export function createTokenIssuer(principal: string, lifetimeMs: number): TokenI
     return () => void (state = 'up')
   }
   const oauthBearerProvider = async (): Promise<Token> => {
+    await setTimeout(latencyMs)
     if (state === 'failing') throw new Error('the identity provider is down')
     if (state === 'holding') await new Promise<void>((resolve) => held.push(resolve))
     validUntilMs = Date.now() + lifetimeMs

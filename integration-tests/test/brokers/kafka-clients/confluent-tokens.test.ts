@@ -11,6 +11,9 @@ import { createKafkaTopic, withKafkaAdmin } from '../../../support/services/kafk
 import { startKafkaNode } from '../../../support/services/kafka/start-kafka-cluster.ts'
 import { createTokenIssuer, tokenListener } from '../../../support/services/kafka/token-issuer.ts'
 import type { TcpProxy } from '../../../support/services/tcp-proxy.ts'
+import { keepLog } from '../../../support/transports/open-source.ts'
+import { startWorker } from '../../../support/processes/worker-process.ts'
+import { workerEnvironment } from '../../../fixtures/workers/worker-settings.ts'
 
 const topic = 'orders'
 const hourMs = 3_600_000
@@ -46,17 +49,19 @@ await describeWithServices(
     test('starts a service that nobody probes', async () => {
       const placed = defineContract<number>({ name: 'placed', version: 1, stream: 'shop' })
       const handled: number[] = []
+      const { logger, text } = keepLog()
       await using bus = createBus({
         service: 'shop',
         storage: memoryStorage(),
         transport: connect(createTokenIssuer('app', hourMs).sasl),
+        logger,
         publishes: [placed],
         handlers: [defineHandler({ contract: placed, handle: (id) => void handled.push(id) })],
       })
       await bus.start()
       await bus.publish(placed, 1)
       await until(() => handled.length > 0)
-      expect(handled).toEqual([1])
+      expect(text()).not.toContain('does not answer')
     })
 
     test('succeeds if its first request is the lookup of a topic', async () => {
@@ -87,33 +92,15 @@ await describeWithServices(
       await expect(lookup).resolves.toBeUndefined()
     }, 120_000)
 
-    test('ignores a token that comes after the transport was closed', async () => {
-      const issuer = createTokenIssuer('app', hourMs)
-      issuer.hold()
-      const transport = connect(issuer.sasl, { connectTimeoutMs: 500 })
-      await expect(transport.probe()).rejects.toMatchObject({ code: 'TRANSPORT_UNAVAILABLE' })
-      await transport.close()
-      expect(issuer.held).toBe(1)
-      issuer.answerHeld()
-      // Jest fails the test at an unhandled rejection, which would end a program.
-      await setImmediate()
-    })
-
-    test('publishes although a token comes after its producer has given up', async () => {
-      const issuer = createTokenIssuer('app', hourMs)
-      await using transport = connect(issuer.sasl)
-      await transport.probe()
-      const resume = issuer.hold()
-      expect(await transport.publisher.publish([message])).toMatchObject([{ status: 'unavailable' }])
-      resume()
-      issuer.answerHeld()
-      await eventually(
-        async () => {
-          expect(await transport.publisher.publish([message])).toEqual([{ status: 'confirmed' }])
-        },
-        { expectation: 'a confirmed publish' },
-      )
-    }, 120_000)
+    test.each(['transport', 'producer'])(
+      'survives a token that comes after its %s has closed',
+      async (closed) => {
+        const settings = { broker: `127.0.0.1:${String(proxy.port)}`, topic, closed }
+        await using worker = await startWorker('kafka-late-token', workerEnvironment(settings))
+        worker.goOn()
+        expect(await worker.ended).toBe(0)
+      },
+    )
 
     test('reports a provider that throws instead of returning a promise', async () => {
       const oauthBearerProvider = (): never => {
