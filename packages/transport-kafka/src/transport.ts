@@ -14,6 +14,7 @@ import { resolveKafkaOptions, type KafkaTransportOptions, type ResolvedKafkaOpti
 import { createKafkaPublisher } from './publishing/publisher.ts'
 import { createTopics } from './publishing/topics.ts'
 import { kafkaServiceTopology } from './service-topology.ts'
+import { createTokenRequests, type TokenRequests } from './token-requests.ts'
 
 /**
  * Connects to Kafka lazily, and reconnects indefinitely after a connection loss.
@@ -38,7 +39,8 @@ import { kafkaServiceTopology } from './service-topology.ts'
 export function kafkaTransport(given: KafkaTransportOptions): Transport {
   const options = resolveKafkaOptions(given)
   const { clock } = options
-  const driver = driverOf(options)
+  const tokens = createTokenRequests(options)
+  const driver = driverOf(options, tokens)
   const topics = createTopics(driver, options)
   const publisher = createKafkaPublisher(options, driver, topics)
   const asking = boundDriver(driver, { clock, limitMs: options.connectTimeoutMs })
@@ -50,6 +52,7 @@ export function kafkaTransport(given: KafkaTransportOptions): Transport {
   const shut = async (): Promise<void> => {
     await consumer.close()
     await withTimeoutOr(publisher.close(), { clock, limitMs: options.closeTimeoutMs }, undefined)
+    tokens.close()
     await withTimeoutOr(driver.close(), { clock, limitMs: options.closeTimeoutMs }, undefined)
   }
   const close = (): Promise<void> => (closing ??= shut())
@@ -64,7 +67,8 @@ export function kafkaTransport(given: KafkaTransportOptions): Transport {
       if (destination !== undefined) await expectWritable(destination, found)
     } catch (error) {
       if (isLiteBusError(error)) throw error
-      throw brokerUnavailable('Kafka does not answer', safeText(error, options), error)
+      const reasons = [error, tokens.failure ?? []].flat().map((one) => safeText(one, options))
+      throw brokerUnavailable('Kafka does not answer', reasons.join('; '), error)
     }
   }
 
@@ -123,9 +127,9 @@ export function kafkaTransport(given: KafkaTransportOptions): Transport {
   }
 }
 
-function driverOf(options: ResolvedKafkaOptions): KafkaDriver {
+function driverOf(options: ResolvedKafkaOptions, tokens: TokenRequests): KafkaDriver {
   const { client } = options
   return client !== undefined && isConfluentClient(client)
-    ? createConfluentDriver(options, client.kafka)
-    : createKafkaJsDriver(options, client)
+    ? createConfluentDriver(options, client.kafka, tokens)
+    : createKafkaJsDriver(options, client, tokens)
 }

@@ -1,4 +1,4 @@
-import { transportClosed, withoutSecrets } from '@litebus/core/adapter'
+import { transportClosed } from '@litebus/core/adapter'
 import { withTimeout, type Timeout } from '@litebus/core/internal'
 import type { ConfluentAdmin } from './client-shape.ts'
 import { isAnswer } from './confluent-errors.ts'
@@ -109,12 +109,7 @@ export function createAdminQueue({ make, newLogin, inThread, limits }: AdminQueu
       )
     } catch (error) {
       abandoned.abort()
-      if (closed || lastError === undefined) throw error
-      // The client keeps sending its expired token, so its log blames that.
-      const failure = current?.login.failure
-      const reason =
-        failure === undefined ? lastError : `the token provider failed: ${withoutSecrets(failure, [])}`
-      throw new Error(reason, { cause: error })
+      throw closed || lastError === undefined ? error : new Error(lastError, { cause: error })
     }
   }
   const ping = async (): Promise<undefined> => {

@@ -4,6 +4,7 @@ import { missingTopic } from '../errors.ts'
 import type { KafkaJsMessage } from '../kafkajs/client-shape.ts'
 import { messageOf } from '../kafkajs/records.ts'
 import type { ResolvedKafkaOptions } from '../options.ts'
+import type { TokenRequests } from '../token-requests.ts'
 import { createAdminQueue } from './admin-queue.ts'
 import { createClientLog } from './client-log.ts'
 import { adminSettings, consumerSettings, producerSettings } from './client-settings.ts'
@@ -14,19 +15,21 @@ import { createThreadShare } from './thread-share.ts'
 import { createTokenLogins } from './token-login.ts'
 
 /** `@confluentinc/kafka-javascript`. */
-export function createConfluentDriver(options: ResolvedKafkaOptions, kafka: ConfluentKafka): KafkaDriver {
+export function createConfluentDriver(
+  options: ResolvedKafkaOptions,
+  kafka: ConfluentKafka,
+  tokens: TokenRequests,
+): KafkaDriver {
   const timeout = options.connectTimeoutMs
   const { clock, logger } = options
   const clientLogger = createClientLog(options)
   const inThread = createThreadShare()
-  const closing = new AbortController()
-  const logins = { kafka, options, closed: closing.signal }
-  const producerLogin = createTokenLogins(logins, options.producerOptions)
-  const consumerLogin = createTokenLogins(logins, options.consumerOptions)
+  const producerLogin = createTokenLogins(kafka, tokens, options.producerOptions)
+  const consumerLogin = createTokenLogins(kafka, tokens, options.consumerOptions)
   const admin = createAdminQueue({
     make: (onError, login) =>
       kafka.admin({ ...adminSettings(options, clientLogger(onError)), ...login.settings }),
-    newLogin: createTokenLogins(logins),
+    newLogin: createTokenLogins(kafka, tokens),
     inThread,
     limits: { clock, limitMs: timeout },
   })
@@ -122,10 +125,7 @@ export function createConfluentDriver(options: ResolvedKafkaOptions, kafka: Conf
     },
     refusalOf,
     ping: admin.ping,
-    close() {
-      closing.abort()
-      return admin.close()
-    },
+    close: () => admin.close(),
   }
 }
 

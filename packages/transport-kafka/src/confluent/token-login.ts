@@ -1,6 +1,5 @@
 import { silentLogger } from '@litebus/core'
-import type { ResolvedKafkaOptions } from '../options.ts'
-import { requestToken } from '../token-request.ts'
+import type { TokenRequests } from '../token-requests.ts'
 import type { ClientSettings } from './client-settings.ts'
 import type { ConfluentKafka } from './client-shape.ts'
 
@@ -15,17 +14,8 @@ const callbackSetting = 'oauthbearer_token_refresh_cb'
 export interface TokenLogin {
   /** Overrides the client's settings. Empty without a token provider. */
   readonly settings: ClientSettings
-  /** Why the last request for a token failed; undefined if it did not. */
-  readonly failure?: string | undefined
   /** Runs a call that takes the client's exclusive lock. A token waits for its end, or would block the event loop. */
   readonly exclusively: <T>(call: () => Promise<T>) => Promise<T>
-}
-
-interface TokenLoginsSetup {
-  readonly kafka: ConfluentKafka
-  readonly options: Pick<ResolvedKafkaOptions, 'clock' | 'joinTimeoutMs'>
-  /** Aborts when the transport closes. */
-  readonly closed: AbortSignal
 }
 
 /**
@@ -33,7 +23,8 @@ interface TokenLoginsSetup {
  * so a token that takes longer than a connect serves the next attempt.
  */
 export function createTokenLogins(
-  { kafka, options, closed }: TokenLoginsSetup,
+  kafka: ConfluentKafka,
+  tokens: TokenRequests,
   own: Readonly<ClientSettings> = {},
 ): () => Promise<TokenLogin> {
   let finding: Promise<RefreshCallback | undefined> | undefined
@@ -43,21 +34,18 @@ export function createTokenLogins(
     if (refresh === undefined) return { settings: {}, exclusively: (call) => call() }
     return loginWith(
       (config) =>
-        (pending ??= requestToken(() => tokenOf(refresh, config), options, closed).finally(
-          () => (pending = undefined),
-        )),
-      closed,
+        (pending ??= tokens.request(() => tokenOf(refresh, config)).finally(() => (pending = undefined))),
+      tokens,
     )
   }
 }
 
-function loginWith(request: (config: string) => Promise<unknown>, closed: AbortSignal): TokenLogin {
+function loginWith(request: (config: string) => Promise<unknown>, tokens: TokenRequests): TokenLogin {
   let lockedCalls = 0
-  let failure: string | undefined
   const waiting: (() => void)[] = []
   const refresh: RefreshCallback = (config, answer) => {
     const deliver: Answer = (...result) => {
-      if (closed.aborted) return
+      if (tokens.isClosed) return
       if (lockedCalls > 0) {
         waiting.push(deliver.bind(undefined, ...result))
         return
@@ -70,21 +58,16 @@ function loginWith(request: (config: string) => Promise<unknown>, closed: AbortS
     }
     request(config).then(
       (token) => {
-        failure = undefined
         deliver(undefined, token)
       },
       (error: unknown) => {
-        failure = error instanceof Error ? error.message : String(error)
         // A new error, since the client changes its message.
-        deliver(new Error(failure))
+        deliver(new Error(error instanceof Error ? error.message : String(error)))
       },
     )
   }
   return {
     settings: { [callbackSetting]: refresh },
-    get failure() {
-      return failure
-    },
     async exclusively(call) {
       lockedCalls += 1
       try {

@@ -10,6 +10,7 @@ import {
 } from '../driver.ts'
 import { missingTopic } from '../errors.ts'
 import type { ResolvedKafkaOptions } from '../options.ts'
+import { createTokenRequests, type TokenRequests } from '../token-requests.ts'
 import type { KafkaJsClient, KafkaJsProducer } from './client-shape.ts'
 import { adminSettings, consumerSettings, producerSettings } from './client-settings.ts'
 import { assertCodec } from './codecs.ts'
@@ -29,6 +30,7 @@ const answerMs = 5000
 export function createKafkaJsDriver(
   options: ResolvedKafkaOptions,
   given: KafkaJsClient | undefined,
+  tokens: TokenRequests = createTokenRequests(options),
 ): KafkaDriver {
   if (given !== undefined) {
     // Registers zstd. A client of a compatible package works without KafkaJS.
@@ -37,7 +39,7 @@ export function createKafkaJsDriver(
   }
   let loading: Promise<KafkaDriver> | undefined
   const loaded = (): Promise<KafkaDriver> =>
-    (loading ??= loadKafkaJs().then((kafkajs) => driverOf(options, createClients(options, kafkajs))))
+    (loading ??= loadKafkaJs().then((kafkajs) => driverOf(options, createClients(options, kafkajs, tokens))))
   return {
     async openProducer() {
       const driver = await loaded()

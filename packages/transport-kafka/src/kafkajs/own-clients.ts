@@ -1,7 +1,7 @@
 import type { Logger } from '@litebus/core'
 import type { KafkaConfig } from 'kafkajs'
 import type { ResolvedKafkaOptions } from '../options.ts'
-import { requestToken } from '../token-request.ts'
+import type { TokenRequests } from '../token-requests.ts'
 import type { KafkaJsClient } from './client-shape.ts'
 import { clientSettings } from './client-settings.ts'
 import { correctRequestQueues } from './request-queues.ts'
@@ -50,11 +50,14 @@ export function borrowClient(client: KafkaJsClient): KafkaJsClients {
 }
 
 /** Creates an empty set of clients. */
-export function createClients(options: ResolvedKafkaOptions, { Kafka, logLevel }: KafkaJs): KafkaJsClients {
+export function createClients(
+  options: ResolvedKafkaOptions,
+  { Kafka, logLevel }: KafkaJs,
+  tokens: TokenRequests,
+): KafkaJsClients {
   const inUse = new Map<ClientInUse, WatchedSockets>()
   const make = (options.clientOptions['socketFactory'] as SocketFactory | undefined) ?? openSocket
-  const closing = new AbortController()
-  const login = boundedLogin(options, closing.signal)
+  const login = boundedLogin(options, tokens)
 
   /**
    * A broker that is unresponsive for one client is so for all; the others would otherwise find out one timeout at a
@@ -86,18 +89,17 @@ export function createClients(options: ResolvedKafkaOptions, { Kafka, logLevel }
   return {
     open: openOwn,
     destroy() {
-      closing.abort()
       for (const used of inUse.keys()) used.destroy()
     },
   }
 }
 
 /** The `sasl` setting with a timeout on its token provider; nothing for other logins. */
-function boundedLogin(options: ResolvedKafkaOptions, closed: AbortSignal): { readonly sasl?: object } {
+function boundedLogin(options: ResolvedKafkaOptions, tokens: TokenRequests): { readonly sasl?: object } {
   const sasl = options.clientOptions['sasl'] as { readonly oauthBearerProvider?: () => unknown } | undefined
   const provider = sasl?.oauthBearerProvider
   if (provider === undefined) return {}
-  return { sasl: { ...sasl, oauthBearerProvider: () => requestToken(provider, options, closed) } }
+  return { sasl: { ...sasl, oauthBearerProvider: () => tokens.request(provider) } }
 }
 
 /** Wraps a client so that its producers, consumers and admins report request timeouts. */
