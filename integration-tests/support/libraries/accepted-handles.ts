@@ -2,6 +2,7 @@ import type { DrizzleTransaction } from '@litebus/storage-postgres/drizzle'
 import type { KnexTransaction } from '@litebus/storage-postgres/knex'
 import type { KyselyTransaction } from '@litebus/storage-postgres/kysely'
 import type { MikroOrmTransaction } from '@litebus/storage-postgres/mikro-orm'
+import type { PostgresJsTransaction } from '@litebus/storage-postgres/postgres-js'
 import type { PrismaTransaction } from '@litebus/storage-postgres/prisma'
 import type { SequelizeTransaction } from '@litebus/storage-postgres/sequelize'
 import type { TypeOrmTransaction } from '@litebus/storage-postgres/typeorm'
@@ -11,6 +12,7 @@ import type { NodePgDatabase } from 'drizzle-orm/node-postgres'
 import type { Knex } from 'knex'
 import type { Kysely, Transaction as OfKysely } from 'kysely'
 import type { PoolClient } from 'pg'
+import type { Sql, TransactionSql } from 'postgres'
 import type { Sequelize, Transaction as OfSequelize } from 'sequelize'
 import type { EntityManager as TypeOrmManager } from 'typeorm'
 
@@ -22,6 +24,7 @@ interface Wanted {
   typeorm: TypeOrmTransaction
   mikroOrm: MikroOrmTransaction
   sequelize: SequelizeTransaction
+  postgresJs: PostgresJsTransaction
 }
 
 type PrismaClient = InstanceType<ReturnType<typeof getPrismaClient>>
@@ -40,6 +43,8 @@ interface Handles {
   mikroOrm: MikroManager
   sequelize: OfSequelize
   sequelizeItself: Sequelize
+  postgresJs: TransactionSql
+  postgresJsItself: Sql
 }
 
 /** Whether two types are the same. */
@@ -68,4 +73,5 @@ export const takesOnlyItsOwn: {
   typeorm: true,
   mikroOrm: true,
   sequelize: true,
+  postgresJs: true,
 }

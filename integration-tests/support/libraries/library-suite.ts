@@ -266,7 +266,7 @@ export function describeLibrary({ name, open }: TestedLibrary, postgres: Postgre
         })
         resolve(undefined)
         const [result] = await Promise.allSettled([late])
-        const saysNothing = ['Drizzle on postgres.js', 'Kysely by hand'].includes(name)
+        const saysNothing = name.endsWith('postgres.js') || name === 'Kysely by hand'
         expect(result).toMatchObject(
           saysNothing
             ? { status: 'rejected', reason: { code: 'INVALID_OPERATION' } }
@@ -324,7 +324,7 @@ export function describeLibrary({ name, open }: TestedLibrary, postgres: Postgre
         await outbox.enqueue(placed, { id: nextId() }, { transaction })
         // With Drizzle on pg, the store uses the pg client directly.
         expect(sent.mock.calls.length).toBeLessThanOrEqual(name === 'Drizzle on pg' ? 1 : 2)
-        expect(sent.mock.calls.length > 0).toBe(name !== 'Drizzle on postgres.js')
+        expect(sent.mock.calls.length > 0).toBe(!name.endsWith('postgres.js'))
       })
       sent.mockRestore()
     })

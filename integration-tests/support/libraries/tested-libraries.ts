@@ -2,6 +2,7 @@ import { drizzleOnPg, drizzleOnPostgres } from './drizzle.ts'
 import { knex } from './knex.ts'
 import { kysely, kyselyByHand } from './kysely.ts'
 import { mikroOrm } from './mikro-orm.ts'
+import { postgresJs } from './postgres-js.ts'
 import { prisma } from './prisma.ts'
 import { sequelize } from './sequelize.ts'
 import { typeorm } from './typeorm.ts'
@@ -18,4 +19,5 @@ export const testedLibraries: readonly TestedLibrary[] = [
   { name: 'TypeORM', open: typeorm },
   { name: 'MikroORM', open: mikroOrm },
   { name: 'Sequelize', open: sequelize },
+  { name: 'postgres.js', open: postgresJs },
 ]

@@ -1,7 +1,10 @@
+import { AsyncResource } from 'node:async_hooks'
 import { execFileSync } from 'node:child_process'
 import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
-import { expect, it } from '@jest/globals'
+import { expect, it, jest } from '@jest/globals'
+import { createTestBus } from '@litebus/bus/testing'
+import { defineContract, defineHandler, silentLogger } from '@litebus/core'
 
 const node22 = join(dirname(createRequire(import.meta.url).resolve('node-22/package.json')), 'bin/node')
 const source = new URL('../../../../packages/core/src/api/handlers/fresh-context.ts', import.meta.url)
@@ -25,4 +28,23 @@ it.each([
 ])('a fresh async context is empty on %s, even if a request imported the package', (_, node) => {
   const output = execFileSync(node, ['--experimental-strip-types', '--no-warnings', '--eval', program])
   expect(output.toString().trim()).toBe('none a, none b, request')
+})
+
+it('a runtime that hides the context of a resource, as Bun and Deno do, starts without a warning', async () => {
+  const logger = { ...silentLogger, warn: jest.fn(), debug: jest.fn() }
+  const handler = defineHandler({
+    contract: defineContract({ name: 'job', version: 1 }),
+    handle: () => undefined,
+  })
+  const { getOwnPropertySymbols } = Object
+  const hidden = jest
+    .spyOn(Object, 'getOwnPropertySymbols')
+    .mockImplementation((one) => (one instanceof AsyncResource ? [] : getOwnPropertySymbols(one)))
+  const bus = await createTestBus({ handlers: [handler], logger }).finally(() => {
+    hidden.mockRestore()
+  })
+  await bus.stop()
+
+  expect(logger.warn).not.toHaveBeenCalled()
+  expect(JSON.stringify(logger.debug.mock.calls)).toContain('import it at startup')
 })

@@ -4,7 +4,7 @@ import { takesOnlyItsOwn } from '../../../support/libraries/accepted-handles.ts'
 
 describe('the type of a transaction', () => {
   it('is that of one library', () => {
-    expect(Object.keys(takesOnlyItsOwn)).toHaveLength(7)
+    expect(Object.keys(takesOnlyItsOwn)).toHaveLength(8)
   })
 })
 
@@ -19,6 +19,7 @@ describe('the package', () => {
       '@prisma/client',
       'typeorm',
       '@mikro-orm/core',
+      'postgres',
       'sequelize',
       '@sequelize/core',
     ]

@@ -43,8 +43,9 @@ export function createLifecycle<TTransaction>(
   const isPartitioned = plan.partition !== undefined
   const state: { isRun?: boolean; isStarted?: boolean } = {}
 
+  // Not a warning, since such a runtime cannot tell whether the import had a context at all.
   if (workers.length > 0 && !canClearContext())
-    logger.warn(
+    logger.debug(
       'on this runtime, handlers inherit the AsyncLocalStorage values of the code that first imported LiteBus: import it at startup, not in a request',
     )
   const instanceId = uuidV7()

@@ -21,10 +21,11 @@ const maxDescribed = 3
 export const describedSession = `concat_ws(', ', coalesce('process ' || a.pid, 'a prepared transaction'), 'application ' || nullif(a.application_name, ''),
   'role ' || a.usename, 'in a transaction for ' || round(extract(epoch from clock_timestamp() - a.xact_start)) || ' s')`
 
-/** The holder is at the end of a chain: the second waiter for a row is blocked by the first. */
+/** The holder is at the end of a chain: the second waiter for a row is blocked by the first. After `SET ROLE`, only `pg_locks` shows waits. */
 const waitsSql = `with recursive chain(waiter, pid) as (
     (select a.pid, a.pid from pg_catalog.pg_stat_activity a
-      where a.datname = current_database() and a.usename = session_user and a.wait_event_type = 'Lock' limit 100)
+      where a.datname = current_database() and a.usename = session_user
+        and a.pid in (select l.pid from locks l where not l.granted) limit 100)
     union select c.waiter, unnest(pg_catalog.pg_blocking_pids(c.pid)) from chain c
   ), locks as materialized (select * from pg_catalog.pg_locks l where not l.granted or l.locktype = 'tuple')
   (select distinct on (c.waiter) c.waiter::text,

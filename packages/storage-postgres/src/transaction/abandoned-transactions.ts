@@ -3,7 +3,7 @@
  * has vanished, `Orphans` a broken connection of this process, and `StaleTransactions` another process that is frozen.
  */
 import { createHash, randomBytes } from 'node:crypto'
-import type { Clock, Logger } from '@litebus/core'
+import type { Clock, LogFields, Logger } from '@litebus/core'
 import { errorFields } from '@litebus/core/adapter'
 import { createLogThrottle } from '@litebus/core/internal'
 import { sqlStateOf } from '../errors/translate-error.ts'
@@ -44,6 +44,14 @@ interface Orphans {
   end(connection: OwnConnection): Promise<void> | undefined
 }
 
+/**
+ * The activity of a session, or of all for `null`, as the login sees it. After `SET ROLE`, even the login's own sessions are hidden,
+ * and cannot be ended. The role returns at the end of the statement, whose permissions were checked at its start.
+ */
+const activityAsLogin = (pid: string): string =>
+  `pg_stat_get_activity(case when set_config('role', 'none', true) is not null then ${pid} end)`
+const activityAsRole = (pid: string): string => `pg_stat_get_activity(${pid})`
+
 const maxOrphans = 1000
 /** Process ids are reused, so a session is identified by its start too. */
 const sessionStart = 'extract(epoch from backend_start)::text'
@@ -71,7 +79,7 @@ export function createOrphans(logger: Logger): Orphans {
         // Interrupting the wait for a standby would expose a commit that is not replicated.
         await tryRun(
           connection,
-          `select pg_terminate_backend(pid)::text from pg_stat_get_activity($1::integer)
+          `select pg_terminate_backend(pid)::text from ${activityAsLogin('$1::integer')}
           where ${sessionStart} = $2 and wait_event is distinct from 'SyncRep'`,
           session,
         )
@@ -87,7 +95,7 @@ export function createOrphans(logger: Logger): Orphans {
       const { processID } = client as { readonly processID?: unknown }
       // Not within the transaction: after a query, the application could no longer set its isolation level.
       if (typeof processID === 'number' && !sessions.has(client)) {
-        const text = `select pid::text, ${sessionStart} from pg_stat_get_activity(pg_backend_pid()) where pid::text = $1`
+        const text = `select pid::text, ${sessionStart} from ${activityAsLogin('pg_backend_pid()')} where pid::text = $1`
         sessions.set(client, await tryRun(connection, text, [String(processID)]))
       }
       const session = sessions.get(client)
@@ -119,13 +127,16 @@ const transactionStart = 'extract(epoch from a.xact_start)::text'
 /** Leaves out a commit in progress, whose lease is gone already. */
 const isWaiting = "a.wait_event_type in ('Client', 'Lock')"
 
-/** A younger transaction may have begun before its lease was taken. */
-function findSql({ queue }: AxisNames): string {
+type Activity = typeof activityAsRole
+
+/** A younger transaction may have begun before its lease was taken. The start of a hidden one is null. */
+function findSql({ queue }: AxisNames, activity: Activity): string {
   return `with a as materialized (
       select a.pid, ${transactionStart} as started_at, right(a.application_name, ${String(digestLength)}) as owner
-      from pg_catalog.pg_stat_activity a
-      where a.datname = current_database() and a.application_name ~ $1::text and ${isWaiting}
-        and a.xact_start < current_timestamp - interval '1 second'
+      from ${activity('null::integer')} a
+      where a.datid = (select d.oid from pg_catalog.pg_database d where d.datname = current_database())
+        and a.application_name ~ $1::text
+        and (a.backend_start is null or ${isWaiting} and a.xact_start < current_timestamp - interval '1 second')
         and ($2::boolean or a.pid = any (array(
           select unnest(pg_catalog.pg_blocking_pids(l.pid)) from pg_catalog.pg_locks l where not l.granted)))
     ), stale as materialized (
@@ -136,8 +147,10 @@ function findSql({ queue }: AxisNames): string {
 }
 
 /** Checks the transaction again, since a pooler may have given its session to another client. */
-const endSql = `select pg_terminate_backend(a.pid)::text from pg_stat_get_activity($1::integer) a
+function endSql(activity: Activity): string {
+  return `select pg_terminate_backend(a.pid)::text from ${activity('$1::integer')} a
   where ${transactionStart} = $2::text and ${isWaiting}`
+}
 
 /** Creates the search of one store. `run` has to work while the pool is exhausted. */
 export function createStaleTransactions(
@@ -153,25 +166,33 @@ export function createStaleTransactions(
   const wanted = new Set<'all' | 'blocking'>()
   let isSearching = false
 
-  /** After any other failure, the next renewal searches again. */
-  const reportRefusal = (error: unknown): [] => {
-    if (sqlStateOf((error as Error).cause) === '42501' && throttle() > 0)
-      logger.warn(
-        'the transactions of a frozen instance may keep their locks: let all instances use one role, which may execute pg_stat_get_activity and pg_terminate_backend',
-        errorFields(error),
-      )
-    return []
+  /** Ends what `activity` shows. Returns the log fields of a session that is hidden or may not be ended, if there is one. */
+  const endAll = async (activity: Activity, isAll: boolean): Promise<LogFields | undefined> => {
+    let obstacle: LogFields | undefined
+    // After any other failure, the next renewal searches again.
+    const noteRefusal = (error: unknown): [] => {
+      if (sqlStateOf((error as Error).cause) === '42501') obstacle = errorFields(error)
+      return []
+    }
+    for (const session of await run(doing, findSql(axis, activity), [ofOthers, isAll]).catch(noteRefusal)) {
+      const fields = { processId: Number(session[0]) }
+      if (session[1] === null) obstacle = fields
+      else if ((await run(doing, endSql(activity), session).catch(noteRefusal)).length > 0)
+        logger.warn('a transaction of another instance was ended, because it has outlived its lease', fields)
+    }
+    return obstacle
   }
   const search = async (): Promise<void> => {
     isSearching = true
     while (wanted.size > 0) {
-      const values = [ofOthers, wanted.has('all')]
+      const isAll = wanted.has('all')
       wanted.clear()
-      for (const session of await run(doing, findSql(axis), values).catch(reportRefusal))
-        if ((await run(doing, endSql, session).catch(reportRefusal)).length > 0)
-          logger.warn('a transaction of another instance was ended, because it has outlived its lease', {
-            processId: Number(session[0]),
-          })
+      const obstacle = (await endAll(activityAsRole, isAll)) && (await endAll(activityAsLogin, isAll))
+      if (obstacle !== undefined && throttle() > 0)
+        logger.warn(
+          'the transactions of a frozen instance may keep their locks, since this login cannot see or end them: let all instances use one login, which may execute pg_stat_get_activity and pg_terminate_backend, or grant it pg_read_all_stats and pg_signal_backend',
+          obstacle,
+        )
     }
     isSearching = false
   }

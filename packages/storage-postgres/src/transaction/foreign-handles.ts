@@ -69,6 +69,11 @@ const libraries: readonly Library[] = [
     instead: storesOf('mikroOrmStorage', 'mikro-orm'),
   },
   {
+    name: 'a postgres.js object',
+    isOf: (handle) => typeof handle === 'function' && has(handle, 'unsafe'),
+    instead: storesOf('postgresJsStorage', 'postgres-js'),
+  },
+  {
     name: 'a pool',
     isOf: (handle) => 'totalCount' in handle && has(handle, 'connect'),
     instead: 'a client of it, from await pool.connect(), on which BEGIN was run',

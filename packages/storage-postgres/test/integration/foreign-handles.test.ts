@@ -42,6 +42,7 @@ const handles: readonly (readonly [string, unknown, string])[] = [
     { sequelize: {}, commit: nothing, rollback: nothing },
     'sequelizeStorage(storage)',
   ],
+  ['a postgres.js object', Object.assign(() => undefined, { unsafe: nothing }), 'postgresJsStorage(storage)'],
   [
     'a Sequelize object',
     { getQueryInterface: nothing, transaction: nothing, query: send },
