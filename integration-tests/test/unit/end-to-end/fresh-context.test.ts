@@ -3,8 +3,9 @@ import { execFileSync } from 'node:child_process'
 import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
 import { expect, it, jest } from '@jest/globals'
-import { createTestBus } from '@litebus/bus/testing'
+import { createBus } from '@litebus/bus'
 import { defineContract, defineHandler, silentLogger } from '@litebus/core'
+import { memoryStorage } from '@litebus/storage-memory'
 
 const node22 = join(dirname(createRequire(import.meta.url).resolve('node-22/package.json')), 'bin/node')
 const source = new URL('../../../../packages/core/src/api/handlers/fresh-context.ts', import.meta.url)
@@ -40,10 +41,9 @@ it('a runtime that hides the context of a resource, as Bun and Deno do, starts w
   const hidden = jest
     .spyOn(Object, 'getOwnPropertySymbols')
     .mockImplementation((one) => (one instanceof AsyncResource ? [] : getOwnPropertySymbols(one)))
-  const bus = await createTestBus({ handlers: [handler], logger }).finally(() => {
-    hidden.mockRestore()
-  })
-  await bus.stop()
+  await using bus = createBus({ storage: memoryStorage(), handlers: [handler], logger })
+  hidden.mockRestore()
+  await bus.start()
 
   expect(logger.warn).not.toHaveBeenCalled()
   expect(JSON.stringify(logger.debug.mock.calls)).toContain('import it at startup')
