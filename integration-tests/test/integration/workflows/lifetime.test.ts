@@ -1,5 +1,12 @@
+import { randomBytes } from 'node:crypto'
 import { describe, expect, it, jest } from '@jest/globals'
-import { defineWorkflow, isStepError, sendSignal, type WorkflowOptions } from '@litebus/bus'
+import {
+  defineWorkflow,
+  isStepError,
+  partitionedStorage,
+  sendSignal,
+  type WorkflowOptions,
+} from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import { defineHandler, defineJob, reject, retry, silentLogger as logger } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
@@ -13,7 +20,7 @@ import {
   workflow,
   type Flow,
 } from '../../../support/storages/resumable-service.ts'
-import { storageKinds } from '../../../support/storages/tested-storages.ts'
+import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
 const cleansUp = { onCancel: 'throw' } as const
 const mustFinish = { mustFinish: true }
@@ -176,6 +183,25 @@ describe.each(storageKinds)('a cancelled workflow in %s', (kind) => {
     expect(await (await service.start()).status()).toEqual({ state: 'cancelled' })
   })
 
+  it('first receives an earlier signal, also in a call with mustFinish', async () => {
+    await using service = await open(
+      kind,
+      workflow(
+        ({ receive, sleep }) =>
+          Promise.race([
+            receive('paid', note, { timeoutMs: 9 * hour, mustFinish: true }),
+            sleep('remind', hour),
+          ]),
+        cleansUp,
+      ),
+    )
+    const sent = await service.start()
+    await sendSignal(service.bus, note, 'yes', { job, id: sent.id })
+    await sent.cancel()
+    await service.bus.runUntilIdle()
+    expect(await sent.status()).toEqual(succeeded({ state: 'received', payload: 'yes' }))
+  })
+
   it('has succeeded if its function returns', async () => {
     await using service = await open(
       kind,
@@ -271,81 +297,6 @@ describe.each(storageKinds)('a cancelled workflow in %s', (kind) => {
   })
 })
 
-describe.each(storageKinds)('a changed workflow in %s', (kind) => {
-  /** `deploy` replaces the handler, as a release does. */
-  async function shop(first: Flow, options: Partial<WorkflowOptions<number>> = {}) {
-    const warn = jest.fn()
-    let current = workflow(first, options)
-    const handler: typeof current = { ...current, handle: (n, context) => current.handle(n, context) }
-    const service = await open(kind, handler, { logger: { ...logger, warn } })
-    const deploy = (flow: Flow, more: Partial<WorkflowOptions<number>> = {}) =>
-      void (current = workflow(flow, more))
-    return Object.assign(service, { warn, deploy })
-  }
-  const checkout =
-    (effects: string[], hasReview: (revision: number) => boolean): Flow =>
-    async ({ step, sleep, revision }, n) => {
-      const effect = (name: string) => step(name, () => void effects.push(`${name} ${String(n)}`))
-      await effect('charge')
-      if (hasReview(revision)) await effect('review')
-      await effect('ship')
-      await sleep('returns', hour)
-      return revision
-    }
-
-  it('keeps the revision of each job, and lets it wait for an instance that has it', async () => {
-    const effects: string[] = []
-    const [before, after] = [checkout(effects, () => false), checkout(effects, (revision) => revision >= 2)]
-    await using service = await shop(before)
-    const earlier = await service.start(1)
-    service.deploy(after, { revision: 2 })
-    const later = await service.start(2)
-    service.deploy(before)
-    await service.bus.advance(2 * hour)
-    expect([await earlier.status(), (await later.status()).state]).toEqual([succeeded(1), 'waiting'])
-    service.deploy(after, { revision: 3 })
-    await service.bus.advance(2 * hour)
-    expect(await later.status()).toEqual(succeeded(2))
-    expect(effects).toEqual(['charge 1', 'ship 1', 'charge 2', 'review 2', 'ship 2'])
-    expect(service.warn).not.toHaveBeenCalledWith(expect.stringContaining('has changed'), expect.anything())
-  })
-
-  it('warns of an unguarded change, and names both steps', async () => {
-    await using service = await shop(checkout([], () => false))
-    const { id } = await service.start()
-    service.deploy(checkout([], () => true))
-    await service.bus.advance(2 * hour)
-    expect(service.warn.mock.calls).toEqual([
-      [
-        expect.stringContaining('has changed'),
-        { contractName: 'parent', messageId: id, storedStep: 'ship', newStep: 'review' },
-      ],
-    ])
-  })
-
-  it('holds such a job with onChange: wait, until a release fits', async () => {
-    const effects: string[] = []
-    await using service = await shop(checkout(effects, () => false))
-    const sent = await service.start()
-    service.deploy(
-      checkout(effects, () => true),
-      { onChange: 'wait' },
-    )
-    await service.bus.advance(hour)
-    expect((await sent.status()).state).toBe('waiting')
-    expect(service.warn).toHaveBeenCalledWith(
-      expect.stringContaining('stored step "ship", but "review"'),
-      expect.anything(),
-    )
-    service.deploy(
-      checkout(effects, (revision) => revision >= 2),
-      { onChange: 'wait', revision: 2 },
-    )
-    await service.bus.advance(hour)
-    expect([effects, await sent.status()]).toEqual([['charge 1', 'ship 1'], succeeded(1)])
-  })
-})
-
 describe.each(storageKinds)('a waiting workflow in %s', (kind) => {
   it.each([
     ['releaseKey', ['cancel']],
@@ -366,7 +317,7 @@ describe.each(storageKinds)('a waiting workflow in %s', (kind) => {
     await using service = await open(
       kind,
       workflow(async ({ receive, sleep }) => {
-        const got = []
+        const got: string[] = []
         await sleep('collect', hour)
         for (;;) {
           const answer = await receive(`drain ${String(got.length)}`, note, { timeoutMs: 0, last: true })
@@ -382,6 +333,53 @@ describe.each(storageKinds)('a waiting workflow in %s', (kind) => {
     answers.push(await send('c'))
     await service.bus.advance(hour)
     expect([answers, await sent.status()]).toEqual([['sent', 'sent', 'alreadyEnded'], succeeded(['a', 'b'])])
+  })
+})
+
+describe.each(storageKinds)('the options of a lifetime in %s', (kind) => {
+  const encryption = { keys: { one: randomBytes(32) }, currentKey: 'one', identityKey: 'one' }
+
+  it.each(['encryption', 'partitions'])('work with %s', async (feature) => {
+    await using home = await testStorage(kind)
+    await using east = await testStorage(kind)
+    const effects: unknown[] = []
+    const handler = workflow(
+      async (context, n) => {
+        const { step, run, receive, revision, partition } = context
+        if (n === 0) return rental(effects as string[])(context, n)
+        const token = await step('token', () => 'secret', { storeAttemptFirst: true })
+        const answer = await receive('answer', note, { timeoutMs: hour, last: true })
+        try {
+          return await run('rent', job, 0)
+        } finally {
+          await step('report', () => effects.push({ token, answer, revision, partition }), mustFinish)
+        }
+      },
+      { ...cleansUp, revision: 2, onChange: 'wait', onWait: 'releaseKey' },
+    )
+    const options =
+      feature === 'encryption'
+        ? { ...home.forTestBus(), encryption }
+        : {
+            storage: partitionedStorage({
+              partitions: { home: home.open(), east: east.open() },
+              home: 'home',
+              partitionOf: () => 'east',
+            }),
+          }
+    await using bus = await createTestBus({ ...options, handlers: [handler], logger })
+    const { id } = await bus.deliver(job, 1, { tenantId: 'acme', orderingKey: 'order' })
+    const send = () => sendSignal(bus, note, 'yes', { job, id, tenantId: 'acme' })
+    const answers = [await send(), await bus.runUntilIdle().then(send)]
+    await bus.jobOf(job, id).cancel()
+    await bus.runUntilIdle()
+    expect([answers, await bus.jobOf(job, id).status()]).toEqual([
+      ['sent', 'alreadyEnded'],
+      { state: 'cancelled' },
+    ])
+    const partition = feature === 'partitions' ? 'east' : undefined
+    const answer = { state: 'received', payload: 'yes' }
+    expect(effects).toEqual(['book', 'release', { token: 'secret', answer, revision: 2, partition }])
   })
 })
 

@@ -269,7 +269,8 @@ export class Run {
     const { clock, changes, grace } = this.#options
     const change = isOpen(this.#phase) && changes.hold ? this.#replay.findChange() : undefined
     if (change === undefined || changes.hold === undefined) return false
-    if (this.cause === 'failed') {
+    // A fault of the function's own is retried. The error of a call would end the job for good, without the steps of other branches.
+    if (this.cause === 'failed' && this.failedStep === undefined) {
       this.#dispatch({ type: 'branchesStopped' })
       return false
     }

@@ -36,12 +36,15 @@ export function nextAborted(
   running: Iterable<Call>,
   cancelledAt: number,
 ): { readonly wait: Waiting; readonly error?: Aborted } | undefined {
-  const aborted = [...all].filter(({ call }) => isAborted(call))
+  const waits = [...all]
+  const aborted = waits.filter(({ call }) => isAborted(call))
   const polling = aborted.find(({ onAbort }) => onAbort === 'poll')
   if (polling !== undefined) return { wait: polling }
   const isQuiet =
     [...running].every(({ mustFinish }) => mustFinish === true) &&
-    aborted.every((wait) => wait.call.mustFinish === true || isStopped(wait, cancelledAt))
+    waits.every((wait) =>
+      wait.call.mustFinish === true ? !hasEarlierEvent(wait, cancelledAt) : isStopped(wait, cancelledAt),
+    )
   for (const wait of aborted.filter(({ onAbort = 'reject' }) => onAbort === 'reject')) {
     if (wait.call.signal?.aborted === true) return { wait, error: new Aborted(abortCodes.bySignal) }
     if (isQuiet && isStopped(wait, cancelledAt))
@@ -66,11 +69,13 @@ export function keepHeadStart(
 }
 
 /** Whether a cancellation has stopped a wait, so that it can only reject. An event from before the cancellation still counts. */
-function isStopped(
-  { call, happenedAt = Infinity, onAbort = 'reject' }: Waiting,
-  cancelledAt: number,
-): boolean {
-  return happenedAt > cancelledAt && call.mustFinish !== true && onAbort === 'reject'
+function isStopped(wait: Waiting, cancelledAt: number): boolean {
+  const { call, onAbort = 'reject' } = wait
+  return !hasEarlierEvent(wait, cancelledAt) && call.mustFinish !== true && onAbort === 'reject'
+}
+
+function hasEarlierEvent({ happenedAt = Infinity }: Waiting, cancelledAt: number): boolean {
+  return happenedAt <= cancelledAt
 }
 
 /** Without a choice, only the work of a step does. Any other wait may have lost a race, and may never end. */
