@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { expect, it, jest } from '@jest/globals'
-import { jobOf, sendBatch, type ResumableContext } from '@litebus/bus'
+import { jobOf, sendBatch, type ResumableContext, type WorkflowContext } from '@litebus/bus'
 import {
   defineContract,
   defineJob,
@@ -353,6 +353,29 @@ it.each(
   const bus = getTestBus(app)
   await bus.deliver(placed, { id: '7' })
   expect((await bus.sent(invoiced)).map(({ payload }) => payload.id)).toEqual(['equal', 'a1', 'equal', 'b2'])
+})
+
+it('cleans up after the cancellation of a workflow, and gives it its revision', async () => {
+  const rent = defineJob<Order>({ name: 'rent', version: 1 })
+  class Renting {
+    @Inject(LiteBusService) bus!: LiteBusService
+    @OnWorkflow(rent, { revision: 2, onCancel: 'throw', onChange: 'wait', onWait: 'releaseKey' })
+    async rent(_: Order, { sleep, transactionalStep, revision }: WorkflowContext) {
+      try {
+        await sleep('use', 60_000)
+      } finally {
+        const bill = () => this.bus.send(invoiced, { id: `revision ${String(revision)}` })
+        await transactionalStep('bill', bill, { mustFinish: true, storeAttemptFirst: true })
+      }
+    }
+  }
+  await using app = await application([Renting]).start()
+  const bus = getTestBus(app)
+  const job = jobOf(bus, rent, (await bus.deliver(rent, { id: '7' })).id)
+  await job.cancel()
+  await bus.runUntilIdle()
+  expect(await job.status()).toEqual({ state: 'cancelled' })
+  expect((await bus.sent(invoiced)).map(({ payload }) => payload.id)).toEqual(['revision 2'])
 })
 
 it('refuses a transaction around a workflow', async () => {

@@ -121,6 +121,40 @@ describe.each(storageKinds)('a signal in %s', (kind) => {
     expect(await bus.jobOf(job, id).wait({ timeoutMs: 25_000 })).toEqual(got('in time'))
   })
 
+  it.each([[[]], [['early']]])('is not lost beside a last receive that has %j', async (before) => {
+    await using data = await testStorage(kind)
+    const handler = workflow(async ({ receive, step }) => {
+      await step('first', () => 1)
+      started.resolve(undefined)
+      await sent.promise
+      const payloads: string[] = []
+      for (;;) {
+        const answer = await receive(String(payloads.length), note, { timeoutMs: 0, last: true })
+        if (answer.state === 'timedOut') return payloads
+        payloads.push(answer.payload)
+      }
+    })
+    const [started, sent, ran] = [Promise.withResolvers(), Promise.withResolvers(), Promise.withResolvers()]
+    await using bus = createBus({
+      storage: data.open(),
+      handlers: [handler],
+      logger,
+      middleware: [(_, next) => next().finally(ran.resolve.bind(undefined, 1))],
+    })
+    await bus.start()
+    const { id } = await bus.send(job, 1)
+    await started.promise
+    for (const text of before) await sendSignal(bus, note, text, { job, id })
+    await bus.transaction(async () => {
+      sent.resolve(await sendSignal(bus, note, 'open', { job, id }))
+      await ran.promise
+    })
+    expect([await sent.promise, await bus.jobOf(job, id).wait({ timeoutMs: 25_000 })]).toEqual([
+      'sent',
+      succeeded([...before, 'open']),
+    ])
+  })
+
   it('is received in order among several kinds, and once from a retried step', async () => {
     await using service = await open(
       kind,

@@ -62,6 +62,28 @@ describe.each(storageKinds)('a rerun from a step in %s', (kind) => {
     },
   )
 
+  it.each([
+    ['before its child was sent', 0, succeeded(2)],
+    ['after its child was sent', hour, succeeded('cancelled')],
+  ])('repeats a run that was aborted %s', async (_, patienceMs, expected) => {
+    let isImpatient = true
+    await using service = await start(async ({ run, sleep }) => {
+      const deadline = new AbortController()
+      const abort = () => {
+        if (isImpatient) deadline.abort()
+      }
+      if (patienceMs === 0) abort()
+      else void sleep('patience', patienceMs).then(abort)
+      const end = await run('quote', child, patienceMs === 0 ? 1 : 0, { signal: deadline.signal })
+      return 'result' in end ? end.result : end.state
+    })
+    await service.bus.advance(2 * hour)
+    expect(await service.job.status()).toMatchObject({ failure: { code: 'STEP_ABORTED' } })
+    isImpatient = false
+    await service.rerun('quote')
+    expect(await service.job.status()).toEqual(expected)
+  })
+
   it('is not undone by a later rerun that withholds the child', async () => {
     const invoices: unknown[] = []
     let amount = 999
