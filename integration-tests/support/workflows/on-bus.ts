@@ -16,7 +16,7 @@ import {
   postpone,
   reject,
   retry,
-  silentLogger as logger,
+  silentLogger,
   type MessageStore,
 } from '@litebus/core'
 import type { Lease, SettleResult, StepRecord, StepStore } from '@litebus/core/adapter'
@@ -47,6 +47,8 @@ export async function expectSameAsPlain(kind: StorageKind, firstSeed: number, co
   const worlds = new Map<string, World>()
   const worldOf = (id: string) => worlds.get(id) ?? newWorld(0)
   await using data = await testStorage(kind)
+  const warnings: string[] = []
+  const logger = { ...silentLogger, warn: (text: string) => void warnings.push(text) }
   await using bus = await createTestBus({ ...data.forTestBus(), handlers: handlersOf(worldOf), logger })
   injectFaults(bus.storage.inbox, worldOf)
   for (let seed = firstSeed; seed < firstSeed + count; seed++) {
@@ -67,22 +69,27 @@ export async function expectSameAsPlain(kind: StorageKind, firstSeed: number, co
       'result' in end ? { result: end.result } : 'failure' in end ? { code: end.failure.code } : end
     expect({ seed, outcome, effects: effects.sort() }).toEqual({ seed, ...(await runPlain(program)) })
   }
+  expect(warnings.filter((text) => text.includes('has changed'))).toEqual([])
 }
 
 function handlersOf(worldOf: (id: string) => World) {
-  const workflow = defineWorkflow({
-    contract: job,
-    maxAttempts: defaultAttempts,
-    backoff: { kind: 'fixed', initialDelayMs: 1000, jitter: 'none' },
-    handle(_, context) {
-      const world = worldOf(context.messageId)
-      return evaluate(world.program, (leaf) => runLeaf(leaf, context, world))
-    },
-  })
-  const stoppable: typeof workflow = {
-    ...workflow,
+  const workflowOf = (onChange: 'wait' | 'warn') =>
+    defineWorkflow({
+      contract: job,
+      onChange,
+      maxAttempts: defaultAttempts,
+      backoff: { kind: 'fixed', initialDelayMs: 1000, jitter: 'none' },
+      handle(_, context) {
+        const world = worldOf(context.messageId)
+        return evaluate(world.program, (leaf) => runLeaf(leaf, context, world))
+      },
+    })
+  const [waiting, warning] = [workflowOf('wait'), workflowOf('warn')]
+  const stoppable: typeof waiting = {
+    ...waiting,
     async handle(message, context) {
       const world = worldOf(context.messageId)
+      const workflow = world.seed % 2 === 0 ? waiting : warning
       const run = (world.run = newRun())
       try {
         return (await workflow.handle(message, { ...context, stopping: run.stop.signal })) ?? undefined

@@ -51,8 +51,8 @@ export interface Ending {
   readonly effects: readonly string[]
 }
 
-/** If the first branch of `all` or `limit` can fail, the others wait only with `mustFinish`, since a workflow that has ended drops its other waits. */
-export function generate(seed: number): { program: Program; leaves: Leaf[]; faults: Faults } {
+/** Choices that repeat with their seed. */
+export function randomOf(seed: number) {
   let state = Math.imul(seed, 2654435761) | 1
   const below = (limit: number) => {
     state ^= state << 13
@@ -61,6 +61,12 @@ export function generate(seed: number): { program: Program; leaves: Leaf[]; faul
     return (state >>> 0) % limit
   }
   const pick = <const T extends readonly unknown[]>(...all: T) => all[below(all.length)] as T[number]
+  return { below, pick }
+}
+
+/** If the first branch of `all` or `limit` can fail, the others wait only with `mustFinish`, since a workflow that has ended drops its other waits. */
+export function generate(seed: number): { program: Program; leaves: Leaf[]; faults: Faults } {
+  const { below, pick } = randomOf(seed)
   const leaves: Leaf[] = []
   const leaf = (fields: object) => {
     const made = { name: `s${String(leaves.length)}`, ...fields } as Leaf
