@@ -1,4 +1,5 @@
-import { createHandlerRegistry, resolveRetryProfile, createTimeoutBudget } from '@litebus/core/adapter'
+import { createHandlerRegistry, resolveRetryProfile } from '@litebus/core/adapter'
+import { createTimeoutBudgets } from '@litebus/core/internal'
 import { cipherOf, copyHandler } from '@litebus/core/internal'
 import {
   headerRuleOf,
@@ -86,7 +87,7 @@ export function createConsumer<TTransaction = unknown>(given: ConsumerOptions<TT
   const timeouts =
     options.timeoutBudget === undefined
       ? undefined
-      : createTimeoutBudget(options.timeoutBudget, options.clock)
+      : createTimeoutBudgets(options.timeoutBudget, options.clock)
   const outage =
     timeouts === undefined
       ? undefined

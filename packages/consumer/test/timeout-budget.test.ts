@@ -1,6 +1,13 @@
 import { describe, expect, it } from '@jest/globals'
-import { OptionsError, reject, retry, type FailureClassifier } from '@litebus/core'
-import { bench } from './arrange.ts'
+import {
+  defineContract,
+  defineHandler,
+  OptionsError,
+  reject,
+  retry,
+  type FailureClassifier,
+} from '@litebus/core'
+import { bench, contractHeaders, orderPlaced } from './arrange.ts'
 
 class NoAnswer extends Error {
   readonly category: 'TIMEOUT' | 'DEPENDENCY'
@@ -42,6 +49,27 @@ describe('parking after timeouts and dependency failures', () => {
       expect(broker.count('orders').ready).toBe(2)
     },
   )
+
+  it('is not prolonged by the successes of another handler', async () => {
+    const { clock, consumer, order, put, waiting } = bench()
+    const mail = defineHandler({
+      contract: defineContract({ name: 'mail', version: 1 }),
+      handle: () => undefined,
+    })
+    const handlers = [defineHandler({ contract: orderPlaced, handle: noAnswer }), mail]
+    const subject = consumer(noAnswer, { classifier, handlers })
+    for (let index = 0; index < 15; index++) {
+      order(`order ${String(index)}`)
+      put({
+        messageId: `mail ${String(index)}`,
+        headers: { ...contractHeaders, 'litebus-contract-name': 'mail' },
+      })
+    }
+    await subject.start()
+    await clock.advance(60_000)
+    expect(waiting('orders.dead')).toHaveLength(10)
+    await subject.stop()
+  })
 
   it('does not let a few hung messages block the others', async () => {
     const { clock, consumer, order, seen, waiting } = bench()

@@ -109,6 +109,7 @@ export {
   groupWaitingInstruments,
   keysRepairedInstrument,
   groupTimingInstruments,
+  stepInstruments,
   problemsInstrument,
   stalledInstrument,
   unroutedInstrument,
@@ -270,3 +271,4 @@ export { markRun, runTimeOf } from './store-kit/stores/run-time.ts'
 export { callingGroup } from './store-kit/stores/calling-group.ts'
 export { stepWaitOf } from './store-kit/stalls/step-waits.ts'
 export { nameOfAction } from './store-kit/stores/action-name.ts'
+export { createTimeoutBudgets, type TimeoutBudgets } from './engine-kit/policies/timeout-budget.ts'

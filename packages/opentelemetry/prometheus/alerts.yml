@@ -78,6 +78,24 @@ groups:
         annotations:
           summary: 'Messages of {{ $labels.litebus_given_up_place }} are put off again and again by {{ $labels.job }}'
           runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#skipped-messages'
+      - alert: LiteBusStepsFailing
+        # A refusal, as of a declined card, is an ordinary end of a step.
+        expr: sum by (job, litebus_contract, litebus_step) (rate(litebus_workflow_attempts_failed_total{litebus_failure_category!="REJECTED"}[5m])) > 0.1
+        for: 10m
+        labels: { severity: page }
+        annotations:
+          summary: 'The step {{ $labels.litebus_step }} of {{ $labels.litebus_contract }} keeps failing in {{ $labels.job }}'
+          runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#a-step-keeps-failing'
+      - alert: LiteBusWaitsTimingOut
+        # Some timeouts are ordinary, as of abandoned carts, so this compares with the day before.
+        expr: |-
+          sum by (job, litebus_contract, litebus_step) (increase(litebus_workflow_waits_timed_out_total[1h])) > 10
+            unless sum by (job, litebus_contract, litebus_step) (increase(litebus_workflow_waits_timed_out_total[1h]))
+              < 3 * sum by (job, litebus_contract, litebus_step) (increase(litebus_workflow_waits_timed_out_total[1h] offset 1d))
+        labels: { severity: ticket }
+        annotations:
+          summary: 'The wait {{ $labels.litebus_step }} of {{ $labels.litebus_contract }} times out unusually often in {{ $labels.job }}'
+          runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#waits-time-out'
       - alert: LiteBusIntakePaused
         expr: max by (job, messaging_destination_name, reason) (litebus_consumer_intake_paused) == 1
         for: 5m

@@ -67,9 +67,12 @@ export function openTelemetry(given: OpenTelemetryOptions = {}): Telemetry {
     const message = messageContext(from)
     const isLink = messageTrace === 'link' && message !== undefined
     const parent = isLink ? withBaggageOf(message) : (message ?? ambient(kind))
-    const linked = isLink ? trace.getSpanContext(message) : undefined
-    const links = linked === undefined ? [] : [{ context: linked }]
-    const span = tracerOf(scope).startSpan(name, { kind: kinds[kind], attributes, links }, parent)
+    const links = [isLink ? message : undefined, from.link && contextOf(from.link)].flatMap((cause) => {
+      const linked = cause && trace.getSpanContext(cause)
+      return linked === undefined ? [] : [{ context: linked }]
+    })
+    const spanKind = from.isInternal === true ? SpanKind.INTERNAL : kinds[kind]
+    const span = tracerOf(scope).startSpan(name, { kind: spanKind, attributes, links }, parent)
     const within = trace.setSpan(parent, span)
     return {
       setAttributes: (more) => span.setAttributes(more),

@@ -23,6 +23,7 @@ export interface WorkTerms {
   readonly completing: (work: HeldWork) => Promise<DispatchOutcome>
   /** Decides on a failed attempt of a step. */
   readonly decideStep: (work: HeldWork, attempt: FailedAttempt) => AttemptDecision
+  readonly stepSucceeded: (work: HeldWork, step: string) => void
 }
 
 /** A completion waits in an open transaction, whose connection or locks the settle of its predecessor may need. */
@@ -209,6 +210,9 @@ export class HeldWork {
     return {
       timeoutMs,
       decide: (attempt) => this.#terms.decideStep(this, attempt),
+      succeeded: (step) => {
+        this.#terms.stepSucceeded(this, step)
+      },
       setTimed: (isTimed) => {
         if (!this.cancelled)
           this.endsAt = isTimed ? this.#terms.clock.monotonic() + timeoutMs : Number.MAX_VALUE

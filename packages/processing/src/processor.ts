@@ -225,6 +225,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
       stopping: stopping.signal,
       completing: (work) => afterSuccess(work, { ...options, errorLog }),
       decideStep: failures.decideStep,
+      stepSucceeded: failures.succeeded,
     },
     operator,
     bytes,

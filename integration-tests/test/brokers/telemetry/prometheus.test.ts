@@ -4,9 +4,9 @@ import { fileURLToPath } from 'node:url'
 import { PrometheusExporter } from '@opentelemetry/exporter-prometheus'
 import { MeterProvider } from '@opentelemetry/sdk-metrics'
 import { expect, it } from '@jest/globals'
-import { createBus } from '@litebus/bus'
+import { createBus, defineWorkflow } from '@litebus/bus'
 import { createConsumer } from '@litebus/consumer'
-import { defineContract, defineHandler, reject, silentLogger } from '@litebus/core'
+import { defineContract, defineHandler, defineJob, reject, silentLogger } from '@litebus/core'
 import { transportInstruments } from '@litebus/core/adapter'
 import { createInbox, createInboxProcessor } from '@litebus/inbox'
 import { createIngress } from '@litebus/ingress'
@@ -24,6 +24,7 @@ import { charge, openServices } from '../../../support/transports/postgres-servi
 
 const folder = new URL('../../../../packages/opentelemetry/', import.meta.url)
 const orderPlaced = defineContract<{ id: number }>({ name: 'order-placed', version: 1 })
+const checkout = defineJob<number>({ name: 'checkout', version: 1 })
 
 interface Dashboard {
   readonly templating: { readonly list: readonly { readonly name: string; readonly query: string }[] }
@@ -62,12 +63,27 @@ async function busyService(port: number) {
     logger: silentLogger,
     handlers: [handler],
   })
-  const bus = createBus({ storage: memoryStorage(), handlers: [handler], telemetry })
+  const workflow = defineWorkflow({
+    contract: checkout,
+    async handle(_, { step, receive }) {
+      await step('authorize', () => reject({ code: 'DECLINED' })).catch(() => undefined)
+      await receive('order', orderPlaced, { timeoutMs: 1 })
+    },
+  })
+  const bus = createBus({
+    storage: memoryStorage(),
+    handlers: [handler, workflow],
+    telemetry,
+    logger: silentLogger,
+  })
   await bus.start()
   await ingress.start()
   relay.start()
   worker.start()
-  const orders = setInterval(() => void outbox.enqueue(orderPlaced, { id: 1 }), 20)
+  const orders = setInterval(() => {
+    void outbox.enqueue(orderPlaced, { id: 1 })
+    void bus.send(checkout, 1)
+  }, 20)
   return {
     async [Symbol.asyncDispose]() {
       clearInterval(orders)

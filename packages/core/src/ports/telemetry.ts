@@ -38,6 +38,10 @@ export interface SpanOptions {
   readonly scope: TelemetryScope
   /** `producer` for sends, `consumer` for processing. */
   readonly kind: 'producer' | 'consumer'
+  /** Marks a `producer` span that sends nothing itself, as that of a step. @defaultValue false */
+  readonly isInternal?: boolean
+  /** A further cause of the span, besides its parent. */
+  readonly link?: TraceContext
   /** Attributes known at the start. */
   readonly attributes?: TelemetryAttributes
   /** `traceparent` of {@link SpanOptions.trace}. */

@@ -97,12 +97,12 @@ export function createConcluder(options: ConcluderOptions): Concluder {
 
   /** The dispatcher has stored the success in the handler's transaction. */
   function forgetCompleted(work: HeldWork): void {
-    failures.timeoutBudget?.succeeded()
+    failures.succeeded(work)
     queue.advanceKey(work)
     done(work, 'succeeded')
   }
   function settle(work: HeldWork, outcome: DispatchOutcome, settled: SettleOutcome): void {
-    if (settled.kind === 'succeeded') failures.timeoutBudget?.succeeded()
+    if (settled.kind === 'succeeded') failures.succeeded(work)
     // Rejected messages bypass the timeout budget: a retry would not help.
     else if (
       settled.kind === 'deadLettered' &&
@@ -285,7 +285,7 @@ export function createConcluder(options: ConcluderOptions): Concluder {
     },
     conclude,
     completeBatch(works, heads) {
-      failures.timeoutBudget?.succeeded()
+      if (works[0] !== undefined) failures.succeeded(works[0])
       for (const head of heads) queue.advanceKey(head)
       for (const work of works) done(work, 'succeeded')
     },

@@ -3,15 +3,16 @@ import {
   classifyHandlerFailure,
   failureOfResult,
   nonRetryableCategories,
-  createTimeoutBudget,
-  type TimeoutBudget,
+  type Axis,
 } from '@litebus/core/adapter'
 import {
+  createTimeoutBudgets,
   isPostponed,
   reasonOfResult,
   processWide,
   type AttemptDecision,
   type FailedAttempt,
+  type TimeoutBudgets,
 } from '@litebus/core/internal'
 import { mergeBackoff, delayOf } from './retry-policy.ts'
 import type { HeldWork } from '../held-work.ts'
@@ -20,10 +21,10 @@ import type { ProcessorMetrics } from '../observe/metrics.ts'
 
 /** Applies `timeoutBudget` and `onError` to the failures of messages and of their steps. */
 export interface Failures {
-  /** Each success adds to it. Undefined if there is no limit. */
-  readonly timeoutBudget: TimeoutBudget | undefined
+  /** Refills the `timeoutBudget` of a message's handler, or of one of its steps. */
+  readonly succeeded: (work: HeldWork, step?: string) => void
   /** Whether a last attempt is followed by another run, because `timeoutBudget` allows no more final failures. */
-  readonly keepsAlive: (work: HeldWork, failure: Failure) => boolean
+  readonly keepsAlive: (work: HeldWork, failure: Failure, step?: string) => boolean
   /** Passes an error to `onError`, and logs a retry. */
   readonly report: (work: HeldWork, error: unknown, facts: FailureFacts) => void
   /** Decides whether and when a failed step of a workflow runs again. */
@@ -33,6 +34,7 @@ export interface Failures {
 type FailureFacts = Pick<ErrorContext, 'attempt' | 'failure' | 'next' | 'step'>
 
 interface FailureOptions {
+  readonly store: { readonly axis: Axis }
   /** How many messages may be dead-lettered during a dependency outage; undefined: no limit. */
   readonly timeoutBudget: Required<TimeoutBudgetOptions> | undefined
   /** Identifies a budget that outlives the processor. */
@@ -47,11 +49,14 @@ interface FailureOptions {
 
 /** Creates the failure handling of one processor. */
 export function createFailures(options: FailureOptions): Failures {
-  const timeouts = timeoutBudgetOf(options)
-  const keepsAlive: Failures['keepsAlive'] = ({ policy, envelope }, failure) => {
-    if (policy.override?.timeoutBudget === false || timeouts?.applies(failure.category) !== true) return false
-    if (timeouts.take()) return false
-    options.errorLog.keptAlive(envelope.message.id, failure)
+  const budgets = timeoutBudgetsOf(options)
+  /** All messages of an outbox depend on the same broker. */
+  const handlerOf = ({ envelope }: HeldWork): string =>
+    options.store.axis === 'inbox' ? envelope.message.contractName : ''
+  const keepsAlive: Failures['keepsAlive'] = (work, failure, step) => {
+    if (budgets === undefined || work.policy.override?.timeoutBudget === false) return false
+    if (budgets.allowsFailure(failure.category, handlerOf(work), step)) return false
+    options.errorLog.keptAlive(work.envelope.message.id, failure)
     return true
   }
   const report: Failures['report'] = ({ envelope: { message } }, error, { next, ...facts }) => {
@@ -68,7 +73,7 @@ export function createFailures(options: FailureOptions): Failures {
     })
   }
   return {
-    timeoutBudget: timeouts,
+    succeeded: (work, step) => budgets?.succeeded(handlerOf(work), step),
     keepsAlive,
     report,
     decideStep(work, { step, attempt, maxAttempts, backoff = {}, result, error }) {
@@ -80,7 +85,7 @@ export function createFailures(options: FailureOptions): Failures {
       const isRetried =
         !nonRetryableCategories.has(failure.category) &&
         (attempt < (maxAttempts ?? policy.maxAttempts) ||
-          (maxAttempts === undefined && keepsAlive(work, failure)))
+          (maxAttempts === undefined && keepsAlive(work, failure, step)))
       options.metrics.stepFailed()
       const next = isRetried ? 'retry' : 'deadLetter'
       report(work, result === undefined ? error : (reasonOfResult(result) ?? failure.code), {
@@ -94,16 +99,16 @@ export function createFailures(options: FailureOptions): Failures {
   }
 }
 
-const timeoutBudgets = processWide('timeoutBudgets', () => new WeakMap<object, TimeoutBudget>())
+const timeoutBudgets = processWide('timeoutBudgetsByHandler', () => new WeakMap<object, TimeoutBudgets>())
 
-/** The budget that an earlier processor with the same key has left, or else a full one. */
-function timeoutBudgetOf({
+/** The budgets that an earlier processor with the same key has left, or else full ones. */
+function timeoutBudgetsOf({
   timeoutBudget,
   timeoutBudgetKey = {},
   clock,
-}: FailureOptions): TimeoutBudget | undefined {
+}: FailureOptions): TimeoutBudgets | undefined {
   if (timeoutBudget === undefined) return undefined
-  const budget = timeoutBudgets.get(timeoutBudgetKey) ?? createTimeoutBudget(timeoutBudget, clock)
-  timeoutBudgets.set(timeoutBudgetKey, budget)
-  return budget
+  const budgets = timeoutBudgets.get(timeoutBudgetKey) ?? createTimeoutBudgets(timeoutBudget, clock)
+  timeoutBudgets.set(timeoutBudgetKey, budgets)
+  return budgets
 }

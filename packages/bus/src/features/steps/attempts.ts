@@ -8,7 +8,12 @@ import {
   untilAborted,
   type OptionShape,
 } from '@litebus/core/adapter'
-import { reasonOfResult, timerCallsOf, type FailedAttempt } from '@litebus/core/internal'
+import {
+  reasonOfResult,
+  timerCallsOf,
+  type AttemptDecision,
+  type FailedAttempt,
+} from '@litebus/core/internal'
 import { callShape, checkOptions } from './arguments.ts'
 import { isAborted, rejectionOf, type Call, type StepOutcome } from './call.ts'
 import { classNamesOf, findClass, type ErrorClass } from './error-classes.ts'
@@ -43,9 +48,9 @@ export async function runAttempts<TTransaction>(
   given: StepCall<TTransaction>,
   call: Call,
 ): Promise<StepOutcome<unknown> | FinalFailure> {
-  const { log, clock, attempts } = parts
+  const { log, clock } = parts
   const {
-    timeoutMs = attempts.timeoutMs,
+    timeoutMs = parts.attempts.timeoutMs,
     storeAttemptFirst = false,
     maxAttempts,
     backoff,
@@ -69,14 +74,14 @@ export async function runAttempts<TTransaction>(
     const earlier = (lost ? step.attemptLog?.slice(0, -1) : step.attemptLog)?.slice(1 - loggedAttempts)
     const begun = { ...step, attempts: attempt, attemptLog: earlier && [...earlier, { startedAt }] }
     const tryOnce = (onStart?: () => void) => tryAttempt(parts, begun, { ...given, call, timeoutMs, onStart })
-    const outcome = lost
-      ? { error: interruption(step.name) }
-      : await (storeAttemptFirst
-          ? storingFirst(parts, step, { ...begun, attemptLog: [...(earlier ?? []), { startedAt }] }, tryOnce)
-          : tryOnce())
+    const outcome = await judge(parts, { ...policy, step: step.name, attempt }, call, async () => {
+      if (lost) return { error: interruption(step.name) }
+      if (!storeAttemptFirst) return tryOnce()
+      return storingFirst(parts, step, { ...begun, attemptLog: [...(earlier ?? []), { startedAt }] }, tryOnce)
+    })
+    if (outcome === 'aborted') return rejectionOf(call)
     if ('position' in outcome) return outcome
-    if (isAborted(call)) await rejectionOf(call)
-    const { failure, delayMs } = attempts.decide({ ...policy, ...outcome, step: step.name, attempt })
+    const { failure, delayMs } = outcome
     const attemptLog = [...(earlier ?? []), { startedAt, endedAt: clock.now(), failureCode: failure?.code }]
     const used = { ...step, attemptLog, failureCode: failure?.code, ...(failure && { attempts: attempt }) }
     const fields = fieldsOf(step.name, outcome, parts.errors)
@@ -91,6 +96,36 @@ export async function runAttempts<TTransaction>(
     }
     const value = failure && JSON.stringify({ lastError: fields })
     step = await log.save({ ...used, value, dueAt: clock.now() + Math.ceil(boundedDelayMs(delayMs)) })
+  }
+}
+
+/** Runs an attempt in its span, and reports its success or failure to the processor, which decides on a retry. */
+async function judge<TTransaction>(
+  { attempts, telemetry }: WorkflowParts<TTransaction>,
+  terms: Omit<FailedAttempt, keyof NoValue>,
+  call: Call,
+  attempt: () => Promise<StepOutcome<unknown> | NoValue>,
+): Promise<StepOutcome<unknown> | (NoValue & AttemptDecision) | 'aborted'> {
+  const span = telemetry.startAttempt(terms.step, terms.attempt)
+  try {
+    const outcome = await (span.run === undefined ? attempt() : span.run(attempt))
+    if ('position' in outcome) {
+      attempts.succeeded?.(terms.step)
+      return outcome
+    }
+    if (isAborted(call)) {
+      span.setAttributes({ 'litebus.aborted': true })
+      return 'aborted'
+    }
+    const decision = attempts.decide({ ...terms, ...outcome })
+    if (decision.failure === undefined) span.setAttributes({ 'litebus.postponed': true })
+    else telemetry.failAttempt(span, terms.step, decision.failure)
+    return { ...outcome, ...decision }
+  } catch (error) {
+    span.fail('interrupted')
+    throw error
+  } finally {
+    span.end()
   }
 }
 

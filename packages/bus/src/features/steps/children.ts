@@ -149,6 +149,7 @@ async function awaitChange<TTransaction>(
       await call.waitFor({ dueAt: clock.now() + checkMs.missed, onAbort: 'poll' })
       return false
     }
+    parts.telemetry.timedOut(name)
   }
   await warnOfSkippedCleanup(parts, name, unfinished)
   await parts.cancelChildren(name)

@@ -54,6 +54,10 @@ export function receiveMethod<TTransaction>(
           endedAt: parts.clock.now(),
           ...(signal && { received: signal.position, value: text }),
         })
+        if (signal !== undefined)
+          parts.telemetry.received(step.name, (JSON.parse(signal.text) as StoredSignal).trace)
+        // A timeout of 0 only looks for a signal.
+        else if (wait.dueAt > step.startedAt) parts.telemetry.timedOut(step.name)
         return { position, value: await decode(parts, choices, value) }
       },
       options,

@@ -6,6 +6,7 @@ import type { ErrorClass } from './error-classes.ts'
 import type { RunEnd } from './run-end.ts'
 import type { Run } from './run.ts'
 import type { NewStep, StepLog } from './step-log.ts'
+import type { StepTelemetry } from './step-telemetry.ts'
 import type { OpenTransaction, StepContext } from './types.ts'
 
 /** A handler with steps, as it passes itself to the bus for one message. */
@@ -56,6 +57,7 @@ export interface RunParts<TTransaction> {
   readonly run: Run
   readonly log: StepLog<TTransaction>
   readonly clock: Clock
+  readonly telemetry: StepTelemetry
   readonly jobs: ChildJobs
   readonly cipher: Cipher
   readonly maxValueBytes: number

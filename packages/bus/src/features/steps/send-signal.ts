@@ -8,6 +8,7 @@ import {
   type JobContract,
   type MessageContract,
   type Payload,
+  type TraceContext,
 } from '@litebus/core'
 import {
   createMessageWriter,
@@ -73,6 +74,8 @@ export interface StoredSignal {
   readonly name: string
   readonly version: number
   readonly body: string
+  /** The span of its sender. */
+  readonly trace?: TraceContext | undefined
 }
 
 type SendSignal<TTransaction> = (
@@ -232,18 +235,23 @@ function signalEncoder<TTransaction>({ options, storage }: BusPlan<TTransaction>
     const writer =
       writers.get(contract) ??
       createMessageWriter('inbox', {
-        ...pick(options, 'strictPayloads', 'maxMessageBytes', 'logger'),
+        ...pick(options, 'strictPayloads', 'maxMessageBytes', 'logger', 'telemetry'),
         store: storage.inbox,
         contracts: [contract],
       })
     writers.set(contract, writer)
     const { name, version } = contract
-    const { body } = await writer.prepare({ contract, message })
+    const { body, trace } = await writer.prepare({ contract, message })
     const id =
       key === undefined
         ? from && idOfSend({ from, contractName: name, body, address: target, transaction })
         : uuidV5(liteBusNamespace, JSON.stringify(['signal', name, key]))
-    const stored: StoredSignal = { name, version, body: Buffer.from(body).toString('base64') }
+    const stored: StoredSignal = {
+      name,
+      version,
+      body: Buffer.from(body).toString('base64'),
+      trace: trace && { traceparent: trace.traceparent },
+    }
     const text = JSON.stringify(stored)
     const value = (await cipher.keyFor(tenantId))?.encrypt('step', text) ?? text
     return { id: id ?? randomUUID(), jobId, jobName: job.name, tenantId, name, value, limits, keepIfFailed }

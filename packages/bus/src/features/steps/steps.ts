@@ -31,6 +31,7 @@ import { RunEnd } from './run-end.ts'
 import type { RunParts, Steps, WorkflowCall, WorkflowParts } from './run-parts.ts'
 import { Run } from './run.ts'
 import { StepLog } from './step-log.ts'
+import { createStepTelemetry } from './step-telemetry.ts'
 import type { StepContext } from './types.ts'
 import { workflowRules } from './workflow-rules.ts'
 
@@ -54,6 +55,7 @@ export function createSteps<TTransaction>(
   const { clock } = options
   const cipher = cipherOf(options.encryption)
   const limits = valueLimits(options)
+  const telemetryOf = createStepTelemetry(options.telemetry)
   const obstaclesOf = createObstacles(plan)
   const cancellations = storage.steps?.lifetime && createCancellations(storage.steps.lifetime, clock)
 
@@ -138,6 +140,7 @@ export function createSteps<TTransaction>(
     const mayBeCancelled = terms.onCancel === 'throw' && job.cancelledAt === undefined
     const parts: RunParts<TTransaction> = {
       ...{ id: lease.id, context, run, log, clock, jobs, holdsTimeout, cipher, host, ...obstacles },
+      telemetry: telemetryOf(context),
       workflows: store.workflows,
       setCurrent: (step) => store.setCurrent(lease, step),
       forgetTimerCalls: store.forgetTimerCalls,

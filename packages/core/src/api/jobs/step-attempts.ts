@@ -34,6 +34,8 @@ export interface StepAttempts {
   readonly timeoutMs: number
   /** Decides as for a message, and reports the failure to the log, the metrics and `onError`. */
   decide(attempt: FailedAttempt): AttemptDecision
+  /** Refills the `timeoutBudget` of a step. @defaultValue an older processor has one budget, which messages refill */
+  succeeded?(step: string): void
   /** Restarts or suspends the timeout of the dispatch. */
   setTimed(isTimed: boolean): void
   /** Notes that the store has reset the attempts of the message. */

@@ -8,14 +8,14 @@ import type { FailureCategory } from './failure.ts'
 /**
  * Limits how many messages may be dead-lettered because a dependency of the handler did not respond. When the budget is
  * used up, a consumer holds its deliveries and waits, and a processor releases the message without using its last
- * attempt. This keeps an outage from dead-lettering a whole queue.
+ * attempt. This keeps an outage from dead-lettering a whole queue. Each handler, and each step of a workflow, has its own budget.
  */
 export interface TimeoutBudgetOptions {
   /** Failure categories that the budget applies to. @defaultValue TIMEOUT and DEPENDENCY */
   readonly categories?: readonly FailureCategory[]
   /** Interval at which the budget grows by one dead letter, in milliseconds. @defaultValue 5 minutes */
   readonly refillMs?: number
-  /** Dead letters added to the budget for each message that succeeds. @defaultValue 1 */
+  /** Dead letters added to the budget for each success of its handler or step. @defaultValue 1 */
   readonly perSuccess?: number
   /** Maximum and initial size of the budget. @defaultValue 10 */
   readonly max?: number
@@ -41,6 +41,12 @@ export function createTimeoutBudget(
   options: Required<TimeoutBudgetOptions>,
   clock: Pick<Clock, 'monotonic'>,
 ): TimeoutBudget {
+  return createBucket(options, clock)
+}
+
+type Bucket = TimeoutBudget & { isFull(): boolean }
+
+function createBucket(options: Required<TimeoutBudgetOptions>, clock: Pick<Clock, 'monotonic'>): Bucket {
   const categories = new Set(options.categories)
   let tokens = options.max
   let since = clock.monotonic()
@@ -67,6 +73,53 @@ export function createTimeoutBudget(
       refill()
       return tokens >= 1 ? 0 : since + options.refillMs - clock.monotonic()
     },
+    isFull() {
+      refill()
+      return tokens >= options.max
+    },
+  }
+}
+
+/** One budget per handler and step, since the success of one says nothing about the dependency of another. */
+export interface TimeoutBudgets {
+  /** Whether a message may fail for good. That takes a token, if the category needs one. */
+  allowsFailure(category: FailureCategory, contract: string, step?: string): boolean
+  /** Adds tokens to the budget of this handler or step. */
+  succeeded(contract: string, step?: string): void
+  /** Milliseconds until each budget has a token. */
+  untilToken(): number
+}
+
+/** Per contract. A name can contain an id, so further steps share one budget, which only time refills. */
+const maxStepBudgets = 10
+const [ofHandler, ofFurtherSteps] = [Symbol('handler'), Symbol('further steps')]
+
+/** Creates the budgets of one processor or consumer. It keeps only those that are not full. */
+export function createTimeoutBudgets(
+  options: Required<TimeoutBudgetOptions>,
+  clock: Pick<Clock, 'monotonic'>,
+): TimeoutBudgets {
+  const byContract = new Map<string, Map<string | symbol, Bucket>>()
+  return {
+    allowsFailure(category, contract, step) {
+      if (!options.categories.includes(category)) return true
+      const kept = new Map([...(byContract.get(contract) ?? [])].filter(([, bucket]) => !bucket.isFull()))
+      const key =
+        step === undefined ? ofHandler : kept.has(step) || kept.size < maxStepBudgets ? step : ofFurtherSteps
+      const bucket = kept.get(key) ?? createBucket(options, clock)
+      byContract.set(contract, kept.set(key, bucket))
+      return bucket.take()
+    },
+    succeeded: (contract, step) =>
+      byContract
+        .get(contract)
+        ?.get(step ?? ofHandler)
+        ?.succeeded(),
+    untilToken: () =>
+      Math.max(
+        0,
+        ...[...byContract.values()].flatMap((kept) => [...kept.values()].map((one) => one.untilToken())),
+      ),
   }
 }
 

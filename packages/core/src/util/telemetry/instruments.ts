@@ -167,6 +167,18 @@ export const groupTimingInstruments: Readonly<Record<'waitMs' | 'runMs' | 'attem
     }),
   })
 
+/** Counters for the calls of workflows. */
+export const stepInstruments: Readonly<Record<'failed' | 'timedOut', Instrument>> = Object.freeze({
+  failed: define('LiteBus.Inbox', 'counter', 'litebus.workflow.attempts.failed', {
+    description: 'An attempt of a step failed, whether or not it is retried.',
+    attributes: ['litebus.contract', 'litebus.step', 'litebus.failure.category'],
+  }),
+  timedOut: define('LiteBus.Inbox', 'counter', 'litebus.workflow.waits.timed_out', {
+    description: 'A wait for a signal or for child jobs reached its timeout.',
+    attributes: ['litebus.contract', 'litebus.step'],
+  }),
+})
+
 const transport = 'LiteBus.Transport'
 const system = 'messaging.system'
 const destination = 'messaging.destination.name'
@@ -283,6 +295,7 @@ export const allInstruments: readonly Instrument[] = Object.freeze(
     stalledInstrument,
     problemsInstrument,
     ...Object.values(groupTimingInstruments),
+    ...Object.values(stepInstruments),
     ...Object.values<Instrument>({ ...transportInstruments }),
     unroutedInstrument,
   ].toSorted((a, b) => (a.name < b.name ? -1 : 1)),

@@ -1,0 +1,79 @@
+/* The spans and counters of the calls of workflows. */
+import {
+  noTelemetry,
+  type Failure,
+  type HandlerContext,
+  type Telemetry,
+  type TraceContext,
+} from '@litebus/core'
+import { isolateTelemetry, type Span, type TelemetryAttributes } from '@litebus/core/adapter'
+import { stepInstruments } from '@litebus/core/internal'
+
+/** Records the calls of one job. */
+export interface StepTelemetry {
+  /** Starts the span of an attempt, which its caller ends. */
+  startAttempt(step: string, attempt: number): Span
+  /** Marks that span, and counts the failure. */
+  failAttempt(span: Span, step: string, failure: Failure): void
+  /** Records that a wait has taken a signal, with a link to its sender. */
+  received(step: string, sender: TraceContext | undefined): void
+  /** Counts a wait for a signal or for children that has reached its timeout. */
+  timedOut(step: string): void
+}
+
+/** Per contract. The name of a step can contain an item or an id, so this bounds the series and the names of spans. */
+const maxNames = 50
+
+/** Returns the telemetry for the job of a context. */
+export function createStepTelemetry(
+  given: Telemetry = noTelemetry,
+): (context: Pick<HandlerContext, 'contract' | 'messageId'>) => StepTelemetry {
+  const telemetry = isolateTelemetry(given)
+  // Apart, so that the names of successful steps do not use up the labels of those that fail.
+  const [isSpanName, isLabel] = [createNameLimit(), createNameLimit()]
+  return ({ contract: { name: contract }, messageId }) => {
+    const labelsOf = (step: string): TelemetryAttributes => ({
+      'litebus.contract': contract,
+      'litebus.step': isLabel(contract, step) ? step : '_OTHER',
+    })
+    const startSpan = (kind: string, step: string, more: TelemetryAttributes, link?: TraceContext): Span =>
+      telemetry.startSpan(isSpanName(contract, step) ? `${kind} ${step}` : kind, {
+        scope: 'LiteBus.Inbox',
+        kind: 'producer',
+        isInternal: true,
+        attributes: {
+          'litebus.contract': contract,
+          'litebus.step': step,
+          'messaging.message.id': messageId,
+          ...more,
+        },
+        ...(link && { link }),
+      })
+    return {
+      startAttempt: (step, attempt) => startSpan('step', step, { 'litebus.attempt': attempt }),
+      failAttempt(span, step, { code, category }) {
+        span.fail(code)
+        telemetry.count(stepInstruments.failed, 1, {
+          ...labelsOf(step),
+          'litebus.failure.category': category,
+        })
+      },
+      received(step, sender) {
+        startSpan('receive', step, {}, sender).end()
+      },
+      timedOut(step) {
+        telemetry.count(stepInstruments.timedOut, 1, labelsOf(step))
+      },
+    }
+  }
+}
+
+/** Returns whether a name is among the first of its contract. */
+function createNameLimit(): (contract: string, name: string) => boolean {
+  const byContract = new Map<string, Set<string>>()
+  return (contract, name) => {
+    const names = byContract.get(contract) ?? new Set()
+    if (names.size < maxNames) byContract.set(contract, names.add(name))
+    return names.has(name)
+  }
+}
