@@ -59,3 +59,24 @@ it('offers a waiting workflow its signal instead of a run, and sends it once', a
   expect(await bus.jobOf(job, bus.id).status()).toMatchObject({ result: { payload: 7 } })
   expect(await text(bus.url)).toContain('Signal by on-call')
 })
+
+it('cancels a workflow with its cleanup, and then without', async () => {
+  const rental = defineWorkflow({
+    contract: job,
+    onCancel: 'throw',
+    handle: (_, { sleep }) =>
+      sleep('rent', 3_600_000).finally(() => sleep('return', 3_600_000, { mustFinish: true })),
+  })
+  await using bus = await createTestBus({ handlers: [rental], logger: silentLogger })
+  const { id } = await bus.deliver(job, 1)
+  const { html, text, action, post } = openConsole({ storage: bus.storage })
+  const preview = `?page=cancel&axis=inbox&id=${id}`
+  const done = await post(await action(preview), { reason: 'by phone' })
+  await bus.runUntilIdle()
+  expect(await text(done.headers.get('location') ?? '')).toMatch(
+    /now clean up: 1.*cancelled, and cleaning up/u,
+  )
+  const without = urlIn(await html(preview), /href="([^"]*)"[^>]*>Cancel without cleanup/u)
+  await post(await action(without), { reason: 'it hangs' })
+  expect((await bus.storage.inbox.get(id))?.state).toBe('parked')
+})

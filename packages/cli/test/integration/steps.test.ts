@@ -26,3 +26,30 @@ it('show lists steps and waits, without their values', async () => {
   expect(out).toMatch(new RegExp(`^pages +2030.* waits for 1 of 2 child jobs +${child}`, 'mu'))
   expect((await litebus([...database.options, '--json', 'show', parent])).out).not.toContain('secret')
 })
+
+it('cancel lets a workflow clean up, unless --no-cleanup sets it aside', async () => {
+  await using database = await openDatabase()
+  const { inbox } = database.storage
+  const id = uuidV7()
+  await inbox.append([{ id, contractName: 'job', contractVersion: 1, body: Buffer.from('1') }])
+  const { envelopes } = await inbox.lease({ owner: 'w', limit: 1, leaseMs: 60_000, maxAttempts: 9 })
+  for (const { lease } of envelopes)
+    await inbox.steps?.workflows?.lifetime?.open(lease, { terms: { onCancel: 'throw' } })
+  const cancel = (...flags: string[]) =>
+    litebus([
+      ...database.options,
+      'cancel',
+      id,
+      '--actor',
+      'on-call',
+      '--reason',
+      'test',
+      '--confirm',
+      '1',
+      ...flags,
+    ])
+  expect((await cancel()).out).toContain('1 message cancelled. Workflows among them that now clean up: 1.')
+  expect((await litebus([...database.options, 'show', id])).out).toContain('cancelled, and cleaning up')
+  expect((await cancel('--no-cleanup')).out).not.toContain('clean up')
+  expect((await inbox.get(id))?.state).toBe('parked')
+})

@@ -82,9 +82,12 @@ export function combineWork(stores: FanOut<CompleteWork>, home: string): WorkSto
       const [changed] = await stores
         .within(String(stores.names[Number(index)]))
         .all((store) => store.changeMessages(change, note, { limit, after }))
-      const { ids, next } = changed ?? { ids: [] }
-      if (next !== undefined) return { ids, next: [index, ...next] }
-      return { ids, next: Number(index) + 1 < stores.names.length ? [String(Number(index) + 1)] : undefined }
+      const { next, ...result } = changed ?? { ids: [] }
+      if (next !== undefined) return { ...result, next: [index, ...next] }
+      return {
+        ...result,
+        next: Number(index) + 1 < stores.names.length ? [String(Number(index) + 1)] : undefined,
+      }
     },
     changeService: async (change, note) =>
       (await targetsOf(change).all((store) => store.changeService(change, note))).includes(true),

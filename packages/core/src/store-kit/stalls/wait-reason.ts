@@ -128,7 +128,7 @@ export async function reasonOf(item: WorkItem, situation: Situation): Promise<Wa
           ? `Deploy a release with a handler or upcaster for this version. If each message is also sent in a version that is handled, drop this one: list { name: ${JSON.stringify(contractName)}, version: ${String(contractVersion)} } in ignoreVersions.`
           : 'Deploy a release that handles it. If the handler is gone for good, unsubscribe the group from the contract, and list the contract in ignore.',
     )
-  const release = missingRelease(item, able)
+  const release = isDue ? missingRelease(item, able) : undefined
   if (release !== undefined)
     return stalled(
       {
