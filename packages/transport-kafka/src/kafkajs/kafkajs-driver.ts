@@ -10,6 +10,7 @@ import {
 } from '../driver.ts'
 import { missingTopic } from '../errors.ts'
 import type { ResolvedKafkaOptions } from '../options.ts'
+import { createTokenRequests, type TokenRequests } from '../token-requests.ts'
 import type { KafkaJsClient, KafkaJsProducer } from './client-shape.ts'
 import { adminSettings, consumerSettings, producerSettings } from './client-settings.ts'
 import { assertCodec } from './codecs.ts'
@@ -29,6 +30,7 @@ const answerMs = 5000
 export function createKafkaJsDriver(
   options: ResolvedKafkaOptions,
   given: KafkaJsClient | undefined,
+  tokens: TokenRequests = createTokenRequests(options),
 ): KafkaDriver {
   if (given !== undefined) {
     // Registers zstd. A client of a compatible package works without KafkaJS.
@@ -37,7 +39,7 @@ export function createKafkaJsDriver(
   }
   let loading: Promise<KafkaDriver> | undefined
   const loaded = (): Promise<KafkaDriver> =>
-    (loading ??= loadKafkaJs().then((kafkajs) => driverOf(options, createClients(options, kafkajs))))
+    (loading ??= loadKafkaJs().then((kafkajs) => driverOf(options, createClients(options, kafkajs, tokens))))
   return {
     async openProducer() {
       const driver = await loaded()
@@ -51,7 +53,7 @@ export function createKafkaJsDriver(
     describeTopic: async (topic) => (await loaded()).describeTopic(topic),
     topicSetting: async (...args) => (await loaded()).topicSetting(...args),
     countMembers: async (group) => (await loaded()).countMembers(group),
-    topicId: async (topic) => (await loaded()).topicId(topic),
+    identifyTopic: async (topic) => (await loaded()).identifyTopic(topic),
     committedOffsets: async (request) => (await loaded()).committedOffsets(request),
     offsetBounds: async (topic) => (await loaded()).offsetBounds(topic),
     refusalOf,
@@ -161,7 +163,7 @@ function driverOf(options: ResolvedKafkaOptions, clients: KafkaJsClients): Kafka
       )
       return resources[0]?.configEntries[0]?.configValue
     },
-    topicId: (topic) => logs.call((to) => to.topicId(topic)),
+    identifyTopic: (topic) => logs.call((to) => to.identifyTopic(topic)),
     async committedOffsets({ group, topic }) {
       const found = await admin.call((to) => to.fetchOffsets({ groupId: group, topics: [topic] }))
       const partitions = found.find(({ topic: name }) => name === topic)?.partitions ?? []

@@ -1,9 +1,10 @@
 import type { Logger } from '@litebus/core'
 import type { KafkaConfig } from 'kafkajs'
 import type { ResolvedKafkaOptions } from '../options.ts'
+import type { TokenRequests } from '../token-requests.ts'
 import type { KafkaJsClient } from './client-shape.ts'
 import { clientSettings } from './client-settings.ts'
-import { stopIdleTimers } from './idle-timers.ts'
+import { correctRequestQueues } from './request-queues.ts'
 import type { KafkaJs } from './load-kafkajs.ts'
 import {
   openSocket,
@@ -43,15 +44,20 @@ export interface KafkaJsClients {
 
 /** Uses the application's client for everything. */
 export function borrowClient(client: KafkaJsClient): KafkaJsClients {
-  stopIdleTimers(client)
+  correctRequestQueues(client)
   const nothing = (): void => undefined
   return { open: () => ({ client, raw: client, release: nothing, destroy: nothing }), destroy: nothing }
 }
 
 /** Creates an empty set of clients. */
-export function createClients(options: ResolvedKafkaOptions, { Kafka, logLevel }: KafkaJs): KafkaJsClients {
+export function createClients(
+  options: ResolvedKafkaOptions,
+  { Kafka, logLevel }: KafkaJs,
+  tokens: TokenRequests,
+): KafkaJsClients {
   const inUse = new Map<ClientInUse, WatchedSockets>()
   const make = (options.clientOptions['socketFactory'] as SocketFactory | undefined) ?? openSocket
+  const login = boundedLogin(options, tokens)
 
   /**
    * A broker that is unresponsive for one client is so for all; the others would otherwise find out one timeout at a
@@ -63,8 +69,8 @@ export function createClients(options: ResolvedKafkaOptions, { Kafka, logLevel }
   const openOwn = ({ requestTimeoutMs, onLost = () => undefined }: ClientUse): ClientInUse => {
     const sockets = watchSockets(make, { onLost, onSilent: silenceLogger(options.logger) })
     const settings = clientSettings(options, { socketFactory: sockets.factory, requestTimeoutMs })
-    const raw = new Kafka({ logLevel: logLevel.NOTHING, ...settings } as KafkaConfig)
-    stopIdleTimers(raw)
+    const raw = new Kafka({ logLevel: logLevel.NOTHING, ...settings, ...login } as KafkaConfig)
+    correctRequestQueues(raw)
     const used: ClientInUse = {
       client: reportingSilence(raw, dropSilent),
       raw,
@@ -86,6 +92,14 @@ export function createClients(options: ResolvedKafkaOptions, { Kafka, logLevel }
       for (const used of inUse.keys()) used.destroy()
     },
   }
+}
+
+/** The `sasl` setting with a timeout on its token provider; nothing for other logins. */
+function boundedLogin(options: ResolvedKafkaOptions, tokens: TokenRequests): { readonly sasl?: object } {
+  const sasl = options.clientOptions['sasl'] as { readonly oauthBearerProvider?: () => unknown } | undefined
+  const provider = sasl?.oauthBearerProvider
+  if (provider === undefined) return {}
+  return { sasl: { ...sasl, oauthBearerProvider: () => tokens.request(provider) } }
 }
 
 /** Wraps a client so that its producers, consumers and admins report request timeouts. */
