@@ -40,7 +40,7 @@ it('cancel lets a workflow clean up, unless --no-cleanup sets it aside', async (
       ...database.options,
       'cancel',
       id,
-      '--actor',
+      '--approver',
       'on-call',
       '--reason',
       'test',
