@@ -6,7 +6,7 @@ export const postgresJs = library<TransactionSql>((url) => {
   // Most programs rename columns, which must not affect the store.
   const sql = postgres(url, { onnotice: () => undefined, transform: postgres.camel })
   return Promise.resolve({
-    storage: postgresJsStorage,
+    storage: postgresJsStorage<TransactionSql>,
     plain: sql,
     transaction: (work) => sql.begin(work),
     nested: (transaction, work) => transaction.savepoint(work),

@@ -56,6 +56,7 @@ export type {
   ReceiveOptions,
   StepOptions,
   WorkflowChildOptions,
+  RevisedWorkflowContext,
   WorkflowContext,
 } from './features/steps/workflow-types.ts'
 export { isStepError, type StepError } from './features/steps/step-error.ts'

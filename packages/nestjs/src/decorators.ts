@@ -67,7 +67,7 @@ export function OnWorkflow<T, TReturned>(
   contract: JobContract<T, unknown, unknown, TReturned>,
   options?: OnWorkflowDefinition,
 ): HandlerDecorator<T, TReturned>
-/** Makes a method a workflow. It is called with the payload and a `WorkflowContext`. */
+/** Makes a method a workflow. It is called with the payload and a `RevisedWorkflowContext`. */
 export function OnWorkflow<T>(
   contract: MessageContract<T>,
   options?: OnWorkflowDefinition,

@@ -33,7 +33,7 @@ const schema = z
     guests: z.array(z.object({ name: z.string(), id: z.string().default(randomUUID) })),
   })
   .transform((value) => ({ ...value, ...(world.hasCurrency && { currency: 'EUR' }) }))
-const book = defineJob({ name: 'book', version: 1, schema, result: true })
+const book = defineJob({ name: 'book', version: 1, schema, result: z.unknown() })
 const confirmed = defineContract({ name: 'confirmed', version: 1, schema })
 const booking = { from: '2030-01-01T00:00:00.000Z', guests: [{ name: 'Ann' }] }
 

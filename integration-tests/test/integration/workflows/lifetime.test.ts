@@ -366,7 +366,7 @@ describe.each(storageKinds)('a waiting workflow in %s', (kind) => {
     await using service = await open(
       kind,
       workflow(async ({ receive, sleep }) => {
-        const got = []
+        const got: unknown[] = []
         await sleep('collect', hour)
         for (;;) {
           const answer = await receive(`drain ${String(got.length)}`, note, { timeoutMs: 0, last: true })

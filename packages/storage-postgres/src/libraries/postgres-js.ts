@@ -11,8 +11,10 @@ export interface PostgresJsTransaction {
 }
 
 /** Stores that take the transactions of postgres.js. */
-export function postgresJsStorage(storage: PostgresStorage): LibraryStorage<PostgresJsTransaction> {
-  return storageFor<PostgresJsTransaction>(storage, {
+export function postgresJsStorage<TTransaction extends PostgresJsTransaction = PostgresJsTransaction>(
+  storage: PostgresStorage,
+): LibraryStorage<TTransaction> {
+  return storageFor<TTransaction>(storage, {
     expected: 'the tx of sql.begin(async (tx) => …) of postgres.js',
     isOpen: (handle) => typeof handle.savepoint === 'function' && typeof handle.unsafe === 'function',
     // The handle of a savepoint looks like that of its transaction.

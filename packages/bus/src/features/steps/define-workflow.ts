@@ -3,7 +3,7 @@ import { executionOf } from '@litebus/core/internal'
 import { earlierRunnerOf } from '../../compat/index.ts'
 import type { OpenTransaction } from './types.ts'
 import { withSteps, type RunSteps } from './with-steps.ts'
-import type { WorkflowContext } from './workflow-types.ts'
+import type { RevisedWorkflowContext, WorkflowContext } from './workflow-types.ts'
 
 /** Options of {@link defineWorkflow}. `maxAttempts`, `backoff` and `timeoutMs` are the defaults of each step, and apply to the code between steps. */
 export interface WorkflowOptions<T, TTransaction = unknown, TReturned = never> extends Omit<
@@ -55,15 +55,20 @@ export interface WorkflowOptions<T, TTransaction = unknown, TReturned = never> e
   ) => Returning<NoInfer<TReturned>> | JobReturn<NoInfer<TReturned>>
 }
 
-/** {@link WorkflowOptions}, with either form of `errors`. */
+/** {@link WorkflowOptions}, with either form of `errors`, and with `revision` in the context. */
 export interface WorkflowDefinition<T, TTransaction = unknown, TReturned = never> extends Omit<
   WorkflowOptions<T, TTransaction, TReturned>,
-  'errors'
+  'errors' | 'handle'
 > {
   /** The classes for which `instanceof` works on the failure of a step, as in `{ CardDeclined }`, or a list of them. */
   readonly errors?:
     | Readonly<Record<string, { readonly name: string; readonly prototype: Error }>>
     | readonly { readonly name: string; readonly prototype: Error }[]
+  /** Runs from its start after each wait or failure, so its effects belong in steps. */
+  readonly handle: (
+    message: T,
+    context: RevisedWorkflowContext<TTransaction>,
+  ) => Returning<NoInfer<TReturned>> | JobReturn<NoInfer<TReturned>>
 }
 
 /**

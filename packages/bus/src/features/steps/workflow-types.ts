@@ -97,8 +97,6 @@ export interface WorkflowContext<TTransaction = unknown> extends Omit<
 > {
   /** Exists only in the type. */
   readonly [madeByLiteBus]: true
-  /** The `revision` of the workflow that first ran this job. */
-  readonly revision: number
   /** Continues after some milliseconds, or at a date. The first run that reaches it fixes the time. */
   readonly sleep: (name: string, until: number | Date, options?: CallOptions) => Promise<void>
   /**
@@ -140,4 +138,10 @@ export interface WorkflowContext<TTransaction = unknown> extends Omit<
       options: ReceiveOptions,
     ): Promise<ReceivedOneOf<TSignals>>
   }
+}
+
+/** The context that a workflow gets. `revision` is not in {@link WorkflowContext}, so that the wrappers of that type keep compiling. */
+export interface RevisedWorkflowContext<TTransaction = unknown> extends WorkflowContext<TTransaction> {
+  /** The `revision` of the workflow that first ran this job. */
+  readonly revision: number
 }

@@ -7,7 +7,9 @@ import type { MessageContract } from './message-contract.ts'
 
 /** A payload as its sender has stored it. */
 export interface EncodedPayload {
+  /** The version of its contract. */
   readonly version: number
+  /** Its serialized form. */
   readonly body: Uint8Array | string
 }
 
