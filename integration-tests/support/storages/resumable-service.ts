@@ -4,7 +4,7 @@ import {
   defineWorkflow,
   type BusOptions,
   type ResumableContext,
-  type WorkflowContext,
+  type RevisedWorkflowContext,
   type WorkflowOptions,
 } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
@@ -37,7 +37,7 @@ export const resumable = (handle: Handle, group = 'default') =>
     handle: (n, context) => handle(context, n),
   })
 
-export type Flow = (context: WorkflowContext, n: number) => Promise<unknown>
+export type Flow = (context: RevisedWorkflowContext, n: number) => Promise<unknown>
 export const workflow = (flow: Flow, options: Omit<WorkflowOptions<number>, 'contract' | 'handle'> = {}) =>
   defineWorkflow({ contract: parent, maxAttempts: 2, ...options, handle: (n, context) => flow(context, n) })
 

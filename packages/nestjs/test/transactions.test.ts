@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { expect, it, jest } from '@jest/globals'
-import { jobOf, sendBatch, type ResumableContext, type WorkflowContext } from '@litebus/bus'
+import { jobOf, sendBatch, type ResumableContext, type RevisedWorkflowContext } from '@litebus/bus'
 import {
   defineContract,
   defineJob,
@@ -360,7 +360,7 @@ it('cleans up after the cancellation of a workflow, and gives it its revision', 
   class Renting {
     @Inject(LiteBusService) bus!: LiteBusService
     @OnWorkflow(rent, { revision: 2, onCancel: 'throw', onChange: 'wait', onWait: 'releaseKey' })
-    async rent(_: Order, { sleep, transactionalStep, revision }: WorkflowContext) {
+    async rent(_: Order, { sleep, transactionalStep, revision }: RevisedWorkflowContext) {
       try {
         await sleep('use', 60_000)
       } finally {

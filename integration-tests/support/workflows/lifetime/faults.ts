@@ -1,5 +1,5 @@
 /* Crashes and stops at the writes of a workflow. */
-import { retry, type MessageStore } from '@litebus/core'
+import { retry, type HandlerResult, type MessageStore } from '@litebus/core'
 import type { SettleResult, StepRecord, StepStore } from '@litebus/core/adapter'
 import type { Faults } from '../programs.ts'
 import type { LostAttempt } from './programs.ts'
@@ -38,12 +38,12 @@ class Run {
   }
 
   /** Only a crash or stop may lose an attempt. The reference is not told of any other. */
-  async end<T>(running: Promise<T>) {
+  async end(running: Promise<HandlerResult>): Promise<HandlerResult> {
     const [end] = await Promise.allSettled([running])
     if (this.isFaulty) this.#job.faults.lost.push(...this.#unstored.values())
     if (this.#hasCrashed) return retry({ code: 'CRASH', afterMs: 0 })
     if (end.status === 'rejected') throw end.reason
-    return end.value ?? undefined
+    return end.value
   }
 
   /** `write` calls `begin` just before it takes effect. Returns undefined if the run has crashed. */

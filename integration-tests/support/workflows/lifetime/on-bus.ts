@@ -5,7 +5,15 @@ import { isDeepStrictEqual } from 'node:util'
 import { expect } from '@jest/globals'
 import { defineWorkflow, sendSignal, type StepContext, type WorkflowContext } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
-import { defineContract, defineHandler, defineJob, reject, retry, silentLogger } from '@litebus/core'
+import {
+  defineContract,
+  defineHandler,
+  defineJob,
+  reject,
+  retry,
+  silentLogger,
+  type HandlerResult,
+} from '@litebus/core'
 import { testStorage, type StorageKind } from '../../storages/tested-storages.ts'
 import { randomOf } from '../programs.ts'
 import { injectFaults, newRun, type Faulty } from './faults.ts'
@@ -228,7 +236,8 @@ function serviceOf(
       const release = releaseOf(meetsNewRelease(world, state), world.onChange)
       const run = newRun(state)
       state.id = context.messageId
-      return run.end(Promise.resolve(release.handle(message, { ...context, stopping: run.stopping })))
+      const running = Promise.resolve(release.handle(message, { ...context, stopping: run.stopping }))
+      return run.end(running as Promise<HandlerResult>)
     },
   }
   return handler

@@ -1,12 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { describe, expect, it, jest } from '@jest/globals'
-import {
-  defineWorkflow,
-  isStepError,
-  partitionedStorage,
-  sendSignal,
-  type WorkflowOptions,
-} from '@litebus/bus'
+import { defineWorkflow, isStepError, partitionedStorage, sendSignal } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import { defineHandler, defineJob, reject, retry, silentLogger as logger } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
