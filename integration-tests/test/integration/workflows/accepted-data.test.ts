@@ -76,6 +76,41 @@ describe.each(storageKinds)('in %s', (kind) => {
     })
   })
 
+  it('a new version of the contracts keeps the generated defaults of a job in flight', async () => {
+    await using data = await testStorage(kind)
+    const seen: string[] = []
+    const note = defineContract<number>({ name: 'note', version: 1 })
+    const release = async (version: number) => {
+      const terms = { version, schema, ...(version > 1 && { upcast: { 1: (value: unknown) => value } }) }
+      const [job, signal] = [
+        defineJob({ name: 'book', ...terms }),
+        defineContract({ name: 'confirmed', ...terms }),
+      ]
+      const workflow = defineWorkflow({
+        contract: job,
+        async handle(payload, { receive }) {
+          seen.push(JSON.stringify([payload, await receive('answer', signal, { timeoutMs: hour })]))
+          for (const name of ['first', 'second']) await receive(name, note, { timeoutMs: hour })
+        },
+      })
+      const bus = await createTestBus({ storage: data.open(), handlers: [workflow], logger })
+      return { bus, job, signal }
+    }
+    world.isPast = false
+    const { bus, job, signal } = await release(1)
+    const { id } = await bus.send(job, booking)
+    await sendSignal(bus, signal, booking, { job, id })
+    await bus.runUntilIdle()
+    await bus.stop()
+    const second = await release(2)
+    await using next = second.bus
+    for (const n of [1, 2]) {
+      await sendSignal(next, note, n, { job: second.job, id })
+      await next.runUntilIdle()
+    }
+    expect(seen).toEqual([seen[0], seen[0], seen[0]])
+  })
+
   it('a payload that no workflow has accepted is still refused', async () => {
     await using service = await hotel(kind, () => Promise.resolve())
     const { id } = await service.bus.send(book, booking)

@@ -307,6 +307,29 @@ describe.each(storageKinds)('a waiting workflow in %s', (kind) => {
     expect([service.notes, await service.unfinished()]).toEqual([['cancel'], 0])
   })
 
+  it.each(['before', 'during'])(
+    'refuses signals after a last receive that was aborted %s its wait',
+    async (when) => {
+      await using service = await open(
+        kind,
+        workflow(async ({ receive, sleep }) => {
+          const controller = new AbortController()
+          const deadline = sleep('deadline', hour).then(() => {
+            controller.abort()
+          })
+          if (when === 'before') await deadline
+          const { signal } = controller
+          await receive('note', note, { timeoutMs: 9 * hour, last: true, signal }).catch(() =>
+            sleep('rest', 9 * hour),
+          )
+        }),
+      )
+      const { id } = await service.start()
+      await service.bus.advance(2 * hour)
+      expect(await sendSignal(service.bus, note, 'late', { job, id })).toBe('alreadyEnded')
+    },
+  )
+
   it('receives each signal that was sent before its last receive, and refuses later ones', async () => {
     await using service = await open(
       kind,

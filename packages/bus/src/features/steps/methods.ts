@@ -17,6 +17,8 @@ export type Named = <T>(
   kind: StepRecord['kind'],
   work: (step: NewStep, call: Call) => Promise<StepOutcome<T>>,
   options?: unknown,
+  /** Precedes the storing of an abort, even if `work` was never called. */
+  beforeAbort?: (call: Call) => Promise<void>,
 ) => Promise<T>
 
 /** Creates the start of each method for one run. */
@@ -24,7 +26,7 @@ export function namedCalls<TTransaction>(
   { run, log, clock, context, checkCancellation }: RunParts<TTransaction>,
   rules: StepRules<TTransaction>,
 ): Named {
-  return (given, kind, work, options) => {
+  return (given, kind, work, options, beforeAbort) => {
     // Thrown through the outer step, which could never finish if this one waited.
     if (isInStep(context))
       throw invalidStep(
@@ -57,8 +59,9 @@ export function namedCalls<TTransaction>(
       return failure ?? work(stored ?? { name, kind, follows, startedAt: clock.now() }, call)
     }
     return run.start(terms, async (call) => {
-      const outcome = await perform(call).catch((error: unknown) => {
+      const outcome = await perform(call).catch(async (error: unknown) => {
         if (!(error instanceof Aborted) || rules.abort === undefined) throw error
+        if (beforeAbort !== undefined && !call.isDropped) await beforeAbort(call)
         return rules.abort(
           log.latest(name) ?? { name, kind, follows, startedAt: clock.now() },
           call,

@@ -4,6 +4,7 @@ import type { Lease, OpenedJob, StepRecord, WorkflowTerms } from '@litebus/core/
 import {
   executionOf,
   recordAccepted,
+  withGenerated,
   type Accepted,
   type Cipher,
   type DataKey,
@@ -39,21 +40,23 @@ export async function openJob<TTransaction>({
   // The key is taken first: a missing one must not fail a step that has had its effects.
   const key = executionOf(context).key ?? (await cipher.keyFor(context.tenantId, 'brief'))
   const payload = workflow?.host.payload.contract.schema && store.lifetime ? workflow.host.payload : undefined
-  const open = async (recordsPayload: boolean): ReturnType<typeof store.open> => {
-    if (workflow === undefined || payload === undefined || !recordsPayload)
+  const acceptedOf = async ({ accepted }: OpenedJob): Promise<Accepted> =>
+    JSON.parse(await cipher.decryptText('step', accepted?.value ?? '{}', 'brief')) as Accepted
+  /** With `former`, it records the payload, and keeps those defaults. */
+  const open = async (former?: Accepted): ReturnType<typeof store.open> => {
+    if (workflow === undefined || payload === undefined || former === undefined)
       return store.open(lease, workflow && { terms: workflow.terms })
     const { contract, encoded, message } = payload
-    const text = JSON.stringify(await recordAccepted(contract, encoded, message))
+    const text = JSON.stringify(await recordAccepted(contract, encoded, withGenerated(message, former)))
     const accepted = { version: contract.version, value: key?.encrypt('step', text) ?? text }
     return store.open(lease, { terms: workflow.terms, accepted })
   }
-  let job = await open(workflow?.host.hasBegun === false)
+  let job = await open(workflow?.host.hasBegun === false ? {} : undefined)
   // An earlier release has begun the job, an operator has corrected it, or its contract has a new version.
   if (typeof job === 'object' && payload !== undefined && job.accepted?.version !== payload.contract.version)
-    job = await open(true)
+    job = await open(await acceptedOf(job))
   if (typeof job === 'string') return job
-  const { value = '{}' } = job.accepted?.version === payload?.contract.version ? (job.accepted ?? {}) : {}
-  const accepted = JSON.parse(await cipher.decryptText('step', value, 'brief')) as Accepted
+  const accepted = payload === undefined ? {} : await acceptedOf(job)
   return { ...job, key, accepted, steps: await decryptSteps(job.steps, cipher) }
 }
 

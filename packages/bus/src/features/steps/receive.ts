@@ -61,6 +61,12 @@ export function receiveMethod<TTransaction>(
         return { position, value: await decode(parts, choices, value) }
       },
       options,
+      async (call) => {
+        if ((Object(options) as ReceiveOptions).last !== true) return
+        const signals = choicesOf(name, given).map(([, contract]) => contract.name)
+        while (!(await parts.closeSignals(call.name, signals)))
+          await call.waitFor({ dueAt: parts.clock.now() + senderWaitMs, onAbort: 'ignore' })
+      },
     )
 }
 
@@ -143,11 +149,14 @@ async function decode<TTransaction>(
   const { name, version } = signal
   const [key, contract] = choices.find(([, one]) => one.name === name) ?? []
   if (contract === undefined || version > contract.version) throw needsVersion(name, version)
-  const accepted = signal.accepted?.version === contract.version ? signal.accepted : undefined
+  const { accepted } = signal
   const payload = await decodeAnew(contract, signal).then(
     (message) => withGenerated(message, accepted ?? {}),
     async (error: unknown) => {
-      const restored = accepted && (await restoreAccepted(contract, encodedOf(signal), accepted))
+      const restored =
+        accepted?.version === contract.version
+          ? await restoreAccepted(contract, encodedOf(signal), accepted)
+          : undefined
       if (restored === undefined) throw error
       return restored.message
     },

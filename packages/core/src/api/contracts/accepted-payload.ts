@@ -80,9 +80,9 @@ function omittedIn(input: unknown, result: unknown, path: Path): (readonly [Path
   )
 }
 
-/** Copies the containers on the path, since a schema may have frozen them. A member that is gone stays so. */
+/** Copies the containers on the path, since a schema may have frozen them. A member that is gone stays so, and one with another type keeps its new value. */
 function withMember(value: unknown, [key, ...rest]: Path, member: unknown): unknown {
-  if (key === undefined) return member
+  if (key === undefined) return typeof (value ?? member) === typeof (member ?? value) ? member : value
   if (!isContainer(value) || !Object.hasOwn(value, key)) return value
   const changed = withMember(value[key], rest, member)
   return Array.isArray(value) ? value.with(Number(key), changed) : { ...value, [key]: changed }
