@@ -6,7 +6,7 @@
 --
 -- Generated: run test/integration/schema-file.test.ts with LITEBUS_UPDATE_SCHEMA=1. The comments are in test/schema-comments.
 
--- Version 8, checksum 1d1aea42dc3b94261a1d0db76b4a380d8a94ac47f08c3139a4e01938c68e33d1
+-- Version 8, checksum b639dc71fb2b8da504a5c8b38a6ebc4289b86abe0875bddf3e4b434ea1088c8d
 
 -- ======== 1. Sequences ========
 
@@ -433,7 +433,7 @@ CREATE TABLE litebus.timer_call (
   called_at timestamp with time zone NOT NULL, -- Time of the first call; for a reserved id, the due time
   message_id uuid,                           -- The message that it scheduled
   outcome text,                              -- What it returned
-  rerun_position bigint,                     -- In the record of the last change that a rerun has made to a timer: the seq of the original message
+  rerun_position bigint,                     -- For a call in a rerun, and for the last change that a rerun has made to a timer: the seq of the original message
   PRIMARY KEY (id)
 );
 
@@ -2663,9 +2663,8 @@ declare
   v_saga_key text;
 begin
   -- A repeated start or a rerun says nothing about the work that was done before.
-  if exists (select from "litebus"."inbox_message" m where m.seq = new.seq and m.rerun_sends is not null) then return null; end if;
-  if new.category = 'VALIDATION' and new.code in ('SAGA_ENDED', 'SAGA_ALREADY_STARTED')
-    or exists (select from "litebus"."inbox_message" m where m.seq = new.seq and (case when strpos(m.metadata, '"rerunId":') > 0 then strpos(regexp_replace(m.metadata, replace('"headers":[{]("([^"~~]|~~.)*"|[^"}])*[}]', '~', chr(92)), ''), '"rerunId":') > 0 else false end)) then
+  if exists (select from "litebus"."inbox_message" m where m.seq = new.seq and (case when strpos(m.metadata, '"rerunId":') > 0 then strpos(regexp_replace(m.metadata, replace('"headers":[{]("([^"~~]|~~.)*"|[^"}])*[}]', '~', chr(92)), ''), '"rerunId":') > 0 else false end)) then return null; end if;
+  if new.category = 'VALIDATION' and new.code in ('SAGA_ENDED', 'SAGA_ALREADY_STARTED') then
     update "litebus"."inbox_dead" x set blocks = false where x.seq = new.seq and new.lane is not null;
     return null;
   end if;
@@ -2885,7 +2884,8 @@ begin
     insert into "litebus"."timer_call" (id, called_at, message_id) values (p_call, v_now, p_id) on conflict do nothing;
     if not found and (p_call = any (p_undoes)) is not true then
       select concat_ws(' ', c.outcome, c.message_id) into v_outcome from "litebus"."timer_call" c where c.id = p_call
-        and not exists (select from "litebus"."timer_call" m where m.id = p_rerun_mark and m.called_at > c.called_at and m.rerun_position <= p_rerun_position);
+        and not exists (select from "litebus"."timer_call" m where m.id = p_rerun_mark and m.called_at > c.called_at
+          and (m.rerun_position < p_rerun_position or m.rerun_position = p_rerun_position and c.rerun_position is null));
       if found then return v_outcome; end if;
     end if;
   end if;
@@ -2989,7 +2989,8 @@ begin
   end if;
   p_undoes := array_remove(p_undoes, p_call);
   if p_undoes <> '{}' then delete from "litebus"."timer_call" c where c.id = any (p_undoes); end if;
-  if p_call is not null then update "litebus"."timer_call" c set called_at = v_now, outcome = v_outcome, message_id = p_id where c.id = p_call; end if;
+  if p_call is not null then update "litebus"."timer_call" c set called_at = v_now, outcome = v_outcome, message_id = p_id, rerun_position = p_rerun_position
+    where c.id = p_call; end if;
   return case when v_joins then concat_ws(' ', v_outcome, p_id, 'joined')
     when p_id_seed is not null then concat_ws(' ', v_outcome, p_id, 'derived') else v_outcome end;
 end $function$;

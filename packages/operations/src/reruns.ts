@@ -265,7 +265,7 @@ function consequencesOf(
     !skipOvertaken &&
       overtaken > 0 &&
       `Messages that run after a newer one of their ordering key: ${String(overtaken)}. If their handler overwrites data, pass skipOvertaken (--skip-overtaken).`,
-    `If a copy fails, nothing is compensated, and its dead letter ${sends ? 'blocks its ordering key' : 'blocks no key: its redrive would run after newer messages'}.`,
+    'If a copy fails, nothing is compensated, and its dead letter blocks its ordering key.',
   ]
 }
 

@@ -32,8 +32,8 @@ export function announceFailure(
   const groups = new Map(subscribersOf(contractName).map(({ group, lineage = group }) => [lineage, group]))
   const last = failures.at(-1)
   const isRepeatedStart = last?.category === repeatedStart.category && repeatedStart.codes.includes(last.code)
-  if (row.rerunTerms !== undefined) return
-  if (isRepeatedStart || message.rerunId !== undefined) {
+  if (message.rerunId !== undefined) return
+  if (isRepeatedStart) {
     state.skip(row)
     return
   }

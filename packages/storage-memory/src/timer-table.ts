@@ -42,7 +42,7 @@ export interface TimerTable {
   readonly firings: TransactionalMap<Firing>
   /** By `callId`. */
   readonly calls: TransactionalMap<
-    Answer & { readonly at: number; readonly order: number; readonly position?: number }
+    Answer & { readonly at: number; readonly order: number; readonly position?: number | undefined }
   >
   /** The message ids that were derived from an `idSeed`, with their due times. */
   readonly reservedIds: TransactionalMap<{ readonly at: number }>

@@ -149,15 +149,19 @@ export function createMemoryTimers(
   ): CancelOutcome => {
     const known = callId === undefined || undoes.includes(callId) ? undefined : calls.latest(callId)
     const { order = 0, position = 0 } = calls.latest(rerunMark?.id ?? '') ?? {}
-    const isOutdated = known && rerunMark && order > known.order && position <= rerunMark.position
+    const isOutdated =
+      known &&
+      rerunMark &&
+      order > known.order &&
+      (position < rerunMark.position || (position === rerunMark.position && known.position === undefined))
     const first = isOutdated === true ? undefined : known
     if (first?.messageId !== undefined) onRepeat?.(first.messageId)
     if (first !== undefined) return first.found
     for (const id of undoes) calls.write(id, undefined, transaction)
-    const answer = { ...make(), at: clock.now(), order: ++callCount }
+    const answer = { ...make(), at: clock.now(), order: ++callCount, position: rerunMark?.position }
     if (callId !== undefined) calls.write(callId, answer, transaction)
     if (rerunMark !== undefined && (answer.messageId !== undefined || answer.found === 'cancelled'))
-      calls.write(rerunMark.id, { ...answer, position: rerunMark.position }, transaction)
+      calls.write(rerunMark.id, answer, transaction)
     return answer.found
   }
   /** Marks a timer as fired, or advances its series. Returns the message to append. */

@@ -182,29 +182,35 @@ describe.each(storageKinds)('a rerun with sends in %s', (kind) => {
   })
 
   it.each([
-    [[], [1, 2, 3], false],
-    [undefined, [1, 3, 2], true],
-  ])('%j keeps the order of a key through a redrive, or else its plan warns', async (sends, order, warns) => {
-    const writes: unknown[] = []
-    let refused = 0
-    await using bus = await operatedBus(kind, {
-      handlers: [
-        defineHandler({
-          contract: task,
-          handle: (n) => (n === refused ? reject({ code: 'NO' }) : writes.push(n)),
-        }),
-        defineHandler({ contract: failureOf(task), handle: () => void writes.push('refund') }),
-      ],
-    })
-    for (const n of [1, 2, 3]) await bus.deliver(task, n, { orderingKey: 'k' })
-    refused = 2
-    await bus.rerun({ contract: 'task', sends })
-    refused = 0
-    const { notes } = await bus.operations.deadLetters.plan({ contracts: ['task'] })
-    await bus.storage.inbox.requeue({ failureCode: 'NO' })
-    await bus.runUntilIdle()
-    expect([writes.slice(3), notes.join().includes('after a newer message')]).toEqual([order, warns])
-  })
+    [[], false, [1, 2, 3]],
+    [undefined, false, [1, 2, 3]],
+    [undefined, true, [1, 3, 2]],
+  ])(
+    '%j keeps the order of a key through a redrive, whose plan warns after a skip (%s)',
+    async (sends, skips, order) => {
+      const writes: unknown[] = []
+      let refused = 0
+      await using bus = await operatedBus(kind, {
+        handlers: [
+          defineHandler({
+            contract: task,
+            handle: (n) => (n === refused ? reject({ code: 'NO' }) : writes.push(n)),
+          }),
+          defineHandler({ contract: failureOf(task), handle: () => void writes.push('refund') }),
+        ],
+      })
+      for (const n of [1, 2, 3]) await bus.deliver(task, n, { orderingKey: 'k' })
+      refused = 2
+      await bus.rerun({ contract: 'task', sends })
+      if (skips) await bus.operations.act({ action: 'skip', contract: 'task' }, by)
+      await bus.runUntilIdle()
+      refused = 0
+      const { notes } = await bus.operations.deadLetters.plan({ contracts: ['task'] })
+      await bus.storage.inbox.requeue({ failureCode: 'NO' })
+      await bus.runUntilIdle()
+      expect([writes.slice(3), notes.join().includes('after a newer message')]).toEqual([order, skips])
+    },
+  )
 
   it('is refused while an instance would ignore the choice', async () => {
     await using bus = await operatedBus(kind, { handlers: recording([]) })

@@ -181,6 +181,31 @@ describe.each(storageKinds)('in %s', (kind) => {
       })
     })
 
+    it.each([[undefined], [['mail']]])(
+      'with sends %j fires an added timer once, also if it is retried',
+      async (sends) => {
+        const fired: unknown[] = []
+        await using bus = await open(() => ({
+          handlers: [
+            defineHandler({ contract: mail, handle: (one) => void fired.push(one) }),
+            defineHandler({
+              contract: task,
+              async handle(_, { schedule, cancel, rerunId, attempt }) {
+                if (rerunId === undefined) return
+                await cancel(mail, { key: 'k' })
+                await schedule(mail, 'reminder', { key: 'k', afterMs: 1 })
+                if (attempt === 1) throw new Error('busy')
+              },
+            }),
+          ],
+        }))
+        await bus.deliver(task, 1)
+        await bus.rerun({ ...tasks, sends })
+        await bus.advance(hour)
+        expect(fired).toEqual(['reminder'])
+      },
+    )
+
     it('differs from a new message with a forgotten id, which sets its timer', async () => {
       const fired: unknown[] = []
       await using bus = await open(() => ({
@@ -214,7 +239,7 @@ describe.each(storageKinds)('in %s', (kind) => {
       expect(await bus.rerun({ ...tasks, skipOvertaken: true })).toEqual(['b1', 'b2'])
     })
 
-    it('that fails compensates nothing and blocks no key', async () => {
+    it('that fails compensates nothing, and blocks its key', async () => {
       const seen: unknown[] = []
       await using bus = await open(() => ({
         handlers: [
@@ -228,7 +253,7 @@ describe.each(storageKinds)('in %s', (kind) => {
       await bus.deliver(task, 1, { orderingKey: 'k' })
       await bus.rerun(tasks)
       await bus.deliver(task, 2, { orderingKey: 'k' })
-      expect([seen, await bus.deadLetters()]).toMatchObject([[1, 2], [{ code: 'TWICE' }]])
+      expect([seen, await bus.deadLetters()]).toMatchObject([[1], [{ code: 'TWICE' }]])
     })
 
     it('replaces the result of a job, and revives no cancelled job or timer', async () => {

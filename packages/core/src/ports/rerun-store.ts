@@ -27,7 +27,7 @@ export interface Rerun {
   readonly asNew: boolean
   /** Whether it includes the messages that have a copy. */
   readonly again: boolean
-  /** The only contracts that handlers may send. With it, a job keeps its result, and the dead letter of a copy blocks its key. */
+  /** The only contracts that handlers may send. With it, a job keeps its result. */
   readonly sends?: readonly string[] | undefined
 }
 

@@ -64,7 +64,8 @@ export interface TimerCall {
   readonly undoes?: readonly string[]
   /**
    * In a rerun: a UUID for the timer, under which each change is recorded, and the `rerunPosition` of the message. A
-   * `callId` from before that change counts as new, unless its message has an earlier position.
+   * `callId` from before that change counts as new, unless its message has an earlier position, or is the same and has made
+   * that call in a rerun.
    */
   readonly rerunMark?: { readonly id: string; readonly position: number } | undefined
   /** Called if the `callId` of a `set` is known, with the message id of the first call. */

@@ -232,7 +232,7 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
       message_id: 'The message that it scheduled',
       outcome: 'What it returned',
       rerun_position:
-        'In the record of the last change that a rerun has made to a timer: the seq of the original message',
+        'For a call in a rerun, and for the last change that a rerun has made to a timer: the seq of the original message',
     },
   ],
   schedule: [

@@ -21,9 +21,8 @@ declare
   v_saga_key text;
 begin
   -- A repeated start or a rerun says nothing about the work that was done before.
-  if exists (select from ${inbox.message} m where m.seq = new.seq and m.rerun_sends is not null) then return null; end if;
-  if new.category = ${literal(repeatedStart.category)} and new.code in (${repeatedStart.codes.map(literal).join(', ')})
-    or exists (select from ${inbox.message} m where m.seq = new.seq and ${isRerunCopy('m')}) then
+  if exists (select from ${inbox.message} m where m.seq = new.seq and ${isRerunCopy('m')}) then return null; end if;
+  if new.category = ${literal(repeatedStart.category)} and new.code in (${repeatedStart.codes.map(literal).join(', ')}) then
     update ${inbox.dead} x set blocks = false where x.seq = new.seq and new.lane is not null;
     return null;
   end if;
