@@ -176,6 +176,7 @@ const shapes: Readonly<
       (names: readonly unknown[]) => names.length <= 1000 && names.every(isStorable),
       'to list at most 1000 names of steps',
     ),
+    alone: 'boolean?',
     newSignals: 'boolean?',
   },
   selection,

@@ -43,6 +43,7 @@ export function createMemoryJobs(
           ...(row.wasRerun === true && { wasRerun: true }),
           ...(row.place === 'queue' &&
             row.workflow && { onCancel: row.workflow.terms.onCancel ?? 'unchosen' }),
+          ...(row.place === 'queue' && row.workflow?.cancelledAt !== undefined && { isCleaningUp: true }),
         }))
       return rows.length === ids.length ? rows : [...rows, ...(await timers.read(ids))]
     },

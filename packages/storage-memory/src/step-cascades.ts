@@ -62,7 +62,7 @@ export function resetSteps(state: AxisState, row: Row, now: number): void {
 /** A rerun starts afresh, but the ids of its steps and sends depend on the number of corrections. */
 export function copyCorrections(state: AxisState, { steps, movedTo = '' }: Row): void {
   const [correction, copy] = [steps?.get(''), state.byId.get(movedTo)]
-  if (correction && copy) copy.steps = new Map([['', correction]])
+  if (correction && copy) copy.steps = new Map([['', { ...correction, rewind: undefined }]])
 }
 
 /** Cancels the unfinished children of some steps. Those of a parent that an operator has set aside are set aside too. */

@@ -8,7 +8,7 @@ import { selectionOf, tellNearby } from './near-match.ts'
 import { operationsOptionsOf } from './options.ts'
 import { perform, performWith, type ActionOptions } from './perform.ts'
 import { groupOf, type SelectionOptions } from './selection.ts'
-import { rerunFromStep, stepRequestOf, type StepOptions } from './step-reruns.ts'
+import { rerunChoicesOf, rerunFromStep, stepRequestOf, type StepOptions } from './step-reruns.ts'
 
 type Acting<More = object> = Invocation<ActionOptions & SelectionOptions & More>
 
@@ -48,16 +48,12 @@ export function changeMessages(
 }
 
 /** Runs the selected succeeded messages again. */
-export async function rerun(
-  invocation: Acting<StepOptions & { readonly sendNothing?: boolean }>,
-): Promise<boolean> {
+export async function rerun(invocation: Acting<StepOptions>): Promise<boolean> {
   const { terminal, options } = invocation
   const ofStep = stepRequestOf(options)
   if (ofStep) return rerunFromStep(invocation, { ...(await selectionOf(invocation)), ...ofStep })
   const reruns = createReruns(await operationsOptionsOf(invocation))
-  const { asNew, again, skipOvertaken } = options
-  const sends = options.sendNothing === true ? [] : options.send
-  const request = { ...(await selectionOf(invocation)), asNew, again, skipOvertaken, sends }
+  const request = { ...(await selectionOf(invocation)), ...rerunChoicesOf(options) }
   const { count, isComplete } = await performWith(invocation, 'rerun', reruns.preview(request), (approval) =>
     reruns.act(request, approval),
   )

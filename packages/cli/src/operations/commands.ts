@@ -235,7 +235,10 @@ function addActions(add: Add): void {
         'with --from-step: repeated steps send this contract again; may be repeated',
       ),
     )
-    .option('--as-new', 'with --from-step: give repeated steps a new stepId')
+    .option(
+      '--as-new',
+      'with --from-step: give repeated steps a new stepId; without --send, they then send everything again',
+    )
   guarded(action('signal <message-id>', 'send a signal to a workflow that waits for it', sendSignal))
     .requiredOption('--signal <contract>', 'the name of the signal')
     .requiredOption('--file <path>', 'its payload')

@@ -13,8 +13,10 @@ export interface StepOptions extends Pick<
   'newSignals' | 'asNew' | 'again' | 'skipOvertaken'
 > {
   readonly fromStep?: string
+  readonly alone?: boolean
   readonly keepStep?: readonly string[]
   readonly send?: readonly string[]
+  readonly sendNothing?: boolean
 }
 
 /** Adds `--from-step`, and the choices that only it has. */
@@ -24,24 +26,28 @@ export function fromStep(command: Command): Command {
     .addOption(
       several('--keep-step <name>', 'with --from-step: a later step that stays as it is; may be repeated'),
     )
+    .option('--alone', 'with --from-step: repeat only that step, and keep all later ones')
     .option('--new-signals', 'with --from-step: repeated steps wait for new signals')
+}
+
+/** The choices that every rerun has. */
+export function rerunChoicesOf({
+  send,
+  sendNothing = false,
+  asNew,
+  again,
+  skipOvertaken,
+}: StepOptions): Pick<StepRerunRequest, 'sends' | 'asNew' | 'again' | 'skipOvertaken'> {
+  return { sends: sendNothing ? [] : send, asNew, again, skipOvertaken }
 }
 
 /** Undefined without `--from-step`. */
 export function stepRequestOf(options: StepOptions): StepRerunRequest | undefined {
-  const {
-    fromStep: name,
-    keepStep: keepSteps,
-    send: sends,
-    newSignals,
-    asNew,
-    again,
-    skipOvertaken,
-  } = options
-  if (name !== undefined) return { fromStep: name, keepSteps, sends, newSignals, asNew, again, skipOvertaken }
-  if ((keepSteps ?? newSignals) === undefined) return undefined
+  const { fromStep: name, keepStep: keepSteps, alone, newSignals } = options
+  if (name !== undefined) return { fromStep: name, keepSteps, alone, newSignals, ...rerunChoicesOf(options) }
+  if ((keepSteps ?? alone ?? newSignals) === undefined) return undefined
   throw new UsageError(
-    'expected --from-step with --keep-step or --new-signals, found none: name the first step to repeat',
+    'expected --from-step with --keep-step, --alone or --new-signals, found none: name the first step to repeat',
   )
 }
 

@@ -23,6 +23,8 @@ export interface JobRecord {
   readonly wasRerun?: boolean | undefined
   /** For an unfinished job that a workflow has begun: its recorded `onCancel`, or `unchosen`. */
   readonly onCancel?: 'throw' | 'stop' | 'unchosen' | undefined
+  /** Whether it is unfinished, and its cancellation is stored. @defaultValue false */
+  readonly isCleaningUp?: boolean | undefined
 }
 
 /**

@@ -50,8 +50,10 @@ export interface RepeatedStep {
   readonly name: string
   /** Its latest rerun, from which the ids of new children and sends derive. */
   readonly rerunId: string
-  /** The only contracts that it may send. Absent if it had never finished. */
+  /** The only contracts that it may send. Absent if it had never finished, or runs as new without a choice. */
   readonly sends?: readonly string[] | undefined
+  /** Set if its message is a copy whose `RerunTerms` apply only outside steps. A step without an entry then sends as usual. */
+  readonly overridesCopy?: boolean | undefined
   /** The latest rerun that has given it a new `stepId`. */
   readonly renewedBy?: string | undefined
 }

@@ -13,6 +13,18 @@ export function refusalOfEarlierWorkers(instances: readonly LiveInstance[]): str
   )
 }
 
+/** The warning of a rerun from a step, if an instance would apply `sends` to all steps of a finished workflow. */
+export function warningOfWithheldSteps(instances: readonly LiveInstance[]): string[] {
+  const earlier = instances.find(
+    ({ groups, keepsWorkflowLifetime }) => groups?.length !== 0 && keepsWorkflowLifetime !== true,
+  )
+  return earlier === undefined
+    ? []
+    : [
+        `Warning: an earlier release of LiteBus runs on ${earlier.host ?? earlier.id}. There, no step of a finished workflow sends a contract that you do not name (--send). Finish the deployment first.`,
+      ]
+}
+
 /** @throws InvalidOperationError if a relay would publish a replay for one service to all subscribers. */
 export function assertAddressesReplays(relays: readonly LiveInstance[]): void {
   const earlier = relays.find(({ addressesReplays }) => addressesReplays !== true)

@@ -25,7 +25,9 @@ export function laterSteps(all: readonly StepOutline[], first: StepOutline): Ste
   for (const name of earlier) earlier.add(steps.get(name)?.follows ?? name)
   const others = [...steps.values()].filter(({ name }) => !earlier.has(name))
   const followers = Map.groupBy(others, ({ follows }) => follows)
-  const endedLater = others.filter(({ position }) => position > first.position)
+  // A workflow leaves a failure open only while no other branch can have learned of it.
+  const isOpenFailure = first.kind === 'step' && first.writer === 'workflow' && first.hasFailures === true
+  const endedLater = isOpenFailure ? [] : others.filter(({ position }) => position > first.position)
   const later = new Set([
     ...[first, ...endedLater].flatMap(({ name }) => followers.get(name) ?? []),
     // Release 1.1 records only the order of the ends.

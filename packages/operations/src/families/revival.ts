@@ -78,21 +78,31 @@ export async function refusalsOf(
   for (let level = selected; level.length > 0;) {
     const above = await family.above(level)
     for (const link of above) links.set(link.child, link)
-    level = above.map(({ parent }) => parent).filter((parent) => isDead(parent) && !links.has(parent))
+    level = above.map(({ parent }) => parent).filter((parent) => !isQueued(parent) && !links.has(parent))
   }
   return selected.flatMap((member): [string, string][] => {
     const chain = new Set([links.get(member)])
     for (const link of chain) {
-      if (link && isFinalFailure(link.step, isWorkflow(link.parent))) return [[member.id, refusalFor(link)]]
-      chain.add(link && links.get(link.parent))
+      const above = link && links.get(link.parent)
+      const refusal = link && refusalFor(link, above)
+      if (refusal !== undefined) return [[member.id, `${refusal}, or redrive the child alone (--alone)`]]
+      chain.add(above)
     }
     return []
   })
 }
 
-function refusalFor({ parent, step }: Link): string {
-  const [later = ''] = noteOnSteps('Steps since then', laterSteps(parent.steps, step))
-  return `its parent ${parent.id} has gone on after the failure, and may have compensated it. ${later} Rerun the parent from the step ${JSON.stringify(step.name)}, or redrive the child alone (--alone)`
+/** `above` leads from the parent to its own parent. */
+function refusalFor({ parent, step }: Link, above: Link | undefined): string | undefined {
+  if (!isWorkflow(parent)) return undefined
+  const rerun = `Rerun the parent from the step ${JSON.stringify(step.name)}`
+  if (isFinalFailure(step, true)) {
+    const [later = ''] = noteOnSteps('Steps since then', laterSteps(parent.steps, step))
+    return `its parent ${parent.id} has gone on after the failure, and may have compensated it. ${later} ${rerun}`
+  }
+  if (parent.state === 'cancelled') return `its parent ${parent.id} is cancelled for good. Send a new job`
+  if (parent.state !== 'succeeded' || above === undefined) return undefined
+  return `its parent ${parent.id} has given its result to ${above.parent.id}, which may have compensated the failure. ${rerun}`
 }
 
 /** What the plan of a redrive says about families and steps. */

@@ -3,6 +3,7 @@ import { isDead, isQueued } from '../families/family.ts'
 import { noteOn, noteOnSteps, tally } from '../families/notes.ts'
 import { mergeBy } from '../partitions/merge.ts'
 import { describeUnseen } from '../rerun-sends.ts'
+import { limitOfSends } from './rewind.ts'
 import { omissions, type StorePlan } from './select.ts'
 import type { PlannedStep, StepRerunPlan, StepRerunRequest } from './types.ts'
 
@@ -11,7 +12,8 @@ export function describe(
   plans: readonly StorePlan[],
   request: StepRerunRequest,
 ): Pick<StepRerunPlan, 'steps' | 'sent' | 'notes'> {
-  const { sends = [], newSignals = false, asNew = false } = request
+  const { newSignals = false, asNew = false } = request
+  const sends = limitOfSends(request)
   const rewinds = plans.flatMap((plan) => plan.rewinds)
   const sources = rewinds.map(({ rewind }) => rewind.source)
   const steps = rewinds.flatMap((one) => one.steps)
@@ -30,8 +32,8 @@ export function describe(
   const ofSends = [
     `Workflows: ${tally(sources.map((one) => (isQueued(one) ? 'waiting' : isDead(one) ? 'dead letters' : 'finished')))}. Earlier steps stay, and no effect is undone.`,
     `Sent so far, by all steps: ${sent.map(({ name, count }) => `${name} (${String(count)})`).join(', ') || 'nothing that is retained'}.`,
-    `Repeated steps send ${sends.length === 0 ? 'nothing, unless you name contracts (--send)' : `only ${sends.join(', ')}, as new messages`}. In an unfinished workflow, a step that has never finished sends as usual.`,
-    ...describeUnseen(sends, sent),
+    `Steps that had finished send ${describeLimit(sends)}. A step that has never finished sends as usual.`,
+    ...describeUnseen(sends ?? [], sent),
   ]
   return {
     steps: mergeBy(
@@ -49,7 +51,7 @@ export function describe(
       ...noteOnSteps(
         'Warning: steps that began after a failure, and may have compensated it',
         rewinds.flatMap(({ compensations }) => compensations),
-        'Their effects stay, and they run again if they are reached, unless you keep them.',
+        'Their effects stay, and they run again if they are reached, unless you keep them (--keep-step, --alone).',
       ),
       ...noteOnSteps('Sleeps that start again', having('repeats', 'sleep')),
       ...noteOnSteps(
@@ -85,4 +87,11 @@ export function describe(
       ...plans.flatMap(({ gaps }) => gaps),
     ],
   }
+}
+
+function describeLimit(sends: readonly string[] | undefined): string {
+  if (sends === undefined) return 'all their follow-ups again, as new messages'
+  return sends.length === 0
+    ? 'nothing, unless you name contracts (--send)'
+    : `only ${sends.join(', ')}, as new messages`
 }

@@ -17,7 +17,7 @@ export interface PlannedRewind {
   readonly steps: readonly Omit<PlannedStep, 'count'>[]
   readonly revived: readonly FamilyMember[]
   readonly cancelled: readonly FamilyMember[]
-  /** The repeated steps that had finished after a failure. */
+  /** The steps of the plan that had finished after a failure. */
   readonly compensations: readonly StepOutline[]
   /** The descendants that a plain redrive would revive. */
   readonly returning: readonly FamilyMember[]
@@ -37,12 +37,12 @@ export async function planRewind(
   rerunId: string,
 ): Promise<PlannedRewind> {
   const { id, source, first } = target
-  const { keepSteps = [], sends = [], newSignals = false, again = false } = request
+  const { keepSteps = [], alone = false, sends = [], newSignals = false, again = false } = request
   const children = Map.groupBy(await family.below([source]), ({ step }) => step)
   const fateOf = (step: StepOutline): PlannedStep['fate'] => {
-    if (keepSteps.includes(step.name)) return 'stays'
+    if (alone ? step !== first : keepSteps.includes(step.name)) return 'stays'
     const contract = children.get(step)?.[0]?.child.contractName ?? ''
-    if (!step.children?.length || sends.includes(contract)) return 'repeats'
+    if (!step.children?.length || (limitOfSends(request)?.includes(contract) ?? true)) return 'repeats'
     return step === first ? 'rereads' : 'undecided'
   }
   const fates = new Map(dependentSteps(target).map((step) => [step, fateOf(step)]))
@@ -85,7 +85,7 @@ export async function planRewind(
     revived,
     cancelled,
     compensations: (failure ? laterSteps(source.steps, failure) : []).filter(
-      (step) => removed.has(step) && step.endedAt !== undefined,
+      (step) => fates.has(step) && step.endedAt !== undefined,
     ),
     returning: await family.descendants([source], returnsWithParent),
     lacksResults: source.steps.some((step) => !removed.has(step) && lacksResults(step)),
@@ -148,32 +148,33 @@ export function repeatedBefore({ steps }: FamilyMember): readonly RepeatedStep[]
   return steps.find(({ kind }) => kind === 'correction')?.rewind ?? []
 }
 
+/** The only contracts that a step which had finished may send again. Undefined if it may send all. */
+export function limitOfSends({ sends, asNew = false }: StepRerunRequest): readonly string[] | undefined {
+  return sends ?? (asNew ? undefined : [])
+}
+
 function repeatedSteps(
   source: FamilyMember,
   steps: Iterable<StepOutline>,
-  { sends = [], asNew = false }: StepRerunRequest,
+  request: StepRerunRequest,
   rerunId: string,
 ): RepeatedStep[] {
-  const stored = new Set(source.steps.map(({ name }) => name))
-  // The latest choice also applies to the steps that an earlier rerun has deleted, and that have not run since.
-  const all = new Map(
-    repeatedBefore(source).map((step) => [
-      step.name,
-      stored.has(step.name) ? step : { ...step, rerunId, sends: step.sends && sends },
-    ]),
-  )
-  for (const { name, kind, endedAt } of steps) {
+  const before = repeatedBefore(source)
+  const all = new Map(before.map((step) => [step.name, step]))
+  const repeat = (name: string, hasFinished: boolean): void => {
     const former = all.get(name)
-    const hasFinished = kind === 'step' && (endedAt ?? former?.sends) !== undefined
     all.set(name, {
       name,
       rerunId,
-      sends: hasFinished ? sends : undefined,
-      renewedBy: asNew ? rerunId : former?.renewedBy,
+      sends: hasFinished || former?.sends !== undefined ? limitOfSends(request) : undefined,
+      renewedBy: request.asNew === true ? rerunId : former?.renewedBy,
     })
   }
-  // A copy has one choice for all its sends.
-  return [...all.values()].map((step) =>
-    source.state === 'succeeded' ? { ...step, sends: undefined } : step,
-  )
+  // The latest choice also applies to the steps that an earlier rerun has deleted, and that have not run since.
+  const stored = new Set(source.steps.map(({ name }) => name))
+  for (const { name } of before) if (!stored.has(name)) repeat(name, false)
+  for (const { name, kind, endedAt } of steps) repeat(name, kind === 'step' && endedAt !== undefined)
+  // The unfinished copy of a whole rerun keeps its choice, since its original has finished the steps that it lacks.
+  const overridesCopy = source.state === 'succeeded' || before[0]?.overridesCopy
+  return [...all.values()].map((step) => ({ ...step, overridesCopy }))
 }

@@ -1,6 +1,7 @@
 import { ArgumentError, InvalidOperationError, uuidV7 } from '@litebus/core'
 import type { Rewind } from '@litebus/core/adapter'
 import { readRequest } from '../arguments.ts'
+import { warningOfWithheldSteps } from '../compat/index.ts'
 import { relativesOf } from '../families/fallout.ts'
 import { operationsOf } from '../operations.ts'
 import { readOptions, type Context, type OperationsOptions } from '../options.ts'
@@ -39,7 +40,12 @@ function stepRerunsOf(context: Context, guard: () => Promise<string | undefined>
     const described = describe(plans, request)
     const refusal = (await guard()) ?? (await refusalOfSends(context)) ?? missingChoice(described.steps)
     const rewinds = plans.flatMap(({ store, rewinds: all }) => all.map(({ rewind }) => ({ store, rewind })))
-    const notes = [...described.notes, ...unmatched(request, described)]
+    const hasCopies = rewinds.some(({ rewind }) => rewind.source.state === 'succeeded')
+    const notes = [
+      ...described.notes,
+      ...unmatched(request, described),
+      ...(hasCopies ? warningOfWithheldSteps(await context.store.instances()) : []),
+    ]
     return {
       ...described,
       notes,

@@ -7,11 +7,13 @@ export interface StepRerunRequest extends MessageSelection {
   readonly fromStep: string
   /** The later steps that stay as they are, with their values, times, signals and children. @defaultValue none */
   readonly keepSteps?: readonly string[] | undefined
-  /** The contracts that repeated steps send again, as messages, timers or child jobs. @defaultValue none */
+  /** Keeps all later steps. @defaultValue false */
+  readonly alone?: boolean | undefined
+  /** The contracts that steps which had finished send again, as messages, timers or child jobs. @defaultValue none; with `asNew`, all */
   readonly sends?: readonly string[] | undefined
   /** Makes a repeated `receive` wait for a new signal. @defaultValue false: it gets the same one */
   readonly newSignals?: boolean | undefined
-  /** Gives the repeated steps a new `stepId`. @defaultValue false */
+  /** Gives the repeated steps a new `stepId`. Without `sends`, all their follow-ups are then sent again. @defaultValue false */
   readonly asNew?: boolean | undefined
   /** Includes the workflows in which an earlier rerun has repeated the step. @defaultValue false */
   readonly again?: boolean | undefined

@@ -70,6 +70,11 @@ export class CallPromise<T> extends Promise<T> {
   onAwait: (() => void) | undefined
   readonly #derived: CallPromise<unknown>[] = []
 
+  /** Whether several places of the function have asked for its outcome. */
+  get isShared(): boolean {
+    return this.#derived.length > 1
+  }
+
   override then<A = T, B = never>(
     onValue?: ((value: T) => A | PromiseLike<A>) | null,
     onError?: ((error: unknown) => B | PromiseLike<B>) | null,

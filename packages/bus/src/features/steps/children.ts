@@ -2,6 +2,7 @@ import { isLiteBusError, type MessageContract } from '@litebus/core'
 import { optionFaults, type StepRecord } from '@litebus/core/adapter'
 import { decodeResult, type ChildEnd, type ChildEnds } from '@litebus/core/internal'
 import { isAborted, rejectionOf, type Call } from './call.ts'
+import { ChildBatch } from './child-batch.ts'
 import { formerChildren } from './reruns.ts'
 import { invalidStep, RunEnd } from './run-end.ts'
 import type { ChildrenCall, RunParts, StepRules } from './run-parts.ts'
@@ -104,25 +105,36 @@ async function sendChildren<TTransaction>(
     message: messages[index],
     ...(sendKey !== undefined && { options: { sendKey } }),
   }))
-  return log.saveAfter(async (transaction) => {
+  const batch = new ChildBatch(entries)
+  const send = async (transaction: TTransaction): Promise<NewStep> => {
     const receipts = await enter('children', contextOf(sender, transaction), ({ sendBatch }) =>
-      sendBatch<unknown>(job, entries, options),
+      sendBatch<unknown>(job, batch.entries, options),
     ).catch((error: unknown) => {
       throw isOversized(error)
         ? RunEnd.rejected('STEP_VALUE_INVALID', `a child of the step "${step.name}": ${error.message}`)
         : error
     })
     if (former) return former(receipts.map(({ id }) => id))
-    const family: ChildEnds = { contract: job.name, ends: receipts.map(() => null) }
+    const children = batch.childrenOf(receipts)
+    const family: ChildEnds = { contract: job.name, ends: children.map(() => null) }
     return {
       ...step,
       dueAt: timeoutMs === undefined ? timeoutMs : step.startedAt + timeoutMs,
       endedAt: count === 0 ? step.startedAt : undefined,
-      children: receipts.map(({ id }) => id),
+      children,
       value: JSON.stringify(family),
       ...(parts.call.mustFinish === true && { mustFinish: true }),
     }
-  })
+  }
+  for (;;) {
+    try {
+      return await log.saveAfter(send)
+    } catch (error) {
+      if (batch.repeated.length === 0) throw error
+      // This is read after the rollback, since the pool may have no second connection.
+      batch.replaceCancelled(await parts.reach(jobs.read(batch.repeated)))
+    }
+  }
 }
 
 /** Whether a writer has refused a payload as too large or too deep. A retry would not change that. */

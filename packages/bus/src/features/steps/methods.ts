@@ -48,7 +48,11 @@ export function namedCalls<TTransaction>(
       if (call.isDropped) await rejectionOf(call).finally(claim)
       claim()
       if (!isReplay)
-        for (const precede of [() => rules.beforeStep(), () => run.holdForReplay(call), checkCancellation]) {
+        for (const precede of [
+          () => rules.beforeStep(call, follows),
+          () => run.holdForReplay(call),
+          checkCancellation,
+        ]) {
           // Most calls start without a promise.
           const waiting = precede()
           if (waiting !== undefined) await waiting

@@ -69,6 +69,11 @@ export class Outcomes {
     return this.#rejected.get(error)?.promise.isAwaited === true
   }
 
+  /** Whether the error of a call has reached several places of the function. */
+  isShared(name: string): boolean {
+    return [...this.#rejected.values()].some((call) => call.name === name && call.promise.isShared)
+  }
+
   /** The call whose error this is, or wraps. */
   callOf(error: unknown): string | undefined {
     return causesOf(error).flatMap((one) => this.#rejected.get(one)?.name ?? [])[0]

@@ -1,16 +1,29 @@
 /* What the rerun of a workflow withholds. */
 import type { HandlerContext } from '@litebus/core'
-import type { RepeatedStep } from '@litebus/core/adapter'
-import { executionOf } from '@litebus/core/internal'
+import { executionOf, type RerunScope } from '@litebus/core/internal'
 import { RunEnd } from './run-end.ts'
 import type { RunParts } from './run-parts.ts'
 import type { NewStep } from './step-log.ts'
 
+/** The choice of sends that the steps of a copy inherit. After a rerun from a step, each has its own. */
+function inheritedScope<TTransaction>({ context, log }: RunParts<TTransaction>): RerunScope | undefined {
+  const [repeated] = log.repeated.values()
+  return repeated?.overridesCopy === true ? undefined : executionOf(context).rerun
+}
+
 /** Applies an operator's choice of sends to the context of a step that had finished. Other steps are new work. */
-export function limitSends(id: string, step: HandlerContext, repeated: RepeatedStep | undefined): void {
-  if (repeated?.sends === undefined) return
-  const { rerunId, sends } = repeated
-  executionOf(step).rerun = { id, originalId: id, rerunId, sends, withheld: new Map(), isRunning: true }
+export function limitSends<TTransaction>(
+  parts: RunParts<TTransaction>,
+  name: string,
+  step: HandlerContext,
+): void {
+  const { id, context, log } = parts
+  const { rerunId = '', sends } = log.repeated.get(name) ?? {}
+  const { rerun: ofCopy } = executionOf(context)
+  if (sends === undefined) executionOf(step).rerun = inheritedScope(parts)
+  // The scope of a copy also counts what is withheld.
+  else if (ofCopy?.rerunId === rerunId) executionOf(step).rerun = ofCopy
+  else executionOf(step).rerun = { id, originalId: id, rerunId, sends, withheld: new Map(), isRunning: true }
 }
 
 /** Ends that limit after the work of the step, and logs what it has withheld. */
@@ -35,11 +48,12 @@ export function closeSends(
  * compensation. Undefined for any other job. The function takes the ids that the first run would have given the children.
  */
 export function formerChildren<TTransaction>(
-  { context, clock, stepsOf, reach }: RunParts<TTransaction>,
+  parts: RunParts<TTransaction>,
   step: NewStep,
   contract: string,
 ): Promise<(ids: readonly string[]) => NewStep> | undefined {
-  const scope = executionOf(context).rerun
+  const { clock, stepsOf, reach } = parts
+  const scope = inheritedScope(parts)
   if (scope === undefined || scope.sends.includes(contract)) return undefined
   return reach(stepsOf(scope.originalId)).then((steps) => (ids) => {
     const { children: known = [], value = '{}' } =

@@ -137,7 +137,7 @@ export interface StepRules<TTransaction> {
   /** The name under which a call is stored, and the failure that an earlier run has stored for it. */
   resolve(name: string): { readonly name: string; readonly failure: StepOutcome<never> | undefined }
   /** Precedes each step that has no stored outcome, since it may be a compensation. */
-  beforeStep(): Promise<void> | undefined
+  beforeStep(call: Call, follows: string | undefined): Promise<void> | undefined
   /** Runs a step that has no stored outcome. */
   runStep(step: NewStep, given: StepCall<TTransaction>, call: Call): Promise<StepOutcome<unknown>>
   /** Stores that a call was aborted. Without it, calls have no option `signal`. */

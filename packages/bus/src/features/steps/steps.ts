@@ -160,7 +160,7 @@ export function createSteps<TTransaction>(
           `(step ${String(repeated?.renewedBy ?? log.corrections)}:${name})`,
           transaction,
         )
-        limitSends(lease.id, step, repeated)
+        limitSends(parts, name, step)
         return step
       },
       enter(kind, step, work) {
@@ -257,8 +257,8 @@ function stepContextOf<TTransaction>(
   transaction: TTransaction | undefined,
 ): StepContext<TTransaction> {
   const from = { ...context, sent: new Map<string, number>(), handler: `${context.handler} ${label}` }
-  const { key, sagaCause, rerun, failedSteps } = executionOf(context)
-  startExecution(from, { key, sagaCause, rerun, failedSteps })
+  const { key, sagaCause, failedSteps } = executionOf(context)
+  startExecution(from, { key, sagaCause, failedSteps })
   return {
     ...from,
     ...(transaction !== undefined && { transaction }),

@@ -4,7 +4,7 @@ import type { StepRecord } from '@litebus/core/adapter'
 import { abortCodes, isAbortedStep, keepsWorkflowWaiting } from '@litebus/core/internal'
 import { checkTimeout } from './arguments.ts'
 import { runAttempts } from './attempts.ts'
-import type { StepOutcome } from './call.ts'
+import type { Call, StepOutcome } from './call.ts'
 import { invalidStep, RunEnd } from './run-end.ts'
 import type { ChildrenCall, ChildrenPlan, StepRules, WorkflowParts } from './run-parts.ts'
 import { causesOf, failuresOf, stepError, type StoredFailure } from './step-error.ts'
@@ -36,6 +36,17 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
   }
   const isCancellation = (step: NewStep): boolean =>
     isAbortedStep(step) && step.failureCode === abortCodes.byCancellation
+  /**
+   * Whether a call only continues another branch after a failure has ended the function. A cleanup could still learn of that failure
+   * through its promise or an abort, or declare itself with `mustFinish`.
+   */
+  const isSibling = ({ mustFinish }: Call, follows: string | undefined, failure: string): boolean =>
+    run.cause === 'failed' &&
+    run.failedStep === failure &&
+    follows !== failure &&
+    mustFinish !== true &&
+    !run.outcomes.isShared(failure) &&
+    log.namesOf(isAbortedStep).length === 0
   return {
     resolve(given) {
       const calls = failedCalls.get(given) ?? 0
@@ -48,10 +59,13 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
       const failure = failuresOf(stored)[isFirst ? calls : 0]
       return { name, failure: stored && failure && fail(stored, failure) }
     },
-    beforeStep() {
-      const seen = log.namesOf(
-        ({ name, hasFailures }) => hasFailures === true && !kept.has(name) && run.outcomes.hasDelivered(name),
-      )
+    beforeStep(call, follows) {
+      const seen = log
+        .namesOf(
+          ({ name, hasFailures }) =>
+            hasFailures === true && !kept.has(name) && run.outcomes.hasDelivered(name),
+        )
+        .filter((name) => !isSibling(call, follows, name))
       for (const name of seen) kept.add(name)
       if (seen.length > 0)
         keeping = Promise.resolve(keeping).then(() => reach(workflows.keepFailures(id, seen)))
@@ -108,7 +122,7 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
         const end = isAbortedStep(step)
           ? 'was aborted'
           : `has failed at attempt ${String(step.attempts ?? 1)}`
-        const reason = `the step "${step.name}" ${end}${dropped}; ${redrive}: ${String(error)}`
+        const reason = `${String(error)}; the step "${step.name}" ${end}${dropped}; ${redrive}`
         return reject({ code: step.failureCode ?? 'STEP_FAILED', reason })
       } finally {
         if (run.droppedStep !== undefined)

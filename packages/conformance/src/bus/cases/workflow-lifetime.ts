@@ -204,7 +204,8 @@ export const lifetimeCases: readonly BusCase[] = [
     await fail(lease)
     await redrive()
     deepStrictEqual(await open(await next()), before)
-    deepStrictEqual(only(await jobs.read([lease.id])).onCancel, 'throw')
+    const { onCancel, isCleaningUp } = only(await jobs.read([lease.id]))
+    deepStrictEqual([onCancel, isCleaningUp], ['throw', true])
   }),
   aCase('a released key lets later messages run, and stays released', async (parts) => {
     const { inbox, lifetime, open, next, fail, redrive } = parts
