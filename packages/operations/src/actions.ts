@@ -4,9 +4,9 @@ import { canHandle, isAbortedStep, readSituation, scheduleDigest } from '@litebu
 import { checkCorrection } from './correction.ts'
 import { falloutOf, relativesOf } from './families/fallout.ts'
 import { isWorkflow } from './families/family.ts'
-import { noteOnSteps } from './families/notes.ts'
+import { noteOnOmitted, noteOnSteps } from './families/notes.ts'
 import type { ServiceContext } from './options.ts'
-import { filtersOf } from './selection/select-messages.ts'
+import { filtersOf, listsOnlyQueued } from './selection/select-messages.ts'
 import { readRequest } from './arguments.ts'
 import type { Action, ServiceOperations } from './service-types.ts'
 import { subjectOf } from './subject.ts'
@@ -30,7 +30,7 @@ const portion = 500
 
 const consequences: Partial<Record<Action['action'], string>> = {
   runNow:
-    'A message still waits for the earlier ones of its ordering key, and for the limits of its group. This does not end the sleep, backoff or wait of a step in a workflow.',
+    'A message still waits for the earlier ones of its ordering key, and for the limits of its group. In a workflow, this ends the backoff of a step, but no sleep or other wait.',
   cancel:
     'Cancelled messages are kept as dead letters that block nothing. A worker that holds one may run it until its next heartbeat, but cannot complete it.',
   skip: 'The later messages of the key run without it. If it is redriven, it runs out of order.',
@@ -44,10 +44,20 @@ const consequences: Partial<Record<Action['action'], string>> = {
     'The unfinished messages of the subscription are cancelled, and its dead letters skipped. A release with the handler subscribes again.',
 }
 
+/** The messages that an action changes, among those that it selects. */
+const appliesTo: Partial<Record<Action['action'], string>> = {
+  runNow: 'messages that wait for a delay or retry',
+  cancel: 'waiting, retrying and running messages',
+  skip: 'dead letters that block an ordering key',
+  purge: 'messages that are not running',
+}
+
 /** The changes of which an action consists. */
 interface Plan {
   readonly service?: ServiceChange
   readonly messages: readonly MessageChange[]
+  /** The number of messages that the selection lists. */
+  readonly listed?: number | undefined
   /** Such as what a payload search has left out. */
   readonly warnings?: readonly string[]
   readonly note?: string | undefined
@@ -77,6 +87,10 @@ export function createActions(
     const notes = [
       hasEffect && (cleaningUp === 0 || cleaningUp < count) ? consequences[request.action] : undefined,
       plan.note,
+      ...noteOnOmitted(
+        (plan.listed ?? 0) - count,
+        `this action applies only to ${String(appliesTo[request.action])}`,
+      ),
       ...(plan.warnings ?? []),
       ...ofFamilies,
     ].filter((note) => note !== undefined)
@@ -224,13 +238,16 @@ async function planOf(context: ServiceContext, request: Action): Promise<Plan> {
             ? 'To run succeeded messages again, use rerun. A job that was purged cannot be replayed.'
             : undefined
       const change = { action, axis, filter }
-      const { filters, gaps } = await filtersOf(context, change)
+      const { filters, count, gaps } = await filtersOf(context, change)
+      // The two counts also differ by the messages that end between them.
+      const cancelsAll = action === 'cancel' && listsOnlyQueued(filter)
       return {
         messages: filters.map((one) => ({
           ...change,
           filter: one,
           ...(cleanup === false && { skipsCleanup: true }),
         })),
+        listed: cancelsAll ? undefined : count,
         note,
         warnings: gaps,
       }

@@ -90,10 +90,15 @@ const selection = {
   handledBefore: period.before,
   payload,
 }
+const inInbox = { ...selection, axis: optional.oneOf(undefined, ['inbox']) }
+const signal = {
+  signal: text,
+  version: optional.integer(undefined, { min: 1 }),
+  body: 'any?',
+  keepIfFailed: 'boolean?',
+}
 const rerun = {
-  ...selection,
-  axis: optional.oneOf(undefined, ['inbox']),
-  state: optional.oneOf(undefined, ['succeeded']),
+  ...inInbox,
   sends: optional.where(
     optional.kind('list?', undefined),
     (names: readonly unknown[]) =>
@@ -120,6 +125,7 @@ const shapes: Readonly<
     | 'stepRerun'
     | 'selection'
     | 'signal'
+    | 'signals'
     | 'messages'
     | 'counts'
     | 'heldKeys'
@@ -169,7 +175,6 @@ const shapes: Readonly<
   rerun,
   stepRerun: {
     ...rerun,
-    state: criteria.state,
     fromStep: text,
     keepSteps: optional.where(
       optional.kind('list?', undefined),
@@ -180,14 +185,8 @@ const shapes: Readonly<
     newSignals: 'boolean?',
   },
   selection,
-  signal: {
-    id: needed(isId, 'to be a UUID'),
-    signal: text,
-    step: someText,
-    version: optional.integer(undefined, { min: 1 }),
-    body: 'any?',
-    keepIfFailed: 'boolean?',
-  },
+  signal: { id: needed(isId, 'to be a UUID'), step: someText, ...signal },
+  signals: { ...inInbox, ...signal },
   messages: { ...selection, ...page },
   heldKeys: { ...criteria, why, ...page },
   blockedKeys: { ...criteria, ...page },

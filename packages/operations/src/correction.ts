@@ -1,5 +1,12 @@
 import { Buffer, isUtf8 } from 'node:buffer'
-import { ArgumentError, InvalidOperationError, jsonSerializer } from '@litebus/core'
+import {
+  ArgumentError,
+  InvalidOperationError,
+  isLiteBusError,
+  jsonSerializer,
+  PayloadError,
+  type MessageContract,
+} from '@litebus/core'
 import { createContractRegistry, sqlRequests, type Axis } from '@litebus/core/adapter'
 import type { ServiceContext } from './options.ts'
 
@@ -39,18 +46,36 @@ export async function checkCorrection(
   const known = contracts
     .filter(({ name }) => name === contractName)
     .map((one) => (isRequest ? { ...one, serializer: jsonSerializer } : one))
-  if (known.length > 0) {
-    await createContractRegistry(known).decode(contractName, contractVersion, payload)
-    return { body: encrypted }
-  }
-  const fault = jsonFault(body)
-  if (fault !== undefined)
-    throw new ArgumentError(
-      `expected a body in JSON, found ${fault}: fix its syntax or, for another format, pass ${contractName} in contracts`,
-    )
+  await checkPayload(known, { name: contractName, version: contractVersion }, payload)
+  if (known.length > 0) return { body: encrypted }
   return {
     body: encrypted,
     note: `Only the JSON syntax was checked. The schema of ${contractName} is checked before its handler runs.`,
+  }
+}
+
+/**
+ * Validates a payload with the known versions of its contract. Without any, it checks only the JSON syntax.
+ *
+ * @throws PayloadError if its contract refuses it.
+ */
+export async function checkPayload(
+  known: readonly MessageContract<unknown>[],
+  { name, version }: Pick<MessageContract<unknown>, 'name' | 'version'>,
+  body: Uint8Array,
+): Promise<void> {
+  const isJson = known.every(({ serializer = jsonSerializer }) => serializer === jsonSerializer)
+  const fault = isJson ? jsonFault(body) : undefined
+  if (known.length === 0 && fault !== undefined)
+    throw new ArgumentError(
+      `expected a body in JSON, found ${fault}: fix its syntax or, for another format, pass ${name} in contracts`,
+    )
+  if (known.length === 0) return
+  try {
+    await createContractRegistry(known).decode(name, version, body)
+  } catch (error) {
+    if (fault === undefined || !isLiteBusError(error, 'PAYLOAD_INVALID')) throw error
+    throw new PayloadError(`expected a body in JSON, found ${fault}: fix its syntax`)
   }
 }
 
@@ -67,7 +92,7 @@ function payloadOfRequest(body: Uint8Array): Uint8Array {
 }
 
 /** The message of the parser is not passed on, since it quotes the payload. */
-export function jsonFault(body: Uint8Array): string | undefined {
+function jsonFault(body: Uint8Array): string | undefined {
   if (!isUtf8(body)) return 'bytes that are not UTF-8'
   const text = new TextDecoder().decode(body)
   if (parseError(text) === undefined) return undefined

@@ -125,7 +125,12 @@ async function decryptPayload(
 async function readOverview(context: Context): Promise<Overview> {
   const { store, control, partitioned } = context
   const instances = await store.instances()
-  const service = { pauses: await control.pauses(), instances: instances.length }
+  const retryingSteps = (await store.work?.countRetryingSteps?.()) ?? 0
+  const service = {
+    pauses: await control.pauses(),
+    instances: instances.length,
+    ...(retryingSteps > 0 && { retryingSteps }),
+  }
   if (partitioned === undefined) return { ...(await countMessages(context, instances)), ...service }
   const partitions = await partitioned.each.read(async (one, name) => ({
     name,

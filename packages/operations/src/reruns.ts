@@ -2,18 +2,16 @@ import { ArgumentError, InvalidOperationError, uuidV7 } from '@litebus/core'
 import type { MessageSummary, RerunCandidate, RerunStore, WorkCount } from '@litebus/core/adapter'
 import { contractOfScope, describePause, failurePrefix, pauseOf, sagaPrefix } from '@litebus/core/internal'
 import { readRequest } from './arguments.ts'
-import { operationsOf } from './operations.ts'
-import { readOptions, type Context, type OperationsOptions } from './options.ts'
-import { withPartitionFanOut } from './partitions/coverage.ts'
+import { noteOnOmitted } from './families/notes.ts'
+import { createGuardedAction } from './guarded-action.ts'
+import type { Context, OperationsOptions } from './options.ts'
 import { describeSends, readFollowUps, refusalOfSends, type FollowUps } from './rerun-sends.ts'
-import { describeGaps } from './selection/search-payloads.ts'
-import { collect } from './selection/select-messages.ts'
+import { describeUnselected, select, type Selected } from './selection/select-messages.ts'
 import type { ActionApproval, ActionResult, MessageSelection } from './service-types.ts'
 import { subjectOf } from './subject.ts'
-import { completeWork } from './complete-storage.ts'
 
-/** Selects succeeded messages of the inbox, and says how they run again. */
-export interface RerunRequest extends Omit<MessageSelection, 'error' | 'why' | 'step'> {
+/** Selects messages of the inbox, by default the succeeded ones, and says how those run again. */
+export interface RerunRequest extends MessageSelection {
   /**
    * The contracts that the handlers send again, as new messages, timers, signals or child jobs. All others are withheld, so `[]`
    * sends nothing. @defaultValue follow-ups are sent as in a retry, with a warning
@@ -48,6 +46,7 @@ export interface Reruns {
 }
 
 const omissions = {
+  unfinished: 'they have not succeeded. Redrive a dead letter, or rerun a workflow from a step (--from-step)',
   rerun: 'an earlier rerun has copied them. To include them, pass again (--again)',
   copy: 'they are the copies of an earlier rerun. Select their originals',
   unhandled: 'they were cancelled or forwarded, or are timers that fired over 7 days ago',
@@ -67,7 +66,8 @@ interface Plan {
   readonly pauses: readonly string[]
   /** Whether a newer message of its key would not run after it. */
   readonly isOvertaken: (candidate: RerunCandidate) => boolean
-  readonly counts: Readonly<Record<keyof typeof omissions | 'expired' | 'unreadable', number>>
+  readonly counts: Readonly<Record<keyof typeof omissions | 'expired', number>>
+  readonly unselected: Omit<Selected, 'batches'>
 }
 
 /**
@@ -76,11 +76,7 @@ interface Plan {
  * @throws OptionsError naming every fault.
  */
 export function createReruns(options: OperationsOptions): Reruns {
-  const reruns = withPartitionFanOut(readOptions(options), (context) => {
-    const operations = operationsOf(context)
-    return { ...operations, ...rerunsOf(context, () => operations.redriveRefusal()) }
-  })
-  return { preview: (request) => reruns.preview(request), act: (...given) => reruns.act(...given) }
+  return createGuardedAction(options, rerunsOf)
 }
 
 function rerunsOf(context: Context, refusalOfGuard: () => Promise<string | undefined>): Reruns {
@@ -144,8 +140,8 @@ function rerunsOf(context: Context, refusalOfGuard: () => Promise<string | undef
 }
 
 async function planOf(context: Context, request: RerunRequest, countedAt: Date): Promise<Plan> {
-  const { work, reruns: store } = context.store
-  if (work === undefined || store === undefined)
+  const { reruns: store } = context.store
+  if (store === undefined)
     throw new InvalidOperationError(
       'expected a storage that supports reruns, found an older one: update its package',
     )
@@ -158,12 +154,17 @@ async function planOf(context: Context, request: RerunRequest, countedAt: Date):
   const handledBefore = new Date(
     Math.min(request.handledBefore?.getTime() ?? Infinity, countedAt.getTime() + 1),
   )
-  const selection = { ...request, state: 'succeeded', handledBefore } as const
+  const { state: wanted = 'succeeded' } = request
+  const succeeded = { ...request, state: 'succeeded', handledBefore } as const
+  // Other messages are selected only so that the plan can name them.
+  const hasOthers =
+    wanted !== 'succeeded' || (ids ?? request.why ?? request.error ?? request.step) !== undefined
   const subscriptions = (await context.storage.subscriptions?.list()) ?? []
   const sagas = new Set(
     subscriptions.flatMap((one) => (one.contract.startsWith(sagaPrefix) ? one.group : [])),
   )
   const counts = {
+    unfinished: 0,
     rerun: 0,
     copy: 0,
     unhandled: 0,
@@ -171,11 +172,14 @@ async function planOf(context: Context, request: RerunRequest, countedAt: Date):
     signals: 0,
     overtaken: 0,
     expired: 0,
-    unreadable: 0,
   }
   const pauses = await context.control.pauses()
   const holding = new Set<(typeof pauses)[number] | undefined>()
-  const isRepeatable = ({ group: name, contractName }: MessageSummary): boolean => {
+  const isRepeatable = ({ group: name, contractName, state, endedAt }: MessageSummary): boolean => {
+    if (state !== 'succeeded' || Number(endedAt) >= handledBefore.getTime()) {
+      counts.unfinished += 1
+      return false
+    }
     const isInternal =
       sagas.has(name) || (contractName.startsWith('litebus.') && !contractName.startsWith(failurePrefix))
     counts.internal += Number(isInternal)
@@ -185,15 +189,10 @@ async function planOf(context: Context, request: RerunRequest, countedAt: Date):
         .add(pauses.find((one) => contractOfScope(one.group) === contractName))
     return !isInternal
   }
-  const found = await collect(
-    { ...context, work: completeWork(work), contracts: [] },
-    'inbox',
-    selection,
-    isRepeatable,
-  )
+  const found = await select(context, hasOthers ? request : succeeded, isRepeatable)
   const runnable: RerunCandidate[][] = []
   const copyIds: string[] = []
-  for (const batch of found.batches.toReversed()) {
+  for (const batch of found.batches) {
     const candidates = await store.examine(batch)
     const receivers = await withSignals(context, candidates)
     runnable.push(
@@ -209,11 +208,10 @@ async function planOf(context: Context, request: RerunRequest, countedAt: Date):
   const selected = new Set(runnable.flat().map(({ id }) => id))
   const isOvertaken: Plan['isOvertaken'] = ({ id, lastOfKey = id }) => !selected.has(lastOfKey)
   counts.overtaken = runnable.flat().filter(isOvertaken).length
-  counts.unreadable = found.unreadable
   // These are deleted with the payload.
-  if ((group ?? orderingKey ?? payload ?? request.encryptionKey) !== undefined)
+  if (wanted === 'succeeded' && (group ?? orderingKey ?? payload ?? request.encryptionKey) !== undefined)
     counts.expired = await store.countExpired({
-      ...selection,
+      ...succeeded,
       group: undefined,
       orderingKey: undefined,
       encryptionKey: undefined,
@@ -224,6 +222,7 @@ async function planOf(context: Context, request: RerunRequest, countedAt: Date):
     batches,
     isOvertaken,
     counts,
+    unselected: { ...found, expired: 0 },
     copyIds,
     pauses: pauses.filter((one) => holding.has(one)).map(describePause),
   }
@@ -278,14 +277,11 @@ function omissionsOf(
   return [
     ...withheld.map(({ name, count }) => `An earlier rerun has withheld ${String(count)} of ${name}.`),
     isSample && 'The numbers of sent and withheld messages are those of a sample.',
-    ...(Object.keys(omissions) as (keyof typeof omissions)[]).map(
-      (name) =>
-        sum(name) > 0 &&
-        (name !== 'overtaken' || skipOvertaken) &&
-        `${String(sum(name))} left out: ${omissions[name]}.`,
-    ),
+    ...(Object.keys(omissions) as (keyof typeof omissions)[])
+      .filter((name) => name !== 'overtaken' || skipOvertaken)
+      .flatMap((name) => noteOnOmitted(sum(name), omissions[name])),
     sum('expired') > 0 &&
       `Up to ${String(sum('expired'))} left out: retention or erasure has deleted their payloads.`,
-    ...describeGaps({ expired: 0, unreadable: sum('unreadable') }),
+    ...describeUnselected(plans.map(({ unselected }) => unselected)),
   ]
 }

@@ -45,6 +45,8 @@ export interface ExplainedMessage {
   readonly reason?: WaitReason | undefined
   /** The encryption key of its payload. */
   readonly encryptionKey?: string
+  /** In `messages`: the last failure of a step that waits for its next attempt. `hideErrorTexts` removes the text. */
+  readonly stepFailure?: { readonly code: string; readonly text?: string | undefined } | undefined
 }
 
 /** An ordering key, as the message that holds it. */

@@ -1,7 +1,10 @@
 import { definedOptions, type MessageSummary, type StepRecord } from '@litebus/core/adapter'
 import { abortCodes, isAbortedStep, keyIdOf } from '@litebus/core/internal'
+import { isDenial } from './families/notes.ts'
 import type { Context } from './options.ts'
 import { inEachStore } from './partitions/each-store.ts'
+import { isRetryingStep } from './selection/criteria.ts'
+import type { ExplainedMessage } from './service-types.ts'
 import { readChildren, type Children } from './workflows/children.ts'
 import { parseStored } from './workflows/stored-value.ts'
 import type { StepSummary } from './types.ts'
@@ -36,6 +39,22 @@ export async function stepsOf(
   return summaries.length === 0
     ? undefined
     : summaries.sort((a, b) => a.startedAt.getTime() - b.startedAt.getTime())
+}
+
+/** The last failure of the step for whose next attempt a message waits. Undefined if this role may not read steps. */
+export async function stepFailureOf(
+  context: Context,
+  message: MessageSummary,
+): Promise<ExplainedMessage['stepFailure']> {
+  if (!isRetryingStep(message)) return undefined
+  const steps = await context.reads.steps(message.axis, message.id).catch((error: unknown) => {
+    if (isDenial(error)) return []
+    throw error
+  })
+  const step = steps.find(({ name }) => name === message.step?.name)
+  return step?.failureCode === undefined
+    ? undefined
+    : { code: step.failureCode, text: await errorOf(context, step) }
 }
 
 function summaryOf(

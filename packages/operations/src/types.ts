@@ -69,6 +69,8 @@ export interface Overview {
   readonly inbox: StatusCounts
   /** Counts of the outbox. */
   readonly outbox: StatusCounts
+  /** The workflows whose step waits for its next attempt; absent if there are none. `inbox` counts them as waiting. */
+  readonly retryingSteps?: number
   /** The pauses that are in effect. */
   readonly pauses: readonly ControlChange[]
   /** Number of running buses. */

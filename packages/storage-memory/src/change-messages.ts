@@ -5,7 +5,7 @@ import { selectWork } from './browse.ts'
 import { blocksKey } from './lane.ts'
 import { isHeld, type Row } from './row.ts'
 import { wait } from './settle.ts'
-import { resetSteps, storeCancellation } from './step-cascades.ts'
+import { endBackoffs, resetSteps, storeCancellation } from './step-cascades.ts'
 
 const isWaiting = (row: Row): boolean => row.place === 'queue' && row.lease === undefined
 
@@ -38,6 +38,7 @@ export function changeRows(state: AxisState, change: MessageChange, rows: readon
   for (const row of others)
     switch (change.action) {
       case 'runNow':
+        endBackoffs(row)
         wait(state, row, now, 0)
         break
       case 'cancel':

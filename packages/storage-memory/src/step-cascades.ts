@@ -92,6 +92,13 @@ export function cancelChildren(
   }
 }
 
+/** Makes the steps due that wait for their next attempt. */
+export function endBackoffs({ steps }: Row): void {
+  for (const [name, step] of steps ?? [])
+    if (step.kind === 'step' && step.endedAt === undefined && step.dueAt !== undefined)
+      steps?.set(name, { ...step, dueAt: step.startedAt })
+}
+
 /** Before a redrive. The children of a cancelled row were cancelled with it, so that time does not count towards their timeout. */
 export function extendChildTimeouts(row: Row, now: number): void {
   if (!isCancelledByOperator(row)) return

@@ -130,6 +130,12 @@ export function createMemoryWork({
       const rows = selectWork(axes[axis].state, filter, clock.now())
       return Promise.resolve(tally(rows.map((row) => fieldsOf(row, clock.now())[by])).slice(0, 100))
     },
+    countRetryingSteps: () =>
+      Promise.resolve(
+        selectWork(axes.inbox.state, {}, clock.now()).filter(
+          ({ dueAt, currentStep }) => dueAt > clock.now() && currentStep?.activity === 'retry',
+        ).length,
+      ),
     loads: (axis) => Promise.resolve(loadsOf(axes[axis].state, clock.now()).map(({ load }) => load)),
     heldKeys(axis, range) {
       const { state } = axes[axis]

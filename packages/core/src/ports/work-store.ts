@@ -153,7 +153,7 @@ export interface PastFailure {
   readonly failures: readonly FailureRecord[]
 }
 
-/** A change to messages. It leaves those that were stored after `storedBy`. */
+/** A change to messages. `runNow` also ends the backoff of their steps. It leaves those that were stored after `storedBy`. */
 export type MessageChange = {
   readonly axis: Axis
   readonly filter: WorkFilter
@@ -250,6 +250,8 @@ export interface WorkStore {
   ): Promise<readonly WorkCount[]>
   /** The same by current step, without the messages that have none. @defaultValue the caller counts the items of `browse` */
   countBySteps?(filter: WorkFilter): Promise<readonly WorkCount[]>
+  /** The number of delayed messages whose current step waits for its next attempt. @defaultValue 0 */
+  countRetryingSteps?(): Promise<number>
   /** Atomically stores and audits the signal of an operator. @defaultValue unsupported */
   signal?(signal: NewSignal, note: ActionNote): Promise<SignalOutcome | 'full'>
   /** The groups that have waiting or leased messages. */

@@ -1,8 +1,9 @@
 /* What a cancellation, purge or correction does to the parents and children of its messages. The stores carry it out. */
-import type { FamilyMember, MessageChange } from '@litebus/core/adapter'
+import type { FamilyMember, MessageChange, StepOutline } from '@litebus/core/adapter'
+import { isAbortedStep } from '@litebus/core/internal'
 import type { Context } from '../options.ts'
 import { endsWithParent, askFamilies, isDead, isQueued, isWorkflow, type Family } from './family.ts'
-import { noteOn, noteOnDenial } from './notes.ts'
+import { noteOn, noteOnDenial, noteOnSteps } from './notes.ts'
 
 /** They are held in memory with their steps. */
 const maxMembers = 100_000
@@ -68,10 +69,11 @@ export async function falloutOf(context: Context, all: readonly MessageChange[])
     const failed = children.filter(({ state }) => state === 'failed')
     if (action === 'cancel') cleaningUp += roots.filter(cleansUp).length
     const cleaning = [...(action === 'cancel' ? roots : []), ...ended].filter(cleansUp)
+    const stopped = action === 'cancel' ? [...roots, ...ended].filter((one) => !cleansUp(one)) : []
     const final = await family.descendants(cleaning, ({ child }) => ended.has(child))
     for (const one of cleaning) ended.delete(one)
     if (action === 'cancel') for (const one of final) ended.delete(one)
-    return { cleaning, ended: [...ended], parents, failed, isCutOff: ids.size === maxMembers }
+    return { cleaning, stopped, ended: [...ended], parents, failed, isCutOff: ids.size === maxMembers }
   }
   const notes = await askFamilies(context, examine).then((found) => {
     const [ended, parents] = [found.flatMap((one) => one.ended), found.flatMap((one) => one.parents)]
@@ -80,6 +82,12 @@ export async function falloutOf(context: Context, all: readonly MessageChange[])
         'Workflows that clean up',
         found.flatMap(({ cleaning }) => cleaning),
         `Their cancellation is stored, also for their child jobs without mustFinish, and no redrive undoes it. They run again, and end as their functions do.${action === 'cancel' ? ' To set them aside at once, pass cleanup: false (--no-cleanup).' : ''}`,
+      ),
+      ...noteOnSteps('Their finished steps', finishedSteps(found.flatMap(({ cleaning }) => cleaning))),
+      ...noteOnSteps(
+        'Finished steps of jobs that run no cleanup',
+        finishedSteps(found.flatMap(({ stopped }) => stopped)),
+        'Their effects stay: no catch or finally runs.',
       ),
       ...(action === 'cancel' ? cancellationNotes(ended, parents) : endNotes(ended, parents)),
       ...noteOn(
@@ -98,6 +106,18 @@ export async function falloutOf(context: Context, all: readonly MessageChange[])
 export function relativesOf(lists: readonly (readonly string[])[]): { readonly relatives?: number } {
   const { size } = new Set(lists.flat())
   return size === 0 ? {} : { relatives: size }
+}
+
+/** The steps that may have had an effect. */
+function finishedSteps(members: readonly FamilyMember[]): StepOutline[] {
+  return members
+    .flatMap(({ steps }) => steps)
+    .filter(
+      (step) =>
+        (step.kind === 'step' || step.kind === 'children') &&
+        step.endedAt !== undefined &&
+        !isAbortedStep(step),
+    )
 }
 
 function cancellationNotes(children: readonly FamilyMember[], parents: readonly FamilyMember[]): string[] {

@@ -22,7 +22,12 @@ export function noteOn(subject: string, given: readonly FamilyMember[], advice =
   ]
 }
 
-/** The same for steps by name. */
+/** Names the selected messages that an action does not change, unless there are none. */
+export function noteOnOmitted(count: number, reason: string): string[] {
+  return count > 0 ? [`${String(count)} left out: ${reason}.`] : []
+}
+
+/** A note that counts steps by name, unless there are none. */
 export function noteOnSteps(
   subject: string,
   steps: readonly { readonly name: string }[],
@@ -33,8 +38,13 @@ export function noteOnSteps(
     : [`${subject}: ${tally(steps.map(({ name }) => JSON.stringify(name)))}. ${advice}`.trimEnd()]
 }
 
-/** A role may be allowed to change messages, but not to read their steps. Any other error is thrown. */
+/** A role may be allowed to change messages, but not to read their steps. */
+export function isDenial(error: unknown): boolean {
+  return hasSqlState(error, ['42501'])
+}
+
+/** The note for such a role. Any other error is thrown. */
 export function noteOnDenial(error: unknown): string[] {
-  if (!hasSqlState(error, ['42501'])) throw error
+  if (!isDenial(error)) throw error
   return ['Parents and child jobs are not listed, since this database role may not read steps.']
 }

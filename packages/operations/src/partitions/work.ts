@@ -42,6 +42,8 @@ export function combineWork(stores: FanOut<CompleteWork>, home: string): WorkSto
         },
       ),
     count: async (...given) => largestCounts(await stores.read((store) => store.count(...given)), 100),
+    countRetryingSteps: async () =>
+      (await stores.read(async (store) => store.countRetryingSteps?.() ?? 0)).reduce((a, b) => a + b, 0),
     loads: async (axis) =>
       mergeBy(
         await stores.read((store) => store.loads(axis)),

@@ -1,8 +1,9 @@
 import type { MessageSummary, WaitReason, WorkFilter } from '@litebus/core/adapter'
 import { cancelledByOperator, errorContains } from '@litebus/core/internal'
+import type { ExplainedMessage } from '../service-types.ts'
 
-/** The `code` or `detail` of a reason, or `cancelled`. Minor releases add values. */
-export type Why = WaitReason['code'] | NonNullable<WaitReason['detail']> | 'cancelled'
+/** The `code` or `detail` of a reason, `cancelled`, or `stepRetry` for a workflow whose step waits for its next attempt. Minor releases add values. */
+export type Why = WaitReason['code'] | NonNullable<WaitReason['detail']> | 'cancelled' | 'stepRetry'
 
 /** The values of `why`. */
 export const waitReasons: readonly Why[] = Object.freeze([
@@ -10,6 +11,7 @@ export const waitReasons: readonly Why[] = Object.freeze([
   'running',
   'delayed',
   'retry',
+  'stepRetry',
   'behind',
   'blocked',
   'paused',
@@ -28,7 +30,7 @@ export const waitReasons: readonly Why[] = Object.freeze([
 
 /** What lists and actions select by. All given fields must match. */
 export interface Criteria extends WorkFilter {
-  /** The code of the last failure, or a part of its text. */
+  /** The code of the last failure, or a part of its text. Lists also search a step in its backoff; actions do so only with `why: 'stepRetry'`. */
   readonly error?: string | undefined
   /** Why they wait, as {@link whyOf} names it. The reasons of dead letters imply that state. */
   readonly why?: Why | undefined
@@ -54,11 +56,22 @@ export function whyOf({ state, failures }: MessageSummary, reason?: WaitReason):
   return isCancelled ? 'cancelled' : (reason?.detail ?? reason?.code)
 }
 
+/** Whether the current step of a workflow waits for its next attempt. */
+export function isRetryingStep({ state, step }: Partial<MessageSummary>): boolean {
+  return step?.activity === 'retry' && (state === 'awaiting' || state === 'retryScheduled')
+}
+
+/** Whether a failure meets the criterion `error`. */
+export function hasError(error: string | undefined, failure: ExplainedMessage['stepFailure']): boolean {
+  return error === undefined || error === failure?.code || errorContains(failure?.text ?? '', error)
+}
+
 /** What is known about an item of any list. */
 interface Facts extends Partial<MessageSummary> {
   readonly at: Date
   readonly why?: Why | undefined
   readonly keyIds?: readonly (string | undefined)[]
+  readonly stepFailure?: ExplainedMessage['stepFailure']
 }
 
 /** The facts of a message. */
@@ -72,12 +85,12 @@ export function matches(criteria: Criteria, facts: Facts): boolean {
   const { ids, from, before, handledFrom, handledBefore, error, encryptionKey } = criteria
   const handledAt = facts.state === 'succeeded' ? Number(facts.endedAt) : NaN
   const { id = '', at, keyIds = [], failures = [] } = facts
-  const { code, text = '' } = failures.at(-1) ?? {}
   const values = {
     ...facts,
     contract: facts.contractName,
     tenant: facts.tenantId ?? '',
     step: facts.step?.name,
+    why: criteria.why === 'stepRetry' && isRetryingStep(facts) ? criteria.why : facts.why,
   }
   return (
     (['state', 'group', 'contract', 'tenant', 'orderingKey', 'why', 'step'] as const).every(
@@ -88,7 +101,7 @@ export function matches(criteria: Criteria, facts: Facts): boolean {
     (before === undefined || at < before) &&
     (handledFrom === undefined || handledAt >= handledFrom.getTime()) &&
     (handledBefore === undefined || handledAt < handledBefore.getTime()) &&
-    (error === undefined || error === code || errorContains(text, error)) &&
+    (hasError(error, failures.at(-1)) || hasError(error, facts.stepFailure)) &&
     (encryptionKey === undefined || keyIds.includes(encryptionKey))
   )
 }

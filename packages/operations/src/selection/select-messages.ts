@@ -9,15 +9,24 @@ import type {
   WorkItem,
   WorkStore,
 } from '@litebus/core/adapter'
-import { filterOfChange, isNewestFirst, readSituation, reasonOf } from '@litebus/core/internal'
-import type { ServiceContext } from '../options.ts'
+import {
+  filterOfChange,
+  isNewestFirst,
+  readSituation,
+  reasonOf,
+  type Situation,
+} from '@litebus/core/internal'
+import { completeWork } from '../complete-storage.ts'
+import { noteOnOmitted } from '../families/notes.ts'
+import type { Context, ServiceContext } from '../options.ts'
 import { explain } from '../overviews.ts'
 import { readPage } from '../pages.ts'
 import { inEachStore } from '../partitions/each-store.ts'
 import { largestCounts } from '../partitions/merge.ts'
 import type { ExplainedMessage, MessageSelection } from '../service-types.ts'
+import { stepFailureOf } from '../steps.ts'
 import type { Page, PageRequest } from '../types.ts'
-import { factsOf, matches } from './criteria.ts'
+import { factsOf, hasError, matches } from './criteria.ts'
 import { describeGaps, searchPayloads } from './search-payloads.ts'
 
 /** The ids of an action are held in memory. */
@@ -49,6 +58,12 @@ function withState(criteria: MessageSelection): MessageSelection {
     : criteria
 }
 
+/** Whether a selection can have only waiting and running messages. */
+export function listsOnlyQueued(criteria: MessageSelection): boolean {
+  const { state } = withState(criteria)
+  return state === undefined ? criteria.ids === undefined : state !== 'parked' && state !== 'succeeded'
+}
+
 /** Reads a page of the selected messages. */
 export async function listMessages(
   context: ServiceContext,
@@ -57,22 +72,35 @@ export async function listMessages(
   request: PageRequest & { readonly limit: number },
 ): Promise<Page<ExplainedMessage>> {
   const situation = await readSituation(context)
+  const page = await listItems(context, axis, criteria, request, situation)
+  const items: ExplainedMessage[] = []
+  for (const item of page.items) {
+    const stepFailure = await stepFailureOf(context, item.message)
+    items.push({ ...(await explain(item, situation)), ...(stepFailure && { stepFailure }) })
+  }
+  return { ...page, items }
+}
+
+async function listItems(
+  context: ServiceContext,
+  axis: Axis,
+  criteria: MessageSelection,
+  request: PageRequest & { readonly limit: number },
+  situation: Situation,
+): Promise<Page<WorkItem>> {
   const accepts = async (item: WorkItem): Promise<boolean> =>
     !needsScan(criteria) ||
     matches(criteria, {
       ...factsOf(item.message, await reasonOf(item, situation)),
       keyIds: [item.keyId, item.outcomeKeyId, item.selectedKeyId],
+      stepFailure: criteria.error === undefined ? undefined : await stepFailureOf(context, item.message),
     })
   const { payload, ...filter } = withState(criteria)
-  let page: Page<WorkItem>
   if (payload === undefined)
-    page = await readPage([(range) => context.work.browse(axis, filter, range)], request, () => 0, accepts)
-  else {
-    const found = await searchPayloads(context, { ...filter, axis, payload }, request)
-    const verdicts = await Promise.all(found.items.map(accepts))
-    page = { ...found, items: found.items.filter((_, index) => verdicts[index]) }
-  }
-  return { ...page, items: await Promise.all(page.items.map((item) => explain(item, situation))) }
+    return readPage([(range) => context.work.browse(axis, filter, range)], request, () => 0, accepts)
+  const found = await searchPayloads(context, { ...filter, axis, payload }, request)
+  const verdicts = await Promise.all(found.items.map(accepts))
+  return { ...found, items: found.items.filter((_, index) => verdicts[index]) }
 }
 
 /** Leaves out what is stored after its start, so that it cannot follow a flood for ever. */
@@ -85,7 +113,13 @@ async function* scan(
   const end = ((await context.timers?.state())?.now ?? context.clock.now()) + 1
   const before = new Date(Math.min(criteria.before?.getTime() ?? end, end))
   do {
-    const page = await listMessages(context, axis, { ...criteria, before }, { limit: 500, after })
+    const page = await listItems(
+      context,
+      axis,
+      { ...criteria, before },
+      { limit: 500, after },
+      await readSituation(context),
+    )
     yield { ...page, items: page.items.map(({ message }) => message) }
     after = page.next
   } while (after !== undefined)
@@ -118,41 +152,75 @@ export async function countMessages(
     .slice(0, 100)
 }
 
-/** Filters that any store can apply, and that together select the messages. */
+/** Filters that any store can apply, and that together select the messages of a change. `count` is the number of those messages. */
 export async function filtersOf(
   context: ServiceContext,
   change: MessageChange,
-): Promise<{ readonly filters: readonly WorkFilter[]; readonly gaps: readonly string[] }> {
+): Promise<{
+  readonly filters: readonly WorkFilter[]
+  readonly count: number
+  readonly gaps: readonly string[]
+}> {
   const { action, axis } = change
   const criteria: MessageSelection = filterOfChange(change)
-  if (!needsScan(criteria)) return { filters: [criteria], gaps: [] }
+  if (!needsScan(criteria)) {
+    const counts = await context.work.count(axis, criteria, 'state')
+    return { filters: [criteria], count: counts.reduce((sum, { count }) => sum + count, 0), gaps: [] }
+  }
   const { state } = withState(criteria)
   // Only a purge could reach a message that has finished meanwhile. It removes the attempted first message of a key last.
   const states =
     action === 'purge' && (state ?? criteria.ids) === undefined
       ? (['awaiting', 'retryScheduled'] as const)
       : [state]
-  const { batches, ...unsearched } = await collect(context, axis, criteria)
+  const selected = await select(context, { ...criteria, axis })
+  const { batches } = selected
   return {
-    filters: (isNewestFirst(change) ? batches.reverse() : batches).flatMap((ids) =>
+    filters: (isNewestFirst(change) ? batches.toReversed() : batches).flatMap((ids) =>
       states.map((one) => ({ ids, state: one })),
     ),
-    gaps: describeGaps(unsearched),
+    count: batches.flat().length,
+    gaps: describeUnselected([selected]),
   }
 }
 
-/** The ids of the selected messages in the order of their list, and what a payload search has left out. */
-export async function collect(
-  context: ServiceContext,
-  axis: Axis,
-  criteria: MessageSelection,
+/** The messages to which an action may apply. */
+export interface Selected {
+  /** Their ids, oldest first. */
+  readonly batches: readonly (readonly string[])[]
+  /** The payloads that a search has found deleted. */
+  readonly expired: number
+  /** The payloads that a search could not read. */
+  readonly unreadable: number
+  /** The listed messages of which only a step has the selected error. */
+  readonly inBackoff: number
+}
+
+/** Selects the messages of an action: those that `listMessages` lists, and `accepts` accepts. */
+export async function select(
+  context: Context,
+  { axis = 'inbox', ...criteria }: MessageSelection,
   accepts: (message: MessageSummary) => boolean = () => true,
-): Promise<{ batches: string[][]; expired: number; unreadable: number }> {
-  const found = { batches: [] as string[][], expired: 0, unreadable: 0 }
+): Promise<Selected> {
+  const { work } = context.store
+  if (work === undefined)
+    throw new InvalidOperationError(
+      'expected a storage that lists messages, found an older one: update its package',
+    )
+  const found = { batches: [] as string[][], expired: 0, unreadable: 0, inBackoff: 0 }
   let count = 0
-  for await (const { items, coverage } of scan(context, axis, criteria)) {
-    const ids = items.filter(accepts).map(({ id }) => id)
+  for await (const { items, coverage } of scan(
+    { ...context, work: completeWork(work), contracts: [] },
+    axis,
+    criteria,
+  )) {
+    // A script that cancels or purges by an error must not begin to reach workflows that are still trying.
+    const wanted = items.filter(
+      ({ failures }) => criteria.why === 'stepRetry' || hasError(criteria.error, failures.at(-1)),
+    )
+    const ids = wanted.filter(accepts).map(({ id }) => id)
     if (ids.length > 0) found.batches.push(ids)
+    found.inBackoff += items.length - wanted.length
     found.expired += coverage?.expired ?? 0
     found.unreadable += coverage?.unreadable ?? 0
     if ((count += ids.length) > maxIds)
@@ -160,5 +228,21 @@ export async function collect(
         `expected at most ${String(maxIds)} messages in a selection by time, error, reason, payload or encryption key, found more: select a shorter period`,
       )
   }
+  // Succeeded messages are listed newest first.
+  if (withState(criteria).state === 'succeeded')
+    for (const list of [found.batches, ...found.batches]) list.reverse()
   return found
+}
+
+/** Names what some selections have left out. */
+export function describeUnselected(all: readonly Omit<Selected, 'batches'>[]): string[] {
+  const sum = (name: Exclude<keyof Selected, 'batches'>): number =>
+    all.reduce((total, one) => total + one[name], 0)
+  return [
+    ...describeGaps({ expired: sum('expired'), unreadable: sum('unreadable') }),
+    ...noteOnOmitted(
+      sum('inBackoff'),
+      "only a step in its backoff has that error. To select them, add why: 'stepRetry' (--why step-retry)",
+    ),
+  ]
 }

@@ -1,8 +1,9 @@
 import type { WorkCount } from '@litebus/core/adapter'
 import { isDead, isQueued } from '../families/family.ts'
-import { noteOn, noteOnSteps, tally } from '../families/notes.ts'
+import { noteOn, noteOnOmitted, noteOnSteps, tally } from '../families/notes.ts'
 import { mergeBy } from '../partitions/merge.ts'
 import { describeUnseen } from '../rerun-sends.ts'
+import { describeUnselected } from '../selection/select-messages.ts'
 import { limitOfSends } from './rewind.ts'
 import { omissions, type StorePlan } from './select.ts'
 import type { PlannedStep, StepRerunPlan, StepRerunRequest } from './types.ts'
@@ -83,8 +84,8 @@ export function describe(
         rewinds.flatMap(({ isOvertaken, rewind }) => (isOvertaken ? rewind.source : [])),
         'If they overwrite data, pass skipOvertaken (--skip-overtaken).',
       ),
-      ...[...omitted].map(([name, { length }]) => `${String(length)} left out: ${omissions[name]}.`),
-      ...plans.flatMap(({ gaps }) => gaps),
+      ...[...omitted].flatMap(([name, { length }]) => noteOnOmitted(length, omissions[name])),
+      ...describeUnselected(plans.flatMap(({ unselected }) => unselected)),
     ],
   }
 }

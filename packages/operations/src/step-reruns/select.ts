@@ -2,11 +2,9 @@ import { InvalidOperationError } from '@litebus/core'
 import type { FamilyMember, RerunCandidate, RerunStore, WorkCount } from '@litebus/core/adapter'
 import { Family, idsOf, isQueued, portionsOf } from '../families/family.ts'
 import type { Context } from '../options.ts'
-import { describeGaps } from '../selection/search-payloads.ts'
-import { collect } from '../selection/select-messages.ts'
+import { select, type Selected } from '../selection/select-messages.ts'
 import { planRewind, reconciled, repeatedBefore, type PlannedRewind, type Target } from './rewind.ts'
 import type { StepRerunRequest } from './types.ts'
-import { completeWork } from '../complete-storage.ts'
 
 /** A plan holds the steps of its workflows in memory. */
 const maxSteps = 500_000
@@ -21,6 +19,7 @@ export const omissions = {
   copying: 'the copy of an earlier rerun has not succeeded. Select that copy',
   unhandled: 'they were cancelled or forwarded, or are finished copies of an earlier rerun',
   overtaken: 'their ordering key has a newer message',
+  replaced: 'the rerun of a selected ancestor replaces them',
   erased: 'an erasure has removed a result of their children',
   deadline: 'a kept sleep ran beside a repeated step, and could now win their race. Keep both, or neither',
   lateSignal:
@@ -37,7 +36,7 @@ export interface StorePlan {
   readonly sent: WorkCount[]
   /** The parents that will not see the new outcomes by themselves. */
   readonly parents: FamilyMember[]
-  readonly gaps: readonly string[]
+  readonly unselected: readonly Omit<Selected, 'batches'>[]
 }
 
 /** Plans a rerun in one store. `countedAt` leaves out the messages that were stored later. */
@@ -47,28 +46,22 @@ export async function planIn(
   rerunId: string,
   countedAt: Date,
 ): Promise<StorePlan> {
-  const { work, reruns, families: store } = context.store
-  if (work === undefined || reruns === undefined || store === undefined)
+  const { reruns, families: store } = context.store
+  if (reruns === undefined || store === undefined)
     throw new InvalidOperationError(
       'expected a storage that reruns workflows from a step, found an older one: update its package',
     )
   const states =
-    (request.state ?? request.ids) === undefined
+    (request.state ?? request.ids ?? request.why) === undefined
       ? (['succeeded', 'parked', undefined] as const)
       : [request.state]
   const ids = new Set<string>()
-  let unreadable = 0
+  const unselected: Selected[] = []
   for (const state of states) {
     const selection = { ...request, state, handledFrom: undefined, handledBefore: undefined }
-    const found = await collect(
-      { ...context, work: completeWork(work), contracts: [] },
-      'inbox',
-      selection,
-      ({ createdAt }) => createdAt <= countedAt,
-    )
-    for (const id of state === 'succeeded' ? found.batches.flat().reverse() : found.batches.flat())
-      ids.add(id)
-    unreadable += found.unreadable
+    const found = await select(context, selection, ({ createdAt }) => createdAt <= countedAt)
+    for (const id of found.batches.flat()) ids.add(id)
+    unselected.push({ ...found, expired: 0 })
   }
   const plan: StorePlan = {
     store,
@@ -76,7 +69,7 @@ export async function planIn(
     omitted: [],
     sent: [],
     parents: [],
-    gaps: describeGaps({ expired: 0, unreadable }),
+    unselected,
   }
   let steps = 0
   for (const some of portionsOf(ids, workflowsPerRead))
@@ -84,7 +77,9 @@ export async function planIn(
       throw new InvalidOperationError(
         `expected at most ${String(maxSteps)} steps in the selected workflows, found more: select a shorter period`,
       )
-  return { ...plan, rewinds: reconciled(plan.rewinds) }
+  const rewinds = reconciled(plan.rewinds)
+  const replaced = plan.rewinds.slice(rewinds.length).map((): Omission => 'replaced')
+  return { ...plan, rewinds, omitted: [...plan.omitted, ...replaced] }
 }
 
 /** Returns the number of their steps. */

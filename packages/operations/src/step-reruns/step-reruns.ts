@@ -3,9 +3,8 @@ import type { Rewind } from '@litebus/core/adapter'
 import { readRequest } from '../arguments.ts'
 import { warningOfWithheldSteps } from '../compat/index.ts'
 import { relativesOf } from '../families/fallout.ts'
-import { operationsOf } from '../operations.ts'
-import { readOptions, type Context, type OperationsOptions } from '../options.ts'
-import { withPartitionFanOut } from '../partitions/coverage.ts'
+import { createGuardedAction } from '../guarded-action.ts'
+import type { Context, OperationsOptions } from '../options.ts'
 import { refuseSharedIds } from '../partitions/shared-ids.ts'
 import { refusalOfSends } from '../rerun-sends.ts'
 import { subjectOf } from '../subject.ts'
@@ -19,11 +18,7 @@ import type { PlannedStep, StepRerunRequest, StepReruns } from './types.ts'
  * @throws OptionsError naming every fault.
  */
 export function createStepReruns(options: OperationsOptions): StepReruns {
-  const reruns = withPartitionFanOut(readOptions(options), (context) => {
-    const operations = operationsOf(context)
-    return { ...operations, ...stepRerunsOf(context, () => operations.redriveRefusal()) }
-  })
-  return { preview: (request) => reruns.preview(request), act: (...given) => reruns.act(...given) }
+  return createGuardedAction(options, stepRerunsOf)
 }
 
 function stepRerunsOf(context: Context, guard: () => Promise<string | undefined>): StepReruns {

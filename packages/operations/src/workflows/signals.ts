@@ -1,15 +1,23 @@
 import { ArgumentError, InvalidOperationError, uuidV7, type MessageContract } from '@litebus/core'
-import { createContractRegistry, liteBusNamespace, uuidV5, type NewSignal } from '@litebus/core/adapter'
+import { liteBusNamespace, uuidV5, type NewSignal, type WorkStore } from '@litebus/core/adapter'
 import { isEncrypted, isUnfinished, readJobs } from '@litebus/core/internal'
 import { readRequest } from '../arguments.ts'
-import { jsonFault } from '../correction.ts'
-import { operationsOf } from '../operations.ts'
-import { readOptions, type Context } from '../options.ts'
-import { withPartitionFanOut } from '../partitions/coverage.ts'
+import { checkPayload } from '../correction.ts'
+import { noteOnOmitted, noteOnSteps, tally } from '../families/notes.ts'
+import { createGuardedAction } from '../guarded-action.ts'
+import type { Context } from '../options.ts'
 import { inEachStore } from '../partitions/each-store.ts'
-import type { ActionApproval, ActionResult, ServiceOperationsOptions } from '../service-types.ts'
+import { describeUnselected, select } from '../selection/select-messages.ts'
+import type {
+  ActionApproval,
+  ActionResult,
+  MessageSelection,
+  ServiceOperationsOptions,
+} from '../service-types.ts'
 import { subjectOf } from '../subject.ts'
 
+/** Each costs a few statements. */
+const maxJobs = 10_000
 const maxBodyBytes = 1_048_576
 /** The least that any bus allows. */
 const limits = { count: 1000, bytes: 16 * maxBodyBytes }
@@ -30,16 +38,38 @@ export interface SignalRequest {
   readonly keepIfFailed?: boolean | undefined
 }
 
+/** The same signal for each selected workflow that waits for it. As in `messages`, `step` is their current step. */
+export interface SignalSelection extends MessageSelection, Omit<SignalRequest, 'id' | 'step'> {}
+
 /** Sends signals by hand. A user interface must require a permission of its own for this. */
 export interface Signals {
-  /** Validates a signal, and names the step that would receive it. That is empty if a dead letter keeps it for a later one. */
-  preview(request: SignalRequest): Promise<ActionResult & { readonly countedAt: Date; readonly step: string }>
   /**
-   * Stores the signal, and audits it without its payload. A repeat for the same wait has the count 0.
-   *
-   * @throws InvalidOperationError if no step waits for it, or the redrive guard refuses.
+   * Validates a signal, counts its workflows, and names those that are left out. `step` is the step that would receive it. It is empty
+   * if there are several, or if a dead letter keeps the signal for a later one.
    */
-  act(request: SignalRequest, approval: ActionApproval): Promise<ActionResult>
+  preview(
+    request: SignalRequest | SignalSelection,
+  ): Promise<ActionResult & { readonly countedAt: Date; readonly step: string }>
+  /**
+   * Stores each signal in its own transaction, and audits it without its payload. A repeat for the same wait does not count.
+   *
+   * @throws InvalidOperationError if no step of the job in `id` waits for it, or the redrive guard refuses.
+   */
+  act(request: SignalRequest | SignalSelection, approval: ActionApproval): Promise<ActionResult>
+}
+
+/** A job that can take the signal. */
+interface Target {
+  readonly job: Pick<NewSignal, 'jobId' | 'jobName' | 'tenantId'>
+  readonly isEncrypted: boolean
+  readonly isDead: boolean
+  readonly wait: { readonly name: string; readonly startedAt: number | undefined }
+  readonly work: WorkStore | undefined
+}
+
+interface Targets {
+  readonly targets: readonly Target[]
+  readonly notes: readonly string[]
 }
 
 /**
@@ -48,11 +78,7 @@ export interface Signals {
  * @throws OptionsError naming every fault.
  */
 export function createSignals({ contracts = [], ...options }: ServiceOperationsOptions): Signals {
-  const signals = withPartitionFanOut(readOptions(options), (context) => {
-    const operations = operationsOf(context)
-    return { ...operations, ...signalsOf(context, contracts, () => operations.redriveRefusal()) }
-  })
-  return { preview: (request) => signals.preview(request), act: (...given) => signals.act(...given) }
+  return createGuardedAction(options, (context, refusalOf) => signalsOf(context, contracts, refusalOf))
 }
 
 function signalsOf(
@@ -60,74 +86,128 @@ function signalsOf(
   contracts: readonly MessageContract<unknown>[],
   refusalOf: () => Promise<string | undefined>,
 ): Signals {
-  const prepare = async (given: SignalRequest) => {
-    const request = readRequest('signal', given)
-    const { id, signal: name } = request
-    const [target, other] = (await inEachStore(context, (one) => findWait(one, request))).flatMap(
-      (one) => one ?? [],
-    )
-    if (target === undefined || other !== undefined)
-      throw new InvalidOperationError(
-        `expected one job ${id} that waits for the signal ${name}, found ${other ? 'several: select a partition' : 'none: litebus show lists what it waits for. For a dead letter, pass keepIfFailed (--keep-if-failed)'}`,
-      )
-    const { message, wait, work, isDead } = target
+  const prepare = async (given: SignalRequest | SignalSelection, storedBy?: Date) => {
+    const request = 'id' in given ? readRequest('signal', given) : readRequest('signals', given)
+    const { signal: name } = request
+    const countedAt = storedBy ?? new Date((await context.timers?.state())?.now ?? context.clock.now())
+    const { targets, notes: omissions } = await ('id' in request
+      ? onlyTarget(context, request)
+      : selectedTargets(context, request, countedAt))
     const known = contracts.filter((one) => one.name === name)
     const text = await encode(request, known)
-    const key = await context.cipher.keyFor(message.tenantId)
-    if (key === undefined && isEncrypted(message.body))
+    const keyOf = async (target: Target) => {
+      const key = await context.cipher.keyFor(target.job.tenantId)
+      if (key !== undefined || !target.isEncrypted) return key
       throw new InvalidOperationError(
         'expected a current encryption key, since the job is encrypted, found none: pass encryption (--encryption)',
       )
-    const signal: NewSignal = {
-      id: uuidV5(liteBusNamespace, JSON.stringify(['operator', wait.name || name, wait.startedAt])),
-      jobId: message.id,
-      jobName: message.contractName,
-      tenantId: message.tenantId,
+    }
+    for (const target of targets) await keyOf(target)
+    const signalFor = async (target: Target): Promise<NewSignal> => ({
+      ...target.job,
+      id: uuidV5(
+        liteBusNamespace,
+        JSON.stringify(['operator', target.wait.name || name, target.wait.startedAt]),
+      ),
       name,
-      value: key?.encrypt('step', text) ?? text,
+      value: (await keyOf(target))?.encrypt('step', text) ?? text,
       limits,
       keepIfFailed: request.keepIfFailed,
-    }
-    const notes = [
-      isDead
-        ? `The dead letter of ${message.contractName} keeps ${name}, and can receive it after a redrive. This cannot be undone.`
-        : `The step "${wait.name}" of ${message.contractName} receives ${name}, and the workflow continues. This cannot be undone.`,
-      ...(known.length > 0
-        ? []
-        : [
-            `Only the JSON syntax was checked. If the payload or version does not fit ${name}, the workflow cannot continue.`,
-          ]),
-    ]
-    return { signal, work, notes, step: wait.name }
+    })
+    const notes = [...describeTargets(targets, name), ...omissions]
+    if (known.length === 0)
+      notes.push(
+        `Only the JSON syntax was checked. If the payload or version does not fit ${name}, the workflow cannot continue.`,
+      )
+    return { targets, signalFor, notes, countedAt }
   }
   return {
     async preview(request) {
-      const { notes, step } = await prepare(request)
+      const { targets, notes, countedAt } = await prepare(request)
       const refusal = await refusalOf()
       if (refusal !== undefined) notes.push(`It would be refused: ${refusal}.`)
-      return { count: 1, countedAt: new Date(context.clock.now()), step, notes }
+      const [step = '', other] = new Set(targets.map(({ wait }) => wait.name))
+      return { count: targets.length, countedAt, step: other === undefined ? step : '', notes }
     },
     async act(request, approval) {
-      const { actor, reason, limit } = readRequest('approval', approval)
+      const { actor, reason, limit = Infinity, storedBy } = readRequest('approval', approval)
       const refusal = await refusalOf()
       if (refusal !== undefined) throw new InvalidOperationError(`${refusal}. Nothing was changed`)
-      const { signal, work, notes, step } = await prepare(request)
-      if (limit === 0) return { count: 0, notes }
-      const subject = subjectOf({ signal: signal.name, step })
-      const outcome = await work?.signal?.(signal, { actor, reason, subject, actionId: uuidV7() })
-      if (outcome === undefined || outcome === 'full')
-        throw new InvalidOperationError(
-          `expected to store the signal, found ${outcome ? 'that the job has too many: cancel it, and send a new one' : 'an older storage: update its package'}. Nothing was changed`,
+      const { targets, signalFor, notes } = await prepare(request, storedBy)
+      const actionId = uuidV7()
+      let [count, full] = [0, 0]
+      for (const target of targets) {
+        if (count === limit) break
+        const subject = subjectOf(
+          'id' in request ? { signal: request.signal, step: target.wait.name } : request,
         )
-      return { count: Number(outcome === 'sent'), notes }
+        const outcome = await target.work?.signal?.(await signalFor(target), {
+          actor,
+          reason,
+          subject,
+          actionId,
+        })
+        if (outcome === undefined || (outcome === 'full' && 'id' in request))
+          throw new InvalidOperationError(
+            `expected to store the signal, found ${outcome ? 'that the job has too many: cancel it, and send a new one' : 'an older storage: update its package'}. Nothing was changed`,
+          )
+        count += Number(outcome === 'sent')
+        full += Number(outcome === 'full')
+      }
+      return { count, notes: [...notes, ...noteOnOmitted(full, 'they have too many signals')] }
     },
+  }
+}
+
+async function onlyTarget(context: Context, request: SignalRequest): Promise<Targets> {
+  const targets = (await inEachStore(context, (one) => findWait(one, request))).flatMap((one) => one ?? [])
+  if (targets.length === 1) return { targets, notes: [] }
+  throw new InvalidOperationError(
+    `expected one job ${request.id} that waits for the signal ${request.signal}, found ${targets.length > 1 ? 'several: select a partition' : 'none: litebus show lists what it waits for. For a dead letter, pass keepIfFailed (--keep-if-failed)'}`,
+  )
+}
+
+async function selectedTargets(
+  context: Context,
+  request: SignalSelection,
+  countedAt: Date,
+): Promise<Targets> {
+  const { ids, group, contract, signal, keepIfFailed } = request
+  if ((ids ?? group ?? contract) === undefined)
+    throw new ArgumentError(
+      'expected ids, a group or a contract for a signal, found none: name the workflows that wait for it',
+    )
+  const found = await inEachStore(context, async (store) => {
+    const selected = await select(store, request, ({ createdAt }) => createdAt <= countedAt)
+    const jobs = selected.batches.flat()
+    if (jobs.length > maxJobs)
+      throw new InvalidOperationError(
+        `expected at most ${String(maxJobs)} messages for a signal, found ${String(jobs.length)}: select a step or a shorter period`,
+      )
+    const targets: Target[] = []
+    for (const id of jobs) {
+      const target = await findWait(store, { id, signal, keepIfFailed })
+      // A row that has moved or was rerun leads to another, which the selection may not have.
+      if (target?.job.jobId === id) targets.push(target)
+    }
+    return { ...selected, targets, others: jobs.length - targets.length }
+  })
+  return {
+    targets: found.flatMap(({ targets }) => targets),
+    notes: [
+      ...noteOnOmitted(
+        found.reduce((sum, { others }) => sum + others, 0),
+        `they do not wait for ${signal}${keepIfFailed === true ? '' : '. For dead letters, pass keepIfFailed (--keep-if-failed)'}`,
+      ),
+      ...describeUnselected(found),
+    ],
   }
 }
 
 async function findWait(
   { storage: { inbox }, store: { work }, reads }: Context,
-  { id, signal, step, keepIfFailed }: SignalRequest,
-) {
+  { id, signal, step, keepIfFailed }: Omit<SignalRequest, 'body'>,
+): Promise<Target | undefined> {
   const [job] = inbox.jobs ? (await readJobs(inbox.jobs, [id.toLowerCase()])).values() : []
   const isDead = keepIfFailed === true && job?.state === 'parked'
   if (job === undefined || !(isDead || isUnfinished(job))) return undefined
@@ -136,12 +216,36 @@ async function findWait(
       ({ name, endedAt, signals }) =>
         endedAt === undefined && name === (step ?? name) && signals?.includes(signal),
     ) ?? (isDead && !step ? { name: '', startedAt: job.failure?.at.getTime() } : undefined)
-  const record = await inbox.get(job.id)
-  return wait && record && { message: record.message, wait, work, isDead }
+  const message = wait && (await inbox.get(job.id))?.message
+  if (wait === undefined || message === undefined) return undefined
+  return {
+    job: { jobId: message.id, jobName: message.contractName, tenantId: message.tenantId },
+    isEncrypted: isEncrypted(message.body),
+    isDead,
+    wait: { name: wait.name, startedAt: wait.startedAt },
+    work,
+  }
+}
+
+function describeTargets(targets: readonly Target[], signal: string): string[] {
+  const dead = targets.filter(({ isDead }) => isDead).map(({ job }) => job.jobName)
+  return [
+    ...noteOnSteps(
+      `Steps that receive ${signal}`,
+      targets.filter(({ isDead }) => !isDead).map(({ wait }) => wait),
+      'Their workflows continue. This cannot be undone.',
+    ),
+    ...(dead.length === 0
+      ? []
+      : [`Dead letters that keep ${signal} for a redrive: ${tally(dead)}. This cannot be undone.`]),
+  ]
 }
 
 /** The value of a signal, as a workflow reads it. */
-async function encode(request: SignalRequest, known: readonly MessageContract<unknown>[]): Promise<string> {
+async function encode(
+  request: Omit<SignalRequest, 'id'>,
+  known: readonly MessageContract<unknown>[],
+): Promise<string> {
   const { signal: name, version = Math.max(0, ...known.map((one) => one.version)) } = request
   if (version === 0)
     throw new ArgumentError(
@@ -152,11 +256,6 @@ async function encode(request: SignalRequest, known: readonly MessageContract<un
     throw new ArgumentError(
       `expected body to be text or bytes, at most ${String(maxBodyBytes)} bytes long, found something else`,
     )
-  const fault = known.length > 0 ? undefined : jsonFault(body)
-  if (fault !== undefined)
-    throw new ArgumentError(
-      `expected a body in JSON, found ${fault}: fix its syntax or, for another format, pass ${name} in contracts`,
-    )
-  if (known.length > 0) await createContractRegistry(known).decode(name, version, body)
+  await checkPayload(known, { name, version }, body)
   return JSON.stringify({ name, version, body: Buffer.from(body).toString('base64') })
 }

@@ -111,6 +111,7 @@ export async function changeMessages(
         `update ${names.queue} set due_at = clock_timestamp(), queued_at = clock_timestamp() where seq = any ($1::bigint[])`,
         [seqs],
       )
+      await endBackoffs(run, names, seqs)
       break
     case 'cancel':
       if (change.skipsCleanup === true) await run(`select set_config(${skipsCleanupSetting}, 'on', true)`, [])
@@ -136,6 +137,22 @@ export async function changeMessages(
   }
   const idsOf = (some: readonly Row[]): string[] => some.map(([, , id]) => String(id))
   return { ids: idsOf(rows), next, ...(cleaningUp.length > 0 && { cleaningUp: idsOf(cleaningUp) }) }
+}
+
+/** Makes the steps due that wait for their next attempt. A role may be allowed to change messages, but not their steps. */
+async function endBackoffs(run: Run, { message, step }: AxisNames, seqs: readonly unknown[]): Promise<void> {
+  if (step === undefined) return
+  const workflows = await run(
+    `select m.id::text from ${message} m where m.seq = any ($1::bigint[]) and m.step_writer = 'workflow'
+    and has_table_privilege($2::text, 'select') and has_table_privilege($2::text, 'update')`,
+    [seqs, step],
+  )
+  if (workflows.length === 0) return
+  // The times of steps are by the clock of the bus.
+  await run(
+    `update ${step} set due_at = started_at where id = any ($1::uuid[]) and kind = 'step' and ended_at is null and due_at is not null`,
+    [workflows.flat()],
+  )
 }
 
 /** A skipped dead letter stops being the anchor without being deleted, so no trigger wakes its key. */

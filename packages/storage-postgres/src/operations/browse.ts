@@ -36,7 +36,17 @@ export function createBrowsing(
   read: Run,
   aggregate: Run,
   names: Names,
-): Pick<WorkStore, 'browse' | 'count' | 'countBySteps' | 'loads' | 'heldKeys' | 'front' | 'behindWorkflows'> {
+): Pick<
+  WorkStore,
+  | 'browse'
+  | 'count'
+  | 'countBySteps'
+  | 'countRetryingSteps'
+  | 'loads'
+  | 'heldKeys'
+  | 'front'
+  | 'behindWorkflows'
+> {
   const countBy = async (
     column: string,
     { rows, values }: ReturnType<typeof selectionSql>,
@@ -65,6 +75,14 @@ export function createBrowsing(
     },
     countBySteps: (filter) =>
       countBy(currentStepOf(names.inbox), selectionSql(names.inbox, selectionOfWork(filter))),
+    async countRetryingSteps() {
+      const { queue, message } = names.inbox
+      const [[count] = []] = await aggregate(
+        `select count(*)::text from ${queue} q join ${message} m on m.seq = q.seq where q.due_at > now() and m.step_activity = 'retry'`,
+        [],
+      )
+      return Number(count)
+    },
     async loads(axis) {
       const { queue, message } = names[axis]
       const rows = await aggregate(
