@@ -14,6 +14,7 @@ import { addContractsCommand } from './contracts/command.ts'
 import { purge, redrive } from './dead-letters/change.ts'
 import { groups, list, show, type ShowOptions } from './dead-letters/inspect.ts'
 import { withIds, type ActOptions, type LetterOptions } from './dead-letters/options.ts'
+import { addExamples } from './examples.ts'
 import { Locator } from './locator.ts'
 import { addOperationsCommands } from './operations/commands.ts'
 import { confirmed } from './operations/perform.ts'
@@ -202,6 +203,7 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
   addTransportCommands(program, terminal, (options, work) => act({ ...globals(), ...options }, work))
   addVerifyCommand(program, terminal, (options, work) => act({ ...globals(), ...options }, work))
   addConsoleCommand(program, terminal, (options, work) => act({ ...globals(), ...options }, work))
+  addExamples(program)
   warnOfRepeats(program, terminal)
   return program
 }

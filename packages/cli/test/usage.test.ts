@@ -7,6 +7,24 @@ describe('litebus', () => {
       /--application[\s\S]*--database/,
     )
   })
+
+  it('has an example that it accepts in the help of each changing command', async () => {
+    const paths: string[][] = [[]]
+    const changing: string[] = []
+    for (const path of paths) {
+      const { out } = await litebus([...path, '--help'])
+      for (const [, name = ''] of out.matchAll(/^ {2}([a-z][a-z-]+) /gmu))
+        if (name !== 'help' && name !== 'litebus') paths.push([...path, name])
+      if (!/^ {2}--(?:reason|sql) /mu.test(out)) continue
+      changing.push(path.join(' '))
+      const [, example = ''] = /^Example:\n {2}litebus (.*)/mu.exec(out) ?? []
+      const args = [...example.matchAll(/'([^']*)'|\S+/gu)].map(([word, quoted = word]) => quoted)
+      expect(args.slice(0, path.length)).toEqual(path)
+      // Only the parser of the command line prints this.
+      expect((await litebus(args)).err).not.toContain('See litebus help')
+    }
+    expect(changing).toEqual(expect.arrayContaining(['signal', 'migrate', 'dead-letters purge']))
+  })
 })
 
 describe('litebus, used wrongly,', () => {

@@ -16,11 +16,13 @@ const failedOf = ({ parked, cancelled = 0 }: AxisStatus): number => parked - can
 
 /** Prints the counts of waiting, running and dead-lettered messages, and the pauses. */
 export async function status(settings: Settings, terminal: Terminal, json: boolean): Promise<void> {
-  const { schema, pauses, instances, partitions, unavailablePartitions, ...totals } =
+  const { schema, pauses, instances, partitions, unavailablePartitions, retryingSteps, ...totals } =
     await readStatus(settings)
   const axes = axesOf(totals)
   if (json) {
-    terminal.out(toJson({ schema, axes, pauses, instances, partitions, unavailablePartitions }))
+    terminal.out(
+      toJson({ schema, axes, retryingSteps, pauses, instances, partitions, unavailablePartitions }),
+    )
     return
   }
   const withCancelled = axes.filter(({ cancelled }) => cancelled !== undefined)
@@ -48,6 +50,10 @@ export async function status(settings: Settings, terminal: Terminal, json: boole
     terminal,
   )
   terminal.out(rows)
+  if (retryingSteps !== undefined) {
+    terminal.out(`Waiting workflows that retry a step: ${String(retryingSteps)}`)
+    terminal.err('Their errors: litebus messages --why step-retry')
+  }
   for (const { group, at, actor, reason, publishing } of pauses) {
     const contract = contractOfScope(group)
     const paused =

@@ -14,7 +14,7 @@ import { explainedColumns, stateNames } from './message-columns.ts'
 import { selectionOf, tellNearby } from './near-match.ts'
 import { adviceOn } from './remedies.ts'
 import { operationsOptionsOf } from './options.ts'
-import { axisOf, criteriaOf, type SelectionOptions } from './selection.ts'
+import { axisOf, criteriaOf, flagsOf, type SelectionOptions } from './selection.ts'
 
 type Field = Parameters<ServiceOperations['counts']>[0] | 'step'
 
@@ -48,6 +48,15 @@ export async function messages(
     ])
       invocation.terminal.err(line)
   }
+  if (
+    selection.state === 'retryScheduled' &&
+    selection.axis === 'inbox' &&
+    selection.why === undefined &&
+    !invocation.json
+  )
+    invocation.terminal.err(
+      `Workflows that retry a step count as waiting: ${commandLine('messages', undefined, { ...flagsOf({ ...selection, state: undefined, why: 'stepRetry' }), ...invocation.scope })}`,
+    )
   if (page.items.length === 0 && next === undefined && !invocation.json)
     await tellNearby(invocation, selection)
 }

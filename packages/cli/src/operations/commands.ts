@@ -21,7 +21,7 @@ import { blockedKeys, find, show } from './messages.ts'
 import { correct, payload } from './payloads.ts'
 import { confirmed, guarded } from './perform.ts'
 import { endSaga, sagas, showSaga } from './sagas.ts'
-import { selecting } from './selection.ts'
+import { selecting, selectingInInbox } from './selection.ts'
 import { sendSignal } from './signal.ts'
 import { fromStep } from './step-reruns.ts'
 import { trace } from './trace.ts'
@@ -178,7 +178,11 @@ function addActions(add: Add): void {
       .option('--contract <name>', 'its contract, if several timers have the key')
       .option('--tenant <id>', "its tenant, if several timers have the key; '' for none")
 
-  onMessages('run-now [ids...]', 'end the delay or backoff of messages', changeMessages('runNow'))
+  onMessages(
+    'run-now [ids...]',
+    'end the delay or backoff of messages and their steps',
+    changeMessages('runNow'),
+  )
   onMessages(
     'cancel [ids...]',
     'stop waiting or running messages, and keep them',
@@ -189,18 +193,10 @@ function addActions(add: Add): void {
     'keep dead letters, and let their ordering keys continue',
     changeMessages('skip'),
   )
-  selecting(
+  selectingInInbox(
     fromStep(
-      guarded(action('rerun [ids...]', 'run succeeded messages again, as after a faulty release', rerun)),
+      guarded(action('rerun [ids...]', 'run succeeded messages again, or workflows from a step', rerun)),
     ),
-    'message',
-    'key',
-    'tenant',
-    'contract',
-    'group',
-    'time',
-    'handled',
-    'payload',
   )
     .addOption(atLeast(1, '--up-to <count>', 'queue at most this many, and confirm this number instead'))
     .addOption(
@@ -239,7 +235,10 @@ function addActions(add: Add): void {
       '--as-new',
       'with --from-step: give repeated steps a new stepId; without --send, they then send everything again',
     )
-  guarded(action('signal <message-id>', 'send a signal to a workflow that waits for it', sendSignal))
+  selectingInInbox(
+    guarded(action('signal [ids...]', 'send a signal to the workflows that wait for it', sendSignal)),
+  )
+    .addOption(atLeast(1, '--up-to <count>', 'send at most this many, and confirm this number instead'))
     .requiredOption('--signal <contract>', 'the name of the signal')
     .requiredOption('--file <path>', 'its payload')
     .option('--contracts <module>', 'validate it with the contract that this module exports')

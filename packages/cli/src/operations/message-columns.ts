@@ -66,7 +66,7 @@ function waitOf({ message, reason }: ExplainedMessage): string {
     queued: 'queued',
     limited: 'limited',
     tenantLimited: 'tenant limit',
-    unclaimed: 'unclaimed',
+    unclaimed: reason.code === 'delayed' ? 'held back' : 'unclaimed',
   }[kindOf(reason)]
 }
 
@@ -77,5 +77,8 @@ export const explainedColumns: readonly Column<ExplainedMessage>[] = [
   { title: 'place', value: ({ message }) => placeOf(message) },
   { title: 'contract', value: ({ message }) => message.contractName },
   { title: 'status', value: statusOf },
-  { title: 'last error', value: ({ message }) => lastErrorOf(message) },
+  {
+    title: 'last error',
+    value: ({ message, stepFailure }) => stepFailure?.text ?? stepFailure?.code ?? lastErrorOf(message),
+  },
 ]

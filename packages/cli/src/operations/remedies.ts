@@ -9,7 +9,7 @@ import { kindOf } from './message-columns.ts'
 /** The commands that apply to a message, as alternatives. */
 export async function commandsFor(
   { storage, scope }: Service,
-  { message, reason, rerunFrom }: ExplainedMessage & Pick<MessageDetails, 'rerunFrom'>,
+  { message, reason, rerunFrom, steps = [] }: ExplainedMessage & Pick<MessageDetails, 'rerunFrom' | 'steps'>,
 ): Promise<readonly string[]> {
   if (reason === undefined) return []
   const { id, axis, group, contractName, orderingKey, step } = reason.waitsFor ?? message
@@ -20,7 +20,14 @@ export async function commandsFor(
     command(name, argument, { outbox, ...flags, reason: 'TEXT' })
   const isFinal = step?.activity === 'failedFinally'
   const fromStep = isFinal ? step.name : rerunFrom
+  // A `receive` that has finished fails only if its signal does not fit.
+  const receive = steps.find(
+    ({ name, kind, state }) => name === step?.name && kind === 'sleep' && state === 'finished',
+  )
   const repairs = [
+    ...(receive
+      ? [command('rerun', id, { 'from-step': receive.name, 'new-signals': true, reason: 'TEXT' })]
+      : []),
     ...(fromStep === undefined ? [] : [command('rerun', id, { 'from-step': fromStep, reason: 'TEXT' })]),
     ...(isFinal ? [] : [command('dead-letters redrive', undefined, { message: id, reason: 'TEXT' })]),
   ]
@@ -52,7 +59,10 @@ export async function commandsFor(
       return [change('unsubscribe', contractName, { group }), change('cancel', id)]
     case 'retry':
     case 'delayed':
-      return [...(stepWaitOf(message) === undefined ? [change('run-now', id)] : []), change('cancel', id)]
+      return [
+        ...(stepWaitOf(message) === undefined || step?.activity === 'retry' ? [change('run-now', id)] : []),
+        change('cancel', id),
+      ]
     case 'running':
       return [change('cancel', id)]
     case 'limited':

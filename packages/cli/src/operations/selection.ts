@@ -90,6 +90,11 @@ export function selecting(command: Command, ...names: readonly Name[]): Command 
   return command
 }
 
+/** Adds all options of `messages` that apply to the inbox. */
+export function selectingInInbox(command: Command): Command {
+  return selecting(command, ...(Object.keys(definitions) as Name[]).filter((name) => name !== 'outbox'))
+}
+
 /** The selected store. */
 export function axisOf({ outbox }: SelectionOptions): Axis {
   return outbox === true ? 'outbox' : 'inbox'

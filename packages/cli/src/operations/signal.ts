@@ -1,9 +1,10 @@
 import { createSignals } from '@litebus/operations'
 import type { Invocation } from './invocation.ts'
+import { selectionOf } from './near-match.ts'
 import { operationsOptionsOf } from './options.ts'
 import { messageOf, readPayloadFiles } from './payloads.ts'
 import { performWith, type ActionOptions } from './perform.ts'
-import type { SelectionOptions } from './selection.ts'
+import { criteriaOf, type SelectionOptions } from './selection.ts'
 
 interface SignalOptions extends ActionOptions, SelectionOptions {
   readonly signal: string
@@ -13,15 +14,24 @@ interface SignalOptions extends ActionOptions, SelectionOptions {
   readonly keepIfFailed?: boolean
 }
 
-/** Sends a signal to a workflow that waits for it. Returns false if that wait already has one from an operator. */
+/**
+ * Sends a signal to the selected workflows that wait for it. A lone id has to be such a workflow. Returns false if some of the plan
+ * are left, or their wait already has a signal from an operator.
+ */
 export async function sendSignal(invocation: Invocation<SignalOptions>): Promise<boolean> {
-  const { signal, signalVersion: version, keepIfFailed } = invocation.options
-  const { body, contracts } = await readPayloadFiles(invocation.options, signal)
+  const { options, args, terminal } = invocation
+  const { signal, signalVersion: version, keepIfFailed } = options
+  const { body, contracts } = await readPayloadFiles(options, signal)
   const signals = createSignals({ ...(await operationsOptionsOf(invocation)), contracts })
-  const request = { id: (await messageOf(invocation)).message.id, signal, version, body, keepIfFailed }
-  const preview = signals.preview(request)
-  const { count } = await performWith(invocation, 'signal', preview, async (approval) =>
-    signals.act({ ...request, step: (await preview).step || undefined }, approval),
+  const isLoneId =
+    args.length === 1 && Object.keys(criteriaOf(options, { ...terminal, err: () => undefined })).length === 0
+  const request = {
+    ...(isLoneId ? { id: (await messageOf(invocation)).message.id } : await selectionOf(invocation)),
+    ...{ signal, version, body, keepIfFailed },
+  }
+  const plan = await signals.preview(request)
+  const { count } = await performWith(invocation, 'signal', Promise.resolve(plan), (approval) =>
+    signals.act(isLoneId ? { ...request, step: plan.step || undefined } : request, approval),
   )
-  return count > 0
+  return options.dryRun === true || count >= plan.count
 }
