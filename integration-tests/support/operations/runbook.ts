@@ -3,9 +3,13 @@ import { litebus, type Ran } from '../../../packages/cli/test/run-litebus.ts'
 import { readPage } from '../readmes/pages.ts'
 import { runCommand } from '../services/run-command.ts'
 
-/** The commands in the `sh` blocks of a page, without comments. */
-export function commandsOf(page: string): string[] {
-  return [...readPage(page).matchAll(/^ *```sh\n([\s\S]*?)^ *```/gm)]
+/** The commands in the `sh` blocks of a page, or of its section with this heading, without comments. */
+export function commandsOf(page: string, heading?: string): string[] {
+  const whole = readPage(page)
+  const text =
+    heading === undefined ? whole : whole.split(/^## /m).find((one) => one.startsWith(`${heading}\n`))
+  if (text === undefined) throw new Error(`expected the heading "${String(heading)}" in ${page}, found none`)
+  return [...text.matchAll(/^ *```sh\n([\s\S]*?)^ *```/gm)]
     .flatMap(([, block = '']) => block.replaceAll('\\\n', '').split('\n'))
     .map((line) => line.trim())
     .filter((line) => line !== '' && !line.startsWith('#'))

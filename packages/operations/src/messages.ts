@@ -139,6 +139,6 @@ function explainFinalFailure(
       (current?.activity !== 'failed' || current.name === step.name),
   )
   if (final === undefined || steps.some(({ hasFailures }) => hasFailures)) return {}
-  const text = `It is a dead letter. A redrive does not repeat its step ${JSON.stringify(final.name)}, since a later step may have compensated the failure. Check the later steps, then rerun it from that step or an earlier one.`
+  const text = `It is a dead letter. A redrive does not repeat its step ${JSON.stringify(final.name)}, since a later step may have compensated the failure. Check the later steps, then rerun it from that step or an earlier one; to keep the later steps, repeat that one alone (--alone).`
   return { reason: { ...reason, text }, rerunFrom: final.name }
 }

@@ -60,3 +60,32 @@ test('the CLI shows, counts, signals and pauses workflows in all partitions', as
   expect(await print(`${pause} --publishing continue`)).toContain('handling only')
   expect(await print('doctor')).not.toContain('handling and publishing')
 })
+
+test('a signal reaches a selection in all partitions, and show tells how to replace one that does not fit', async () => {
+  await using shop = await openShop()
+  const workflow = defineWorkflow({
+    contract: checkout,
+    handle: (_, { receive }) =>
+      receive('payment', defineContract({ name: 'paid', version: 2 }), { timeoutMs: 3_600_000 }),
+  })
+  const bus = await shop.start({ handlers: [workflow], sagas: [] })
+  await bus.send(checkout, null, { tenantId: 'eu:1' })
+  const { id } = await bus.send(checkout, null, { tenantId: 'us:1' })
+  await bus.drain()
+  await shop.run('echo 1 > paid.json')
+  const signal = (version: number) =>
+    shop.run(
+      `litebus signal --contract checkout --signal paid --signal-version ${String(version)} --file "$PWD/paid.json" --reason webhook --confirm 2`,
+    )
+  expect((await signal(1)).out).toContain('2 signals sent')
+  await bus.drain()
+  expect((await shop.run(`litebus show ${id}`)).out).toContain(
+    `litebus rerun ${id} --from-step payment --new-signals`,
+  )
+  await shop.run(
+    'litebus rerun --contract checkout --state dead-letter --from-step payment --alone --new-signals --reason unfit --confirm 2',
+  )
+  await bus.drain()
+  expect((await signal(2)).out).toContain('2 signals sent')
+  expect(await bus.jobOf(checkout, id).wait({ timeoutMs: 30_000 })).toMatchObject({ result: { payload: 1 } })
+})

@@ -18,8 +18,11 @@ import { axisOf, criteriaOf, flagsOf, type SelectionOptions } from './selection.
 
 type Field = Parameters<ServiceOperations['counts']>[0] | 'step'
 
-const noMatch =
-  'No message matches. Dead letters and succeeded messages need --state, and the outbox needs --outbox.'
+function noMatchFor({ state, step }: MessageSelection): string {
+  if (state === 'succeeded' && step !== undefined)
+    return 'No message matches. A workflow that has succeeded has no current step.'
+  return `No message matches.${state === undefined ? ' Dead letters and succeeded messages need --state, and the outbox needs --outbox.' : ''}`
+}
 
 /** Prints the selected messages with their reasons, or counts them. */
 export async function messages(
@@ -36,7 +39,7 @@ export async function messages(
       { title: 'key', value: ({ message }) => message.orderingKey ?? '-' },
       ...explainedColumns,
     ],
-    ifEmpty: page.next === undefined ? noMatch : 'No match so far.',
+    ifEmpty: page.next === undefined ? noMatchFor(selection) : 'No match so far.',
     hint: await adviceOn(invocation, page.items),
   })
   const { coverage, next } = page
@@ -78,7 +81,7 @@ async function counts(
         { title: by, value: ({ name }) => labels.get(name) ?? name },
         { title: 'messages', value: ({ count }) => count },
       ],
-      ifEmpty: noMatch,
+      ifEmpty: noMatchFor(selection),
       hint: `${items.length < 100 ? '' : 'These are the 100 largest counts. '}To list one, replace --count-by with --${by}.`,
     },
   )

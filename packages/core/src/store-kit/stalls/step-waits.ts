@@ -8,7 +8,7 @@ const waits: Partial<Record<CurrentStep['activity'], string>> = {
   retry: 'waits for the next attempt',
 }
 
-/** What a workflow waits for, in words, if its last run has ended to wait. Making it due does not end such a wait. */
+/** What a workflow waits for, in words, if its last run has ended to wait. An operator can end only a backoff early. */
 export function stepWaitOf({ step, state }: MessageSummary): string | undefined {
   return step && (state === 'awaiting' || state === 'retryScheduled') ? waits[step.activity] : undefined
 }
@@ -16,6 +16,6 @@ export function stepWaitOf({ step, state }: MessageSummary): string | undefined 
 /** What to do about a dead letter. */
 export function describeDeadLetter({ step }: MessageSummary): string {
   if (step?.activity === 'failedFinally')
-    return `Its step "${step.name}" has failed, and a later step may have compensated that, so a redrive would not repeat it. If the work is still wanted, rerun it from a step.`
+    return `Its step "${step.name}" has failed, and a later step may have compensated that, so a redrive would not repeat it. If the work is still wanted, rerun it from a step; to keep the later steps, repeat that one alone (--alone).`
   return `It is a dead letter${step?.activity === 'failed' ? `, since its step "${step.name}" has failed` : ''}. Fix the cause, then redrive it.`
 }
