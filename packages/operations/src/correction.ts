@@ -75,7 +75,7 @@ export async function checkPayload(
     await createContractRegistry(known).decode(name, version, body)
   } catch (error) {
     if (fault === undefined || !isLiteBusError(error, 'PAYLOAD_INVALID')) throw error
-    throw new PayloadError(`expected a body in JSON, found ${fault}: fix its syntax`)
+    throw new PayloadError(`expected a body of ${name} in JSON, found ${fault}: fix its syntax`)
   }
 }
 
