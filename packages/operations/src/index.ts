@@ -82,7 +82,13 @@ export { storedVersions, type StoredVersion } from './versions.ts'
 export type { StepSummary } from './types.ts'
 export { createReruns, type RerunRequest, type Reruns } from './reruns.ts'
 export { describeGaps, type PayloadMatch } from './selection/search-payloads.ts'
-export { createSignals, type SignalRequest, type SignalSelection, type Signals } from './workflows/signals.ts'
+export {
+  createSignals,
+  type BulkSignals,
+  type SignalRequest,
+  type SignalSelection,
+  type Signals,
+} from './workflows/signals.ts'
 export { createStepQueries, type StepQueries } from './workflows/step-queries.ts'
 export { createStepReruns } from './step-reruns/step-reruns.ts'
 export type { PlannedStep, StepRerunPlan, StepRerunRequest, StepReruns } from './step-reruns/types.ts'

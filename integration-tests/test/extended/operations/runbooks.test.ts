@@ -78,7 +78,7 @@ async function openShop() {
   return Object.assign(scope, {
     ...{ provider, run, prints },
     /** Returns the ids when the orders wait for their payment. */
-    async place(kind: string, count: number) {
+    place: async (kind: string, count: number) => {
       const entries = Array.from({ length: count }, (_, n) => ({ message: `${kind} ${String(n)}` }))
       const receipts = await bus.sendBatch(checkout, entries, { tenantId: kind })
       await prints(
@@ -87,7 +87,7 @@ async function openShop() {
       )
       return receipts.map(({ id }) => id)
     },
-    async pay(kind: string, ids: readonly string[]) {
+    pay: async (kind: string, ids: readonly string[]) => {
       for (const id of ids) await sendSignal(bus, paid, {}, { job: checkout, id, tenantId: kind })
       waiting -= ids.length
     },

@@ -65,6 +65,7 @@ test('a signal reaches a selection in all partitions, and show tells how to repl
   await using shop = await openShop()
   const workflow = defineWorkflow({
     contract: checkout,
+    backoff: { initialDelayMs: 3_600_000 },
     handle: (_, { receive }) =>
       receive('payment', defineContract({ name: 'paid', version: 2 }), { timeoutMs: 3_600_000 }),
   })
@@ -83,7 +84,7 @@ test('a signal reaches a selection in all partitions, and show tells how to repl
     `litebus rerun ${id} --from-step payment --new-signals`,
   )
   await shop.run(
-    'litebus rerun --contract checkout --state dead-letter --from-step payment --alone --new-signals --reason unfit --confirm 2',
+    'litebus rerun --contract checkout --state retrying --from-step payment --alone --new-signals --reason unfit --confirm 2',
   )
   await bus.drain()
   expect((await signal(2)).out).toContain('2 signals sent')

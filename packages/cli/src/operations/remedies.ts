@@ -20,14 +20,16 @@ export async function commandsFor(
     command(name, argument, { outbox, ...flags, reason: 'TEXT' })
   const isFinal = step?.activity === 'failedFinally'
   const fromStep = isFinal ? step.name : rerunFrom
-  // A `receive` that has finished fails only if its signal does not fit.
-  const receive = steps.find(
-    ({ name, kind, state }) => name === step?.name && kind === 'sleep' && state === 'finished',
-  )
+  // A `receive` keeps a signal that does not fit, so each further attempt fails again.
+  const hasUnfitSignal =
+    id === message.id &&
+    message.failures.at(-1)?.code === 'PAYLOAD_INVALID' &&
+    steps.some(({ name, kind, state }) => name === step?.name && kind === 'sleep' && state === 'finished')
+  const newSignal = hasUnfitSignal
+    ? [command('rerun', id, { 'from-step': step?.name, 'new-signals': true, reason: 'TEXT' })]
+    : []
   const repairs = [
-    ...(receive
-      ? [command('rerun', id, { 'from-step': receive.name, 'new-signals': true, reason: 'TEXT' })]
-      : []),
+    ...newSignal,
     ...(fromStep === undefined ? [] : [command('rerun', id, { 'from-step': fromStep, reason: 'TEXT' })]),
     ...(isFinal ? [] : [command('dead-letters redrive', undefined, { message: id, reason: 'TEXT' })]),
   ]
@@ -60,6 +62,7 @@ export async function commandsFor(
     case 'retry':
     case 'delayed':
       return [
+        ...newSignal,
         ...(stepWaitOf(message) === undefined || step?.activity === 'retry' ? [change('run-now', id)] : []),
         change('cancel', id),
       ]

@@ -43,18 +43,21 @@ export interface SignalSelection extends MessageSelection, Omit<SignalRequest, '
 
 /** Sends signals by hand. A user interface must require a permission of its own for this. */
 export interface Signals {
+  /** Validates a signal, and names the step that would receive it. That is empty if a dead letter keeps it for a later one. */
+  preview(request: SignalRequest): Promise<ActionResult & { readonly countedAt: Date; readonly step: string }>
   /**
-   * Validates a signal, counts its workflows, and names those that are left out. `step` is the step that would receive it. It is empty
-   * if there are several, or if a dead letter keeps the signal for a later one.
-   */
-  preview(
-    request: SignalRequest | SignalSelection,
-  ): Promise<ActionResult & { readonly countedAt: Date; readonly step: string }>
-  /**
-   * Stores each signal in its own transaction, and audits it without its payload. A repeat for the same wait does not count.
+   * Stores the signal, and audits it without its payload. A repeat for the same wait has the count 0.
    *
-   * @throws InvalidOperationError if no step of the job in `id` waits for it, or the redrive guard refuses.
+   * @throws InvalidOperationError if no step waits for it, or the redrive guard refuses.
    */
+  act(request: SignalRequest, approval: ActionApproval): Promise<ActionResult>
+}
+
+/** {@link Signals} that also take a selection. Its notes count the messages that do not wait for the signal. */
+export interface BulkSignals extends Signals {
+  /** Also counts the workflows. `step` is empty if they wait in different steps. */
+  preview(request: SignalRequest | SignalSelection): ReturnType<Signals['preview']>
+  /** Stores each signal in its own transaction, so that a repeated call continues with the remaining workflows. */
   act(request: SignalRequest | SignalSelection, approval: ActionApproval): Promise<ActionResult>
 }
 
@@ -77,7 +80,10 @@ interface Targets {
  *
  * @throws OptionsError naming every fault.
  */
-export function createSignals({ contracts = [], ...options }: ServiceOperationsOptions): Signals {
+export function createSignals(options: ServiceOperationsOptions): BulkSignals
+/** Never chosen for a call. It keeps `ReturnType<typeof createSignals>` a type that a fake can implement. */
+export function createSignals(options: ServiceOperationsOptions): Signals
+export function createSignals({ contracts = [], ...options }: ServiceOperationsOptions): BulkSignals {
   return createGuardedAction(options, (context, refusalOf) => signalsOf(context, contracts, refusalOf))
 }
 
@@ -85,7 +91,7 @@ function signalsOf(
   context: Context,
   contracts: readonly MessageContract<unknown>[],
   refusalOf: () => Promise<string | undefined>,
-): Signals {
+): BulkSignals {
   const prepare = async (given: SignalRequest | SignalSelection, storedBy?: Date) => {
     const request = 'id' in given ? readRequest('signal', given) : readRequest('signals', given)
     const { signal: name } = request
