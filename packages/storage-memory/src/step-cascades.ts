@@ -62,7 +62,7 @@ export function resetSteps(state: AxisState, row: Row, now: number): void {
 /** A rerun starts afresh, but the ids of its steps and sends depend on the number of corrections. */
 export function copyCorrections(state: AxisState, { steps, movedTo = '' }: Row): void {
   const [correction, copy] = [steps?.get(''), state.byId.get(movedTo)]
-  if (correction && copy) copy.steps = new Map([['', correction]])
+  if (correction && copy) copy.steps = new Map([['', { ...correction, rewind: undefined }]])
 }
 
 /** Cancels the unfinished children of some steps. Those of a parent that an operator has set aside are set aside too. */
@@ -90,6 +90,13 @@ export function cancelChildren(
     if (byOperator) state.park(row, cancelledByOperator, now)
     else succeed(state, row, now, {})
   }
+}
+
+/** Makes the steps due that wait for their next attempt. */
+export function endBackoffs({ steps }: Row): void {
+  for (const [name, step] of steps ?? [])
+    if (step.kind === 'step' && step.endedAt === undefined && step.dueAt !== undefined)
+      steps?.set(name, { ...step, dueAt: step.startedAt })
 }
 
 /** Before a redrive. The children of a cancelled row were cancelled with it, so that time does not count towards their timeout. */

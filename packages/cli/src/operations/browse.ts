@@ -14,12 +14,15 @@ import { explainedColumns, stateNames } from './message-columns.ts'
 import { selectionOf, tellNearby } from './near-match.ts'
 import { adviceOn } from './remedies.ts'
 import { operationsOptionsOf } from './options.ts'
-import { axisOf, criteriaOf, type SelectionOptions } from './selection.ts'
+import { axisOf, criteriaOf, flagsOf, type SelectionOptions } from './selection.ts'
 
 type Field = Parameters<ServiceOperations['counts']>[0] | 'step'
 
-const noMatch =
-  'No message matches. Dead letters and succeeded messages need --state, and the outbox needs --outbox.'
+function noMatchFor({ state, step }: MessageSelection): string {
+  if (state === 'succeeded' && step !== undefined)
+    return 'No message matches. A workflow that has succeeded has no current step.'
+  return `No message matches.${state === undefined ? ' Dead letters and succeeded messages need --state, and the outbox needs --outbox.' : ''}`
+}
 
 /** Prints the selected messages with their reasons, or counts them. */
 export async function messages(
@@ -36,7 +39,7 @@ export async function messages(
       { title: 'key', value: ({ message }) => message.orderingKey ?? '-' },
       ...explainedColumns,
     ],
-    ifEmpty: page.next === undefined ? noMatch : 'No match so far.',
+    ifEmpty: page.next === undefined ? noMatchFor(selection) : 'No match so far.',
     hint: await adviceOn(invocation, page.items),
   })
   const { coverage, next } = page
@@ -48,6 +51,15 @@ export async function messages(
     ])
       invocation.terminal.err(line)
   }
+  if (
+    selection.state === 'retryScheduled' &&
+    selection.axis === 'inbox' &&
+    selection.why === undefined &&
+    !invocation.json
+  )
+    invocation.terminal.err(
+      `Workflows that retry a step count as waiting: ${commandLine('messages', undefined, { ...flagsOf({ ...selection, state: undefined, why: 'stepRetry' }), ...invocation.scope })}`,
+    )
   if (page.items.length === 0 && next === undefined && !invocation.json)
     await tellNearby(invocation, selection)
 }
@@ -69,7 +81,7 @@ async function counts(
         { title: by, value: ({ name }) => labels.get(name) ?? name },
         { title: 'messages', value: ({ count }) => count },
       ],
-      ifEmpty: noMatch,
+      ifEmpty: noMatchFor(selection),
       hint: `${items.length < 100 ? '' : 'These are the 100 largest counts. '}To list one, replace --count-by with --${by}.`,
     },
   )

@@ -9,7 +9,7 @@ import { kindOf } from './message-columns.ts'
 /** The commands that apply to a message, as alternatives. */
 export async function commandsFor(
   { storage, scope }: Service,
-  { message, reason, rerunFrom }: ExplainedMessage & Pick<MessageDetails, 'rerunFrom'>,
+  { message, reason, rerunFrom, steps = [] }: ExplainedMessage & Pick<MessageDetails, 'rerunFrom' | 'steps'>,
 ): Promise<readonly string[]> {
   if (reason === undefined) return []
   const { id, axis, group, contractName, orderingKey, step } = reason.waitsFor ?? message
@@ -20,7 +20,16 @@ export async function commandsFor(
     command(name, argument, { outbox, ...flags, reason: 'TEXT' })
   const isFinal = step?.activity === 'failedFinally'
   const fromStep = isFinal ? step.name : rerunFrom
+  // A `receive` keeps a signal that does not fit, so each further attempt fails again.
+  const hasUnfitSignal =
+    id === message.id &&
+    message.failures.at(-1)?.code === 'PAYLOAD_INVALID' &&
+    steps.some(({ name, kind, state }) => name === step?.name && kind === 'sleep' && state === 'finished')
+  const newSignal = hasUnfitSignal
+    ? [command('rerun', id, { 'from-step': step?.name, 'new-signals': true, reason: 'TEXT' })]
+    : []
   const repairs = [
+    ...newSignal,
     ...(fromStep === undefined ? [] : [command('rerun', id, { 'from-step': fromStep, reason: 'TEXT' })]),
     ...(isFinal ? [] : [command('dead-letters redrive', undefined, { message: id, reason: 'TEXT' })]),
   ]
@@ -52,7 +61,11 @@ export async function commandsFor(
       return [change('unsubscribe', contractName, { group }), change('cancel', id)]
     case 'retry':
     case 'delayed':
-      return [...(stepWaitOf(message) === undefined ? [change('run-now', id)] : []), change('cancel', id)]
+      return [
+        ...newSignal,
+        ...(stepWaitOf(message) === undefined || step?.activity === 'retry' ? [change('run-now', id)] : []),
+        change('cancel', id),
+      ]
     case 'running':
       return [change('cancel', id)]
     case 'limited':
