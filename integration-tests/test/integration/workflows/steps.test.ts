@@ -198,7 +198,7 @@ it('a step has its own backoff, and reports each failed attempt', async () => {
   expect(service.bus.handlerErrors()).toMatchObject(
     ['retry', 'retry', 'deadLetter'].map((next, index) => ({ step: 'a', attempt: index + 1, next })),
   )
-  expect(count.mock.calls.filter(([id]) => /failed/u.test(JSON.stringify(id)))).toHaveLength(3)
+  expect(count.mock.calls.filter(([id]) => /processor\.failed/u.test(JSON.stringify(id)))).toHaveLength(3)
 })
 
 it.each([
