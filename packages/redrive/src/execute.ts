@@ -104,6 +104,13 @@ export async function redriveGroups(
   return reports
 }
 
+/** What to do about messages that have failed again, `final` of them in a step that stays failed. */
+function adviceOn(failedAgain: number, final: number): string {
+  const rerun = `no redrive repeats the failed step of ${String(final)}, so rerun those from a step (rerun --from-step)`
+  const advice = [...(final < failedAgain ? ['fix the cause'] : []), ...(final > 0 ? [rerun] : [])]
+  return `${advice.join('; ')}, then redrive the rest`
+}
+
 /** Redrives one group in stages; stops if more than `maxFailures` messages fail again. Yields to let other groups run. */
 async function* redriveGroup(
   { groupId, letters, missing }: ApprovedGroup,
@@ -126,6 +133,8 @@ async function* redriveGroup(
   const watched = { completed: 0, advanced: 0, failedAgain: 0 }
   /** Moved messages without an outcome yet; only these are polled again. */
   let pending: readonly DeadLetter[] = []
+  /** How many of those that failed again did so in a step which no redrive repeats. */
+  let final = 0
   /** How many of `pending` are known to be waiting for a handler. */
   let waiting = 0
   const report = (stoppedBecause?: string): GroupReport => ({
@@ -148,6 +157,8 @@ async function* redriveGroup(
       const advanced = await open.relatives?.advanced(asked, isLastLook)
       const states = await open.aftermath(asked, since, move)
       await auditOutcomes(asked, states, parts).catch(parts.onUnaudited)
+      const again = asked.filter((_, slot) => states[slot] === 'failedAgain')
+      if (again.length > 0) final += (await open.relatives?.finalFailures?.(again))?.size ?? 0
       asked.forEach((letter, slot) => {
         const told = states[slot] ?? 'untold'
         const state = told === 'pending' && advanced?.has(letter.messageId) === true ? 'advanced' : told
@@ -161,7 +172,7 @@ async function* redriveGroup(
   }
   const failed = (): string | undefined =>
     watched.failedAgain > pace.maxFailures
-      ? `${String(watched.failedAgain)} of ${String(moved.length)} failed again: fix the cause, then redrive the rest`
+      ? `${String(watched.failedAgain)} of ${String(moved.length)} failed again: ${adviceOn(watched.failedAgain, final)}`
       : undefined
 
   if (letters.length === 0)

@@ -39,6 +39,8 @@ export interface Relatives {
   ): Promise<void>
   /** The ids of the redriven jobs that have got further, though they are unfinished. `isLastLook` is true when a stage times out. */
   advanced(letters: readonly DeadLetter[], isLastLook: boolean): Promise<ReadonlySet<string>>
+  /** The ids of the workflows that have failed in a step which no redrive repeats. */
+  finalFailures?(letters: readonly DeadLetter[]): Promise<ReadonlySet<string>>
 }
 
 /** A place opened for reading. The dead letters that it returned are held until it is closed. */

@@ -14,6 +14,7 @@ import {
   type Flow,
   type Options,
 } from '../../../support/storages/resumable-service.ts'
+import { until } from '../../../support/services/eventually.ts'
 import { storageKinds } from '../../../support/storages/tested-storages.ts'
 import { operatorOf } from '../../../support/workflows/operator.ts'
 
@@ -153,6 +154,28 @@ describe.each(storageKinds)('a rerun from a step in %s', (kind) => {
     expect(service.notes).toEqual([])
     await service.rerun('ship')
     expect([service.notes, (await service.job.status()).state]).toEqual([['shipped'], 'succeeded'])
+  })
+
+  it('is the advice of a redrive, which helps only if a new release catches the failure', async () => {
+    let catches = false
+    await using service = await start(({ step }) =>
+      step('ship', () => reject({ code: 'DOWN' })).catch(async (error: unknown) => {
+        await step('tidy', () => 1)
+        if (catches) return 'declined'
+        throw error
+      }),
+    )
+    const redriving = service.operator.redrive({}, { stages: [], watchMs: 20_000, maxFailures: 0 })
+    await until(async () => (await service.job.status()).state !== 'failed')
+    await service.bus.runUntilIdle()
+    const { notes, report } = await redriving
+    expect(notes.join()).toMatch(new RegExp(`fail again.*parent \\(1\\), id ${service.job.id}`, 'u'))
+    expect(report.groups[0]?.stoppedBecause).toMatch(/^1 of 1 failed again: no redrive .*--from-step/u)
+
+    catches = true
+    await service.operator.redrive({})
+    await service.bus.runUntilIdle()
+    expect(await service.job.status()).toEqual(succeeded('declined'))
   })
 
   it.each([

@@ -139,7 +139,7 @@ function tellResult(
   if (report.groups.some(({ failedAgain }) => failedAgain > 0)) {
     // A resumed redrive skips the messages that were dead-lettered again during it.
     terminal.err(
-      'Once the cause is fixed, start a new redrive; --error selects one error text, and --max-failures tolerates failures',
+      'For what is left, start a new redrive; --error selects one error text, and --max-failures tolerates failures',
     )
     return false
   }

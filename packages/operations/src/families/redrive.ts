@@ -3,7 +3,7 @@ import type { DeadLetter, DeadLetterPlace, Relatives } from '@litebus/redrive'
 import type { Context } from '../options.ts'
 import { falloutOf, relativesOf } from './fallout.ts'
 import { askFamilies, isDead, isQueued, portionsOf, type Family } from './family.ts'
-import { noteOnDenial } from './notes.ts'
+import { noteOn, noteOnDenial } from './notes.ts'
 import { refusalsOf, reopenedParents, revivalNotes, revivalOf } from './revival.ts'
 import { inEachStore } from '../partitions/each-store.ts'
 
@@ -33,12 +33,29 @@ function relativesIn(context: Context, place: DeadLetterPlace): Relatives {
   }
   /** The finished steps of each job before its redrive. */
   const finished = new Map<string, number>()
+  const finalFailures = async (letters: readonly DeadLetter[]): Promise<ReadonlySet<string>> => {
+    const final = new Set<string>()
+    for (const ids of portionsOf(idsOf(letters)))
+      for (const { item } of (await context.store.work?.browse('inbox', { ids }, { limit: ids.length })) ??
+        [])
+        if (item.message.step?.activity === 'failedFinally') final.add(item.message.id)
+    return final
+  }
   return {
+    finalFailures,
     refusals: async (letters) => new Map((await ask((family) => refusalsOf(family, idsOf(letters)))).flat()),
     async describe(letters, { forPurge = false, alone = false }) {
       if (forPurge) return purgeOf(context, letters)
       const { found, members, relatives } = await revive(letters, alone)
       const notes = revivalNotes({ members, links: found.flatMap(({ links }) => links) }, relatives)
+      const final = await finalFailures(letters)
+      notes.push(
+        ...noteOn(
+          'Workflows that will fail again, unless a new release catches their failure',
+          members.filter(({ id }) => final.has(id)),
+          'They can stop the redrive, so rerun them first.',
+        ),
+      )
       return {
         count: relatives.length + found.flatMap(({ links }) => reopenedParents(links)).length,
         notes: [...notes, ...denial, ...(await overtakenCopyNotes(context, letters))],
