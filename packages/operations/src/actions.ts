@@ -46,7 +46,7 @@ const consequences: Partial<Record<Action['action'], string>> = {
 
 /** The messages that an action changes, among those that it selects. */
 const appliesTo: Partial<Record<Action['action'], string>> = {
-  runNow: 'messages that wait for a delay or retry',
+  runNow: 'messages whose delay or backoff has not ended yet',
   cancel: 'waiting, retrying and running messages',
   skip: 'dead letters that block an ordering key',
   purge: 'messages that are not running',

@@ -62,7 +62,7 @@ it('the CLI waits until the instances hold a contract, and refuses an unknown on
   expect((await billing.cli('groups')).err).toContain(`The contract ${job.name} is paused`)
   expect(await billing.cli('resume', `contract:${job.name}`)).toMatchObject({
     code: 0,
-    out: `No instance holds the contract ${job.name}.`,
+    out: `No instance keeps the contract ${job.name} paused.`,
   })
   await until(async () => (await bus.storage.inbox.get(id))?.state === 'succeeded')
 })

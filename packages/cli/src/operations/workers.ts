@@ -151,7 +151,7 @@ async function confirm({
   )
   if (json) terminal.out(toJson({ groups }))
   else if (groups.length > 0) terminal.out(table(groups, groupColumns, terminal))
-  else terminal.out(plain(`No instance holds ${describeScope(scope)}.`))
+  else terminal.out(plain(`No instance keeps ${describeScope(scope)} paused.`))
   return { groups, isConfirmed }
 }
 

@@ -81,7 +81,7 @@ export async function falloutOf(context: Context, all: readonly MessageChange[])
       ...noteOn(
         'Workflows that clean up',
         found.flatMap(({ cleaning }) => cleaning),
-        `Their cancellation is stored, also for their child jobs without mustFinish, and no redrive undoes it. They run again, and end as their functions do.${action === 'cancel' ? ' To set them aside at once, pass cleanup: false (--no-cleanup).' : ''}`,
+        `Their cancellation is stored, also for their child jobs without mustFinish, and no redrive undoes it. They run again, and end as their functions do; only steps with mustFinish can still begin.${action === 'cancel' ? ' To set them aside at once, pass cleanup: false (--no-cleanup).' : ''}`,
       ),
       ...noteOnSteps('Their finished steps', finishedSteps(found.flatMap(({ cleaning }) => cleaning))),
       ...noteOnSteps(

@@ -52,7 +52,7 @@ export function describe(
       ...noteOnSteps(
         'Warning: steps that began after a failure, and may have compensated it',
         rewinds.flatMap(({ compensations }) => compensations),
-        'Their effects stay, and they run again if they are reached, unless you keep them (--keep-step, --alone).',
+        'Their effects stay. Those that you do not keep (--keep-step, --alone) run again if they are reached.',
       ),
       ...noteOnSteps('Sleeps that start again', having('repeats', 'sleep')),
       ...noteOnSteps(
