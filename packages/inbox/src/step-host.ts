@@ -11,6 +11,7 @@ interface StepOption {
 
 const hold: Hold = {
   detail: 'unclaimed',
+  kind: 'noSteps',
   text: 'A workflow has begun it, but its handler has no steps and would repeat their effects.',
   remedy:
     'Deploy the workflow again, or cancel the message. To run it from its start, set acceptsSteps on the handler.',

@@ -28,6 +28,7 @@ export function createMappingWait({
   const throttle = createLogThrottle(clock, 60_000)
   const hold = {
     detail: 'unclaimed' as const,
+    kind: 'unknownTenant' as const,
     text: 'Its tenant is unknown to partitionOf, or is mapped away from the partition that has its messages.',
     remedy: 'Correct the mapping, and it continues by itself. If the tenant is gone, erase it.',
   }

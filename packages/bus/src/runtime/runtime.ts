@@ -190,7 +190,8 @@ export function createRuntime<TTransaction>(
   const { methodsOf } = senders
   const holdsTimeout = async (id: string, dueAt: number): Promise<boolean> =>
     (await scheduler?.timeouts?.holds(id, dueAt)) === true
-  const steps = createSteps(plan, { jobs, holdsTimeout }, methodsOf)
+  const recordSender = (id: string, isOpen: boolean): void => scheduler?.timeouts?.recordSender(id, isOpen)
+  const steps = createSteps(plan, { jobs, holdsTimeout, recordSender }, methodsOf)
   const wrapHandler = createHandlerWrapper(plan, {
     methodsOf,
     jobs,

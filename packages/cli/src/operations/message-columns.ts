@@ -44,8 +44,21 @@ export function statusOf(item: ExplainedMessage): string {
   return step === undefined ? waitOf(item) : `step ${step.name}: ${waitOf(item)}`
 }
 
+const holds: Readonly<Record<string, string>> = {
+  revision: 'held for a later revision',
+  changedWorkflow: 'held, since its workflow has changed',
+  newerVersion: 'held for a newer contract version',
+  noSteps: 'held, since its handler has no steps',
+  olderRelease: 'held for a later LiteBus',
+  openSender: 'held by an open transaction',
+  noTransaction: 'held for a connection',
+  unknownTenant: 'held for the partition of its tenant',
+  backlog: 'timeout held for a backlog',
+} satisfies Record<NonNullable<WaitReason['hold']>, string>
+
 function waitOf({ message, reason }: ExplainedMessage): string {
   if (reason === undefined || whyOf(message) === 'cancelled') return stateOf(message)
+  if (reason.hold !== undefined) return holds[reason.hold] ?? 'held back'
   const { host = 'a worker', since } = reason.runsOn ?? {}
   const inStep = stepWaitOf(message)
   const until = inStep === undefined ? message.dueAt : message.step?.until

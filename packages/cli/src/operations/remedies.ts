@@ -33,6 +33,11 @@ export async function commandsFor(
     ...(fromStep === undefined ? [] : [command('rerun', id, { 'from-step': fromStep, reason: 'TEXT' })]),
     ...(isFinal ? [] : [command('dead-letters redrive', undefined, { message: id, reason: 'TEXT' })]),
   ]
+  if (reason.hold === 'backlog') return [command('groups'), command('workers')]
+  if (reason.hold === 'openSender') return [command('workers')]
+  if (reason.hold === 'noSteps') return [command('workers'), change('cancel', id)]
+  if (reason.hold === 'changedWorkflow')
+    return [command('workers'), command('rerun', id, { 'from-step': 'STEP', reason: 'TEXT' })]
   switch (kindOf(reason)) {
     case 'deadLettered':
     case 'blocked':
@@ -98,7 +103,10 @@ export async function adviceOn(service: Service, items: readonly ExplainedMessag
   const lines: string[] = []
   const listed = new Set(items.map(({ message }) => message.id))
   const heads = items.filter(({ reason }) => !listed.has(reason?.waitsFor?.id ?? ''))
-  for (const alike of Map.groupBy(heads, ({ reason }) => reason && kindOf(reason)).values()) {
+  for (const alike of Map.groupBy(
+    heads,
+    ({ reason }) => reason && (reason.hold ?? kindOf(reason)),
+  ).values()) {
     let item = alike.find(({ reason }) => reason?.remedy !== undefined) ?? alike[0]
     // Only its steps tell whether a redrive would help.
     if (item?.message.step?.activity === 'failed')

@@ -49,6 +49,12 @@ export interface ServiceInstance {
   readonly schedules?: readonly string[]
   /** Whether it holds due timers back until it has caught up with the broker. */
   readonly holdsTimers?: boolean
+  /** Up to 20 workflows for each cause whose wait is over but may not end yet, each with the time for which it is overdue. */
+  readonly heldWaits?: readonly {
+    readonly id: string
+    readonly hold: 'backlog' | 'openSender'
+    readonly overdueMs: number
+  }[]
   /** The longest `retentionMs` that its options set. */
   readonly retentionMs?: number
   /** The stores from which it deletes old messages even if another process has `retention: false`. @defaultValue both */

@@ -56,7 +56,7 @@ export function createObstacles<TTransaction>({
       const text = 'Its handler cannot reach its steps or open a transaction.'
       return hold(
         unavailableMs,
-        { text, remedy: 'Check the database and the pool size.' },
+        { kind: 'noTransaction', text, remedy: 'Check the database and the pool size.' },
         errorFields(error),
       )
     }
@@ -73,21 +73,26 @@ export function createObstacles<TTransaction>({
       reach: (call) => Promise.resolve(call).catch((error: unknown) => Promise.reject(unavailable(error))),
       needsVersion: (name, version) =>
         untilDeployment({
+          kind: 'newerVersion',
           text: `Its workflow cannot read version ${String(version)} of ${name}.`,
           remedy: 'Deploy the workflow with that version.',
         }),
       locked: () =>
         hold(unavailableMs, {
+          kind: 'openSender',
           text: 'An open transaction has sent it a signal.',
-          remedy: 'It continues when that transaction ends.',
+          remedy:
+            'It continues when that transaction ends. If that hangs, find it in pg_stat_activity, and end it.',
         }),
       needsRevision: (revision) =>
         untilDeployment({
+          kind: 'revision',
           text: `It has begun with revision ${String(revision)} of its workflow, and this instance has an earlier one.`,
           remedy: 'Deploy the workflow with that revision.',
         }),
       holdChanged: ({ step, instead }) =>
         untilDeployment({
+          kind: 'changedWorkflow',
           text: `Its workflow has changed: it does not call the stored step "${step}"${instead === undefined ? '' : `, but "${instead}"`}.`,
           remedy:
             'Deploy a function that keeps its former path for this context.revision, or rerun the job from a step.',

@@ -92,6 +92,7 @@ async function awaitSignal<TTransaction>(
     reach,
     checkCancellation,
     closeSignals,
+    recordSender,
   }: WorkflowParts<TTransaction>,
   step: NewStep & { readonly signals: readonly string[]; readonly dueAt: number },
   { waitFor }: Call,
@@ -100,8 +101,13 @@ async function awaitSignal<TTransaction>(
   const read = async (): Promise<SignalRecord | undefined> =>
     (await reach(workflows.readSignals(id, { names: step.signals, limit: 1 })))[0]
   /** The last wait also keeps further senders out, so that it cannot miss one. */
-  const awaitsSender = async (): Promise<boolean> =>
-    isLast ? !(await closeSignals(step.name, step.signals)) : reach(workflows.hasSender(id))
+  const awaitsSender = async (): Promise<boolean> => {
+    const isOpen = isLast
+      ? !(await closeSignals(step.name, step.signals))
+      : await reach(workflows.hasSender(id))
+    recordSender(id, isOpen)
+    return isOpen
+  }
   let signal = await read()
   // A release may have changed the signals, by which the store decides on wake-ups.
   if (signal === undefined && log.find(step.name)?.signals?.join() !== step.signals.join())

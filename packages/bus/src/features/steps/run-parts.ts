@@ -74,6 +74,8 @@ export interface RunParts<TTransaction> {
   readonly isStorageDown: () => Promise<boolean>
   /** Whether a timeout that is due has to wait for the work that an outage has delayed. */
   readonly holdsTimeout: (id: string, dueAt: number) => Promise<boolean>
+  /** Records for operators whether an open transaction that sends a signal keeps a wait from ending. */
+  readonly recordSender: (id: string, isOpen: boolean) => void
   /** Records for operators where the message stands. */
   readonly setCurrent: (step: CurrentStep | undefined) => Promise<void>
   /** Makes the calls for timers with these ids count as new. */

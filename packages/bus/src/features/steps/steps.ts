@@ -48,7 +48,11 @@ interface Leased<TTransaction> {
 /** `methodsOf` creates the send methods of a context. `checkCancellations` is to be called after this process has cancelled a job. */
 export function createSteps<TTransaction>(
   plan: BusPlan<TTransaction>,
-  { jobs, holdsTimeout }: Pick<RunParts<TTransaction>, 'jobs' | 'holdsTimeout'>,
+  {
+    jobs,
+    holdsTimeout,
+    recordSender,
+  }: Pick<RunParts<TTransaction>, 'jobs' | 'holdsTimeout' | 'recordSender'>,
   methodsOf: (from: HandlerContext<TTransaction>) => MessageSender<TTransaction>,
 ): Steps<TTransaction> & { readonly checkCancellations: () => Promise<void> } {
   const { storage, options, transactions } = plan
@@ -139,7 +143,19 @@ export function createSteps<TTransaction>(
     )
     const mayBeCancelled = terms.onCancel === 'throw' && job.cancelledAt === undefined
     const parts: RunParts<TTransaction> = {
-      ...{ id: lease.id, context, run, log, clock, jobs, holdsTimeout, cipher, host, ...obstacles },
+      ...{
+        id: lease.id,
+        context,
+        run,
+        log,
+        clock,
+        jobs,
+        holdsTimeout,
+        recordSender,
+        cipher,
+        host,
+        ...obstacles,
+      },
       telemetry: telemetryOf(context),
       workflows: store.workflows,
       setCurrent: (step) => store.setCurrent(lease, step),

@@ -32,12 +32,12 @@ const lockedMs = 100
 /** Moves due timers and ticks to the inbox. Every instance runs one; there is no leader. */
 export interface Scheduler {
   /** Its schedules, whether its last pass held due timers back, and up to ten failures that could not be stored. */
-  readonly describe: () => Pick<ServiceInstance, 'schedules' | 'holdsTimers' | 'findings'>
+  readonly describe: () => Pick<ServiceInstance, 'schedules' | 'holdsTimers' | 'heldWaits' | 'findings'>
   /** Runs one pass, and returns the milliseconds until the next is needed. `offsetMs` is added to the time of schedules. */
   pass(offsetMs?: number): Promise<number>
   /** Runs passes until nothing is due, or until a monotonic time. With `isRepeated`, held timers can wait for the next drain. */
   drain(deadline: number, isRepeated: boolean): Promise<void>
-  readonly timeouts: Pick<HeldTimeouts, 'holds'> | undefined
+  readonly timeouts: Pick<HeldTimeouts, 'holds' | 'recordSender'> | undefined
   /** They wait for `start`. */
   readonly tasks: readonly Task[]
   start(): Promise<void>
@@ -193,6 +193,7 @@ export function createScheduler<TTransaction>(
     describe: () => ({
       schedules: digests,
       holdsTimers,
+      heldWaits: timeouts?.report() ?? [],
       findings: tickers.flatMap((ticker) => ticker.finding() ?? []).slice(0, 10),
     }),
     async drain(deadline, isRepeated) {

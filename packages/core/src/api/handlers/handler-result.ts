@@ -28,6 +28,15 @@ export interface Hold {
   readonly remedy: string
   /** The kind of wait. @defaultValue 'saga' */
   readonly detail?: 'saga' | 'unclaimed'
+  /** Narrows `unclaimed`, and becomes the `hold` of the message's reason. */
+  readonly kind?:
+    | 'revision'
+    | 'changedWorkflow'
+    | 'newerVersion'
+    | 'noSteps'
+    | 'openSender'
+    | 'noTransaction'
+    | 'unknownTenant'
 }
 
 /** The handler will never be able to handle the message. */

@@ -1,28 +1,27 @@
+import type { ControlChange } from '../../ports/control-store.ts'
 import type { Finding } from '../../ports/instance-registry.ts'
 import type { LiveInstance } from '../../ports/operations-store.ts'
+import { scheduleStateOf } from '../stalls/schedule-state.ts'
 import type { Stall } from '../stalls/find-stalls.ts'
 import type { Situation } from '../stalls/situation.ts'
-import { describeReach, describeScope, pausedContractsOf } from '../stores/control-log.ts'
+import { describeReach, describeScope, pausedContractsOf, pauseOf } from '../stores/control-log.ts'
 import type { ProblemSource } from './problem-source.ts'
 import { checkPublishing } from '../../compat/index.ts'
 
 /** The facts from which a bus derives alarms. */
 const causes = new Set(['lost', 'missing', 'diverted', 'subscribed'])
 
-/** What the instances report, the pauses and the stalls. It reads nothing unless there is an alarm. */
+/** What the instances report, the pauses and the stalls. It reads nothing unless there is an alarm or a pause. */
 export async function liveProblems(
   source: ProblemSource,
-  { instances, pauses }: Situation,
+  situation: Situation,
   stalls: readonly Stall[],
 ): Promise<readonly Finding[]> {
+  const { instances, pauses } = situation
+  const ticks = pauses.length === 0 ? [] : await waitingTicks(source, situation)
   return [
     ...(await withoutAcknowledged(source, reportedBy(instances))),
-    ...pauses.map(({ group, actor, at, reason, publishing }): Finding => ({
-      check: 'workers',
-      severity: 'warning',
-      problem: `${actor} paused ${describeScope(group)} at ${at.toISOString()}: ${reason}${describeReach(group, publishing)}`,
-      remedy: `To continue, run litebus resume${group === undefined ? '' : ` ${group}`}.`,
-    })),
+    ...pauses.map((pause) => pauseFinding(pause, ticks)),
     ...pausedContractsOf(pauses).flatMap((contract) => checkContractPause(contract, instances)),
     ...checkPublishing(pauses, instances),
     // Pauses and missing workers have checks of their own.
@@ -30,6 +29,54 @@ export async function liveProblems(
       .filter(({ cause }) => cause !== 'paused' && cause !== 'noWorker')
       .map(({ problem, remedy }): Finding => ({ check: 'workers', severity: 'error', problem, remedy })),
   ]
+}
+
+/** The last message of a schedule. */
+interface Tick {
+  readonly schedule: string
+  readonly group: string
+  readonly contractName: string
+}
+
+/** The last ticks that have not run yet, of the schedules that keep writing more. */
+async function waitingTicks({ store }: ProblemSource, situation: Situation): Promise<readonly Tick[]> {
+  const schedules = new Map(
+    situation.schedules
+      .filter((row) => scheduleStateOf(row, situation) === 'active')
+      .flatMap(({ name, outcome }) =>
+        outcome?.messageId === undefined ? [] : [[outcome.messageId, name] as const],
+      )
+      .slice(0, 1000),
+  )
+  if (store.work === undefined || schedules.size === 0) return []
+  const filter = { ids: [...schedules.keys()], state: 'awaiting' } as const
+  return (await store.work.browse('inbox', filter, { limit: schedules.size })).map(
+    ({ item: { message } }) => ({ ...message, schedule: schedules.get(message.id) ?? '' }),
+  )
+}
+
+function pauseFinding(pause: ControlChange, ticks: readonly Tick[]): Finding {
+  const { group, actor, at, reason, publishing } = pause
+  const [tick, ...others] = ticks.filter(
+    (one) =>
+      pauseOf([pause], one.group) !== undefined || pausedContractsOf([pause]).includes(one.contractName),
+  )
+  const more =
+    others.length === 0 ? '' : ` So do those of ${String(others.length)} more; see litebus schedules.`
+  return {
+    check: 'workers',
+    severity: 'warning',
+    problem: `${actor} paused ${describeScope(group)} at ${at.toISOString()}: ${reason}${describeReach(group, publishing)}`,
+    remedy: [
+      ...(tick === undefined
+        ? []
+        : [
+            `The ticks of the schedule ${tick.schedule} queue up, and all run when you resume.${more}`,
+            `To drop them first, with any other waiting message of their contract, run litebus purge --contract ${tick.contractName} --state waiting --reason TEXT.`,
+          ]),
+      `To continue, run litebus resume${group === undefined ? '' : ` ${group}`}.`,
+    ].join(' '),
+  }
 }
 
 /** Names the instances with a processor that has neither confirmed the pause nor declared that it will. */

@@ -23,7 +23,7 @@ export const stallCauses: readonly Stall['cause'][] = [
 
 /** Work that is due, and not expected to finish without help. */
 export interface Stall {
-  /** For messages, the `detail` of their reason, or else its `code`. */
+  /** For messages, the `detail` of their reason, or else its `code`. A held wait of a workflow counts as `timers`. */
   readonly cause:
     | 'blocked'
     | 'paused'
@@ -62,6 +62,7 @@ export async function findStalls(work: WorkStore, situation: Situation): Promise
 }
 
 async function stalledMessages(work: WorkStore, axis: Axis, situation: Situation): Promise<Stall[]> {
+  const heldWaits = situation.instances.flatMap((one) => one.heldWaits ?? [])
   const ids = situation.instances
     .flatMap(({ processors = [] }) => processors.filter((one) => one.axis === axis))
     .flatMap(({ running, deferred = [], missingKeys = [], holds = [] }) => [
@@ -70,6 +71,7 @@ async function stalledMessages(work: WorkStore, axis: Axis, situation: Situation
       ...holds.map(({ id }) => id),
       ...missingKeys.map(({ messageId }) => messageId),
     ])
+    .concat(axis === 'inbox' ? heldWaits.map(({ id }) => id) : [])
     .slice(0, 1000)
   const reported = ids.length === 0 ? [] : await work.browse(axis, { ids }, { limit: ids.length })
   const stalls: Stall[] = []
@@ -78,13 +80,14 @@ async function stalledMessages(work: WorkStore, axis: Axis, situation: Situation
     const reason = await reasonOf(item, situation)
     if (reason?.remedy === undefined) continue
     const { message, count } = item
+    const isHeldWait = reason.hold !== undefined && reason.detail === undefined
     // Many postponed messages wait for the same thing.
-    const subject = reason.code === 'delayed' ? reason.text : message.id
+    const subject = isHeldWait || reason.code === 'delayed' ? reason.text : message.id
     if (seen.has(subject)) continue
     seen.add(subject)
     const more = count > 1 ? ` At least ${String(count - 1)} more of this contract are waiting.` : ''
     stalls.push({
-      cause: (reason.detail ?? reason.code) as Stall['cause'],
+      cause: isHeldWait ? 'timers' : ((reason.detail ?? reason.code) as Stall['cause']),
       problem: `The ${axis} message ${message.id} (${message.contractName}, group ${message.group}) is stalled. ${reason.text}${more}`,
       remedy: reason.remedy,
       message,

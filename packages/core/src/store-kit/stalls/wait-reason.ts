@@ -1,3 +1,4 @@
+import type { Hold } from '../../api/handlers/handler-result.ts'
 import { sqlRequests } from '../../api/messages/sql-request.ts'
 import type { MessageSummary } from '../../ports/message-summary.ts'
 import type { LiveInstance } from '../../ports/operations-store.ts'
@@ -15,7 +16,7 @@ import {
   standstillMs,
   type Situation,
 } from './situation.ts'
-import { describeDeadLetter, stepWaitOf } from './step-waits.ts'
+import { describeDeadLetter, heldWaitOf, stepWaitOf } from './step-waits.ts'
 
 /** Why a message has not succeeded yet. */
 export interface WaitReason {
@@ -25,6 +26,8 @@ export interface WaitReason {
   /** Narrows the code: `setAside` for `deadLettered`, `noHandler` for `noWorker`, `saga` for `delayed`, and the others for `queued`. */
   readonly detail?:
     'setAside' | 'noHandler' | 'saga' | 'limited' | 'tenantLimited' | 'noBroker' | 'noKey' | 'unclaimed'
+  /** Tells apart the deliberate holds that share a `code` and `detail`. Later releases may add values. */
+  readonly hold?: NonNullable<Hold['kind']> | 'olderRelease' | 'backlog'
   /** The reason as a sentence. */
   readonly text: string
   /** What to do. Present exactly if the message is stalled: it is due, and not expected to finish without help. */
@@ -134,6 +137,7 @@ export async function reasonOf(item: WorkItem, situation: Situation): Promise<Wa
       {
         code: 'queued',
         detail: 'unclaimed',
+        hold: 'olderRelease',
         text: `A workflow has begun it in a way that needs LiteBus ${release} or later, and every running instance with its handler is older. They leave it alone, since they would run it wrongly.`,
       },
       `Run an instance with LiteBus ${release} or later until these jobs have ended.`,
@@ -160,10 +164,17 @@ export async function reasonOf(item: WorkItem, situation: Situation): Promise<Wa
     return {
       code: 'delayed',
       detail: hold.detail ?? 'saga',
+      ...(hold.kind !== undefined && { hold: hold.kind }),
       text: hold.text,
       ...(situation.now - message.createdAt.getTime() > overdueMs && { remedy: hold.remedy }),
     }
-  if (isDue) return readyReason(item, able, situation.now)
+  const heldWait = heldWaitOf(message, situation)
+  if (isDue) {
+    const ready = readyReason(item, able, situation.now)
+    // A workflow with a held wait is due every second, to ask again.
+    return ready.detail === undefined ? { ...ready, ...heldWait } : ready
+  }
+  if (heldWait !== undefined) return { code: 'delayed', ...heldWait }
   const wait = stepWaitOf(message)
   if (message.step !== undefined && wait !== undefined) {
     const { name, until } = message.step
