@@ -93,6 +93,8 @@ export function createConsole<Context = unknown>(
       const view = await watchPartitions(name === 'services' ? visit.services : [visit], () =>
         page.render(visit),
       )
+      if ('location' in view)
+        return respond(303, 'text/plain', '', { location: inService(view.location, visit.name) })
       return respond(200, 'text/html', renderDocument(view, frame))
     } catch (error) {
       return respond(statusOf(error), 'text/html', renderDocument(errorView(error), frame))

@@ -21,16 +21,17 @@ import { servicesPage } from './pages/services.ts'
 import { stallsPage } from './pages/stalls.ts'
 import { stepValuePage } from './pages/step-value.ts'
 import { workersPage } from './pages/workers.ts'
+import { workflowsPage } from './pages/workflows.ts'
 import { approveRedrive, planPage } from './redrive/plan.ts'
 import { progressPage, stopRedrive } from './redrive/progress.ts'
 import { replaysPage, resumeReplay, resumeReplayPage, stopReplay } from './replay/list.ts'
 import { replayPage, startReplay } from './replay/plan.ts'
 import type { Permissions } from './http/access.ts'
-import type { View, Visit } from './visit.ts'
+import type { Redirect, View, Visit } from './visit.ts'
 
 interface PageRoute {
   readonly needs: Permissions
-  readonly render: (visit: Visit) => View | Promise<View>
+  readonly render: (visit: Visit) => View | Promise<View | Redirect>
 }
 
 interface ActionRoute {
@@ -47,6 +48,7 @@ export const pages: ReadonlyMap<string, PageRoute> = new Map<string, PageRoute>(
   ['overview', { needs: ['view'], render: overviewPage }],
   ['services', { needs: ['view'], render: servicesPage }],
   ['stalls', { needs: ['view'], render: stallsPage }],
+  ['workflows', { needs: ['view'], render: workflowsPage }],
   ['messages', { needs: ['view'], render: messagesPage }],
   ['groups', { needs: ['view'], render: groupsPage }],
   ['history', { needs: ['view'], render: historyPage }],

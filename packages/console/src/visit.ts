@@ -19,6 +19,8 @@ export interface Visit extends Service {
 export interface View {
   readonly heading: string
   readonly content: Content
+  /** The state of what the heading names. */
+  readonly status?: Content
   /** Shown beside the heading. */
   readonly tools?: Content
   /** The highlighted navigation entry, if it is not the page itself. */
@@ -27,6 +29,11 @@ export interface View {
   readonly search?: string
   /** How often the browser updates it; absent for never. */
   readonly refreshMs?: number | undefined
+}
+
+/** The answer of a page that leads to another URL. */
+export interface Redirect {
+  readonly location: string
 }
 
 /** The usual refresh interval. */

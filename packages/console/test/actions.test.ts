@@ -58,7 +58,7 @@ describe('an action', () => {
     for (const to of ['', '2099', '2099-02-30T09:00', '2099-02-03T09:00+02:00'])
       expect((await post(url, { reason, to })).status).toBe(400)
     await post(url, { reason, to: '2099-02-03T09:00' })
-    expect(await text('?page=search&q=k+')).toContain('2099-02-03 09:00:00.000 UTC')
+    expect(await text('?page=search&q=k+')).toContain('3 Feb 2099, 09:00:00 UTC')
     await post(await action('?page=cancelTimer&contract=order&key=k'), { reason, count: '1' })
     expect(await text('?page=schedules')).toContain('No pending timers')
   })
@@ -168,7 +168,7 @@ it('keeps every filter of a list in its action', async () => {
   const { html, text, get, action, post } = openConsole({ storage: service.storage })
   const list = '?page=messages&why=deadLettered&error=CLOSED&from=2020-01-01T00:00'
   const preview = urlIn(await html(list), /href="(\?page=purge[^"]+)"/u)
-  expect(await text(preview)).toMatch(/2 messages would be deleted.*dead lettered.*CLOSED.*2020-01-01/u)
+  expect(await text(preview)).toMatch(/2 messages would be deleted.*dead lettered.*CLOSED.*1 Jan 2020/u)
   expect(await text(`${preview}&encryption-key=k1`)).toContain('0 messages')
   expect(await text('?page=messages&error=CLOSED')).toMatch(/This has matches.*Dead letter/u)
   for (const bad of ['from=2026-02-31T00:00', 'before=7', 'why=late', 'message=7'])

@@ -24,18 +24,18 @@ it('the message page shows progress and result only with the permission for payl
     expect(await operator.text(page)).toMatch(new RegExp(`${heading} \\S*secret`, 'u'))
     expect(await viewer.html(page)).not.toContain('secret')
     await jobOf(bus, contract, id).cancel()
-    expect(await viewer.text(page)).toContain(heading === 'Result' ? 'State Succeeded' : 'State Cancelled')
+    expect(await viewer.text(page)).toContain(heading === 'Result' ? 'report Succeeded' : 'report Cancelled')
   }
 })
 
-it('the message page lists steps and waits, without their values', async () => {
+it('the message page lists steps and waits, with their values as text', async () => {
   const storage = memoryStorage()
   const contract = defineJob<number>({ name: 'report', version: 1 })
   // eslint-disable-next-line @typescript-eslint/no-deprecated -- it must keep working
   const handler = defineResumableHandler({
     contract,
     async handle(_, { step, sleep, runAll }) {
-      await step('<b>load', () => 'secret')
+      await step('<b>load', () => '<b>stored')
       await Promise.all([
         sleep('nap', new Date('2100-01-01')),
         runAll('parts', contract, [1, 2], { afterMs: 3_600_000 }),
@@ -47,10 +47,10 @@ it('the message page lists steps and waits, without their values', async () => {
   const operator = openConsole({ storage })
   const text = await operator.text(page)
   for (const row of [
-    /load .* finished/u,
-    /nap .*sleeps until 2100-01-01/u,
-    /parts .* waits for 2 of 2 child jobs/u,
+    /load .* finished.*stored/u,
+    /nap .*sleeps until 1 Jan 2100, 00:00:00 UTC/u,
+    /parts .*waits for 2 of 2 child jobs/u,
   ])
     expect(text).toMatch(row)
-  expect(await operator.html(page)).not.toMatch(/secret|<b>load/u)
+  expect(await operator.html(page)).not.toMatch('<b>')
 })

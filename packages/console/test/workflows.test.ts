@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals'
 import { defineWorkflow } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
-import { defineContract, defineJob, reject, silentLogger } from '@litebus/core'
+import { defineContract, defineHandler, defineJob, reject, silentLogger } from '@litebus/core'
 import { openConsole, urlIn } from './arrange.ts'
 
 const job = defineJob<number, unknown>({ name: 'import', version: 1 })
@@ -41,6 +41,33 @@ it('shows a viewer neither values nor error texts', async () => {
   expect(
     await openConsole({ storage: bus.storage }).text(`?page=step-value&id=${bus.id}&step=page+0`),
   ).toContain('secret')
+})
+
+it('begins the page of a workflow with its name and state, and has each value beside its step', async () => {
+  await using bus = await start(1)
+  const page = await openConsole({ storage: bus.storage }).text(bus.url)
+  expect(page).toMatch(/on-call import Waiting .* page 0 .*secret.* approval/u)
+  expect(page).not.toMatch(/\dT\d\d:/u)
+})
+
+it('counts workflows by contract, step and state, and each count leads to its list', async () => {
+  const refund = defineWorkflow({
+    contract: defineJob<number>({ name: 'refund', version: 1 }),
+    handle: (_, { step }) => step('approval', () => reject({ code: 'NO' })),
+  })
+  const plain = defineHandler({ contract: approved, handle: () => reject({ code: 'NO' }) })
+  await using bus = await createTestBus({ handlers: [workflow, refund, plain], logger: silentLogger })
+  for (const contract of [job, job, refund.contract]) await bus.send(contract, 0)
+  await bus.send(approved, 0)
+  await bus.runUntilIdle()
+  const { html, text } = openConsole({ storage: bus.storage })
+  expect(await text('?page=workflows')).toMatch(
+    /import 2 at a step.*approval 2 refund 1 at a step.*approval 1 /u,
+  )
+  const page = await html('?page=workflows')
+  expect(page).not.toContain('contract=approved')
+  const list = await text(urlIn(page, /href="([^"]*state=parked[^"]*)"/u))
+  expect(list).toMatch(/refund +\w{8} Dead letter approval.* 1 row,/u)
 })
 
 it('offers a waiting workflow its signal instead of a run, and sends it once', async () => {

@@ -12,6 +12,8 @@ interface Wording {
   readonly effect: string
   /** Explains a count of 0. */
   readonly appliesTo?: string
+  /** Set if it discards work or data. */
+  readonly isDestructive?: true
 }
 
 export const catalog: Readonly<Record<ActionName, Wording>> = {
@@ -25,18 +27,21 @@ export const catalog: Readonly<Record<ActionName, Wording>> = {
     label: 'Cancel',
     noun: 'message',
     effect: 'cancelled',
+    isDestructive: true,
     appliesTo: 'waiting and running messages',
   },
   skip: {
     label: 'Skip',
     noun: 'dead letter',
     effect: 'skipped',
+    isDestructive: true,
     appliesTo: 'dead letters that block an ordering key',
   },
   purge: {
     label: 'Purge',
     noun: 'message',
     effect: 'deleted',
+    isDestructive: true,
     appliesTo: 'stored messages that are not running',
   },
   rerun: {
@@ -47,10 +52,15 @@ export const catalog: Readonly<Record<ActionName, Wording>> = {
   },
   correct: { label: 'Correct payload', noun: 'message', effect: 'corrected' },
   moveTimer: { label: 'Move timer', noun: 'timer', effect: 'moved' },
-  cancelTimer: { label: 'Cancel timer', noun: 'timer', effect: 'deleted' },
-  endSaga: { label: 'End saga', noun: 'instance', effect: 'ended' },
+  cancelTimer: { label: 'Cancel timer', noun: 'timer', effect: 'deleted', isDestructive: true },
+  endSaga: { label: 'End saga', noun: 'instance', effect: 'ended', isDestructive: true },
   runSchedule: { label: 'Run schedule', noun: 'extra run', effect: 'requested' },
-  unsubscribe: { label: 'Unsubscribe', noun: 'message', effect: 'set aside, and the subscription removed' },
+  unsubscribe: {
+    label: 'Unsubscribe',
+    noun: 'message',
+    effect: 'set aside, and the subscription removed',
+    isDestructive: true,
+  },
 }
 
 export const actionNames = Object.keys(catalog) as readonly ActionName[]

@@ -2,21 +2,12 @@ import { type Action, type MessageSelection, type Reruns, type StepRerunPlan } f
 import { nameOfAction } from '@litebus/core/internal'
 import { HttpError } from '../http/errors.ts'
 import { reasonOf, timeOf } from '../http/form.ts'
-import {
-  actionForm,
-  card,
-  countField,
-  detail,
-  facts,
-  link,
-  notice,
-  reasonField,
-  urlOf,
-} from '../ui/components.ts'
+import { actionForm, countField, detail, link, notice, reasonField, urlOf } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
 import { selectionFacts } from '../ui/filters.ts'
-import { counted } from '../ui/format.ts'
+import { counted, formatTime } from '../ui/format.ts'
 import { searchLink } from '../ui/messages.ts'
+import { planCard, planLayout, selectionSummary, type PlanRows } from '../ui/plan.ts'
 import { pageSize, workOf, type View, type Visit } from '../visit.ts'
 import { catalog, permissionsFor, type ActionName } from './catalog.ts'
 import { rerunChoices, rerunOf } from './rerun.ts'
@@ -30,7 +21,7 @@ type Request = Exclude<Action, { action: 'correct' }> | ({ readonly action: 'rer
 export async function previewPage(name: Name, visit: Visit): Promise<View> {
   const { query, read, now } = visit
   const work = workOf(visit)
-  const { label, noun, effect, appliesTo } = catalog[name]
+  const { label, noun, effect, appliesTo, isDestructive } = catalog[name]
   const request = requestOf(name, query, () => new Date(now))
   const ofStep = name === 'rerun' ? stepRerunOf(query) : undefined
   const preview: Promise<Awaited<ReturnType<Reruns['preview']>> & Partial<Pick<StepRerunPlan, 'steps'>>> =
@@ -50,34 +41,31 @@ export async function previewPage(name: Name, visit: Visit): Promise<View> {
   target.set('audited', String(audit.items[0]?.at.getTime() ?? 0))
   return {
     heading: ofStep ? 'Rerun from a step' : label,
-    content: [
-      card(
-        `${counted(count, noun)} would be ${effect}`,
-        ofStep ? await stepSubject(visit, ofStep) : subjectOf(request),
-        name === 'rerun' && rerunChoices(visit, sent),
-        name === 'cancel' && cleanupChoice(query, cleaningUp),
-        isEmpty && !ofStep && notice('info', `This action applies only to ${appliesTo}.`),
-        notes.length > 0 &&
-          notice(
-            'warning',
-            notes.map((note) => tag('p', note)),
-          ),
-      ),
-      ofStep && plannedSteps(visit, ofStep, steps),
+    content: planLayout(
+      [
+        planCard(
+          `${counted(count, noun)} would be ${effect}.`,
+          {
+            ...(ofStep ? await stepSubject(visit, ofStep) : subjectOf(request)),
+            ...(name === 'rerun' && rerunChoices(visit, sent)),
+            ...(name === 'cancel' && { Cleanup: cleanupChoice(query, cleaningUp) }),
+          },
+          notes,
+          isEmpty && !ofStep && notice('info', `This action applies only to ${appliesTo}.`),
+        ),
+        ofStep && plannedSteps(visit, ofStep, steps),
+      ],
       !isEmpty &&
         !isRefused &&
-        card(
-          'Confirm',
-          actionForm(
-            `?${target.toString()}`,
-            // A bare "Cancel" would read as leaving the form.
-            name === 'cancel' ? `${label} ${counted(count, noun)}` : label,
-            name === 'moveTimer' && timeField(now),
-            reasonField(visit),
-            needsCount(name, count) && countField(count),
-          ),
+        actionForm(
+          `?${target.toString()}`,
+          // A bare "Cancel" would read as leaving the form.
+          { label: name === 'cancel' ? `${label} ${counted(count, noun)}` : label, isDestructive },
+          name === 'moveTimer' && timeField(now),
+          reasonField(visit),
+          needsCount(name, count) && countField(count),
         ),
-    ],
+    ),
   }
 }
 
@@ -141,7 +129,7 @@ function cleanupChoice(query: URLSearchParams, cleaningUp: number | undefined): 
     return tag('p', 'No workflow cleans up. ', link(`?${other.toString()}`, 'Let them clean up'))
   }
   other.set('no-cleanup', 'on')
-  return cleaningUp !== undefined && tag('p', link(`?${other.toString()}`, 'Cancel without cleanup'))
+  return cleaningUp === undefined ? undefined : link(`?${other.toString()}`, 'Cancel without cleanup')
 }
 
 function needsCount(name: Name, count: number): boolean {
@@ -160,24 +148,23 @@ function requestOf(action: Name, query: URLSearchParams, time: () => Date): Requ
   return { action, ...readSelection(query) }
 }
 
-function subjectOf(request: Request): Content {
-  if ('name' in request) return facts({ Schedule: request.name })
-  if ('saga' in request)
-    return facts({ Saga: request.saga, Key: searchLink(request.key), Tenant: request.tenant })
+function subjectOf(request: Request): PlanRows {
+  if ('name' in request) return { Schedule: request.name }
+  if ('saga' in request) return { Saga: request.saga, Key: searchLink(request.key), Tenant: request.tenant }
   if ('key' in request)
-    return facts({ Timer: searchLink(request.key), Contract: request.contract, Tenant: request.tenant })
-  if (request.action === 'unsubscribe') return facts({ Contract: request.contract, Group: request.group })
+    return { Timer: searchLink(request.key), Contract: request.contract, Tenant: request.tenant }
+  if (request.action === 'unsubscribe') return { Contract: request.contract, Group: request.group }
   const { action, ...rest } = request
   const selection = { ...rest, cleanup: undefined }
   const { ids, state = action === 'skip' ? 'parked' : action === 'rerun' ? 'succeeded' : undefined } =
     selection
-  return [
-    facts({
-      Message: ids?.map((id) => tag('p', tag('code', id))),
-      ...selectionFacts({ ...selection, state }),
-    }),
-    link(selectionUrl('messages', { ...selection, state }), 'Show the selection'),
-  ]
+  return {
+    Selection: selectionSummary(
+      selectionFacts({ ...selection, state }),
+      ids,
+      link(selectionUrl('messages', { ...selection, state }), 'Show the selection'),
+    ),
+  }
 }
 
 function timeField(now: number): Content {
@@ -185,6 +172,6 @@ function timeField(now: number): Content {
     'label',
     'New time in UTC',
     element('input', { type: 'datetime-local', name: 'to', step: 1, required: true }),
-    detail(`It is now ${new Date(now).toUTCString()}. With an earlier time, the timer fires at once.`),
+    detail(`It is now ${formatTime(new Date(now))}. With an earlier time, the timer fires at once.`),
   )
 }

@@ -3,10 +3,11 @@ import { createHash } from 'node:crypto'
 import { HttpError, messageOf, statusOf } from '../http/errors.ts'
 import { reasonOf } from '../http/form.ts'
 import { readPayload } from '../pages/payload.ts'
-import { actionForm, card, detail, link, notice, reasonField, urlOf } from '../ui/components.ts'
+import { actionForm, detail, link, reasonField, urlOf } from '../ui/components.ts'
 import { element, tag } from '../ui/elements.ts'
 import { counted } from '../ui/format.ts'
 import { formatPayload, maxPayloadBytes } from '../ui/payload.ts'
+import { planCard, planLayout } from '../ui/plan.ts'
 import { workOf, type View, type Visit } from '../visit.ts'
 import { catalog } from './catalog.ts'
 
@@ -31,10 +32,12 @@ export async function correctionPage(visit: Visit): Promise<View> {
   const { label } = catalog.correct
   return {
     heading: label,
-    content: card(
-      '1 message would be corrected',
-      link(urlOf('message', { axis, id }), tag('code', id)),
-      notes.map((note) => notice('warning', note)),
+    content: planLayout(
+      planCard(
+        '1 message would be corrected.',
+        { Message: link(urlOf('message', { axis, id }), tag('code', id)) },
+        notes,
+      ),
       actionForm(
         urlOf('correct', { axis, id }),
         label,

@@ -1,7 +1,7 @@
 import { stepWaitOf } from '@litebus/core/internal'
 import type { ExplainedMessage, MessageDetails, MessageSelection } from '@litebus/operations'
 import { button, notice, urlOf, type Query } from '../ui/components.ts'
-import { tag, type Content } from '../ui/elements.ts'
+import { element, tag, type Content } from '../ui/elements.ts'
 import { counted } from '../ui/format.ts'
 import { redriveLink } from '../ui/messages.ts'
 import type { Visit } from '../visit.ts'
@@ -18,7 +18,10 @@ function isOffered({ work, access }: Visit, name: ActionName): boolean {
 
 /** A link to the preview of an action, for users who may perform it. */
 export function offer(visit: Visit, name: ActionName, query: Query): Content {
-  return isOffered(visit, name) && button(urlOf(name, query), `${catalog[name].label}…`)
+  return (
+    isOffered(visit, name) &&
+    button(urlOf(name, query), `${catalog[name].label}…`, catalog[name].isDestructive)
+  )
 }
 
 /** The actions that get a message out of its present state. */
@@ -57,28 +60,61 @@ const actionsByState: Record<NonNullable<MessageSelection['state']>, readonly Ac
   succeeded: ['rerun', 'purge'],
 }
 
+/** The actions that a user may take on a list, given its first page. */
+function listActions(
+  visit: Visit,
+  { state }: MessageSelection,
+  items: readonly ExplainedMessage[],
+): ActionName[] {
+  const stateOf = ({ message }: ExplainedMessage): keyof typeof actionsByState =>
+    state ?? (['parked', 'succeeded'].includes(message.state) ? message.state : 'awaiting')
+  return [...new Set(items.flatMap((item) => actionsByState[stateOf(item)]))]
+    .filter((name) => isOffered(visit, name))
+    .filter((name) => name !== 'rerun' || items[0]?.message.axis === 'inbox')
+    .filter((name) => name !== 'runNow' || items.some((one) => stepWaitOf(one.message) === undefined))
+}
+
 /** The actions on all messages of a selection, given its first page. A whole store is not a selection. */
 export function selectionActions(
   visit: Visit,
   selection: MessageSelection,
   items: readonly ExplainedMessage[],
 ): Content[] {
-  const message = items[0]?.message
-  if (message === undefined) return []
   if (Object.values({ ...selection, axis: undefined }).every((value) => value === undefined)) return []
-  const canRerun =
-    message.axis === 'inbox' && (selection.ids ?? selection.group ?? selection.contract) !== undefined
-  return actionsByState[
-    selection.state ?? (['parked', 'succeeded'].includes(message.state) ? message.state : 'awaiting')
-  ]
-    .filter((name) => isOffered(visit, name) && (name !== 'rerun' || canRerun))
-    .filter((name) => name !== 'runNow' || items.some((one) => stepWaitOf(one.message) === undefined))
+  const canRerun = (selection.ids ?? selection.group ?? selection.contract) !== undefined
+  return listActions(visit, selection, items)
+    .filter((name) => name !== 'rerun' || canRerun)
     .map((name) =>
       button(
         selectionUrl(name, selection, name === 'rerun' ? sendNothing : {}),
         name === 'runNow' ? 'Run all now…' : `${catalog[name].label} all…`,
+        catalog[name].isDestructive,
       ),
     )
+}
+
+/** The buttons and fields that lead from the selected rows of a list to a plan; undefined if the user has no action. */
+export function rowActions(
+  visit: Visit,
+  selection: MessageSelection,
+  items: readonly ExplainedMessage[],
+): Content {
+  const { axis, state } = selection
+  const submit = (page: string, label: string, isDestructive = false): Content =>
+    element(isDestructive ? 'button.danger' : 'button', { name: 'page', value: page }, `${label}…`)
+  const offered = [
+    visit.access.permissions.includes('act') &&
+      items.some(({ message }) => message.state === 'parked') &&
+      submit('redrive', 'Redrive'),
+    ...listActions(visit, selection, items).map((name) =>
+      submit(name, catalog[name].label, catalog[name].isDestructive),
+    ),
+  ].filter(Boolean)
+  // With the state of the list, a plan leaves out the rows that have moved on since.
+  const fields = Object.entries({ axis, place: axis, state, message: ' ', ...sendNothing }).map(
+    ([name, value]) => value !== undefined && element('input', { type: 'hidden', name, value }),
+  )
+  return offered.length === 0 ? undefined : [offered, fields]
 }
 
 /** The result of the action that has led to this page. */

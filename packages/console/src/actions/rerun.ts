@@ -1,7 +1,8 @@
 /* The choices of a rerun. They are in the URL, so that the plan and its confirmation always follow what is visible. */
 import type { RerunRequest, WorkCount } from '@litebus/operations'
-import { buttons, choices, detail, facts } from '../ui/components.ts'
+import { buttons, choices, detail } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
+import type { PlanRows } from '../ui/plan.ts'
 import type { Visit } from '../visit.ts'
 import { readSelection } from './selection.ts'
 
@@ -16,7 +17,7 @@ export function rerunOf(query: URLSearchParams): RerunRequest {
   return { ...readSelection(query), asNew, again, skipOvertaken, sends }
 }
 
-export function rerunChoices(visit: Visit, sent: readonly WorkCount[]): Content {
+export function rerunChoices(visit: Visit, sent: readonly WorkCount[]): PlanRows {
   const { query } = visit
   const { sends } = rerunOf(query)
   const choice = (name: string, off: string, on: string): Content =>
@@ -39,7 +40,7 @@ export function rerunChoices(visit: Visit, sent: readonly WorkCount[]): Content 
     )
   }
   const contracts = [...new Set([...sent.map(({ name }) => name), ...(sends ?? [])])]
-  return facts({
+  return {
     ...Object.fromEntries(
       contracts.map((name) => [`Follow-up ${name}`, buttons(fateLink(name, false), fateLink(name, true))]),
     ),
@@ -62,5 +63,5 @@ export function rerunChoices(visit: Visit, sent: readonly WorkCount[]): Content 
     ),
     'If its key has a newer message': choice('skip-overtaken', 'Run', 'Leave out'),
     'If it was rerun before': choice('again', 'Leave out', 'Run'),
-  })
+  }
 }

@@ -18,7 +18,7 @@ export function readSelection(query: URLSearchParams): MessageSelection {
     contract: field('contract'),
     tenant: field('tenant') ?? (query.has('no-tenant') ? '' : undefined),
     orderingKey: field('key'),
-    ids: query.has('id') ? query.getAll('id') : field('message')?.trim().split(/\s+/u),
+    ids: query.has('id') ? query.getAll('id') : readIds(query),
     step: field('step'),
     error: field('error'),
     why: field('why') as MessageSelection['why'],
@@ -29,6 +29,14 @@ export function readSelection(query: URLSearchParams): MessageSelection {
     handledBefore: time('handled-before'),
     payload: readPayload(field('payload')),
   }
+}
+
+/** The ids of a filter or of selected rows. The form of the rows adds a blank, so that it never selects all messages. */
+function readIds(query: URLSearchParams): string[] | undefined {
+  const text = query.getAll('message').join(' ')
+  if (text === '') return undefined
+  if (text.trim() === '') throw new HttpError(400, 'Select at least one message.')
+  return text.trim().split(/\s+/u)
 }
 
 function readPayload(text: string | undefined): MessageSelection['payload'] {

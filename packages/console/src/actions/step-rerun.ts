@@ -1,9 +1,10 @@
 /* With `from-step`, the page of a rerun applies to workflows in any state. */
 import type { MessageSummary, PlannedStep, StepRerunRequest } from '@litebus/operations'
-import { button, buttons, card, choices, detail, facts, link, table, urlOf } from '../ui/components.ts'
+import { button, buttons, card, choices, facts, link, table, urlOf } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
 import { selectionFacts } from '../ui/filters.ts'
 import { counted, formatTime } from '../ui/format.ts'
+import { selectionSummary, type PlanRows } from '../ui/plan.ts'
 import type { Visit } from '../visit.ts'
 import { permissionsFor } from './catalog.ts'
 import { rerunOf } from './rerun.ts'
@@ -91,24 +92,22 @@ export function plannedSteps(
 export async function stepSubject(
   visit: Visit,
   { handledFrom, handledBefore, ...request }: StepRerunRequest,
-): Promise<Content> {
-  const { ids = [], fromStep } = request
-  return [
-    facts({
-      Message:
-        ids.length > 0
-          ? ids.map((id) => tag('p', link(urlOf('message', { axis: 'inbox', id }), tag('code', id))))
-          : undefined,
-      // With ids, it shows no default state.
-      ...selectionFacts({ ...request, ids }),
-      'From the step': fromStep,
-      'Step ran from': handledFrom && formatTime(handledFrom),
-      'Step ran before': handledBefore && formatTime(handledBefore),
-    }),
-    ids.length === 0 &&
-      tag('div', detail('Only if the step ran from this time on, in UTC'), periodForm(visit)),
-    await widenLink(visit),
-  ]
+): Promise<PlanRows> {
+  const { ids, fromStep } = request
+  return {
+    Selection: selectionSummary(
+      {
+        // With ids, it shows no default state.
+        ...selectionFacts({ ...request, ids: ids ?? [] }),
+        'Step ran before': handledBefore && formatTime(handledBefore),
+        'Step ran from': handledFrom && formatTime(handledFrom),
+      },
+      ids,
+      await widenLink(visit),
+    ),
+    'From the step': fromStep,
+    'Only if it ran from (UTC)': ids === undefined ? periodForm(visit) : undefined,
+  }
 }
 
 function periodForm({ query }: Visit): Content {

@@ -13,7 +13,7 @@ import { resultNotice } from '../actions/links.ts'
 import { readSelection } from '../actions/selection.ts'
 import { badge, card, detail, link, pager, relativeTime, table, urlOf } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
-import { foldedFilters, isFiltered, noMatch } from '../ui/filters.ts'
+import { filterBar, isFiltered, noMatch } from '../ui/filters.ts'
 import { counted, formatTime } from '../ui/format.ts'
 import { refreshMs, requestedPage, type View, type Visit } from '../visit.ts'
 import { scopeOf } from './pause.ts'
@@ -34,7 +34,7 @@ const tones = {
 const maxLinkedIds = 3
 const maxListedIds = 50
 
-const filters = ['action', 'actor', 'from', 'before'] as const
+const filters = ['actor', 'action', 'from', 'before'] as const
 const actionChoices = [
   ['', 'any action'] as const,
   ...[...actionNames, 'erase' as const, 'signal' as const].map(
@@ -62,7 +62,7 @@ export async function auditPage(visit: Visit): Promise<View> {
       resultNotice(visit),
       card(
         'Actions of operators, newest first',
-        visit.work && foldedFilters(visit, filters, { action: actionChoices }),
+        visit.work && filterBar(visit, filters, { options: { action: actionChoices } }),
         table(
           items,
           noMatch(next, isFiltered(visit, filters) ? 'No entry matches.' : 'Nobody has changed anything.'),

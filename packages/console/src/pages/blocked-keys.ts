@@ -3,7 +3,7 @@ import { messageActions } from '../actions/links.ts'
 import { readSelection, selectionUrl } from '../actions/selection.ts'
 import { buttons, card, detail, link, pager, partOf, relativeTime, table } from '../ui/components.ts'
 import type { Content } from '../ui/elements.ts'
-import { foldedFilters, isFiltered, noMatch } from '../ui/filters.ts'
+import { filterBar, isFiltered, noMatch } from '../ui/filters.ts'
 import { formatCount } from '../ui/format.ts'
 import { lastFailure, messageLink, reasonText, searchLink, stateBadge } from '../ui/messages.ts'
 import { refreshMs, requestedPage, type View, type Visit } from '../visit.ts'
@@ -30,7 +30,7 @@ export async function blockedKeysPage(visit: Visit): Promise<View> {
     content: [
       card(
         'Ordering keys with a dead letter',
-        foldedFilters(visit, filters),
+        filterBar(visit, filters),
         table(
           items,
           noMatch(next, isFiltered(visit, filters) ? 'No blocked key matches.' : 'No key is blocked.'),

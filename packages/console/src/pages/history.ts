@@ -2,12 +2,12 @@ import { readSelection } from '../actions/selection.ts'
 import { storeOf } from '../redrive/selection.ts'
 import { activityCharts, chosenWindow } from '../ui/activity.ts'
 import { card, choices, detail, link, pager, relativeTime, table, urlOf } from '../ui/components.ts'
-import { foldedFilters, isFiltered, noMatch } from '../ui/filters.ts'
+import { filterBar, isFiltered, noMatch } from '../ui/filters.ts'
 import { counted, formatCount, formatTime } from '../ui/format.ts'
 import { lastFailure, messageLink } from '../ui/messages.ts'
 import { refreshMs, requestedPage, workOf, type View, type Visit } from '../visit.ts'
 
-const filters = ['message', 'group', 'contract', 'error', 'from', 'before'] as const
+const filters = ['error', 'message', 'group', 'contract', 'from', 'before'] as const
 
 /** The stored counts, and the failures that are no longer dead letters. */
 export async function historyPage(visit: Visit): Promise<View> {
@@ -42,7 +42,7 @@ export async function historyPage(visit: Visit): Promise<View> {
           link(urlOf('audit'), 'actions of operators'),
           '.',
         ),
-        foldedFilters(visit, filters),
+        filterBar(visit, filters),
         table(
           failures.items,
           noMatch(

@@ -15,6 +15,7 @@ import {
   notice,
   relativeTime,
   urlOf,
+  withReadableTimes,
   type Tone,
 } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
@@ -41,10 +42,12 @@ export async function messagePage(visit: Visit): Promise<View> {
   const details = await read(operations.message(storeOf(query.get('axis')), query.get('id') ?? ''))
   if (details === undefined)
     throw new HttpError(404, 'This message does not exist. It may have been purged, or deleted by retention.')
-  const { message, reason, caused } = details
+  const { message, reason, caused, job } = details
   const { axis, id, bytes, state } = message
   return {
-    heading: 'Message',
+    heading: message.contractName,
+    status: job?.isCancelled === true ? badge('info', 'Cancelled') : stateBadge(message, reason),
+    section: details.steps === undefined ? 'messages' : 'workflows',
     refreshMs: reason && refreshMs,
     tools: [
       access.permissions.includes('payloads') &&
@@ -63,20 +66,16 @@ export async function messagePage(visit: Visit): Promise<View> {
       reason &&
         notice(
           reason.remedy === undefined ? tones[reason.code] : 'bad',
-          tag('strong', reason.text),
+          tag('strong', withReadableTimes(reason.text)),
           reason.remedy && tag('p', reason.remedy),
           reason.detail === 'noHandler' &&
             reason.handlesOtherVersion !== true &&
             offer(visit, 'unsubscribe', { contract: message.contractName, group: message.group }),
           reason.waitsFor && blocker(reason.waitsFor, visit),
         ),
+      await stepsSection(details, visit),
       await jobSection(details, visit),
-      stepsSection(details, visit),
-      tag(
-        'div.columns',
-        card(message.contractName, properties(details)),
-        card('Timeline', timeline(details, visit)),
-      ),
+      tag('div.columns', card('Details', properties(details)), card('Timeline', timeline(details, visit))),
       caused.items.length > 0 &&
         card(
           'Messages that it caused',
@@ -97,16 +96,13 @@ function blocker(message: MessageSummary, visit: Visit): Content {
 
 function properties({
   message,
-  reason,
   causedBy,
-  job,
   isCleaningUp,
   timing,
   rerun,
   actions = [],
 }: MessageDetails): Content {
   return facts({
-    State: job?.isCancelled === true ? badge('info', 'Cancelled') : stateBadge(message, reason),
     Cancellation: isCleaningUp === true ? 'It is cancelled, and cleaning up.' : undefined,
     Waited: timing && formatElapsed(timing.waitMs),
     'Run time': timing && formatElapsed(timing.runMs),

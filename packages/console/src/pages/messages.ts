@@ -1,25 +1,15 @@
 import { describeGaps, findNearby, type MessageSelection, type WorkCount } from '@litebus/operations'
+import { isUuid } from '@litebus/core/adapter'
 import { contractScope } from '@litebus/core/internal'
-import { messageActions, selectionActions } from '../actions/links.ts'
+import { rowActions, selectionActions } from '../actions/links.ts'
 import { readSelection, selectionUrl } from '../actions/selection.ts'
-import {
-  buttons,
-  card,
-  choices,
-  detail,
-  link,
-  linkedStat,
-  notice,
-  pager,
-  partOf,
-  relativeTime,
-  table,
-} from '../ui/components.ts'
-import { tag, type Content } from '../ui/elements.ts'
-import { filterForm, noMatch, selectionFacts } from '../ui/filters.ts'
+import { choices, detail, empty, link, linkedStat, notice, pager, partOf } from '../ui/components.ts'
+import { element, tag, type Content } from '../ui/elements.ts'
+import { filterBar, noMatch, selectionFacts } from '../ui/filters.ts'
 import { counted, formatTime } from '../ui/format.ts'
-import { lastFailure, messageLink, reasonText, searchLink, stateBadge, stateLabel } from '../ui/messages.ts'
-import { requestedPage, workOf, type View, type Visit } from '../visit.ts'
+import { messageRows } from '../ui/message-rows.ts'
+import { stateLabel, stateNames } from '../ui/messages.ts'
+import { requestedPage, workOf, type Redirect, type View, type Visit } from '../visit.ts'
 import { changeLink } from './pause.ts'
 
 const filters = [
@@ -41,10 +31,16 @@ const filters = [
 ] as const
 const dimensions = ['state', 'group', 'contract', 'tenant', 'step'] as const
 
+/** The fields in which the search field looks for a text, in this order. */
+const searched = ['contract', 'orderingKey', 'tenant', 'group', 'step', 'error'] as const
+
 /** Lists a selection. It is counted only on request, since that reads all its messages. */
-export async function messagesPage(visit: Visit): Promise<View> {
+export async function messagesPage(visit: Visit): Promise<View | Redirect> {
   const work = workOf(visit)
+  const page = visit.query.get('page') ?? 'messages'
   const selection = readSelection(visit.query)
+  const text = visit.query.get('find')
+  if (text !== null) return { location: selectionUrl(page, await narrowed(selection, text.trim(), visit)) }
   const by = dimensions.find((one) => one === visit.query.get('by'))
   const [{ items, next, coverage }, counts] = await Promise.all([
     visit.read(work.messages({ ...selection, ...requestedPage(visit) })),
@@ -52,63 +48,92 @@ export async function messagesPage(visit: Visit): Promise<View> {
       partOf(
         'The counts',
         visit.read(by === 'step' ? visit.steps.counts(selection) : work.counts(by, selection)),
-        (found) => countLinks(found, by, selection),
+        (found) => countLinks(page, found, by, selection),
       ),
   ])
   const nearby =
     items.length === 0 && next === undefined
       ? await visit.read(findNearby(work, selection)).catch(() => [])
       : []
-  const narrow = (field: 'group' | 'tenant' | 'step', value: string | undefined): Content =>
-    value && link(selectionUrl('messages', { ...selection, [field]: value }), value)
+  const isNewestFirst =
+    selection.state === 'succeeded' || (selection.handledFrom ?? selection.handledBefore) !== undefined
+  const search = element('input', {
+    type: 'search',
+    name: 'find',
+    placeholder: 'Id, contract, key, tenant, step or error',
+    'aria-label': 'Search this list',
+  })
   return {
-    heading: 'Messages',
+    heading: page === 'workflows' ? 'Workflows' : 'Messages',
     tools: [
-      selectionActions(visit, selection, items),
       selection.contract && changeLink(visit, 'pause', contractScope + selection.contract, 'Pause contract…'),
+      selectionActions(visit, selection, items),
     ],
-    content: [
-      card(
-        'Selection',
-        filterForm(visit, visit.access.permissions.includes('payloads') ? [...filters, 'payload'] : filters),
-        buttons('Count by', choices(visit, 'by', by, dimensions)),
-        counts,
-      ),
-      card(
-        selection.state === 'succeeded' || (selection.handledFrom ?? selection.handledBefore)
-          ? 'Newest first'
-          : 'Oldest first',
-        table(
-          items,
-          noMatch(next, 'No message matches. The filters compare whole values, including spaces.'),
-          {
-            Message: ({ message }) => messageLink(message),
-            State: ({ message, reason }) => [stateBadge(message, reason), reasonText(reason)],
-            Step: ({ message }) => narrow('step', message.step?.name),
-            Group: ({ message }) => narrow('group', message.group),
-            Tenant: ({ message }) => narrow('tenant', message.tenantId),
-            Partition: ({ message }) => message.partition,
-            'Ordering key': ({ message }) => searchLink(message.orderingKey),
-            'Last failure': ({ message }) => lastFailure(message),
-            Stored: ({ message }) => relativeTime(message.createdAt, visit),
-            Action: (item) => buttons(...messageActions(visit, item)),
-          },
-        ),
-        coverage && [
-          detail(
-            `Searched ${counted(coverage.examined, 'message')}, ${next !== undefined && coverage.reached ? `as far as ${formatTime(coverage.reached)}` : 'to the end'}.`,
+    content: tag(
+      'section.card.list',
+      filterBar(visit, visit.access.permissions.includes('payloads') ? [...filters, 'payload'] : filters, {
+        search,
+      }),
+      tag(
+        'div.views',
+        tag(
+          'div.tabs',
+          choices(
+            visit,
+            'state',
+            selection.state ?? (isOfUnfinished(selection) ? '' : undefined),
+            ['', ...stateNames],
+            (state) => (state === '' ? (selection.ids ? 'Any state' : 'Unfinished') : stateLabel(state)),
           ),
-          describeGaps(coverage).map((gap) => notice('warning', gap)),
-        ],
-        nearby.map(nearbyLink),
-        items.length + nearby.length === 0 && otherStates(selection),
-        pager(visit, next),
+        ),
+        tag('div.tabs', detail('Count by'), choices(visit, 'by', by, dimensions)),
       ),
-    ],
+      counts,
+      items.length === 0
+        ? empty(noMatch(next, 'No message matches. The filters compare whole values, including spaces.'))
+        : messageRows(visit, items, {
+            narrow: (fields) => selectionUrl(page, { ...selection, ...fields }),
+            actions: rowActions(visit, selection, items),
+          }),
+      coverage && [
+        detail(
+          `Searched ${counted(coverage.examined, 'message')}, ${next !== undefined && coverage.reached ? `as far as ${formatTime(coverage.reached)}` : 'to the end'}.`,
+        ),
+        describeGaps(coverage).map((gap) => notice('warning', gap)),
+      ],
+      nearby.map(nearbyLink),
+      items.length + nearby.length === 0 && isOfUnfinished(selection) && otherStates(selection),
+      items.length > 0
+        ? tag(
+            'div.views',
+            detail(`${counted(items.length, 'row')}, ${isNewestFirst ? 'newest' : 'oldest'} first`),
+            pager(visit, next),
+          )
+        : pager(visit, next),
+    ),
   }
 }
 
+/** Adds a text to a selection, as the first unused field in which a message has it. Without a match, it is an ordering key. */
+async function narrowed(selection: MessageSelection, text: string, visit: Visit): Promise<MessageSelection> {
+  if (text === '') return selection
+  const candidates: MessageSelection[] = [
+    ...(isUuid(text.toLowerCase()) ? [{ ids: [text.toLowerCase()] }] : []),
+    ...searched.filter((field) => selection[field] === undefined).map((field) => ({ [field]: text })),
+  ]
+  for (const candidate of candidates) {
+    const { items } = await visit.read(workOf(visit).messages({ ...selection, ...candidate, limit: 1 }))
+    if (items.length > 0) return { ...selection, ...candidate }
+  }
+  return { ...selection, ...(candidates[0]?.ids ? candidates[0] : { orderingKey: text }) }
+}
+
+function isOfUnfinished({ state, ids, why, handledFrom, handledBefore }: MessageSelection): boolean {
+  return (state ?? ids ?? why ?? handledFrom ?? handledBefore) === undefined
+}
+
 function countLinks(
+  page: string,
   counts: readonly WorkCount[],
   by: (typeof dimensions)[number],
   selection: MessageSelection,
@@ -119,7 +144,7 @@ function countLinks(
     tag(
       'div.stats',
       counts.map(({ name, count }) =>
-        linkedStat(labelOf(name), count, selectionUrl('messages', { ...selection, [by]: name })),
+        linkedStat(labelOf(name), count, selectionUrl(page, { ...selection, [by]: name })),
       ),
     ),
     counts.length >= 100 && detail('Only the 100 largest counts are shown.'),
@@ -128,8 +153,6 @@ function countLinks(
 
 /** The search for nearby matches gives up in a large store. */
 function otherStates(selection: MessageSelection): Content {
-  const { state, ids, why, handledFrom, handledBefore } = selection
-  if ((state ?? ids ?? why ?? handledFrom ?? handledBefore) !== undefined) return undefined
   const among = (other: MessageSelection['state'], label: string): Content =>
     link(selectionUrl('messages', { ...selection, state: other }), label)
   return tag(

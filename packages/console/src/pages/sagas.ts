@@ -14,12 +14,11 @@ import {
   notice,
   pager,
   relativeTime,
-  searchForm,
   table,
   urlOf,
 } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
-import { foldedFilters } from '../ui/filters.ts'
+import { filterBar } from '../ui/filters.ts'
 import { messageLink, messageTable, searchLink } from '../ui/messages.ts'
 import { refreshMs, requestedPage, workOf, type View, type Visit } from '../visit.ts'
 import { bodyCard } from './payload.ts'
@@ -66,8 +65,7 @@ export async function sagasPage(visit: Visit): Promise<View> {
     ],
     content: card(
       'Instances',
-      searchForm('sagas', 'Business key', key),
-      foldedFilters(visit, ['tenant', 'encryption-key']),
+      filterBar(visit, ['q', 'tenant', 'encryption-key']),
       table(page.items, 'No instance matches.', {
         Key: (one) =>
           link(urlOf('saga', { saga: one.saga, key: one.key, tenant: one.tenant }), tag('code', one.key)),

@@ -9,18 +9,17 @@ import {
   link,
   pager,
   relativeTime,
-  searchForm,
   table,
   urlOf,
   type Tone,
 } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
-import { foldedFilters, isFiltered, noMatch } from '../ui/filters.ts'
+import { filterBar, isFiltered, noMatch } from '../ui/filters.ts'
 import { formatTime } from '../ui/format.ts'
 import { lastFailure, reasonText, stateBadge } from '../ui/messages.ts'
 import { refreshMs, requestedPage, slicePage, type View, type Visit } from '../visit.ts'
 
-const filters = ['contract', 'tenant', 'encryption-key', 'from', 'before'] as const
+const filters = ['q', 'contract', 'tenant', 'encryption-key', 'from', 'before'] as const
 const cursor = 'schedules-after'
 
 const states: Record<ScheduleState, { tone: Tone; label: string; text?: string }> = {
@@ -77,8 +76,7 @@ export async function schedulesPage(visit: Visit): Promise<View> {
       ),
       card(
         'Pending timers',
-        searchForm('schedules', 'Timer key', key),
-        foldedFilters(visit, filters),
+        filterBar(visit, filters),
         timerTable(
           visit,
           timers.items,

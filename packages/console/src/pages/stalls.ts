@@ -1,7 +1,19 @@
 import type { Stall } from '@litebus/operations'
 import { offer } from '../actions/links.ts'
 import { selectionUrl } from '../actions/selection.ts'
-import { badge, button, buttons, card, empty, pager, partOf, table, urlOf, notice } from '../ui/components.ts'
+import {
+  badge,
+  button,
+  buttons,
+  card,
+  empty,
+  pager,
+  partOf,
+  table,
+  urlOf,
+  notice,
+  withReadableTimes,
+} from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
 import { problemsOf } from '../ui/problem-banner.ts'
 import { refreshMs, slicePage, workOf, type View, type Visit } from '../visit.ts'
@@ -21,7 +33,7 @@ export async function stallsPage(visit: Visit): Promise<View> {
       'No other problems found.',
       {
         Check: ({ check, severity }) => badge(severity === 'error' ? 'bad' : 'warning', check),
-        Problem: ({ problem }) => problem,
+        Problem: ({ problem }) => withReadableTimes(problem),
         Remedy: ({ remedy }) => remedy,
         Action: ({ alarm }) => alarm && alarmLinks(alarm, visit),
       },
@@ -45,7 +57,7 @@ export async function stallsPage(visit: Visit): Promise<View> {
 export function stallNotice(stall: Stall, visit: Visit): Content {
   return notice(
     stall.cause === 'paused' ? 'warning' : 'bad',
-    tag('p', stall.problem),
+    tag('p', withReadableTimes(stall.problem)),
     tag('strong', stall.remedy),
     buttons(...nextSteps(stall, visit)),
   )

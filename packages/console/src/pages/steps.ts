@@ -1,15 +1,28 @@
 import type { MessageDetails, MessageSummary, StepSummary } from '@litebus/operations'
 import { signalPermissions } from '../actions/signal.ts'
 import { stepRerunUrl } from '../actions/step-rerun.ts'
-import { buttons, card, detail, link, urlOf, type Tone } from '../ui/components.ts'
-import { tag, type Content } from '../ui/elements.ts'
+import {
+  buttons,
+  card,
+  detail,
+  link,
+  unavailable,
+  urlOf,
+  withReadableTimes,
+  type Tone,
+} from '../ui/components.ts'
+import { element, tag, type Content } from '../ui/elements.ts'
 import { counted, formatElapsed, formatTime } from '../ui/format.ts'
 import { stateBadge } from '../ui/messages.ts'
+import { formatPayload } from '../ui/payload.ts'
 import { scaleOf, trackOf, type Bar, type Period } from '../ui/time-axis.ts'
 import type { Visit } from '../visit.ts'
 
 /** A long workflow shows this many steps at each end, and of those between that have not finished. */
 const excerpt = { atEachEnd: 4, unfinished: 20, from: 40 }
+
+/** How many characters of a value are shown beside its step. */
+const maxValueLength = 100
 
 const tones: Record<NonNullable<StepSummary['state']>, Tone> = {
   finished: 'good',
@@ -20,9 +33,14 @@ const tones: Record<NonNullable<StepSummary['state']>, Tone> = {
   unreceived: 'warning',
 }
 
-/** The part of the message page that draws the steps of a workflow on a time axis. */
-export function stepsSection({ message, steps }: MessageDetails, visit: Visit): Content {
+/** The part of the message page that draws the steps of a workflow on a time axis, beside their values. */
+export async function stepsSection({ message, steps }: MessageDetails, visit: Visit): Promise<Content> {
   if (steps === undefined) return undefined
+  const hasValues = visit.access.permissions.includes('payloads') && steps.some(({ hasValue }) => hasValue)
+  const [stored] = await Promise.allSettled([hasValues ? visit.read(visit.steps.values(message.id)) : []])
+  const values = new Map(
+    stored.status === 'fulfilled' ? stored.value.map(({ step, text }) => [step, text]) : [],
+  )
   const end = message.endedAt?.getTime() ?? visit.now
   const bars = steps.flatMap((step) => [
     ...barsOf(step, end),
@@ -33,7 +51,13 @@ export function stepsSection({ message, steps }: MessageDetails, visit: Visit): 
   const rows = steps.map((step, index) => {
     if (shown.has(step))
       return [
-        stepRow(step, axis, end, linksOf(step, message, visit)),
+        stepRow(
+          step,
+          axis,
+          end,
+          valueLink(message, step, values.get(step.name)),
+          linksOf(step, message, visit),
+        ),
         step.children?.map((child) => childRow(child, axis, end)),
       ]
     if (!shown.has(steps[index - 1] ?? step)) return undefined
@@ -48,7 +72,17 @@ export function stepsSection({ message, steps }: MessageDetails, visit: Visit): 
   })
   return card(
     'Steps',
-    tag('ol.steps', tag('li', detail(`From ${formatTime(new Date(axis.from))}`), scaleOf(axis)), rows),
+    stored.status === 'rejected' && unavailable('The values', stored.reason),
+    tag(
+      hasValues ? 'ol.steps.with-values' : 'ol.steps',
+      tag(
+        'li',
+        detail(`From ${formatTime(new Date(axis.from))}`),
+        scaleOf(axis),
+        hasValues && tag('small.value', 'Value'),
+      ),
+      rows,
+    ),
   )
 }
 
@@ -99,19 +133,43 @@ function barOfChild({ state, createdAt, endedAt, contractName: label }: MessageS
   }
 }
 
-function stepRow(step: StepSummary, axis: Period, end: number, links: readonly Content[]): Content {
-  const { name, text, state, error } = step
+function stepRow(
+  step: StepSummary,
+  axis: Period,
+  end: number,
+  value: Content,
+  links: readonly Content[],
+): Content {
+  const { name, text, state = 'finished', error } = step
   const bars = barsOf(step, end)
   return tag(
     'li',
     tag(
-      'div',
+      `div.name.${tones[state]}`,
       buttons(tag('strong', name), links),
-      tag(state === 'failed' ? 'small.bad' : 'small', text, ` · ${formatElapsed(bars[0].to - bars[0].from)}`),
+      tag(
+        state === 'failed' ? 'small.bad' : 'small',
+        withReadableTimes(text),
+        ` · ${formatElapsed(bars[0].to - bars[0].from)}`,
+      ),
     ),
     trackOf(axis, bars),
+    value,
     error && tag('div.notice.bad', error),
   )
+}
+
+/** The start of a value, which leads to all of it. */
+function valueLink(
+  { id }: MessageSummary,
+  { name: step, error }: StepSummary,
+  value: string | undefined,
+): Content {
+  if (value === undefined) return undefined
+  const text =
+    error === undefined ? formatPayload(Buffer.from(value)).replaceAll(/\n */gu, ' ') : 'Stored error'
+  const start = text.length > maxValueLength ? `${text.slice(0, maxValueLength).toWellFormed()}…` : text
+  return element('a.value', { href: urlOf('step-value', { id, step }) }, tag('code', start))
 }
 
 function childRow(child: MessageSummary, axis: Period, end: number): Content {
@@ -129,7 +187,7 @@ function childRow(child: MessageSummary, axis: Period, end: number): Content {
 }
 
 function linksOf(
-  { name: step, state, hasValue, signals = [] }: StepSummary,
+  { name: step, state, signals = [] }: StepSummary,
   message: MessageSummary,
   visit: Visit,
 ): Content[] {
@@ -137,7 +195,6 @@ function linksOf(
   const { permissions } = visit.access
   const rerun = state === 'finished' || state === 'failed' ? stepRerunUrl(visit, message, step) : undefined
   return [
-    hasValue === true && permissions.includes('payloads') && link(urlOf('step-value', { id, step }), 'Value'),
     rerun && link(rerun, 'Rerun from here…'),
     signalPermissions.every((one) => permissions.includes(one)) &&
       signals.map((signal) => link(urlOf('signal', { id, step, signal }), `Send ${signal}…`)),

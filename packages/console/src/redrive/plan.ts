@@ -10,7 +10,6 @@ import {
   card,
   choices,
   countField,
-  facts,
   notice,
   reasonField,
   table,
@@ -19,7 +18,8 @@ import {
 } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
 import { counted } from '../ui/format.ts'
-import { messageLink, searchLink } from '../ui/messages.ts'
+import { messageLink } from '../ui/messages.ts'
+import { planCard, planLayout, selectionSummary, withoutFlags } from '../ui/plan.ts'
 import type { View, Visit } from '../visit.ts'
 import { filterOf, findAudited, readCauses, selectionOf } from './selection.ts'
 
@@ -37,33 +37,38 @@ export async function planPage(visit: Visit): Promise<View> {
   const selection = selectionOf(visit)
   const plan = await read(operations.deadLetters.plan({ ...filterOf(selection), alone: isAlone(visit) }))
   const { key, message, tenant } = selection
+  const { stages, ratePerSecond } = paceDefaults
   return {
     ...frame,
-    content: [
-      plan.notes.map((note) => notice('warning', note)),
-      card(
-        `${counted(plan.count, 'dead letter')} would be retried`,
-        (key ?? message) !== undefined &&
-          facts({
-            'Ordering key': searchLink(key),
-            Message: searchLink(message),
-            Tenant: tenant || undefined,
-          }),
-        familyChoice(plan, visit),
-        (plan.count > 0 || plan.refusedCount === 0) && causeTable(visit, plan.groups, { withActions: false }),
-      ),
-      plan.refusedCount > 0 &&
-        card(
-          `${counted(plan.refusedCount, 'dead letter')} would stay`,
-          table(plan.refused, '', {
-            Message: ({ letter }) =>
-              messageLink({ axis: letter.place, id: letter.messageId, contractName: letter.contract }),
-            Why: ({ reason }) =>
-              reason.replace('raise maxRedrives', 'use the CLI with a higher --max-redrives'),
-          }),
+    content: planLayout(
+      [
+        planCard(
+          `${counted(plan.count, 'dead letter')} would be retried.`,
+          {
+            Selection:
+              (key ?? message) === undefined
+                ? undefined
+                : selectionSummary({ 'Ordering key': key, Tenant: tenant || undefined }, message?.split(' ')),
+            'Parents and children': familyChoice(plan, visit),
+            Pace: `Each cause is retried in stages: ${stages.join(' message, then ')}, then the rest at up to ${String(ratePerSecond)} per second. If a message fails again, the rest of its cause stays.`,
+          },
+          plan.notes,
         ),
-      plan.count > 0 && (await approvalCard(plan, visit)),
-    ],
+        (plan.count > 0 || plan.refusedCount === 0) &&
+          card('Causes', causeTable(visit, plan.groups, { withActions: false })),
+        plan.refusedCount > 0 &&
+          card(
+            `${counted(plan.refusedCount, 'dead letter')} would stay`,
+            table(plan.refused, '', {
+              Message: ({ letter }) =>
+                messageLink({ axis: letter.place, id: letter.messageId, contractName: letter.contract }),
+              Why: ({ reason }) =>
+                withoutFlags(reason).replace('raise maxRedrives', 'raise that limit in the CLI'),
+            }),
+          ),
+      ],
+      plan.count > 0 && (await approvalForm(plan, visit)),
+    ),
   }
 }
 
@@ -75,17 +80,12 @@ function familyChoice({ relatives, refused }: RedrivePlan, visit: Visit): Conten
   const matters =
     isAlone(visit) || relatives !== undefined || refused.some(({ reason }) => reason.includes('--alone'))
   const labelOf = (one: string): string => (one === 'on' ? 'Redrive alone' : 'Keep together')
-  return (
-    matters &&
-    facts({
-      'Parents and children': buttons(
-        choices(visit, 'alone', isAlone(visit) ? 'on' : 'off', ['off', 'on'], labelOf),
-      ),
-    })
-  )
+  return matters
+    ? buttons(choices(visit, 'alone', isAlone(visit) ? 'on' : 'off', ['off', 'on'], labelOf))
+    : undefined
 }
 
-async function approvalCard(plan: RedrivePlan, visit: Visit): Promise<Content> {
+async function approvalForm(plan: RedrivePlan, visit: Visit): Promise<Content> {
   const seen = [
     ...plan.groups.map(({ newest }) => newest),
     ...plan.refused.map(({ letter }) => letter.deadSince),
@@ -94,24 +94,16 @@ async function approvalCard(plan: RedrivePlan, visit: Visit): Promise<Content> {
   const before = String(Math.max(...seen.map(Number)) + 1)
   const selection = { ...selectionOf(visit), before }
   const digest = await digestOf(plan, selection, visit)
-  const { stages, ratePerSecond } = paceDefaults
-  return card(
-    'Approve',
-    tag(
-      'p',
-      `Each cause is retried in stages: ${stages.join(' message, then ')}, then the rest at up to ${String(ratePerSecond)} per second. If a message fails again, the rest of its cause stays.`,
-    ),
-    actionForm(
-      urlOf('redrive', {
-        ...selection,
-        alone: isAlone(visit) ? 'on' : undefined,
-        id: plan.redriveId,
-        digest,
-      }),
-      `Redrive ${counted(plan.count, 'dead letter')}`,
-      reasonField(visit),
-      countField(plan.count),
-    ),
+  return actionForm(
+    urlOf('redrive', {
+      ...selection,
+      alone: isAlone(visit) ? 'on' : undefined,
+      id: plan.redriveId,
+      digest,
+    }),
+    `Redrive ${counted(plan.count, 'dead letter')}`,
+    reasonField(visit),
+    countField(plan.count),
   )
 }
 

@@ -14,7 +14,8 @@ export function storeOf(name: string | null): 'inbox' | 'outbox' {
 
 /** The parameters of the URL that select dead letters at any time. */
 export function selectionOf({ query }: Visit): Query {
-  const { place, cause, message, key, group, tenant } = Object.fromEntries(query)
+  const { place, cause, key, group, tenant } = Object.fromEntries(query)
+  const message = query.has('message') ? query.getAll('message').join(' ').trim() : undefined
   return { place, cause, message, key, group, tenant }
 }
 
@@ -22,7 +23,7 @@ export function filterOf({ place, cause, message, key, group, tenant, before }: 
   return {
     places: place === undefined ? ['inbox', 'outbox'] : [storeOf(place)],
     ...(cause !== undefined && { groups: [cause] }),
-    ...(message !== undefined && { messageIds: [message] }),
+    ...(message !== undefined && { messageIds: message.split(' ') }),
     ...(key !== undefined && { orderingKeys: [key] }),
     ...(group !== undefined && { handlerGroups: [group] }),
     ...(tenant !== undefined && { tenants: [tenant] }),

@@ -1,9 +1,10 @@
 import { definedOptions } from '@litebus/core/adapter'
 import type { ReplayFilter, ReplayPlan } from '@litebus/operations'
 import { reasonOf, timeOf } from '../http/form.ts'
-import { actionForm, card, empty, notice, partOf, reasonField, table, urlOf } from '../ui/components.ts'
+import { actionForm, card, empty, partOf, reasonField, table, urlOf } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
 import { counted, formatTime } from '../ui/format.ts'
+import { planCard, planLayout } from '../ui/plan.ts'
 import { workOf, type View, type Visit } from '../visit.ts'
 import { HttpError } from '../http/errors.ts'
 import { rateField, rateOf } from './list.ts'
@@ -58,31 +59,27 @@ export async function replayPage(visit: Visit): Promise<View> {
 }
 
 function planCards({ retained, omitted = [], warnings }: ReplayPlan, visit: Visit): Content {
-  return [
-    card(
-      'Omitted',
-      table(omitted, 'No retained message of this range is omitted.', {
-        Contract: ({ contractName }) => contractName,
-        Receiver: ({ receiver }) => receiver,
-        Cause: ({ isSuperseded }) => (isSuperseded ? 'Replaced by a newer message' : 'Not selected'),
-        Messages: ({ count }) => count,
-      }),
-    ),
-    card(
-      `${counted(retained?.count ?? 0, 'message')} to replay`,
-      retained === undefined
-        ? empty('No retained message matches.')
-        : tag('p', `Stored from ${formatTime(retained.firstAt)} to ${formatTime(retained.lastAt)}.`),
-      warnings.map((warning) => notice('warning', warning)),
-      retained &&
-        actionForm(
-          urlOf('replay', Object.fromEntries(visit.query)),
-          'Replay',
-          rateField(),
-          reasonField(visit),
-        ),
-    ),
-  ]
+  return planLayout(
+    [
+      planCard(
+        `${counted(retained?.count ?? 0, 'message')} would be replayed.`,
+        { Stored: retained && `from ${formatTime(retained.firstAt)} to ${formatTime(retained.lastAt)}` },
+        warnings,
+        retained === undefined && empty('No retained message matches.'),
+      ),
+      card(
+        'Omitted',
+        table(omitted, 'No retained message of this range is omitted.', {
+          Contract: ({ contractName }) => contractName,
+          Receiver: ({ receiver }) => receiver,
+          Cause: ({ isSuperseded }) => (isSuperseded ? 'Replaced by a newer message' : 'Not selected'),
+          Messages: ({ count }) => count,
+        }),
+      ),
+    ],
+    retained &&
+      actionForm(urlOf('replay', Object.fromEntries(visit.query)), 'Replay', rateField(), reasonField(visit)),
+  )
 }
 
 export async function startReplay(visit: Visit, form: URLSearchParams): Promise<string> {

@@ -22,7 +22,8 @@ export function chart(heading: string, times: readonly Date[], series: readonly 
   const valuesAt = (index: number): string =>
     series.map(({ name, values }) => `${name}: ${formatCount(values.at(index) ?? 0)}`).join(', ')
   const needsDate = Number(times.at(-1)) - Number(times[0]) > 12 * 3_600_000
-  const labelOf = (at: Date): string => (needsDate ? formatTime(at).slice(5, 16) : formatTimeOfDay(at))
+  const labelOf = (at: Date): string =>
+    needsDate ? formatTime(at).replace(/ \d+,(.*):\d\d UTC/u, '$1') : formatTimeOfDay(at)
 
   const grid = ticks.map((tick) => [
     element('line', { x1: plot.left, x2: plot.right, y1: y(tick), y2: y(tick) }),

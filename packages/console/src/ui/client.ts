@@ -1,7 +1,7 @@
 /// <reference lib="dom" />
 
 /**
- * The script of the pages: it refreshes them and submits their forms.
+ * The script of the pages: it refreshes them, selects all rows of a list, and submits forms.
  *
  * The browser receives the source text of this function, so it cannot use anything from this module. It also has no
  * named inner functions, `async` or object spread, for which an application's bundler may insert helper calls.
@@ -25,7 +25,9 @@ export function client(): void {
         if (next === null) throw new Error('not a page of the console')
         stale.textContent = ''
         const isInUse =
-          main.querySelector('input:focus, select:focus, :active, button:disabled, details[open]') !== null
+          main.querySelector(
+            'input:focus, select:focus, summary:focus, :active, button:disabled, details[open]',
+          ) !== null
         if (isInUse || getSelection()?.isCollapsed === false) return
         const focused = main.querySelector(':focus')
         const selector = focused?.matches('a')
@@ -45,6 +47,16 @@ export function client(): void {
         refreshedAt = Date.now()
       })
   }, 250)
+
+  document.addEventListener('change', (event) => {
+    const changed = event.target as HTMLInputElement
+    const all = changed.form?.querySelector<HTMLInputElement>('thead input')
+    if (!all) return
+    const rows = Array.from(changed.form?.querySelectorAll<HTMLInputElement>('tbody input') ?? [])
+    if (changed === all) for (const row of rows) row.checked = all.checked
+    all.checked = rows.every((row) => row.checked)
+    all.indeterminate = !all.checked && rows.some((row) => row.checked)
+  })
 
   // Forms are sent as JSON, since Fastify refuses URL-encoded bodies by default.
   document.addEventListener('submit', (event) => {

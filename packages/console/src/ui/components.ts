@@ -22,8 +22,8 @@ export function link(href: string, ...content: Content[]): Content {
   return element('a', { href }, content)
 }
 
-export function button(href: string, label: string): Content {
-  return element('a.button', { href }, label)
+export function button(href: string, label: string, isDestructive = false): Content {
+  return element(isDestructive ? 'a.button.danger' : 'a.button', { href }, label)
 }
 
 /** A row of buttons, links or badges; undefined if there are none. */
@@ -32,7 +32,7 @@ export function buttons(...content: Content[]): Content {
 }
 
 /** The URL of the current page, with some parameters changed. */
-function currentUrl({ query }: Visit, changes: Query): string {
+export function currentUrl({ query }: Visit, changes: Query): string {
   const params = new URLSearchParams(query)
   for (const [name, value] of Object.entries({ page: query.get('page') ?? 'overview', ...changes } as Query))
     if (value === undefined) params.delete(name)
@@ -107,6 +107,16 @@ export function relativeTime(at: Date | undefined, { now }: Visit): Content {
   return element('time', { datetime: at.toISOString(), title: formatTime(at) }, text)
 }
 
+/** Matches a quoted name, which must stay as it is, or else captures a time. */
+const quotedOrTime = /("[^"]*")|(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z)/gu
+
+/** A sentence of the operations API, with its ISO times in the format of the console. */
+export function withReadableTimes(text: string): string {
+  return text.replaceAll(quotedOrTime, (match, quoted?: string) =>
+    quoted !== undefined || Number.isNaN(Date.parse(match)) ? match : formatTime(new Date(match)),
+  )
+}
+
 /** A large figure. With `alarmUrl`, a count above 0 is red and links there. */
 export function stat(label: string, value: number | string, alarmUrl?: string): Content {
   const content = figure(label, value)
@@ -175,13 +185,18 @@ export function pager(visit: Visit, next: string | undefined, cursor = 'after'):
 }
 
 /** A form that makes a change. The client script shows a refusal in its alert. */
-export function actionForm(action: string, label: string, ...fields: Content[]): Content {
+export function actionForm(
+  action: string,
+  submit: string | { readonly label: string; readonly isDestructive?: boolean | undefined },
+  ...fields: Content[]
+): Content {
+  const { label, isDestructive = false } = typeof submit === 'string' ? { label: submit } : submit
   return element(
     'form.action',
     { method: 'post', action },
     fields,
     element('div.notice.bad', { role: 'alert' }),
-    tag('button.primary', label),
+    tag(isDestructive ? 'button.primary.danger' : 'button.primary', label),
   )
 }
 
@@ -199,16 +214,5 @@ export function countField(count: number): Content {
     'label',
     `Type ${String(count)} to confirm`,
     element('input', { name: 'count', required: true, inputmode: 'numeric', autocomplete: 'off' }),
-  )
-}
-
-/** A search box that opens a page with the parameter `q`. */
-export function searchForm(page: string, label: string, value: string | undefined): Content {
-  return element(
-    'form.search',
-    { role: 'search' },
-    element('input', { type: 'hidden', name: 'page', value: page }),
-    element('input', { type: 'search', name: 'q', value, placeholder: label, 'aria-label': label }),
-    tag('button', 'Search'),
   )
 }

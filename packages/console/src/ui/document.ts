@@ -1,7 +1,7 @@
 import { renderToString } from 'preact-render-to-string'
 import { messageOf, statusOf } from '../http/errors.ts'
 import { refreshMs, type View, type Visit } from '../visit.ts'
-import { detail, notice, searchForm, unavailable, urlOf } from './components.ts'
+import { detail, notice, unavailable, urlOf } from './components.ts'
 import { element, tag, type Content } from './elements.ts'
 import { formatTimeOfDay } from './format.ts'
 import { serviceScope } from './service-scope.ts'
@@ -11,23 +11,17 @@ interface Frame extends Visit {
   readonly section: string
 }
 
-const sections = {
-  overview: 'Overview',
-  stalls: 'Problems',
-  messages: 'Messages',
-  'dead-letters': 'Dead letters',
-  'blocked-keys': 'Blocked keys',
-  groups: 'Groups',
-  workers: 'Workers',
-  schedules: 'Schedules',
-  sagas: 'Sagas',
-  replays: 'Replays',
-  history: 'History',
-  audit: 'Audit',
+/** The sections of the navigation, by their groups. */
+const navigation = {
+  Status: { overview: 'Overview', stalls: 'Problems' },
+  Work: { workflows: 'Workflows', messages: 'Messages', sagas: 'Sagas', schedules: 'Schedules' },
+  Recovery: { 'dead-letters': 'Dead letters', 'blocked-keys': 'Blocked keys', replays: 'Replays' },
+  Capacity: { groups: 'Groups', workers: 'Workers' },
+  Records: { history: 'History', audit: 'Audit' },
 }
 
 /** The sections that need a storage with `operations.work`. */
-const workSections = new Set(['stalls', 'messages', 'groups', 'sagas', 'replays', 'history'])
+const workSections = new Set(['stalls', 'workflows', 'messages', 'groups', 'sagas', 'replays', 'history'])
 
 /** Renders a page with its navigation. */
 export function renderDocument(view: View, frame: Frame): string {
@@ -50,6 +44,7 @@ export function renderDocument(view: View, frame: Frame): string {
       tag(
         'div.heading',
         tag('h1', view.heading),
+        view.status,
         detail(`as of ${formatTimeOfDay(new Date(frame.now))} UTC`),
         tag('div.tools', view.tools),
       ),
@@ -62,28 +57,48 @@ export function renderDocument(view: View, frame: Frame): string {
 function header(view: View, frame: Frame): Content {
   const { title, access, section, work, name } = frame
   const logo = element('img', { src: '?asset=icon', alt: '', width: 26, height: 26 })
-  const links = Object.entries(sections)
-    .filter(([page]) => work !== undefined || !workSections.has(page))
-    .map(([page, label]) =>
-      element(
-        'a',
-        { href: urlOf(page), 'aria-current': page === (view.section ?? section) ? 'page' : undefined },
-        label,
-      ),
-    )
+  const groups = Object.entries(navigation).map(([group, sections]) =>
+    element(
+      'div',
+      { role: 'group', 'aria-label': group },
+      element('small', { 'aria-hidden': 'true' }, group),
+      Object.entries(sections)
+        .filter(([page]) => work !== undefined || !workSections.has(page))
+        .map(([page, label]) =>
+          element(
+            'a',
+            { href: urlOf(page), 'aria-current': page === (view.section ?? section) ? 'page' : undefined },
+            label,
+          ),
+        ),
+    ),
+  )
   return tag(
     'header',
-    tag(
-      'div.bar',
-      element('a.brand', { href: urlOf('overview') }, logo, tag('strong', 'LiteBus'), title),
-      searchForm('search', 'Message id, ordering key or correlation id', view.search),
-      detail(access.actor),
+    element(
+      'a.brand',
+      { href: urlOf('overview') },
+      logo,
+      tag('span', tag('strong', 'LiteBus'), detail(title)),
+    ),
+    element(
+      'form',
+      { role: 'search' },
+      element('input', { type: 'hidden', name: 'page', value: 'search' }),
+      element('input', {
+        type: 'search',
+        name: 'q',
+        value: view.search,
+        placeholder: 'Go to an id or key',
+        'aria-label': 'Message id, ordering key or correlation id',
+      }),
     ),
     name !== undefined && serviceLinks(frame),
+    tag('nav', groups),
     tag(
-      'div.bar',
-      tag('nav', links),
+      'div.session',
       tag('label.live', element('input', { type: 'checkbox', id: 'live', checked: true }), 'Auto-refresh'),
+      detail(access.actor),
     ),
   )
 }
@@ -92,13 +107,10 @@ function serviceLinks({ services, name, section }: Frame): Content {
   const to = (href: string, label: Content, isCurrent: boolean): Content =>
     element('a.button', { href, 'aria-current': isCurrent ? 'true' : undefined }, label)
   return tag(
-    'div.bar',
-    tag(
-      'div.buttons',
-      to(urlOf('services'), 'All services', section === 'services'),
-      services.map((one) =>
-        to(urlOf('overview', { service: one.name }), one.name, one.name === name && section !== 'services'),
-      ),
+    'div.buttons',
+    to(urlOf('services'), 'All services', section === 'services'),
+    services.map((one) =>
+      to(urlOf('overview', { service: one.name }), one.name, one.name === name && section !== 'services'),
     ),
   )
 }

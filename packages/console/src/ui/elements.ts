@@ -31,11 +31,24 @@ export function tag(selector: string, ...children: Content[]): VNode<never> {
   return element(selector, {}, ...children)
 }
 
+/** The text of a tooltip, in which hidden characters are shown as in an element. */
+export function tooltip(text: string): string {
+  return text
+    .slice(0, maxTextLength)
+    .split(hidden)
+    .map((part, index) => (index % 2 === 0 ? part : codePointOf(part)))
+    .join('')
+}
+
+function codePointOf(character: string): string {
+  return `U+${character.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}`
+}
+
 function reveal(text: string, isPreformatted: boolean): unknown {
   const bounded =
     isPreformatted || text.length <= maxTextLength ? text : `${text.slice(0, maxTextLength)}… (truncated)`
   return bounded.split(hidden).map((part, index) => {
     if (index % 2 === 0 || (isPreformatted && '\n\t'.includes(part))) return part
-    return h('mark', null, `U+${part.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}`)
+    return h('mark', null, codePointOf(part))
   })
 }

@@ -1,5 +1,6 @@
 import { waitReasons, type MessageSelection, type Why } from '@litebus/operations'
 import type { Visit } from '../visit.ts'
+import { currentUrl } from './components.ts'
 import { element, tag, type Content } from './elements.ts'
 import { formatTime } from './format.ts'
 import { stateLabel, stateNames } from './messages.ts'
@@ -22,11 +23,12 @@ const labels = {
   'handled-from': 'Succeeded from (UTC)',
   'handled-before': 'Succeeded before (UTC)',
   payload: 'Payload (field=value)',
+  q: 'Key',
   actor: 'Actor',
   action: 'Action',
 } as const
 
-type Field = keyof typeof labels
+export type Field = keyof typeof labels
 type Choices = readonly (readonly [value: string, label: string])[]
 
 const inWords = (why: Why): string => why.replace(/[A-Z]/u, (letter) => ` ${letter.toLowerCase()}`)
@@ -45,46 +47,89 @@ export function isFiltered({ query }: Visit, fields: readonly Field[]): boolean 
   return fields.some((name) => query.get(name))
 }
 
-/** A form that filters the current page. It keeps the other parameters, except those of one result. */
-export function filterForm({ query }: Visit, fields: readonly Field[], more: typeof choices = {}): Content {
-  const replaced = new Set([
-    ...fields,
-    'id',
-    'no-tenant',
-    'service',
-    'after',
-    'held-after',
-    'by',
-    'done',
-    'changed',
-  ])
+/** The parameters that belong to one result, and so end with a change of the filters. */
+const ofResult = ['after', 'held-after', 'by', 'done', 'changed']
+
+/** The other parameter that a field stands for. */
+const aliases: Partial<Record<Field, string>> = { message: 'id', tenant: 'no-tenant' }
+
+/**
+ * The start of a list: one search field, the active filters, and the other fields folded away.
+ * Without `search`, the first field is the search field.
+ */
+export function filterBar(
+  visit: Visit,
+  fields: readonly [Field, ...Field[]],
+  { search, options = {} }: { readonly search?: Content; readonly options?: typeof choices } = {},
+): Content {
+  const { query } = visit
+  const [first, ...others] = fields
+  const folded = search === undefined ? others : fields
+  const replaced = new Set([...fields, ...Object.values(aliases), 'service', ...ofResult])
+  const optionsOf = (name: Field): Choices | undefined => options[name] ?? choices[name]
   return element(
-    'form.filters',
-    {},
+    'form.filter-bar',
+    { role: 'search' },
     [...query].map(
       ([name, value]) => !replaced.has(name) && element('input', { type: 'hidden', name, value }),
     ),
-    fields.map((name) => fieldOf(query, name, more[name] ?? choices[name])),
-    tag('button', 'Filter'),
+    search ??
+      element('input', {
+        type: 'search',
+        name: first,
+        value: query.get(first) ?? undefined,
+        placeholder: labels[first],
+        'aria-label': labels[first],
+      }),
+    tag('button', 'Search'),
+    folded.length > 0 &&
+      tag(
+        'details',
+        tag('summary.button', 'Filters'),
+        tag(
+          'div.filters',
+          folded.map((name) => fieldOf(query, name, optionsOf(name))),
+          tag('button', 'Apply'),
+        ),
+      ),
+    folded.map((name) => activeFilter(visit, name, optionsOf(name))),
   )
 }
 
-/** The same, folded until it is used. An open `details` would stop the refresh. */
-export function foldedFilters(...[visit, fields, more]: Parameters<typeof filterForm>): Content {
-  const form = filterForm(visit, fields, more)
-  return isFiltered(visit, fields) ? form : tag('details', tag('summary', 'Filters'), form)
+/** A filter that has a value, as a link that removes it. */
+function activeFilter(visit: Visit, name: Field, options: Choices | undefined): Content {
+  const value = valueOf(visit.query, name) || undefined
+  const isWithoutTenant = name === 'tenant' && value === undefined && visit.query.has('no-tenant')
+  if (!isWithoutTenant && (value === undefined || (name === 'axis' && value === 'inbox'))) return undefined
+  const removed = [name, aliases[name] ?? name, ...ofResult].map((one) => [one, undefined] as const)
+  const shown = isTime(name)
+    ? value?.replace('T', ' ')
+    : (options?.find(([one]) => one === value)?.[1] ?? value)
+  return element(
+    'a.chip',
+    { href: currentUrl(visit, Object.fromEntries(removed)), title: 'Remove this filter' },
+    tag('span', isWithoutTenant ? 'Without a tenant' : [`${labels[name]}: `, tag('strong', shown)]),
+  )
+}
+
+function isTime(name: Field): boolean {
+  return /from$|before$/u.test(name)
+}
+
+function valueOf(query: URLSearchParams, name: Field): string | undefined {
+  if (name !== 'message') return query.get(name) ?? undefined
+  return query.getAll(query.has('id') ? 'id' : name).join(' ')
 }
 
 function fieldOf(query: URLSearchParams, name: Field, options: Choices | undefined): Content {
-  const value =
-    name === 'message' && query.has('id') ? query.getAll('id').join(' ') : (query.get(name) ?? undefined)
+  const value = valueOf(query, name)
   if (name === 'tenant' && !value && query.has('no-tenant'))
     return tag(
       'label',
       'Without a tenant',
       element('input', { type: 'checkbox', name: 'no-tenant', checked: true }),
     )
-  const time = /from$|before$/u.test(name) && { type: 'datetime-local', step: 1 }
+  const time = isTime(name) && { type: 'datetime-local', step: 1 }
   return tag(
     'label',
     labels[name],

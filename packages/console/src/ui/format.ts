@@ -30,9 +30,10 @@ export function formatElapsed(ms: number): string {
   return ms < 2000 ? `${formatCount(Math.round(ms))} ms` : formatDuration(ms)
 }
 
-/** A date and time in UTC. */
+/** A date and time in UTC, such as `3 Jan 2030, 09:00:00 UTC`. */
 export function formatTime(at: Date): string {
-  return at.toISOString().replace('T', ' ').replace('Z', ' UTC')
+  const [, day, month, year, time] = at.toUTCString().split(' ')
+  return [Number(day), month, `${String(year)},`, time, 'UTC'].join(' ')
 }
 
 /** The time of day in UTC. */

@@ -1,6 +1,16 @@
 import { whyOf, type MessageSummary, type WaitReason } from '@litebus/operations'
 import type { Visit } from '../visit.ts'
-import { actionLink, badge, detail, link, relativeTime, table, urlOf, type Tone } from './components.ts'
+import {
+  actionLink,
+  badge,
+  detail,
+  link,
+  relativeTime,
+  table,
+  urlOf,
+  withReadableTimes,
+  type Tone,
+} from './components.ts'
 import { tag, type Content } from './elements.ts'
 
 const states: Record<MessageSummary['state'], [Tone, string]> = {
@@ -24,7 +34,7 @@ export function reasonText(reason: WaitReason | undefined): Content {
   const { text, remedy, waitsFor } = reason
   return [
     detail(
-      text,
+      withReadableTimes(text),
       waitsFor && [' ', link(urlOf('message', { axis: waitsFor.axis, id: waitsFor.id }), 'Show it')],
     ),
     remedy && tag('small.bad', remedy),

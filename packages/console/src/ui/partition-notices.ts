@@ -1,18 +1,18 @@
 import type { Service } from '../services.ts'
-import type { View } from '../visit.ts'
+import type { Redirect, View } from '../visit.ts'
 import { detail, notice } from './components.ts'
 import { tag, type Content } from './elements.ts'
 
 /** Renders a page, below a notice for each partition that it leaves out. */
 export async function watchPartitions(
   services: readonly Service[],
-  render: () => View | Promise<View>,
-): Promise<View> {
+  render: () => View | Promise<View | Redirect>,
+): Promise<View | Redirect> {
   const watches = services.map((service) => ({ ...service, missing: new Map<string, Error>() }))
   for (const { partitions, missing } of watches) partitions?.watchers.add(missing)
   try {
     const view = await render()
-    return { ...view, content: [watches.map(noticesOf), view.content] }
+    return 'location' in view ? view : { ...view, content: [watches.map(noticesOf), view.content] }
   } finally {
     for (const { partitions, missing } of watches) partitions?.watchers.delete(missing)
   }

@@ -30,33 +30,47 @@ pre { padding: 14px; border-radius: 8px; background: var(--page); white-space: p
 mark { margin: 0 1px; padding: 0 2px; border: 1px solid; border-radius: 4px; background: none; color: var(--warning); font-size: 10px }
 time, th, .number, .badge, .button, button, nav a { white-space: nowrap }
 
-header, main, #stale { padding-inline: max(16px, 50% - 600px) }
-header { background: var(--card); border-bottom: 1px solid var(--line) }
-main { display: grid; grid-template-columns: minmax(0, 1fr); gap: 16px; padding-block: 20px 40px }
-#stale { position: sticky; top: 0; z-index: 1; border-radius: 0; border-inline: 0 }
-.skip { position: absolute; top: -100px }
+body { padding-left: 208px }
+header {
+  position: fixed; inset: 0 auto 0 0; display: flex; flex-direction: column; gap: 14px; width: 208px; padding: 16px 14px;
+  overflow-y: auto; border-right: 1px solid var(--line); background: var(--card);
+}
+main, #stale { padding-inline: max(24px, 50% - 720px) }
+main { display: grid; grid-template-columns: minmax(0, 1fr); gap: 14px; padding-block: 16px 40px }
+#stale { position: sticky; top: 0; z-index: 3; border-radius: 0; border-inline: 0 }
+.skip { position: fixed; top: -100px; left: 8px; z-index: 4 }
 .skip:focus { top: 8px }
-.bar { display: flex; flex-wrap: wrap; align-items: center; justify-content: space-between; gap: 6px 20px; padding-top: 10px }
-.brand { display: flex; align-items: center; gap: 9px; color: var(--muted) }
-.brand strong { flex: none; color: var(--text); font-size: 17px }
-.search { display: flex; gap: 6px; width: 470px; max-width: 100% }
-.live { display: flex; align-items: center; gap: 6px; color: var(--muted); font-size: 12.5px; accent-color: var(--info) }
+.brand { display: flex; align-items: center; gap: 10px; padding-left: 4px; line-height: 1.25 }
+.brand:hover, nav a:hover, .chip:hover { text-decoration: none }
+.brand strong { color: var(--text); font-size: 16px }
+header .buttons { gap: 4px }
+header .button { max-width: 100%; padding: 2px 8px; overflow: hidden; font-size: 12.5px; text-overflow: ellipsis }
+nav { display: flex; flex-direction: column; gap: 12px }
+nav small { padding: 0 10px 2px; font-size: 11px; font-weight: 600; letter-spacing: .06em; text-transform: uppercase }
+nav a { display: block; padding: 4px 10px; border-radius: 7px; color: var(--text) }
+nav a:hover { background: var(--page) }
+nav a[aria-current], .tabs .button[aria-current], .chip, .rows tr:has(td :checked) { background: color-mix(in srgb, var(--info) 10%, var(--card)) }
+nav a[aria-current] { color: var(--info); font-weight: 600 }
+.session { display: grid; gap: 4px; margin-top: auto; padding-inline: 10px }
+.search { display: flex; gap: 6px; max-width: 320px }
+.live { display: flex; align-items: center; gap: 6px; color: var(--muted); font-size: 12.5px }
 body:not(:has([data-refresh-ms])) .live { display: none }
-nav { display: flex; flex-wrap: wrap; gap: 0 24px }
-nav a { padding: 6px 0 9px; border-bottom: 2px solid transparent; color: var(--muted); font-weight: 500 }
-nav a[aria-current] { border-color: var(--info); color: var(--text) }
-.heading, .tools { display: flex; flex-wrap: wrap; align-items: baseline; gap: 6px 12px }
+input { accent-color: var(--info) }
+.heading, .tools { display: flex; flex-wrap: wrap; align-items: center; gap: 6px 12px }
 .tools { gap: 6px; margin-left: auto }
+.heading > .badge { font-size: 13px }
 .tools:empty, .notice:empty { display: none }
 
 .button, button, select, textarea, input:not([type=checkbox]) {
-  display: inline-block; padding: 6px 12px; border: 1px solid var(--line); border-radius: 7px;
+  display: inline-block; padding: 5px 11px; border: 1px solid var(--line); border-radius: 7px;
   background: var(--card); color: var(--text); font: inherit;
 }
 select, textarea, input:not([type=checkbox]) { width: 100%; min-width: 0; background: var(--page); text-overflow: ellipsis }
 .button, button { cursor: pointer; font-weight: 500 }
 .button:hover, button:hover, .button[aria-current] { border-color: var(--info); color: var(--info); text-decoration: none }
 button.primary { justify-self: start; border-color: var(--info); background: var(--info); color: var(--card) }
+.button.danger, button.danger { border-color: color-mix(in srgb, var(--bad) 45%, var(--card)); color: var(--bad) }
+.button.danger:hover, button.danger:hover, button.primary.danger { border-color: var(--bad); background: var(--bad); color: var(--card) }
 button:disabled { opacity: .5; cursor: progress }
 .action { display: grid; gap: 14px; max-width: 520px }
 .action label { display: grid; gap: 4px; font-weight: 500 }
@@ -67,10 +81,25 @@ summary { cursor: pointer }
 details pre { max-height: 240px; overflow: auto }
 small.bad, small.warning { color: var(--tone) }
 .buttons { display: flex; flex-wrap: wrap; align-items: baseline; gap: 6px 10px }
-.filters { display: grid; grid-template-columns: repeat(auto-fit, minmax(130px, 1fr)); align-items: end; gap: 8px }
+.filters { display: grid; grid-template-columns: repeat(auto-fit, minmax(min(210px, 100%), 1fr)); align-items: end; gap: 10px 12px }
 .filters label { display: grid; gap: 2px; color: var(--muted) }
-.filters label:has([name=state], [type=datetime-local]) { grid-column: span 2 }
-details .filters { margin-top: 8px }
+.filter-bar { position: relative; display: flex; flex-wrap: wrap; align-items: center; gap: 6px }
+.filter-bar > input[type=search] { flex: 0 1 320px; width: 0 }
+main > .filter-bar > input[type=search] { background: var(--card) }
+.filter-bar summary::after { content: ' ▾' / ''; color: var(--muted) }
+.filter-bar [open] summary { border-color: var(--info) }
+.filter-bar .filters {
+  position: absolute; inset: calc(100% + 6px) 0 auto; z-index: 2; padding: 16px; grid-template-columns: repeat(auto-fill, minmax(min(210px, 100%), 1fr));
+  border: 1px solid var(--line); border-radius: 10px; background: var(--card); box-shadow: 0 12px 32px #0003;
+}
+.chip { display: flex; gap: 7px; max-width: min(100%, 320px); padding: 3px 10px; border-radius: 99px; font-size: 12.5px }
+.chip span, .rows td > div { overflow: hidden; text-overflow: ellipsis; white-space: nowrap }
+.chip::after { content: '×' / 'Remove' }
+.views { display: flex; flex-wrap: wrap; align-items: center; justify-content: space-between; gap: 4px 16px }
+.tabs { display: flex; flex-wrap: wrap; align-items: center; gap: 2px; font-size: 13px }
+.tabs small { margin-right: 4px }
+.tabs .button { padding: 2px 8px; border-color: transparent; color: var(--muted) }
+.tabs .button:hover, .tabs .button[aria-current] { color: var(--info) }
 progress { width: 100%; accent-color: var(--info) }
 
 .card, .notice { display: grid; grid-template-columns: minmax(0, 1fr); align-content: start; border-radius: 10px }
@@ -86,7 +115,6 @@ progress { width: 100%; accent-color: var(--info) }
 .stat span { color: var(--muted); font-size: 12.5px }
 .stat strong { color: var(--tone, inherit); font-size: 22px; font-variant-numeric: tabular-nums }
 dl { display: grid; align-items: baseline; grid-template-columns: fit-content(40%) 1fr; gap: 8px 20px }
-dd .search { width: auto; max-width: 320px }
 dt { color: var(--muted) }
 .timeline { padding: 0 0 0 5px; list-style: none }
 .timeline li { position: relative; padding: 0 0 16px 20px; border-left: 2px solid var(--line) }
@@ -117,6 +145,51 @@ tr > :first-child { padding-left: 0 }
 tr > :last-child { padding-right: 0 }
 td:has(.button) { width: 1% }
 .number { text-align: right; font-variant-numeric: tabular-nums }
+td .button { padding: 2px 9px; font-size: 13px }
+td .buttons { gap: 4px 6px }
+
+.list { gap: 10px; padding-block: 12px }
+.rows { font-size: 13px; counter-reset: selected }
+.rows th, .rows td { min-width: 0; height: 28px; padding: 0 8px; vertical-align: middle }
+.rows td > div { max-width: 130px; margin: -3px; padding: 3px }
+.rows [data-label=Message] > div { max-width: 250px }
+.rows [data-label=Message] a { font-weight: 600 }
+.rows [data-label=Why] { width: 100%; max-width: 0; color: var(--muted) }
+.rows [data-label=Why] > div { max-width: none }
+.rows [data-label=Why] code { color: var(--text) }
+.rows .stalled, .rows .stalled code { color: var(--bad) }
+.rows .badge { padding-block: 1px }
+.rows .id, .rows time { color: var(--muted) }
+.rows :focus-visible { outline-offset: 0 }
+.rows tbody tr:hover { background: var(--page) }
+.rows .select { width: 1%; padding: 0 2px 0 4px }
+.rows input { display: block; width: 15px; height: 15px }
+.rows td :checked { counter-increment: selected }
+.rows a, .rows input { scroll-margin-bottom: 80px }
+.selected {
+  position: sticky; bottom: 16px; display: none; flex-wrap: wrap; align-items: center; gap: 6px; width: fit-content; margin: 10px auto 0;
+  padding: 8px 10px 8px 16px; border: 1px solid var(--info); border-radius: 12px; background: var(--card); box-shadow: 0 8px 28px #0004;
+}
+.rows:has(td :checked) + .selected { display: flex }
+.selected strong { margin-right: 8px }
+.selected strong::before { content: counter(selected) ' ' }
+
+.workflow { gap: 6px }
+.workflow table { table-layout: fixed }
+.workflow :is(th, td) { padding-block: 6px; vertical-align: middle }
+.workflow :is(th, td):nth-child(n + 3) { width: 104px; text-align: right }
+
+.plan-page { display: grid; grid-template-columns: minmax(0, 1fr) auto; align-items: start; gap: 14px }
+.plan-page > div { display: grid; grid-template-columns: minmax(0, 1fr); gap: 14px }
+.plan-page > .card { position: sticky; top: 16px; width: 300px }
+.plan-page > .card:has(textarea) { width: 440px }
+.card:has(.primary.danger) { border-color: var(--bad) }
+.plan th { width: 28%; border-top: 1px solid var(--line); font-size: inherit; font-weight: 400; white-space: normal }
+.filter { padding: 1px 8px; border-radius: 6px; background: var(--page); font-size: 13px }
+.plan td { max-width: none }
+.plan td:has(.button) { width: auto }
+.plan td p + p { margin-top: 6px }
+.plan .warning th { color: var(--warning); font-weight: 600 }
 
 .columns:has(figure) { gap: 16px 36px; margin-top: 6px }
 figcaption { display: flex; flex-wrap: wrap; gap: 0 10px; margin-bottom: 6px; color: var(--muted); font-size: 12px }
@@ -135,20 +208,42 @@ svg rect:hover { opacity: .25 }
 .steps li + li:not(.child) { border-top: 1px solid var(--line) }
 .steps .child { padding: 2px 0 }
 .steps .child .buttons { padding-left: 18px }
+.with-values li { grid-template-columns: minmax(0, 4fr) minmax(0, 3fr) minmax(0, 4fr) }
+.steps .name { position: relative; padding-left: 18px }
+.steps .name::before { content: ''; position: absolute; top: 7px; left: 0; width: 8px; height: 8px; border-radius: 50%; background: var(--tone) }
+.steps .name .buttons { row-gap: 0 }
+a.value { width: fit-content; padding: 3px 8px; border-radius: 6px; background: var(--page); color: var(--text); font-size: 13px }
 .steps .notice { grid-column: 1 / -1; padding: 6px 12px }
 .steps .buttons a { font-size: 12.5px }
 .scale { display: flex; justify-content: space-between }
 .track { background: var(--page) }
 svg.track rect { fill: var(--tone); opacity: 1; rx: 2px }
 
-@media (max-width: 860px) {
-  .steps li { grid-template-columns: minmax(0, 1fr) }
-  header .search { order: 1; width: 100% }
-  header .bar + .bar { flex-wrap: nowrap; gap: 12px; padding-top: 6px }
-  nav, header .buttons { flex-wrap: nowrap; column-gap: 16px; overflow-x: auto }
-  header .buttons { column-gap: 6px }
+@media (max-width: 1060px) {
+  body { padding-left: 0 }
+  header { position: static; flex-flow: row wrap; align-items: center; gap: 8px 12px; width: auto; padding: 10px 16px 6px; border-right: 0; border-bottom: 1px solid var(--line) }
+  header form { flex: 1 1 160px }
+  .brand { padding-left: 0 }
+  nav, header .buttons { flex-flow: row nowrap; width: 100%; overflow-x: auto }
+  nav { gap: 6px; padding: 2px }
+  nav div { display: flex }
+  nav div + div { padding-left: 6px; border-left: 1px solid var(--line) }
+  nav small { display: none }
+  nav a { outline-offset: -2px }
   nav a[aria-current], header .button[aria-current] { scroll-initial-target: nearest }
-  .live { flex: none }
+  header .button { flex: none }
+  .session { display: flex; justify-content: space-between; width: 100%; padding: 0 }
+  main, #stale { padding-inline: 16px }
+}
+@media (max-width: 860px) {
+  .steps li, .plan-page { grid-template-columns: minmax(0, 1fr) }
+  small.value { display: none }
+  .plan-page > .card, .plan-page > .card:has(textarea) { position: static; width: auto }
+  .heading .tools { margin-left: 0 }
+  .filter-bar > input[type=search] { flex: 1 1 140px }
+  .tabs { flex-wrap: nowrap; overflow-x: auto; white-space: nowrap }
+  .tabs .button { outline-offset: -2px }
+  .tabs [aria-current] { scroll-initial-target: nearest }
   .trail li li { margin-left: 2px; padding-left: 6px }
   .trail li li::before { width: 8px }
   .step { min-width: 0 }
@@ -162,5 +257,17 @@ svg.track rect { fill: var(--tone); opacity: 1; rx: 2px }
     width: auto; max-width: none; padding: 3px 0; border: 0; text-align: left; white-space: normal;
   }
   td::before { content: attr(data-label); color: var(--muted); font-size: 12.5px }
+  .rows tr, .workflow tr { position: relative; display: flex; flex-wrap: wrap; align-items: center; gap: 2px 10px; padding: 8px 0 }
+  .rows tr:has(.select) { padding-left: 30px }
+  .rows td, .workflow td:nth-child(n) { display: block; width: auto; min-width: 0; height: auto; padding: 0 }
+  .rows td:has(> div:empty), .workflow td:nth-child(n):has(> div:empty), .rows td::before, .workflow td:nth-child(-n + 2)::before { display: none }
+  .rows .select { position: absolute; top: 9px; left: 0; width: auto; padding: 0 }
+  .rows input { width: 18px; height: 18px }
+  .rows [data-label=Message] { flex: 1 0 60% }
+  .rows [data-label=Message] > div { max-width: 200px }
+  .rows [data-label=Why] { order: 1; max-width: 100%; flex: 0 0 100% }
+  .workflow td:nth-child(-n + 2) { width: 100%; margin-bottom: 4px }
+  .workflow td:nth-child(n + 3) { display: flex; gap: 4px }
+  .plan th, .plan td, .plan td:has(.button) { display: block; width: auto; padding: 0; border: 0 }
 }
 ` as string

@@ -1,0 +1,123 @@
+import type { WorkCount } from '@litebus/operations'
+import { selectionUrl } from '../actions/selection.ts'
+import { buttons, detail, empty, link, notice, table, type Tone } from '../ui/components.ts'
+import { element, tag, type Content } from '../ui/elements.ts'
+import { filterBar } from '../ui/filters.ts'
+import { formatCount } from '../ui/format.ts'
+import { stateLabel } from '../ui/messages.ts'
+import { refreshMs, workOf, type Redirect, type View, type Visit } from '../visit.ts'
+import { messagesPage } from './messages.ts'
+
+/** The states in which a workflow has a current step. */
+const tones = {
+  leased: 'good',
+  awaiting: 'info',
+  retryScheduled: 'warning',
+  parked: 'bad',
+} as const satisfies Record<string, Tone>
+
+type State = keyof typeof tones
+
+const states = Object.keys(tones) as readonly State[]
+
+/** The steps of each contract and state cost a query. */
+const maxContracts = 20
+
+/** How many workflows of a contract are in one state at one step. */
+interface StepCount extends WorkCount {
+  readonly contract: string
+  readonly state: State
+}
+
+/** Counts workflows by contract, current step and state. With a contract, it lists them. */
+export async function workflowsPage(visit: Visit): Promise<View | Redirect> {
+  if (visit.query.get('contract')) return messagesPage(visit)
+  const found = await Promise.all(states.map((state) => countIn(state, visit)))
+  const contracts = Map.groupBy(
+    found.flatMap(({ counts }) => counts),
+    ({ contract }) => contract,
+  )
+  return {
+    heading: 'Workflows',
+    refreshMs: 6 * refreshMs,
+    content: [
+      filterBar({ ...visit, query: new URLSearchParams({ page: 'workflows' }) }, ['contract']),
+      found.some(({ isCutOff }) => isCutOff) &&
+        notice(
+          'warning',
+          `Of each state, only the ${String(maxContracts)} contracts with the most messages were examined. Search for any other by its name.`,
+        ),
+      contracts.size === 0 && tag('section.card', empty('No workflow is at a step.')),
+      [...contracts]
+        .sort(([one], [other]) => one.localeCompare(other))
+        .map(([contract, counts]) => contractCard(contract, counts)),
+      detail(
+        'Dead letters include cancelled workflows. A workflow that has not begun, or has succeeded, has no current step: the list of its contract shows it.',
+      ),
+    ],
+  }
+}
+
+async function countIn(state: State, visit: Visit): Promise<{ counts: StepCount[]; isCutOff: boolean }> {
+  const { read, steps } = visit
+  const work = workOf(visit)
+  const hasWorkflows = (await read(steps.counts({ state }))).length > 0
+  const contracts = hasWorkflows ? await read(work.counts('contract', { state })) : []
+  const counts: StepCount[] = []
+  for (const { name: contract } of contracts.slice(0, maxContracts))
+    for (const step of await read(steps.counts({ state, contract })))
+      counts.push({ ...step, contract, state })
+  return { counts, isCutOff: contracts.length > maxContracts }
+}
+
+function sumOf(counts: readonly StepCount[]): number {
+  return counts.reduce((sum, { count }) => sum + count, 0)
+}
+
+function contractCard(contract: string, counts: readonly StepCount[]): Content {
+  const listUrl = (state?: State | 'succeeded', step?: string): string =>
+    selectionUrl('workflows', { contract, state, step })
+  const steps = [...Map.groupBy(counts, ({ name }) => name)].sort(([, a], [, b]) => sumOf(b) - sumOf(a))
+  const largest = sumOf(steps[0]?.[1] ?? [])
+  const countLink = (state: State, [step, ofStep]: (typeof steps)[number]): Content => {
+    const count = sumOf(ofStep.filter((one) => one.state === state))
+    return count === 0
+      ? ''
+      : element(
+          `a.badge.${tones[state]}`,
+          { href: listUrl(state, step), title: stateLabel(state) },
+          formatCount(count),
+        )
+  }
+  return tag(
+    'section.card.workflow',
+    tag(
+      'div.views',
+      buttons(tag('h2', link(listUrl(), contract)), detail(`${formatCount(sumOf(counts))} at a step`)),
+      link(listUrl('succeeded'), 'Show succeeded'),
+    ),
+    table(steps, '', {
+      'Current step': ([step]) => step,
+      Share: ([, ofStep]) => shareBar(ofStep, largest),
+      ...Object.fromEntries(
+        states.map((state) => [stateLabel(state), (row: (typeof steps)[number]) => countLink(state, row)]),
+      ),
+    }),
+  )
+}
+
+/** The states of one step as a stacked bar. */
+function shareBar(counts: readonly StepCount[], largest: number): Content {
+  const percentOf = (count: number): string => `${((100 * count) / largest).toFixed(2)}%`
+  return element(
+    'svg.track',
+    { height: 8, 'aria-hidden': 'true' },
+    counts.map(({ state, count }, index) =>
+      element(`rect.${tones[state]}`, {
+        x: percentOf(sumOf(counts.slice(0, index))),
+        width: percentOf(count),
+        height: 8,
+      }),
+    ),
+  )
+}

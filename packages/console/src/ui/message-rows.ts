@@ -1,0 +1,85 @@
+import type { ExplainedMessage, MessageSelection, MessageSummary } from '@litebus/operations'
+import type { Visit } from '../visit.ts'
+import { link, relativeTime, urlOf, withReadableTimes } from './components.ts'
+import { element, tag, tooltip, type Content } from './elements.ts'
+import { searchLink, stateBadge } from './messages.ts'
+
+interface RowOptions {
+  /** The URL of the list with more filters. */
+  readonly narrow: (fields: MessageSelection) => string
+  /** The controls that act on selected rows. Without them, no row can be selected. */
+  readonly actions: Content
+}
+
+/** Ids begin with their time, so their end tells them apart. */
+const shortId = (id: string): string => id.slice(-8)
+
+/** A table with one line for each message. A column without any value is left out. */
+export function messageRows(
+  visit: Visit,
+  items: readonly ExplainedMessage[],
+  { narrow, actions }: RowOptions,
+): Content {
+  const filterLink = (field: 'group' | 'tenant' | 'step', value: string | undefined): Content =>
+    value && link(narrow({ [field]: value }), value)
+  const hasGroups = items.some(({ message }) => message.group !== 'default')
+  const columns = Object.entries<(item: ExplainedMessage) => Content>({
+    Message: ({ message: { axis, id, contractName } }) => [
+      link(urlOf('message', { axis, id }), contractName),
+      ' ',
+      element('code.id', { title: id }, shortId(id)),
+    ],
+    State: ({ message, reason }) => stateBadge(message, reason),
+    Step: ({ message }) => filterLink('step', message.step?.name),
+    Group: ({ message }) => hasGroups && filterLink('group', message.group),
+    Tenant: ({ message }) => filterLink('tenant', message.tenantId),
+    Partition: ({ message }) => message.partition,
+    Key: ({ message }) => searchLink(message.orderingKey),
+    Why: (item) => explanation(item, visit),
+    Stored: ({ message }) => relativeTime(message.createdAt, visit),
+  })
+    .map(([title, cellOf]) => ({ title, cells: items.map(cellOf) }))
+    .filter(({ cells }) => cells.some(Boolean))
+  const checkbox = (label: string, value?: string): Content =>
+    element('input', { type: 'checkbox', name: value && 'message', value, 'aria-label': tooltip(label) })
+  const head = tag(
+    'tr',
+    actions && tag('th.select', checkbox('Select all rows')),
+    columns.map(({ title }) => element('th', { scope: 'col' }, title)),
+  )
+  const body = items.map(({ message: { id, contractName } }, index) =>
+    tag(
+      'tr',
+      actions && tag('td.select', checkbox(`Select ${contractName} ${shortId(id)}`, id)),
+      columns.map(({ title, cells }) => element('td', { 'data-label': title }, tag('div', cells[index]))),
+    ),
+  )
+  const table = tag('table.rows', tag('thead', head), tag('tbody', body))
+  return actions === undefined
+    ? table
+    : tag('form', table, tag('div.selected', tag('strong', 'selected'), actions))
+}
+
+/** What a step waits for, and the word before the end of that wait. */
+const waits: Partial<Record<NonNullable<MessageSummary['step']>['activity'], readonly [string, string]>> = {
+  retry: ['Step failed', 'next attempt'],
+  sleep: ['Sleeps', 'wakes'],
+  signal: ['Waits for a signal', 'times out'],
+  children: ['Waits for child jobs', 'times out'],
+}
+
+/** The last failure comes first, since the end of the line may be cut off. */
+function explanation({ message: { failures, step }, reason }: ExplainedMessage, visit: Visit): Content {
+  const wait = reason?.code === 'delayed' && reason.remedy === undefined && step && waits[step.activity]
+  if (wait) return [wait[0], step.until && [`, ${wait[1]} `, relativeTime(step.until, visit)]]
+  const failure = failures.at(-1)
+  const sentences = [failure?.text, reason && withReadableTimes(reason.text), reason?.remedy].filter(Boolean)
+  if (failure === undefined && sentences.length === 0) return undefined
+  const text = sentences.join(' · ')
+  return element(
+    reason?.remedy === undefined ? 'span' : 'span.stalled',
+    { title: tooltip(text) },
+    failure && [tag('code', failure.code), ' '],
+    text,
+  )
+}

@@ -1,0 +1,86 @@
+import { describe, expect, it } from '@jest/globals'
+import { withoutFlags } from '../src/ui/plan.ts'
+import { openConsole, startService, urlIn } from './arrange.ts'
+
+const list = '?page=messages&state=parked'
+
+describe('the search field of a list', () => {
+  it.each([
+    ['order', 'contract=order'],
+    [' k ', 'key=k'],
+    ['acme', 'tenant=acme'],
+    ['CLOSED', 'error=CLOSED'],
+    ['unknown', 'key=unknown'],
+    ['00000000-0000-7000-8000-00000000000A', 'id=00000000-0000-7000-8000-00000000000a'],
+  ])('turns "%s" into the filter %s', async (text, filter) => {
+    await using service = await startService()
+    await service.park(1, { orderingKey: 'k', tenantId: 'acme' })
+    const { get } = openConsole({ storage: service.storage, service: 'shop' })
+    const { headers } = await get(`${list}&group=&find=${encodeURIComponent(text)}`)
+    expect(headers.get('location')).toBe(`?page=messages&axis=inbox&state=parked&${filter}&service=shop`)
+  })
+
+  it('is followed by the active filters, each of which removes itself', async () => {
+    const { html } = openConsole()
+    const page = await html(`${list}&no-tenant=on&contract=order`)
+    expect(urlIn(page, /href="([^"]*)"[^>]*><span>Without a tenant/u)).toBe(`${list}&contract=order`)
+    expect(urlIn(page, /href="([^"]*)"[^>]*><span>Contract/u)).toBe(`${list}&no-tenant=on`)
+  })
+})
+
+describe('selected rows', () => {
+  /** The URL that the form of the rows opens. */
+  const submit = (html: string, page: string, ids: readonly string[]): string => {
+    const fields = html
+      .split('class="selected"')[1]
+      ?.matchAll(/type="hidden" name="(\w+)" value(?:="([^"]*)")?/gu)
+    const query = new URLSearchParams([['page', page], ...ids.map((id) => ['message', id])])
+    for (const [, name = '', value = ''] of fields ?? []) query.append(name, value)
+    return `?${query.toString()}`
+  }
+
+  it('are purged or redriven without the others', async () => {
+    await using service = await startService()
+    const ids = await service.park(5)
+    const { html, action, post, shows } = openConsole({ storage: service.storage })
+    const page = await html(list)
+    const approval = { reason: 'checked', count: '2' }
+    await post(await action(submit(page, 'purge', ids.slice(0, 2))), approval)
+    service.fix()
+    const { headers } = await post(await action(submit(page, 'redrive', ids.slice(2, 4))), approval)
+    await shows(String(headers.get('location')), '2 of 2 messages succeeded')
+    expect([service.handled.toSorted(), await service.parked()]).toEqual([ids.slice(2, 4).sort(), 1])
+  })
+
+  it('never stand for the whole list if there are none', async () => {
+    await using service = await startService()
+    await service.park(2)
+    const { html, text } = openConsole({ storage: service.storage })
+    const page = await html(list)
+    expect(await text(submit(page, 'purge', []))).toContain('Select at least one message')
+    expect(await html(submit(page, 'redrive', []))).not.toContain('method="post"')
+  })
+
+  it('are not offered to a viewer', async () => {
+    await using service = await startService()
+    await service.park(1)
+    const authorize = () => ({ actor: 'viewer', permissions: ['view' as const] })
+    expect(await openConsole({ storage: service.storage, authorize }).html(list)).not.toContain('Select ')
+  })
+})
+
+it.each([
+  [
+    'To set them aside at once, pass cleanup: false (--no-cleanup).',
+    'To set them aside at once, choose “Cancel without cleanup”.',
+  ],
+  [
+    'Keep that step (--keep-step), or discard the signal (--new-signals).',
+    'Keep that step, or discard the signal.',
+  ],
+  ['Choose them with sends (--send CONTRACT or --send-nothing).', 'Choose them.'],
+  ['Rerun the workflow from that step (rerun --from-step).', 'Rerun the workflow from that step.'],
+  ['Steps: "build (--release) ." (1).', 'Steps: "build (--release) ." (1).'],
+])('a plan words "%s" without flags', (note, shown) => {
+  expect(withoutFlags(note)).toBe(shown)
+})
