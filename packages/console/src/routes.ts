@@ -1,7 +1,13 @@
 import { actionNames, permissionsFor } from './actions/catalog.ts'
 import { confirmAction, previewPage } from './actions/confirm.ts'
 import { confirmCorrection, correctionPage, maxCorrectionBytes } from './actions/correct.ts'
-import { confirmSignal, signalPage, signalPermissions } from './actions/signal.ts'
+import {
+  confirmSignal,
+  confirmSignals,
+  signalPage,
+  signalPermissions,
+  signalsPage,
+} from './actions/signal.ts'
 import { acknowledge, acknowledgePage } from './pages/acknowledge.ts'
 import { auditPage } from './pages/audit.ts'
 import { blockedKeysPage } from './pages/blocked-keys.ts'
@@ -59,6 +65,7 @@ export const pages: ReadonlyMap<string, PageRoute> = new Map<string, PageRoute>(
   ['payload', { needs: ['payloads'], render: payloadPage }],
   ['step-value', { needs: ['payloads'], render: stepValuePage }],
   ['signal', { needs: signalPermissions, render: signalPage }],
+  ['signals', { needs: signalPermissions, render: signalsPage }],
   ['blocked-keys', { needs: ['view'], render: blockedKeysPage }],
   ['workers', { needs: ['view'], render: workersPage }],
   ['schedules', { needs: ['view'], render: schedulesPage }],
@@ -86,6 +93,7 @@ export const pages: ReadonlyMap<string, PageRoute> = new Map<string, PageRoute>(
 export const actions: ReadonlyMap<string, ActionRoute> = new Map<string, ActionRoute>([
   ['redrive', { needs: ['act'], perform: approveRedrive }],
   ['signal', { needs: signalPermissions, maxBodyBytes: maxCorrectionBytes, perform: confirmSignal }],
+  ['signals', { needs: signalPermissions, maxBodyBytes: maxCorrectionBytes, perform: confirmSignals }],
   ['stop', { needs: ['act'], perform: stopRedrive }],
   ['pause', { needs: ['act'], perform: (visit, form) => changePause('pause', visit, form) }],
   ['resume', { needs: ['act'], perform: (visit, form) => changePause('resume', visit, form) }],

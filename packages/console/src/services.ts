@@ -33,6 +33,8 @@ export interface Service {
   readonly reruns: Reruns
   readonly stepReruns: StepReruns
   readonly signals: Signals
+  /** The same without contracts, to preview a signal whose payload has not been entered yet. */
+  readonly uncheckedSignals: Pick<Signals, 'preview'>
   readonly steps: StepQueries
   readonly partitions: WatchedPartitions | undefined
   /** The latest run of `doctor`, with and without error texts. */
@@ -45,7 +47,7 @@ export interface Service {
 interface OpenService extends Service {
   readonly withoutErrorTexts: Pick<
     Service,
-    'operations' | 'work' | 'signals' | 'steps' | 'reruns' | 'stepReruns'
+    'operations' | 'work' | 'signals' | 'uncheckedSignals' | 'steps' | 'reruns' | 'stepReruns'
   >
 }
 
@@ -59,7 +61,10 @@ export function openService(
   const { contracts = [], ...options } = { ...given, ...shared, ...(view && { storage: view.storage }) }
   const open = (
     hideErrorTexts: boolean,
-  ): Pick<Service, 'operations' | 'work' | 'signals' | 'steps' | 'reruns' | 'stepReruns'> => {
+  ): Pick<
+    Service,
+    'operations' | 'work' | 'signals' | 'uncheckedSignals' | 'steps' | 'reruns' | 'stepReruns'
+  > => {
     // Validates the storage before it is read.
     const basic = createOperations({ ...options, hideErrorTexts })
     const work =
@@ -67,7 +72,8 @@ export function openService(
     return {
       operations: work ?? basic,
       work,
-      signals: createSignals({ ...options, contracts }),
+      signals: createSignals({ ...options, hideErrorTexts, contracts }),
+      uncheckedSignals: createSignals({ ...options, hideErrorTexts }),
       steps: createStepQueries({ ...options, hideErrorTexts }),
       stepReruns: createStepReruns({ ...options, hideErrorTexts }),
       reruns: createReruns({ ...options, hideErrorTexts }),

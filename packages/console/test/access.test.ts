@@ -45,8 +45,19 @@ describe('permissions', () => {
     [
       'a user without act',
       without('act'),
-      ['signal', 'redrive', 'pause', 'resume', 'limits', 'reset-limits', ...acting],
-      ['redrive', 'signal', 'stop', 'pause', 'resume', 'limits', 'reset-limits', 'stop-replay', ...acting],
+      ['signal', 'signals', 'redrive', 'pause', 'resume', 'limits', 'reset-limits', ...acting],
+      [
+        'redrive',
+        'signal',
+        'signals',
+        'stop',
+        'pause',
+        'resume',
+        'limits',
+        'reset-limits',
+        'stop-replay',
+        ...acting,
+      ],
     ],
     [
       'a user without dataPermissions',
@@ -55,7 +66,12 @@ describe('permissions', () => {
       ['correct', ...purging],
     ],
     ['a user without mayRerun', () => ({ ...operator, mayRerun: undefined }), ['rerun'], ['rerun']],
-    ['a user without maySignal', () => ({ ...operator, maySignal: undefined }), ['signal'], ['signal']],
+    [
+      'a user without maySignal',
+      () => ({ ...operator, maySignal: undefined }),
+      ['signal', 'signals'],
+      ['signal', 'signals'],
+    ],
     ['a user without edit', without('edit'), ['correct'], ['correct']],
     ['a user without purge', without('purge'), purging, purging],
   ])('refuse %s exactly the routes that need more', async (_, authorize, gets, posts) => {

@@ -150,6 +150,7 @@ it('links to every page within its service, and shows text as text on each', asy
   expect([...pages.keys()].filter((page) => !reached.includes(page))).toEqual([
     'step-value',
     'signal',
+    'signals',
     'saga',
     'progress',
     'reset-limits',

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals'
-import { withoutFlags } from '../src/ui/plan.ts'
+import { reworded } from '../src/ui/wording.ts'
 import { openConsole, startService, urlIn } from './arrange.ts'
 
 const list = '?page=messages&state=parked'
@@ -80,7 +80,11 @@ it.each([
   ],
   ['Choose them with sends (--send CONTRACT or --send-nothing).', 'Choose them.'],
   ['Rerun the workflow from that step (rerun --from-step).', 'Rerun the workflow from that step.'],
+  [
+    'Step "2030-01-31T09:00:00.000Z" ends 2030-01-31T09:00:00.123Z.',
+    'Step "2030-01-31T09:00:00.000Z" ends 31 Jan 2030, 09:00:00 UTC.',
+  ],
   ['Steps: "build (--release) ." (1).', 'Steps: "build (--release) ." (1).'],
-])('a plan words "%s" without flags', (note, shown) => {
-  expect(withoutFlags(note)).toBe(shown)
+])('a plan words "%s" for the console', (note, shown) => {
+  expect(reworded(note)).toBe(shown)
 })

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals'
 import { defineWorkflow } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
-import { defineContract, defineHandler, defineJob, reject, silentLogger } from '@litebus/core'
+import { defineContract, defineHandler, defineJob, reject, retry, silentLogger } from '@litebus/core'
 import { openConsole, urlIn } from './arrange.ts'
 
 const job = defineJob<number, unknown>({ name: 'import', version: 1 })
@@ -85,6 +85,86 @@ it('offers a waiting workflow its signal instead of a run, and sends it once', a
   await bus.runUntilIdle()
   expect(await bus.jobOf(job, bus.id).status()).toMatchObject({ result: { payload: 7 } })
   expect(await text(bus.url)).toContain('Signal by on-call')
+})
+
+it('signals the workflows of a list once, and a dead letter only after that choice', async () => {
+  let isDown = true
+  const gated = defineWorkflow({
+    contract: job,
+    async handle(number, { step, receive }) {
+      await step('check', () => (isDown && number === 0 ? reject({ code: 'DOWN' }) : 1))
+      return receive('approval', approved, { timeoutMs: 3_600_000 })
+    },
+  })
+  await using bus = await createTestBus({ handlers: [gated], logger: silentLogger })
+  const dead = await bus.deliver(job, 0)
+  const waiting = [await bus.send(job, 1, { tenantId: 'a' }), await bus.send(job, 2, { tenantId: 'a' })]
+  const other = await bus.send(job, 3, { tenantId: 'b' })
+  await bus.runUntilIdle()
+  const { html, text, action, post, shows } = openConsole({ storage: bus.storage })
+  const plan = urlIn(
+    await html('?page=workflows&contract=import&tenant=a'),
+    /href="([^"]*)"[^>]*>Signal all/u,
+  )
+  expect(await text(plan)).toMatch(/2 workflows would get the signal(?!.*syntax was checked)/u)
+  const [target, form] = [await action(plan), { body: '7', version: '1', reason: 'lost' }]
+  for (const [count, status] of [
+    ['3', 400],
+    ['2', 303],
+    ['2', 409],
+  ] as const)
+    expect((await post(target, { ...form, count })).status).toBe(status)
+
+  const ofDead = `?page=signals&id=${dead.id}&signal=approved`
+  expect(await text(ofDead)).toMatch(/0 workflows.*1 left out.*choose “Keep it for a redrive”/u)
+  await post(await action(urlIn(await html(ofDead), /href="([^"]*)"[^>]*>Keep it/u)), form)
+  isDown = false
+  const { headers } = await post(await action('?page=redrive'), { reason: 'fixed', count: '1' })
+  await shows(String(headers.get('location')), 'Requeued 1')
+  await bus.runUntilIdle()
+  for (const { id } of [dead, ...waiting])
+    expect(await bus.jobOf(job, id).status()).toMatchObject({ result: { payload: 7 } })
+  expect((await bus.storage.inbox.get(other.id))?.state).toBe('awaiting')
+})
+
+it('shows the backoff of a step as retrying, ends it, and widens a rerun only to workflows like its own', async () => {
+  let isDown = true
+  const charging = defineWorkflow({
+    contract: job,
+    async handle(number, { step, sleep }) {
+      await step('reserve', () => 1)
+      await step('charge', () => {
+        if (number === 0) return reject({ code: 'DECLINED' })
+        return isDown && number === 1 ? retry({ code: 'DOWN', afterMs: 3_600_000 }) : 1
+      })
+      await sleep('rest', 3_600_000)
+    },
+  })
+  await using bus = await createTestBus({ handlers: [charging], logger: silentLogger })
+  const { id } = await bus.deliver(job, 0)
+  for (const number of [0, 1, 2]) await bus.send(job, number)
+  await bus.runUntilIdle()
+  const { html, text, action, post } = openConsole({ storage: bus.storage })
+  const widened = urlIn(
+    await html(`?page=rerun&id=${id}&from-step=reserve`),
+    /href="([^"]*)"[^>]*>Plan this for all/u,
+  )
+  const ofList = urlIn(
+    await html('?page=messages&contract=import&state=parked'),
+    /href="([^"]*)"[^>]*>Rerun all from/u,
+  )
+  for (const plan of [widened, ofList])
+    expect(await text(plan)).toMatch(/2 messages would be queued again(?!.*--)/u)
+  expect(await text('?page=cancel&contract=import')).toMatch(/Finished steps.*reserve&quot; \(2\)/u)
+
+  const list = urlIn(await html('?page=workflows'), /href="([^"]*why=stepRetry[^"]*)"/u)
+  expect(await text(list)).toMatch(/Retrying charge DOWN .* 1 row,/u)
+  isDown = false
+  await post(await action(urlIn(await html(list), /href="([^"]*)"[^>]*>Run all now/u)), {
+    reason: 'it is back',
+  })
+  await bus.runUntilIdle()
+  expect(await text('?page=workflows')).toMatch(/ rest 2 /u)
 })
 
 it('cancels a workflow with its cleanup, and then without', async () => {

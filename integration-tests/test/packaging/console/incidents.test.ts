@@ -106,6 +106,11 @@ await describeWithServices('an operator in the console', ['chromium', 'postgres'
     await page.getByLabel('Message id').fill(text)
     await navigate(() => page.keyboard.press('Enter'))
   }
+  /** Selects all rows of a list by keyboard, and opens the plan of an action. */
+  async function actOnRows(name: string): Promise<void> {
+    await page.getByLabel('Select all rows').press('Space')
+    await navigate(() => page.getByRole('button', { name }).press('Enter'))
+  }
   async function confirm(fields: Record<string, string> = {}): Promise<void> {
     for (const [name, value] of Object.entries({ reason: 'incident', ...fields }))
       await page.locator(`[name=${name}]`).fill(value)
@@ -173,7 +178,7 @@ await describeWithServices('an operator in the console', ['chromium', 'postgres'
     await open(/^Retrying/u)
     await sees(/BANK_CLOSED/u)
     isBankOpen = true
-    await open('Run now…')
+    await actOnRows('Run now…')
     await confirm()
     expect(await chargedUpTo('late')).toEqual(['late'])
   })
@@ -181,9 +186,9 @@ await describeWithServices('an operator in the console', ['chromium', 'postgres'
   it('locates and cancels a hung handler', async () => {
     await send('order-5', 'hung')
     await open(/^Running/u)
-    await sees(/(?:worker|running) on \S+.*order-5/u)
+    await sees(/order-5.*(?:worker|running) on \S+/u)
     await send('order-5', 'next')
-    await open('Cancel…')
+    await actOnRows('Cancel…')
     await confirm()
     expect(await chargedUpTo('next')).toContain('next')
   })
@@ -214,10 +219,20 @@ await describeWithServices('an operator in the console', ['chromium', 'postgres'
     await open('Cancel all…')
     await confirm({ count: '8' })
     await open('Messages')
-    await page.getByLabel('Group').fill('reports')
+    await page.getByLabel('Search this list').fill('reports')
     await navigate(() => page.keyboard.press('Enter'))
     await open('tenant')
     expect(await sees(/quiet 1/u)).not.toContain('busy')
+  })
+
+  it('fits twenty rows into the window of a laptop', async () => {
+    for (let count = 0; count < 20; count++) await billing.send(report, {}, { tenantId: 'many' })
+    await page.setViewportSize({ width: 1280, height: 800 })
+    await page.goto(`${url}?page=messages&tenant=many`)
+    const last = await page.locator('tbody tr').nth(19).boundingBox()
+    expect(last && last.y + last.height).toBeLessThanOrEqual(800)
+    await open('Cancel all…')
+    await confirm({ count: '20' })
   })
 
   it('sees that an event has reached nobody', async () => {

@@ -1,15 +1,15 @@
 import { type Action, type MessageSelection, type Reruns, type StepRerunPlan } from '@litebus/operations'
-import { nameOfAction } from '@litebus/core/internal'
 import { HttpError } from '../http/errors.ts'
-import { reasonOf, timeOf } from '../http/form.ts'
+import { timeOf } from '../http/form.ts'
 import { actionForm, countField, detail, link, notice, reasonField, urlOf } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
 import { selectionFacts } from '../ui/filters.ts'
 import { counted, formatTime } from '../ui/format.ts'
 import { searchLink } from '../ui/messages.ts'
 import { planCard, planLayout, selectionSummary, type PlanRows } from '../ui/plan.ts'
-import { pageSize, workOf, type View, type Visit } from '../visit.ts'
-import { catalog, permissionsFor, type ActionName } from './catalog.ts'
+import { workOf, type View, type Visit } from '../visit.ts'
+import { approvalOf, confirmationUrl, needsCount } from './approval.ts'
+import { catalog, type ActionName } from './catalog.ts'
 import { rerunChoices, rerunOf } from './rerun.ts'
 import { readSelection, selectionUrl } from './selection.ts'
 import { plannedSteps, stepRerunOf, stepSubject } from './step-rerun.ts'
@@ -30,15 +30,9 @@ export async function previewPage(name: Name, visit: Visit): Promise<View> {
       : ofStep
         ? visit.stepReruns.preview(ofStep)
         : visit.reruns.preview(rerunOf(query))
-  const [{ count, countedAt, notes, sent = [], steps = [], refusal, cleaningUp }, audit] = await read(
-    Promise.all([preview, work.auditLog({ limit: 1 })]),
-  )
+  const { count, countedAt, notes, sent = [], steps = [], refusal, cleaningUp } = await read(preview)
   const isEmpty = count === 0 && appliesTo !== undefined
   const isRefused = (name === 'purge' ? await read(work.redriveRefusal()) : refusal) !== undefined
-  const target = new URLSearchParams(query)
-  target.set('limit', String(count))
-  target.set('counted', String(countedAt.getTime()))
-  target.set('audited', String(audit.items[0]?.at.getTime() ?? 0))
   return {
     heading: ofStep ? 'Rerun from a step' : label,
     content: planLayout(
@@ -58,7 +52,7 @@ export async function previewPage(name: Name, visit: Visit): Promise<View> {
       !isEmpty &&
         !isRefused &&
         actionForm(
-          `?${target.toString()}`,
+          await confirmationUrl(visit, query, { count, countedAt }),
           // A bare "Cancel" would read as leaving the form.
           { label: name === 'cancel' ? `${label} ${counted(count, noun)}` : label, isDestructive },
           name === 'moveTimer' && timeField(now),
@@ -71,42 +65,11 @@ export async function previewPage(name: Name, visit: Visit): Promise<View> {
 
 /** Performs an action on no more messages than its preview has counted. */
 export async function confirmAction(name: Name, visit: Visit, form: URLSearchParams): Promise<string> {
-  const {
-    query,
-    access: { actor },
-    read,
-  } = visit
+  const { query } = visit
   const work = workOf(visit)
-  const { limit = '', audited = '', counted: countedAt } = Object.fromEntries(query)
-  if (![limit, audited].every((text) => /^\d{1,15}$/u.test(text)))
-    throw new HttpError(400, 'Preview the action first.')
-  const reason = reasonOf(form)
-  if (needsCount(name, Number(limit)) && form.get('count')?.trim() !== limit)
-    throw new HttpError(400, `Type ${limit}, the count of the preview, to confirm. Nothing was changed.`)
+  const approval = await approvalOf(name, visit, form)
   const request = requestOf(name, query, () => timeOf(form))
   const { axis, ids } = readSelection(query)
-  // Without ids, a repeated submit would go on to messages that the preview has not counted.
-  const { items } =
-    ids === undefined || name === 'rerun' ? await read(work.auditLog({ limit: pageSize })) : { items: [] }
-  if (
-    items.some(
-      (one) =>
-        one.at.getTime() > Number(audited) &&
-        nameOfAction(one) === name &&
-        one.actor === actor &&
-        one.reason === reason,
-    )
-  )
-    throw new HttpError(
-      409,
-      'You have confirmed this action since this preview. Check the audit, or reload the page for a new preview.',
-    )
-  const approval = {
-    actor,
-    reason,
-    limit: Number(limit),
-    storedBy: countedAt === undefined ? undefined : new Date(Number(countedAt)),
-  }
   const ofStep = stepRerunOf(query)
   const { count, cleaningUp } = await (request.action !== 'rerun'
     ? work.act(request, approval)
@@ -130,10 +93,6 @@ function cleanupChoice(query: URLSearchParams, cleaningUp: number | undefined): 
   }
   other.set('no-cleanup', 'on')
   return cleaningUp === undefined ? undefined : link(`?${other.toString()}`, 'Cancel without cleanup')
-}
-
-function needsCount(name: Name, count: number): boolean {
-  return count > 1 || permissionsFor(name).includes('purge')
 }
 
 function requestOf(action: Name, query: URLSearchParams, time: () => Date): Request {

@@ -3,10 +3,11 @@ import type { ExplainedMessage, MessageDetails, MessageSelection } from '@litebu
 import { button, notice, urlOf, type Query } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
 import { counted } from '../ui/format.ts'
-import { redriveLink } from '../ui/messages.ts'
+import { isRetryingStep, redriveLink } from '../ui/messages.ts'
 import type { Visit } from '../visit.ts'
 import { actionNames, catalog, permissionsFor, type ActionName } from './catalog.ts'
 import { selectionUrl } from './selection.ts'
+import { signalPermissions } from './signal.ts'
 import { stepRerunUrl } from './step-rerun.ts'
 
 /** The plan of a rerun starts with all follow-ups withheld. */
@@ -49,7 +50,27 @@ export function messageActions(
 }
 
 function canRunEarlier({ now }: Visit, message: ExplainedMessage['message']): boolean {
-  return message.state !== 'leased' && Number(message.dueAt) > now && stepWaitOf(message) === undefined
+  return message.state !== 'leased' && Number(message.dueAt) > now && canEndWait(message)
+}
+
+/** Of the waits of a step, only a backoff can be ended early. */
+function canEndWait(message: ExplainedMessage['message']): boolean {
+  return stepWaitOf(message) === undefined || isRetryingStep(message)
+}
+
+/** A link to the plan that stores a signal for the redrive of a workflow. */
+export function keptSignalLink(visit: Visit, { message }: MessageDetails): Content {
+  const { axis, id, state, step } = message
+  return (
+    state === 'parked' &&
+    step !== undefined &&
+    maySignal(visit) &&
+    button(urlOf('signals', { axis, id, 'keep-if-failed': 'on' }), 'Signal…')
+  )
+}
+
+function maySignal({ work, access }: Visit): boolean {
+  return work !== undefined && signalPermissions.every((one) => access.permissions.includes(one))
 }
 
 const actionsByState: Record<NonNullable<MessageSelection['state']>, readonly ActionName[]> = {
@@ -60,18 +81,51 @@ const actionsByState: Record<NonNullable<MessageSelection['state']>, readonly Ac
   succeeded: ['rerun', 'purge'],
 }
 
+/** An action on the messages of a list. */
+interface ListAction {
+  readonly page: ActionName | 'signals' | 'redrive'
+  readonly label: string
+  readonly labelForAll?: string
+  readonly isDestructive?: boolean | undefined
+  /** The choices with which its plan begins. */
+  readonly query?: Query
+}
+
 /** The actions that a user may take on a list, given its first page. */
 function listActions(
   visit: Visit,
-  { state }: MessageSelection,
+  selection: MessageSelection,
   items: readonly ExplainedMessage[],
-): ActionName[] {
-  const stateOf = ({ message }: ExplainedMessage): keyof typeof actionsByState =>
-    state ?? (['parked', 'succeeded'].includes(message.state) ? message.state : 'awaiting')
-  return [...new Set(items.flatMap((item) => actionsByState[stateOf(item)]))]
+): ListAction[] {
+  const messages = items.map(({ message }) => message)
+  const namesFor = ({ state }: ExplainedMessage['message']): readonly ActionName[] =>
+    actionsByState[selection.state ?? (state === 'parked' || state === 'succeeded' ? state : 'awaiting')]
+  const names = [...new Set(messages.flatMap(namesFor))]
     .filter((name) => isOffered(visit, name))
-    .filter((name) => name !== 'rerun' || items[0]?.message.axis === 'inbox')
-    .filter((name) => name !== 'runNow' || items.some((one) => stepWaitOf(one.message) === undefined))
+    .filter((name) => name !== 'rerun' || selection.axis === 'inbox')
+    .filter((name) => name !== 'runNow' || messages.some(canEndWait))
+  const step = messages.find((one) => one.step !== undefined && one.state !== 'leased')?.step
+  const canTakeSignal = messages.some(
+    (one) => one.step && (one.step.activity === 'signal' || one.state === 'parked'),
+  )
+  const actions: (ListAction | false)[] = [
+    canTakeSignal && maySignal(visit) && { page: 'signals', label: 'Signal' },
+    step !== undefined &&
+      isOffered(visit, 'rerun') &&
+      !names.includes('rerun') && {
+        page: 'rerun',
+        label: 'Rerun from a step',
+        labelForAll: 'Rerun all from a step',
+        query: { ...sendNothing, 'from-step': step.name },
+      },
+    ...names.map((page) => ({
+      ...catalog[page],
+      page,
+      ...(page === 'runNow' && { labelForAll: 'Run all now' }),
+      ...(page === 'rerun' && { query: sendNothing }),
+    })),
+  ]
+  return actions.filter((action) => action !== false)
 }
 
 /** The actions on all messages of a selection, given its first page. A whole store is not a selection. */
@@ -81,15 +135,17 @@ export function selectionActions(
   items: readonly ExplainedMessage[],
 ): Content[] {
   if (Object.values({ ...selection, axis: undefined }).every((value) => value === undefined)) return []
-  const canRerun = (selection.ids ?? selection.group ?? selection.contract) !== undefined
+  const { ids, group, contract, state, why } = selection
+  // Without a state, a rerun from a step would also take the finished workflows, which the list does not show.
+  const isAsListed = ({ query }: ListAction): boolean =>
+    query?.['from-step'] === undefined || (state ?? ids ?? why) !== undefined
   return listActions(visit, selection, items)
-    .filter((name) => name !== 'rerun' || canRerun)
-    .map((name) =>
-      button(
-        selectionUrl(name, selection, name === 'rerun' ? sendNothing : {}),
-        name === 'runNow' ? 'Run all now…' : `${catalog[name].label} all…`,
-        catalog[name].isDestructive,
-      ),
+    .filter(
+      ({ page }) => (page !== 'rerun' && page !== 'signals') || (ids ?? group ?? contract) !== undefined,
+    )
+    .filter(isAsListed)
+    .map(({ page, label, labelForAll = `${label} all`, query, isDestructive }) =>
+      button(selectionUrl(page, selection, query), `${labelForAll}…`, isDestructive),
     )
 }
 
@@ -100,28 +156,31 @@ export function rowActions(
   items: readonly ExplainedMessage[],
 ): Content {
   const { axis, state } = selection
-  const submit = (page: string, label: string, isDestructive = false): Content =>
-    element(isDestructive ? 'button.danger' : 'button', { name: 'page', value: page }, `${label}…`)
-  const offered = [
-    visit.access.permissions.includes('act') &&
-      items.some(({ message }) => message.state === 'parked') &&
-      submit('redrive', 'Redrive'),
-    ...listActions(visit, selection, items).map((name) =>
-      submit(name, catalog[name].label, catalog[name].isDestructive),
-    ),
-  ].filter(Boolean)
+  const actions = listActions(visit, selection, items)
+  if (visit.access.permissions.includes('act') && items.some(({ message }) => message.state === 'parked'))
+    actions.unshift({ page: 'redrive', label: 'Redrive' })
+  if (actions.length === 0) return undefined
   // With the state of the list, a plan leaves out the rows that have moved on since.
-  const fields = Object.entries({ axis, place: axis, state, message: ' ', ...sendNothing }).map(
-    ([name, value]) => value !== undefined && element('input', { type: 'hidden', name, value }),
-  )
-  return offered.length === 0 ? undefined : [offered, fields]
+  const fields = { axis, place: axis, state, message: ' ', ...actions.find(({ query }) => query)?.query }
+  return [
+    actions.map(({ page, label, isDestructive }) =>
+      element(
+        isDestructive === true ? 'button.danger' : 'button',
+        { name: 'page', value: page },
+        `${label}…`,
+      ),
+    ),
+    Object.entries(fields).map(
+      ([name, value]) => value !== undefined && element('input', { type: 'hidden', name, value }),
+    ),
+  ]
 }
 
 /** The result of the action that has led to this page. */
 export function resultNotice({ query }: Visit): Content {
-  const name = actionNames.find((one) => one === query.get('done'))
+  const name = [...actionNames, 'signal' as const].find((one) => one === query.get('done'))
   if (name === undefined || query.has('after')) return undefined
-  const { noun, effect } = catalog[name]
+  const { noun, effect } = name === 'signal' ? { noun: 'signal', effect: 'sent' } : catalog[name]
   const cleaningUp = Number(query.get('cleaning-up'))
   const more = cleaningUp > 0 ? ` Workflows among them that now clean up: ${String(cleaningUp)}.` : ''
   return notice(

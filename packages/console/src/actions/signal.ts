@@ -1,10 +1,25 @@
+import type { MessageSelection } from '@litebus/operations'
 import type { Permissions } from '../http/access.ts'
 import { HttpError } from '../http/errors.ts'
 import { reasonOf } from '../http/form.ts'
-import { actionForm, card, detail, facts, notice, reasonField, urlOf } from '../ui/components.ts'
-import { element, tag } from '../ui/elements.ts'
+import {
+  actionForm,
+  buttons,
+  choices,
+  countField,
+  detail,
+  link,
+  reasonField,
+  urlOf,
+} from '../ui/components.ts'
+import { element, tag, type Content } from '../ui/elements.ts'
+import { selectionFacts } from '../ui/filters.ts'
+import { counted } from '../ui/format.ts'
 import { messageLink } from '../ui/messages.ts'
-import type { View, Visit } from '../visit.ts'
+import { parameterForm, planCard, planLayout, selectionSummary } from '../ui/plan.ts'
+import { pageSize, workOf, type View, type Visit } from '../visit.ts'
+import { approvalOf, confirmationUrl, needsCount } from './approval.ts'
+import { readSelection, selectionUrl } from './selection.ts'
 
 export const signalPermissions: Permissions = ['act', 'signal']
 
@@ -20,45 +35,133 @@ export async function signalPage(visit: Visit): Promise<View> {
   const details = await read(operations.message('inbox', id))
   if (details?.steps?.some(({ name, signals }) => name === step && signals?.includes(signal)) !== true)
     throw new HttpError(409, 'This step does not wait for this signal. Reload the page of its message.')
-  const refusal = await read(operations.redriveRefusal())
-  if (refusal !== undefined) throw new HttpError(409, `This console may not send signals: ${refusal}.`)
+  await requireOperator(visit)
   return {
     heading: 'Send signal',
-    content: card(
-      '1 signal would be sent',
-      facts({ Workflow: messageLink(details.message), Step: step, Signal: signal }),
-      notice('warning', 'The workflow continues as if the application had sent it. This cannot be undone.'),
-      actionForm(
-        urlOf('signal', { id, step, signal }),
-        'Send signal',
-        tag(
-          'label',
-          'Payload',
-          element('textarea', {
-            name: 'body',
-            rows: 8,
-            required: true,
-            spellcheck: 'false',
-            autocomplete: 'off',
-          }),
-          detail('Unless the console has this contract, only the JSON syntax is checked.'),
-        ),
-        tag(
-          'label',
-          'Version of the contract',
-          element('input', { name: 'version', type: 'number', min: 1, required: true }),
-        ),
-        reasonField(visit),
+    section: 'workflows',
+    content: planLayout(
+      planCard(
+        '1 signal would be sent.',
+        { Workflow: messageLink(details.message), Step: step, Signal: signal },
+        ['The workflow continues as if the application had sent it. This cannot be undone.'],
       ),
+      actionForm(urlOf('signal', { id, step, signal }), 'Send signal', payloadFields(), reasonField(visit)),
     ),
   }
 }
 
 /** Sends the signal, if its step still waits. */
 export async function confirmSignal(visit: Visit, form: URLSearchParams): Promise<string> {
-  const request = { ...addressOf(visit), body: form.get('body') ?? '', version: Number(form.get('version')) }
+  const request = { ...addressOf(visit), ...payloadOf(form) }
   const { count } = await visit.signals.act(request, { actor: visit.access.actor, reason: reasonOf(form) })
   if (count === 0)
     throw new HttpError(409, 'This step has its signal already, or its job has ended. Nothing was changed.')
   return urlOf('message', { axis: 'inbox', id: request.id })
+}
+
+/** The plan of one signal for all workflows of a selection. */
+export async function signalsPage(visit: Visit): Promise<View> {
+  const selection = readSelection(visit.query)
+  const keepIfFailed = keepsIfFailed(visit)
+  const signal = visit.query.get('signal')?.trim() || (await awaitedSignal(selection, visit))
+  const plan =
+    signal === undefined
+      ? undefined
+      : await visit.read(
+          visit.uncheckedSignals.preview({ ...selection, signal, keepIfFailed, body: 'null', version: 1 }),
+        )
+  if (plan !== undefined) await requireOperator(visit)
+  const query = new URLSearchParams(visit.query)
+  query.set('signal', signal ?? '')
+  return {
+    heading: 'Send signal',
+    section: 'workflows',
+    content: planLayout(
+      planCard(
+        plan
+          ? `${counted(plan.count, 'workflow')} would get the signal.`
+          : 'Name the signal to see its plan.',
+        {
+          Selection: selectionSummary(
+            selectionFacts(selection),
+            selection.ids,
+            link(selectionUrl('messages', selection), 'Show the selection'),
+          ),
+          Signal: parameterForm({ ...visit, query }, 'signal', 'Contract of the signal'),
+          'A dead letter': buttons(
+            choices(visit, 'keep-if-failed', keepIfFailed ? 'on' : 'off', ['off', 'on'], (one) =>
+              one === 'on' ? 'Keep it for a redrive' : 'Leave out',
+            ),
+          ),
+        },
+        // That note is about the placeholder of the preview, and not about the payload of the form.
+        plan?.notes.filter((note) => !note.startsWith('Only the JSON syntax')) ?? [],
+      ),
+      plan !== undefined &&
+        plan.count > 0 &&
+        actionForm(
+          await confirmationUrl(visit, query, plan),
+          `Send ${counted(plan.count, 'signal')}`,
+          payloadFields(),
+          reasonField(visit),
+          needsCount('signal', plan.count) && countField(plan.count),
+        ),
+    ),
+  }
+}
+
+/** Sends the signal to no more workflows than its preview has counted. */
+export async function confirmSignals(visit: Visit, form: URLSearchParams): Promise<string> {
+  const approval = await approvalOf('signal', visit, form)
+  const { signal } = addressOf(visit)
+  const { count } = await visit.signals.act(
+    { ...readSelection(visit.query), ...payloadOf(form), signal, keepIfFailed: keepsIfFailed(visit) },
+    approval,
+  )
+  if (count === 0)
+    throw new HttpError(409, 'These workflows have the signal already, or have ended. Nothing was changed.')
+  return urlOf('audit', { done: 'signal', changed: String(count) })
+}
+
+function keepsIfFailed({ query }: Visit): true | undefined {
+  return query.get('keep-if-failed') === 'on' || undefined
+}
+
+/** The signal for which the first waiting workflow of a selection waits. */
+async function awaitedSignal(selection: MessageSelection, visit: Visit): Promise<string | undefined> {
+  const { items } = await visit.read(workOf(visit).messages({ ...selection, limit: pageSize }))
+  const waiting = items.find(({ message }) => message.step?.activity === 'signal')?.message
+  const details = waiting && (await visit.read(visit.operations.message('inbox', waiting.id)))
+  return details?.steps?.flatMap(({ signals = [] }) => signals)[0]
+}
+
+async function requireOperator({ operations, read }: Visit): Promise<void> {
+  const refusal = await read(operations.redriveRefusal())
+  if (refusal !== undefined) throw new HttpError(409, `This console may not send signals: ${refusal}.`)
+}
+
+function payloadFields(): Content {
+  return [
+    tag(
+      'label',
+      'Payload',
+      element('textarea', {
+        name: 'body',
+        rows: 8,
+        required: true,
+        spellcheck: 'false',
+        autocomplete: 'off',
+      }),
+      detail('Unless the console has this contract, only the JSON syntax is checked.'),
+    ),
+    tag(
+      'label',
+      'Version of the contract',
+      element('input', { name: 'version', type: 'number', min: 1, required: true }),
+    ),
+  ]
+}
+
+function payloadOf(form: URLSearchParams): { body: string; version: number } {
+  return { body: form.get('body') ?? '', version: Number(form.get('version')) }
 }

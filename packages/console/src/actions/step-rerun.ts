@@ -1,10 +1,10 @@
 /* With `from-step`, the page of a rerun applies to workflows in any state. */
 import type { MessageSummary, PlannedStep, StepRerunRequest } from '@litebus/operations'
 import { button, buttons, card, choices, facts, link, table, urlOf } from '../ui/components.ts'
-import { element, tag, type Content } from '../ui/elements.ts'
+import { tag, type Content } from '../ui/elements.ts'
 import { selectionFacts } from '../ui/filters.ts'
 import { counted, formatTime } from '../ui/format.ts'
-import { selectionSummary, type PlanRows } from '../ui/plan.ts'
+import { parameterForm, selectionSummary, type PlanRows } from '../ui/plan.ts'
 import type { Visit } from '../visit.ts'
 import { permissionsFor } from './catalog.ts'
 import { rerunOf } from './rerun.ts'
@@ -29,6 +29,7 @@ export function stepRerunOf(query: URLSearchParams): StepRerunRequest | undefine
     ...rerunOf(query),
     fromStep,
     keepSteps: query.getAll('keep-step'),
+    alone: query.get('alone') === 'on' || undefined,
     newSignals: query.get('new-signals') === 'on' || undefined,
   }
 }
@@ -50,7 +51,7 @@ export function stepRerunUrl(
 /** The steps of a plan, each with the choice to keep it. */
 export function plannedSteps(
   visit: Visit,
-  { fromStep, keepSteps = [], newSignals }: StepRerunRequest,
+  { fromStep, keepSteps = [], alone, newSignals }: StepRerunRequest,
   steps: readonly PlannedStep[],
 ): Content {
   const { query } = visit
@@ -70,7 +71,8 @@ export function plannedSteps(
       Workflows: ({ count }) => count,
       Effect: ({ kind, fate }) =>
         tag(fate === 'undecided' ? 'strong' : 'span', effects[fate === 'repeats' ? kind : fate]),
-      Instead: (step) => step.name !== fromStep && keepLink(step, !keepSteps.includes(step.name)),
+      Instead: (step) =>
+        step.name !== fromStep && alone !== true && keepLink(step, !keepSteps.includes(step.name)),
     }),
     shown.length < steps.length &&
       link(
@@ -93,7 +95,7 @@ export async function stepSubject(
   visit: Visit,
   { handledFrom, handledBefore, ...request }: StepRerunRequest,
 ): Promise<PlanRows> {
-  const { ids, fromStep } = request
+  const { ids, alone } = request
   return {
     Selection: selectionSummary(
       {
@@ -103,39 +105,31 @@ export async function stepSubject(
         'Step ran from': handledFrom && formatTime(handledFrom),
       },
       ids,
-      await widenLink(visit),
+      await widenLink(visit, ids),
     ),
-    'From the step': fromStep,
-    'Only if it ran from (UTC)': ids === undefined ? periodForm(visit) : undefined,
+    'From the step': parameterForm(visit, 'from-step', 'First step to repeat'),
+    'Later steps': buttons(
+      choices(visit, 'alone', alone === true ? 'on' : 'off', ['off', 'on'], (one) =>
+        one === 'on' ? 'Keep all' : 'Repeat them',
+      ),
+    ),
+    'Only if it ran from (UTC)':
+      ids === undefined ? parameterForm(visit, 'handled-from', 'Step ran from', 'datetime-local') : undefined,
   }
 }
 
-function periodForm({ query }: Visit): Content {
-  const name = 'handled-from'
-  return tag(
-    'form.search',
-    [...query].map(
-      ([key, value]) =>
-        key !== 'service' && key !== name && element('input', { type: 'hidden', name: key, value }),
-    ),
-    element('input', {
-      type: 'datetime-local',
-      name,
-      value: query.get(name) ?? '',
-      'aria-label': 'Step ran from',
-    }),
-    tag('button', 'Apply'),
-  )
-}
-
-/** Leads from the plan for one workflow to that for all of its contract. */
-async function widenLink({ query, operations, read }: Visit): Promise<Content> {
-  const id = query.get('id')
-  const [message] = id === null ? [] : (await read(operations.find(id, { by: ['id'] }))).items
-  if (message === undefined) return undefined
+/** Leads from the plan for one workflow to that for all of its contract with the same state, current step and failure code. */
+async function widenLink(
+  { query, operations, read }: Visit,
+  [id, other]: readonly string[] = [],
+): Promise<Content> {
+  const details =
+    id === undefined || other !== undefined ? undefined : await read(operations.message('inbox', id))
+  if (details === undefined) return undefined
+  const { contractName: contract, group, state, step, failures } = details.message
   const target = new URLSearchParams(query)
-  for (const name of ['id', 'again']) target.delete(name)
-  target.set('contract', message.contractName)
-  target.set('group', message.group)
-  return tag('p', link(`?${target.toString()}`, `Plan this for all workflows of ${message.contractName}`))
+  for (const name of ['id', 'message', 'again']) target.delete(name)
+  const filters = { contract, group, state, step: step?.name, error: failures.at(-1)?.code }
+  for (const [name, value] of Object.entries(filters)) if (value !== undefined) target.set(name, value)
+  return link(`?${target.toString()}`, `Plan this for all workflows of ${contract} in the same situation`)
 }

@@ -1,7 +1,7 @@
 import type { MessageDetails, MessageSummary, WaitReason } from '@litebus/operations'
 import { nameOfAction } from '@litebus/core/internal'
 import { labelOf } from '../actions/catalog.ts'
-import { messageActions, offer, resultNotice } from '../actions/links.ts'
+import { keptSignalLink, messageActions, offer, resultNotice } from '../actions/links.ts'
 import { HttpError } from '../http/errors.ts'
 import { storeOf } from '../redrive/selection.ts'
 import {
@@ -15,12 +15,12 @@ import {
   notice,
   relativeTime,
   urlOf,
-  withReadableTimes,
   type Tone,
 } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
 import { counted, formatTime, formatElapsed } from '../ui/format.ts'
 import { lastFailure, messageLink, messageTable, searchLink, stateBadge } from '../ui/messages.ts'
+import { reworded } from '../ui/wording.ts'
 import { refreshMs, type View, type Visit } from '../visit.ts'
 import { jobSection } from './job.ts'
 import { stepsSection } from './steps.ts'
@@ -54,6 +54,7 @@ export async function messagePage(visit: Visit): Promise<View> {
         bytes !== undefined &&
         button(urlOf('payload', { axis, id }), 'Show payload'),
       button(urlOf('search', { q: id }), 'Causes and effects'),
+      keptSignalLink(visit, details),
       messageActions(visit, details),
       state !== 'leased' && [
         state !== 'succeeded' && state !== 'parked' && offer(visit, 'correct', { axis, id }),
@@ -66,7 +67,7 @@ export async function messagePage(visit: Visit): Promise<View> {
       reason &&
         notice(
           reason.remedy === undefined ? tones[reason.code] : 'bad',
-          tag('strong', withReadableTimes(reason.text)),
+          tag('strong', reworded(reason.text)),
           reason.remedy && tag('p', reason.remedy),
           reason.detail === 'noHandler' &&
             reason.handlesOtherVersion !== true &&

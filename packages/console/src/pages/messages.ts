@@ -76,16 +76,7 @@ export async function messagesPage(visit: Visit): Promise<View | Redirect> {
       }),
       tag(
         'div.views',
-        tag(
-          'div.tabs',
-          choices(
-            visit,
-            'state',
-            selection.state ?? (isOfUnfinished(selection) ? '' : undefined),
-            ['', ...stateNames],
-            (state) => (state === '' ? (selection.ids ? 'Any state' : 'Unfinished') : stateLabel(state)),
-          ),
-        ),
+        stateTabs(page, selection),
         tag('div.tabs', detail('Count by'), choices(visit, 'by', by, dimensions)),
       ),
       counts,
@@ -126,6 +117,29 @@ async function narrowed(selection: MessageSelection, text: string, visit: Visit)
     if (items.length > 0) return { ...selection, ...candidate }
   }
   return { ...selection, ...(candidates[0]?.ids ? candidates[0] : { orderingKey: text }) }
+}
+
+/** Leads to the same filters in each state. */
+function stateTabs(page: string, selection: MessageSelection): Content {
+  const tab = (label: string, isCurrent: boolean, filters: MessageSelection = {}): Content =>
+    element(
+      'a.button',
+      {
+        href: selectionUrl(page, { ...selection, state: undefined, why: undefined, ...filters }),
+        'aria-current': isCurrent ? 'true' : undefined,
+      },
+      label,
+    )
+  return tag(
+    'div.tabs',
+    tab(selection.ids ? 'Any state' : 'Unfinished', isOfUnfinished({ ...selection, ids: undefined })),
+    stateNames.map((state) => [
+      tab(stateLabel(state), state === selection.state, { state }),
+      state === 'retryScheduled' &&
+        selection.axis === 'inbox' &&
+        tab('Retrying a step', selection.why === 'stepRetry', { why: 'stepRetry' }),
+    ]),
+  )
 }
 
 function isOfUnfinished({ state, ids, why, handledFrom, handledBefore }: MessageSelection): boolean {

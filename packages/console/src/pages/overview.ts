@@ -127,6 +127,13 @@ export function storeCounts({ work }: Service, axis: 'inbox' | 'outbox', overvie
     listed('Waiting', awaiting, 'awaiting'),
     listed('Running', leased, 'leased'),
     listed('Retrying', retryScheduled, 'retryScheduled'),
+    axis === 'inbox' &&
+      overview.retryingSteps !== undefined &&
+      linkedStat(
+        'Retrying a step',
+        overview.retryingSteps,
+        selectionUrl('messages', { axis, why: 'stepRetry' }),
+      ),
     listed('Oldest due', oldestDueAgeMs === undefined ? '–' : formatDuration(oldestDueAgeMs)),
     stat('Dead letters', parked - cancelled, urlOf('dead-letters')),
     cancelled > 0 &&

@@ -1,21 +1,10 @@
 import type { Stall } from '@litebus/operations'
 import { offer } from '../actions/links.ts'
 import { selectionUrl } from '../actions/selection.ts'
-import {
-  badge,
-  button,
-  buttons,
-  card,
-  empty,
-  pager,
-  partOf,
-  table,
-  urlOf,
-  notice,
-  withReadableTimes,
-} from '../ui/components.ts'
+import { badge, button, buttons, card, empty, pager, partOf, table, urlOf, notice } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
 import { problemsOf } from '../ui/problem-banner.ts'
+import { reworded } from '../ui/wording.ts'
 import { refreshMs, slicePage, workOf, type View, type Visit } from '../visit.ts'
 import { alarmLinks } from './acknowledge.ts'
 
@@ -33,7 +22,7 @@ export async function stallsPage(visit: Visit): Promise<View> {
       'No other problems found.',
       {
         Check: ({ check, severity }) => badge(severity === 'error' ? 'bad' : 'warning', check),
-        Problem: ({ problem }) => withReadableTimes(problem),
+        Problem: ({ problem }) => reworded(problem),
         Remedy: ({ remedy }) => remedy,
         Action: ({ alarm }) => alarm && alarmLinks(alarm, visit),
       },
@@ -57,7 +46,7 @@ export async function stallsPage(visit: Visit): Promise<View> {
 export function stallNotice(stall: Stall, visit: Visit): Content {
   return notice(
     stall.cause === 'paused' ? 'warning' : 'bad',
-    tag('p', withReadableTimes(stall.problem)),
+    tag('p', reworded(stall.problem)),
     tag('strong', stall.remedy),
     buttons(...nextSteps(stall, visit)),
   )

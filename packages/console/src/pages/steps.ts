@@ -1,21 +1,13 @@
 import type { MessageDetails, MessageSummary, StepSummary } from '@litebus/operations'
 import { signalPermissions } from '../actions/signal.ts'
 import { stepRerunUrl } from '../actions/step-rerun.ts'
-import {
-  buttons,
-  card,
-  detail,
-  link,
-  unavailable,
-  urlOf,
-  withReadableTimes,
-  type Tone,
-} from '../ui/components.ts'
+import { buttons, card, detail, link, unavailable, urlOf, type Tone } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
 import { counted, formatElapsed, formatTime } from '../ui/format.ts'
 import { stateBadge } from '../ui/messages.ts'
 import { formatPayload } from '../ui/payload.ts'
 import { scaleOf, trackOf, type Bar, type Period } from '../ui/time-axis.ts'
+import { reworded } from '../ui/wording.ts'
 import type { Visit } from '../visit.ts'
 
 /** A long workflow shows this many steps at each end, and of those between that have not finished. */
@@ -149,7 +141,7 @@ function stepRow(
       buttons(tag('strong', name), links),
       tag(
         state === 'failed' ? 'small.bad' : 'small',
-        withReadableTimes(text),
+        reworded(text),
         ` · ${formatElapsed(bars[0].to - bars[0].from)}`,
       ),
     ),

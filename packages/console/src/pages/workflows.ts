@@ -23,10 +23,15 @@ const states = Object.keys(tones) as readonly State[]
 /** The steps of each contract and state cost a query. */
 const maxContracts = 20
 
+/** To find the steps that retry, the waiting messages of a contract are read. */
+const maxScanned = 5000
+
 /** How many workflows of a contract are in one state at one step. */
 interface StepCount extends WorkCount {
   readonly contract: string
   readonly state: State
+  /** Set for those that are shown as retrying, but stored as waiting. */
+  readonly why?: 'stepRetry'
 }
 
 /** Counts workflows by contract, current step and state. With a contract, it lists them. */
@@ -52,7 +57,8 @@ export async function workflowsPage(visit: Visit): Promise<View | Redirect> {
         .sort(([one], [other]) => one.localeCompare(other))
         .map(([contract, counts]) => contractCard(contract, counts)),
       detail(
-        'Dead letters include cancelled workflows. A workflow that has not begun, or has succeeded, has no current step: the list of its contract shows it.',
+        'Dead letters include cancelled workflows. One that has not begun, or has succeeded, is only in the list of its contract. ',
+        `Beyond ${formatCount(maxScanned)} waiting workflows of a contract, those that retry a step count as waiting.`,
       ),
     ],
   }
@@ -64,9 +70,21 @@ async function countIn(state: State, visit: Visit): Promise<{ counts: StepCount[
   const hasWorkflows = (await read(steps.counts({ state }))).length > 0
   const contracts = hasWorkflows ? await read(work.counts('contract', { state })) : []
   const counts: StepCount[] = []
-  for (const { name: contract } of contracts.slice(0, maxContracts))
-    for (const step of await read(steps.counts({ state, contract })))
-      counts.push({ ...step, contract, state })
+  const mayRetry =
+    state === 'awaiting' && hasWorkflows && (await read(work.overview())).retryingSteps !== undefined
+  for (const { name: contract, count: total } of contracts.slice(0, maxContracts)) {
+    const all = await read(steps.counts({ state, contract }))
+    const why = 'stepRetry'
+    const retrying =
+      mayRetry && all.length > 0 && total <= maxScanned
+        ? await read(steps.counts({ state, contract, why }))
+        : []
+    for (const { name, count } of all) {
+      const retries = Math.min(count, retrying.find((one) => one.name === name)?.count ?? 0)
+      if (count > retries) counts.push({ name, count: count - retries, contract, state })
+      if (retries > 0) counts.push({ name, count: retries, contract, state: 'retryScheduled', why })
+    }
+  }
   return { counts, isCutOff: contracts.length > maxContracts }
 }
 
@@ -75,32 +93,33 @@ function sumOf(counts: readonly StepCount[]): number {
 }
 
 function contractCard(contract: string, counts: readonly StepCount[]): Content {
-  const listUrl = (state?: State | 'succeeded', step?: string): string =>
-    selectionUrl('workflows', { contract, state, step })
   const steps = [...Map.groupBy(counts, ({ name }) => name)].sort(([, a], [, b]) => sumOf(b) - sumOf(a))
   const largest = sumOf(steps[0]?.[1] ?? [])
-  const countLink = (state: State, [step, ofStep]: (typeof steps)[number]): Content => {
-    const count = sumOf(ofStep.filter((one) => one.state === state))
-    return count === 0
-      ? ''
-      : element(
+  const countLinks = (state: State, [step, ofStep]: (typeof steps)[number]): Content =>
+    ofStep
+      .filter((one) => one.state === state)
+      .map(({ count, why }) =>
+        element(
           `a.badge.${tones[state]}`,
-          { href: listUrl(state, step), title: stateLabel(state) },
+          { href: selectionUrl('workflows', { contract, ...(why ? { why } : { state }), step }) },
           formatCount(count),
-        )
-  }
+        ),
+      )
   return tag(
     'section.card.workflow',
     tag(
       'div.views',
-      buttons(tag('h2', link(listUrl(), contract)), detail(`${formatCount(sumOf(counts))} at a step`)),
-      link(listUrl('succeeded'), 'Show succeeded'),
+      buttons(
+        tag('h2', link(selectionUrl('workflows', { contract }), contract)),
+        detail(`${formatCount(sumOf(counts))} at a step`),
+      ),
+      link(selectionUrl('workflows', { contract, state: 'succeeded' }), 'Show succeeded'),
     ),
     table(steps, '', {
       'Current step': ([step]) => step,
       Share: ([, ofStep]) => shareBar(ofStep, largest),
       ...Object.fromEntries(
-        states.map((state) => [stateLabel(state), (row: (typeof steps)[number]) => countLink(state, row)]),
+        states.map((state) => [stateLabel(state), (row: (typeof steps)[number]) => countLinks(state, row)]),
       ),
     }),
   )

@@ -19,7 +19,8 @@ import {
 import { tag, type Content } from '../ui/elements.ts'
 import { counted } from '../ui/format.ts'
 import { messageLink } from '../ui/messages.ts'
-import { planCard, planLayout, selectionSummary, withoutFlags } from '../ui/plan.ts'
+import { planCard, planLayout, selectionSummary } from '../ui/plan.ts'
+import { reworded } from '../ui/wording.ts'
 import type { View, Visit } from '../visit.ts'
 import { filterOf, findAudited, readCauses, selectionOf } from './selection.ts'
 
@@ -63,7 +64,7 @@ export async function planPage(visit: Visit): Promise<View> {
               Message: ({ letter }) =>
                 messageLink({ axis: letter.place, id: letter.messageId, contractName: letter.contract }),
               Why: ({ reason }) =>
-                withoutFlags(reason).replace('raise maxRedrives', 'raise that limit in the CLI'),
+                reworded(reason).replace('raise maxRedrives', 'raise that limit in the CLI'),
             }),
           ),
       ],

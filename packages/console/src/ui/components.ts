@@ -107,16 +107,6 @@ export function relativeTime(at: Date | undefined, { now }: Visit): Content {
   return element('time', { datetime: at.toISOString(), title: formatTime(at) }, text)
 }
 
-/** Matches a quoted name, which must stay as it is, or else captures a time. */
-const quotedOrTime = /("[^"]*")|(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z)/gu
-
-/** A sentence of the operations API, with its ISO times in the format of the console. */
-export function withReadableTimes(text: string): string {
-  return text.replaceAll(quotedOrTime, (match, quoted?: string) =>
-    quoted !== undefined || Number.isNaN(Date.parse(match)) ? match : formatTime(new Date(match)),
-  )
-}
-
 /** A large figure. With `alarmUrl`, a count above 0 is red and links there. */
 export function stat(label: string, value: number | string, alarmUrl?: string): Content {
   const content = figure(label, value)

@@ -1,8 +1,9 @@
 import type { ExplainedMessage, MessageSelection, MessageSummary } from '@litebus/operations'
 import type { Visit } from '../visit.ts'
-import { link, relativeTime, urlOf, withReadableTimes } from './components.ts'
+import { link, relativeTime, urlOf } from './components.ts'
 import { element, tag, tooltip, type Content } from './elements.ts'
 import { searchLink, stateBadge } from './messages.ts'
+import { reworded } from './wording.ts'
 
 interface RowOptions {
   /** The URL of the list with more filters. */
@@ -69,11 +70,18 @@ const waits: Partial<Record<NonNullable<MessageSummary['step']>['activity'], rea
 }
 
 /** The last failure comes first, since the end of the line may be cut off. */
-function explanation({ message: { failures, step }, reason }: ExplainedMessage, visit: Visit): Content {
+function explanation(
+  { message: { failures, step }, reason, stepFailure }: ExplainedMessage,
+  visit: Visit,
+): Content {
   const wait = reason?.code === 'delayed' && reason.remedy === undefined && step && waits[step.activity]
-  if (wait) return [wait[0], step.until && [`, ${wait[1]} `, relativeTime(step.until, visit)]]
-  const failure = failures.at(-1)
-  const sentences = [failure?.text, reason && withReadableTimes(reason.text), reason?.remedy].filter(Boolean)
+  if (wait)
+    return [
+      stepFailure ? element('code', { title: tooltip(stepFailure.text ?? '') }, stepFailure.code) : wait[0],
+      step.until && [`, ${wait[1]} `, relativeTime(step.until, visit)],
+    ]
+  const failure = stepFailure ?? failures.at(-1)
+  const sentences = [failure?.text, reason && reworded(reason.text), reason?.remedy].filter(Boolean)
   if (failure === undefined && sentences.length === 0) return undefined
   const text = sentences.join(' · ')
   return element(

@@ -1,17 +1,8 @@
 import { whyOf, type MessageSummary, type WaitReason } from '@litebus/operations'
 import type { Visit } from '../visit.ts'
-import {
-  actionLink,
-  badge,
-  detail,
-  link,
-  relativeTime,
-  table,
-  urlOf,
-  withReadableTimes,
-  type Tone,
-} from './components.ts'
+import { actionLink, badge, detail, link, relativeTime, table, urlOf, type Tone } from './components.ts'
 import { tag, type Content } from './elements.ts'
+import { reworded } from './wording.ts'
 
 const states: Record<MessageSummary['state'], [Tone, string]> = {
   awaiting: ['info', 'Waiting'],
@@ -34,17 +25,23 @@ export function reasonText(reason: WaitReason | undefined): Content {
   const { text, remedy, waitsFor } = reason
   return [
     detail(
-      withReadableTimes(text),
+      reworded(text),
       waitsFor && [' ', link(urlOf('message', { axis: waitsFor.axis, id: waitsFor.id }), 'Show it')],
     ),
     remedy && tag('small.bad', remedy),
   ]
 }
 
+/** Whether it is a workflow whose step waits for its next attempt. Its state is then `awaiting`. */
+export function isRetryingStep({ state, step }: MessageSummary): boolean {
+  return state === 'awaiting' && step?.activity === 'retry'
+}
+
 /** A worker leases several messages at once, so only the reason tells whether one has started. */
 export function stateBadge(message: MessageSummary, reason?: WaitReason): Content {
   const { state, axis } = message
   if (whyOf(message) === 'cancelled') return badge('info', 'Cancelled')
+  if (isRetryingStep(message)) return badge(...states.retryScheduled)
   if (state === 'leased' && reason?.runsOn?.since === undefined)
     return badge('info', reason?.code === 'behind' ? 'Waiting' : 'Leased')
   return state === 'succeeded' && axis === 'outbox' ? badge('good', 'Published') : badge(...states[state])

@@ -1,32 +1,15 @@
 /* A plan is one sentence and a table, beside the form that confirms it. */
-import { card, urlOf, link, withReadableTimes } from './components.ts'
+import type { Visit } from '../visit.ts'
+import { card, urlOf, link } from './components.ts'
 import { element, tag, type Content } from './elements.ts'
 import { counted } from './format.ts'
+import { reworded } from './wording.ts'
 
 /** The rows of a plan by their subjects; undefined ones are left out. */
 export type PlanRows = Readonly<Record<string, Content>>
 
 /** More ids than this are only counted. */
 const maxListedIds = 3
-
-/** What an operator does in the console in place of passing an option, by the flag of that option. */
-const controls: Readonly<Record<string, string>> = {
-  again: 'choose “Run” for those that were rerun before',
-  'skip-overtaken': 'choose “Leave out” for those with a newer message',
-  'no-cleanup': 'choose “Cancel without cleanup”',
-  'keep-if-failed': 'choose “Keep it for a redrive”',
-}
-
-/** Matches a quoted name, which must stay as it is, or else a flag in parentheses with the name of its option. */
-const quotedOrFlag = /"[^"]*"|(pass [\w: ]+| with sends)? \((?:rerun )?--([a-z-]+)[^()]*\)/gu
-
-/** The operations API names each option with its CLI flag. The console has controls instead. */
-export function withoutFlags(text: string): string {
-  return text.replaceAll(quotedOrFlag, (match, option: string | undefined, flag: string | undefined) => {
-    if (flag === undefined) return match
-    return option?.startsWith('pass ') ? (controls[flag] ?? option) : ''
-  })
-}
 
 /** The cards of a plan, beside its form if it has one. */
 export function planLayout(cards: Content, form: Content): Content {
@@ -42,7 +25,7 @@ export function planCard(
 ): Content {
   const ofNotes = Map.groupBy(
     notes.map((note) => {
-      const text = withReadableTimes(withoutFlags(note))
+      const text = reworded(note)
       const [, subject = 'Effect', details = text] = /^([^.:"]{1,100}): (.+)$/su.exec(text) ?? []
       return { subject, details }
     }),
@@ -70,6 +53,19 @@ export function planCard(
       ),
     ),
     more,
+  )
+}
+
+/** A field that changes one parameter of the plan. */
+export function parameterForm({ query }: Visit, name: string, label: string, type = 'text'): Content {
+  return tag(
+    'form.search',
+    [...query].map(
+      ([key, value]) =>
+        key !== 'service' && key !== name && element('input', { type: 'hidden', name: key, value }),
+    ),
+    element('input', { type, name, value: query.get(name) ?? '', 'aria-label': label }),
+    tag('button', 'Apply'),
   )
 }
 
