@@ -44,6 +44,7 @@ export async function blockedKeysPage(visit: Visit): Promise<View> {
             Since: ({ blockedBy }) => relativeTime(blockedBy.endedAt, visit),
             Action: ({ blockedBy }) => buttons(...messageActions(visit, { message: blockedBy })),
           },
+          { oneLine: 'Failure' },
         ),
         pager(visit, next),
       ),

@@ -13,7 +13,7 @@ import {
   table,
   urlOf,
 } from '../ui/components.ts'
-import { tag, type Content } from '../ui/elements.ts'
+import { element, tag, tooltip, type Content } from '../ui/elements.ts'
 import { counted, formatCount } from '../ui/format.ts'
 import { messageLink, searchLink } from '../ui/messages.ts'
 import { pageSize, refreshMs, requestedOffset, slicePage, type View, type Visit } from '../visit.ts'
@@ -79,17 +79,22 @@ export async function causePage(visit: Visit): Promise<View> {
         total > maxListed
           ? `The first ${formatCount(maxListed)} of ${formatCount(total)} messages`
           : 'Messages',
-        table(items, 'None are left.', {
-          Message: ({ place, messageId, contract }) =>
-            messageLink({ axis: place, id: messageId, contractName: contract }),
-          'Ordering key': ({ orderingKey }) => searchLink(orderingKey),
-          'Correlation id': ({ correlationId }) => searchLink(correlationId),
-          Tenant: ({ tenantId }) => tenantId,
-          Partition: ({ storePartition }) => storePartition,
-          Error: ({ errorText }) => errorText,
-          Attempts: ({ attempts }) => attempts,
-          Since: ({ deadSince }) => relativeTime(deadSince, visit),
-        }),
+        table(
+          items,
+          'None are left.',
+          {
+            Message: ({ place, messageId, contract }) =>
+              messageLink({ axis: place, id: messageId, contractName: contract }),
+            'Ordering key': ({ orderingKey }) => searchLink(orderingKey),
+            'Correlation id': ({ correlationId }) => searchLink(correlationId),
+            Tenant: ({ tenantId }) => tenantId,
+            Partition: ({ storePartition }) => storePartition,
+            Error: ({ errorText }) => errorText && element('span', { title: tooltip(errorText) }, errorText),
+            Attempts: ({ attempts }) => attempts,
+            Since: ({ deadSince }) => relativeTime(deadSince, visit),
+          },
+          { oneLine: 'Error' },
+        ),
         pager(visit, next),
       ),
     ],

@@ -1,7 +1,7 @@
 import { readSelection } from '../actions/selection.ts'
 import { storeOf } from '../redrive/selection.ts'
 import { activityCharts, chosenWindow } from '../ui/activity.ts'
-import { card, choices, detail, link, pager, relativeTime, table, urlOf } from '../ui/components.ts'
+import { card, choices, detail, link, pager, table, urlOf } from '../ui/components.ts'
 import { filterBar, isFiltered, noMatch } from '../ui/filters.ts'
 import { counted, formatCount, formatTime } from '../ui/format.ts'
 import { lastFailure, messageLink } from '../ui/messages.ts'
@@ -54,8 +54,9 @@ export async function historyPage(visit: Visit): Promise<View> {
             Group: (failure) => failure.group,
             Partition: (failure) => failure.partition,
             Failure: lastFailure,
-            'Dead-lettered': ({ at }) => [relativeTime(at, visit), detail(formatTime(at))],
+            'Dead-lettered': ({ at }) => formatTime(at),
           },
+          { oneLine: 'Failure' },
         ),
         pager(visit, failures.next),
       ),

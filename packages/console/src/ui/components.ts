@@ -132,32 +132,43 @@ export function facts(values: Readonly<Record<string, Content>>): Content {
   )
 }
 
+type Columns<Row> = Readonly<Record<string, (row: Row) => Content | number>>
+
+interface TableOptions {
+  /** Keeps each row on one line. The column with this title gets the remaining width. */
+  readonly oneLine?: string
+  /** Headings that differ from the titles of their columns. */
+  readonly headings?: Readonly<Record<string, Content>>
+}
+
 /** A table with columns by title. A column without any value is left out. */
 export function table<Row>(
   rows: readonly Row[],
   whenEmpty: string,
-  columns: Readonly<Record<string, (row: Row) => Content | number>>,
+  columns: Columns<Row>,
+  { oneLine, headings = {} }: TableOptions = {},
 ): Content {
   if (rows.length === 0) return empty(whenEmpty)
   const shown = Object.entries(columns)
     .map(([title, cellOf]) => ({ title, cells: rows.map(cellOf) }))
     .filter(({ cells }) => cells.some((cell) => cell !== undefined && cell !== false))
   const head = shown.map(({ title, cells }) =>
-    element(typeof cells[0] === 'number' ? 'th.number' : 'th', { scope: 'col' }, title),
+    element(typeof cells[0] === 'number' ? 'th.number' : 'th', { scope: 'col' }, headings[title] ?? title),
   )
   const body = rows.map((_, index) =>
     tag(
       'tr',
-      shown.map(({ title, cells }) => tableCell(title, cells[index])),
+      shown.map(({ title, cells }) => tableCell(title, cells[index], title === oneLine)),
     ),
   )
-  return tag('table', tag('thead', tag('tr', head)), tag('tbody', body))
+  const whole = tag('table', tag('thead', tag('tr', head)), tag('tbody', body))
+  return oneLine === undefined ? whole : tag('div.rows', whole)
 }
 
-function tableCell(title: string, value: Content | number): Content {
+function tableCell(title: string, value: Content | number, isWide: boolean): Content {
   const isNumber = typeof value === 'number'
   return element(
-    isNumber ? 'td.number' : 'td',
+    isNumber ? 'td.number' : isWide ? 'td.wide' : 'td',
     { 'data-label': title },
     tag('div', isNumber ? formatCount(value) : value),
   )

@@ -1,8 +1,8 @@
 import type { ExplainedMessage, MessageSelection, MessageSummary } from '@litebus/operations'
 import type { Visit } from '../visit.ts'
-import { link, relativeTime, urlOf } from './components.ts'
+import { link, relativeTime, table } from './components.ts'
 import { element, tag, tooltip, type Content } from './elements.ts'
-import { searchLink, stateBadge } from './messages.ts'
+import { messageLink, searchLink, shortId, stateBadge } from './messages.ts'
 import { reworded } from './wording.ts'
 
 interface RowOptions {
@@ -12,10 +12,7 @@ interface RowOptions {
   readonly actions: Content
 }
 
-/** Ids begin with their time, so their end tells them apart. */
-const shortId = (id: string): string => id.slice(-8)
-
-/** A table with one line for each message. A column without any value is left out. */
+/** A table with one line for each message. */
 export function messageRows(
   visit: Visit,
   items: readonly ExplainedMessage[],
@@ -24,41 +21,29 @@ export function messageRows(
   const filterLink = (field: 'group' | 'tenant' | 'step', value: string | undefined): Content =>
     value && link(narrow({ [field]: value }), value)
   const hasGroups = items.some(({ message }) => message.group !== 'default')
-  const columns = Object.entries<(item: ExplainedMessage) => Content>({
-    Message: ({ message: { axis, id, contractName } }) => [
-      link(urlOf('message', { axis, id }), contractName),
-      ' ',
-      element('code.id', { title: id }, shortId(id)),
-    ],
-    State: ({ message, reason }) => stateBadge(message, reason),
-    Step: ({ message }) => filterLink('step', message.step?.name),
-    Group: ({ message }) => hasGroups && filterLink('group', message.group),
-    Tenant: ({ message }) => filterLink('tenant', message.tenantId),
-    Partition: ({ message }) => message.partition,
-    Key: ({ message }) => searchLink(message.orderingKey),
-    Why: (item) => explanation(item, visit),
-    Stored: ({ message }) => relativeTime(message.createdAt, visit),
-  })
-    .map(([title, cellOf]) => ({ title, cells: items.map(cellOf) }))
-    .filter(({ cells }) => cells.some(Boolean))
   const checkbox = (label: string, value?: string): Content =>
     element('input', { type: 'checkbox', name: value && 'message', value, 'aria-label': tooltip(label) })
-  const head = tag(
-    'tr',
-    actions && tag('th.select', checkbox('Select all rows')),
-    columns.map(({ title }) => element('th', { scope: 'col' }, title)),
+  const rows = table(
+    items,
+    '',
+    {
+      Select: ({ message: { id, contractName } }) =>
+        actions && checkbox(`Select ${contractName} ${shortId(id)}`, id),
+      Message: ({ message }) => messageLink(message),
+      State: ({ message, reason }) => stateBadge(message, reason),
+      Step: ({ message }) => filterLink('step', message.step?.name),
+      Group: ({ message }) => hasGroups && filterLink('group', message.group),
+      Tenant: ({ message }) => filterLink('tenant', message.tenantId),
+      Partition: ({ message }) => message.partition,
+      Key: ({ message }) => searchLink(message.orderingKey),
+      Why: (item) => explanation(item, visit),
+      Stored: ({ message }) => relativeTime(message.createdAt, visit),
+    },
+    { oneLine: 'Why', headings: { Select: checkbox('Select all rows') } },
   )
-  const body = items.map(({ message: { id, contractName } }, index) =>
-    tag(
-      'tr',
-      actions && tag('td.select', checkbox(`Select ${contractName} ${shortId(id)}`, id)),
-      columns.map(({ title, cells }) => element('td', { 'data-label': title }, tag('div', cells[index]))),
-    ),
-  )
-  const table = tag('table.rows', tag('thead', head), tag('tbody', body))
   return actions === undefined
-    ? table
-    : tag('form', table, tag('div.selected', tag('strong', 'selected'), actions))
+    ? rows
+    : tag('form.selectable', rows, tag('div.selected', tag('strong', 'selected'), actions))
 }
 
 /** What a step waits for, and the word before the end of that wait. */

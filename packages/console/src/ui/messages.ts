@@ -1,7 +1,7 @@
 import { whyOf, type MessageSummary, type WaitReason } from '@litebus/operations'
 import type { Visit } from '../visit.ts'
 import { actionLink, badge, detail, link, relativeTime, table, urlOf, type Tone } from './components.ts'
-import { tag, type Content } from './elements.ts'
+import { element, tag, tooltip, type Content } from './elements.ts'
 import { reworded } from './wording.ts'
 
 const states: Record<MessageSummary['state'], [Tone, string]> = {
@@ -47,6 +47,11 @@ export function stateBadge(message: MessageSummary, reason?: WaitReason): Conten
   return state === 'succeeded' && axis === 'outbox' ? badge('good', 'Published') : badge(...states[state])
 }
 
+/** Most ids begin with their time, so their end tells them apart. */
+export function shortId(id: string): string {
+  return id.slice(-8)
+}
+
 export function messageLink({
   axis,
   id,
@@ -56,7 +61,11 @@ export function messageLink({
   id: string
   contractName: string
 }): Content {
-  return [link(urlOf('message', { axis, id }), contractName), detail(tag('code', id))]
+  return [
+    link(urlOf('message', { axis, id }), contractName),
+    ' ',
+    element('code.id', { title: tooltip(id) }, shortId(id)),
+  ]
 }
 
 /** Links an id or a key to all messages that have it. */
@@ -65,7 +74,7 @@ export function searchLink(text: string | undefined): Content {
 }
 
 export function failureText(code: string, text: string | undefined): Content {
-  return [tag('code', code), detail(text)]
+  return [tag('code', code), element('small', { title: text && tooltip(text) }, text)]
 }
 
 export function lastFailure({ failures }: Pick<MessageSummary, 'failures'>): Content {
@@ -84,15 +93,20 @@ export function redriveLink(
 }
 
 export function messageTable(visit: Visit, messages: readonly MessageSummary[], whenEmpty: string): Content {
-  return table(messages, whenEmpty, {
-    Message: messageLink,
-    State: (message) => stateBadge(message),
-    Store: ({ axis, group }) => [axis, group !== 'default' && detail(group)],
-    'Ordering key': ({ orderingKey }) => searchLink(orderingKey),
-    'Correlation id': ({ correlationId }) => searchLink(correlationId),
-    Tenant: ({ tenantId }) => tenantId,
-    Partition: ({ partition }) => partition,
-    'Last failure': lastFailure,
-    Stored: ({ createdAt }) => relativeTime(createdAt, visit),
-  })
+  return table(
+    messages,
+    whenEmpty,
+    {
+      Message: messageLink,
+      State: (message) => stateBadge(message),
+      Store: ({ axis, group }) => [axis, group !== 'default' && detail(group)],
+      'Ordering key': ({ orderingKey }) => searchLink(orderingKey),
+      'Correlation id': ({ correlationId }) => searchLink(correlationId),
+      Tenant: ({ tenantId }) => tenantId,
+      Partition: ({ partition }) => partition,
+      'Last failure': lastFailure,
+      Stored: ({ createdAt }) => relativeTime(createdAt, visit),
+    },
+    { oneLine: 'Last failure' },
+  )
 }

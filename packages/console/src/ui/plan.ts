@@ -27,7 +27,9 @@ export function planCard(
     notes.map((note) => {
       const text = reworded(note)
       const [, subject = 'Effect', details = text] = /^([^.:"]{1,100}): (.+)$/su.exec(text) ?? []
-      return { subject, details }
+      // At the start of a cell, a count would read as the number of a list item.
+      const [, count, advice = details] = /^(\d+)\. (.+)$/su.exec(details) ?? []
+      return { subject: count === undefined ? subject : `${subject}: ${count}`, details: advice }
     }),
     ({ subject }) => subject,
   )

@@ -147,22 +147,29 @@ td:has(.button) { width: 1% }
 .number { text-align: right; font-variant-numeric: tabular-nums }
 td .button { padding: 2px 9px; font-size: 13px }
 td .buttons { gap: 4px 6px }
+[data-label=Action] .buttons { flex-wrap: nowrap }
 
 .list { gap: 10px; padding-block: 12px }
-.rows { font-size: 13px; counter-reset: selected }
-.rows th, .rows td { min-width: 0; height: 28px; padding: 0 8px; vertical-align: middle }
-.rows td > div { max-width: 130px; margin: -3px; padding: 3px }
-.rows [data-label=Message] > div { max-width: 250px }
-.rows [data-label=Message] a { font-weight: 600 }
-.rows [data-label=Why] { width: 100%; max-width: 0; color: var(--muted) }
-.rows [data-label=Why] > div { max-width: none }
-.rows [data-label=Why] code { color: var(--text) }
+.id { color: var(--muted); white-space: nowrap }
+.rows { overflow-x: auto; font-size: 13px }
+.rows th, .rows td { min-width: 0; max-width: none; height: 28px; padding: 0 8px; vertical-align: middle }
+.rows td > div { max-width: 190px; margin: -3px; padding: 3px }
+.rows td > div:has(.id) { max-width: 250px }
+.rows td > div:has(.id) a { font-weight: 600 }
+.rows td.wide { width: 100%; min-width: 130px; max-width: 0; color: var(--muted) }
+.rows .wide > div, .rows td > div:has(.button) { max-width: none }
+.rows .wide code { color: var(--text) }
+.rows small { display: inline; margin-left: 6px }
+.rows .button { padding-block: 0 }
+.rows tr > :first-child { padding-left: 3px }
+.rows tr > :last-child { padding-right: 3px }
+.selectable { counter-reset: selected }
 .rows .stalled, .rows .stalled code { color: var(--bad) }
 .rows .badge { padding-block: 1px }
-.rows .id, .rows time { color: var(--muted) }
+.rows time { color: var(--muted) }
 .rows :focus-visible { outline-offset: 0 }
 .rows tbody tr:hover { background: var(--page) }
-.rows .select { width: 1%; padding: 0 2px 0 4px }
+.selectable tr > :first-child { width: 1%; padding-right: 2px }
 .rows input { display: block; width: 15px; height: 15px }
 .rows td :checked { counter-increment: selected }
 .rows a, .rows input { scroll-margin-bottom: 80px }
@@ -258,14 +265,19 @@ svg.track rect { fill: var(--tone); opacity: 1; rx: 2px }
   }
   td::before { content: attr(data-label); color: var(--muted); font-size: 12.5px }
   .rows tr, .workflow tr { position: relative; display: flex; flex-wrap: wrap; align-items: center; gap: 2px 10px; padding: 8px 0 }
-  .rows tr:has(.select) { padding-left: 30px }
-  .rows td, .workflow td:nth-child(n) { display: block; width: auto; min-width: 0; height: auto; padding: 0 }
+  .rows table, .rows tbody { display: block }
+  [data-label=Action] .buttons { flex-wrap: wrap }
+  .selectable tr { padding-left: 30px }
+  .rows td:nth-child(n), .workflow td:nth-child(n) { display: block; width: auto; min-width: 0; height: auto; padding: 0 }
   .rows td:has(> div:empty), .workflow td:nth-child(n):has(> div:empty), .rows td::before, .workflow td:nth-child(-n + 2)::before { display: none }
-  .rows .select { position: absolute; top: 9px; left: 0; width: auto; padding: 0 }
+  .selectable tr > :first-child { position: absolute; top: 9px; left: 0; width: auto }
+  .rows tr > td:nth-child(n):not([data-label=Select]) { padding: 0 }
+  .rows :is(.number, [data-label=Waiting], [data-label='Dead letters']):nth-child(n) { display: flex; gap: 4px }
+  .rows :is(.number, [data-label=Waiting], [data-label='Dead letters'])::before { display: inline }
   .rows input { width: 18px; height: 18px }
   .rows [data-label=Message] { flex: 1 0 60% }
-  .rows [data-label=Message] > div { max-width: 200px }
-  .rows [data-label=Why] { order: 1; max-width: 100%; flex: 0 0 100% }
+  .rows td > div:has(.id) { max-width: 200px }
+  .rows td.wide, .rows td:has(.button) { order: 1; flex: 0 0 100%; max-width: 100% }
   .workflow td:nth-child(-n + 2) { width: 100%; margin-bottom: 4px }
   .workflow td:nth-child(n + 3) { display: flex; gap: 4px }
   .plan th, .plan td, .plan td:has(.button) { display: block; width: auto; padding: 0; border: 0 }
