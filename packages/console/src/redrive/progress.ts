@@ -148,7 +148,7 @@ function approvalCard(id: string, { actor, reason }: Pick<Run, 'actor' | 'reason
     'Approval',
     facts({
       'Ordering key': searchLink(key),
-      Message: searchLink(message),
+      Message: message?.split(' ').map((one) => tag('p', searchLink(one))),
       'Approved by': actor,
       Reason: reason,
       'Redrive id': tag('code', id),

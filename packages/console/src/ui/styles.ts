@@ -152,7 +152,7 @@ td .buttons { gap: 4px 6px }
 .list { gap: 10px; padding-block: 12px }
 .id { color: var(--muted); white-space: nowrap }
 .rows { overflow-x: auto; font-size: 13px }
-.rows th, .rows td { min-width: 0; max-width: none; height: 28px; padding: 0 8px; vertical-align: middle }
+.rows th, .rows td { min-width: 0; max-width: none; height: 28px; padding: 0 7px; vertical-align: middle }
 .rows td > div { max-width: 190px; margin: -3px; padding: 3px }
 .rows td > div:has(.id) { max-width: 250px }
 .rows td > div:has(.id) a { font-weight: 600 }
@@ -160,7 +160,7 @@ td .buttons { gap: 4px 6px }
 .rows .wide > div, .rows td > div:has(.button) { max-width: none }
 .rows .wide code { color: var(--text) }
 .rows small { display: inline; margin-left: 6px }
-.rows .button { padding-block: 0 }
+.rows .button { padding: 1px 6px; font-size: 12px }
 .rows tr > :first-child { padding-left: 3px }
 .rows tr > :last-child { padding-right: 3px }
 .selectable { counter-reset: selected }
