@@ -147,7 +147,7 @@ td:has(.button) { width: 1% }
 .number { text-align: right; font-variant-numeric: tabular-nums }
 td .button { padding: 2px 9px; font-size: 13px }
 td .buttons { gap: 4px 6px }
-[data-label=Action] .buttons { flex-wrap: nowrap }
+.rows .buttons, [data-label=Action]:nth-child(-n + 6) .buttons { flex-wrap: nowrap }
 
 .list { gap: 10px; padding-block: 12px }
 .id { color: var(--muted); white-space: nowrap }
@@ -266,7 +266,7 @@ svg.track rect { fill: var(--tone); opacity: 1; rx: 2px }
   td::before { content: attr(data-label); color: var(--muted); font-size: 12.5px }
   .rows tr, .workflow tr { position: relative; display: flex; flex-wrap: wrap; align-items: center; gap: 2px 10px; padding: 8px 0 }
   .rows table, .rows tbody { display: block }
-  [data-label=Action] .buttons { flex-wrap: wrap }
+  [data-label=Action]:nth-child(n) .buttons { flex-wrap: wrap }
   .selectable tr { padding-left: 30px }
   .rows td:nth-child(n), .workflow td:nth-child(n) { display: block; width: auto; min-width: 0; height: auto; padding: 0 }
   .rows td:has(> div:empty), .workflow td:nth-child(n):has(> div:empty), .rows td::before, .workflow td:nth-child(-n + 2)::before { display: none }
