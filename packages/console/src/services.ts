@@ -6,7 +6,7 @@ import {
   createStepReruns,
   type StepReruns,
   createSignals,
-  type Signals,
+  type BulkSignals,
   createStepQueries,
   type StepQueries,
   createServiceOperations,
@@ -32,9 +32,9 @@ export interface Service {
   readonly work: (ServiceOperations & LimitOperations & RecoveryOperations) | undefined
   readonly reruns: Reruns
   readonly stepReruns: StepReruns
-  readonly signals: Signals
+  readonly signals: BulkSignals
   /** The same without contracts, to preview a signal whose payload has not been entered yet. */
-  readonly uncheckedSignals: Pick<Signals, 'preview'>
+  readonly uncheckedSignals: Pick<BulkSignals, 'preview'>
   readonly steps: StepQueries
   readonly partitions: WatchedPartitions | undefined
   /** The latest run of `doctor`, with and without error texts. */
