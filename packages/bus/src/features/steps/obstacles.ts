@@ -46,7 +46,7 @@ export function createObstacles<TTransaction>({
       if (throttle(contractName + text) > 0) isolateLogger(logger).warn(text, { contractName, ...fields })
     }
     const hold = (afterMs: number, reason: Hold, fields?: LogFields): RunEnd => {
-      warn(`a message with steps waits. ${reason.text} ${reason.remedy}`, fields)
+      warn(`a message with steps waits. ${reason.text} ${reason.remedy}`, { messageId: id, ...fields })
       return new RunEnd(() => ({ ...postpone({ afterMs }), hold: { ...reason, detail: 'unclaimed' } }))
     }
     const unavailable = (error: unknown): RunEnd => {
@@ -78,8 +78,8 @@ export function createObstacles<TTransaction>({
         }),
       locked: () =>
         hold(unavailableMs, {
-          text: 'An open transaction has sent it a signal.',
-          remedy: 'It continues when that transaction ends.',
+          text: 'The sender of a signal has not committed yet.',
+          remedy: 'It continues within a second of that commit.',
         }),
       needsRevision: (revision) =>
         untilDeployment({
