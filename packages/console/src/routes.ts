@@ -1,7 +1,13 @@
 import { actionNames, permissionsFor } from './actions/catalog.ts'
 import { confirmAction, previewPage } from './actions/confirm.ts'
 import { confirmCorrection, correctionPage, maxCorrectionBytes } from './actions/correct.ts'
-import { confirmSignal, signalPage, signalPermissions } from './actions/signal.ts'
+import {
+  confirmSignal,
+  confirmSignals,
+  signalPage,
+  signalPermissions,
+  signalsPage,
+} from './actions/signal.ts'
 import { acknowledge, acknowledgePage } from './pages/acknowledge.ts'
 import { auditPage } from './pages/audit.ts'
 import { blockedKeysPage } from './pages/blocked-keys.ts'
@@ -21,16 +27,17 @@ import { servicesPage } from './pages/services.ts'
 import { stallsPage } from './pages/stalls.ts'
 import { stepValuePage } from './pages/step-value.ts'
 import { workersPage } from './pages/workers.ts'
+import { workflowsPage } from './pages/workflows.ts'
 import { approveRedrive, planPage } from './redrive/plan.ts'
 import { progressPage, stopRedrive } from './redrive/progress.ts'
 import { replaysPage, resumeReplay, resumeReplayPage, stopReplay } from './replay/list.ts'
 import { replayPage, startReplay } from './replay/plan.ts'
 import type { Permissions } from './http/access.ts'
-import type { View, Visit } from './visit.ts'
+import type { Redirect, View, Visit } from './visit.ts'
 
 interface PageRoute {
   readonly needs: Permissions
-  readonly render: (visit: Visit) => View | Promise<View>
+  readonly render: (visit: Visit) => View | Promise<View | Redirect>
 }
 
 interface ActionRoute {
@@ -47,6 +54,7 @@ export const pages: ReadonlyMap<string, PageRoute> = new Map<string, PageRoute>(
   ['overview', { needs: ['view'], render: overviewPage }],
   ['services', { needs: ['view'], render: servicesPage }],
   ['stalls', { needs: ['view'], render: stallsPage }],
+  ['workflows', { needs: ['view'], render: workflowsPage }],
   ['messages', { needs: ['view'], render: messagesPage }],
   ['groups', { needs: ['view'], render: groupsPage }],
   ['history', { needs: ['view'], render: historyPage }],
@@ -57,6 +65,7 @@ export const pages: ReadonlyMap<string, PageRoute> = new Map<string, PageRoute>(
   ['payload', { needs: ['payloads'], render: payloadPage }],
   ['step-value', { needs: ['payloads'], render: stepValuePage }],
   ['signal', { needs: signalPermissions, render: signalPage }],
+  ['signals', { needs: signalPermissions, render: signalsPage }],
   ['blocked-keys', { needs: ['view'], render: blockedKeysPage }],
   ['workers', { needs: ['view'], render: workersPage }],
   ['schedules', { needs: ['view'], render: schedulesPage }],
@@ -84,6 +93,7 @@ export const pages: ReadonlyMap<string, PageRoute> = new Map<string, PageRoute>(
 export const actions: ReadonlyMap<string, ActionRoute> = new Map<string, ActionRoute>([
   ['redrive', { needs: ['act'], perform: approveRedrive }],
   ['signal', { needs: signalPermissions, maxBodyBytes: maxCorrectionBytes, perform: confirmSignal }],
+  ['signals', { needs: signalPermissions, maxBodyBytes: maxCorrectionBytes, perform: confirmSignals }],
   ['stop', { needs: ['act'], perform: stopRedrive }],
   ['pause', { needs: ['act'], perform: (visit, form) => changePause('pause', visit, form) }],
   ['resume', { needs: ['act'], perform: (visit, form) => changePause('resume', visit, form) }],

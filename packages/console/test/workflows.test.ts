@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals'
 import { defineWorkflow } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
-import { defineContract, defineJob, reject, silentLogger } from '@litebus/core'
+import { defineContract, defineHandler, defineJob, reject, retry, silentLogger } from '@litebus/core'
 import { openConsole, urlIn } from './arrange.ts'
 
 const job = defineJob<number, unknown>({ name: 'import', version: 1 })
@@ -43,6 +43,33 @@ it('shows a viewer neither values nor error texts', async () => {
   ).toContain('secret')
 })
 
+it('begins the page of a workflow with its name and state, and has each value beside its step', async () => {
+  await using bus = await start(1)
+  const page = await openConsole({ storage: bus.storage }).text(bus.url)
+  expect(page).toMatch(/on-call import Waiting .* page 0 .*secret.* approval/u)
+  expect(page).not.toMatch(/\dT\d\d:/u)
+})
+
+it('counts workflows by contract, step and state, and each count leads to its list', async () => {
+  const refund = defineWorkflow({
+    contract: defineJob<number>({ name: 'refund', version: 1 }),
+    handle: (_, { step }) => step('approval', () => reject({ code: 'NO' })),
+  })
+  const plain = defineHandler({ contract: approved, handle: () => reject({ code: 'NO' }) })
+  await using bus = await createTestBus({ handlers: [workflow, refund, plain], logger: silentLogger })
+  for (const contract of [job, job, refund.contract]) await bus.send(contract, 0)
+  await bus.send(approved, 0)
+  await bus.runUntilIdle()
+  const { html, text } = openConsole({ storage: bus.storage })
+  expect(await text('?page=workflows')).toMatch(
+    /import 2 at a step.*approval 2 refund 1 at a step.*approval 1 /u,
+  )
+  const page = await html('?page=workflows')
+  expect(page).not.toContain('contract=approved')
+  const list = await text(urlIn(page, /href="([^"]*state=parked[^"]*)"/u))
+  expect(list).toMatch(/refund +\w{8} Dead letter approval.* 1 row,/u)
+})
+
 it('offers a waiting workflow its signal instead of a run, and sends it once', async () => {
   await using bus = await start(1)
   const { html, text, action, post } = openConsole({ storage: bus.storage })
@@ -58,6 +85,86 @@ it('offers a waiting workflow its signal instead of a run, and sends it once', a
   await bus.runUntilIdle()
   expect(await bus.jobOf(job, bus.id).status()).toMatchObject({ result: { payload: 7 } })
   expect(await text(bus.url)).toContain('Signal by on-call')
+})
+
+it('signals the workflows of a list once, and a dead letter only after that choice', async () => {
+  let isDown = true
+  const gated = defineWorkflow({
+    contract: job,
+    async handle(number, { step, receive }) {
+      await step('check', () => (isDown && number === 0 ? reject({ code: 'DOWN' }) : 1))
+      return receive('approval', approved, { timeoutMs: 3_600_000 })
+    },
+  })
+  await using bus = await createTestBus({ handlers: [gated], logger: silentLogger })
+  const dead = await bus.deliver(job, 0)
+  const waiting = [await bus.send(job, 1, { tenantId: 'a' }), await bus.send(job, 2, { tenantId: 'a' })]
+  const other = await bus.send(job, 3, { tenantId: 'b' })
+  await bus.runUntilIdle()
+  const { html, text, action, post, shows } = openConsole({ storage: bus.storage })
+  const plan = urlIn(
+    await html('?page=workflows&contract=import&tenant=a'),
+    /href="([^"]*)"[^>]*>Signal all/u,
+  )
+  expect(await text(plan)).toMatch(/2 workflows would get the signal(?!.*syntax was checked)/u)
+  const [target, form] = [await action(plan), { body: '7', version: '1', reason: 'lost' }]
+  for (const [count, status] of [
+    ['3', 400],
+    ['2', 303],
+    ['2', 409],
+  ] as const)
+    expect((await post(target, { ...form, count })).status).toBe(status)
+
+  const ofDead = `?page=signals&id=${dead.id}&signal=approved`
+  expect(await text(ofDead)).toMatch(/0 workflows.*1 left out.*choose “Keep it for a redrive”/u)
+  await post(await action(urlIn(await html(ofDead), /href="([^"]*)"[^>]*>Keep it/u)), form)
+  isDown = false
+  const { headers } = await post(await action('?page=redrive'), { reason: 'fixed', count: '1' })
+  await shows(String(headers.get('location')), 'Requeued 1')
+  await bus.runUntilIdle()
+  for (const { id } of [dead, ...waiting])
+    expect(await bus.jobOf(job, id).status()).toMatchObject({ result: { payload: 7 } })
+  expect((await bus.storage.inbox.get(other.id))?.state).toBe('awaiting')
+})
+
+it('shows the backoff of a step as retrying, ends it, and widens a rerun only to workflows like its own', async () => {
+  let isDown = true
+  const charging = defineWorkflow({
+    contract: job,
+    async handle(number, { step, sleep }) {
+      await step('reserve', () => 1)
+      await step('charge', () => {
+        if (number === 0) return reject({ code: 'DECLINED' })
+        return isDown && number === 1 ? retry({ code: 'DOWN', afterMs: 3_600_000 }) : 1
+      })
+      await sleep('rest', 3_600_000)
+    },
+  })
+  await using bus = await createTestBus({ handlers: [charging], logger: silentLogger })
+  const { id } = await bus.deliver(job, 0)
+  for (const number of [0, 1, 2]) await bus.send(job, number)
+  await bus.runUntilIdle()
+  const { html, text, action, post } = openConsole({ storage: bus.storage })
+  const widened = urlIn(
+    await html(`?page=rerun&id=${id}&from-step=reserve`),
+    /href="([^"]*)"[^>]*>Plan this for all/u,
+  )
+  const ofList = urlIn(
+    await html('?page=messages&contract=import&state=parked'),
+    /href="([^"]*)"[^>]*>Rerun all from/u,
+  )
+  for (const plan of [widened, ofList])
+    expect(await text(plan)).toMatch(/2 messages would be queued again(?!.*--)/u)
+  expect(await text('?page=cancel&contract=import')).toMatch(/Finished steps.*reserve&quot; \(2\)/u)
+
+  const list = urlIn(await html('?page=workflows'), /href="([^"]*why=stepRetry[^"]*)"/u)
+  expect(await text(list)).toMatch(/Retrying charge DOWN .* 1 row,/u)
+  isDown = false
+  await post(await action(urlIn(await html(list), /href="([^"]*)"[^>]*>Run all now/u)), {
+    reason: 'it is back',
+  })
+  await bus.runUntilIdle()
+  expect(await text('?page=workflows')).toMatch(/ rest 2 /u)
 })
 
 it('cancels a workflow with its cleanup, and then without', async () => {

@@ -1,24 +1,15 @@
 import { type Action, type MessageSelection, type Reruns, type StepRerunPlan } from '@litebus/operations'
-import { nameOfAction } from '@litebus/core/internal'
 import { HttpError } from '../http/errors.ts'
-import { reasonOf, timeOf } from '../http/form.ts'
-import {
-  actionForm,
-  card,
-  countField,
-  detail,
-  facts,
-  link,
-  notice,
-  reasonField,
-  urlOf,
-} from '../ui/components.ts'
+import { timeOf } from '../http/form.ts'
+import { actionForm, countField, detail, link, notice, reasonField, urlOf } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
 import { selectionFacts } from '../ui/filters.ts'
-import { counted } from '../ui/format.ts'
+import { counted, formatTime } from '../ui/format.ts'
 import { searchLink } from '../ui/messages.ts'
-import { pageSize, workOf, type View, type Visit } from '../visit.ts'
-import { catalog, permissionsFor, type ActionName } from './catalog.ts'
+import { planCard, planLayout, selectionSummary, type PlanRows } from '../ui/plan.ts'
+import { workOf, type View, type Visit } from '../visit.ts'
+import { approvalOf, confirmationUrl, needsCount } from './approval.ts'
+import { catalog, type ActionName } from './catalog.ts'
 import { rerunChoices, rerunOf } from './rerun.ts'
 import { readSelection, selectionUrl } from './selection.ts'
 import { plannedSteps, stepRerunOf, stepSubject } from './step-rerun.ts'
@@ -30,7 +21,7 @@ type Request = Exclude<Action, { action: 'correct' }> | ({ readonly action: 'rer
 export async function previewPage(name: Name, visit: Visit): Promise<View> {
   const { query, read, now } = visit
   const work = workOf(visit)
-  const { label, noun, effect, appliesTo } = catalog[name]
+  const { label, noun, effect, appliesTo, isDestructive } = catalog[name]
   const request = requestOf(name, query, () => new Date(now))
   const ofStep = name === 'rerun' ? stepRerunOf(query) : undefined
   const preview: Promise<Awaited<ReturnType<Reruns['preview']>> & Partial<Pick<StepRerunPlan, 'steps'>>> =
@@ -39,86 +30,46 @@ export async function previewPage(name: Name, visit: Visit): Promise<View> {
       : ofStep
         ? visit.stepReruns.preview(ofStep)
         : visit.reruns.preview(rerunOf(query))
-  const [{ count, countedAt, notes, sent = [], steps = [], refusal, cleaningUp }, audit] = await read(
-    Promise.all([preview, work.auditLog({ limit: 1 })]),
-  )
+  const { count, countedAt, notes, sent = [], steps = [], refusal, cleaningUp } = await read(preview)
   const isEmpty = count === 0 && appliesTo !== undefined
   const isRefused = (name === 'purge' ? await read(work.redriveRefusal()) : refusal) !== undefined
-  const target = new URLSearchParams(query)
-  target.set('limit', String(count))
-  target.set('counted', String(countedAt.getTime()))
-  target.set('audited', String(audit.items[0]?.at.getTime() ?? 0))
   return {
     heading: ofStep ? 'Rerun from a step' : label,
-    content: [
-      card(
-        `${counted(count, noun)} would be ${effect}`,
-        ofStep ? await stepSubject(visit, ofStep) : subjectOf(request),
-        name === 'rerun' && rerunChoices(visit, sent),
-        name === 'cancel' && cleanupChoice(query, cleaningUp),
-        isEmpty && !ofStep && notice('info', `This action applies only to ${appliesTo}.`),
-        notes.length > 0 &&
-          notice(
-            'warning',
-            notes.map((note) => tag('p', note)),
-          ),
-      ),
-      ofStep && plannedSteps(visit, ofStep, steps),
+    content: planLayout(
+      [
+        planCard(
+          `${counted(count, noun)} would be ${effect}.`,
+          {
+            ...(ofStep ? await stepSubject(visit, ofStep) : subjectOf(request)),
+            ...(name === 'rerun' && rerunChoices(visit, sent)),
+            ...(name === 'cancel' && { Cleanup: cleanupChoice(query, cleaningUp) }),
+          },
+          notes,
+          isEmpty && !ofStep && notice('info', `This action applies only to ${appliesTo}.`),
+        ),
+        ofStep && plannedSteps(visit, ofStep, steps),
+      ],
       !isEmpty &&
         !isRefused &&
-        card(
-          'Confirm',
-          actionForm(
-            `?${target.toString()}`,
-            // A bare "Cancel" would read as leaving the form.
-            name === 'cancel' ? `${label} ${counted(count, noun)}` : label,
-            name === 'moveTimer' && timeField(now),
-            reasonField(visit),
-            needsCount(name, count) && countField(count),
-          ),
+        actionForm(
+          await confirmationUrl(visit, query, { count, countedAt }),
+          // A bare "Cancel" would read as leaving the form.
+          { label: name === 'cancel' ? `${label} ${counted(count, noun)}` : label, isDestructive },
+          name === 'moveTimer' && timeField(now),
+          reasonField(visit),
+          needsCount(name, count) && countField(count),
         ),
-    ],
+    ),
   }
 }
 
 /** Performs an action on no more messages than its preview has counted. */
 export async function confirmAction(name: Name, visit: Visit, form: URLSearchParams): Promise<string> {
-  const {
-    query,
-    access: { actor },
-    read,
-  } = visit
+  const { query } = visit
   const work = workOf(visit)
-  const { limit = '', audited = '', counted: countedAt } = Object.fromEntries(query)
-  if (![limit, audited].every((text) => /^\d{1,15}$/u.test(text)))
-    throw new HttpError(400, 'Preview the action first.')
-  const reason = reasonOf(form)
-  if (needsCount(name, Number(limit)) && form.get('count')?.trim() !== limit)
-    throw new HttpError(400, `Type ${limit}, the count of the preview, to confirm. Nothing was changed.`)
+  const approval = await approvalOf(name, visit, form)
   const request = requestOf(name, query, () => timeOf(form))
   const { axis, ids } = readSelection(query)
-  // Without ids, a repeated submit would go on to messages that the preview has not counted.
-  const { items } =
-    ids === undefined || name === 'rerun' ? await read(work.auditLog({ limit: pageSize })) : { items: [] }
-  if (
-    items.some(
-      (one) =>
-        one.at.getTime() > Number(audited) &&
-        nameOfAction(one) === name &&
-        one.actor === actor &&
-        one.reason === reason,
-    )
-  )
-    throw new HttpError(
-      409,
-      'You have confirmed this action since this preview. Check the audit, or reload the page for a new preview.',
-    )
-  const approval = {
-    actor,
-    reason,
-    limit: Number(limit),
-    storedBy: countedAt === undefined ? undefined : new Date(Number(countedAt)),
-  }
   const ofStep = stepRerunOf(query)
   const { count, cleaningUp } = await (request.action !== 'rerun'
     ? work.act(request, approval)
@@ -141,11 +92,7 @@ function cleanupChoice(query: URLSearchParams, cleaningUp: number | undefined): 
     return tag('p', 'No workflow cleans up. ', link(`?${other.toString()}`, 'Let them clean up'))
   }
   other.set('no-cleanup', 'on')
-  return cleaningUp !== undefined && tag('p', link(`?${other.toString()}`, 'Cancel without cleanup'))
-}
-
-function needsCount(name: Name, count: number): boolean {
-  return count > 1 || permissionsFor(name).includes('purge')
+  return cleaningUp === undefined ? undefined : link(`?${other.toString()}`, 'Cancel without cleanup')
 }
 
 function requestOf(action: Name, query: URLSearchParams, time: () => Date): Request {
@@ -160,24 +107,23 @@ function requestOf(action: Name, query: URLSearchParams, time: () => Date): Requ
   return { action, ...readSelection(query) }
 }
 
-function subjectOf(request: Request): Content {
-  if ('name' in request) return facts({ Schedule: request.name })
-  if ('saga' in request)
-    return facts({ Saga: request.saga, Key: searchLink(request.key), Tenant: request.tenant })
+function subjectOf(request: Request): PlanRows {
+  if ('name' in request) return { Schedule: request.name }
+  if ('saga' in request) return { Saga: request.saga, Key: searchLink(request.key), Tenant: request.tenant }
   if ('key' in request)
-    return facts({ Timer: searchLink(request.key), Contract: request.contract, Tenant: request.tenant })
-  if (request.action === 'unsubscribe') return facts({ Contract: request.contract, Group: request.group })
+    return { Timer: searchLink(request.key), Contract: request.contract, Tenant: request.tenant }
+  if (request.action === 'unsubscribe') return { Contract: request.contract, Group: request.group }
   const { action, ...rest } = request
   const selection = { ...rest, cleanup: undefined }
   const { ids, state = action === 'skip' ? 'parked' : action === 'rerun' ? 'succeeded' : undefined } =
     selection
-  return [
-    facts({
-      Message: ids?.map((id) => tag('p', tag('code', id))),
-      ...selectionFacts({ ...selection, state }),
-    }),
-    link(selectionUrl('messages', { ...selection, state }), 'Show the selection'),
-  ]
+  return {
+    Selection: selectionSummary(
+      selectionFacts({ ...selection, state }),
+      ids,
+      link(selectionUrl('messages', { ...selection, state }), 'Show the selection'),
+    ),
+  }
 }
 
 function timeField(now: number): Content {
@@ -185,6 +131,6 @@ function timeField(now: number): Content {
     'label',
     'New time in UTC',
     element('input', { type: 'datetime-local', name: 'to', step: 1, required: true }),
-    detail(`It is now ${new Date(now).toUTCString()}. With an earlier time, the timer fires at once.`),
+    detail(`It is now ${formatTime(new Date(now))}. With an earlier time, the timer fires at once.`),
   )
 }

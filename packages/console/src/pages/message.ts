@@ -1,7 +1,7 @@
 import type { MessageDetails, MessageSummary, WaitReason } from '@litebus/operations'
 import { nameOfAction } from '@litebus/core/internal'
 import { labelOf } from '../actions/catalog.ts'
-import { messageActions, offer, resultNotice } from '../actions/links.ts'
+import { keptSignalLink, messageActions, offer, resultNotice } from '../actions/links.ts'
 import { HttpError } from '../http/errors.ts'
 import { storeOf } from '../redrive/selection.ts'
 import {
@@ -20,6 +20,7 @@ import {
 import { tag, type Content } from '../ui/elements.ts'
 import { counted, formatTime, formatElapsed } from '../ui/format.ts'
 import { lastFailure, messageLink, messageTable, searchLink, stateBadge } from '../ui/messages.ts'
+import { reworded } from '../ui/wording.ts'
 import { refreshMs, type View, type Visit } from '../visit.ts'
 import { jobSection } from './job.ts'
 import { stepsSection } from './steps.ts'
@@ -41,16 +42,19 @@ export async function messagePage(visit: Visit): Promise<View> {
   const details = await read(operations.message(storeOf(query.get('axis')), query.get('id') ?? ''))
   if (details === undefined)
     throw new HttpError(404, 'This message does not exist. It may have been purged, or deleted by retention.')
-  const { message, reason, caused } = details
+  const { message, reason, caused, job } = details
   const { axis, id, bytes, state } = message
   return {
-    heading: 'Message',
+    heading: message.contractName,
+    status: job?.isCancelled === true ? badge('info', 'Cancelled') : stateBadge(message, reason),
+    section: details.steps === undefined ? 'messages' : 'workflows',
     refreshMs: reason && refreshMs,
     tools: [
       access.permissions.includes('payloads') &&
         bytes !== undefined &&
         button(urlOf('payload', { axis, id }), 'Show payload'),
       button(urlOf('search', { q: id }), 'Causes and effects'),
+      keptSignalLink(visit, details),
       messageActions(visit, details),
       state !== 'leased' && [
         state !== 'succeeded' && state !== 'parked' && offer(visit, 'correct', { axis, id }),
@@ -63,20 +67,16 @@ export async function messagePage(visit: Visit): Promise<View> {
       reason &&
         notice(
           reason.remedy === undefined ? tones[reason.code] : 'bad',
-          tag('strong', reason.text),
+          tag('strong', reworded(reason.text)),
           reason.remedy && tag('p', reason.remedy),
           reason.detail === 'noHandler' &&
             reason.handlesOtherVersion !== true &&
             offer(visit, 'unsubscribe', { contract: message.contractName, group: message.group }),
           reason.waitsFor && blocker(reason.waitsFor, visit),
         ),
+      await stepsSection(details, visit),
       await jobSection(details, visit),
-      stepsSection(details, visit),
-      tag(
-        'div.columns',
-        card(message.contractName, properties(details)),
-        card('Timeline', timeline(details, visit)),
-      ),
+      tag('div.columns', card('Details', properties(details)), card('Timeline', timeline(details, visit))),
       caused.items.length > 0 &&
         card(
           'Messages that it caused',
@@ -97,16 +97,13 @@ function blocker(message: MessageSummary, visit: Visit): Content {
 
 function properties({
   message,
-  reason,
   causedBy,
-  job,
   isCleaningUp,
   timing,
   rerun,
   actions = [],
 }: MessageDetails): Content {
   return facts({
-    State: job?.isCancelled === true ? badge('info', 'Cancelled') : stateBadge(message, reason),
     Cancellation: isCleaningUp === true ? 'It is cancelled, and cleaning up.' : undefined,
     Waited: timing && formatElapsed(timing.waitMs),
     'Run time': timing && formatElapsed(timing.runMs),

@@ -22,8 +22,8 @@ export function link(href: string, ...content: Content[]): Content {
   return element('a', { href }, content)
 }
 
-export function button(href: string, label: string): Content {
-  return element('a.button', { href }, label)
+export function button(href: string, label: string, isDestructive = false): Content {
+  return element(isDestructive ? 'a.button.danger' : 'a.button', { href }, label)
 }
 
 /** A row of buttons, links or badges; undefined if there are none. */
@@ -32,7 +32,7 @@ export function buttons(...content: Content[]): Content {
 }
 
 /** The URL of the current page, with some parameters changed. */
-function currentUrl({ query }: Visit, changes: Query): string {
+export function currentUrl({ query }: Visit, changes: Query): string {
   const params = new URLSearchParams(query)
   for (const [name, value] of Object.entries({ page: query.get('page') ?? 'overview', ...changes } as Query))
     if (value === undefined) params.delete(name)
@@ -132,32 +132,43 @@ export function facts(values: Readonly<Record<string, Content>>): Content {
   )
 }
 
+type Columns<Row> = Readonly<Record<string, (row: Row) => Content | number>>
+
+interface TableOptions {
+  /** Keeps each row on one line. The column with this title gets the remaining width. */
+  readonly oneLine?: string
+  /** Headings that differ from the titles of their columns. */
+  readonly headings?: Readonly<Record<string, Content>>
+}
+
 /** A table with columns by title. A column without any value is left out. */
 export function table<Row>(
   rows: readonly Row[],
   whenEmpty: string,
-  columns: Readonly<Record<string, (row: Row) => Content | number>>,
+  columns: Columns<Row>,
+  { oneLine, headings = {} }: TableOptions = {},
 ): Content {
   if (rows.length === 0) return empty(whenEmpty)
   const shown = Object.entries(columns)
     .map(([title, cellOf]) => ({ title, cells: rows.map(cellOf) }))
     .filter(({ cells }) => cells.some((cell) => cell !== undefined && cell !== false))
   const head = shown.map(({ title, cells }) =>
-    element(typeof cells[0] === 'number' ? 'th.number' : 'th', { scope: 'col' }, title),
+    element(typeof cells[0] === 'number' ? 'th.number' : 'th', { scope: 'col' }, headings[title] ?? title),
   )
   const body = rows.map((_, index) =>
     tag(
       'tr',
-      shown.map(({ title, cells }) => tableCell(title, cells[index])),
+      shown.map(({ title, cells }) => tableCell(title, cells[index], title === oneLine)),
     ),
   )
-  return tag('table', tag('thead', tag('tr', head)), tag('tbody', body))
+  const whole = tag('table', tag('thead', tag('tr', head)), tag('tbody', body))
+  return oneLine === undefined ? whole : tag('div.rows', whole)
 }
 
-function tableCell(title: string, value: Content | number): Content {
+function tableCell(title: string, value: Content | number, isWide: boolean): Content {
   const isNumber = typeof value === 'number'
   return element(
-    isNumber ? 'td.number' : 'td',
+    isNumber ? 'td.number' : isWide ? 'td.wide' : 'td',
     { 'data-label': title },
     tag('div', isNumber ? formatCount(value) : value),
   )
@@ -175,13 +186,18 @@ export function pager(visit: Visit, next: string | undefined, cursor = 'after'):
 }
 
 /** A form that makes a change. The client script shows a refusal in its alert. */
-export function actionForm(action: string, label: string, ...fields: Content[]): Content {
+export function actionForm(
+  action: string,
+  submit: string | { readonly label: string; readonly isDestructive?: boolean | undefined },
+  ...fields: Content[]
+): Content {
+  const { label, isDestructive = false } = typeof submit === 'string' ? { label: submit } : submit
   return element(
     'form.action',
     { method: 'post', action },
     fields,
     element('div.notice.bad', { role: 'alert' }),
-    tag('button.primary', label),
+    tag(isDestructive ? 'button.primary.danger' : 'button.primary', label),
   )
 }
 
@@ -199,16 +215,5 @@ export function countField(count: number): Content {
     'label',
     `Type ${String(count)} to confirm`,
     element('input', { name: 'count', required: true, inputmode: 'numeric', autocomplete: 'off' }),
-  )
-}
-
-/** A search box that opens a page with the parameter `q`. */
-export function searchForm(page: string, label: string, value: string | undefined): Content {
-  return element(
-    'form.search',
-    { role: 'search' },
-    element('input', { type: 'hidden', name: 'page', value: page }),
-    element('input', { type: 'search', name: 'q', value, placeholder: label, 'aria-label': label }),
-    tag('button', 'Search'),
   )
 }

@@ -1,7 +1,8 @@
 import { whyOf, type MessageSummary, type WaitReason } from '@litebus/operations'
 import type { Visit } from '../visit.ts'
 import { actionLink, badge, detail, link, relativeTime, table, urlOf, type Tone } from './components.ts'
-import { tag, type Content } from './elements.ts'
+import { element, tag, tooltip, type Content } from './elements.ts'
+import { reworded } from './wording.ts'
 
 const states: Record<MessageSummary['state'], [Tone, string]> = {
   awaiting: ['info', 'Waiting'],
@@ -24,20 +25,31 @@ export function reasonText(reason: WaitReason | undefined): Content {
   const { text, remedy, waitsFor } = reason
   return [
     detail(
-      text,
+      reworded(text),
       waitsFor && [' ', link(urlOf('message', { axis: waitsFor.axis, id: waitsFor.id }), 'Show it')],
     ),
     remedy && tag('small.bad', remedy),
   ]
 }
 
+/** Whether it is a workflow whose step waits for its next attempt. Its state is then `awaiting`. */
+export function isRetryingStep({ state, step }: MessageSummary): boolean {
+  return state === 'awaiting' && step?.activity === 'retry'
+}
+
 /** A worker leases several messages at once, so only the reason tells whether one has started. */
 export function stateBadge(message: MessageSummary, reason?: WaitReason): Content {
   const { state, axis } = message
   if (whyOf(message) === 'cancelled') return badge('info', 'Cancelled')
+  if (isRetryingStep(message)) return badge(...states.retryScheduled)
   if (state === 'leased' && reason?.runsOn?.since === undefined)
     return badge('info', reason?.code === 'behind' ? 'Waiting' : 'Leased')
   return state === 'succeeded' && axis === 'outbox' ? badge('good', 'Published') : badge(...states[state])
+}
+
+/** Most ids begin with their time, so their end tells them apart. */
+export function shortId(id: string): string {
+  return id.slice(-8)
 }
 
 export function messageLink({
@@ -49,7 +61,11 @@ export function messageLink({
   id: string
   contractName: string
 }): Content {
-  return [link(urlOf('message', { axis, id }), contractName), detail(tag('code', id))]
+  return [
+    link(urlOf('message', { axis, id }), contractName),
+    ' ',
+    element('code.id', { title: tooltip(id) }, shortId(id)),
+  ]
 }
 
 /** Links an id or a key to all messages that have it. */
@@ -58,7 +74,7 @@ export function searchLink(text: string | undefined): Content {
 }
 
 export function failureText(code: string, text: string | undefined): Content {
-  return [tag('code', code), detail(text)]
+  return [tag('code', code), element('small', { title: text && tooltip(text) }, text)]
 }
 
 export function lastFailure({ failures }: Pick<MessageSummary, 'failures'>): Content {
@@ -77,15 +93,20 @@ export function redriveLink(
 }
 
 export function messageTable(visit: Visit, messages: readonly MessageSummary[], whenEmpty: string): Content {
-  return table(messages, whenEmpty, {
-    Message: messageLink,
-    State: (message) => stateBadge(message),
-    Store: ({ axis, group }) => [axis, group !== 'default' && detail(group)],
-    'Ordering key': ({ orderingKey }) => searchLink(orderingKey),
-    'Correlation id': ({ correlationId }) => searchLink(correlationId),
-    Tenant: ({ tenantId }) => tenantId,
-    Partition: ({ partition }) => partition,
-    'Last failure': lastFailure,
-    Stored: ({ createdAt }) => relativeTime(createdAt, visit),
-  })
+  return table(
+    messages,
+    whenEmpty,
+    {
+      Message: messageLink,
+      State: (message) => stateBadge(message),
+      Store: ({ axis, group }) => [axis, group !== 'default' && detail(group)],
+      'Ordering key': ({ orderingKey }) => searchLink(orderingKey),
+      'Correlation id': ({ correlationId }) => searchLink(correlationId),
+      Tenant: ({ tenantId }) => tenantId,
+      Partition: ({ partition }) => partition,
+      'Last failure': lastFailure,
+      Stored: ({ createdAt }) => relativeTime(createdAt, visit),
+    },
+    { oneLine: 'Last failure' },
+  )
 }

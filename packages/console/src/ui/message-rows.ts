@@ -1,0 +1,78 @@
+import type { ExplainedMessage, MessageSelection, MessageSummary } from '@litebus/operations'
+import type { Visit } from '../visit.ts'
+import { link, relativeTime, table } from './components.ts'
+import { element, tag, tooltip, type Content } from './elements.ts'
+import { messageLink, searchLink, shortId, stateBadge } from './messages.ts'
+import { reworded } from './wording.ts'
+
+interface RowOptions {
+  /** The URL of the list with more filters. */
+  readonly narrow: (fields: MessageSelection) => string
+  /** The controls that act on selected rows. Without them, no row can be selected. */
+  readonly actions: Content
+}
+
+/** A table with one line for each message. */
+export function messageRows(
+  visit: Visit,
+  items: readonly ExplainedMessage[],
+  { narrow, actions }: RowOptions,
+): Content {
+  const filterLink = (field: 'group' | 'tenant' | 'step', value: string | undefined): Content =>
+    value && link(narrow({ [field]: value }), value)
+  const hasGroups = items.some(({ message }) => message.group !== 'default')
+  const checkbox = (label: string, value?: string): Content =>
+    element('input', { type: 'checkbox', name: value && 'message', value, 'aria-label': tooltip(label) })
+  const rows = table(
+    items,
+    '',
+    {
+      Select: ({ message: { id, contractName } }) =>
+        actions && checkbox(`Select ${contractName} ${shortId(id)}`, id),
+      Message: ({ message }) => messageLink(message),
+      State: ({ message, reason }) => stateBadge(message, reason),
+      Step: ({ message }) => filterLink('step', message.step?.name),
+      Group: ({ message }) => hasGroups && filterLink('group', message.group),
+      Tenant: ({ message }) => filterLink('tenant', message.tenantId),
+      Partition: ({ message }) => message.partition,
+      Key: ({ message }) => searchLink(message.orderingKey),
+      Why: (item) => explanation(item, visit),
+      Stored: ({ message }) => relativeTime(message.createdAt, visit),
+    },
+    { oneLine: 'Why', headings: { Select: checkbox('Select all rows') } },
+  )
+  return actions === undefined
+    ? rows
+    : tag('form.selectable', rows, tag('div.selected', tag('strong', 'selected'), actions))
+}
+
+/** What a step waits for, and the word before the end of that wait. */
+const waits: Partial<Record<NonNullable<MessageSummary['step']>['activity'], readonly [string, string]>> = {
+  retry: ['Step failed', 'next attempt'],
+  sleep: ['Sleeps', 'wakes'],
+  signal: ['Waits for a signal', 'times out'],
+  children: ['Waits for child jobs', 'times out'],
+}
+
+/** The last failure comes first, since the end of the line may be cut off. */
+function explanation(
+  { message: { failures, step }, reason, stepFailure }: ExplainedMessage,
+  visit: Visit,
+): Content {
+  const wait = reason?.code === 'delayed' && reason.remedy === undefined && step && waits[step.activity]
+  if (wait)
+    return [
+      stepFailure ? element('code', { title: tooltip(stepFailure.text ?? '') }, stepFailure.code) : wait[0],
+      step.until && [`, ${wait[1]} `, relativeTime(step.until, visit)],
+    ]
+  const failure = stepFailure ?? failures.at(-1)
+  const sentences = [failure?.text, reason && reworded(reason.text), reason?.remedy].filter(Boolean)
+  if (failure === undefined && sentences.length === 0) return undefined
+  const text = sentences.join(' · ')
+  return element(
+    reason?.remedy === undefined ? 'span' : 'span.stalled',
+    { title: tooltip(text) },
+    failure && [tag('code', failure.code), ' '],
+    text,
+  )
+}
