@@ -17,14 +17,18 @@ const waiting: Flow = async ({ step, receive }) => {
 const hanging = defineHandler({
   contract: job,
   timeoutMs: hour,
-  handle: async (_, { stopping }) => void (await once(stopping, 'abort')),
+  handle: async (_, { stopping }) => {
+    await once(stopping, 'abort')
+  },
 })
 
 /** Replaces the running release, after the service has been down until the timeout of the workflow. */
 async function deploy(service: Service, scope: AsyncDisposableStack, handlers: Handlers): Promise<void> {
   await Promise.all([service.bus.stop(), service.clock.advance(5 * minute)])
   const bus = await service.another({ handlers })
-  scope.defer(async () => void (await Promise.all([bus.stop(), service.clock.advance(minute)])))
+  scope.defer(async () => {
+    await Promise.all([bus.stop(), service.clock.advance(minute)])
+  })
 }
 
 interface Case {
