@@ -35,6 +35,8 @@ export interface Service {
   readonly signals: BulkSignals
   /** The same without contracts, to preview a signal whose payload has not been entered yet. */
   readonly uncheckedSignals: Pick<BulkSignals, 'preview'>
+  /** The latest version of a contract, if the console has it. */
+  readonly versionOf: (contract: string) => number | undefined
   readonly steps: StepQueries
   readonly partitions: WatchedPartitions | undefined
   /** The latest run of `doctor`, with and without error texts. */
@@ -86,6 +88,9 @@ export function openService(
     name,
     ...open(false),
     withoutErrorTexts,
+    versionOf: (contract) =>
+      Math.max(0, ...contracts.filter((one) => one.name === contract).map(({ version }) => version)) ||
+      undefined,
     partitions: view?.partitions,
     checked: new Map(),
     runs,

@@ -87,6 +87,17 @@ it('offers a waiting workflow its signal instead of a run, and sends it once', a
   expect(await text(bus.url)).toContain('Signal by on-call')
 })
 
+it('fills in the version of a signal only if it has that contract', async () => {
+  await using bus = await start(1)
+  const fieldWith = async (contracts: (typeof approved)[]) => {
+    const { html } = openConsole({ storage: bus.storage, contracts })
+    const form = await html(urlIn(await html(bus.url), /href="([^"]*)"[^>]*>Send approved/u))
+    return /<input name="version"[^>]*>/u.exec(form)?.[0]
+  }
+  expect(await fieldWith([approved])).toContain('value="1"')
+  expect(await fieldWith([])).not.toContain('value=')
+})
+
 it('signals the workflows of a list once, and a dead letter only after that choice', async () => {
   let isDown = true
   const gated = defineWorkflow({

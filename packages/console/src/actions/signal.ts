@@ -45,7 +45,12 @@ export async function signalPage(visit: Visit): Promise<View> {
         { Workflow: messageLink(details.message), Step: step, Signal: signal },
         ['The workflow continues as if the application had sent it. This cannot be undone.'],
       ),
-      actionForm(urlOf('signal', { id, step, signal }), 'Send signal', payloadFields(), reasonField(visit)),
+      actionForm(
+        urlOf('signal', { id, step, signal }),
+        'Send signal',
+        payloadFields(visit.versionOf(signal)),
+        reasonField(visit),
+      ),
     ),
   }
 }
@@ -102,7 +107,7 @@ export async function signalsPage(visit: Visit): Promise<View> {
         actionForm(
           await confirmationUrl(visit, query, plan),
           `Send ${counted(plan.count, 'signal')}`,
-          payloadFields(),
+          payloadFields(visit.versionOf(signal ?? '')),
           reasonField(visit),
           needsCount('signal', plan.count) && countField(plan.count),
         ),
@@ -140,7 +145,7 @@ async function requireOperator({ operations, read }: Visit): Promise<void> {
   if (refusal !== undefined) throw new HttpError(409, `This console may not send signals: ${refusal}.`)
 }
 
-function payloadFields(): Content {
+function payloadFields(version: number | undefined): Content {
   return [
     tag(
       'label',
@@ -157,7 +162,8 @@ function payloadFields(): Content {
     tag(
       'label',
       'Version of the contract',
-      element('input', { name: 'version', type: 'number', min: 1, required: true }),
+      element('input', { name: 'version', type: 'number', min: 1, required: true, value: version }),
+      detail('As the workflow declares it. A higher version makes the workflow wait for a deployment.'),
     ),
   ]
 }

@@ -10,7 +10,7 @@ export async function jobSection(
   visit: Visit,
 ): Promise<Content> {
   if (job === undefined) return undefined
-  if (job.isCancelled) return notice('info', 'The application has cancelled this job.')
+  if (job.isCancelled) return notice('info', 'This job was cancelled.')
   if (job.movedTo !== undefined)
     return notice(
       'info',

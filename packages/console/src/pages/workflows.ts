@@ -57,7 +57,7 @@ export async function workflowsPage(visit: Visit): Promise<View | Redirect> {
         .sort(([one], [other]) => one.localeCompare(other))
         .map(([contract, counts]) => contractCard(contract, counts)),
       detail(
-        'Dead letters include cancelled workflows. One that has not begun, or has succeeded, is only in the list of its contract. ',
+        'Dead letters include workflows that were cancelled without a cleanup. One that is at no step, as before its first run, after its end or while it is held for a deployment, is only in the list of its contract. ',
         `Beyond ${formatCount(maxScanned)} waiting workflows of a contract, those that retry a step count as waiting.`,
       ),
     ],

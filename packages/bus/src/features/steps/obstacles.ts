@@ -75,7 +75,8 @@ export function createObstacles<TTransaction>({
         untilDeployment({
           kind: 'newerVersion',
           text: `Its workflow cannot read version ${String(version)} of ${name}.`,
-          remedy: 'Deploy the workflow with that version.',
+          remedy:
+            'Deploy the workflow with that version. If a signal has a wrong version, rerun the job from its step with new signals (--new-signals).',
         }),
       locked: () =>
         hold(unavailableMs, {
