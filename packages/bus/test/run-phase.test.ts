@@ -15,11 +15,9 @@ const events = {
 } satisfies Record<string, RunEvent>
 
 const after = (names: string) =>
-  names
-    .split(' ')
-    .reduce<Phase>((phase, name) => nextPhase(phase, events[name as keyof typeof events]), {
-      name: 'running',
-    })
+  names.split(' ').reduce<Phase>((phase, name) => nextPhase(phase, events[name as keyof typeof events]), {
+    name: 'running',
+  })
 
 test.each([
   ['calls', 'running', undefined],

@@ -168,7 +168,7 @@ it('shows the backoff of a step as retrying, ends it, and widens a rerun only to
     expect(await text(plan)).toMatch(/2 messages would be queued again(?!.*--)/u)
   expect(await text('?page=cancel&contract=import')).toMatch(/Finished steps.*reserve&quot; \(2\)/u)
 
-  const list = urlIn(await html('?page=workflows'), /href="([^"]*why=stepRetry[^"]*)"/u)
+  const list = urlIn(await html('?page=workflows'), /href="([^"]*activity=retry[^"]*)"/u)
   expect(await text(list)).toMatch(/Retrying charge DOWN .* 1 row,/u)
   isDown = false
   await post(await action(urlIn(await html(list), /href="([^"]*)"[^>]*>Run all now/u)), {

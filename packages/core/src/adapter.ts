@@ -428,13 +428,8 @@ export type {
 export type { SagaHost } from './api/sagas/any-saga.ts'
 export { type JobRecord, type JobStore } from './ports/job-store.ts'
 export { type FamilyMember, type FamilyStore, type Rewind, type StepOutline } from './ports/family-store.ts'
-export {
-  type CurrentStep,
-  type RepeatedStep,
-  type StepAttempt,
-  type StepRecord,
-  type StepStore,
-} from './ports/step-store.ts'
+export type { CurrentStep, RepeatedStep, StepAttempt, StepRecord } from './ports/step-record.ts'
+export type { StepStore } from './ports/step-store.ts'
 export type {
   AcceptedPayload,
   OpenedJob,

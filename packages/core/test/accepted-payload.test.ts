@@ -15,7 +15,7 @@ test.each([
   [[undefined, Number.NaN, -Infinity, null, '', ['date', 5]]],
   [new Map([[new Date(1), new Set([1n])]])],
   [{ bytes: Buffer.from([0, 255]), nested: { list: [{}] } }],
-  [JSON.parse('{"__proto__":{"isAdmin":true}}')],
+  [JSON.parse('{"__proto__":{"isAdmin":true}}') as unknown],
 ])('the result %p of a schema is restored', async (result) => {
   expect((await stored('input', result)).restored).toStrictEqual({ message: result })
 })

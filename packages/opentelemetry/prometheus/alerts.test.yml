@@ -266,9 +266,18 @@ tests:
   - name: a provider fails, while cards are declined and another step fails now and then
     interval: 1m
     input_series:
-      - { series: 'litebus_workflow_attempts_failed_total{job="shop",litebus_contract="checkout",litebus_step="charge",litebus_failure_category="DEPENDENCY"}', values: '0+20x30' }
-      - { series: 'litebus_workflow_attempts_failed_total{job="shop",litebus_contract="checkout",litebus_step="authorize",litebus_failure_category="REJECTED"}', values: '0+20x30' }
-      - { series: 'litebus_workflow_attempts_failed_total{job="shop",litebus_contract="checkout",litebus_step="mail",litebus_failure_category="UNKNOWN"}', values: '0+1x30' }
+      - {
+          series: 'litebus_workflow_attempts_failed_total{job="shop",litebus_contract="checkout",litebus_step="charge",litebus_failure_category="DEPENDENCY"}',
+          values: '0+20x30',
+        }
+      - {
+          series: 'litebus_workflow_attempts_failed_total{job="shop",litebus_contract="checkout",litebus_step="authorize",litebus_failure_category="REJECTED"}',
+          values: '0+20x30',
+        }
+      - {
+          series: 'litebus_workflow_attempts_failed_total{job="shop",litebus_contract="checkout",litebus_step="mail",litebus_failure_category="UNKNOWN"}',
+          values: '0+1x30',
+        }
     alert_rule_test:
       - { alertname: LiteBusStepsFailing, eval_time: 8m }
       - alertname: LiteBusStepsFailing
@@ -281,8 +290,14 @@ tests:
   - name: payments stop arriving, while carts are abandoned as on every day
     interval: 1m
     input_series:
-      - { series: 'litebus_workflow_waits_timed_out_total{job="shop",litebus_contract="checkout",litebus_step="payment"}', values: '0x1500 1+1x60' }
-      - { series: 'litebus_workflow_waits_timed_out_total{job="shop",litebus_contract="cart",litebus_step="order"}', values: '0+2x1561' }
+      - {
+          series: 'litebus_workflow_waits_timed_out_total{job="shop",litebus_contract="checkout",litebus_step="payment"}',
+          values: '0x1500 1+1x60',
+        }
+      - {
+          series: 'litebus_workflow_waits_timed_out_total{job="shop",litebus_contract="cart",litebus_step="order"}',
+          values: '0+2x1561',
+        }
     alert_rule_test:
       - alertname: LiteBusWaitsTimingOut
         eval_time: 1530m

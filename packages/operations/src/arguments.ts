@@ -84,6 +84,7 @@ const selection = {
   axis,
   ...criteria,
   why,
+  activity: optional.oneOf(undefined, ['retry']),
   step: someText,
   encryptionKey: someText,
   handledFrom: period.from,

@@ -158,7 +158,8 @@ async function planOf(context: Context, request: RerunRequest, countedAt: Date):
   const succeeded = { ...request, state: 'succeeded', handledBefore } as const
   // Other messages are selected only so that the plan can name them.
   const hasOthers =
-    wanted !== 'succeeded' || (ids ?? request.why ?? request.error ?? request.step) !== undefined
+    wanted !== 'succeeded' ||
+    (ids ?? request.why ?? request.activity ?? request.error ?? request.step) !== undefined
   const subscriptions = (await context.storage.subscriptions?.list()) ?? []
   const sagas = new Set(
     subscriptions.flatMap((one) => (one.contract.startsWith(sagaPrefix) ? one.group : [])),

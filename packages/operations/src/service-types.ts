@@ -33,6 +33,8 @@ export interface ServiceOperationsOptions extends OperationsOptions {
 export interface MessageSelection extends Criteria {
   /** The store. @defaultValue 'inbox' */
   readonly axis?: Axis | undefined
+  /** Only the workflows whose current step waits for its next attempt. */
+  readonly activity?: 'retry' | undefined
   /** A field of their payload. A page searches for about three seconds, and a count or an action to the end. */
   readonly payload?: PayloadMatch | undefined
 }

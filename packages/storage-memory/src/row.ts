@@ -79,7 +79,7 @@ export interface Row {
 }
 
 /** What is recorded for the job of a workflow. */
-export interface WorkflowRecord {
+interface WorkflowRecord {
   terms: WorkflowTerms
   cancelledAt?: number | undefined
   isRepaired?: boolean

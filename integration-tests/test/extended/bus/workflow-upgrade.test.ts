@@ -112,7 +112,7 @@ it('release 1.2 continues a workflow on the new schema, unless it needs the life
   const operations = createServiceOperations({ storage, logger })
   const instance = { id, groups: ['default'], handles: ['parent'], sends: [], sources: [] }
   const reasonWith = async (abilities: object) => {
-    await storage.instances?.announce({ ...instance, ...abilities }, hour)
+    await storage.instances.announce({ ...instance, ...abilities }, hour)
     return (await operations.message('inbox', ids[2] ?? ''))?.reason?.remedy
   }
   expect(await reasonWith({ withholdsSends: true })).toContain('LiteBus 1.3 or later')

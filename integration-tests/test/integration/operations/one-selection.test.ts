@@ -78,7 +78,7 @@ const selections = fc.record({
     {},
     { error: '503' },
     { error: 'DECLINED' },
-    { error: '503', why: 'stepRetry' },
+    { error: '503', activity: 'retry' },
     { step: 'charge' },
     { step: 'payment' },
     { before: new Date(0) },
@@ -121,7 +121,7 @@ describe.each(storageKinds)('one selection in %s', (kind) => {
     const hidden = createServiceOperations({ ...options, hideErrorTexts: true })
     expect([await list({ error: '503' }), (await operations.overview()).retryingSteps]).toEqual([ids, 1])
     expect((await hidden.messages({ error: '503' })).items).toEqual([])
-    expect(JSON.stringify(await hidden.messages({ why: 'stepRetry' }))).not.toContain('answered')
+    expect(JSON.stringify(await hidden.messages({ activity: 'retry' }))).not.toContain('answered')
     for (const selection of [{ error: '503' }, { state: 'retryScheduled' }] as const)
       expect((await operations.preview({ action: 'purge', ...selection })).count).toBe(1)
 

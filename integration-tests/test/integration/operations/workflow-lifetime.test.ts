@@ -32,7 +32,8 @@ describe.each(storageKinds)('an operator of workflows in %s', (kind) => {
   it('stores a cancellation, and sees the cleanup and the aborted step', async () => {
     await using service = await open(kind, cleaning)
     const { bus, operations } = service
-    const { id, status } = await service.start(2)
+    const sent = await service.start(2)
+    const { id } = sent
     const action = { action: 'cancel', ids: [id] } as const
     expect(await operations.preview(action)).toMatchObject({
       cleaningUp: 1,
@@ -48,17 +49,18 @@ describe.each(storageKinds)('an operator of workflows in %s', (kind) => {
       ],
     })
     await bus.advance(hour)
-    expect(await status()).toEqual(cancelled)
+    expect(await sent.status()).toEqual(cancelled)
   })
 
   it('sets a whole family aside without cleanup, so that a redrive continues it', async () => {
     await using service = await open(kind, cleaning)
-    const { id, status } = await service.start(1)
+    const sent = await service.start(1)
+    const { id } = sent
     const result = await service.act({ action: 'cancel', ids: [id], cleanup: false })
     expect([result.cleaningUp, result.relatives, await service.unfinished()]).toEqual([undefined, 1, 0])
     await service.redrive(parent.name)
     await service.bus.advance(12 * hour)
-    expect(await status()).toEqual(succeeded(undefined))
+    expect(await sent.status()).toEqual(succeeded(undefined))
   })
 
   it('frees a cancelled parent from a child whose cleanup hangs', async () => {
@@ -105,16 +107,17 @@ describe.each(storageKinds)('an operator of workflows in %s', (kind) => {
     }
     await using service = await open(kind, workflow(flow, { onCancel: 'throw' }))
     const { bus } = service
-    const { id, status, cancel } = await service.start()
+    const sent = await service.start()
+    const { id } = sent
     const send = () => sendSignal(bus, note, 'yes', { job: parent, id, keepIfFailed: true })
     await bus.advance(hour)
-    await cancel()
+    await sent.cancel()
     await bus.runUntilIdle()
-    expect([(await status()).state, await send()]).toEqual(['failed', 'alreadyEnded'])
+    expect([(await sent.status()).state, await send()]).toEqual(['failed', 'alreadyEnded'])
     await operatorOf(bus.storage).stepReruns.act({ ids: [id], fromStep: 'answer' }, by)
     expect(await send()).toBe('sent')
     await bus.advance(2 * hour)
-    expect(await status()).toEqual(succeeded({ state: 'received', payload: 'yes' }))
+    expect(await sent.status()).toEqual(succeeded({ state: 'received', payload: 'yes' }))
   })
 
   it('keeps the revision in a rerun from a step, and starts a whole rerun afresh', async () => {

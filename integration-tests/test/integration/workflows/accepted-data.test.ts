@@ -67,7 +67,7 @@ describe.each(storageKinds)('in %s', (kind) => {
       Object.assign(world, change)
       await bus.advance(2 * hour)
       const status = await job.status()
-      const { first } = Reflect.get(status, 'result') ?? {}
+      const { first } = (Reflect.get(status, 'result') ?? {}) as { first?: object }
       expect(first).toEqual({
         from: Date.parse(booking.from),
         guests: [{ name: 'Ann', id: expect.any(String) }],

@@ -65,39 +65,51 @@ describe.each(storageKinds)('a job in %s', (kind) => {
     expect(await bus.jobOf(job, { ...key, tenantId: 'other' }).status()).toEqual({ state: 'unknown' })
   })
 
-  it.each(['application', 'operator'])(
-    'keeps a signal of the %s as a dead letter, on request',
-    async (sender) => {
-      let isBroken = true
-      await using service = await open(
-        kind,
-        workflow(async (context, n) => {
-          await context.step('issue', () => (isBroken ? reject({ code: 'BROKEN' }) : undefined))
-          return waits(context, n)
-        }),
-      )
-      const { bus } = service
-      const { id, status } = await service.start()
-      if (sender === 'application') {
-        expect(await sendSignal(bus, note, 'lost', { job, id })).toBe('alreadyEnded')
-        expect(await sendSignal(bus, note, 'paid', { job, id, keepIfFailed: true })).toBe('sent')
-      } else {
-        const signals = createSignals({
-          storage: bus.storage,
-          logger,
-          principal: 'on-call',
-          credentials: { application: ['app'] },
-        })
-        const request = { id, signal: note.name, version: 1, body: '"paid"' }
-        await expect(signals.act(request, by)).rejects.toThrow('pass keepIfFailed')
-        for (const count of [1, 0])
-          expect(await signals.act({ ...request, keepIfFailed: true }, by)).toMatchObject({ count })
-      }
+  async function deadLetter() {
+    let isBroken = true
+    const service = await open(
+      kind,
+      workflow(async (context, n) => {
+        await context.step('issue', () => (isBroken ? reject({ code: 'BROKEN' }) : undefined))
+        return waits(context, n)
+      }),
+    )
+    const sent = await service.start()
+    const redrive = async () => {
       isBroken = false
       await service.redrive(job.name)
-      expect(await status()).toEqual(got('paid'))
-    },
-  )
+      return sent.status()
+    }
+    return {
+      bus: service.bus,
+      id: sent.id,
+      redrive,
+      [Symbol.asyncDispose]: () => service[Symbol.asyncDispose](),
+    }
+  }
+
+  it('keeps a signal of the application as a dead letter, on request', async () => {
+    await using letter = await deadLetter()
+    const { bus, id } = letter
+    expect(await sendSignal(bus, note, 'lost', { job, id })).toBe('alreadyEnded')
+    expect(await sendSignal(bus, note, 'paid', { job, id, keepIfFailed: true })).toBe('sent')
+    expect(await letter.redrive()).toEqual(got('paid'))
+  })
+
+  it('keeps a signal of an operator as a dead letter, on request', async () => {
+    await using letter = await deadLetter()
+    const signals = createSignals({
+      storage: letter.bus.storage,
+      logger,
+      principal: 'on-call',
+      credentials: { application: ['app'] },
+    })
+    const request = { id: letter.id, signal: note.name, version: 1, body: '"paid"' }
+    await expect(signals.act(request, by)).rejects.toThrow('pass keepIfFailed')
+    for (const count of [1, 0])
+      expect(await signals.act({ ...request, keepIfFailed: true }, by)).toMatchObject({ count })
+    expect(await letter.redrive()).toEqual(got('paid'))
+  })
 
   it.each([
     [undefined, 1],

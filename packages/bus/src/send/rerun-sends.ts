@@ -1,6 +1,6 @@
 /* A rerun with `sends` sends those contracts as new messages, and withholds all others. */
 import { AsyncLocalStorage } from 'node:async_hooks'
-import type { HandlerIdentity } from '@litebus/core'
+import type { HandlerIdentity } from '@litebus/core/adapter'
 import { executionOf, processWide, type RerunScope } from '@litebus/core/internal'
 import type { Outgoing } from './outgoing.ts'
 

@@ -54,11 +54,11 @@ export async function messages(
   if (
     selection.state === 'retryScheduled' &&
     selection.axis === 'inbox' &&
-    selection.why === undefined &&
+    (selection.why ?? selection.activity) === undefined &&
     !invocation.json
   )
     invocation.terminal.err(
-      `Workflows that retry a step count as waiting: ${commandLine('messages', undefined, { ...flagsOf({ ...selection, state: undefined, why: 'stepRetry' }), ...invocation.scope })}`,
+      `Workflows that retry a step count as waiting: ${commandLine('messages', undefined, { ...flagsOf({ ...selection, state: undefined, activity: 'retry' }), ...invocation.scope })}`,
     )
   if (page.items.length === 0 && next === undefined && !invocation.json)
     await tellNearby(invocation, selection)

@@ -12,9 +12,10 @@ import { UsageError } from '../usage-error.ts'
 /** Their values. */
 export interface SelectionOptions extends Pick<
   MessageSelection,
-  'payload' | 'group' | 'contract' | 'tenant' | 'error' | 'why' | 'step' | 'encryptionKey'
+  'payload' | 'group' | 'contract' | 'tenant' | 'error' | 'step' | 'encryptionKey'
 > {
   readonly outbox?: boolean
+  readonly why?: Why | 'stepRetry' | undefined
   readonly state?: MessageSummary['state'] | 'cancelled'
   readonly message?: readonly string[]
   readonly handlerGroup?: string
@@ -26,7 +27,8 @@ export interface SelectionOptions extends Pick<
 }
 
 const states = 'waiting, running, retrying, succeeded, dead-letter or cancelled'
-const reasons = waitReasons.map(dashed).join(', ')
+const whys = [...waitReasons, 'stepRetry'] as const
+const reasons = whys.map(dashed).join(', ')
 
 /** Accepts the names that tables print, and those in JSON. */
 function parseState(text: string): string {
@@ -37,8 +39,8 @@ function parseState(text: string): string {
   return state
 }
 
-function parseWhy(text: string): Why {
-  const why = waitReasons.find((one) => dashed(one) === dashed(text))
+function parseWhy(text: string): SelectionOptions['why'] {
+  const why = whys.find((one) => dashed(one) === dashed(text))
   if (why === undefined) throw new InvalidArgumentError(`expected one of ${reasons}.`)
   return why
 }
@@ -130,7 +132,9 @@ export function criteriaOf(
     '--handled-',
   )
   return definedOptions<MessageSelection>({
-    ...(state === 'cancelled' ? { state: 'parked', why: state } : { state, why }),
+    ...(state === 'cancelled'
+      ? { state: 'parked', why: state }
+      : { state, ...(why === 'stepRetry' ? { activity: 'retry' } : { why }) }),
     ...{ group: groupOf(options), contract, tenant, orderingKey, error, encryptionKey },
     ...periodOf(options, terminal),
     ...{ handledFrom: handled.from, handledBefore: handled.before, payload: options.payload },
@@ -153,7 +157,7 @@ export function flagsOf(selection: MessageSelection): Flags {
     'handled-before': selection.handledBefore?.toISOString(),
     payload: selection.payload && `${selection.payload.field}=${selection.payload.equals}`,
     step: selection.step,
-    why: why && dashed(why),
+    why: selection.activity === 'retry' ? 'step-retry' : why && dashed(why),
     'encryption-key': encryptionKey,
   }
 }

@@ -135,10 +135,10 @@ export function selectionActions(
   items: readonly ExplainedMessage[],
 ): Content[] {
   if (Object.values({ ...selection, axis: undefined }).every((value) => value === undefined)) return []
-  const { ids, group, contract, state, why } = selection
+  const { ids, group, contract, state, why, activity } = selection
   // Without a state, a rerun from a step would also take the finished workflows, which the list does not show.
   const isAsListed = ({ query }: ListAction): boolean =>
-    query?.['from-step'] === undefined || (state ?? ids ?? why) !== undefined
+    query?.['from-step'] === undefined || (state ?? ids ?? why ?? activity) !== undefined
   return listActions(visit, selection, items)
     .filter(
       ({ page }) => (page !== 'rerun' && page !== 'signals') || (ids ?? group ?? contract) !== undefined,

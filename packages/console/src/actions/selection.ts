@@ -22,6 +22,7 @@ export function readSelection(query: URLSearchParams): MessageSelection {
     step: field('step'),
     error: field('error'),
     why: field('why') as MessageSelection['why'],
+    activity: field('activity') as MessageSelection['activity'],
     encryptionKey: field('encryption-key'),
     from: time('from'),
     before: time('before'),

@@ -22,6 +22,7 @@ const filters = [
   'message',
   'why',
   'step',
+  'activity',
   'error',
   'encryption-key',
   'from',
@@ -125,7 +126,13 @@ function stateTabs(page: string, selection: MessageSelection): Content {
     element(
       'a.button',
       {
-        href: selectionUrl(page, { ...selection, state: undefined, why: undefined, ...filters }),
+        href: selectionUrl(page, {
+          ...selection,
+          state: undefined,
+          why: undefined,
+          activity: undefined,
+          ...filters,
+        }),
         'aria-current': isCurrent ? 'true' : undefined,
       },
       label,
@@ -137,13 +144,20 @@ function stateTabs(page: string, selection: MessageSelection): Content {
       tab(stateLabel(state), state === selection.state, { state }),
       state === 'retryScheduled' &&
         selection.axis === 'inbox' &&
-        tab('Retrying a step', selection.why === 'stepRetry', { why: 'stepRetry' }),
+        tab('Retrying a step', selection.activity === 'retry', { activity: 'retry' }),
     ]),
   )
 }
 
-function isOfUnfinished({ state, ids, why, handledFrom, handledBefore }: MessageSelection): boolean {
-  return (state ?? ids ?? why ?? handledFrom ?? handledBefore) === undefined
+function isOfUnfinished({
+  state,
+  ids,
+  why,
+  activity,
+  handledFrom,
+  handledBefore,
+}: MessageSelection): boolean {
+  return (state ?? ids ?? why ?? activity ?? handledFrom ?? handledBefore) === undefined
 }
 
 function countLinks(

@@ -132,7 +132,7 @@ export function storeCounts({ work }: Service, axis: 'inbox' | 'outbox', overvie
       linkedStat(
         'Retrying a step',
         overview.retryingSteps,
-        selectionUrl('messages', { axis, why: 'stepRetry' }),
+        selectionUrl('messages', { axis, activity: 'retry' }),
       ),
     listed('Oldest due', oldestDueAgeMs === undefined ? '–' : formatDuration(oldestDueAgeMs)),
     stat('Dead letters', parked - cancelled, urlOf('dead-letters')),

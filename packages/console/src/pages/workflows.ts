@@ -31,7 +31,7 @@ interface StepCount extends WorkCount {
   readonly contract: string
   readonly state: State
   /** Set for those that are shown as retrying, but stored as waiting. */
-  readonly why?: 'stepRetry'
+  readonly activity?: 'retry'
 }
 
 /** Counts workflows by contract, current step and state. With a contract, it lists them. */
@@ -74,15 +74,15 @@ async function countIn(state: State, visit: Visit): Promise<{ counts: StepCount[
     state === 'awaiting' && hasWorkflows && (await read(work.overview())).retryingSteps !== undefined
   for (const { name: contract, count: total } of contracts.slice(0, maxContracts)) {
     const all = await read(steps.counts({ state, contract }))
-    const why = 'stepRetry'
+    const activity = 'retry'
     const retrying =
       mayRetry && all.length > 0 && total <= maxScanned
-        ? await read(steps.counts({ state, contract, why }))
+        ? await read(steps.counts({ state, contract, activity }))
         : []
     for (const { name, count } of all) {
       const retries = Math.min(count, retrying.find((one) => one.name === name)?.count ?? 0)
       if (count > retries) counts.push({ name, count: count - retries, contract, state })
-      if (retries > 0) counts.push({ name, count: retries, contract, state: 'retryScheduled', why })
+      if (retries > 0) counts.push({ name, count: retries, contract, state: 'retryScheduled', activity })
     }
   }
   return { counts, isCutOff: contracts.length > maxContracts }
@@ -98,10 +98,10 @@ function contractCard(contract: string, counts: readonly StepCount[]): Content {
   const countLinks = (state: State, [step, ofStep]: (typeof steps)[number]): Content =>
     ofStep
       .filter((one) => one.state === state)
-      .map(({ count, why }) =>
+      .map(({ count, activity }) =>
         element(
           `a.badge.${tones[state]}`,
-          { href: selectionUrl('workflows', { contract, ...(why ? { why } : { state }), step }) },
+          { href: selectionUrl('workflows', { contract, ...(activity ? { activity } : { state }), step }) },
           formatCount(count),
         ),
       )

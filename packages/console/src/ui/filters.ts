@@ -16,6 +16,7 @@ const labels = {
   tenant: 'Tenant',
   why: 'Why it waits',
   step: 'Current step',
+  activity: 'The step is',
   error: 'Error code or text',
   'encryption-key': 'Encryption key',
   from: 'From (UTC)',
@@ -39,6 +40,10 @@ const choices: Partial<Record<Field, Choices>> = {
     ['outbox', 'outbox'],
   ],
   state: [undefined, ...stateNames].map((state) => [state ?? '', stateLabel(state)]),
+  activity: [
+    ['', 'in any state'],
+    ['retry', 'retrying'],
+  ],
   why: [['', 'any reason'], ...waitReasons.map((why) => [why, inWords(why)] as const)],
 }
 
@@ -147,11 +152,11 @@ function fieldOf(query: URLSearchParams, name: Field, options: Choices | undefin
 export function selectionFacts(selection: MessageSelection): Record<string, string | undefined> {
   const { axis, ids, state, group, contract, tenant, orderingKey, why, error, encryptionKey, from, before } =
     selection
-  const { handledFrom, handledBefore, payload } = selection
+  const { handledFrom, handledBefore, payload, activity } = selection
   return {
     [labels.axis]: axis,
     [labels.state]:
-      state === undefined && (ids ?? why ?? handledFrom ?? handledBefore) !== undefined
+      state === undefined && (ids ?? why ?? activity ?? handledFrom ?? handledBefore) !== undefined
         ? undefined
         : stateLabel(state),
     [labels.group]: group,
@@ -160,6 +165,7 @@ export function selectionFacts(selection: MessageSelection): Record<string, stri
     [labels.key]: orderingKey,
     [labels.why]: why && inWords(why),
     [labels.step]: selection.step,
+    [labels.activity]: activity && 'retrying',
     [labels.error]: error,
     [labels['encryption-key']]: encryptionKey,
     From: from && formatTime(from),

@@ -1,5 +1,5 @@
 import type { Rerun } from './rerun-store.ts'
-import type { RepeatedStep, StepRecord } from './step-store.ts'
+import type { RepeatedStep, StepRecord } from './step-record.ts'
 import type { ActionNote, MessageChange } from './work-store.ts'
 
 /** A step without its value. */

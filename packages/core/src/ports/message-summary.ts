@@ -1,7 +1,7 @@
 import type { Priority } from '../api/messages/priority.ts'
 import type { Axis, MessageState } from '../api/messages/message-state.ts'
 import type { FailureRecord } from './lease.ts'
-import type { CurrentStep } from './step-store.ts'
+import type { CurrentStep } from './step-record.ts'
 
 /** A stored message without its payload and headers. After retention, only its id, contract, tenant and times remain. */
 export interface MessageSummary {

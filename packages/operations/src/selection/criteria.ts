@@ -1,9 +1,8 @@
 import type { MessageSummary, WaitReason, WorkFilter } from '@litebus/core/adapter'
 import { cancelledByOperator, errorContains } from '@litebus/core/internal'
-import type { ExplainedMessage } from '../service-types.ts'
 
-/** The `code` or `detail` of a reason, `cancelled`, or `stepRetry` for a workflow whose step waits for its next attempt. Minor releases add values. */
-export type Why = WaitReason['code'] | NonNullable<WaitReason['detail']> | 'cancelled' | 'stepRetry'
+/** The `code` or `detail` of a reason, or `cancelled`. Minor releases add values. */
+export type Why = WaitReason['code'] | NonNullable<WaitReason['detail']> | 'cancelled'
 
 /** The values of `why`. */
 export const waitReasons: readonly Why[] = Object.freeze([
@@ -11,7 +10,6 @@ export const waitReasons: readonly Why[] = Object.freeze([
   'running',
   'delayed',
   'retry',
-  'stepRetry',
   'behind',
   'blocked',
   'paused',
@@ -30,7 +28,7 @@ export const waitReasons: readonly Why[] = Object.freeze([
 
 /** What lists and actions select by. All given fields must match. */
 export interface Criteria extends WorkFilter {
-  /** The code of the last failure, or a part of its text. Lists also search a step in its backoff; actions do so only with `why: 'stepRetry'`. */
+  /** The code of the last failure, or a part of its text. Lists also search a step in its backoff; actions do so only with `activity: 'retry'`. */
   readonly error?: string | undefined
   /** Why they wait, as {@link whyOf} names it. The reasons of dead letters imply that state. */
   readonly why?: Why | undefined
@@ -61,8 +59,13 @@ export function isRetryingStep({ state, step }: Partial<MessageSummary>): boolea
   return step?.activity === 'retry' && (state === 'awaiting' || state === 'retryScheduled')
 }
 
+interface FailureText {
+  readonly code: string
+  readonly text?: string | undefined
+}
+
 /** Whether a failure meets the criterion `error`. */
-export function hasError(error: string | undefined, failure: ExplainedMessage['stepFailure']): boolean {
+export function hasError(error: string | undefined, failure: FailureText | undefined): boolean {
   return error === undefined || error === failure?.code || errorContains(failure?.text ?? '', error)
 }
 
@@ -71,7 +74,7 @@ interface Facts extends Partial<MessageSummary> {
   readonly at: Date
   readonly why?: Why | undefined
   readonly keyIds?: readonly (string | undefined)[]
-  readonly stepFailure?: ExplainedMessage['stepFailure']
+  readonly stepFailure?: FailureText | undefined
 }
 
 /** The facts of a message. */
@@ -90,7 +93,6 @@ export function matches(criteria: Criteria, facts: Facts): boolean {
     contract: facts.contractName,
     tenant: facts.tenantId ?? '',
     step: facts.step?.name,
-    why: criteria.why === 'stepRetry' && isRetryingStep(facts) ? criteria.why : facts.why,
   }
   return (
     (['state', 'group', 'contract', 'tenant', 'orderingKey', 'why', 'step'] as const).every(

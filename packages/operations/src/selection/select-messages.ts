@@ -26,7 +26,7 @@ import { largestCounts } from '../partitions/merge.ts'
 import type { ExplainedMessage, MessageSelection } from '../service-types.ts'
 import { stepFailureOf } from '../steps.ts'
 import type { Page, PageRequest } from '../types.ts'
-import { factsOf, hasError, matches } from './criteria.ts'
+import { factsOf, hasError, isRetryingStep, matches } from './criteria.ts'
 import { describeGaps, searchPayloads } from './search-payloads.ts'
 
 /** The ids of an action are held in memory. */
@@ -40,12 +40,21 @@ function needsScan({
   encryptionKey,
   error,
   why,
+  activity,
   step,
   payload,
 }: MessageSelection): boolean {
   return (
-    (from ?? before ?? handledFrom ?? handledBefore ?? encryptionKey ?? error ?? why ?? step ?? payload) !==
-    undefined
+    (from ??
+      before ??
+      handledFrom ??
+      handledBefore ??
+      encryptionKey ??
+      error ??
+      why ??
+      activity ??
+      step ??
+      payload) !== undefined
   )
 }
 
@@ -90,11 +99,12 @@ async function listItems(
 ): Promise<Page<WorkItem>> {
   const accepts = async (item: WorkItem): Promise<boolean> =>
     !needsScan(criteria) ||
-    matches(criteria, {
-      ...factsOf(item.message, await reasonOf(item, situation)),
-      keyIds: [item.keyId, item.outcomeKeyId, item.selectedKeyId],
-      stepFailure: criteria.error === undefined ? undefined : await stepFailureOf(context, item.message),
-    })
+    ((criteria.activity === undefined || isRetryingStep(item.message)) &&
+      matches(criteria, {
+        ...factsOf(item.message, await reasonOf(item, situation)),
+        keyIds: [item.keyId, item.outcomeKeyId, item.selectedKeyId],
+        stepFailure: criteria.error === undefined ? undefined : await stepFailureOf(context, item.message),
+      }))
   const { payload, ...filter } = withState(criteria)
   if (payload === undefined)
     return readPage([(range) => context.work.browse(axis, filter, range)], request, () => 0, accepts)
@@ -216,7 +226,7 @@ export async function select(
   )) {
     // A script that cancels or purges by an error must not begin to reach workflows that are still trying.
     const wanted = items.filter(
-      ({ failures }) => criteria.why === 'stepRetry' || hasError(criteria.error, failures.at(-1)),
+      ({ failures }) => criteria.activity === 'retry' || hasError(criteria.error, failures.at(-1)),
     )
     const ids = wanted.filter(accepts).map(({ id }) => id)
     if (ids.length > 0) found.batches.push(ids)
@@ -242,7 +252,7 @@ export function describeUnselected(all: readonly Omit<Selected, 'batches'>[]): s
     ...describeGaps({ expired: sum('expired'), unreadable: sum('unreadable') }),
     ...noteOnOmitted(
       sum('inBackoff'),
-      "only a step in its backoff has that error. To select them, add why: 'stepRetry' (--why step-retry)",
+      "only a step in its backoff has that error. To select them, add activity: 'retry' (--why step-retry)",
     ),
   ]
 }

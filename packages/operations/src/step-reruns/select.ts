@@ -52,7 +52,7 @@ export async function planIn(
       'expected a storage that reruns workflows from a step, found an older one: update its package',
     )
   const states =
-    (request.state ?? request.ids ?? request.why) === undefined
+    (request.state ?? request.ids ?? request.why ?? request.activity) === undefined
       ? (['succeeded', 'parked', undefined] as const)
       : [request.state]
   const ids = new Set<string>()

@@ -13,8 +13,9 @@ import { groupOf } from '../schema/current/message-columns.ts'
 import type { AxisNames } from '../sql/names.ts'
 import type { Row } from '../sql/statement.ts'
 import { lastError, normalized, roughlyMasked } from './error-text-sql.ts'
-import { categoryOf, messageColumns, milliseconds, recordOf } from './query.ts'
+import { categoryOf, messageColumns, recordOf } from './query.ts'
 import { anyOf, knownCategory, selectionSql, type SelectionSql } from './selection-sql.ts'
+import { milliseconds } from '../sql/time-sql.ts'
 
 const pageSize = 2000
 

@@ -11,10 +11,7 @@ import type { AxisNames } from '../sql/names.ts'
 import type { Row } from '../sql/statement.ts'
 import { decodeMessage, decodeMetadataIfAny } from '../sql/stored-message.ts'
 import { isHeld, selectionSql, stateOfMessage } from './selection-sql.ts'
-
-/** SQL for a time as milliseconds since the epoch, in text. */
-export const milliseconds = (expression: string): string =>
-  `(date_part('epoch', ${expression}) * 1000)::bigint::text`
+import { milliseconds } from '../sql/time-sql.ts'
 
 /** The last of {@link recordColumns}, which come from the message `m`. */
 export const messageColumns: string = `(m.body is null)::text,

@@ -1,7 +1,7 @@
 import type { ActivityWindow, Cohort } from '@litebus/core/adapter'
-import { milliseconds } from '../admin/query.ts'
 import type { AxisNames } from '../sql/names.ts'
 import type { Row, Run } from '../sql/statement.ts'
+import { milliseconds } from '../sql/time-sql.ts'
 
 /** The window ends before it has more succeeded messages than this. */
 const mostSucceeded = 250_000

@@ -7,7 +7,6 @@ import {
   type Timing,
 } from '@litebus/core/adapter'
 import { defaultGroup, selectionOfWork } from '@litebus/core/internal'
-import { milliseconds } from '../admin/query.ts'
 import { currentStepOf, isBacklog, isHeld, joinsOf, selectionSql, waitMsOf } from '../admin/selection-sql.ts'
 import { blockingLetters, hasLane, rowsOfLane } from '../schema/current/function-parts.ts'
 import { needsLifetime } from '../schema/current/lifetime-parts.ts'
@@ -17,6 +16,7 @@ import { literal, type AxisNames, type Names } from '../sql/names.ts'
 import type { Row, Run } from '../sql/statement.ts'
 import { eachPriority } from '../sql/stored-message.ts'
 import { listedOf, summaryColumns } from './messages.ts'
+import { milliseconds } from '../sql/time-sql.ts'
 
 /** Rows that `front` examines in each line, among the oldest, and behind dead letters. */
 const examined = '500'

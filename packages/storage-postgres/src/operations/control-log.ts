@@ -14,12 +14,11 @@ import {
   pauseOf,
   pausedContractsOf,
 } from '@litebus/core/internal'
-import { milliseconds } from '../admin/query.ts'
 import type { Database } from '../database/database.ts'
 import type { PartitionWatch } from '../partition/watch.ts'
 import type { Names } from '../sql/names.ts'
 import type { Row } from '../sql/statement.ts'
-import { olderThan } from '../sql/time-sql.ts'
+import { olderThan, milliseconds } from '../sql/time-sql.ts'
 
 /** A table of changes, of which the last of each group is in effect. */
 interface Log<T> {

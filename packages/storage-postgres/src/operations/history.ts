@@ -1,13 +1,13 @@
 import type { WorkStore } from '@litebus/core/adapter'
 import { cancelledByOperator, defaultGroup, historyRetentionMs } from '@litebus/core/internal'
-import { failuresOf, milliseconds } from '../admin/query.ts'
+import { failuresOf } from '../admin/query.ts'
 import { isBacklog, waitMsOf } from '../admin/selection-sql.ts'
 import { fromMicros, micros } from '../schema/current/function-parts.ts'
 import { groupOf } from '../schema/current/message-columns.ts'
 import { literal, type AxisNames, type Names } from '../sql/names.ts'
 import type { Run } from '../sql/statement.ts'
 import { storedGroup } from '../sql/stored-message.ts'
-import { olderThan } from '../sql/time-sql.ts'
+import { olderThan, milliseconds } from '../sql/time-sql.ts'
 import type { Write } from './actions.ts'
 
 /** Rows that one call counts or deletes, of each kind. */

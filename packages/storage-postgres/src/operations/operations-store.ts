@@ -8,7 +8,6 @@ import {
 } from '@litebus/core/adapter'
 import { defaultGroup } from '@litebus/core/internal'
 import { audit, createActionLists } from '../admin/action-log.ts'
-import { milliseconds } from '../admin/query.ts'
 import type { Database } from '../database/database.ts'
 import { withPlannerSettings } from '../database/planner-settings.ts'
 import { createErasure } from '../erasure/erasure.ts'
@@ -30,6 +29,7 @@ import { blockedKeys, findMessages, waitsFor } from './messages.ts'
 import { createReruns } from './reruns.ts'
 import { createPayloadScan } from './scan-payloads.ts'
 import { readKeyUses, readVersionUses, versionOfTimer } from './uses.ts'
+import { milliseconds } from '../sql/time-sql.ts'
 
 /** Creates the queries of operators. `migrated` rejects while the schema is not up to date. */
 export function createOperationsStore(

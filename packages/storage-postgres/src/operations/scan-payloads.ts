@@ -1,9 +1,9 @@
 import type { WorkStore } from '@litebus/core/adapter'
 import { selectionOfWork } from '@litebus/core/internal'
-import { milliseconds } from '../admin/query.ts'
 import { selectionSql } from '../admin/selection-sql.ts'
 import type { AxisNames, Names } from '../sql/names.ts'
 import type { Run } from '../sql/statement.ts'
+import { milliseconds } from '../sql/time-sql.ts'
 
 /** What one statement reads at most, however few rows it selects. */
 const stretch = { rows: '20000', bytes: String(16 * 2 ** 20) }

@@ -1,5 +1,4 @@
 import type { Replay, ReplayFilter, ReplayStep, ReplayStore } from '@litebus/core/adapter'
-import { milliseconds } from '../admin/query.ts'
 import type { Database } from '../database/database.ts'
 import { withPlannerSettings } from '../database/planner-settings.ts'
 import type { PartitionWatch } from '../partition/watch.ts'
@@ -11,6 +10,7 @@ import { findBlocker } from './other-replays.ts'
 import { queueNext } from './queue-next.ts'
 import { survey } from './scan.ts'
 import { isDelayed, sourceOf, type Window } from './selection.ts'
+import { milliseconds } from '../sql/time-sql.ts'
 
 const columns = `r.id::text, ${milliseconds('r.at')}, r.actor, r.reason, r.filter::text, r.queued::text,
   cardinality(r.pending)::text, r.blocked::text, r.deleted::text, (r.last_seq = r.end_seq)::text`

@@ -5,11 +5,11 @@ import {
   type ReplaySurvey,
   type SurveyedMessages,
 } from '@litebus/core/adapter'
-import { milliseconds } from '../admin/query.ts'
 import { fieldsOf } from '../schema/current/message-columns.ts'
 import type { Names } from '../sql/names.ts'
 import type { Run } from '../sql/statement.ts'
 import { Selection, sourceOf, type Window } from './selection.ts'
+import { milliseconds } from '../sql/time-sql.ts'
 
 /** No index serves the filter, so each statement reads at most this many sequences. */
 const windowSize = 20_000

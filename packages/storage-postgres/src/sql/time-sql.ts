@@ -10,3 +10,7 @@ export const timeOf = (value: string): string => `to_timestamp(${value}::float8 
 export function olderThan(time: string, ageMs: string): string {
   return `${time} <= statement_timestamp() - ${ageMs}::float8 * interval '1 millisecond'`
 }
+
+/** SQL for a time as milliseconds since the epoch, in text. */
+export const milliseconds = (expression: string): string =>
+  `(date_part('epoch', ${expression}) * 1000)::bigint::text`

@@ -3,7 +3,7 @@ import { isolateLogger, readRetention, type SagaHost } from '@litebus/core/adapt
 import { cipherOf, encryptedSagas } from '@litebus/core/internal'
 import type { ResolvedBusOptions } from '../../plan/bus-options.ts'
 import type { BusPlan, PlanRule } from '../../plan/plan.ts'
-import { capabilitiesOf, unsupported, type SagaQueries } from '../../plan/storage.ts'
+import { capabilitiesOf, unsupported } from '../../plan/storage.ts'
 import { readKey } from './saga-keys.ts'
 import { createSignalMiddleware } from './signal-middleware.ts'
 import { createUnkeyedSearch } from './unkeyed.ts'
@@ -43,7 +43,7 @@ export function withSagas<TTransaction>(
   const faults = supports.sagas ? [] : [unsupported('sagas')]
   for (const saga of sagas) {
     const { name } = saga
-    const findUnkeyed = createUnkeyedSearch(saga, () => plan().storage.sagas as SagaQueries<unknown>, cipher)
+    const findUnkeyed = createUnkeyedSearch(saga, () => plan().storage.sagas, cipher)
     const own = saga.handlers({
       ...host,
       findUnkeyed: (instance, messageId, transaction) =>

@@ -82,7 +82,7 @@ export class CallPromise<T> extends Promise<T> {
     this.isAwaited = true
     this.onAwait?.()
     const derived = super.then(onValue, onError)
-    this.#derived.push(derived as CallPromise<A | B>)
+    if (derived instanceof CallPromise) this.#derived.push(derived)
     return derived
   }
 

@@ -20,7 +20,7 @@ export interface Grace {
 }
 
 /** What a run does about a function that has changed. */
-export interface ChangeCheck {
+interface ChangeCheck {
   /** The stored steps that the function has to call again. */
   readonly steps: readonly StepRecord[]
   /** Logs a change, after which the run goes on. */

@@ -29,7 +29,6 @@ import { signalKey } from '../../send/methods.ts'
 import type { Outgoing } from '../../send/outgoing.ts'
 import type { Send } from '../../send/send.ts'
 import { valueLimits } from '../job-values.ts'
-import type { JobKeys } from '../jobs/job-keys.ts'
 import type { ChildJobs } from './run-parts.ts'
 
 const maxSignals = 1000
@@ -108,7 +107,11 @@ export async function sendSignal<TTransaction, T, TInput = T>(
 /** The store of a partition, or the only one. */
 interface Site<TTransaction> {
   readonly plan: BusPlan<TTransaction>
-  readonly jobs: ChildJobs & { readonly keys: JobKeys }
+  readonly jobs: ChildJobs & {
+    readonly keys: {
+      storedKeys(contractName: string, key: string, transaction: unknown): Promise<readonly string[]>
+    }
+  }
 }
 
 /** Creates the method that {@link sendSignal} calls on the bus or, with `from`, on a context. `sites` lists all stores of the bus. */

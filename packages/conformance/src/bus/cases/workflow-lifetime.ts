@@ -29,7 +29,7 @@ function partsOf({ storage }: BusStorageFixture) {
     ...{ inbox, steps, jobs, workflows, lifetime, open },
     /** Leases the one message that is due. */
     next: async () => only(await leaseAll(inbox)).lease,
-    async begin(opening: WorkflowOpening): Promise<Lease> {
+    begin: async (opening: WorkflowOpening): Promise<Lease> => {
       const lease = await aLease(inbox)
       await open(lease, opening)
       return lease
@@ -47,7 +47,7 @@ function partsOf({ storage }: BusStorageFixture) {
       inbox.settle([{ kind: 'deadLettered', lease, category: 'UNKNOWN', code: 'FAILED' }]),
     redrive: () => inbox.requeue({ states: ['parked'] }),
     /** The state of each job, or `cleaningUp`. */
-    async statesOf(...leases: readonly Lease[]): Promise<string[]> {
+    statesOf: async (...leases: readonly Lease[]): Promise<string[]> => {
       const ids = leases.map(({ id }) => id)
       const [records, cancellations] = [await jobs.read(ids), await lifetime.readCancellations(ids)]
       return ids.map((id) => {

@@ -1,5 +1,5 @@
 import type { MessageSummary } from '../../ports/message-summary.ts'
-import type { CurrentStep } from '../../ports/step-store.ts'
+import type { CurrentStep } from '../../ports/step-record.ts'
 import { overdueMs, type Situation } from './situation.ts'
 
 const waits: Partial<Record<CurrentStep['activity'], string>> = {

@@ -1,7 +1,7 @@
 /* How the rows of `inbox_step` are read as steps. */
 import { abortCodes } from '@litebus/core/internal'
-import { milliseconds } from '../../admin/query.ts'
 import { literal, type Names } from '../../sql/names.ts'
+import { milliseconds } from '../../sql/time-sql.ts'
 
 /** The arguments of `json_build_object` for a step without its value. */
 export const stepFields: string = `'name', name, 'kind', kind, 'position', position,
