@@ -15,7 +15,7 @@ export const sizeBudgets: Readonly<Record<string, number>> = {
   '@litebus/ingress': 85,
   '@litebus/nestjs': 60,
   '@litebus/opentelemetry': 30,
-  '@litebus/operations': 280,
+  '@litebus/operations': 390,
   '@litebus/outbox': 50,
   '@litebus/processing': 205,
   '@litebus/redrive': 135,

@@ -161,7 +161,7 @@ describe('all packages', () => {
 
   test.each([
     [[], /at readBusOptions \(.*@litebus\/bus\/dist\//],
-    [['--enable-source-maps'], /at readBusOptions \(.*@litebus\/bus\/src\/bus-options\.ts:\d/],
+    [['--enable-source-maps'], /at readBusOptions \(.*@litebus\/bus\/src\/plan\/bus-options\.ts:\d/],
     [['--no-experimental-require-module'], /at readBusOptions \(.*@litebus\/bus\/dist\/cjs\//],
   ])('have readable stack traces with %j', async (flags, frame) => {
     const args = [...flags, '--input-type=commonjs', '--eval', "require('@litebus/bus').createBus({})"]

@@ -29,7 +29,11 @@ export class Outcomes {
   }
 
   /** Queues the outcome of a call. */
-  add<T>(call: Call, outcome: StepOutcome<T>, { resolve, reject }: PromiseWithResolvers<T>): void {
+  add<T>(
+    call: Call,
+    outcome: StepOutcome<T>,
+    { resolve, reject }: { readonly resolve: (value: T) => void; readonly reject: (error: unknown) => void },
+  ): void {
     const isAbort = 'error' in outcome && isAbortError(outcome.error)
     if ('error' in outcome && !isAbort) this.noteError(call, outcome.error)
     const deliver = (): void => {
