@@ -115,7 +115,7 @@ await describeWithServices('two release trains', ['postgres', 'rabbitmq'], (serv
     await repository.edit('packages/core/src/internal.ts', (text) =>
       text.replace('handlerFaults', 'handlerFaults as renamed'),
     )
-    await repository.edit('packages/bus/src/groups.ts', (text) =>
+    await repository.edit('packages/bus/src/plan/groups.ts', (text) =>
       text.replace('handlerFaults', 'renamed as handlerFaults'),
     )
     for (const name of ['core', 'bus']) await repository.change(name, '')
