@@ -16,7 +16,7 @@ await describeWithServices('the guide to ORM transactions', ['postgres'], ({ pos
     const examples = await readTransactionExamples()
     expect(
       await runTransactionExamples(examples, postgres, { schema: 'litebus_shop', axis: 'inbox' }),
-    ).toEqual({ orders: 7, messages: 7 })
+    ).toEqual({ orders: 8, messages: 8 })
   }, 120_000)
 })
 
