@@ -32,12 +32,14 @@ const predecessorWaitMs = 1000
 /** How a row has left its processor. */
 export type WorkResult = keyof Omit<PassSummary, 'leased' | 'outcomeLost'>
 
-/** How long the leases of one batch can be trusted. */
-interface LeaseValidity {
+/** What the leases of one batch share. */
+interface BatchTerms {
   /** Local expiry, by the monotonic clock. */
   readonly deadline: number
   /** Present if the store may end them earlier. */
   readonly guard: LeaseGuard | undefined
+  /** Present if their successes need not be stored before it aborts. */
+  readonly settleBy: AbortSignal | undefined
 }
 
 /**
@@ -53,6 +55,8 @@ export class HeldWork {
   deadline: number
   /** Present if the store may end the lease before it expires. */
   readonly guard: LeaseGuard | undefined
+  /** Present if its success need not be stored before that aborts. */
+  readonly settleBy: AbortSignal | undefined
   /** Its attempts, backoff and timeout. */
   readonly policy: DispatchPolicy
   /** Size of the body. */
@@ -95,12 +99,13 @@ export class HeldWork {
   constructor(
     envelope: LeasedEnvelope,
     pass: Pass,
-    { deadline, guard, terms }: LeaseValidity & { readonly terms: WorkTerms },
+    { deadline, guard, settleBy, terms }: BatchTerms & { readonly terms: WorkTerms },
   ) {
     this.envelope = envelope
     this.pass = pass
     this.deadline = deadline
     this.guard = guard
+    this.settleBy = settleBy
     this.bytes = bodyBytes(envelope.message)
     this.policy = terms.policies.of(envelope.message)
     this.#terms = terms

@@ -147,6 +147,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     store,
     clock,
     errorLog,
+    mayDefer: () => state === 'running',
     ...(options.honorShutdownTokenOnPersist ? { signal: stopping.signal } : {}),
   })
   const onError = isolateErrorListener(options.onError, options.logger)
@@ -233,6 +234,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     prefetch,
     watch,
     runner,
+    settler,
     backlog,
     mayLease,
     isRunning: () => state === 'running' && !isSuspended(),
@@ -247,6 +249,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   const enter = (next: ProcessorState): void => {
     state = next
     if (next !== 'draining') drains.end(false)
+    settler.flush()
     wakeUp.wake()
     idle.release()
   }

@@ -214,6 +214,12 @@ export interface LeaseBatch {
    */
   readonly isWatched?: boolean
   /**
+   * The successes of this batch may be kept until it aborts, and then stored together with others. It aborts soon, and at once
+   * if a message may be waiting for them. Batches may share one.
+   * @defaultValue they are stored at once
+   */
+  readonly settleBy?: AbortSignal
+  /**
    * True if no message is known to wait for its ordering key, so that putting off the next poll slows no backlog.
    * @defaultValue false
    */

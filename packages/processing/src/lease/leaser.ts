@@ -19,6 +19,7 @@ import type { ExecutionWatch } from '../run/execution-budget.ts'
 import type { RunQueue } from '../run/run-queue.ts'
 import type { Runner } from '../run/runner.ts'
 import type { SlotShare } from '../run/shared-slots.ts'
+import type { Settler } from '../settle/settler.ts'
 import type { ByteShare } from './byte-limits.ts'
 import { createDemand, type Demand, type Prefetch } from './demand.ts'
 import type { Heartbeat } from './heartbeat.ts'
@@ -76,6 +77,7 @@ interface LeaserParts {
   readonly watch: ExecutionWatch
   readonly queue: RunQueue
   readonly runner: Runner
+  readonly settler: Settler
   readonly errorLog: ErrorLog
   readonly metrics: ProcessorMetrics
   readonly backlog: BacklogGauge
@@ -209,12 +211,13 @@ export function createLeaser<TTransaction>(
   }
 
   /** Queues the rows of a batch, and renews their leases from now on. */
-  function hold({ envelopes, parked, guard }: LeaseBatch, deadline: number, isUnhandled: boolean): Pass {
+  function hold(batch: LeaseBatch, deadline: number, isUnhandled: boolean): Pass {
+    const { envelopes, parked, guard, settleBy } = batch
     const fresh = withoutHeld(envelopes, { held, deadline, onLost: heartbeat.lostInStore })
     const pass = startPass(fresh.length, parked)
     if (guard !== undefined) abortOnRevocation(guard, pass, held)
     for (const envelope of fresh) {
-      const work = new HeldWork(envelope, pass, { deadline, guard, terms })
+      const work = new HeldWork(envelope, pass, { deadline, guard, settleBy, terms })
       work.isUnhandled = isUnhandled
       held.add(work)
       queue.push(work)
@@ -269,7 +272,7 @@ export function createLeaser<TTransaction>(
     return demand.hasRoom(startable, runner.running, held.size - startable - behind - runner.running)
   }
   function offeredSlots(): number {
-    if (held.size === 0) idleAt = clock.monotonic()
+    if (held.size === parts.settler.deferred) idleAt = clock.monotonic()
     return clock.monotonic() - idleAt > longestBusyMs ? 0 : Math.max(0, runner.freeSlots - queue.startable)
   }
   /** An offer ends with the limits and pauses of its request. Its rows may have to wait for a slot, like prefetched ones. */

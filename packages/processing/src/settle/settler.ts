@@ -31,6 +31,10 @@ export type ReleaseCallback = (work: HeldWork, answer: 'released' | 'failed') =>
 export interface Settler {
   /** Settles one row and calls `onAnswer` with the result. */
   settle(work: HeldWork, outcome: SettleOutcome, onAnswer: SettleCallback): void
+  /** The number of successes that wait for the `settleBy` of their batch. */
+  readonly deferred: number
+  /** Stores the deferred successes now. */
+  readonly flush: () => void
   /** Releases one row, and calls `onAnswer` with the result. Without `delayMs`, the row keeps its turn. */
   release(work: HeldWork, delayMs: number | undefined, onAnswer: ReleaseCallback): void
   /** Counts a run that uses no attempt, and calls `onAnswer` with the message's total; 1 if the store does not tell. */
@@ -45,6 +49,8 @@ interface SettlerOptions {
   readonly store: Pick<CompleteStore, 'settle' | 'release' | 'get' | 'countRefundedRuns'>
   readonly clock: Clock
   readonly errorLog: ErrorLog
+  /** False while somebody waits for the processor to become idle. */
+  readonly mayDefer: () => boolean
   /** Cancels settles on a stop; set if `honorShutdownTokenOnPersist` is true. */
   readonly signal?: AbortSignal
 }
@@ -67,7 +73,7 @@ interface Counting {
 }
 
 /** Creates a settler. */
-export function createSettler({ store, clock, errorLog, signal }: SettlerOptions): Settler {
+export function createSettler({ store, clock, errorLog, mayDefer, signal }: SettlerOptions): Settler {
   const ending = new AbortController()
   const releasing = new AbortController()
   const common = { clock, errorLog, ending: ending.signal }
@@ -98,6 +104,10 @@ export function createSettler({ store, clock, errorLog, signal }: SettlerOptions
     const group = entry.outcome.kind === 'succeeded' ? successes : failures
     group.add(entry)
   }
+  const deferred: Settling[] = []
+  const flush = (): void => {
+    for (const entry of deferred.splice(0)) add(entry)
+  }
   const releases = createGroupCommit<Releasing, 'released'>({
     ...common,
     ending: releasing.signal,
@@ -127,8 +137,16 @@ export function createSettler({ store, clock, errorLog, signal }: SettlerOptions
   const counts = { extra: counting('extra'), aborted: counting('aborted') }
   return {
     settle(work, outcome, onAnswer) {
-      add(shortLived({ work, outcome, onAnswer }))
+      const entry = shortLived({ work, outcome, onAnswer })
+      if (outcome.kind === 'succeeded' && work.settleBy?.aborted === false && mayDefer()) {
+        deferred.push(entry)
+        work.settleBy.addEventListener('abort', flush)
+      } else add(entry)
     },
+    get deferred() {
+      return deferred.length
+    },
+    flush,
     release(work, delayMs, onAnswer) {
       releases.add({ work, delayMs, onAnswer })
     },

@@ -6,7 +6,7 @@ import type { LeaseBatch, LeaseGuard, LeaseRequest, NewMessage } from '@litebus/
 import { inFreshContext, matchesFilter } from '@litebus/core/internal'
 import type { NotificationBudget } from '../signal/notification-budget.ts'
 import type { GroupSignal } from '../signal/work-signal.ts'
-import { textArray, type Row } from '../sql/statement.ts'
+import { skipFlush, textArray, type Row } from '../sql/statement.ts'
 import { runWithClaims, type Claim } from '../transaction/commit-claims.ts'
 import { filterArguments, readLeased, releaseRows, type LeaseContext } from './lease-context.ts'
 
@@ -162,7 +162,7 @@ export class GroupClaims {
         await runWithClaims(
           (...statement) => context.database.run('lease messages', ...statement),
           [claim],
-          ['select null', []],
+          [`select ${skipFlush(context.axis)}`, []],
         ).catch(() => undefined)
     }
     this.#named = undefined
@@ -206,11 +206,13 @@ export class GroupClaims {
   ): Promise<void> {
     const { context, signal } = this.#parts
     const track = signal.trackLeases()
+    // An inbox would repeat the effects of handlers after a crash. A repeated publish is absorbed by the receiver.
+    const window = context.axis.axis === 'outbox' && { settleBy: signal.settleBy() }
     const claim = {}
     this.#open.set(claim, async () => {
       const { envelopes } = await readLeased(context, await rows, { owner, suspect: false })
       track(envelopes)
-      return { envelopes, parked: 0, more: false, guard }
+      return { envelopes, parked: 0, more: false, guard, ...window }
     })
     this.#reserved += count
     await offer?.lease(claim, count).catch(() => undefined)

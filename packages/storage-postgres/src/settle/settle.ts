@@ -7,7 +7,7 @@ import {
 } from '@litebus/core/adapter'
 import type { Database } from '../database/database.ts'
 import type { AxisNames } from '../sql/names.ts'
-import type { Run } from '../sql/statement.ts'
+import { skipFlush, type Run } from '../sql/statement.ts'
 import {
   byOwner,
   endingsOf,
@@ -34,7 +34,7 @@ export async function settle(
   const single: Run = (text, values) => database.run(doing, text, values)
   const leases = successesOfOneOwner(outcomes)
   if (leases !== undefined && !leases.some(hasEnding)) {
-    const applied = await settleSucceeded(single, axis, leases)
+    const applied = await settleSucceeded(single, axis, leases, skipFlush(axis))
     return applied === 'all' ? leases.map(() => 'applied') : answers(outcomes, new Set(applied))
   }
   const given = new Map(outcomes.toReversed().map((outcome) => [leaseKey(outcome.lease), outcome]))
@@ -100,9 +100,10 @@ async function settleSucceeded(
   run: Run,
   axis: AxisNames,
   leases: readonly Lease[],
+  furtherColumn = 'null',
 ): Promise<readonly string[] | 'all'> {
   const { sequences, generations, owner } = leaseArrays(leases)
-  const [row] = await run(`select ${axis.fn('settle_succeeded')}($1, $2, $3, $4)`, [
+  const [row] = await run(`select ${axis.fn('settle_succeeded')}($1, $2, $3, $4), ${furtherColumn}`, [
     sequences,
     generations,
     owner,

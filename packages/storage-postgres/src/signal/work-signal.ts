@@ -28,6 +28,8 @@ interface GroupSignalParts {
 
 /** How long after a change of owner the group is taken to have several processors in this process. */
 const sharedMs = 60_000
+/** The longest time for which successes are collected. A crash of the process repeats their messages. */
+const settleWindowMs = 100
 
 /** Connects the state machine of one group to its processors, timers and the database. */
 export class GroupSignal {
@@ -40,6 +42,7 @@ export class GroupSignal {
   #owner: string | undefined
   #sharedUntil = -Infinity
   #leaderTimer: Timer | undefined
+  #settleWindow: { readonly end: AbortController; readonly timer: Timer } | undefined
   #announcing: Promise<unknown> = Promise.resolve()
 
   /** Does nothing before the first poll. */
@@ -63,6 +66,7 @@ export class GroupSignal {
   /** Applies an event, and performs its actions. */
   dispatch(event: WakeEvent): void {
     const [next, ...actions] = transition(this.#state, event, this.#parts.realClock.monotonic())
+    if (next.epoch !== this.#state.epoch) this.#endSettleWindow()
     this.#state = next
     for (const action of actions) this.#perform(action)
   }
@@ -90,6 +94,17 @@ export class GroupSignal {
       // Claims do not end the wait, whose start would renew the subscription.
       if (this.#state.leader === undefined) void this.#parts.sleeper.sleep()
     }
+  }
+
+  /** See `LeaseBatch.settleBy`. Call it before a claim: it also aborts at each sign of a row that this process has not leased. */
+  settleBy(): AbortSignal {
+    this.#settleWindow ??= {
+      end: new AbortController(),
+      timer: this.#parts.realClock.schedule(settleWindowMs, () => {
+        this.#endSettleWindow()
+      }),
+    }
+    return this.#settleWindow.end.signal
   }
 
   /** Reports successes for which other rows may have waited. */
@@ -159,8 +174,17 @@ export class GroupSignal {
   async close(): Promise<void> {
     this.#setFilter(undefined)
     this.#leaderTimer?.cancel()
+    this.#endSettleWindow()
     await this.#announcing
     await this.#parts.sleeper.close()
+  }
+
+  #endSettleWindow(): void {
+    const window = this.#settleWindow
+    this.#settleWindow = undefined
+    window?.timer.cancel()
+    // A reason spares the stack trace of the default one.
+    window?.end.abort('ended')
   }
 
   #setFilter(filter: string | undefined): void {

@@ -1,4 +1,5 @@
 /* Sends one statement, and formats the values that the driver does not. */
+import type { AxisNames } from './names.ts'
 import type { PostgresResult, PostgresTransaction } from './postgres-client.ts'
 
 /** One row; every value is text or null. Bodies are text too, see {@link statement}. */
@@ -48,6 +49,14 @@ export async function statement(
 export function inlineText(text: string): string {
   if (/^[\w-]*$/u.test(text)) return `'${text}'`
   return `convert_from(decode('${Buffer.from(text).toString('hex')}', 'hex'), 'UTF8')`
+}
+
+/**
+ * A column for a transaction that only claims messages or records their success. In an outbox, the commit then does not wait for
+ * its flush. A crash of the server loses only the last commits, so it repeats the last publishes of a key, in their order.
+ */
+export function skipFlush({ axis }: AxisNames): string {
+  return axis === 'outbox' ? "set_config('synchronous_commit', 'off', true)" : 'null'
 }
 
 /** Formats a PostgreSQL array literal of numbers, booleans or ids, which need no quotes. */
