@@ -23,7 +23,11 @@ export function createAdmission(
     jobs &&
     coalesce(
       async (ids: readonly (readonly string[])[]) =>
-        new Set((await jobs.read(ids.flat())).flatMap(({ id, state }) => (state === 'leased' ? id : []))),
+        new Set(
+          (await jobs.read(ids.flat())).flatMap(({ id, state, isStopping }) =>
+            state === 'leased' && isStopping !== true ? id : [],
+          ),
+        ),
     )
   const startTogether = coalesce(async (calls: readonly (readonly string[])[]) => ({
     cancelled: await store.startTimers(calls.flat()),

@@ -1,6 +1,6 @@
 import type { ClockContext, HandlingContext, TraceContext } from '@litebus/core'
 import type { Lease, LeasedEnvelope, RegisteredHandler } from '@litebus/core/adapter'
-import { startExecution } from '@litebus/core/internal'
+import { isJob, startExecution } from '@litebus/core/internal'
 import type { DispatchContext } from '@litebus/processing'
 import { addEarlierSymbols } from './compat/index.ts'
 import type { DecodedRow } from './decode.ts'
@@ -46,6 +46,9 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
   readonly #dispatch: DispatchContext
   readonly #store: CompletionTerms<TTransaction>['store']
   readonly #lease: Lease
+  /** For a job: aborts if its parent waits for the end of this attempt. */
+  readonly #cancellation: AbortController | undefined
+  #jobSignal: AbortSignal | undefined
   /** Created when the handler first calls `completeIn`. */
   completion: HandlerCompletion<TTransaction> | undefined
 
@@ -66,6 +69,7 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
     this.#dispatch = dispatch
     this.#store = store
     this.#lease = lease
+    if (isJob(row.contract)) Reflect.set(lease, 'cancellation', (this.#cancellation = new AbortController()))
     this.now = now
     Object.defineProperty(this, 'signal', MessageContext.#signal)
     if (message.sourceId !== undefined) this.sourceId = message.sourceId
@@ -109,7 +113,9 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
     enumerable: true,
     configurable: true,
     get(this: MessageContext<unknown>) {
-      return this.#dispatch.signal
+      const { signal } = this.#dispatch
+      if (this.#cancellation === undefined) return signal
+      return (this.#jobSignal ??= AbortSignal.any([signal, this.#cancellation.signal]))
     },
   }
 }

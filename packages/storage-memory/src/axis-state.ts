@@ -113,6 +113,7 @@ export class AxisState {
     this.queued -= 1
     row.place = place
     row.progress = undefined
+    row.isStopping = undefined
     row.lease = undefined
     row.lostLease = undefined
     this.queueOf(row.message).leased.delete(row)

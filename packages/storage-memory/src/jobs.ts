@@ -44,6 +44,7 @@ export function createMemoryJobs(
           ...(row.place === 'queue' &&
             row.workflow && { onCancel: row.workflow.terms.onCancel ?? 'unchosen' }),
           ...(row.place === 'queue' && row.workflow?.cancelledAt !== undefined && { isCleaningUp: true }),
+          ...(row.isStopping === true && { isStopping: true }),
         }))
       return rows.length === ids.length ? rows : [...rows, ...(await timers.read(ids))]
     },

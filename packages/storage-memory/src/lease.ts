@@ -23,7 +23,7 @@ import { DueHeap } from './due-heap.ts'
 import type { GroupQueue } from './group-queue.ts'
 import type { Lane } from './lane.ts'
 import { dueAtOf, isDue, isExhausted, isHeld, isSuspect, priorityOf, tenantOf, type Row } from './row.ts'
-import { leasedLike } from './settle.ts'
+import { leasedLike, wait } from './settle.ts'
 
 interface Pass {
   readonly state: AxisState
@@ -113,8 +113,8 @@ function endLostLeases({ state, queue, now }: Pass): void {
   for (const row of queue.leased) {
     if (isHeld(row, now)) continue
     row.lostLease = row.lease
-    endLease(state, row, now)
     queue.lost.add(row)
+    endLease(state, row, now)
   }
   for (const lane of queue.lanes.values()) {
     for (const row of [...lane.leased].reverse()) {
@@ -130,6 +130,7 @@ function endLease(state: AxisState, row: Row, now: number): void {
   row.dueAt = dueAtOf(row)
   row.lease = undefined
   leasedLike(state, row).delete(row)
+  if (row.isStopping === true) wait(state, row, now)
 }
 
 function isFull({ taken, bytes, request }: Pass): boolean {

@@ -78,8 +78,10 @@ export function createMemoryStore(parts: StoreParts): MessageStore<MemoryTransac
     },
     async lease(request) {
       signal.seen()
-      applyWakeUps(state, request, clock.now())
-      return batchAtLimit(state, request, clock.now()) ?? leaser.lease(request)
+      const hasEnded = applyWakeUps(state, request, clock.now())
+      const batch = batchAtLimit(state, request, clock.now()) ?? leaser.lease(request)
+      // That may have woken a parent in another group.
+      return hasEnded ? { ...(await batch), nextDueInMs: 0 } : batch
     },
     get: (id) =>
       attempt(() => {

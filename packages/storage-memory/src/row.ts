@@ -30,6 +30,8 @@ export interface Row {
   isSetAside?: boolean
   /** Whether the application has cancelled it. */
   isCancelled?: boolean
+  /** Whether it ends as cancelled once it has neither a lease nor an unfinished child. */
+  isStopping?: boolean | undefined
   /** Tells a postponed row, which has used no attempt, from a delayed one. */
   wasReleased?: boolean
   refundedRuns?: Partial<Record<RefundedRun, number>> | undefined

@@ -9,7 +9,10 @@ import {
 } from '@litebus/core/adapter'
 import { runTimeOf } from '@litebus/core/internal'
 import { recordFailure, type AxisState } from './axis-state.ts'
-import type { Row } from './row.ts'
+import { stepsOf, type Row } from './row.ts'
+
+/** A stopping row that waits for its children stays out of the line. Their ends wake it. */
+const stoppingRestMs = 86_400_000
 
 /** The row of a lease, when owner and generation still match. */
 export function fenced(state: AxisState, lease: Lease): Row | undefined {
@@ -19,11 +22,18 @@ export function fenced(state: AxisState, lease: Lease): Row | undefined {
   return held.owner === lease.owner && held.generation === lease.generation ? row : undefined
 }
 
+/** The same for the calls of a run. A stopping row refuses them. */
+export function fencedForSteps(state: AxisState, lease: Lease): Row | undefined {
+  const row = fenced(state, lease)
+  return row?.isStopping === true ? undefined : row
+}
+
 /** Records one outcome. */
 export function settle(state: AxisState, outcome: SettleOutcome, now: number): SettleResult {
   const row = fenced(state, outcome.lease)
   if (row === undefined) return 'leaseLost'
   if (outcome.kind === 'succeeded') succeed(state, row, now, outcome.lease)
+  else if (row.isStopping === true) wait(state, row, now)
   else {
     const { category, code, text } = outcome
     const failure = { category, code: failureCode(code), ...(text === undefined ? {} : { text }) }
@@ -65,6 +75,7 @@ export function succeed(
 export function renew(state: AxisState, lease: Lease, expiresAt: number): RenewResult {
   const row = fenced(state, lease)
   if (row === undefined) return 'lost'
+  if (row.isStopping === true) lease.cancellation?.abort()
   if (row.lostLease !== undefined) {
     row.lease = row.lostLease
     row.lostLease = undefined
@@ -94,8 +105,26 @@ export function countRefundedRun(state: AxisState, lease: Lease, kind: RefundedR
   return runs
 }
 
-/** Returns a row to the line; with a delay, to its back. */
+/** Returns a row to the line; with a delay, to its back. A stopping row ends instead, unless it has an unfinished child. */
 export function wait(state: AxisState, row: Row, now: number, delayMs?: number): void {
+  if (row.isStopping !== true) lineUp(state, row, now, delayMs)
+  else if (hasUnfinishedChild(state, row)) {
+    row.losses = 0
+    lineUp(state, row, now, stoppingRestMs)
+  } else {
+    row.isCancelled = true
+    succeed(state, row, now, {})
+  }
+}
+
+function hasUnfinishedChild(state: AxisState, row: Row): boolean {
+  return stepsOf(row).some(
+    ({ children = [], endedAt }) =>
+      endedAt === undefined && children.some((id) => state.byId.get(id)?.place === 'queue'),
+  )
+}
+
+function lineUp(state: AxisState, row: Row, now: number, delayMs: number | undefined): void {
   row.lease = undefined
   row.lostLease = undefined
   row.dueAt = now + boundedDelayMs(delayMs ?? 0)

@@ -3,14 +3,14 @@ import type { StepRecord } from '@litebus/core/adapter'
 import { cancelledByOperator } from '@litebus/core/internal'
 import type { AxisState } from './axis-state.ts'
 import { cleansUp, isCancelledByOperator, type Row } from './row.ts'
-import { succeed } from './settle.ts'
+import { succeed, wait } from './settle.ts'
 
 /** Passes a move, a cancellation or a purge on, after a row has ended. */
 export function cascadeEnd(state: AxisState, row: Row, now: number): void {
   if ((row.steps ?? row.signals ?? row.workflow) === undefined) return
   const byOperator = isCancelledByOperator(row)
   if (byOperator || row.isCancelled === true || row.place === 'gone')
-    cancelChildren(state, row.steps?.values(), now, byOperator ? row : undefined)
+    cancelChildren(state, row.steps?.values(), now, { setAsideParent: byOperator ? row : undefined })
   const successor = state.byId.get(row.movedTo ?? '')
   if (successor?.payload !== 'stored' || successor.steps !== undefined) return
   const { steps, hasWriter, signals, workflow } = row
@@ -32,6 +32,7 @@ export function storeCancellation(state: AxisState, row: Row, now: number): bool
     state,
     [...(steps?.values() ?? [])].filter(({ mustFinish }) => mustFinish !== true),
     now,
+    { waitingParent: row },
   )
   state.wake(row, true)
   return true
@@ -65,12 +66,19 @@ export function copyCorrections(state: AxisState, { steps, movedTo = '' }: Row):
   if (correction && copy) copy.steps = new Map([['', { ...correction, rewind: undefined }]])
 }
 
-/** Cancels the unfinished children of some steps. Those of a parent that an operator has set aside are set aside too. */
+interface Cancelling {
+  /** A parent that an operator has set aside. Its children are set aside too. */
+  readonly setAsideParent?: Row | undefined
+  /** A parent that waits for running attempts. Its children are left stopping. */
+  readonly waitingParent?: Row | undefined
+}
+
+/** Cancels the unfinished children of some steps. */
 export function cancelChildren(
   state: AxisState,
   steps: Iterable<StepRecord> | undefined,
   now: number,
-  setAsideParent?: Row,
+  { setAsideParent, waitingParent }: Cancelling = {},
 ): void {
   const byOperator = setAsideParent !== undefined
   const skipsCleanup = setAsideParent?.skipsCleanup === true
@@ -79,7 +87,11 @@ export function cancelChildren(
   for (const id of ids) {
     const row = state.byId.get(id)
     if (row?.movedTo !== undefined) ids.add(row.movedTo)
-    if (row !== undefined && !skipsCleanup && storeCancellation(state, row, now)) continue
+    if (row?.place === 'queue' && waitingParent !== undefined) {
+      row.parent = waitingParent
+      if (!cleansUp(row) && (row.lease ?? row.steps) !== undefined) beginToStop(state, row, now)
+    }
+    if (row !== undefined && !skipsCleanup && (row.isStopping ?? storeCancellation(state, row, now))) continue
     if (row?.place === 'queue' && row.completing === undefined) rows.push(row)
     else if (row && !byOperator && isCancelledByOperator(row)) state.cancel(row, now)
   }
@@ -90,6 +102,15 @@ export function cancelChildren(
     if (byOperator) state.park(row, cancelledByOperator, now)
     else succeed(state, row, now, {})
   }
+}
+
+function beginToStop(state: AxisState, row: Row, now: number): void {
+  if (row.isStopping === true) return
+  row.isStopping = true
+  cancelChildren(state, row.steps?.values(), now, { waitingParent: row })
+  if (row.lease !== undefined) return
+  state.queueOf(row.message).due.remove([row])
+  wait(state, row, now)
 }
 
 /** Makes the steps due that wait for their next attempt. */

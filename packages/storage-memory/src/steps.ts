@@ -6,7 +6,7 @@ import {
   type StepStore,
 } from '@litebus/core/adapter'
 import { stepsOf } from './row.ts'
-import { fenced, wait } from './settle.ts'
+import { fenced, fencedForSteps, wait } from './settle.ts'
 import { cancelChildren } from './step-cascades.ts'
 import type { MemoryTransaction, OpenTransaction } from './transaction.ts'
 import { createMemoryWorkflows, watchChildren, type WorkflowParts } from './workflows.ts'
@@ -16,7 +16,7 @@ export function createMemorySteps(parts: WorkflowParts): StepStore<MemoryTransac
   const { state, signal, transactions } = parts
   const { clock } = parts.options
   const save = (lease: Lease, step: StepRecord, transaction?: OpenTransaction): SettleResult => {
-    const row = fenced(state, lease)
+    const row = fencedForSteps(state, lease)
     const former = row?.steps?.get(step.name)
     if (row === undefined || former?.endedAt !== undefined) return 'leaseLost'
     const end = (isCommitted: boolean): void => {
@@ -28,7 +28,7 @@ export function createMemorySteps(parts: WorkflowParts): StepStore<MemoryTransac
       if (isNew) watchChildren(state, row, step.children ?? [])
       // The run may not have seen the cancellation yet.
       if (isNew && row.workflow?.cancelledAt !== undefined && step.mustFinish !== true)
-        cancelChildren(state, [step], clock.now())
+        cancelChildren(state, [step], clock.now(), { waitingParent: row })
       if (step.endedAt !== undefined && row.currentStep?.name === step.name) row.currentStep = undefined
       row.hasWriter = step.writer !== undefined
       row.steps = (row.steps ?? new Map<string, StepRecord>()).set(step.name, step)

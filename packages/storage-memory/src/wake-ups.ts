@@ -5,8 +5,9 @@ import { wait } from './settle.ts'
 
 const copyResultsMs = 60_000
 
-/** Makes the woken jobs of a group due if they can continue. A job with a lease keeps its wake-up. */
-export function applyWakeUps(state: AxisState, request: { readonly group?: string }, now: number): void {
+/** Makes the woken jobs of a group due if they can continue. A job with a lease keeps its wake-up. Returns whether a stopping one has ended. */
+export function applyWakeUps(state: AxisState, request: { readonly group?: string }, now: number): boolean {
+  let hasEnded = false
   for (const [row, isForced] of state.wakeUps) {
     const queue = state.queueOf(row.message)
     if (queue !== state.queueOf(request) || (row.lease ?? row.lostLease) !== undefined) continue
@@ -15,7 +16,9 @@ export function applyWakeUps(state: AxisState, request: { readonly group?: strin
     if (row.place !== 'queue' || row.dueAt <= now + delayMs) continue
     queue.due.remove([row])
     wait(state, row, now, delayMs)
+    hasEnded ||= row.isCancelled === true
   }
+  return hasEnded
 }
 
 /** The committed signals that no step has received, the oldest first. */

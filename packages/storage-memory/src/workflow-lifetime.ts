@@ -1,7 +1,7 @@
 import type { Lease, SettleResult, WorkflowLifetime, WorkflowOpening } from '@litebus/core/adapter'
 import type { StoreParts } from './memory-store.ts'
 import { stepsOf, type Row } from './row.ts'
-import { fenced } from './settle.ts'
+import { fenced, fencedForSteps } from './settle.ts'
 import { endAsCancelled } from './step-cascades.ts'
 
 /** Builds the records of the workflows of an inbox. */
@@ -19,7 +19,7 @@ export function createMemoryLifetime({
   }
   return {
     open(lease, opening) {
-      const row = fenced(state, lease)
+      const row = fencedForSteps(state, lease)
       if (row === undefined) return Promise.resolve('leaseLost')
       if (opening !== undefined) record(row, opening)
       const { terms, cancelledAt, isRepaired = false, accepted } = row.workflow ?? {}

@@ -66,10 +66,10 @@ export function createMemoryWorkflows(parts: WorkflowParts): WorkflowStore<Memor
         ),
       })
     },
-    cancelChildren: (id, step) =>
-      withRow(id, ({ steps }) => {
-        const chosen = [...(steps?.values() ?? [])].filter(({ name }) => name === (step ?? name))
-        cancelChildren(state, chosen, options.clock.now())
+    cancelChildren: (id, step, { waits = false } = {}) =>
+      withRow(id, (row) => {
+        const chosen = [...(row.steps?.values() ?? [])].filter(({ name }) => name === (step ?? name))
+        cancelChildren(state, chosen, options.clock.now(), { waitingParent: waits ? row : undefined })
       }),
     keepFailures: (id, names) =>
       withRow(id, ({ steps }) => {

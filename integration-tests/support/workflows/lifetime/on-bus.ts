@@ -51,6 +51,8 @@ const contracts = {
   guarded: contractOf('guarded'),
   unguarded: contractOf('unguarded'),
 }
+const plainJob = defineJob<Address, unknown>({ name: 'plain', version: 1 })
+const contractFor = ({ plain }: Job, change: Change) => (plain ? plainJob : contracts[change])
 
 /** What a step sends, or what another service does to a job. */
 type Event = Address &
@@ -127,6 +129,7 @@ async function runOnOneBus(kind: StorageKind, firstSeed: number, count: number):
     logger: { ...silentLogger, warn },
     handlers: [
       ...(['none', 'guarded', 'unguarded'] as const).map((change) => serviceOf(change, worldOf, send)),
+      plainHandlerOf(worldOf),
       defineHandler({ contract: event, handle: onEvent }),
     ],
   })
@@ -153,8 +156,8 @@ async function runOnOneBus(kind: StorageKind, firstSeed: number, count: number):
   const endings: [World, Ending][] = []
   for (const world of worlds.values()) {
     const outcomes: Record<string, unknown> = {}
-    for (const [name, { id = '', hasBegun }] of world.jobs) {
-      const end = await bus.jobOf(contracts[world.change], id).status()
+    for (const [name, { id = '', hasBegun, job }] of world.jobs) {
+      const end = await bus.jobOf(contractFor(job, world.change), id).status()
       if (hasBegun) outcomes[name] = 'failure' in end ? { state: end.state, code: end.failure.code } : end
     }
     endings.push([world, { outcomes, effects: world.effects.sort() }])
@@ -243,6 +246,18 @@ function serviceOf(
   return handler
 }
 
+function plainHandlerOf(worldOf: (seed: number) => World) {
+  return defineHandler({
+    contract: plainJob,
+    async handle({ seed, name }, { messageId, attempt, signal }) {
+      const world = worldOf(seed)
+      const { job } = Object.assign(stateOf(world, name), { id: messageId, hasBegun: true })
+      const end = await attemptWork(job.plain ?? unexpected(name), { attempt, signal }, world)
+      return end === 'done' ? name : reject({ code: 'DECLINED' })
+    },
+  })
+}
+
 function meetsNewRelease({ change, below }: World, state: JobState): boolean {
   const { job, hasBegun, oldPaths, stored, run } = state
   if (!hasBegun || change === 'none') return job.revision === 2
@@ -292,10 +307,11 @@ async function makeCall(
       const all = { ...options, afterMs, ...(timeoutMs !== undefined && { timeoutMs }) }
       const [only, ...more] = jobs.map((job) => ({ seed, name: job.name }))
       if (only === undefined) return []
+      const contract = contractFor(jobs[0] ?? unexpected(name), change)
       const ends =
         more.length === 0
-          ? [await context.run(name, contracts[change], only, all)]
-          : await context.runAll(name, contracts[change], [only, ...more], all)
+          ? [await context.run(name, contract, only, all)]
+          : await context.runAll(name, contract, [only, ...more], all)
       return ends.map(({ state }) => state)
     }
     case 'step': {

@@ -61,6 +61,8 @@ export interface Job {
   /** The revision of the release that first runs it. */
   readonly revision: 1 | 2
   readonly signals: readonly Wait[]
+  /** The work of a job whose handler is no workflow. It replaces `program`. */
+  readonly plain?: Step
 }
 
 /** When the first job is cancelled. A name is that of a slow step, or of a `receive` whose signal has just been sent. */
@@ -96,13 +98,21 @@ export function generate(seed: number, change: Change): Job {
         ...{ retries: isOneIn(2), isDeclined: isOneIn(8), slow: pick(undefined, 'obeys', 'ignores') },
       }
     }
+    const plainJob = (own: string): Job => {
+      const plain: Step = { kind: 'step', name: own, ms: 0, isDeclined: isOneIn(4), slow: 'ignores' }
+      return { name: own, program: plain, revision: 1, signals: [], plain }
+    }
+    const childrenOf = (own: string, left: number): Job[] => {
+      const create = isOneIn(2) ? plainJob : (child: string) => job(child, left)
+      return pick(['x'], ['x'], ['x', 'y']).map((letter) => create(own + letter))
+    }
     const node = (own: string, left: number, mustChange = false): Program => {
       if (left <= 0) return call(own)
-      if (!mustChange && isOneIn(4))
+      if (!mustChange && isOneIn(3))
         return {
           kind: 'children',
           name: own,
-          jobs: pick(['x'], ['x'], ['x', 'y']).map((letter) => job(own + letter, left - 1)),
+          jobs: childrenOf(own, left - 1),
           ...{ afterMs: pick(0, 0, duration()), timeoutMs: pick(undefined, duration()) },
           mustFinish: isOneIn(10),
         }

@@ -29,6 +29,9 @@ const abortOf = (signal: AbortSignal | undefined) =>
 /** Ends the work of a call that has found itself aborted. */
 const aborted = new Error('aborted')
 
+/** The reason with which an aborted call cancels its children. */
+const waits = 'waits'
+
 interface World extends Surroundings {
   readonly sleep: (ms: number) => Promise<void>
   /** The short time that anything takes. It decides the order of events that no rule orders. */
@@ -95,6 +98,25 @@ async function runJob(job: Job, asked: AbortSignal, world: World): Promise<strin
   )
   await plain.end(outcome.state !== 'failed')
   world.outcomes[job.name] = outcome
+  return outcome.state
+}
+
+/** Runs a job without steps. Unless its parent `waits`, a cancellation ends it at once, while its work goes on. */
+async function runHandler(work: Step, asked: AbortSignal, world: World): Promise<string> {
+  const { name } = work
+  await world.moment(name)
+  if (asked.aborted) return 'cancelled'
+  const attempt = async () => {
+    await world.moment(name)
+    const end = await attemptWork(work, { attempt: 1, signal: asked }, world)
+    await world.moment(name)
+    if (end === 'done') return { state: 'succeeded', result: name }
+    return asked.aborted ? { state: 'cancelled' } : { state: 'failed', code: 'DECLINED' }
+  }
+  const running = attempt()
+  const cancelled = abortOf(asked).then(() => (asked.reason === waits ? running : { state: 'cancelled' }))
+  const outcome = await Promise.race([running, cancelled])
+  world.outcomes[name] = outcome
   return outcome.state
 }
 
@@ -207,15 +229,22 @@ class PlainJob {
     const { sleep, moment } = this.#world
     const stop = new AbortController()
     const deadline = timeoutMs === undefined ? [] : [sleep(timeoutMs).then(() => moment(name))]
-    for (const reason of [abortOf(call.signal), ...deadline])
-      void reason
-        .then(() => this.#unlessDropped(call))
-        .then(() => moment(name))
-        .then(stop.abort.bind(stop))
+    const stopAfter = async (event: Promise<void>, reason?: string) => {
+      await event
+      await this.#unlessDropped(call)
+      await moment(name)
+      stop.abort(reason)
+    }
+    void stopAfter(abortOf(call.signal), waits)
+    for (const event of deadline) void stopAfter(event)
     const asked = AbortSignal.any([stop.signal, this.#success.signal])
     this.#setBusy(call, true)
     await Promise.race([sleep(afterMs), abortOf(asked)])
-    const states = await Promise.all(jobs.map((job) => runJob(job, asked, this.#world)))
+    const states = await Promise.all(
+      jobs.map((job) =>
+        job.plain ? runHandler(job.plain, asked, this.#world) : runJob(job, asked, this.#world),
+      ),
+    )
     await moment(name)
     await this.#unlessDropped(call)
     if (isAborted(call) && states.every((state) => state === 'cancelled')) throw aborted

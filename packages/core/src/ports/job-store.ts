@@ -25,6 +25,8 @@ export interface JobRecord {
   readonly onCancel?: 'throw' | 'stop' | 'unchosen' | undefined
   /** Whether it is unfinished, and its cancellation is stored. @defaultValue false */
   readonly isCleaningUp?: boolean | undefined
+  /** Whether it is a stopping child, whose handler must not start; see `WorkflowLifetime`. @defaultValue false */
+  readonly isStopping?: boolean | undefined
 }
 
 /**

@@ -19,6 +19,8 @@ export interface Lease {
   resultVersion?: number | undefined
   /** The id of a copy of the job, which readers then follow. With a `result`, a saga keeps that copy and appends it later. */
   movedTo?: string | undefined
+  /** Set by the holder of a job. `renew` and `checkLeases` abort it if they find the job stopping; see `WorkflowLifetime`. */
+  cancellation?: AbortController | undefined
   /** When its handler started, by `performance.now()`; set by the holder. */
   startedAt?: number
   /** When that handler returned. */

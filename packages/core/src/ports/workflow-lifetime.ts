@@ -51,6 +51,11 @@ export interface OpenedJob {
  * A job with `onCancel: 'throw'` is not ended by `JobStore.cancel`, by its parent or, by default, by an operator. That transaction
  * stores the time of its first cancellation, makes it due, and cancels the children of its steps without `mustFinish`.
  *
+ * That, and `cancelChildren` with `waits`, does not end a child that has a lease or unfinished children. Without `onCancel: 'throw'`,
+ * such a child is stopping. Its own children are cancelled in the same way. It keeps its lease and can succeed, but can neither be opened
+ * nor save a step. It is never leased again, and ends as cancelled once it has neither a lease nor an unfinished child, also in place of a
+ * dead letter. Of the cancellations of its ancestors, only one with `skipsCleanup` ends it sooner.
+ *
  * Packages up to 1.2 cannot lease a job that has a `revision`, `onCancel: 'throw'`, `onChange: 'wait'` or an aborted step.
  */
 export interface WorkflowLifetime {

@@ -65,8 +65,11 @@ export interface WorkflowStore<TTransaction = unknown> {
   watchChildren(id: string, children: readonly string[]): Promise<boolean>
   /** The total size of the results of these rows, and by the store's clock the time of the last end among them, or 0. */
   measureChildren(children: readonly string[]): Promise<{ readonly bytes: number; readonly endedAt: number }>
-  /** Cancels the unfinished children of one step, or else of all. That includes those that an operator has set aside. */
-  cancelChildren(id: string, step?: string): Promise<void>
+  /**
+   * Cancels the unfinished children of one step, or else of all. That includes those that an operator has set aside. With `waits`, a
+   * store with `lifetime` leaves the running ones stopping.
+   */
+  cancelChildren(id: string, step?: string, options?: { readonly waits?: boolean }): Promise<void>
   /** Removes `hasFailures` from these steps. */
   keepFailures(id: string, steps: readonly string[]): Promise<void>
   /** Stores a wake-up that makes a row due whatever its steps are. */

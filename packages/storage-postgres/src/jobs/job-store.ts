@@ -37,11 +37,11 @@ export function createJobStore({ database, axis, installation, ready, wake }: Jo
           q.progress, case when not d.payload_deleted then d.result end, x.failures::text, d.moved_to::text,
           coalesce(d.result_version, m.contract_version)::text, d.rerun_id::text,
           case when q.seq is not null and m.step_writer = 'workflow' then coalesce(q.lifetime ->> 'onCancel', 'unchosen') end,
-          q.lifetime ->> 'cancelledAt' ${rows}
-        union all select t.message_id::text, t.contract_name, 'awaiting', null, null, null, null, null, null, null, null from ${timer} t
+          q.lifetime ->> 'cancelledAt', q.lifetime ->> 'isStopping' ${rows}
+        union all select t.message_id::text, t.contract_name, 'awaiting', null, null, null, null, null, null, null, null, null from ${timer} t
         where t.message_id = ${wanted} and t.fired_at is null
         union all select c.id::text, substr(c.outcome, ${String(cancelledSend.length + 1)}) collate "C",
-          case when c.outcome = 'joined' then 'succeeded' else 'cancelled' end, null, null, null, c.message_id::text, null, null, null, null from ${timerCall} c
+          case when c.outcome = 'joined' then 'succeeded' else 'cancelled' end, null, null, null, c.message_id::text, null, null, null, null, null from ${timerCall} c
         where c.id = ${wanted} and (c.outcome = 'joined' or starts_with(c.outcome, '${cancelledSend}'))`,
         [...values, ids],
       )
@@ -58,6 +58,7 @@ export function createJobStore({ database, axis, installation, ready, wake }: Jo
           rerunId,
           onCancel,
           cancelledAt,
+          isStopping,
         ]) => ({
           id: String(id),
           contractName: String(contractName),
@@ -70,6 +71,7 @@ export function createJobStore({ database, axis, installation, ready, wake }: Jo
           ...(rerunId != null && { wasRerun: true }),
           ...(onCancel != null && { onCancel: onCancel as JobRecord['onCancel'] }),
           ...(cancelledAt != null && { isCleaningUp: true }),
+          ...(isStopping != null && { isStopping: true }),
         }),
       )
     },

@@ -77,9 +77,12 @@ export function createWorkflowStore(parts: JobParts): WorkflowStore<PostgresTran
       )
       return { bytes: Number(bytes), endedAt: Number(endedAt) / 1000 }
     },
-    async cancelChildren(id, step) {
+    async cancelChildren(id, step, { waits = false } = {}) {
       await database.contended({ doing: 'cancel child jobs', lock: id }, (run) =>
-        run(`select ${axis.fn('cancel_children')}($1::uuid, false, $2::text)::text`, [id, step ?? null]),
+        run(
+          `select ${axis.fn('cancel_children')}($1::uuid, false, $2::text, false, $3::text::boolean)::text`,
+          [id, step ?? null, String(waits)],
+        ),
       )
     },
     async keepFailures(id, steps) {

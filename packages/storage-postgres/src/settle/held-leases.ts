@@ -2,6 +2,7 @@
 import { boundedDelayMs, type Lease, type RefundedRun, type RenewResult } from '@litebus/core/adapter'
 import type { Database } from '../database/database.ts'
 import type { Lifeline } from '../database/lifeline.ts'
+import { isStopping } from '../schema/current/lifetime-parts.ts'
 import type { AxisNames } from '../sql/names.ts'
 import { byOwner, leaseArrays, leaseKey } from './lease-arguments.ts'
 
@@ -21,8 +22,9 @@ export async function renew(
       `select ${axis.fn('renew')}($1, $2, $3, $4)`,
       [sequences, generations, owner, leaseMs],
     )
-    const answer = row?.[0] ?? ''
+    const [answer = '', ...stopping] = (row?.[0] ?? '').split(' ')
     group.forEach((lease, index) => {
+      if (stopping.includes(lease.sequence)) lease.cancellation?.abort()
       results.set(leaseKey(lease), answer === '*' ? 'renewed' : (letters[answer.charAt(index)] ?? 'lost'))
     })
   }
@@ -36,10 +38,11 @@ export async function checkLeases(
 ): Promise<readonly boolean[]> {
   const rows = await database.read(
     'check leases',
-    `select concat_ws(':', seq, generation, owner) from ${axis.queue} where seq = any ($1::bigint[])`,
+    `select concat_ws(':', seq, generation, owner), ${axis.axis === 'inbox' ? isStopping : 'false'}::text from ${axis.queue} q where seq = any ($1::bigint[])`,
     [leases.map(({ sequence }) => sequence)],
   )
-  const held = new Set(rows.map(([key]) => key))
+  const held = new Map(rows.map(([key, stops]) => [key, stops === 'true']))
+  for (const lease of leases) if (held.get(leaseKey(lease)) === true) lease.cancellation?.abort()
   return leases.map((lease) => held.has(leaseKey(lease)))
 }
 

@@ -120,6 +120,7 @@ export const objectComments: Record<string, string> = {
     'Records a job as a workflow with its options, and returns its steps. Waits for no sender of a signal',
   inbox_keep_lifetime:
     'Copies the lifetime of a job to inbox_step, passes its cancellation on, and releases its ordering key',
+  inbox_end_stopping: 'Ends a child job as cancelled once its attempt and its own children have ended',
   citus_mark: 'Makes Citus use two-phase commit. Its triggers are disabled on other servers',
   citus_prepare: 'Hands citus_marker to Citus, and enables one trigger per call',
 }

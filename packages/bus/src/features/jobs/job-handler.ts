@@ -1,6 +1,7 @@
 import {
   InvalidOperationError,
   isLiteBusError,
+  postpone,
   reject,
   type AnyMessageHandler,
   type HandlerResult,
@@ -14,7 +15,7 @@ import type { HandlerGroup } from '../../plan/groups.ts'
 import { progressWriter } from './progress.ts'
 import { encodeProgress, encodeResult, maxProgressBytes, valueLimits } from '../job-values.ts'
 
-/** A running handler learns of a cancellation by losing its lease, so groups with jobs check their leases. */
+/** A running handler learns of a cancellation through its lease, so groups with jobs check their leases. */
 export function jobTuning<TTransaction>({
   handlers,
   options,
@@ -94,10 +95,13 @@ export function asJobHandler<TTransaction>(
       },
       [progressKey]: writeProgress,
     }
+    /** The store ends a stopping child at its release, so its failure is not reported. */
+    const ifStopping = () =>
+      lease.cancellation?.signal.aborted === true ? postpone({ afterMs: 0 }) : undefined
     Object.defineProperties(context, Object.getOwnPropertyDescriptors(added))
     try {
       const returned: unknown = await handler.handle(message, context)
-      if (isRetryOrReject(returned)) return await writer.flush().then(() => returned)
+      if (isRetryOrReject(returned)) return await writer.flush().then(() => ifStopping() ?? returned)
       await (run.completed ?? keep(returned))
       if (run.completed !== undefined && run.result === undefined && returned !== undefined)
         throw new InvalidOperationError(
@@ -107,6 +111,8 @@ export function asJobHandler<TTransaction>(
     } catch (error) {
       // Once the attempt is settled, its lease can write nothing.
       await writer.flush()
+      const released = ifStopping()
+      if (released !== undefined) return released
       if (!isLiteBusError(run.refusal, 'PAYLOAD_INVALID')) throw error
       // A retry would repeat the handler's effects.
       return reject({ code: 'RESULT_INVALID', reason: run.refusal.message })

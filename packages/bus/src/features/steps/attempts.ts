@@ -173,7 +173,7 @@ async function tryAttempt<TTransaction>(
   const entered: HandlerContext<TTransaction>[] = []
   const timed = async (transaction: TTransaction | undefined): Promise<unknown> => {
     // An abort only asks the work to end. It neither stops the timeout nor rolls back a value.
-    const asked = AbortSignal.any([signal, ...call.abortedBy])
+    const asked = AbortSignal.any([signal, run.signal, ...call.abortedBy])
     const own = { ...contextOf(step.name, transaction), attempt: step.attempts, signal: asked }
     onStart?.()
     entered.push(own)

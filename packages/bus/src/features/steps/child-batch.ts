@@ -51,7 +51,8 @@ export class ChildBatch {
   replaceCancelled(records: ReadonlyMap<string, JobRecord | undefined>): void {
     for (const [id, position] of this.#repeated) {
       const record = records.get(id)
-      const isCancelled = record?.state === 'cancelled' || record?.isCleaningUp === true
+      const isCancelled =
+        record?.state === 'cancelled' || (record?.isCleaningUp ?? record?.isStopping) === true
       // Send middleware may fix the id, so that the new entry leads to the same child.
       this.#examined.add(id)
       if (!isCancelled) continue

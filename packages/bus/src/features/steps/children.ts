@@ -164,11 +164,11 @@ async function awaitChange<TTransaction>(
     parts.telemetry.timedOut(name)
   }
   await warnOfSkippedCleanup(parts, name, unfinished)
-  await parts.cancelChildren(name)
+  await parts.cancelChildren(name, { waits: isAborted(call) })
   return true
 }
 
-/** Children with `onCancel: 'throw'` outlast their cancellation, and so their deadline. */
+/** Children that clean up or are stopping outlast their cancellation, and so their deadline. */
 async function awaitCleanup<TTransaction>(
   parts: Parts<TTransaction>,
   unfinished: readonly string[],

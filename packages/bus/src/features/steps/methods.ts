@@ -85,7 +85,7 @@ export function runFunction<TTransaction>(
   handle: (context: object) => unknown,
   more: object = {},
 ): Promise<unknown> {
-  const context = { ...parts.context, ...stepMethods(parts, rules), ...more }
+  const context = { ...parts.context, signal: parts.run.signal, ...stepMethods(parts, rules), ...more }
   return rules.conclude(
     recordingCurrentStep(
       parts,

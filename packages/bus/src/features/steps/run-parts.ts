@@ -68,8 +68,8 @@ export interface RunParts<TTransaction> {
   readonly reach: <T>(call: T) => Promise<Awaited<T>>
   /** Tells the run of a cancellation that is stored by now. It asks the store only for a job that cleans up. */
   readonly checkCancellation: () => Promise<void> | undefined
-  /** Cancels the unfinished children of one step, or else of all. */
-  readonly cancelChildren: (step?: string) => Promise<void>
+  /** Cancels the unfinished children of one step, or else of all. With `waits`, each ends only after its running attempt. */
+  readonly cancelChildren: (step?: string, options?: { readonly waits: boolean }) => Promise<void>
   /** Whether the storage fails to answer now. */
   readonly isStorageDown: () => Promise<boolean>
   /** Whether a timeout that is due has to wait for the work that an outage has delayed. */

@@ -32,6 +32,8 @@ interface ChangeCheck {
 interface RunOptions {
   readonly clock: Clock
   readonly context: Pick<HandlerContext, 'signal' | 'stopping'>
+  /** Aborts if the job is a stopping child. No call starts any more, and the running steps are asked to end. */
+  readonly halted: AbortSignal
   /** Whether waits end while other steps run, and other branches go on with their steps after the function has ended. */
   readonly isConcurrent: boolean
   /** Whether earlier runs have stored steps. */
@@ -47,6 +49,8 @@ interface RunOptions {
 /** A run ends when no step is running, and the function has ended or awaits a call that waits. */
 export class Run {
   readonly outcomes: Outcomes = new Outcomes()
+  /** The signal of the function and of its steps. */
+  readonly signal: AbortSignal
   readonly #options: RunOptions
   readonly #replay: Replay
   readonly #over: PromiseWithResolvers<RunOutcome> = Promise.withResolvers()
@@ -71,6 +75,7 @@ export class Run {
   constructor(options: RunOptions) {
     const now = options.clock.now()
     this.#options = options
+    this.signal = AbortSignal.any([options.context.signal, options.halted])
     this.#replay = new Replay(this.outcomes, options.isConcurrent && options.hasSteps, options.changes.steps)
     this.#activity = { calls: 0, calledAt: now, deliveredAt: now }
   }
@@ -80,10 +85,9 @@ export class Run {
     return this.#phase.outcome?.cause
   }
 
-  /** Whether the bus is stopping, or the dispatch was aborted. An error then says nothing about its step. */
+  /** Whether the bus is stopping, or the dispatch was aborted or halted. An error then says nothing about its step. */
   get isInterrupted(): boolean {
-    const { signal, stopping } = this.#options.context
-    return signal.aborted || stopping.aborted
+    return this.signal.aborted || this.#options.context.stopping.aborted
   }
 
   /** The step whose work has started last, among those that are running. */
@@ -123,7 +127,7 @@ export class Run {
     this.#noteCall({ type: 'called' })
     this.#replay.noteCall(terms.name)
     if (signal.aborted) this.#interrupt(RunEnd.failed(signal.reason))
-    if (stopping.aborted && !terms.isReplay) this.#interrupt(RunEnd.postponed(0))
+    if (this.isInterrupted && !terms.isReplay) this.#interrupt(RunEnd.postponed(0))
     const result = Promise.withResolvers<T>()
     const call = this.#callOf(terms, result.promise)
     const finish = (outcome: StepOutcome<T>): void => {

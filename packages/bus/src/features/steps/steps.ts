@@ -43,6 +43,8 @@ interface Leased<TTransaction> {
   readonly host: StepHost | undefined
   readonly context: MessageBusContext<TTransaction>
   readonly obstacles: Obstacles
+  /** Aborts if the job is a stopping child. */
+  readonly halted: AbortSignal
 }
 
 /** `methodsOf` creates the send methods of a context. `checkCancellations` is to be called after this process has cancelled a job. */
@@ -104,11 +106,21 @@ export function createSteps<TTransaction>(
     const { steps: store } = storage
     if (store === undefined || lease === undefined) throw outdated()
     const context = given as MessageBusContext<TTransaction>
-    return { store, lease, group, context, host: stepHost?.(), obstacles: obstaclesOf(lease.id, context) }
+    // Through the signal of the context, a run would abandon the work of its steps, and their timeouts.
+    const { signal: halted } = (lease.cancellation = new AbortController())
+    return {
+      store,
+      lease,
+      group,
+      context,
+      halted,
+      host: stepHost?.(),
+      obstacles: obstaclesOf(lease.id, context),
+    }
   }
 
   function partsOf(
-    { store, lease, group, host, context, obstacles }: Leased<TTransaction>,
+    { store, lease, group, host, context, obstacles, halted }: Leased<TTransaction>,
     job: Job,
     { open, hasBusSends = false, terms }: WorkflowCall<TTransaction>,
     writer: 'workflow' | 'resumable',
@@ -116,7 +128,7 @@ export function createSteps<TTransaction>(
     const { unavailable, grace, onLate, reach } = obstacles
     const attempts = writer === 'workflow' ? host?.attempts : undefined
     const run = new Run({
-      ...{ clock, context, grace, onLate },
+      ...{ clock, context, halted, grace, onLate },
       isConcurrent: writer === 'workflow',
       hasSteps: job.steps.some(({ kind }) => kind !== 'correction'),
       changes: {
@@ -161,8 +173,8 @@ export function createSteps<TTransaction>(
       setCurrent: (step) => store.setCurrent(lease, step),
       forgetTimerCalls: store.forgetTimerCalls,
       checkCancellation: () => (mayBeCancelled ? reach(cancellations?.check(lease.id)) : undefined),
-      async cancelChildren(step) {
-        await reach(store.workflows?.cancelChildren(lease.id, step))
+      async cancelChildren(step, terms) {
+        await reach(store.workflows?.cancelChildren(lease.id, step, terms))
         await cancellations?.checkAll()
       },
       isStorageDown: () =>
@@ -175,7 +187,7 @@ export function createSteps<TTransaction>(
       contextOf: (name, transaction) => {
         const repeated = log.repeated.get(name)
         const step = stepContextOf(
-          context,
+          { ...context, signal: run.signal },
           `(step ${String(repeated?.renewedBy ?? log.corrections)}:${name})`,
           transaction,
         )

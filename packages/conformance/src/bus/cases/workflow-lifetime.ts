@@ -46,12 +46,13 @@ function partsOf({ storage }: BusStorageFixture) {
     fail: (lease: Lease) =>
       inbox.settle([{ kind: 'deadLettered', lease, category: 'UNKNOWN', code: 'FAILED' }]),
     redrive: () => inbox.requeue({ states: ['parked'] }),
-    /** The state of each job, or `cleaningUp`. */
+    /** The state of each job, or `cleaningUp` or `stopping`. */
     statesOf: async (...leases: readonly Lease[]): Promise<string[]> => {
       const ids = leases.map(({ id }) => id)
       const [records, cancellations] = [await jobs.read(ids), await lifetime.readCancellations(ids)]
       return ids.map((id) => {
-        const { state } = only(records.filter((one) => one.id === id))
+        const { state, isStopping } = only(records.filter((one) => one.id === id))
+        if (isStopping === true) return 'stopping'
         return state !== 'cancelled' && cancellations.has(id) ? 'cleaningUp' : state
       })
     },
@@ -164,14 +165,80 @@ export const lifetimeCases: readonly BusCase[] = [
       await adopt(parent, late)
       deepStrictEqual(await statesOf(child, grandchild, late, kept), [
         'cleaningUp',
-        'cancelled',
-        'cancelled',
+        'stopping',
+        'stopping',
         'leased',
       ])
       await lifetime.endAsCancelled(parent)
-      deepStrictEqual(await statesOf(parent, kept), ['cancelled', 'cleaningUp'])
+      deepStrictEqual(await statesOf(parent, kept, late), ['cancelled', 'cleaningUp', 'stopping'])
     },
   ),
+  aCase('a stopping child keeps its lease, and ends as cancelled unless it succeeds', async (parts) => {
+    const { inbox, jobs, begin, adopt, fail, next, statesOf } = parts
+    const parent = await begin(cleansUp)
+    const ends: readonly ((lease: Lease) => Promise<unknown>)[] = [
+      (lease) => inbox.settle([{ kind: 'succeeded', lease }]),
+      (lease) =>
+        inbox.settle([{ kind: 'retry', lease, delayMs: hourMs, category: 'UNKNOWN', code: 'FAILED' }]),
+      (lease) => inbox.release([lease]),
+      fail,
+    ]
+    const children = new Map<Lease, (typeof ends)[number]>()
+    for (const end of ends)
+      children.set({ ...(await aLease(inbox)), cancellation: new AbortController() }, end)
+    const leases = [...children.keys()]
+    for (const child of leases) await adopt(parent, child)
+    const told = async () => [
+      await inbox.renew(leases, hourMs),
+      leases.map((one) => one.cancellation?.signal.aborted),
+    ]
+    deepStrictEqual(await told(), [ends.map(() => 'renewed'), ends.map(() => false)])
+    await jobs.cancel(parent.id)
+    deepStrictEqual(await told(), [ends.map(() => 'renewed'), ends.map(() => true)])
+    await inbox.release([parent])
+    await inbox.release([await next()], { delayMs: hourMs })
+    for (const [child, end] of children) await end(child)
+    deepStrictEqual(await statesOf(...leases), ['succeeded', 'cancelled', 'cancelled', 'cancelled'])
+    deepStrictEqual((await next()).id, parent.id)
+  }),
+  aCase('a stopping child takes no step, and ends after its own children', async (parts) => {
+    const { inbox, steps, workflows, lifetime, begin, adopt, statesOf } = parts
+    const [parent, child, grandchild] = [
+      await begin({ terms: {} }),
+      await begin({ terms: {} }),
+      await aLease(inbox),
+    ]
+    await adopt(parent, child)
+    await adopt(child, grandchild, true)
+    await workflows.cancelChildren(parent.id, undefined, { waits: true })
+    deepStrictEqual(
+      [await steps.save(child, finished), await lifetime.open(grandchild, cleansUp)],
+      ['leaseLost', 'leaseLost'],
+    )
+    await inbox.release([child])
+    deepStrictEqual(
+      [await leaseAll(inbox), await statesOf(child, grandchild)],
+      [[], ['stopping', 'stopping']],
+    )
+    await inbox.release([grandchild])
+    deepStrictEqual(
+      [await leaseAll(inbox), await statesOf(child, grandchild)],
+      [[], ['cancelled', 'cancelled']],
+    )
+  }),
+  aCase('a stopping child ends with a lost lease, and is not leased again', async (parts) => {
+    const { inbox, jobs, begin, adopt, statesOf } = parts
+    const [parent, child] = [await begin(cleansUp), await aLease(inbox)]
+    await adopt(parent, child)
+    await jobs.cancel(parent.id)
+    await inbox.renew([child], 1)
+    for (
+      const limit = performance.now() + 20_000;
+      only(await statesOf(child)) === 'stopping' && performance.now() < limit;
+    )
+      deepStrictEqual(await leaseAll(inbox), [])
+    deepStrictEqual(await statesOf(child), ['cancelled'])
+  }),
   aCase(
     'a cancellation is later than earlier signals and ends, and earlier than later ones',
     async (parts) => {
@@ -183,6 +250,7 @@ export const lifetimeCases: readonly BusCase[] = [
       await inbox.settle([{ kind: 'succeeded', lease: early }])
       await jobs.cancel(parent.id)
       await signal(parent)
+      await inbox.release([late])
       const { cancelledAt = NaN } = await open(parent)
       const times = [
         ...(await workflows.readSignals(parent.id, { limit: 2 })).map(({ sentAt }) => sentAt),

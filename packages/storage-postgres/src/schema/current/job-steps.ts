@@ -4,6 +4,7 @@ import { literal, type Names } from '../../sql/names.ts'
 import { cancelAsOperator, leasingSettings, onePlan } from './function-parts.ts'
 import {
   cleansUp,
+  isStopping,
   restoreLifetime,
   skipsCleanupSetting,
   storeCancellations,
@@ -137,7 +138,7 @@ declare
   v_message record;
 begin
   select q.attempts, q.lifetime into v_attempts, v_lifetime from ${inbox.queue} q
-  where q.seq = p_seq and (q.generation = p_generation and q.owner = p_owner) is true for update;
+  where q.seq = p_seq and (q.generation = p_generation and q.owner = p_owner and not ${isStopping}) is true for update;
   if not found then return 'lost'; end if;
   select m.has_steps, m.step_writer as writer into v_message from ${inbox.message} m where m.seq = p_seq;
   if v_message.writer = 'workflow' then
@@ -164,7 +165,7 @@ begin
   elsif p_children is not null then
     perform ${inbox.fn('watch_children')}(p_id, p_children);
     -- The run may not have seen the cancellation yet.
-    if v_lifetime -> 'cancelledAt' is not null then perform ${inbox.fn('cancel_children')}(p_id, false, p_name, true); end if;
+    if v_lifetime -> 'cancelledAt' is not null then perform ${inbox.fn('cancel_children')}(p_id, false, p_name, true, true); end if;
   end if;
   if ${isAborted('p_')} then
     update ${inbox.queue} q set lifetime = ${withFlag('q', 'hasAborts')} where q.seq = p_seq;
@@ -181,11 +182,14 @@ begin
 end $litebus$`
 }
 
-/** The triggers of the cancelled rows continue with the grandchildren. `p_is_cleanup` spares the steps with `must_finish`. */
+/**
+ * The triggers of the cancelled rows continue with the grandchildren. `p_is_cleanup` spares the steps with `must_finish`. With `p_waits`,
+ * a child that is running or may have children is left stopping.
+ */
 function cancelChildrenFunction({ inbox, step }: Names): string {
   const { message, queue, done, dead } = inbox
   return `create or replace function ${inbox.fn('cancel_children')}(
-  p_id uuid, p_by_operator boolean, p_step text default null, p_is_cleanup boolean default false
+  p_id uuid, p_by_operator boolean, p_step text default null, p_is_cleanup boolean default false, p_waits boolean default false
 ) returns void
 ${leasingSettings}
 as $litebus$
@@ -204,7 +208,13 @@ begin
     v_ending := v_seqs;
     if (p_by_operator and current_setting(${skipsCleanupSetting}, true) = 'on') is not true then
       ${storeCancellations(inbox, 'v_seqs')};
-      v_ending := array(select q.seq from ${queue} q where q.seq = any (v_seqs) and not ${cleansUp});
+      if p_waits then
+        update ${queue} q set parent_id = p_id where q.seq = any (v_seqs) and q.parent_id is distinct from p_id;
+        update ${queue} q set lifetime = ${withFlag('q', 'isStopping')}
+        where q.seq = any (v_seqs) and not ${cleansUp} and not ${isStopping}
+          and (q.lease_expires_at is not null or (select m.has_steps from ${message} m where m.seq = q.seq));
+      end if;
+      v_ending := array(select q.seq from ${queue} q where q.seq = any (v_seqs) and not ${cleansUp} and not ${isStopping});
     end if;
     if p_by_operator then
       ${cancelAsOperator(inbox, 'v_ending')};

@@ -2,12 +2,17 @@
  * The `lifetime` of a workflow's job is a JSON object with its recorded options, `cancelledAt` in microseconds, and the flags
  * `isKeyReleased`, `isRepaired` and `hasAborts`. It is on the queue row, which leases and cancellations lock anyway, and which no
  * sender of a signal holds. A trigger copies it to the job's own row in `inbox_step`, which has the empty name and outlasts the queue row.
+ * Any child job can have the flag `isStopping`, which is not copied; see `stopping.ts`.
  */
 import type { AxisNames, Names } from '../../sql/names.ts'
 import { micros } from './function-parts.ts'
 
+/** True for a queue row `q` that ends as cancelled after its attempt and its children. */
+export const isStopping = `(q.lifetime -> 'isStopping' is not null)`
+
 /** True for a queue row `q` that packages from before version 8 would run wrongly. */
-export const needsLifetime = `(q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+export const needsLifetime: string = `(q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+          or ${isStopping} and q.lease_expires_at is null
           or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true`
 
 /** True for a queue row `q` that a cancellation does not end. */
@@ -17,7 +22,10 @@ export const cleansUp = `(q.lifetime ->> 'onCancel' = 'throw') is true`
 export const skipsCleanupSetting = `'litebus.skips_cleanup'`
 
 /** The `lifetime` of a row with one more flag. */
-export function withFlag(row: string, flag: 'isKeyReleased' | 'isRepaired' | 'hasAborts'): string {
+export function withFlag(
+  row: string,
+  flag: 'isKeyReleased' | 'isRepaired' | 'hasAborts' | 'isStopping',
+): string {
   return `coalesce(${row}.lifetime, '{}') || '{"${flag}": true}'`
 }
 
@@ -30,5 +38,6 @@ export function storeCancellations({ queue }: AxisNames, seqs: string): string {
 /** Gives the queue row of a job, if it has one, the `lifetime` of its row in `inbox_step`. */
 export function restoreLifetime({ inbox, step }: Names, id: string): string {
   return `update ${inbox.queue} q set lifetime = s.lifetime from ${step} s
-    where s.id = ${id} and s.name = '' and s.lifetime is not null and q.seq = (select m.seq from ${inbox.message} m where m.id = ${id})`
+    where s.id = ${id} and s.name = '' and s.lifetime is not null and not ${isStopping}
+      and q.seq = (select m.seq from ${inbox.message} m where m.id = ${id})`
 }

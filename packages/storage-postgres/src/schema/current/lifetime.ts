@@ -1,12 +1,14 @@
 /* The functions that record the `lifetime` of a job, which `lifetime-parts.ts` describes. */
 import type { Names } from '../../sql/names.ts'
 import { leasingSettings, onePlan, rowsOfLane } from './function-parts.ts'
+import { isStopping } from './lifetime-parts.ts'
 import { wakeUp } from './line.ts'
 import { selectSteps } from './step-rows.ts'
+import { endStoppingFunction } from './stopping.ts'
 
 /** The functions for the lifetime of workflows. */
 export function lifetimeFunctions(names: Names): readonly string[] {
-  return [openJob(names), keepLifetime(names)]
+  return [openJob(names), keepLifetime(names), endStoppingFunction(names)]
 }
 
 /**
@@ -16,7 +18,7 @@ export function lifetimeFunctions(names: Names): readonly string[] {
 function openJob(names: Names): string {
   const { inbox, step } = names
   const { message, queue } = inbox
-  const isLeased = 'q.seq = p_seq and (q.generation = p_generation and q.owner = p_owner) is true'
+  const isLeased = `q.seq = p_seq and (q.generation = p_generation and q.owner = p_owner and not ${isStopping}) is true`
   return `create or replace function ${inbox.fn('open_job')}(
   p_seq bigint, p_generation bigint, p_owner text, p_id uuid, p_terms jsonb, p_version integer, p_accepted text
 ) returns table (o_json text, o_value text)
@@ -87,7 +89,7 @@ begin
   insert into ${step} as s (id, started_at, position, kind, name, lifetime) values (v_id, now(), 0, 'correction', '', new.lifetime)
   on conflict (id, name) do update set lifetime = excluded.lifetime where s.lifetime is distinct from excluded.lifetime;
   if new.lifetime -> 'cancelledAt' is not null and old.lifetime -> 'cancelledAt' is null then
-    perform ${inbox.fn('cancel_children')}(v_id, false, null, true);
+    perform ${inbox.fn('cancel_children')}(v_id, false, null, true, true);
     perform ${inbox.fn('wake_job')}(v_id, true);
   end if;
   if new.lifetime -> 'isKeyReleased' is not null and new.lane is not null then

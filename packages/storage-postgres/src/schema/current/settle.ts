@@ -1,5 +1,6 @@
 import type { AxisNames } from '../../sql/names.ts'
 import { failureRecord, isolationGuard, leasingSettings, onePlan, withFailure } from './function-parts.ts'
+import { isStopping } from './lifetime-parts.ts'
 import { isInLine, lineOrder, lineSettings, place } from './line.ts'
 
 /**
@@ -8,6 +9,11 @@ import { isInLine, lineOrder, lineSettings, place } from './line.ts'
  */
 const stands = `q.seq = any (p_seqs) and q.owner = p_owner
       and ((q.seq, q.generation) in (select u.seq, u.generation from unnest(p_seqs, p_generations) u(seq, generation))) is true`
+
+/** Only an inbox has child jobs. */
+function isStoppingIn({ axis }: AxisNames): string {
+  return axis === 'inbox' ? isStopping : 'false'
+}
 
 /** Those rows, locked in sequence order: two settles that meet must not deadlock. */
 function fencedRows(names: AxisNames): string {
@@ -74,7 +80,7 @@ end $litebus$`
 
 /**
  * Records failures with their error texts, as a scheduled retry or as a dead letter with its history. Returns the
- * sequences that were applied.
+ * sequences that were applied. A stopping row is no dead letter: its trigger ends it in place of the retry.
  */
 export function settleFailedFunction(names: AxisNames): string {
   const failure = `jsonb_strip_nulls(${failureRecord({
@@ -97,12 +103,12 @@ begin
   perform 1 from (${fencedRows(names)}) l;
   v_now := clock_timestamp();
   with l as materialized (
-    select q.tid, u.generation, u.delay, u.category, u.code, u.text
+    select q.tid, u.generation, case when q.is_stopping then 0 else u.delay end as delay, u.category, u.code, u.text
     from unnest(p_seqs, p_generations, p_delays, p_categories, p_codes, p_texts)
         u(seq, generation, delay, category, code, text)
       cross join lateral (
         -- Locked above, so its ctid is still valid.
-        select q.ctid as tid from ${names.queue} q
+        select q.ctid as tid, ${isStoppingIn(names)} as is_stopping from ${names.queue} q
         where q.seq = u.seq and q.generation = u.generation and q.owner = p_owner offset 0) q
   ), r as (
     update ${names.queue} q set lease_expires_at = null, owner = null, generation = null, losses = 0, is_asleep = false,
@@ -160,7 +166,8 @@ end $litebus$`
 /**
  * Extends leases. Locked rows are skipped, not waited for: a handler whose transaction holds its row must not stall the
  * renewal of the others. An ended lease of a row without an ordering key is restored if the row has not been leased
- * since. Returns one letter per lease: renewed, skipped or lost.
+ * since. Returns one letter per lease: renewed, skipped or lost. The sequences of the stopping rows follow, each after
+ * a space. Packages from before version 8 read only the letters.
  */
 export function renewFunction(names: AxisNames): string {
   return `create or replace function ${names.fn('renew')}(
@@ -171,6 +178,7 @@ as $litebus$
 declare
   v_result text;
   v_renewed bigint[];
+  v_stopping text;
 begin
   ${isolationGuard}
   with l as materialized (
@@ -178,15 +186,15 @@ begin
   ), r as (
     update ${names.queue} q set lease_expires_at = clock_timestamp() + p_lease_ms * interval '1 millisecond',
       losses = case when q.lease_expires_at is null then greatest(q.losses - 1, 0) else q.losses end
-    where q.seq = any (array(select l.seq from l)) returning q.seq
-  ) select array_agg(r.seq) into v_renewed from r;
-  if array_length(v_renewed, 1) = array_length(p_seqs, 1) then return '*'; end if;
+    where q.seq = any (array(select l.seq from l)) returning q.seq, ${isStoppingIn(names)} as is_stopping
+  ) select array_agg(r.seq), string_agg(' ' || r.seq, '') filter (where r.is_stopping) into v_renewed, v_stopping from r;
+  if array_length(v_renewed, 1) = array_length(p_seqs, 1) and v_stopping is null then return '*'; end if;
   select string_agg(
     case when u.seq = any (v_renewed) then 'r' when q.seq is not null then 's' else 'l' end, '' order by u.n)
   into v_result
   from unnest(p_seqs, p_generations) with ordinality u(seq, generation, n)
     left join lateral (select q.seq from ${names.queue} q
       where q.seq = u.seq and q.generation = u.generation and q.owner = p_owner offset 0) q on true;
-  return v_result;
+  return concat(v_result, v_stopping);
 end $litebus$`
 }

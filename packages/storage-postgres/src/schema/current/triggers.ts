@@ -63,7 +63,9 @@ function jobTriggers(names: Names): readonly Trigger[] {
     [
       8,
       `create or replace trigger keep_lifetime after update of lifetime on ${inbox.queue} for each row
-  when (new.lifetime is distinct from old.lifetime) execute function ${inbox.fn('keep_lifetime')}()`,
+  when (new.lifetime is distinct from old.lifetime and new.lifetime -> 'isStopping' is null) execute function ${inbox.fn('keep_lifetime')}()`,
+      `create or replace trigger end_stopping after update of lifetime, due_at on ${inbox.queue} for each row
+  when (new.lifetime -> 'isStopping' is not null) execute function ${inbox.fn('end_stopping')}()`,
     ],
   ]
 }

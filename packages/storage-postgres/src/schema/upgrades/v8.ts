@@ -17,5 +17,5 @@ export const version8: Migration = {
     `${inbox.fn('signal')}(uuid, text, text, text, text, text, integer, bigint)`,
   ],
   isAdditive: true,
-  functions: 'inbox_(open_job|keep_lifetime)',
+  functions: 'inbox_(open_job|keep_lifetime|end_stopping)',
 }
