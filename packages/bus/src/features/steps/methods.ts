@@ -17,8 +17,8 @@ export type Named = <T>(
   kind: StepRecord['kind'],
   work: (step: NewStep, call: Call) => Promise<StepOutcome<T>>,
   options?: unknown,
-  /** Precedes the storing of an abort, even if `work` was never called. */
-  beforeAbort?: (call: Call) => Promise<void>,
+  /** Precedes the storing of an abort, even if `work` was never called. An outcome that it returns replaces the abort. */
+  beforeAbort?: (step: NewStep, call: Call) => Promise<StepOutcome<T> | undefined>,
 ) => Promise<T>
 
 /** Creates the start of each method for one run. */
@@ -65,12 +65,10 @@ export function namedCalls<TTransaction>(
     return run.start(terms, async (call) => {
       const outcome = await perform(call).catch(async (error: unknown) => {
         if (!(error instanceof Aborted) || rules.abort === undefined) throw error
-        if (beforeAbort !== undefined && !call.isDropped) await beforeAbort(call)
-        return rules.abort(
-          log.latest(name) ?? { name, kind, follows, startedAt: clock.now() },
-          call,
-          error.code,
-        )
+        const step = log.latest(name) ?? { name, kind, follows, startedAt: clock.now() }
+        const instead =
+          beforeAbort === undefined || call.isDropped ? undefined : await beforeAbort(step, call)
+        return instead ?? rules.abort(step, call, error.code)
       })
       if ('error' in outcome) log.release(name)
       return outcome

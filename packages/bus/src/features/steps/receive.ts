@@ -2,7 +2,7 @@ import type { MessageContract } from '@litebus/core'
 import { createContractRegistry, type OptionShape, type SignalRecord } from '@litebus/core/adapter'
 import { recordAccepted, restoreAccepted, withGenerated, type Accepted } from '@litebus/core/internal'
 import { callShape, checkOptions, checkTimeout } from './arguments.ts'
-import { isAborted, type Call } from './call.ts'
+import { isAborted, type Call, type StepOutcome } from './call.ts'
 import type { Named } from './methods.ts'
 import { invalidStep } from './run-end.ts'
 import type { WorkflowParts } from './run-parts.ts'
@@ -25,6 +25,14 @@ export function receiveMethod<TTransaction>(
 ): (name: string, signals: unknown, options: unknown) => Promise<Received<unknown>> {
   /** The latest wait for each signal. */
   const waits = new Map<string, Call>()
+  /** Set while an aborted call takes a signal, which no later wait may read too. */
+  let taking: Promise<unknown> | undefined
+  const otherWait = (signal: string, call: Call): Call | undefined => {
+    const other = waits.get(signal)
+    return other === undefined || other === call || parts.run.outcomes.hasDelivered(other.name)
+      ? undefined
+      : other
+  }
   return (name, given, options) =>
     named(
       name,
@@ -35,9 +43,9 @@ export function receiveMethod<TTransaction>(
         const { timeoutMs, last = false } = checkOptions(name, options, shape)
         const dueAt = step.startedAt + checkTimeout(name, timeoutMs)
         for (const signal of new Set(signals)) {
-          const other = waits.get(signal)
+          const other = otherWait(signal, call)
           // The earlier wait would take the signal, even if it has lost a race and nothing reads it.
-          if (other !== undefined && !parts.run.outcomes.hasDelivered(other.name) && !isAborted(other))
+          if (other !== undefined && !isAborted(other))
             throw invalidStep(
               `expected one wait for ${signal} at a time, found "${name}" while "${other.name}" still waits; instead of a race, pass timeoutMs or several signals to one receive`,
             )
@@ -47,27 +55,56 @@ export function receiveMethod<TTransaction>(
         if (stored?.endedAt !== undefined)
           return { position: stored.position, value: await decode(parts, choices, stored.value) }
         const wait = { ...step, signals, dueAt: step.dueAt ?? dueAt }
+        if (taking !== undefined) await taking
         const signal = await awaitSignal(parts, wait, call, last)
-        const text = signal && (await withAccepted(choices, signal.text))
-        const { position, value } = await parts.log.save({
-          ...wait,
-          endedAt: parts.clock.now(),
-          ...(signal && { received: signal.position, value: text }),
-        })
-        if (signal !== undefined)
-          parts.telemetry.received(step.name, (JSON.parse(signal.text) as StoredSignal).trace)
+        const outcome = await endWait(parts, choices, wait, signal)
         // A timeout of 0 only looks for a signal.
-        else if (wait.dueAt > step.startedAt) parts.telemetry.timedOut(step.name)
-        return { position, value: await decode(parts, choices, value) }
+        if (signal === undefined && wait.dueAt > step.startedAt) parts.telemetry.timedOut(step.name)
+        return outcome
       },
       options,
-      async (call) => {
-        if ((Object(options) as ReceiveOptions).last !== true) return
-        const signals = choicesOf(name, given).map(([, contract]) => contract.name)
+      // The sender of a stored signal was told `sent`, so the last wait takes it in spite of its abort.
+      async (step, call) => {
+        if ((Object(options) as ReceiveOptions).last !== true) return undefined
+        const choices = choicesOf(name, given)
+        const signals = choices.map(([, contract]) => contract.name)
         while (!(await parts.closeSignals(call.name, signals)))
           await call.waitFor({ dueAt: parts.clock.now() + senderWaitMs, onAbort: 'ignore' })
+        if (signals.some((signal) => otherWait(signal, call) !== undefined)) return undefined
+        const taken = readSignal(parts, signals).then(
+          (signal) => signal && endWait(parts, choices, { ...step, signals }, signal),
+        )
+        taking = taken.catch(() => undefined)
+        return taken
       },
     )
+}
+
+/** Stores the end of a wait: its signal, or else its timeout. */
+async function endWait<TTransaction>(
+  parts: WorkflowParts<TTransaction>,
+  choices: Choices,
+  step: NewStep,
+  signal: SignalRecord | undefined,
+): Promise<StepOutcome<Received<unknown>>> {
+  const text = signal && (await withAccepted(choices, signal.value))
+  const { position, value } = await parts.log.save({
+    ...step,
+    endedAt: parts.clock.now(),
+    ...(signal && { received: signal.position, value: text }),
+  })
+  if (signal !== undefined)
+    parts.telemetry.received(step.name, (JSON.parse(signal.value) as StoredSignal).trace)
+  return { position, value: await decode(parts, choices, value) }
+}
+
+/** The oldest of these signals that no call has received, with its value in clear text. */
+async function readSignal<TTransaction>(
+  { id, cipher, workflows, reach }: WorkflowParts<TTransaction>,
+  names: readonly string[],
+): Promise<SignalRecord | undefined> {
+  const [signal] = await reach(workflows.readSignals(id, { names, limit: 1 }))
+  return signal && { ...signal, value: await reach(cipher.decryptText('step', signal.value, 'brief')) }
 }
 
 function choicesOf(step: string, given: unknown): Choices {
@@ -82,24 +119,14 @@ function choicesOf(step: string, given: unknown): Choices {
 
 /** Waits for the oldest signal that no other call has received. Returns undefined at the timeout. */
 async function awaitSignal<TTransaction>(
-  {
-    id,
-    log,
-    clock,
-    cipher,
-    workflows,
-    holdsTimeout,
-    reach,
-    checkCancellation,
-    closeSignals,
-    recordSender,
-  }: WorkflowParts<TTransaction>,
+  parts: WorkflowParts<TTransaction>,
   step: NewStep & { readonly signals: readonly string[]; readonly dueAt: number },
   { waitFor }: Call,
   isLast: boolean,
-): Promise<{ readonly position: number; readonly text: string } | undefined> {
-  const read = async (): Promise<SignalRecord | undefined> =>
-    (await reach(workflows.readSignals(id, { names: step.signals, limit: 1 })))[0]
+): Promise<SignalRecord | undefined> {
+  const { id, log, clock, workflows, holdsTimeout, reach, checkCancellation, closeSignals, recordSender } =
+    parts
+  const read = (): Promise<SignalRecord | undefined> => readSignal(parts, step.signals)
   /** The last wait also keeps further senders out, so that it cannot miss one. */
   const awaitsSender = async (): Promise<boolean> => {
     const isOpen = isLast
@@ -119,12 +146,11 @@ async function awaitSignal<TTransaction>(
     if (isOver && signal === undefined) return undefined
     if (isDue) dueAt = clock.now() + senderWaitMs
   }
-  const text = await reach(cipher.decryptText('step', signal.value, 'brief'))
   await checkCancellation()
   await waitFor({ dueAt: 0, happenedAt: signal.sentAt })
   while (isLast && (await awaitsSender()))
     await waitFor({ dueAt: clock.now() + senderWaitMs, happenedAt: signal.sentAt })
-  return { position: signal.position, text }
+  return signal
 }
 
 /** A received signal, with what its schema has made of it in that version of its contract. */

@@ -102,12 +102,10 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
     async conclude(running) {
       try {
         const result = await running
+        const waits = run.cause === 'waiting' ? run.waitingSteps.map((name) => log.latest(name)?.kind) : []
         if (run.cause === 'succeeded') await afterSuccess(parts)
-        else if (
-          run.cause === 'waiting' &&
-          run.waitingSteps.some((name) => log.latest(name)?.kind !== 'step')
-        )
-          await parts.releaseKey()
+        // A step at its backoff keeps the key, also beside the sleep of its deadline.
+        else if (waits.length > 0 && !waits.includes('step')) await parts.releaseKey()
         return result
       } catch (error) {
         const step = failed.get(causesOf(error).find((one) => failed.has(one)))
@@ -135,17 +133,20 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
   }
 }
 
-/** Cancels the children that the function has left, and names a signal that it has not received: its sender was told `sent`. */
-async function afterSuccess<TTransaction>({
-  id,
-  log,
-  workflows,
-  cancelChildren,
-  warnOfLoss,
-}: WorkflowParts<TTransaction>): Promise<void> {
+/** Cancels the children that the function has left. */
+async function afterSuccess<TTransaction>(parts: WorkflowParts<TTransaction>): Promise<void> {
+  const { log, cancelChildren } = parts
   if (log.namesOf(({ kind, endedAt }) => kind === 'children' && endedAt === undefined).length > 0)
     await cancelChildren()
-  if (log.namesOf(({ signals }) => signals !== undefined).length === 0) return
+  if (log.namesOf(({ signals }) => signals !== undefined).length > 0) await warnOfUnreceivedSignal(parts)
+}
+
+/** Its sender was told `sent`. */
+async function warnOfUnreceivedSignal<TTransaction>({
+  id,
+  workflows,
+  warnOfLoss,
+}: WorkflowParts<TTransaction>): Promise<void> {
   const [signal] = await workflows.readSignals(id, { limit: 1 }).catch(() => [])
   if (signal !== undefined)
     warnOfLoss('a workflow has ended without receiving one of its signals: litebus show lists it', {
@@ -154,7 +155,7 @@ async function afterSuccess<TTransaction>({
 }
 
 /** `Promise.all` rejects with the first error, so that of a cleanup in another branch would go unnoticed. */
-function endAsCancelled<TTransaction>(
+async function endAsCancelled<TTransaction>(
   parts: WorkflowParts<TTransaction>,
   cancelled: NewStep,
 ): Promise<unknown> {
@@ -165,6 +166,7 @@ function endAsCancelled<TTransaction>(
       'a step has failed after a cancellation, but its job ends as cancelled: if it is a cleanup, repeat it by hand, and await the branches with Promise.allSettled',
       { step },
     )
+  await warnOfUnreceivedSignal(parts)
   return parts.endAsCancelled()
 }
 
