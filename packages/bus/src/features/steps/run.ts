@@ -291,6 +291,8 @@ export class Run {
   #endReplay(): boolean {
     const { held } = this.#replay
     if (held.length > 0 && this.#options.context.stopping.aborted) this.#interrupt(RunEnd.postponed(0))
+    const refusal = held.length > 0 && isOpen(this.#phase) ? this.#replay.refusal() : undefined
+    if (refusal !== undefined) this.#interrupt(refusal)
     if (!isOpen(this.#phase)) return false
     const change =
       held.some(({ isNew }) => isNew) || this.cause === 'succeeded' ? this.#replay.findChange() : undefined
