@@ -62,6 +62,7 @@ function memberOf(row: Row, now: number): FamilyMember {
     isErased: row.bodyDigest === '',
     isWorkflow: row.workflow !== undefined,
     cleansUp: cleansUp(row),
+    hasCancellation: row.workflow?.cancelledAt !== undefined,
     steps: [...(row.steps?.values() ?? [])]
       .map(({ value, ...step }) => ({ ...step, hasValue: value !== undefined }))
       .sort((a, b) => a.position - b.position),

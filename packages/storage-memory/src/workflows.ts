@@ -110,7 +110,9 @@ async function storeSignal(
   if (row.signals?.has(id) === true) return 'alreadySent'
   if (row.movedTo !== undefined)
     return storeSignal(parts, { ...given, jobId: row.movedTo, jobKeys: undefined }, transaction)
-  const isOpen = row.place === 'queue' || (row.place === 'dead' && given.keepIfFailed === true)
+  const isOpen =
+    row.place === 'queue' ||
+    (row.place === 'dead' && given.keepIfFailed === true && !isCancelledByOperator(row))
   if (!isOpen || [...(row.workflow?.closedSignals?.values() ?? [])].flat().includes(name))
     return 'alreadyEnded'
   row.signals ??= new Map()

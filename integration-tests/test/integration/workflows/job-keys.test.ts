@@ -96,6 +96,13 @@ describe.each(storageKinds)('a job in %s', (kind) => {
     expect(await letter.redrive()).toEqual(got('paid'))
   })
 
+  it('keeps no signal after an operator has cancelled it', async () => {
+    await using service = await open(kind, workflow(waits))
+    const { id } = await service.start()
+    await service.act({ action: 'cancel', ids: [id] })
+    expect(await sendSignal(service.bus, note, 'paid', { job, id, keepIfFailed: true })).toBe('alreadyEnded')
+  })
+
   it('keeps a signal of an operator as a dead letter, on request', async () => {
     await using letter = await deadLetter()
     const signals = createSignals({

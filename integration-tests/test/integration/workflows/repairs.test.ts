@@ -107,6 +107,36 @@ describe.each(storageKinds)('a repair in %s', (kind) => {
     expect([ran.join(''), (await service.job.status()).state]).toEqual(['abcb', 'succeeded'])
   })
 
+  it.each(['is pending', 'has ended in a failure', 'was caught'])(
+    'keeps a cancellation that %s, unless the job is selected by id',
+    async (state) => {
+      const ran: string[] = []
+      let isDown = state === 'has ended in a failure'
+      const flow: Flow = async ({ step, sleep }) => {
+        await step('reserve', () => ran.push('reserve'))
+        await sleep('rest', hour).then(
+          () => step('ship', () => ran.push('ship')),
+          () => step('release', () => (isDown ? reject({ code: 'DOWN' }) : 1), { mustFinish: true }),
+        )
+      }
+      await using service = await open(kind, workflow(flow, { onCancel: 'throw' }))
+      const job = await service.start()
+      await job.cancel()
+      if (state !== 'is pending') await service.bus.runUntilIdle()
+      isDown = false
+      const { stepReruns } = operatorOf(service.bus.storage)
+      const all = await stepReruns.act({ contract: parent.name, fromStep: 'reserve' }, by)
+      await service.bus.advance(2 * hour)
+      expect([all.count, ran]).toEqual([0, ['reserve']])
+      if (state === 'is pending') return
+      const { notes } = await stepReruns.preview({ ids: [job.id], fromStep: 'reserve' })
+      expect(notes).toContainEqual(expect.stringContaining('whose cancellation is undone'))
+      await stepReruns.act({ ids: [job.id], fromStep: 'reserve' }, by)
+      await service.bus.advance(2 * hour)
+      expect(ran).toEqual(['reserve', 'reserve', 'ship'])
+    },
+  )
+
   describe('after one of several branches has failed', () => {
     /** The sibling goes on only after the failure has ended the function. */
     function payouts() {
@@ -136,6 +166,29 @@ describe.each(storageKinds)('a repair in %s', (kind) => {
       bank.isBroken = false
       await (repair === 'redrive' ? service.redriveAll() : service.rerun('b'))
       expect([bank.paid.join(''), (await service.job.status()).state]).toEqual(['acdb', 'succeeded'])
+    })
+
+    it('does not go on after a redrive if a sibling has undone its work because of a flag', async () => {
+      const bank = payouts()
+      await using service = await start(({ step }) => {
+        let hasFailed = false
+        const pay = async (seller: string) => {
+          await step(seller, () => bank.pay(seller)).catch((error: unknown) => {
+            hasFailed = true
+            throw error
+          })
+          if (hasFailed) await step(`undo ${seller}`, () => bank.paid.pop())
+        }
+        return bank.all([pay('a'), pay('b')])
+      })
+      bank.isBroken = false
+      for (const _ of [1, 2]) await service.redriveAll()
+      expect([bank.paid, await service.job.status()]).toMatchObject([
+        [],
+        { state: 'failed', failure: { code: 'STEP_FAILED' } },
+      ])
+      await service.rerun('a')
+      expect([bank.paid.toSorted(), (await service.job.status()).state]).toEqual([['a', 'b'], 'succeeded'])
     })
 
     it.each(['awaits it', 'has mustFinish', 'is aborted'])(

@@ -32,6 +32,8 @@ export interface FamilyMember {
   readonly isWorkflow?: boolean | undefined
   /** Whether it is unfinished and has `onCancel: 'throw'`. @defaultValue false */
   readonly cleansUp?: boolean | undefined
+  /** Whether a cancellation is stored that its function gets as `JOB_CANCELLED`, also after its end. @defaultValue false */
+  readonly hasCancellation?: boolean | undefined
   /** Its steps, by position. */
   readonly steps: readonly StepOutline[]
 }

@@ -54,6 +54,10 @@ export function describe(
         rewinds.flatMap(({ compensations }) => compensations),
         'Their effects stay. Those that you do not keep (--keep-step, --alone) run again if they are reached.',
       ),
+      ...noteOn(
+        'Warning: workflows whose cancellation is undone',
+        sources.filter(({ hasCancellation }) => hasCancellation),
+      ),
       ...noteOnSteps('Sleeps that start again', having('repeats', 'sleep')),
       ...noteOnSteps(
         `Waits that start again, and ${newSignals ? 'discard' : 'get'} any signal that they had received`,

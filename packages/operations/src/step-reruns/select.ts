@@ -15,6 +15,7 @@ export const omissions = {
   noStep: 'they have not reached the step, or retention or erasure has deleted their steps',
   running: 'they are running. Pause their contract, or repeat this when they wait or have ended',
   setAside: 'an operator has cancelled them. To revive them, select their ids',
+  cancelled: 'they were cancelled while they ran. To undo their cancellation, select their ids',
   repeated: 'an earlier rerun has repeated the step. To include them, pass again (--again)',
   copying: 'the copy of an earlier rerun has not succeeded. Select that copy',
   unhandled: 'they were cancelled or forwarded, or are finished copies of an earlier rerun',
@@ -149,5 +150,6 @@ function targetOf(
   if (at < Number(handledFrom) || at >= Number(handledBefore)) return undefined
   if (state === 'leased') return 'running'
   if (state === 'setAside' && ids === undefined) return 'setAside'
+  if (source.hasCancellation === true && ids === undefined) return 'cancelled'
   return skipOvertaken && candidate?.lastOfKey !== undefined ? 'overtaken' : { id, source, first }
 }

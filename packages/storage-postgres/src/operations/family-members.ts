@@ -20,7 +20,8 @@ export async function readMembers(
     `select case when m.has_steps then m.id::text end, json_strip_nulls(json_build_object('id', m.id, 'sourceId', m.source_id,
       'contractName', m.contract_name, 'tenantId', nullif(m.tenant, ''), 'orderingKey', m.ordering_key, 'correlationId', m.correlation_id,
       'state', ${state}, 'movedTo', d.moved_to, 'isErased', (m.body_digest = '') is true,
-      'isWorkflow', (m.step_writer = 'workflow') is true, 'cleansUp', ${cleansUp}))::text
+      'isWorkflow', (m.step_writer = 'workflow') is true, 'cleansUp', ${cleansUp},
+      'hasCancellation', (select s.lifetime -> 'cancelledAt' from ${step} s where s.id = m.id and s.name = '') is not null))::text
     from ${joinsOf(inbox)} where m.id = any ($1::uuid[]) order by m.seq`,
     [ids],
   )

@@ -99,7 +99,8 @@ begin
     exit when exists (select from ${queue} q where q.seq = v_seq);
     if p_keep_if_failed then
       -- One snapshot, since a redrive may have come in between.
-      exit when exists (select from ${dead} x where x.seq = v_seq union all select from ${queue} q where q.seq = v_seq);
+      exit when exists (select from ${dead} x where x.seq = v_seq and x.code <> ${literal(cancelledByOperator.code)}
+        union all select from ${queue} q where q.seq = v_seq);
     end if;
     v_moved_to := (select d.moved_to from ${done} d where d.seq = v_seq);
     if v_moved_to is null then return 'alreadyEnded'; end if;
