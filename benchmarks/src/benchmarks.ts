@@ -20,8 +20,7 @@ type OnDemand = () => Promise<Benchmark>
 
 const benchmarks = new Map<string, Benchmark | OnDemand>([
   ['live', async () => (await import('./live/live-benchmark.ts')).liveBenchmark],
-  ['end-to-end', async () => (await import('./bus/end-to-end-benchmark.ts')).endToEndBenchmark],
-  ['transport-postgres', async () => (await import('./postgres/rate-benchmark.ts')).rateBenchmark],
+  ['end-to-end', async () => (await import('./end-to-end/end-to-end-benchmark.ts')).endToEndBenchmark],
   [
     'transport-postgres-memory',
     async () => (await import('./postgres/backlog-benchmark.ts')).backlogBenchmark,

@@ -46,7 +46,7 @@ const result = await benchmark.run({
     if (space === undefined) throw new Error(`expected benchmark ${name} to say that it needs a broker`)
     return space.url
   },
-  rounds: Number(rounds),
+  rounds: Number(rounds ?? benchmark.rounds ?? 5),
   options,
   say,
 })

@@ -6,6 +6,7 @@ import { loadBenchmark } from '../benchmarks.ts'
 import { benchmarkOptions } from '../harness/benchmark.ts'
 import { median } from '../harness/measure.ts'
 import { startContender, type Contender } from './contender.ts'
+import { compareEndToEnd } from './end-to-end.ts'
 import { runInTurns } from './turns.ts'
 
 function refuse(fault: string): never {
@@ -18,6 +19,7 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
     ...benchmarkOptions,
+    rounds: { type: 'string', default: '5' },
     runs: { type: 'string', default: '4' },
     'turn-ms': { type: 'string', default: '50' },
   },
@@ -39,6 +41,11 @@ const { broker } =
   (await loadBenchmark(name)) ??
   refuse(`expected the name of a benchmark, found ${JSON.stringify(name)}: \`pnpm bench\` lists them`)
 if (name === 'live') refuse('expected a benchmark of throughput, found live: run it in each checkout')
+if (name === 'end-to-end') {
+  const say = (line: string): void => void process.stdout.write(`${line}\n`)
+  await compareEndToEnd(resolve(checkout), { options: values, rounds, say })
+  process.exit()
+}
 // Its other cases run the product as `store` does.
 if (name === 'peers') values.case = 'one-insert'
 const selection = (['case', 'keys', 'messages'] as const).flatMap((option) =>

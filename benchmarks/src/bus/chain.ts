@@ -1,83 +1,55 @@
-import { randomUUID } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
 import { createBus, type BusOptions } from '@litebus/bus'
-import type { AnyMessageHandler, Transport, WriteOptions } from '@litebus/core'
 import { postgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
+import { amqpTransport } from '@litebus/transport-amqp'
 import pg from 'pg'
-import type { Side } from '../harness/benchmark.ts'
 import { invoiceDue, invoiceHandler, type Invoices } from './one-insert.ts'
-
-/** One configuration of the chain: outbox, broker, inbox, transactional handler. */
-export interface ChainCase {
-  readonly name: string
-  /** Number of ordering keys: `Infinity` for one per message, 0 for none. */
-  readonly keys: number
-  readonly handler?: (onStart: (n: number) => void) => AnyMessageHandler<PostgresTransaction>
-  readonly tuning?: Partial<BusOptions<PostgresTransaction>>
-}
 
 export interface ChainSetup {
   readonly databaseUrl: string
-  /** The database without a delay, for filling the outbox. */
-  readonly directUrl: string
-  readonly transport: () => Transport
+  readonly brokerUrl: string
+  readonly tuning: Pick<BusOptions<PostgresTransaction>, 'worker' | 'relay'>
   readonly invoices: Invoices
   readonly messages: number
 }
 
-export interface Chain extends Side {
+/** Outbox, RabbitMQ, inbox and a transactional handler, with one key per message. */
+export interface Chain {
+  /** Commits a backlog in the outbox, and resolves when all of its invoices are committed. */
+  drainBacklog(): Promise<void>
   /** Messages per second if eight senders commit them one by one, on the same cores. */
   liveRate(): Promise<number>
   /** Publishes at a steady rate. Returns p50 and p99 of the milliseconds from the call of commit to the handler. */
   latency(perSecond: number, count: number): Promise<readonly number[]>
 }
 
-/** Starts two services. A round commits a backlog in the outbox, and ends when all of its invoices are committed. */
+/** Starts two services in this process. */
 export async function openChain(
   scope: AsyncDisposableStack,
-  { name, keys, handler = invoiceHandler, tuning }: ChainCase,
-  setup: ChainSetup,
+  { databaseUrl: connection, brokerUrl, tuning, invoices, messages }: ChainSetup,
 ): Promise<Chain> {
-  const { databaseUrl: connection, transport, invoices, messages } = setup
-  const id = randomUUID().slice(0, 8)
-  const contract = { ...invoiceDue, stream: `orders-${id}` }
+  const contract = { ...invoiceDue, stream: 'orders' }
   const handledAt: number[] = []
-  const handlers = [{ ...handler((n) => (handledAt[n] = performance.now())), contract }]
-  const direct = scope.adopt(new pg.Client(setup.directUrl), (client) => client.end())
-  const billing = scope.use(
-    createBus({
-      service: `billing-${id}`,
-      storage: postgresStorage({ connection }),
-      transport: transport(),
-      handlers,
-      ...tuning,
-    }),
-  )
-  const orders = scope.use(
-    createBus({
-      service: `orders-${id}`,
-      storage: postgresStorage({ connection }),
-      transport: transport(),
-      publishes: [contract],
-      ...(tuning?.relay && { relay: tuning.relay }),
-      ...(tuning?.encryption && { encryption: tuning.encryption }),
-    }),
-  )
+  const handlers = [{ ...invoiceHandler((n) => (handledAt[n] = performance.now())), contract }]
+  const parts = () => ({
+    storage: postgresStorage({ connection }),
+    transport: amqpTransport({ url: brokerUrl }),
+    ...tuning,
+  })
+  const billing = scope.use(createBus({ ...parts(), service: 'billing', handlers }))
+  const orders = scope.use(createBus({ ...parts(), service: 'orders', publishes: [contract] }))
+  const direct = scope.adopt(new pg.Client(connection), (client) => client.end())
   await Promise.all([direct.connect(), billing.start(), orders.start()])
-  const keyOf = (n: number): WriteOptions => (keys === 0 ? {} : { orderingKey: String(n % keys) })
   const publish = (n: number, transaction: PostgresTransaction): Promise<unknown> =>
-    orders.publish(contract, { n }, { ...keyOf(n), transaction })
+    orders.publish(contract, { n }, { orderingKey: String(n), transaction })
 
   return {
-    name,
-    async prepare() {
+    async drainBacklog() {
       await invoices.clear()
       await direct.query('begin')
       for (let n = 0; n < messages; n++) await publish(n, direct)
-    },
-    async run() {
       await direct.query('commit')
-      return invoices.untilCommitted(messages)
+      await invoices.untilCommitted(messages)
     },
     async liveRate() {
       await invoices.clear()

@@ -56,14 +56,11 @@ export function invoiceHandler(
   })
 }
 
-export function invoiceBatchHandler(
-  onStart: (n: number) => void = () => undefined,
-): MessageHandler<{ n: number }, PostgresTransaction> {
+export function invoiceBatchHandler(): MessageHandler<{ n: number }, PostgresTransaction> {
   return defineBatchHandler({
     contract: invoiceDue,
     async handle(items, { transaction }) {
       const numbers = items.map(({ message }) => message.n)
-      for (const n of numbers) onStart(n)
       await transaction.query(insertMany, [numbers])
     },
   })

@@ -1,32 +1,34 @@
 import pg from 'pg'
 import type { Benchmark } from '../harness/benchmark.ts'
-import { brokers } from './brokers.ts'
 import { openChain } from './chain.ts'
 import { createInvoices } from './one-insert.ts'
 
 const load = 0.7
 const retention = { retentionMs: 60_000, dedupRetentionMs: 120_000 }
-/** Messages of the backlog that warms up, and measures the bytes of table before retention begins. */
-const messages = 10_000
 
-/** The chain of `end-to-end` at a steady rate for `--minutes`, while retention deletes. */
+/** Two services at a steady rate for `--minutes`, while retention deletes. */
 export const sustainedBenchmark: Benchmark = {
   summary:
     'table size or median latency, whichever grew more, in the second / the last quarter of a steady run',
   bar: 0.83,
-  async run({ createDatabase, options, say }) {
+  broker: 'rabbitmq',
+  async run({ createDatabase, brokerUrl, options, say }) {
     await using scope = new AsyncDisposableStack()
     const url = await createDatabase()
     const pool = scope.adopt(new pg.Pool({ connectionString: url, max: 1 }), (own) => own.end())
     const invoices = scope.use(await createInvoices(url))
-    const chain = await openChain(
-      scope,
-      { name: 'sustained', keys: Infinity, tuning: { worker: { retention }, relay: { retention } } },
-      { databaseUrl: url, directUrl: url, transport: await brokers.RabbitMQ(scope), invoices, messages },
-    )
+    // The backlog that warms up, and measures the bytes of table before retention begins.
+    const messages = Number(options['messages'] ?? 10_000)
+    const tuning = { worker: { retention }, relay: { retention } }
+    const chain = await openChain(scope, {
+      databaseUrl: url,
+      brokerUrl: brokerUrl(),
+      tuning,
+      invoices,
+      messages,
+    })
     const empty = await bytesOf(pool)
-    await chain.prepare()
-    await chain.run()
+    await chain.drainBacklog()
     const tableBytesPerMessage = Math.round(((await bytesOf(pool)).tables - empty.tables) / messages)
     const perSecond = Math.round(load * (await chain.liveRate()))
     const count = Math.ceil((perSecond * 60 * Number(options['minutes'] ?? 20)) / 4)

@@ -35,6 +35,8 @@ export interface Benchmark {
   readonly bar: number
   /** The broker that it needs. @defaultValue none */
   readonly broker?: 'rabbitmq' | 'kafka' | 'sqs'
+  /** Rounds without `--rounds`. @defaultValue 5 */
+  readonly rounds?: number
   run(context: BenchmarkContext): Promise<Omit<BenchmarkResult, 'name' | 'environment'>>
 }
 
@@ -56,7 +58,7 @@ export interface BenchmarkContext {
 
 /** Command line options of all benchmarks. */
 export const benchmarkOptions = {
-  rounds: { type: 'string', default: '5' },
+  rounds: { type: 'string' },
   case: { type: 'string' },
   keys: { type: 'string' },
   messages: { type: 'string' },

@@ -1,12 +1,6 @@
 /* A process of the live benchmark. It answers each request with its samples since the last one, and ends with its parent. */
-import { setTimeout as delay } from 'node:timers/promises'
+import { atRandomTimes, now, type Load } from '../harness/arrivals.ts'
 import { inOwnTransaction, sides } from './sides.ts'
-
-/** Asks for a number of transactions at random times in a period. */
-export interface Load {
-  readonly messages: number
-  readonly ms: number
-}
 
 /** Durations in milliseconds. */
 export interface Samples {
@@ -17,7 +11,6 @@ export interface Samples {
 }
 
 const [name = '', url = '', brokerUrl = ''] = process.argv.slice(2)
-const now = (): number => Number(process.hrtime.bigint()) / 1e6
 const note = 'x'.repeat(270)
 let samples: Samples = { sends: [], latencies: [] }
 
@@ -32,11 +25,8 @@ async function placeOrder(): Promise<void> {
   samples.sends.push(now() - at)
 }
 
-async function answer({ messages, ms }: Load): Promise<void> {
-  await Promise.all([
-    delay(ms),
-    ...Array.from({ length: messages }, () => delay(Math.random() * ms).then(placeOrder)),
-  ])
+async function answer(load: Load): Promise<void> {
+  await atRandomTimes(load, placeOrder)
   process.send?.(samples)
   samples = { sends: [], latencies: [] }
 }

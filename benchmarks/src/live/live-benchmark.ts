@@ -1,12 +1,13 @@
-import { fork, type ChildProcess } from 'node:child_process'
-import { once } from 'node:events'
 import { writeFile } from 'node:fs/promises'
 import { startPostgresNode } from '@litebus/integration-tests/services'
 import { rabbitmq } from '@litebus/integration-tests/services/services'
 import pg from 'pg'
+import type { Load } from '../harness/arrivals.ts'
 import type { Benchmark } from '../harness/benchmark.ts'
+import { startInstance, type Instance } from '../harness/instance.ts'
 import { median } from '../harness/measure.ts'
-import type { Load, Samples } from './instance.ts'
+import { percentile } from '../harness/percentile.ts'
+import type { Samples } from './instance.ts'
 import { chartOf, tableOf, type LiveFigures } from './report.ts'
 import { serverTotals, type Totals } from './server-totals.ts'
 import { sides } from './sides.ts'
@@ -66,22 +67,14 @@ async function measureSide(
   await using scope = new AsyncDisposableStack()
   const settings = { fsync: 'on', max_connections: '300', shared_preload_libraries: 'pg_stat_statements' }
   const { url } = scope.use(await startPostgresNode({ settings }))
-  const brokerUrl = name.endsWith('event') ? scope.use(await (await rabbitmq()).createVhost()).url : ''
+  const brokerUrl = name === 'event' ? scope.use(await (await rabbitmq()).createVhost()).url : ''
   const monitor = scope.adopt(new pg.Client(url), (client) => client.end())
   await monitor.connect()
   await monitor.query(
     'create extension pg_stat_statements; create table orders (at float8); create table invoices (at float8)',
   )
-  const start = async (): Promise<ChildProcess> => {
-    const child = fork(new URL('instance.ts', import.meta.url), [name, url, brokerUrl])
-    const exited = once(child, 'exit')
-    scope.defer(async () => {
-      child.kill('SIGKILL')
-      await exited
-    })
-    await answerOf(child)
-    return child
-  }
+  const start = (): Promise<Instance<Load, Samples>> =>
+    startInstance(scope, new URL('instance.ts', import.meta.url), [name, url, brokerUrl])
   // The first one installs the schema.
   const children = [await start(), ...(await Promise.all(Array.from({ length: processes - 1 }, start)))]
   const run = async (periodMs: number): Promise<Samples> => {
@@ -113,23 +106,10 @@ async function measureSide(
     walBytes: each('walBytes'),
     sendMs: median(sends),
     medianMs: median(latencies),
-    p99Ms: latencies.toSorted((a, b) => a - b)[Math.floor(latencies.length * 0.99)] ?? NaN,
+    p99Ms: percentile(latencies, 0.99),
   }
 }
 
-function ask(children: readonly ChildProcess[], load: Load): Promise<Samples[]> {
-  for (const child of children) child.send(load)
-  return Promise.all(children.map(answerOf))
-}
-
-function answerOf(child: ChildProcess): Promise<Samples> {
-  return new Promise((resolve, reject) => {
-    const onExit = (): void => {
-      reject(new Error('expected an answer from an instance, found that it has ended'))
-    }
-    child.once('exit', onExit).once('message', (samples: Samples) => {
-      child.off('exit', onExit)
-      resolve(samples)
-    })
-  })
+function ask(children: readonly Instance<Load, Samples>[], load: Load): Promise<Samples[]> {
+  return Promise.all(children.map((child) => child.ask(load, load.ms)))
 }

@@ -1,3 +1,4 @@
+import { markdownTable } from '../harness/markdown-table.ts'
 import type { Totals } from './server-totals.ts'
 
 /** The result of one side, per message. */
@@ -34,9 +35,7 @@ export function tableOf(all: readonly LiveFigures[]): string {
     side.sendMs.toFixed(1),
     `${side.medianMs.toFixed(1)} / ${side.p99Ms.toFixed(0)}`,
   ])
-  return [head, head.map((_, column) => (column === 0 ? '---' : '--:')), ...rows]
-    .map((cells) => `| ${cells.join(' | ')} |`)
-    .join('\n')
+  return markdownTable(head, rows)
 }
 
 /** Bar charts of the jobs' CPU time and latency, as SVG. */

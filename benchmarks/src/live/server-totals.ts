@@ -1,6 +1,6 @@
-import { readdirSync } from 'node:fs'
 import type pg from 'pg'
-import { statOf, ticksPerSecond } from '../harness/process-stat.ts'
+import { cpuMsOf } from '../harness/process-cpu.ts'
+import { statOf } from '../harness/process-stat.ts'
 
 /** What a server has done since it started. */
 export type Totals = Readonly<Record<'cpuMs' | 'statements' | 'leases' | 'walBytes', number>>
@@ -17,10 +17,5 @@ export async function serverTotals(client: pg.Client): Promise<Totals> {
   const server = row && statOf(row.pid)[3]
   if (row === undefined || server === undefined)
     throw new Error('expected the processes of PostgreSQL in /proc, found none: run this on Linux')
-  const ticks = readdirSync('/proc')
-    .map((pid) => statOf(Number(pid)))
-    .filter(([pid, , , parent]) => pid === server || parent === server)
-    .flatMap((fields) => fields.slice(13, 17))
-    .reduce((sum, field) => sum + Number(field), 0)
-  return { ...row, cpuMs: (ticks * 1000) / ticksPerSecond }
+  return { ...row, cpuMs: cpuMsOf([Number(server)]) }
 }

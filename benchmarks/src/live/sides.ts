@@ -2,6 +2,7 @@
 import type { PostgresTransaction } from '@litebus/storage-postgres'
 import pg from 'pg'
 import type { Db, Job } from 'pg-boss'
+import { inTransaction } from '../harness/in-transaction.ts'
 
 /** The message. */
 interface Order {
@@ -27,35 +28,29 @@ export function inOwnTransaction(
   send?: (transaction: pg.PoolClient, order: Order) => Promise<unknown>,
 ): PlaceOrder {
   const pool = new pg.Pool({ connectionString: url })
-  return async (order) => {
-    const client = await pool.connect()
-    await client.query('begin')
-    await client.query(insertOrder, [order.at])
-    await send?.(client, order)
-    await client.query('commit')
-    client.release()
-  }
+  return (order) =>
+    inTransaction(pool, async (client) => {
+      await client.query(insertOrder, [order.at])
+      await send?.(client, order)
+    })
 }
 
 const insert = 'insert into invoices values ($1)'
 
 async function liteBus(
   { url, brokerUrl, onStart }: Setting,
-  committer: 'application' | 'bus',
-  broker?: 'rabbitmq' | 'postgres',
+  kind: 'bus-job' | 'job' | 'event',
 ): Promise<PlaceOrder> {
-  const isEvent = broker !== undefined
+  const isEvent = kind === 'event'
   const { createBus } = await import('@litebus/bus')
   const { defineContract, defineTransactionalHandler, silentLogger: logger } = await import('@litebus/core')
   const { postgresStorage } = await import('@litebus/storage-postgres')
   const { amqpTransport } = await import('@litebus/transport-amqp')
-  const { postgresTransport } = await import('@litebus/transport-postgres')
   const contract = defineContract<Order>({ name: 'order', version: 1, ...(isEvent && { stream: 'orders' }) })
   const parts = () => ({
     logger,
     storage: postgresStorage({ connection: url, logger }),
-    ...(broker === 'rabbitmq' && { transport: amqpTransport({ url: brokerUrl, logger }) }),
-    ...(broker === 'postgres' && { transport: postgresTransport({ connection: url, logger }) }),
+    ...(isEvent && { transport: amqpTransport({ url: brokerUrl, logger }) }),
   })
   const billing = createBus({
     ...parts(),
@@ -76,9 +71,9 @@ async function liteBus(
   const send = (transaction: PostgresTransaction, order: Order): Promise<unknown> =>
     shop?.publish(contract, order, { transaction, orderingKey: String(order.at) }) ??
     billing.send(contract, order, { transaction })
-  if (committer === 'application') return inOwnTransaction(url, send)
+  if (kind !== 'bus-job') return inOwnTransaction(url, send)
   return (order) =>
-    (shop ?? billing).transaction(async (transaction) => {
+    billing.transaction(async (transaction) => {
       await transaction.query(insertOrder, [order.at])
       await send(transaction, order)
     })
@@ -86,8 +81,8 @@ async function liteBus(
 
 /** Each starts an instance with eight handler slots. Libraries are loaded on demand, so that a process has only its own. */
 export const sides: Readonly<Record<string, (setting: Setting) => Promise<PlaceOrder>>> = {
-  'bus-job': (setting) => liteBus(setting, 'bus'),
-  job: (setting) => liteBus(setting, 'application'),
+  'bus-job': (setting) => liteBus(setting, 'bus-job'),
+  job: (setting) => liteBus(setting, 'job'),
   async 'graphile-worker'({ url, onStart }) {
     const { run, Logger } = await import('graphile-worker')
     await run({
@@ -130,8 +125,5 @@ export const sides: Readonly<Record<string, (setting: Setting) => Promise<PlaceO
       boss.send('order', order, { db: { executeSql: (text, values) => transaction.query(text, values) } }),
     )
   },
-  'bus-event': (setting) => liteBus(setting, 'bus', 'rabbitmq'),
-  event: (setting) => liteBus(setting, 'application', 'rabbitmq'),
-  'bus-event-postgres': (setting) => liteBus(setting, 'bus', 'postgres'),
-  'event-postgres': (setting) => liteBus(setting, 'application', 'postgres'),
+  event: (setting) => liteBus(setting, 'event'),
 }

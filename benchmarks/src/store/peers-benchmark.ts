@@ -1,12 +1,11 @@
 import type { Benchmark, BenchmarkContext } from '../harness/benchmark.ts'
 import { measure, medianRatio, type Measured } from '../harness/measure.ts'
-import { transactionalOutboxSide } from './outbox-peer-side.ts'
 import { graphileSide, pgBossSide } from './peer-sides.ts'
 import { productSide } from './product-side.ts'
 
 /** The product against libraries that do comparable work, each at its best documented settings, with no-op work. */
 export const peersBenchmark: Benchmark = {
-  summary: 'engine + PostgreSQL / the faster of graphile-worker and pg-boss; pg-transactional-outbox shown',
+  summary: 'engine + PostgreSQL / the faster of graphile-worker and pg-boss',
   bar: 2,
   async run(context) {
     const oneInsert = await (await import('../bus/job-sides.ts')).compareOneInsertJobs(context)
@@ -45,9 +44,6 @@ export const peersBenchmark: Benchmark = {
 const smallMessages = 60_000
 const realMessages = 16_000
 
-/** Messages of a round of the library that is only shown: at its settings it is a hundred times slower. */
-const shownMessages = 100
-
 interface PeerComparison {
   readonly ratio: number
   readonly product: Measured
@@ -64,10 +60,9 @@ async function comparePeers(
   await using product = await productSide(round)
   await using graphile = await graphileSide(round)
   await using boss = await pgBossSide(round)
-  await using shown = await transactionalOutboxSide({ ...round, messages: shownMessages })
-  const measured = await measure([product, graphile, boss, shown], context)
+  const measured = await measure([product, graphile, boss], context)
   const [own, ...peers] = measured
-  const [fastest] = peers.filter(({ name }) => name !== shown.name).toSorted((a, b) => b.median - a.median)
+  const [fastest] = peers.toSorted((a, b) => b.median - a.median)
   if (own === undefined || fastest === undefined) throw new Error('expected a product and its peers')
   return {
     ratio: medianRatio(own, fastest),
