@@ -8,7 +8,6 @@ import {
   type DatabaseClient,
   type PollingListenerConfig,
 } from 'pg-transactional-outbox'
-import type { PostgresTransaction } from '@litebus/storage-postgres'
 import { openRabbitQueue, type Envelope } from './rabbit-queue.ts'
 import type { OrderPlaced, Service, Setting, Side } from './side.ts'
 
@@ -29,9 +28,7 @@ export const librarySide: Side = {
     }
   },
   async startReceiver(setting, bill) {
-    const inbox = await createBox('inbox', setting, ({ event }, client) =>
-      bill([event], client as PostgresTransaction),
-    )
+    const inbox = await createBox('inbox', setting, ({ event }, client) => bill([event], client))
     const queue = await openRabbitQueue(setting)
     await queue.consume((envelope) => inbox.store(envelope, setting.pool))
     return inbox

@@ -33,9 +33,10 @@ export async function startServices(scope: AsyncDisposableStack, assignment: Ass
   }
   const catchUp = async (): Promise<number[]> => {
     const reports: Receipts[] = []
-    for (const end = now() + catchUpMs; now() < end; await delay(reportMs)) {
+    for (const end = now() + catchUpMs; now() < end;) {
       reports.push(await report())
       if (reports.at(-1)?.handled === placed) return reports.flatMap(({ latencies }) => latencies)
+      await delay(reportMs)
     }
     throw new Error(`expected "${assignment.label}" to keep up, found a backlog a minute after the load`)
   }

@@ -25,13 +25,13 @@ export interface Service {
   readonly poll?: () => () => Promise<void>
 }
 
-export interface Sender extends Service {
+interface Sender extends Service {
   /** Adds the event to the application's transaction. */
   publish(event: OrderPlaced, transaction: pg.PoolClient): Promise<unknown>
 }
 
 /** The handler. Its effect has to be committed once for each event. */
-export type Bill = (events: readonly OrderPlaced[], transaction: PostgresTransaction) => Promise<void>
+type Bill = (events: readonly OrderPlaced[], transaction: PostgresTransaction) => Promise<void>
 
 /** One way to pass events between two services. The receiver starts first. */
 export interface Side {
