@@ -40,7 +40,7 @@ export function rewind(parts: FamilyParts, source: Row, change: Rewind, note: Ac
 
 function queueCopy(
   { state, reruns }: FamilyParts,
-  { steps, hasWriter, signals, workflow, isKeyReleased }: Row,
+  { steps, hasWriter, signals, workflow }: Row,
   { id, rerun }: Rewind,
   note: ActionNote,
 ): Row | undefined {
@@ -50,7 +50,6 @@ function queueCopy(
   void reruns.queue([id], rerun, note)
   const copy = copyOf()
   if (copy === undefined || copy === former) return undefined
-  if (isKeyReleased === true) state.releaseKey(copy)
   return Object.assign(copy, structuredClone({ steps, hasWriter, signals, workflow }))
 }
 

@@ -94,6 +94,30 @@ describe.each(storageKinds)('a repair in %s', (kind) => {
     })
   })
 
+  it('lets the copy of a job that has freed its ordering key wait for that key', async () => {
+    let books = 0
+    await using service = await open(
+      kind,
+      workflow(
+        async ({ step, sleep }) => {
+          await step('book', () => (books += 1))
+          await sleep('settle', hour)
+        },
+        { onWait: 'releaseKey' },
+      ),
+    )
+    const { id } = await service.start(1, { orderingKey: 'account' })
+    await service.bus.advance(2 * hour)
+    service.hangs.add(7)
+    await service.bus.deliver(child, 7, { orderingKey: 'account' })
+    await operatorOf(service.bus.storage).stepReruns.act({ ids: [id], fromStep: 'book' }, by)
+    await service.bus.runUntilIdle()
+    expect(books).toBe(1)
+    service.hangs.clear()
+    await service.bus.advance(hour)
+    expect(books).toBe(2)
+  })
+
   it('repeats one step alone, and keeps later steps, sleeps and children', async () => {
     const ran: string[] = []
     await using service = await start(async ({ step, run, sleep }) => {

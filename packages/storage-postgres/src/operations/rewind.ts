@@ -11,7 +11,7 @@ import { readMembers } from './family-members.ts'
 import { createReruns } from './reruns.ts'
 
 const copiedColumns = `started_at, ended_at, due_at, position, has_failures, kind, name, children, value, writer, attempts,
-  failure_code, signals, received, attempt_log, follows, must_finish, lifetime, value_version`
+  failure_code, signals, received, attempt_log, follows, must_finish, value_version`
 
 /** See `FamilyStore.rewind`. */
 export async function rewind(run: Run, names: Names, change: Rewind, note: ActionNote): Promise<boolean> {
@@ -35,7 +35,7 @@ export async function rewind(run: Run, names: Names, change: Rewind, note: Actio
   return true
 }
 
-/** Returns the id of a copy that has the steps and signals of the source. */
+/** Returns the id of a copy that has the steps and signals of the source. It holds its ordering key until it first waits. */
 async function queueCopy(
   run: Run,
   names: Names,
@@ -46,7 +46,8 @@ async function queueCopy(
   if ((await createReruns(run, (work) => work(run), names).queue([id], rerun, note)) === 0) return undefined
   const copyId = (await readMembers(run, names, [id]))[0]?.movedTo
   await run(
-    `insert into ${step} (id, ${copiedColumns}) select $1::uuid, ${copiedColumns} from ${step} where id = $2::uuid
+    `insert into ${step} (id, lifetime, ${copiedColumns})
+    select $1::uuid, lifetime - 'isKeyReleased', ${copiedColumns} from ${step} where id = $2::uuid
     on conflict (id, name) do update set lifetime = excluded.lifetime, value = excluded.value, value_version = excluded.value_version`,
     [copyId, source.id],
   )
