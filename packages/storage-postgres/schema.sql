@@ -6,7 +6,7 @@
 --
 -- Generated: run test/integration/schema-file.test.ts with LITEBUS_UPDATE_SCHEMA=1. The comments are in test/schema-comments.
 
--- Version 8, checksum b639dc71fb2b8da504a5c8b38a6ebc4289b86abe0875bddf3e4b434ea1088c8d
+-- Version 8, checksum f0b39600d947053d1061312ffaef0e1e2a6216e34f740e147d7a817168750d9c
 
 -- ======== 1. Sequences ========
 
@@ -146,8 +146,11 @@ CASE
     ELSE NULL::timestamp with time zone
 END), to_timestamp(((seq)::double precision / (1000000)::double precision))), seq) WHERE ((NOT is_asleep) AND (COALESCE(tenant, line_tenant) IS NOT NULL));
 
+-- Ends a child job as cancelled once its attempt and its own children have ended.
+CREATE TRIGGER end_stopping AFTER UPDATE OF lifetime, due_at ON litebus.inbox_queue FOR EACH ROW WHEN (((new.lifetime -> 'isStopping'::text) IS NOT NULL)) EXECUTE FUNCTION litebus.inbox_end_stopping();
+
 -- Copies the lifetime of a job to inbox_step, passes its cancellation on, and releases its ordering key.
-CREATE TRIGGER keep_lifetime AFTER UPDATE OF lifetime ON litebus.inbox_queue FOR EACH ROW WHEN ((new.lifetime IS DISTINCT FROM old.lifetime)) EXECUTE FUNCTION litebus.inbox_keep_lifetime();
+CREATE TRIGGER keep_lifetime AFTER UPDATE OF lifetime ON litebus.inbox_queue FOR EACH ROW WHEN (((new.lifetime IS DISTINCT FROM old.lifetime) AND ((new.lifetime -> 'isStopping'::text) IS NULL))) EXECUTE FUNCTION litebus.inbox_keep_lifetime();
 
 -- Returns the first remaining row of a key to the line.
 CREATE TRIGGER wake_key AFTER DELETE ON litebus.inbox_queue FOR EACH ROW WHEN (old.is_anchor) EXECUTE FUNCTION litebus.inbox_wake_key();
@@ -1179,6 +1182,7 @@ begin
             (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
             and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
               and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+              or (q.lifetime -> 'isStopping' is not null) and q.lease_expires_at is null
               or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
             and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
           from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
@@ -1239,6 +1243,7 @@ begin
                 (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
                 and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
                   and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+                  or (q.lifetime -> 'isStopping' is not null) and q.lease_expires_at is null
                   or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
                 and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
               from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
@@ -1267,6 +1272,7 @@ begin
             (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
             and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
               and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+              or (q.lifetime -> 'isStopping' is not null) and q.lease_expires_at is null
               or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
             and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
           from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
@@ -1316,6 +1322,7 @@ begin
                             (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
                             and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
                               and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+                              or (q.lifetime -> 'isStopping' is not null) and q.lease_expires_at is null
                               or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
                             and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
                           from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
@@ -1337,6 +1344,7 @@ begin
                             (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
                             and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
                               and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+                              or (q.lifetime -> 'isStopping' is not null) and q.lease_expires_at is null
                               or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
                             and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
                           from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
@@ -1392,6 +1400,7 @@ begin
                               (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
                               and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
                                 and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+                                or (q.lifetime -> 'isStopping' is not null) and q.lease_expires_at is null
                                 or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
                               and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
                             from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
@@ -1442,6 +1451,7 @@ begin
                                   (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
                                   and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
                                     and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+                                    or (q.lifetime -> 'isStopping' is not null) and q.lease_expires_at is null
                                     or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
                                   and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
                                 from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
@@ -1725,6 +1735,7 @@ begin
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
           and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+          or (q.lifetime -> 'isStopping' is not null) and q.lease_expires_at is null
           or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
@@ -1743,6 +1754,7 @@ begin
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
           and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+          or (q.lifetime -> 'isStopping' is not null) and q.lease_expires_at is null
           or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
@@ -1761,6 +1773,7 @@ begin
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
           and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+          or (q.lifetime -> 'isStopping' is not null) and q.lease_expires_at is null
           or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
@@ -1776,6 +1789,7 @@ begin
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
           and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+          or (q.lifetime -> 'isStopping' is not null) and q.lease_expires_at is null
           or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
@@ -1790,6 +1804,7 @@ begin
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
           and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+          or (q.lifetime -> 'isStopping' is not null) and q.lease_expires_at is null
           or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
@@ -1801,6 +1816,7 @@ begin
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
           and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+          or (q.lifetime -> 'isStopping' is not null) and q.lease_expires_at is null
           or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
@@ -1812,6 +1828,7 @@ begin
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
           and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+          or (q.lifetime -> 'isStopping' is not null) and q.lease_expires_at is null
           or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
@@ -1851,6 +1868,7 @@ begin
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
           and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+          or (q.lifetime -> 'isStopping' is not null) and q.lease_expires_at is null
           or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
@@ -1865,6 +1883,7 @@ begin
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
           and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+          or (q.lifetime -> 'isStopping' is not null) and q.lease_expires_at is null
           or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
@@ -1896,6 +1915,7 @@ begin
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
           and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+          or (q.lifetime -> 'isStopping' is not null) and q.lease_expires_at is null
           or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
@@ -1916,6 +1936,7 @@ begin
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
           and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+          or (q.lifetime -> 'isStopping' is not null) and q.lease_expires_at is null
           or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
@@ -1963,6 +1984,7 @@ begin
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
           and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+          or (q.lifetime -> 'isStopping' is not null) and q.lease_expires_at is null
           or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
@@ -2072,6 +2094,7 @@ AS $function$
 declare
   v_result text;
   v_renewed bigint[];
+  v_stopping text;
 begin
   if current_setting('transaction_isolation') <> 'read committed' then
     raise exception using errcode = 'LB001',
@@ -2083,16 +2106,16 @@ begin
   ), r as (
     update "litebus"."inbox_queue" q set lease_expires_at = clock_timestamp() + p_lease_ms * interval '1 millisecond',
       losses = case when q.lease_expires_at is null then greatest(q.losses - 1, 0) else q.losses end
-    where q.seq = any (array(select l.seq from l)) returning q.seq
-  ) select array_agg(r.seq) into v_renewed from r;
-  if array_length(v_renewed, 1) = array_length(p_seqs, 1) then return '*'; end if;
+    where q.seq = any (array(select l.seq from l)) returning q.seq, (q.lifetime -> 'isStopping' is not null) as is_stopping
+  ) select array_agg(r.seq), string_agg(' ' || r.seq, '') filter (where r.is_stopping) into v_renewed, v_stopping from r;
+  if array_length(v_renewed, 1) = array_length(p_seqs, 1) and v_stopping is null then return '*'; end if;
   select string_agg(
     case when u.seq = any (v_renewed) then 'r' when q.seq is not null then 's' else 'l' end, '' order by u.n)
   into v_result
   from unnest(p_seqs, p_generations) with ordinality u(seq, generation, n)
     left join lateral (select q.seq from "litebus"."inbox_queue" q
       where q.seq = u.seq and q.generation = u.generation and q.owner = p_owner offset 0) q on true;
-  return v_result;
+  return concat(v_result, v_stopping);
 end $function$;
 
 -- Ends leases without an outcome, and refunds their attempts.
@@ -2189,12 +2212,12 @@ begin
       and ((q.seq, q.generation) in (select u.seq, u.generation from unnest(p_seqs, p_generations) u(seq, generation))) is true order by q.seq for update) l;
   v_now := clock_timestamp();
   with l as materialized (
-    select q.tid, u.generation, u.delay, u.category, u.code, u.text
+    select q.tid, u.generation, case when q.is_stopping then 0 else u.delay end as delay, u.category, u.code, u.text
     from unnest(p_seqs, p_generations, p_delays, p_categories, p_codes, p_texts)
         u(seq, generation, delay, category, code, text)
       cross join lateral (
         -- Locked above, so its ctid is still valid.
-        select q.ctid as tid from "litebus"."inbox_queue" q
+        select q.ctid as tid, (q.lifetime -> 'isStopping' is not null) as is_stopping from "litebus"."inbox_queue" q
         where q.seq = u.seq and q.generation = u.generation and q.owner = p_owner offset 0) q
   ), r as (
     update "litebus"."inbox_queue" q set lease_expires_at = null, owner = null, generation = null, losses = 0, is_asleep = false,
@@ -2282,6 +2305,7 @@ begin
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
           and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+          or (q.lifetime -> 'isStopping' is not null) and q.lease_expires_at is null
           or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
@@ -2318,6 +2342,7 @@ begin
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
           and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+          or (q.lifetime -> 'isStopping' is not null) and q.lease_expires_at is null
           or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
@@ -2421,6 +2446,7 @@ begin
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
           and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+          or (q.lifetime -> 'isStopping' is not null) and q.lease_expires_at is null
           or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
@@ -2434,6 +2460,7 @@ begin
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
           and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+          or (q.lifetime -> 'isStopping' is not null) and q.lease_expires_at is null
           or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
@@ -2445,6 +2472,7 @@ begin
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
           and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+          or (q.lifetime -> 'isStopping' is not null) and q.lease_expires_at is null
           or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
@@ -2458,6 +2486,7 @@ begin
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
           and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+          or (q.lifetime -> 'isStopping' is not null) and q.lease_expires_at is null
           or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
@@ -2507,6 +2536,7 @@ begin
         (p_tenants is null or m.tenant = any (p_tenants)) and (p_contracts is null or m.contract_name = any (p_contracts))
         and (p_handles is null or coalesce(p_handles -> (m.contract_version || ':' || m.contract_name), p_handles -> ('*:' || m.contract_name)) is not null and (m.step_writer is distinct from 'workflow' or p_handles -> 'workflows' is not null)
           and (q.lifetime is null or p_handles -> 'lifetime' is not null or not (q.lifetime ->> 'onCancel' = 'throw' or q.lifetime ->> 'onChange' = 'wait'
+          or (q.lifetime -> 'isStopping' is not null) and q.lease_expires_at is null
           or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true))
         and (p_except is null or coalesce(p_except -> (m.contract_version || ':' || m.contract_name), p_except -> ('*:' || m.contract_name)) is null) as is_wanted
       from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
@@ -3458,7 +3488,7 @@ declare
   v_message record;
 begin
   select q.attempts, q.lifetime into v_attempts, v_lifetime from "litebus"."inbox_queue" q
-  where q.seq = p_seq and (q.generation = p_generation and q.owner = p_owner) is true for update;
+  where q.seq = p_seq and (q.generation = p_generation and q.owner = p_owner and not (q.lifetime -> 'isStopping' is not null)) is true for update;
   if not found then return 'lost'; end if;
   select m.has_steps, m.step_writer as writer into v_message from "litebus"."inbox_message" m where m.seq = p_seq;
   if v_message.writer = 'workflow' then
@@ -3485,7 +3515,7 @@ begin
   elsif p_children is not null then
     perform "litebus"."inbox_watch_children"(p_id, p_children);
     -- The run may not have seen the cancellation yet.
-    if v_lifetime -> 'cancelledAt' is not null then perform "litebus"."inbox_cancel_children"(p_id, false, p_name, true); end if;
+    if v_lifetime -> 'cancelledAt' is not null then perform "litebus"."inbox_cancel_children"(p_id, false, p_name, true, true); end if;
   end if;
   if (p_ended_at is not null and p_failure_code in ('STEP_ABORTED', 'JOB_CANCELLED')) is true then
     update "litebus"."inbox_queue" q set lifetime = coalesce(q.lifetime, '{}') || '{"hasAborts": true}' where q.seq = p_seq;
@@ -3502,7 +3532,7 @@ begin
 end $function$;
 
 -- Cancels the unfinished child jobs of a message.
-CREATE OR REPLACE FUNCTION litebus.inbox_cancel_children(p_id uuid, p_by_operator boolean, p_step text DEFAULT NULL::text, p_is_cleanup boolean DEFAULT false)
+CREATE OR REPLACE FUNCTION litebus.inbox_cancel_children(p_id uuid, p_by_operator boolean, p_step text DEFAULT NULL::text, p_is_cleanup boolean DEFAULT false, p_waits boolean DEFAULT false)
  RETURNS void
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
@@ -3527,7 +3557,13 @@ begin
     if (p_by_operator and current_setting('litebus.skips_cleanup', true) = 'on') is not true then
       update "litebus"."inbox_queue" q set lifetime = q.lifetime || jsonb_build_object('cancelledAt', (date_part('epoch', clock_timestamp()) * 1000000)::bigint)
       where q.seq = any (v_seqs) and (q.lifetime ->> 'onCancel' = 'throw') is true and q.lifetime -> 'cancelledAt' is null;
-      v_ending := array(select q.seq from "litebus"."inbox_queue" q where q.seq = any (v_seqs) and not (q.lifetime ->> 'onCancel' = 'throw') is true);
+      if p_waits then
+        update "litebus"."inbox_queue" q set parent_id = p_id where q.seq = any (v_seqs) and q.parent_id is distinct from p_id;
+        update "litebus"."inbox_queue" q set lifetime = coalesce(q.lifetime, '{}') || '{"isStopping": true}'
+        where q.seq = any (v_seqs) and not (q.lifetime ->> 'onCancel' = 'throw') is true and not (q.lifetime -> 'isStopping' is not null)
+          and (q.lease_expires_at is not null or (select m.has_steps from "litebus"."inbox_message" m where m.seq = q.seq));
+      end if;
+      v_ending := array(select q.seq from "litebus"."inbox_queue" q where q.seq = any (v_seqs) and not (q.lifetime ->> 'onCancel' = 'throw') is true and not (q.lifetime -> 'isStopping' is not null));
     end if;
     if p_by_operator then
       with q as (delete from "litebus"."inbox_queue" where seq = any (v_ending) returning *)
@@ -3586,7 +3622,8 @@ begin
       insert into "litebus"."inbox_step" as s (id, started_at, position, kind, name, lifetime) values (old.id, now(), 0, 'correction', '', '{"isRepaired": true}')
       on conflict (id, name) do update set lifetime = coalesce(s.lifetime, '{}') || '{"isRepaired": true}', value = null, value_version = null;
       update "litebus"."inbox_queue" q set lifetime = s.lifetime from "litebus"."inbox_step" s
-    where s.id = old.id and s.name = '' and s.lifetime is not null and q.seq = (select m.seq from "litebus"."inbox_message" m where m.id = old.id);
+    where s.id = old.id and s.name = '' and s.lifetime is not null and not (q.lifetime -> 'isStopping' is not null)
+      and q.seq = (select m.seq from "litebus"."inbox_message" m where m.id = old.id);
       return null;
     end if;
     update "litebus"."inbox_message" m set has_steps = true, step_writer = null where m.seq = old.seq;
@@ -3627,7 +3664,8 @@ begin
   if found and new.rerun_id is null then
     update "litebus"."inbox_step" s set id = new.moved_to where s.id = v_id;
     update "litebus"."inbox_queue" q set lifetime = s.lifetime from "litebus"."inbox_step" s
-    where s.id = new.moved_to and s.name = '' and s.lifetime is not null and q.seq = (select m.seq from "litebus"."inbox_message" m where m.id = new.moved_to);
+    where s.id = new.moved_to and s.name = '' and s.lifetime is not null and not (q.lifetime -> 'isStopping' is not null)
+      and q.seq = (select m.seq from "litebus"."inbox_message" m where m.id = new.moved_to);
   elsif found then
     -- A rerun starts afresh, but the ids of its steps and sends depend on the number of corrections.
     insert into "litebus"."inbox_step" (id, started_at, position, kind, name)
@@ -3678,7 +3716,8 @@ begin
   where s.id = v_id and s.has_failures and s.kind = 'step' and not (s.ended_at is not null and s.failure_code in ('STEP_ABORTED', 'JOB_CANCELLED')) is true;
   update "litebus"."inbox_step" s set ended_at = null where s.id = v_id and s.has_failures and not (s.ended_at is not null and s.failure_code in ('STEP_ABORTED', 'JOB_CANCELLED')) is true;
   update "litebus"."inbox_queue" q set lifetime = s.lifetime from "litebus"."inbox_step" s
-    where s.id = v_id and s.name = '' and s.lifetime is not null and q.seq = (select m.seq from "litebus"."inbox_message" m where m.id = v_id);
+    where s.id = v_id and s.name = '' and s.lifetime is not null and not (q.lifetime -> 'isStopping' is not null)
+      and q.seq = (select m.seq from "litebus"."inbox_message" m where m.id = v_id);
   if old.code = 'CANCELLED_BY_OPERATOR' then
     -- Its children were cancelled with it, so that time does not count towards their timeout.
     update "litebus"."inbox_step" s set due_at = s.due_at + (clock_timestamp() - old.ended_at)
@@ -3883,7 +3922,7 @@ begin
   -- The second round decides again under the lock, after a concurrent cancellation.
   for v_round in 1..2 loop
     select coalesce(q.lifetime, '{}') as lifetime, m.has_steps, (m.step_writer = 'workflow') is true as is_workflow into v_job
-    from "litebus"."inbox_queue" q, "litebus"."inbox_message" m where q.seq = p_seq and (q.generation = p_generation and q.owner = p_owner) is true and m.seq = p_seq;
+    from "litebus"."inbox_queue" q, "litebus"."inbox_message" m where q.seq = p_seq and (q.generation = p_generation and q.owner = p_owner and not (q.lifetime -> 'isStopping' is not null)) is true and m.seq = p_seq;
     if not found then return query select 'lost', null; return; end if;
     v_lifetime := v_job.lifetime;
     v_is_recorded := p_terms is not null
@@ -3901,7 +3940,7 @@ begin
       v_accepts := not exists (select from "litebus"."inbox_step" s where s.id = p_id and s.name = '' and s.value_version = p_version);
     end if;
     exit when v_round = 2 or not (v_marks or v_accepts or v_lifetime <> v_job.lifetime);
-    perform from "litebus"."inbox_queue" q where q.seq = p_seq and (q.generation = p_generation and q.owner = p_owner) is true for update;
+    perform from "litebus"."inbox_queue" q where q.seq = p_seq and (q.generation = p_generation and q.owner = p_owner and not (q.lifetime -> 'isStopping' is not null)) is true for update;
   end loop;
   if v_marks then
     update "litebus"."inbox_message" set has_steps = true, step_writer = case when v_is_recorded then 'workflow' else step_writer end
@@ -3949,7 +3988,7 @@ begin
   insert into "litebus"."inbox_step" as s (id, started_at, position, kind, name, lifetime) values (v_id, now(), 0, 'correction', '', new.lifetime)
   on conflict (id, name) do update set lifetime = excluded.lifetime where s.lifetime is distinct from excluded.lifetime;
   if new.lifetime -> 'cancelledAt' is not null and old.lifetime -> 'cancelledAt' is null then
-    perform "litebus"."inbox_cancel_children"(v_id, false, null, true);
+    perform "litebus"."inbox_cancel_children"(v_id, false, null, true, true);
     perform "litebus"."inbox_wake_job"(v_id, true);
   end if;
   if new.lifetime -> 'isKeyReleased' is not null and new.lane is not null then
@@ -3962,6 +4001,37 @@ begin
       where q.seq = (select q.seq from "litebus"."inbox_queue" q where (q.lane, q.seq) >= (new.lane, 0) and q.lane <= new.lane order by q.lane, q.seq limit 1 for update);
     end if;
   end if;
+  return null;
+end $function$;
+
+-- Ends a child job as cancelled once its attempt and its own children have ended.
+CREATE OR REPLACE FUNCTION litebus.inbox_end_stopping()
+ RETURNS trigger
+ LANGUAGE plpgsql
+ SECURITY DEFINER
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_mergejoin TO 'off'
+ SET jit TO 'off'
+ SET work_mem TO '32MB'
+ SET search_path TO 'pg_catalog', 'pg_temp'
+AS $function$
+declare
+  v_id uuid := (select m.id from "litebus"."inbox_message" m where m.seq = new.seq);
+  v_check_at timestamptz := now() + interval '1 day';
+  v_child uuid;
+begin
+  if old.lifetime -> 'isStopping' is null then perform "litebus"."inbox_cancel_children"(v_id, false, null, false, true); end if;
+  if new.lease_expires_at is not null then return null; end if;
+  for v_child in select unnest(s.children) from "litebus"."inbox_step" s where s.id = v_id and s.ended_at is null loop
+    continue when not exists (select from "litebus"."inbox_queue" q
+      where q.seq = (select m.seq from "litebus"."inbox_message" m where m.id = v_child) and q.parent_id = v_id);
+    update "litebus"."inbox_queue" q set due_at = v_check_at, keeps_turn = false, owner = null, generation = null, losses = 0
+    where q.seq = new.seq and q.due_at is distinct from v_check_at;
+    return null;
+  end loop;
+  with q as (delete from "litebus"."inbox_queue" where seq = new.seq returning seq)
+  insert into "litebus"."inbox_done" (seq, ended_at, is_cancelled) select q.seq, clock_timestamp(), true from q;
   return null;
 end $function$;
 

@@ -215,6 +215,8 @@ export {
 } from './api/jobs/read-jobs.ts'
 export { decodeResult, encodeJobValue, parseJobValue } from './api/jobs/job-result.ts'
 export {
+  acceptedOf,
+  firstResult,
   recordAccepted,
   restoreAccepted,
   withGenerated,

@@ -121,3 +121,54 @@ it('release 1.2 continues a workflow on the new schema, unless it needs the life
   )
   expect((await reasonWith({ keepsWorkflowLifetime: true })) ?? '').not.toContain('LiteBus 1.3')
 }, 300_000)
+
+it('a stopping child that release 1.2 holds keeps its lease, and ends as cancelled when it fails', async () => {
+  await using scope = new AsyncDisposableStack()
+  const { url } = scope.use(await (await postgres()).createDatabase())
+  const pool = scope.adopt(new pg.Pool({ connectionString: url }), (own) => own.end())
+  const storage = scope.use(postgresStorage({ pool, listen: false }))
+  await storage.schema.migrate()
+  const { inbox } = storage
+  const aJob = (contractName: string, own: string) => ({
+    id: own,
+    contractName,
+    contractVersion: 1,
+    body: Buffer.from('1'),
+  })
+  const childId = crypto.randomUUID()
+  await inbox.append([aJob('parent', id)])
+  const { envelopes } = await inbox.lease({ owner: 'w', limit: 1, leaseMs: hour, maxAttempts: 3 })
+  await inbox.append([aJob('child', childId)])
+  for (const { lease } of envelopes) {
+    await inbox.steps?.workflows?.lifetime?.open(lease, { terms: { onCancel: 'throw' } })
+    await inbox.steps?.save(lease, {
+      name: 'a',
+      kind: 'children',
+      position: 1,
+      startedAt: 1,
+      children: [childId],
+    })
+  }
+  const read = async () => (await inbox.jobs?.read([childId]))?.[0]
+  const holder = `
+    const { envelopes: [{ lease }] } = await storage.inbox.lease({ owner: 'old', limit: 1, leaseMs: 60000, maxAttempts: 3 })
+    const stepCount = async () => (await storage.inbox.steps.read('${id}')).length
+    while ((await stepCount()) < 2) await new Promise((resolve) => setTimeout(resolve, 20))
+    const answers = [await storage.inbox.renew([lease], 60000),
+      await storage.inbox.settle([{ kind: 'deadLettered', lease, category: 'UNKNOWN', code: 'FAILED' }])]
+    if (answers.join() !== 'renewed,applied') throw new Error(answers.join())`
+  const cancel = async () => {
+    await until(async () => (await read())?.state === 'leased', { timeoutMs: 200_000 })
+    await inbox.jobs?.cancel(id)
+    const during = await read()
+    // This step tells the holder to go on.
+    for (const { lease } of envelopes)
+      await inbox.steps?.save(lease, { name: 'b', kind: 'sleep', position: 2, startedAt: 1 })
+    return during
+  }
+  const [during] = await Promise.all([cancel(), withReleasedStorage(7, { pool }, holder)])
+  expect([during, await read()]).toMatchObject([
+    { state: 'leased', isStopping: true },
+    { state: 'cancelled' },
+  ])
+}, 300_000)

@@ -2,7 +2,7 @@ import { randomBytes, randomUUID } from 'node:crypto'
 import { describe, expect, it } from '@jest/globals'
 import { defineWorkflow, sendSignal, type WorkflowContext } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
-import { defineContract, defineJob, silentLogger as logger } from '@litebus/core'
+import { defineContract, defineHandler, defineJob, silentLogger as logger } from '@litebus/core'
 import { z } from 'zod'
 import { hour, succeeded } from '../../../support/storages/resumable-service.ts'
 import { storageKinds, testStorage, type StorageKind } from '../../../support/storages/tested-storages.ts'
@@ -20,6 +20,7 @@ async function hotel(
   Object.assign(world, { isPast: false, hasCurrency: false })
   const handlers = [
     defineWorkflow({ contract: book, handle: (booking, context) => flow(booking, context, confirmed) }),
+    defineHandler({ contract: offer, handle: () => booking as never }),
   ]
   const bus = scope.use(await createTestBus({ ...data.forTestBus(), handlers, logger, ...options }))
   const { id } = await bus.deliver(book, booking)
@@ -35,6 +36,7 @@ const schema = z
   .transform((value) => ({ ...value, ...(world.hasCurrency && { currency: 'EUR' }) }))
 const book = defineJob({ name: 'book', version: 1, schema, result: z.unknown() })
 const confirmed = defineContract({ name: 'confirmed', version: 1, schema })
+const offer = defineJob({ name: 'offer', version: 1, schema: z.null(), result: schema })
 const booking = { from: '2030-01-01T00:00:00.000Z', guests: [{ name: 'Ann' }] }
 
 /** Returns the value of the first run and that of the second. */
@@ -52,6 +54,11 @@ describe.each(storageKinds)('in %s', (kind) => {
       'signal',
       async (_: unknown, context: WorkflowContext, signal: typeof confirmed) =>
         twice(Reflect.get(await context.receive('answer', signal, { timeoutMs: hour }), 'payload'), context),
+    ],
+    [
+      'result of a child',
+      async (_: unknown, context: WorkflowContext) =>
+        twice(Reflect.get(await context.run('offer', offer, null), 'result'), context),
     ],
   ])('the %s of a workflow', (_, flow) => {
     it.each([

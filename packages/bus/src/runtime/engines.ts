@@ -245,6 +245,7 @@ export function createWorkers<TTransaction>(
     const builtIn = (isDefault && ingresses.size > 0) || handlers.length === 0 ? [unreadable] : []
     const key = keyOf?.(`group ${name}`)
     const wiring = {
+      keepsWorkflowLifetime: true as const,
       ...(key && { sharedConcurrency: key, sharedBudget: key, sharedPolling: key }),
       ...(withOwnBudget.includes(name) ? {} : { sharedBudget }),
     }

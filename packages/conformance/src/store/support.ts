@@ -76,7 +76,7 @@ export async function leaseSoon(
 
 /** Lets time pass until a condition holds; fails after ten seconds of the store's time. */
 export async function eventually(
-  fixture: StoreFixture,
+  fixture: Pick<StoreFixture, 'pass'>,
   what: string,
   condition: () => Promise<boolean>,
 ): Promise<void> {

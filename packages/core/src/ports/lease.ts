@@ -122,6 +122,12 @@ export interface LeaseRequest {
    * @defaultValue all
    */
   readonly handles?: readonly ContractSelector[]
+  /**
+   * Whether the handlers of `handles` apply the records of `WorkflowLifetime`. Otherwise a store that processes share leaves out the
+   * jobs that need them.
+   * @defaultValue false
+   */
+  readonly keepsWorkflowLifetime?: boolean
   /** Only messages that match none of these. Requires `leaseFeatures.handles`. @defaultValue none */
   readonly except?: readonly ContractSelector[]
   /** Leaves out these contracts. A processor confirms their pause only with `leaseFeatures.paused`. @defaultValue none */

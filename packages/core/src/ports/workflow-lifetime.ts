@@ -56,7 +56,7 @@ export interface OpenedJob {
  * nor save a step. It is never leased again, and ends as cancelled once it has neither a lease nor an unfinished child, also in place of a
  * dead letter. Of the cancellations of its ancestors, only one with `skipsCleanup` ends it sooner.
  *
- * Packages up to 1.2 cannot lease a job that has a `revision`, `onCancel: 'throw'`, `onChange: 'wait'` or an aborted step.
+ * A request with `handles` needs `keepsWorkflowLifetime` to lease a job that has a `revision`, `onCancel: 'throw'`, `onChange: 'wait'` or an aborted step.
  */
 export interface WorkflowLifetime {
   /**

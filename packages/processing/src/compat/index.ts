@@ -3,7 +3,7 @@ import type { OptionShape } from '@litebus/core/adapter'
 import type { ProcessorWiring } from '@litebus/core/internal'
 
 /** The rules of the deprecated options. */
-export const deprecatedShape: OptionShape<ProcessorWiring> = {
+export const deprecatedShape: OptionShape<Omit<ProcessorWiring, 'keepsWorkflowLifetime'>> = {
   sharedBudget: 'object?',
   sharedConcurrency: 'object?',
   sharedPolling: 'object?',

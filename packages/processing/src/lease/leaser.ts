@@ -202,6 +202,7 @@ export function createLeaser<TTransaction>(
       ...(except === undefined
         ? { ...leaseFeaturesOf({ group, fairTenants, ...limits }), ...(handles && { handles }) }
         : { ...leaseFeaturesOf({ group }), except }),
+      ...(options.keepsWorkflowLifetime && { keepsWorkflowLifetime: true }),
       ...(paused.length > 0 && { paused }),
       ...(tenants === undefined ? {} : { tenants }),
       ...(contracts === undefined ? {} : { contracts }),

@@ -72,7 +72,11 @@ export function filterArguments(request: LeaseRequest): readonly unknown[] {
     storedGroup(request.group),
     request.tenants ?? null,
     request.contracts ?? null,
-    selectorSet(request.handles, knowsWorkflows, knowsLifetime),
+    selectorSet(
+      request.handles,
+      knowsWorkflows,
+      ...(request.keepsWorkflowLifetime === true ? [knowsLifetime] : []),
+    ),
     selectorSet(
       request.paused?.map((name): ContractSelector => ({ name })).concat(request.except ?? []) ??
         request.except,

@@ -1,8 +1,9 @@
 import { isLiteBusError, type MessageContract } from '@litebus/core'
 import { optionFaults, type StepRecord } from '@litebus/core/adapter'
-import { decodeResult, type ChildEnd, type ChildEnds } from '@litebus/core/internal'
+import type { ChildEnds } from '@litebus/core/internal'
 import { isAborted, rejectionOf, type Call } from './call.ts'
 import { ChildBatch } from './child-batch.ts'
+import { hasResult, resultOf, withAccepted, withoutAccepted } from './child-results.ts'
 import { formerChildren } from './reruns.ts'
 import { invalidStep, RunEnd } from './run-end.ts'
 import type { ChildrenCall, RunParts, StepRules } from './run-parts.ts'
@@ -49,8 +50,8 @@ export async function runChildren<TTransaction>(
     areCancelled = await awaitChange(parts, record, ids)
   while (record.endedAt === undefined) {
     const { unfinished, happenedAt } = await reach(readEnds(parts, job, record, ends))
-    const value = JSON.stringify(family)
     if (unfinished.length > 0) {
+      const value = JSON.stringify(family)
       // The former deadline would cancel redriven children at once.
       const { timeoutMs } = record.hasFailures === true ? rules.planChildren(step.name, given, undefined) : {}
       const dueAt = timeoutMs === undefined ? record.dueAt : clock.now() + timeoutMs
@@ -68,6 +69,8 @@ export async function runChildren<TTransaction>(
         )
           await rejectionOf(call)
       }
+      for (const [index, end] of ends.entries()) ends[index] = await withAccepted(job, end)
+      const value = JSON.stringify(family)
       record = await log.save({ ...record, value, endedAt: clock.now(), hasFailures: !ends.every(hasResult) })
     }
   }
@@ -243,12 +246,15 @@ async function readEnds<TTransaction>(
       } else if (record.result === undefined) ends[index] = await jobs.statusOf(contract, record)
       else {
         const text = await cipher.decryptText('result', record.result, 'brief')
-        ends[index] = { text, version: record.resultVersion }
+        const [former, version] = [ends[index], record.resultVersion]
+        // An unchanged result stays accepted.
+        if (!hasResult(former) || former.text !== text || former.version !== version)
+          ends[index] = { text, version }
         length += text.length
       }
     }
   }
-  log.reserve(name, JSON.stringify(ends).length)
+  log.reserve(name, withoutAccepted(JSON.stringify(ends)).length)
   // Without a time, the child has ended between the two reads.
   return { unfinished, happenedAt: happenedAt || Number.MAX_VALUE }
 }
@@ -264,14 +270,10 @@ async function outcomesOf<TTransaction>(
   for (const [index, id] of ids.entries()) {
     const end = ends[index]
     if (hasResult(end)) {
-      const { text, version = contract.version } = end
+      const { version = contract.version } = end
       if (version > contract.version && !rules.readsNewerResults) throw needsVersion(contract.name, version)
-      outcomes.push({ id, state: 'succeeded', result: await decodeResult(contract, text, version) })
+      outcomes.push({ id, state: 'succeeded', result: await resultOf(contract, end) })
     } else outcomes.push({ id, ...end } as ChildOutcome<unknown>)
   }
   return outcomes
-}
-
-function hasResult(end: ChildEnd | null | undefined): end is Extract<ChildEnd, { text: string }> {
-  return end != null && 'text' in end
 }

@@ -15,6 +15,7 @@ import {
   type DataKey,
 } from '@litebus/core/internal'
 import type { CompleteSteps } from '../../plan/storage.ts'
+import { withoutAccepted } from './child-results.ts'
 import { invalidStep, RunEnd } from './run-end.ts'
 import type { OpenTransaction } from './types.ts'
 
@@ -255,5 +256,7 @@ function requireLease(result: SettleResult): void {
 }
 
 function sizeOf({ value = '', children = [] }: NewStep): number {
-  return Buffer.byteLength(value) + children.length * bytesPerChild
+  return (
+    Buffer.byteLength(children.length > 0 ? withoutAccepted(value) : value) + children.length * bytesPerChild
+  )
 }

@@ -1,7 +1,7 @@
 import { deepStrictEqual, ok } from 'node:assert/strict'
 import { randomUUID } from 'node:crypto'
 import type { Lease, NewSignal, OpenedJob, StepRecord, WorkflowOpening } from '@litebus/core/adapter'
-import { aMessage, leaseAll, only } from '../../store/support.ts'
+import { aMessage, eventually, leaseAll, only } from '../../store/support.ts'
 import type { BusStorageCapabilities, BusStorageFixture } from '../bus-storage-fixture.ts'
 import { aLease, allOf, having, hourMs, type BusCase } from '../support.ts'
 
@@ -232,12 +232,11 @@ export const lifetimeCases: readonly BusCase[] = [
     await adopt(parent, child)
     await jobs.cancel(parent.id)
     await inbox.renew([child], 1)
-    for (
-      const limit = performance.now() + 20_000;
-      only(await statesOf(child)) === 'stopping' && performance.now() < limit;
-    )
+    const pass = (ms: number) => new Promise<void>((resolve) => setTimeout(resolve, ms))
+    await eventually({ pass }, 'the child is cancelled', async () => {
       deepStrictEqual(await leaseAll(inbox), [])
-    deepStrictEqual(await statesOf(child), ['cancelled'])
+      return only(await statesOf(child)) === 'cancelled'
+    })
   }),
   aCase(
     'a cancellation is later than earlier signals and ends, and earlier than later ones',

@@ -1,5 +1,5 @@
 /*
- * A workflow decodes its payload and its signals again in each run. A schema may by then refuse them, as one that demands a future
+ * A workflow decodes its payload, its signals and the results of its children again in each run. A schema may by then refuse them, as one that demands a future
  * date, or generate other defaults. So the first run stores what the schema has returned.
  */
 import { createContractRegistry } from './contract-registry.ts'
@@ -29,7 +29,11 @@ export async function recordAccepted(
   encoded: EncodedPayload,
   result: unknown,
 ): Promise<Accepted> {
-  const input = await decodeWithoutSchema(contract, encoded)
+  return acceptedOf(await decodeWithoutSchema(contract, encoded), result)
+}
+
+/** Records the result of a schema for its input. */
+export function acceptedOf(input: unknown, result: unknown): Accepted {
   const value = tryTag(result)
   if (value !== undefined && JSON.stringify(value) === JSON.stringify(tryTag(input))) return {}
   const generated = omittedIn(input, result, []).flatMap(([path, member]) => {
@@ -45,13 +49,21 @@ export function withGenerated(result: unknown, { generated = [] }: Accepted): un
 }
 
 /** The first result, for a payload that the schema refuses now. Undefined if it could not be stored. */
-export async function restoreAccepted(
+export function restoreAccepted(
   contract: MessageContract<unknown>,
   encoded: EncodedPayload,
+  accepted: Accepted,
+): Promise<{ readonly message: unknown } | undefined> {
+  return firstResult(accepted, () => decodeWithoutSchema(contract, encoded))
+}
+
+/** The same for any value. `readInput` decodes it without the schema. */
+export async function firstResult(
   { value }: Accepted,
+  readInput: () => Promise<unknown>,
 ): Promise<{ readonly message: unknown } | undefined> {
   if (value === null) return undefined
-  return { message: value === undefined ? await decodeWithoutSchema(contract, encoded) : untag(value[0]) }
+  return { message: value === undefined ? await readInput() : untag(value[0]) }
 }
 
 async function decodeWithoutSchema(

@@ -1,3 +1,4 @@
+import type { Accepted } from '../contracts/accepted-payload.ts'
 import type { JobRecord, JobStore } from '../../ports/job-store.ts'
 import { cancelledByOperator } from '../../store-kit/stores/work-rules.ts'
 import { isUuid } from '../../util/ids/uuid.ts'
@@ -43,7 +44,12 @@ export function keepsWorkflowWaiting(child: JobRecord): boolean {
 
 /** The end of a child, copied because its row can expire first. A result keeps its text and version, for `upcastResult`. */
 export type ChildEnd =
-  | { readonly text: string; readonly version: number | undefined }
+  | {
+      readonly text: string
+      readonly version: number | undefined
+      /** What the schema has made of it when the parent first got it, in that version of its contract. */
+      readonly accepted?: Accepted & { readonly version: number }
+    }
   | { readonly state: string; readonly failure?: { readonly text?: string | undefined } }
 
 /** The value of a step with children. `null` stands for an unfinished one. */

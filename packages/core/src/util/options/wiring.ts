@@ -28,6 +28,8 @@ export interface ProcessorWiring {
   readonly sharedPolling?: object
   /** A later one continues the `timeoutBudget` of an earlier one. */
   readonly timeoutBudgetKey?: object
+  /** For its lease requests. The bus sets it, since it runs the workflows, and may be older than the other packages. */
+  readonly keepsWorkflowLifetime?: true
 }
 
 /** One of a series of short runs, each with a processor of its own. */

@@ -51,7 +51,7 @@ export const isScanned: string = `(p_limits is null or ${tenantOfRow} is null)`
 /** The key in `p_handles` of a caller that knows workflows. Packages from before version 7 would repeat their steps. */
 export const knowsWorkflows = 'workflows'
 
-/** The same for the lifetime of workflows. Packages from before version 8 would ignore a cancellation, an abort or a revision. */
+/** The same for the lifetime of workflows. A bus from before version 8 would ignore a cancellation, an abort or a revision. */
 export const knowsLifetime = 'lifetime'
 
 /** Queue rows `q` with `m.is_wanted` by the filter, `m.tenant`, and `m.bytes`, which is read without loading a large body. */
