@@ -152,8 +152,8 @@ it('a stopping child that release 1.2 holds keeps its lease, and ends as cancell
   const read = async () => (await inbox.jobs?.read([childId]))?.[0]
   const holder = `
     const { envelopes: [{ lease }] } = await storage.inbox.lease({ owner: 'old', limit: 1, leaseMs: 60000, maxAttempts: 3 })
-    const stepCount = async () => (await storage.inbox.steps.read('${id}')).length
-    while ((await stepCount()) < 2) await new Promise((resolve) => setTimeout(resolve, 20))
+    const mayGoOn = async () => (await storage.inbox.steps.read('${id}')).some(({ name }) => name === 'b')
+    while (!(await mayGoOn())) await new Promise((resolve) => setTimeout(resolve, 20))
     const answers = [await storage.inbox.renew([lease], 60000),
       await storage.inbox.settle([{ kind: 'deadLettered', lease, category: 'UNKNOWN', code: 'FAILED' }])]
     if (answers.join() !== 'renewed,applied') throw new Error(answers.join())`

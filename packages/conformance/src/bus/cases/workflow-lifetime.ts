@@ -226,14 +226,13 @@ export const lifetimeCases: readonly BusCase[] = [
       [[], ['cancelled', 'cancelled']],
     )
   }),
-  aCase('a stopping child ends with a lost lease, and is not leased again', async (parts) => {
+  aCase('a stopping child ends with a lost lease, and is not leased again', async (parts, fixture) => {
     const { inbox, jobs, begin, adopt, statesOf } = parts
     const [parent, child] = [await begin(cleansUp), await aLease(inbox)]
     await adopt(parent, child)
     await jobs.cancel(parent.id)
     await inbox.renew([child], 1)
-    const pass = (ms: number) => new Promise<void>((resolve) => setTimeout(resolve, ms))
-    await eventually({ pass }, 'the child is cancelled', async () => {
+    await eventually(fixture, 'the child is cancelled', async () => {
       deepStrictEqual(await leaseAll(inbox), [])
       return only(await statesOf(child)) === 'cancelled'
     })
