@@ -6,7 +6,7 @@
 --
 -- Generated: run test/integration/schema-file.test.ts with LITEBUS_UPDATE_SCHEMA=1. The comments are in test/schema-comments.
 
--- Version 8, checksum c22582a0e916090178c9d75f42128d8129efe3a1714a07e54c64e30997994256
+-- Version 8, checksum f0b39600d947053d1061312ffaef0e1e2a6216e34f740e147d7a817168750d9c
 
 -- ======== 1. Sequences ========
 
@@ -3754,8 +3754,7 @@ begin
     exit when exists (select from "litebus"."inbox_queue" q where q.seq = v_seq);
     if p_keep_if_failed then
       -- One snapshot, since a redrive may have come in between.
-      exit when exists (select from "litebus"."inbox_dead" x where x.seq = v_seq and x.code <> 'CANCELLED_BY_OPERATOR'
-        union all select from "litebus"."inbox_queue" q where q.seq = v_seq);
+      exit when exists (select from "litebus"."inbox_dead" x where x.seq = v_seq union all select from "litebus"."inbox_queue" q where q.seq = v_seq);
     end if;
     v_moved_to := (select d.moved_to from "litebus"."inbox_done" d where d.seq = v_seq);
     if v_moved_to is null then return 'alreadyEnded'; end if;
