@@ -6,7 +6,7 @@
 --
 -- Generated: run test/integration/schema-file.test.ts with LITEBUS_UPDATE_SCHEMA=1. The comments are in test/schema-comments.
 
--- Version 8, checksum f0b39600d947053d1061312ffaef0e1e2a6216e34f740e147d7a817168750d9c
+-- Version 8, checksum ec8ca997b55bfa1aa16b636f4faa090465bf21bec7cc8cd3e2573b34b8d3dc0d
 
 -- ======== 1. Sequences ========
 
@@ -3620,7 +3620,7 @@ begin
     if old.step_writer = 'workflow' then
       -- The number of corrections stays, since the ids of its steps and sends depend on it.
       insert into "litebus"."inbox_step" as s (id, started_at, position, kind, name, lifetime) values (old.id, now(), 0, 'correction', '', '{"isRepaired": true}')
-      on conflict (id, name) do update set lifetime = coalesce(s.lifetime, '{}') || '{"isRepaired": true}', value = null, value_version = null;
+      on conflict (id, name) do update set lifetime = coalesce(s.lifetime, '{}') || '{"isRepaired": true}', value_version = case when s.value is not null then 0 end;
       update "litebus"."inbox_queue" q set lifetime = s.lifetime from "litebus"."inbox_step" s
     where s.id = old.id and s.name = '' and s.lifetime is not null and not (q.lifetime -> 'isStopping' is not null)
       and q.seq = (select m.seq from "litebus"."inbox_message" m where m.id = old.id);
@@ -3754,7 +3754,8 @@ begin
     exit when exists (select from "litebus"."inbox_queue" q where q.seq = v_seq);
     if p_keep_if_failed then
       -- One snapshot, since a redrive may have come in between.
-      exit when exists (select from "litebus"."inbox_dead" x where x.seq = v_seq union all select from "litebus"."inbox_queue" q where q.seq = v_seq);
+      exit when exists (select from "litebus"."inbox_dead" x where x.seq = v_seq and x.code <> 'CANCELLED_BY_OPERATOR'
+        union all select from "litebus"."inbox_queue" q where q.seq = v_seq);
     end if;
     v_moved_to := (select d.moved_to from "litebus"."inbox_done" d where d.seq = v_seq);
     if v_moved_to is null then return 'alreadyEnded'; end if;

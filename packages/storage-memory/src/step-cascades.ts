@@ -49,7 +49,10 @@ export function endAsCancelled(state: AxisState, row: Row, now: number): void {
 export function resetSteps(state: AxisState, row: Row, now: number): void {
   row.lostLease = undefined
   if (row.workflow !== undefined) {
-    Object.assign(row.workflow, { isRepaired: true, accepted: undefined })
+    Object.assign(row.workflow, {
+      isRepaired: true,
+      accepted: row.workflow.accepted && { ...row.workflow.accepted, version: 0 },
+    })
     return
   }
   const steps = [...(row.steps?.values() ?? [])]

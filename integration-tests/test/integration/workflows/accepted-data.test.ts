@@ -4,8 +4,9 @@ import { defineWorkflow, sendSignal, type WorkflowContext } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import { defineContract, defineHandler, defineJob, silentLogger as logger } from '@litebus/core'
 import { z } from 'zod'
-import { hour, succeeded } from '../../../support/storages/resumable-service.ts'
+import { by, hour, succeeded } from '../../../support/storages/resumable-service.ts'
 import { storageKinds, testStorage, type StorageKind } from '../../../support/storages/tested-storages.ts'
+import { operatorOf } from '../../../support/workflows/operator.ts'
 
 const encryption = { keys: { one: randomBytes(32) }, currentKey: 'one', identityKey: 'one' }
 
@@ -116,6 +117,29 @@ describe.each(storageKinds)('in %s', (kind) => {
       await next.runUntilIdle()
     }
     expect(seen).toEqual([seen[0], seen[0], seen[0]])
+  })
+
+  it('a correction keeps the generated defaults that it does not replace', async () => {
+    await using service = await hotel(kind, twice)
+    const { bus, id, job } = service
+    const body = JSON.stringify({ ...booking, guests: [{ name: 'Anne' }] })
+    await operatorOf(bus.storage).operations.act({ action: 'correct', id, body }, by)
+    await bus.advance(2 * hour)
+    const { first, second } = Reflect.get(await job.status(), 'result') as Record<
+      string,
+      z.output<typeof schema>
+    >
+    expect(second?.guests).toEqual([{ name: 'Anne', id: first?.guests[0]?.id }])
+  })
+
+  it('a correction can replace a generated default', async () => {
+    await using service = await hotel(kind, twice)
+    const { bus, id, job } = service
+    const guests = [{ name: 'Ann', id: 'chosen' }]
+    const body = JSON.stringify({ ...booking, guests })
+    await operatorOf(bus.storage).operations.act({ action: 'correct', id, body }, by)
+    await bus.advance(2 * hour)
+    expect(await job.status()).toMatchObject({ result: { second: { guests } } })
   })
 
   it('a payload that no workflow has accepted is still refused', async () => {

@@ -25,7 +25,7 @@ export interface AcceptedPayload {
 export interface WorkflowOpening {
   /** They replace the recorded ones, except for `revision`. A workflow with a lower revision than its job records nothing. */
   readonly terms: WorkflowTerms
-  /** Stored unless the job has one of this version. A correction deletes it. */
+  /** Stored unless the job has one of this version. A correction sets its version to 0, so that the next run records it anew with its defaults. */
   readonly accepted?: AcceptedPayload | undefined
 }
 

@@ -4,7 +4,6 @@ import type { Lease, OpenedJob, StepRecord, WorkflowTerms } from '@litebus/core/
 import {
   executionOf,
   recordAccepted,
-  withGenerated,
   type Accepted,
   type Cipher,
   type DataKey,
@@ -47,7 +46,7 @@ export async function openJob<TTransaction>({
     if (workflow === undefined || payload === undefined || former === undefined)
       return store.open(lease, workflow && { terms: workflow.terms })
     const { contract, encoded, message } = payload
-    const text = JSON.stringify(await recordAccepted(contract, encoded, withGenerated(message, former)))
+    const text = JSON.stringify(await recordAccepted(contract, encoded, message, former))
     const accepted = { version: contract.version, value: key?.encrypt('step', text) ?? text }
     return store.open(lease, { terms: workflow.terms, accepted })
   }

@@ -23,13 +23,18 @@ export interface Accepted {
   readonly value?: readonly [Tagged] | null
 }
 
-/** Records the result of a contract's schema for a payload. */
+/** Records the result of a contract's schema for a payload. Members that the payload still omits keep their `former` defaults. */
 export async function recordAccepted(
   contract: MessageContract<unknown>,
   encoded: EncodedPayload,
   result: unknown,
+  former: Accepted = {},
 ): Promise<Accepted> {
-  return acceptedOf(await decodeWithoutSchema(contract, encoded), result)
+  const input = await decodeWithoutSchema(contract, encoded)
+  if (former.generated === undefined) return acceptedOf(input, result)
+  const omitted = new Set(omittedIn(input, result, []).map(([path]) => JSON.stringify(path)))
+  const generated = former.generated.filter(([path]) => omitted.has(JSON.stringify(path)))
+  return acceptedOf(input, withGenerated(result, { generated }))
 }
 
 /** Records the result of a schema for its input. */

@@ -29,7 +29,7 @@ export function stepFunctions(names: Names): readonly string[] {
     if old.step_writer = 'workflow' then
       -- The number of corrections stays, since the ids of its steps and sends depend on it.
       insert into ${step} as s (id, started_at, position, kind, name, lifetime) values (old.id, now(), 0, 'correction', '', '{"isRepaired": true}')
-      on conflict (id, name) do update set lifetime = ${withFlag('s', 'isRepaired')}, value = null, value_version = null;
+      on conflict (id, name) do update set lifetime = ${withFlag('s', 'isRepaired')}, value_version = case when s.value is not null then 0 end;
       ${restoreLifetime(names, 'old.id')};
       return null;
     end if;
