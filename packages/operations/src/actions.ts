@@ -30,7 +30,7 @@ const portion = 500
 
 const consequences: Partial<Record<Action['action'], string>> = {
   runNow:
-    'A message still waits for the earlier ones of its ordering key, and for the limits of its group. In a workflow, this ends the backoff of a step, but no sleep or other wait.',
+    'A message still waits for the earlier ones of its ordering key, and for the limits of its group. In a workflow, this ends the backoff of a step, but does not end a sleep or other wait.',
   cancel:
     'Cancelled messages are kept as dead letters that block nothing. A worker that holds one may run it until its next heartbeat, but cannot complete it.',
   skip: 'The later messages of the key run without it. If it is redriven, it runs out of order.',

@@ -54,7 +54,7 @@ describe.each(storageKinds)('in %s', (kind) => {
     expect(await steps.counts({ state: 'succeeded' })).toEqual([])
     expect((await bus.operations.messages({ axis: 'outbox', step: 'sleep' })).items).toEqual([])
     expect((await bus.operations.preview({ action: 'runNow', step: 'sleep' })).notes.join()).toContain(
-      'no sleep or other wait',
+      'does not end a sleep',
     )
     expect(await bus.operations.act({ action: 'cancel', step: 'sleep' }, by)).toMatchObject({ count: 2 })
   })
